@@ -18,13 +18,14 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help run test test-fast test-long check lint types imports chromium format protocol translations services audit lock wheel image release pictures bench bench-browser bench-lessons bench-class bench-slices bench-idle load soak faults fuzz clean
+.PHONY: help run test test-fast test-long test-lessons check lint types imports chromium format protocol translations services audit lock wheel image release pictures bench bench-browser bench-lessons bench-class bench-slices bench-idle load soak faults fuzz clean
 
 help:
 	@echo "make run           set up what's missing, and serve on 127.0.0.1:8000 (change it with HOST and PORT)"
 	@echo "make test          run all checks, then the tests; installs a Chromium, PostgreSQL, Redis, and Caddy if necessary"
 	@echo "make test-fast     run ruff, and the tests of the engine and the style rules, which need no server or browser"
 	@echo "make test-long     run the tests that take long, and look for new failures with random examples"
+	@echo "make test-lessons  take every lesson in a browser, and save its decisive moment in dist/lessons"
 	@echo "make audit         check the installed packages for known vulnerabilities"
 	@echo "make check         run only the checks: make lint, make types, and make imports"
 	@echo "make format        format the Python code"
@@ -58,6 +59,9 @@ test-fast: lint
 
 test-long: chromium services $(NODE_READY)
 	$(PYTEST) -m 'long or hypothesis' --hypothesis-profile long -o faulthandler_timeout=3600
+
+test-lessons: chromium
+	TEST_LESSON_PICTURES=dist/lessons $(PYTEST) -m "" tests/browser/test_lessons.py
 
 check: lint types imports
 

@@ -18,10 +18,17 @@ export class Actions {
     this.forking = null;
     /** Whether commands in the past start a branch. If not, the page returns to live and sends them there. */
     this.forks = true;
+    /** Decides whether to send a command. Lessons replace it. @type {(command: RoomCommand, send: () => Promise<any>) => Promise<any>} */
+    this.supervise = (_command, send) => send();
   }
 
   /** @param {RoomCommand} command @returns {Promise<any>} */
   send(command) {
+    return this.supervise(command, () => this.deliver(command));
+  }
+
+  /** @param {RoomCommand} command @returns {Promise<any>} */
+  deliver(command) {
     if (this.forking) return this.forking.then((answer) => (answer && "room" in answer ? this.connection.command(command) : answer));
     if (!this.forks) this.playhead.goLive();
     return this.playhead.isLive ? this.connection.command(command) : this.fork(command);

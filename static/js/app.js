@@ -10,7 +10,7 @@
  * @import { Scene } from "./model/scene.js"
  * @import { Selection } from "./model/selection.js"
  * @import { Timeline } from "./model/timeline.js"
- * @import { Joined } from "./protocol.js"
+ * @import { Joined, RoomCommand } from "./protocol.js"
  *
  * @typedef {object} Boot what the server sends with the page (webapp/http/room_pages.py)
  * @property {string | null} room
@@ -42,10 +42,15 @@
  * @property {"claim" | "predict" | "do" | "number" | "change" | "why" | "keep" | "puzzle"} kind
  * @property {string[]} controls controls that the step introduces (`data-control`)
  * @property {string[]} tasks IDs of goals
+ * @property {string[]} proofs other goals that later steps rely on
+ * @property {Record<string, RoomCommand[][]>} moves for each task, what each press of its button sends
  * @property {{ id: string, at_least: number, until: string | null }[]} near typical mistakes: measures that count them. Their
  *   texts are shown until a goal is met
  * @property {boolean} stops whether time stops when all tasks are done
- * @property {object[]} allowed a puzzle's commands, each with the fields that it must have
+ * @property {boolean} stopped whether time is stopped when the step begins
+ * @property {string | null} awaits a goal that the run must meet before the step is shown, because it tells the result
+ * @property {RoomCommand[][]} allowed a puzzle's commands, in rows
+ * @property {RoomCommand[]} solution
  * @property {number} actions how many of them the puzzle allows
  * @property {string[]} choices
  * @property {string | null} right

@@ -45,10 +45,6 @@ export class Connection {
     this.epoch = "";
     this.number = 0;
     this.isResyncing = false;
-    /** Decides whether the page sends a command. @type {(command: RoomCommand) => boolean} */
-    this.guard = () => true;
-    /** Called with each accepted command. @type {(command: RoomCommand) => void} */
-    this.onCommand = () => {};
     const { pathname } = new URL(urlOf("socket.io/"));
     // Socket.IO randomizes the delay, so that not all clients reconnect at the same time.
     this.socket = io({ path: pathname, query: this.route(), transports: ["websocket", "polling"], reconnectionDelay: 400, reconnectionDelayMax: 1600 });
@@ -180,11 +176,8 @@ export class Connection {
   }
 
   /** Send a command to the room. @param {RoomCommand} command */
-  async command(command) {
-    if (!this.guard(command)) return null;
-    const answer = await this.ask("command", { command });
-    if (answer && !answer.error) this.onCommand(command);
-    return answer;
+  command(command) {
+    return this.ask("command", { command });
   }
 
   /**

@@ -1,99 +1,180 @@
 scenario:
   nodes: 3
   clients: [A, B]
-  settings: {strategy: leader, w: 1, timeout_us: 8000, latency: EVEN}
+  settings: {strategy: leader, w: 1, timeout_us: 6000, latency: EVEN}
+# With this seed, clients that look for the leader happen to try the right node first.
+seed: 139
 steps:
   - id: claim
     kind: claim
-
-  - id: guess
-    kind: predict
-    choices: [still, new, old]
-    right: old
-    proof: gone
 
   - id: order
     kind: do
     controls: [clients]
     tasks:
-      - {id: a-writes, kind: operation, where: {type: write, client: A, outcome: ok}}
-      - {id: b-writes, kind: operation, where: {type: write, client: B, outcome: ok}}
+      - {id: ordered, kind: operation, where: {type: write, client: A, value: pear, outcome: ok}}
+      - {id: checked, kind: operation, where: {type: read, client: B, value: pear, outcome: ok}, after: ordered}
     proofs:
-      - {id: same, kind: record, where: {value: pear, version.counter: 2}, together: true, at_least: 3}
+      - {id: same, kind: record, where: {value: pear}, together: true, at_least: 3}
+    near:
+      - {id: not-pear, kind: operation, where: {type: write, client: A, value: {not: pear}}, until: ordered,
+         example: [{command: {type: write, client: A, key: x, value: fig}}]}
+      - {id: ben-orders, kind: operation, where: {type: write, client: B}, until: ordered,
+         example: [{command: {type: write, client: B, key: x, value: pear}}]}
+      - {id: empty, kind: note, where: {code: told_empty}, until: ordered,
+         example: [{command: {type: read, client: B, key: x}}]}
     script:
-      - {at_ms: 0, command: {type: write, client: A, key: x, value: apple}}
-      - {at_ms: 0.5, command: {type: write, client: B, key: x, value: pear}}
+      - {at_ms: 0, task: ordered, command: {type: write, client: A, key: x, value: pear}}
+      - {at_ms: 4, task: checked, command: {type: read, client: B, key: x}}
     lasts_ms: 7
 
   - id: away
     kind: do
     controls: [nodes]
     tasks:
-      - {id: alone, kind: node, where: {status: down}, together: true, at_least: 2}
-      - {id: promised, kind: operation, where: {type: write, outcome: ok}, after: alone}
+      - {id: alone, kind: node, where: {id: [n2, n3], status: down}, together: true, at_least: 2, after: checked}
+      - {id: promised, kind: operation, where: {type: write, client: A, value: plum, outcome: ok}, after: alone}
+    near:
+      - {id: not-yet, kind: node, where: {id: n1, status: down}, together: true, after: checked, until: promised,
+         example: [{command: {type: crash, node: n1}}]}
+      - {id: too-early, kind: operation, where: {type: write, value: plum}, after: checked, until: alone,
+         example: [{command: {type: write, client: A, key: x, value: plum}}]}
+      - {id: not-plum, kind: operation, where: {type: write, value: {not: plum}}, after: alone, until: promised,
+         example: [{command: {type: crash, node: n2}},
+                   {command: {type: crash, node: n3}},
+                   {at_ms: 1, command: {type: write, client: A, key: x, value: fig}}]}
     script:
-      - {at_ms: 1, command: {type: crash, node: n2}}
-      - {at_ms: 2, command: {type: crash, node: n3}}
-      - {at_ms: 3, command: {type: write, client: A, key: x, value: plum}}
-    lasts_ms: 6
+      - {at_ms: 0, task: alone, command: {type: crash, node: n2}}
+      - {at_ms: 0, task: alone, command: {type: crash, node: n3}}
+      - {at_ms: 1, task: promised, command: {type: write, client: A, key: x, value: plum}}
+    lasts_ms: 5
 
   - id: dies
     kind: do
     tasks:
-      - {id: leader-down, kind: note, where: {code: node_down}, after: promised}
+      - {id: leader-down, kind: node, where: {id: n1, status: down}, together: true, after: promised}
       - {id: back, kind: node, where: {id: [n2, n3], status: up}, together: true, at_least: 2, after: leader-down}
-      - {id: replaced, kind: node, where: {role: leader, status: up, term: {min: 2}}, after: leader-down}
-      - {id: gone, kind: operation, where: {type: read, outcome: ok, stale: {min: 1}}, after: replaced}
+      - {id: replaced, kind: node, where: {id: n2, role: leader, status: up}, together: true, after: back}
+      - {id: asked, kind: operation, where: {type: read, client: B, outcome: pending}, after: replaced}
+    near:
+      - {id: back-early, kind: node, where: {id: [n2, n3], status: up}, after: promised, until: leader-down,
+         example: [{command: {type: restart, node: n2}}]}
+      - {id: other-heir, kind: node, where: {id: n3, role: leader}, together: true, after: back, until: replaced,
+         example: [{command: {type: crash, node: n1}},
+                   {command: {type: restart, node: n2}},
+                   {command: {type: restart, node: n3}},
+                   {at_ms: 1, command: {type: promote, node: n3}}]}
     script:
-      - {at_ms: 1, command: {type: crash, node: n1}}
-      - {at_ms: 3, command: {type: restart, node: n2}}
-      - {at_ms: 4, command: {type: restart, node: n3}}
-      - {at_ms: 6, command: {type: promote, node: n2}}
-      - {at_ms: 8, command: {type: read, client: B, key: x}}
-    lasts_ms: 16
+      - {at_ms: 0, task: leader-down, command: {type: crash, node: n1}}
+      - {at_ms: 1, task: back, command: {type: restart, node: n2}}
+      - {at_ms: 1, task: back, command: {type: restart, node: n3}}
+      - {at_ms: 4, task: replaced, command: {type: promote, node: n2}}
+      - {at_ms: 7, task: asked, command: {type: read, client: B, key: x}}
+    lasts_ms: 7
+    stops: true
+
+  - id: guess
+    kind: predict
+    choices: [still, new, old]
+    right: old
+    proof: gone
+    lasts_ms: 5
 
   - id: count
     kind: number
+    select: promised  # the cause: an OK with a single copy
+    proofs:
+      - {id: gone, kind: operation, where: {type: read, client: B, outcome: ok, value: pear, stale: {min: 1}}, after: replaced}
     numbers:
-      - {id: written, kind: operation, where: {type: write, outcome: ok}, after: alone, until: leader-down, what: last, of: value, is: plum}
-      - {id: had-it, kind: coordination, where: {type: write, outcome: ok}, after: alone, until: leader-down, what: last, of: acks, is: 1}
-      - {id: read, kind: operation, where: {type: read, outcome: ok}, after: replaced, what: last, of: value, is: pear}
+      - {id: written, kind: operation, where: {type: write, outcome: ok}, after: alone, until: promised, what: last, of: value, is: plum}
+      - {id: had-it, kind: coordination, where: {type: write, outcome: ok}, after: alone, until: promised, what: last, of: acks, is: 1}
+      - {id: read, kind: operation, where: {type: read, outcome: ok}, after: replaced, until: gone, what: last, of: value, is: pear}
 
   - id: change
     kind: change
     controls: [quorum]
     tasks:
-      - {id: w-two, kind: cluster, where: {w: {min: 2}}, together: true}
-      - {id: safe, kind: operation, where: {type: write, outcome: ok}, after: w-two}
-      - {id: next-down, kind: note, where: {code: node_down}, after: safe}
-      - {id: kept, kind: operation, where: {type: read, outcome: ok, stale: 0}, after: next-down}
+      - {id: w-two, kind: cluster, where: {w: 2}, together: true, after: gone}
+      - {id: safe, kind: operation, where: {type: write, client: A, value: fig, outcome: ok}, after: w-two}
+      - {id: next-down, kind: node, where: {id: n2, status: down}, together: true, after: safe}
+      - {id: heir, kind: node, where: {id: n3, role: leader, status: up}, together: true, after: next-down}
+      - {id: kept, kind: operation, where: {type: read, client: B, outcome: ok, value: fig}, after: heir}
+    near:
+      - {id: w-three, kind: cluster, where: {w: 3}, together: true, until: safe,
+         example: [{command: {type: configure, w: 3}}]}
+      - {id: unsafe, kind: operation, where: {type: write}, after: gone, until: w-two,
+         example: [{command: {type: write, client: A, key: x, value: fig}}]}
+      - {id: crash-early, kind: node, where: {id: n2, status: down}, together: true, after: gone, until: safe,
+         example: [{command: {type: crash, node: n2}}]}
     script:
-      - {at_ms: 0, command: {type: configure, w: 2}}
-      - {at_ms: 1, command: {type: write, client: A, key: x, value: fig}}
-      - {at_ms: 11, command: {type: crash, node: n2}}
-      - {at_ms: 12, command: {type: promote, node: n3}}
-      - {at_ms: 14, command: {type: read, client: B, key: x}}
-    lasts_ms: 22
+      - {at_ms: 0, task: w-two, command: {type: configure, w: 2}}
+      - {at_ms: 1, task: safe, command: {type: write, client: A, key: x, value: fig}}
+      - {at_ms: 8, task: next-down, command: {type: crash, node: n2}}
+      - {at_ms: 9, task: heir, command: {type: promote, node: n3}}
+      - {at_ms: 11, task: kept, command: {type: read, client: B, key: x}}
+    lasts_ms: 16
 
   - id: price
     kind: do
     tasks:
-      - {id: no-ok, kind: operation, where: {type: write, outcome: [fail, unknown]}, after: kept}
+      - {id: no-ok, kind: operation, where: {type: write, client: B, value: grape, outcome: fail}, after: kept}
+    numbers:
+      - {id: have-it, kind: coordination, where: {type: write, outcome: ok}, after: w-two, until: safe, what: last, of: acks, is: 2}
+    near:
+      - {id: company, kind: node, where: {id: [n1, n2], status: up}, together: true, after: kept, until: no-ok,
+         example: [{command: {type: restart, node: n2}}]}
     script:
-      - {at_ms: 0, command: {type: write, client: B, key: x, value: grape}}
-    lasts_ms: 14
+      - {at_ms: 0, task: no-ok, command: {type: write, client: B, key: x, value: grape}}
+    lasts_ms: 9
 
   - id: why
     kind: why
-    select: gone
+    select: no-ok
 
-  - id: keep
-    kind: keep
-    choices: [safe, maybe, lost]
-    right: maybe
+  - id: puzzle
+    kind: puzzle
+    scenario:
+      nodes: 3
+      clients: [A, B]
+      settings: {strategy: leader, w: 2, timeout_us: 6000, latency: EVEN}
+      prepared:
+        - {type: write, client: A, key: x, value: pear}
+    allowed:
+      - {type: write, client: A, key: x, value: plum}
+      - {type: read, client: B, key: x}
+      - {type: crash, node: [n1, n2, n3]}
+      - {type: restart, node: [n2, n3]}
+      - {type: promote, node: [n2, n3]}
+    actions: 6
+    tasks:
+      - {id: trusted, kind: operation, where: {type: write, value: plum, outcome: ok}}
+      - {id: won, kind: operation, where: {type: read, value: pear, outcome: ok}, after: trusted}
+    near:
+      - {id: everywhere, kind: record, where: {value: plum}, at_least: 3,
+         example: [{command: {type: write, client: A, key: x, value: plum}}]}
+      - {id: no-promise, kind: operation, where: {type: write, outcome: [fail, unknown]}, until: trusted,
+         example: [{command: {type: crash, node: n2}},
+                   {command: {type: crash, node: n3}},
+                   {command: {type: write, client: A, key: x, value: plum}}]}
+      - {id: found, kind: operation, where: {type: read, value: plum, outcome: ok},
+         example: [{command: {type: crash, node: n3}},
+                   {command: {type: write, client: A, key: x, value: plum}},
+                   {at_ms: 5, command: {type: read, client: B, key: x}}]}
+      - {id: no-leader, kind: operation, where: {type: read, outcome: [fail, unknown]},
+         example: [{command: {type: crash, node: n1}}, {command: {type: read, client: B, key: x}}]}
+    script:
+      - {at_ms: 0, command: {type: crash, node: n3}}
+      - {at_ms: 1, command: {type: write, client: A, key: x, value: plum}}
+      - {at_ms: 6, command: {type: crash, node: n1}}
+      - {at_ms: 7, command: {type: restart, node: n3}}
+      - {at_ms: 9, command: {type: promote, node: n3}}
+      - {at_ms: 11, command: {type: read, client: B, key: x}}
+    lasts_ms: 18
 
 stated:
-  two: clients
-  "1": had-it
-  "2": w
+  "1": w
+  "2": [w, puzzle.w]
+  "3": nodes
+  two: puzzle.w
   three: nodes
+  six: actions

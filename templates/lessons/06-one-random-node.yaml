@@ -1,8 +1,10 @@
 scenario:
   nodes: 5
-  clients: [A]
-  settings: {versions: counter, w: 3, r: 3, read_from: one, latency: LNKD-DISK}
-speed: 0.02
+  clients: [B]
+  # With clock times as versions, a write that another one overtakes isn't sent again.
+  settings: {versions: clock, w: 3, r: 3, read_from: one, latency: LNKD-DISK}
+  beside: {read_from: all}
+speed: 0.014
 steps:
   - id: claim
     kind: claim
@@ -11,55 +13,92 @@ steps:
     kind: predict
     choices: [none, some, many]
     right: some
-    proof: some-old
+    proof: reads
 
   - id: count
     kind: do
-    controls: [workload]
     tasks:
       - {id: load, kind: workload, where: {rate: {min: 1}}}
-      - {id: reads, kind: operation, where: {type: read, outcome: ok}, after: load, at_least: 200}
+      - {id: reads, kind: operation, where: {type: read, outcome: ok}, after: load, at_least: 100}
     proofs:
-      - {id: some-old, kind: operation, where: {type: read, stale: {min: 1}}, after: load, until: reads}
+      - {id: some-old, kind: operation, where: {type: read, stale: {min: 1}}, after: load, until: reads, at_least: 7}
+    numbers:
+      - {id: old-reads, kind: operation, where: {type: read, stale: {min: 1}}, after: load, until: reads, what: count, is: 9, beside: 0}
+      - {id: requests, kind: operation, where: {type: read, outcome: ok}, after: load, until: reads, what: sum, of: asked.count, is: 100, beside: 500}
     script:
-      - {at_ms: 0, command: {type: workload, rate: 1000, read_share: 0.8}}
-    lasts_ms: 280
+      - {at_ms: 0, task: load, command: {type: workload, rate: 1000, read_share: 0.8}}
+    lasts_ms: 156
+    stops: true
 
   - id: stale
     kind: number
+    select: some-old
     numbers:
-      - {id: old-reads, kind: operation, where: {type: read, stale: {min: 1}}, after: load, until: reads, what: count, is: 25}
-      - {id: asked, kind: operation, where: {type: read, outcome: ok}, after: load, until: reads, what: mean, of: asked.count, is: 1}
+      - {id: asked, kind: operation, where: {type: read, outcome: ok}, until: reads, what: mean, of: asked.count, is: 1, beside: 5}
 
   - id: change
     kind: change
-    controls: ["settings:read_from"]
+    controls: [nodes]
     tasks:
-      - {id: asks-all, kind: cluster, where: {read_from: all}, after: reads}
-      - {id: more-reads, kind: operation, where: {type: read, outcome: ok}, after: asks-all, at_least: 200}
+      - {id: down, kind: node, where: {id: n2, status: down}, together: true, after: reads}
+      - {id: more-reads, kind: operation, where: {type: read, outcome: [ok, fail]}, after: down, at_least: 50}
+    proofs:
+      - {id: no-answer, kind: operation, where: {type: read, outcome: fail}, after: down, until: more-reads, at_least: 2}
+    numbers:
+      - {id: failed, kind: operation, where: {type: read, outcome: fail}, after: down, until: more-reads, what: count, beside: 0}
+    near:
+      - {id: wrong-node, kind: node, where: {id: {not: n2}, status: down}, together: true, after: reads, until: more-reads,
+         example: [{command: {type: crash, node: n1}}]}
     script:
-      - {at_ms: 0, command: {type: configure, read_from: all}}
-    lasts_ms: 300
+      - {at_ms: 0, task: down, command: {type: crash, node: n2}}
+    lasts_ms: 80
+    stops: true
 
   - id: again
     kind: number
-    numbers:
-      - {id: old-now, kind: operation, where: {type: read, stale: {min: 1}}, after: asks-all, until: more-reads, what: count, is: 0}
-      - {id: asked-now, kind: operation, where: {type: read, outcome: ok}, after: asks-all, until: more-reads, what: mean, of: asked.count, is: 5}
+    select: no-answer
 
   - id: why
     kind: why
     select: some-old
 
-  - id: keep
-    kind: keep
-    choices: [writes, luck, slow]
-    right: luck
+  - id: puzzle
+    kind: puzzle
+    scenario:
+      nodes: 5
+      clients: [B]
+      settings: {versions: clock, w: 3, r: 1, read_from: one, latency: LNKD-DISK}
+    allowed:
+      - {type: configure, w: [1, 2, 4, 5]}
+      - {type: configure, read_repair: async}
+      - {type: workload, rate: 1000, read_share: 0.8}
+    actions: 2
+    tasks:
+      - {id: everywhere, kind: operation, where: {type: write, outcome: ok, needed: 5}}
+      - {id: won, kind: operation, where: {type: read, stale: 0}, after: everywhere, at_least: 20}
+    near:
+      - {id: fewer, kind: cluster, where: {w: {max: 2}}, together: true,
+         example: [{command: {type: configure, w: 1}}]}
+      - {id: nearly, kind: cluster, where: {w: 4}, together: true,
+         example: [{command: {type: configure, w: 4}}]}
+      - {id: repair, kind: cluster, where: {read_repair: async}, together: true,
+         example: [{command: {type: configure, read_repair: async}}]}
+      - {id: unchanged, kind: note, where: {code: write_begins, facts.needed: 3, facts.value: w1}, until: everywhere,
+         example: [{command: {type: workload, rate: 1000, read_share: 0.8}}]}
+    script:
+      - {at_ms: 0, command: {type: configure, w: 5}}
+      - {at_ms: 1, command: {type: workload, rate: 1000, read_share: 0.8}}
+    lasts_ms: 70
+    stops: true
 
 stated:
-  "200": [reads, more-reads]
-  "80": general
-  "50": general
-  two: general
-  three: [w, r]
-  five: [nodes, asked-now]
+  "100": reads
+  "50": more-reads
+  "40": general
+  "10": general
+  "3": puzzle.w
+  "5": puzzle.w
+  two: [general, actions]
+  three: [w, beside.r]
+  four: general
+  five: [nodes, beside.asked]

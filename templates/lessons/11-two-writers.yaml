@@ -3,79 +3,119 @@ scenario:
   clients: [A, B]
   settings: {w: 2, r: 2, latency: EVEN, versions: clock}
   beside: {versions: vector}
-speed: 0.0005
 steps:
   - id: claim
     kind: claim
 
-  - id: guess
-    kind: predict
-    choices: [fail, ok, wait]
-    right: ok
-    proof: overwritten
-
   - id: once
     kind: do
-    controls: [clients, time]
+    controls: [clients]
     tasks:
-      - {id: both, kind: operation, where: {type: write, outcome: pending}, together: true, at_least: 2}
-      - {id: look, kind: operation, where: {type: read, client: B, outcome: ok}, after: told}
+      - {id: both, kind: operation, where: {type: write, client: B, value: pear, outcome: pending}, after: plums, until: ada-ok}
     proofs:
-      - {id: told, kind: operation, where: {type: write, outcome: ok}, at_least: 2}
-      - {id: overwritten, kind: operation, where: {type: write, outcome: ok, copies: 0}}
+      - {id: plums, kind: operation, where: {type: write, client: A, value: plum}}
+    near:
+      - {id: one-by-one, kind: operation, where: {type: write, value: [plum, pear], outcome: ok}, until: both,
+         example: [{command: {type: write, client: A, key: x, value: plum}}]}
+      - {id: other-cake, kind: operation, where: {type: write, client: A, value: {not: plum}}, until: both,
+         example: [{command: {type: write, client: A, key: x, value: fig}}]}
     script:
-      - {at_ms: 0, command: {type: write, client: A, key: x, value: apple}}
-      - {at_ms: 0, command: {type: write, client: B, key: x, value: pear}}
-      - {at_ms: 4, command: {type: read, client: B, key: x}}
-    lasts_ms: 7
+      - {at_ms: 0, task: both, command: {type: write, client: A, key: x, value: plum}}
+      - {at_ms: 0, task: both, command: {type: write, client: B, key: x, value: pear}}
+    lasts_ms: 0.1
+    stops: true
+
+  - id: guess
+    kind: predict
+    choices: [ok, fail, wait]
+    right: ok
+    proof: told
+    lasts_ms: 3
 
   - id: count
     kind: number
+    select: overwritten
+    proofs:
+      - {id: ada-ok, kind: operation, where: {type: write, client: A, value: plum, outcome: ok}}
+      - {id: told, kind: operation, where: {type: write, outcome: ok}, at_least: 2}
+      - {id: overwritten, kind: operation, where: {type: write, client: A, value: plum, outcome: ok, copies: 0}}
     numbers:
-      - {id: oks, kind: operation, where: {type: write, outcome: ok}, until: merged, what: count, is: 2}
-      - {id: fewest, kind: operation, where: {type: write, outcome: ok}, until: merged, what: min, of: copies, is: 0, beside: 3}
-      - {id: kept, kind: operation, where: {type: read, client: B, outcome: ok}, until: merged, what: last, of: version.writer, is: B}
-      - {id: values, kind: operation, where: {type: read, client: B, outcome: ok}, until: merged, what: last, of: siblings.count, is: 0, beside: 2}
+      - {id: oks, kind: operation, where: {type: write, outcome: ok}, until: told, what: count, is: 2}
+      - {id: copies, kind: operation, where: {type: write, client: A, value: plum}, until: told, what: last, of: copies, is: 0, beside: 3}
+
+  - id: change
+    kind: change
+    tasks:
+      - {id: look, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, after: told}
+    near:
+      - {id: ada-looks, kind: operation, where: {type: read, client: A}, after: told, until: look,
+         example: [{command: {type: read, client: A, key: x}}]}
+      - {id: blind, kind: operation, where: {type: write}, after: told, until: look,
+         example: [{command: {type: write, client: B, key: x, value: fig}}]}
+    script:
+      - {at_ms: 0, task: look, command: {type: read, client: B, key: x}}
+    lasts_ms: 3
 
   - id: merge
     kind: do
     tasks:
-      - {id: merged, kind: operation, where: {type: write, client: B, outcome: ok}, after: look}
-      - {id: one, kind: operation, where: {type: read, client: A, outcome: ok}, after: merged}
-    script:
-      - {at_ms: 0, command: {type: write, client: B, key: x, value: apple and pear}}
-      - {at_ms: 4, command: {type: read, client: A, key: x}}
-    lasts_ms: 7
-
-  - id: change
-    kind: change
-    controls: [inspector]
-    tasks:
-      - {id: ahead, kind: client, where: {id: A, skew_us: {min: 100000}}}
-      - {id: early, kind: operation, where: {type: write, client: A, outcome: ok}, after: ahead}
-      - {id: late, kind: operation, where: {type: write, client: B, outcome: ok}, after: early}
-      - {id: gone, kind: operation, where: {type: read, outcome: ok, version.writer: A}, after: late}
-    script:
-      - {at_ms: 0, command: {type: skew, actor: A, skew_us: 1000000}}
-      - {at_ms: 1, command: {type: write, client: A, key: x, value: plum}}
-      - {at_ms: 5, command: {type: write, client: B, key: x, value: lime}}
-      - {at_ms: 9, command: {type: read, client: B, key: x}}
-    lasts_ms: 12
-
-  - id: lost
-    kind: number
+      - {id: merged, kind: operation, where: {type: write, client: B, value: plum and pear, outcome: ok}, after: look}
+      - {id: one, kind: operation, where: {type: read, client: A, value: plum and pear, outcome: ok}, after: merged}
     numbers:
-      - {id: late-copies, kind: operation, where: {type: write, client: B, outcome: ok}, after: early, what: last, of: copies, is: 0, beside: 3}
-      - {id: winner, kind: operation, where: {type: read, outcome: ok}, after: late, what: last, of: version.writer, is: A}
+      - {id: values, kind: operation, where: {type: read, client: B, outcome: ok}, until: look, what: last, of: siblings.count, is: 0, beside: 2}
+    near:
+      - {id: not-both, kind: operation, where: {type: write, client: B, value: {not: plum and pear}}, after: look, until: merged,
+         example: [{command: {type: write, client: B, key: x, value: fig}}]}
+      - {id: ada-merges, kind: operation, where: {type: write, client: A}, after: look, until: one,
+         example: [{command: {type: write, client: A, key: x, value: plum and pear}}]}
+      - {id: too-early, kind: operation, where: {type: read}, after: look, until: merged,
+         example: [{command: {type: read, client: A, key: x}}]}
+    script:
+      - {at_ms: 0, task: merged, command: {type: write, client: B, key: x, value: plum and pear}}
+      - {at_ms: 3, task: one, command: {type: read, client: A, key: x}}
+    lasts_ms: 6
+
+  - id: price
+    kind: number
+    select: merged
+    numbers:
+      - {id: final, kind: operation, where: {type: read, client: A, outcome: ok, siblings.count: 0}, until: one, what: last, of: value, beside: plum and pear}
+      - {id: writes, kind: operation, where: {type: write}, until: one, what: count, beside: 3}
 
   - id: why
     kind: why
-    select: late
 
-  - id: keep
-    kind: keep
-    choices: [crash, clock, never]
-    right: clock
+  - id: puzzle
+    kind: puzzle
+    scenario:
+      nodes: 3
+      clients: [A, B]
+      settings: {w: 2, r: 2, latency: EVEN, versions: clock}
+    allowed:
+      - {type: write, client: A, key: x, value: plum}
+      - {type: write, client: B, key: x, value: pear}
+      - {type: skew, actor: [A, B], skew_us: 60000000}
+    actions: 3
+    tasks:
+      # Without this goal, Ada could simply overwrite Ben's order.
+      - {id: ahead, kind: client, where: {id: A, skew_us: {min: 1}}}
+      - {id: ada-first, kind: operation, where: {type: write, client: A, outcome: ok}}
+      - {id: won, kind: operation, where: {type: write, client: B, outcome: ok, copies: 0}, after: ada-first}
+    near:
+      - {id: ben-early, kind: operation, where: {type: write, client: B}, until: ada-first,
+         example: [{command: {type: write, client: B, key: x, value: pear}}]}
+      - {id: not-last, kind: operation, where: {type: write, client: B, outcome: ok, copies: 0},
+         example: [{command: {type: write, client: B, key: x, value: pear}}, {at_ms: 3, command: {type: write, client: A, key: x, value: plum}}]}
+      - {id: ben-ahead, kind: client, where: {id: B, skew_us: {min: 1}},
+         example: [{command: {type: skew, actor: B, skew_us: 60000000}}]}
+      - {id: ben-wins, kind: operation, where: {type: write, client: B, copies: {min: 1}}, after: ada-first,
+         example: [{command: {type: write, client: A, key: x, value: plum}}, {at_ms: 3, command: {type: write, client: B, key: x, value: pear}}]}
+    script:
+      - {at_ms: 0, command: {type: skew, actor: A, skew_us: 60000000}}
+      - {at_ms: 1, command: {type: write, client: A, key: x, value: plum}}
+      - {at_ms: 4, command: {type: write, client: B, key: x, value: pear}}
+    lasts_ms: 7
 
 stated:
   two: [clients, oks]
+  three: [nodes, actions]

@@ -18,14 +18,18 @@ steps:
       - {id: open, kind: operation, where: {type: write, client: A, value: plum, acks: 1}}
       - {id: newer, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}, after: open}
     near:
-      - {id: other-fruit, kind: operation, where: {type: write, client: A, value: {not: plum}}, until: open}
-      - {id: ben-writes, kind: operation, where: {type: write, client: B}, at_least: 2, until: newer}
-      - {id: ada-reads, kind: operation, where: {type: read, client: A}, until: newer}
-      - {id: too-early, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, until: newer}
+      - {id: other-fruit, kind: operation, where: {type: write, client: A, value: {not: plum}}, until: open,
+         example: [{command: {type: write, client: A, key: x, value: fig}}]}
+      - {id: ben-writes, kind: operation, where: {type: write, client: B}, at_least: 2, until: newer,
+         example: [{command: {type: write, client: B, key: x, value: plum}}]}
+      - {id: ada-reads, kind: operation, where: {type: read, client: A}, until: newer,
+         example: [{command: {type: read, client: A, key: x}}]}
+      - {id: too-early, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, until: newer,
+         example: [{command: {type: read, client: B, key: x}}]}
     script:
-      - {at_ms: 4, command: {type: write, client: A, key: x, value: plum}}
-      - {at_ms: 7, command: {type: read, client: B, key: x}}
-    lasts_ms: 10
+      - {at_ms: 0, task: open, command: {type: write, client: A, key: x, value: plum}}
+      - {at_ms: 3, task: newer, command: {type: read, client: B, key: x}}
+    lasts_ms: 6
 
   - id: fuse
     kind: do
@@ -36,11 +40,13 @@ steps:
     proofs:
       - {id: others-up, kind: node, where: {id: [n1, n3], status: up}, together: true, at_least: 2, after: down}
     near:
-      - {id: wrong-node, kind: node, where: {id: [n1, n3], status: down}, together: true, after: newer, until: asked}
-      - {id: still-up, kind: operation, where: {type: read, client: B, outcome: ok}, after: newer, until: down}
+      - {id: wrong-node, kind: node, where: {id: [n1, n3], status: down}, together: true, after: newer, until: asked,
+         example: [{command: {type: crash, node: n1}}]}
+      - {id: still-up, kind: operation, where: {type: read, client: B, outcome: ok}, after: newer, until: down,
+         example: [{command: {type: read, client: B, key: x}}]}
     script:
-      - {at_ms: 0, command: {type: crash, node: n2}}
-      - {at_ms: 1, command: {type: read, client: B, key: x}}
+      - {at_ms: 0, task: down, command: {type: crash, node: n2}}
+      - {at_ms: 1, task: asked, command: {type: read, client: B, key: x}}
     lasts_ms: 1
     stops: true
 
@@ -53,8 +59,7 @@ steps:
 
   - id: count
     kind: number
-    view: spacetime
-    select: open  # the cause: one acknowledgment of two
+    select: older
     controls: [verdict]
     proofs:
       - {id: older, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, after: down}
@@ -72,43 +77,47 @@ steps:
       - {id: down-again, kind: node, where: {id: n2, status: down}, after: careful}
       - {id: still, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}, after: down-again}
     near:
-      - {id: background, kind: cluster, where: {read_repair: async}, together: true, until: cure}
-      - {id: not-back, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, after: cure, until: careful}
+      - {id: background, kind: cluster, where: {read_repair: async}, together: true, until: cure,
+         example: [{command: {type: configure, read_repair: async}}]}
+      - {id: not-back, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, after: cure, until: careful,
+         example: [{command: {type: configure, read_repair: blocking}}, {at_ms: 1, command: {type: read, client: B, key: x}}]}
     script:
-      - {at_ms: 0, command: {type: configure, read_repair: blocking}}
-      - {at_ms: 1, command: {type: restart, node: n2}}
-      - {at_ms: 2, command: {type: read, client: B, key: x}}
-      - {at_ms: 8, command: {type: crash, node: n2}}
-      - {at_ms: 9, command: {type: read, client: B, key: x}}
+      - {at_ms: 0, task: cure, command: {type: configure, read_repair: blocking}}
+      - {at_ms: 1, task: back, command: {type: restart, node: n2}}
+      - {at_ms: 2, task: careful, command: {type: read, client: B, key: x}}
+      - {at_ms: 8, task: down-again, command: {type: crash, node: n2}}
+      - {at_ms: 9, task: still, command: {type: read, client: B, key: x}}
     lasts_ms: 13
 
   - id: price
     kind: number
     numbers:
-      - {id: copies-now, kind: operation, where: {type: write, client: A}, what: last, of: copies, is: 3}
+      - {id: copies-now, kind: operation, where: {type: write, client: A}, until: careful, what: last, of: copies, is: 2}
       - {id: careful-ms, kind: operation, where: {type: read, outcome: ok}, after: cure, what: max, of: took_ms, is: 4}
       - {id: careless-ms, kind: operation, where: {type: read, outcome: ok}, until: cure, what: last, of: took_ms, is: 2}
 
   - id: why
     kind: why
-    view: spacetime
-    select: older
 
   - id: puzzle
     kind: puzzle
     allowed:
-      - {type: write, client: A}
-      - {type: read, client: B}
-      - {type: freeze}
+      - {type: write, client: A, key: x, value: plum}
+      - {type: read, client: B, key: x}
+      - {type: freeze, node: [n1, n2, n3]}
     actions: 4
     tasks:
       - {id: seen, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}}
       - {id: won, kind: verdict, where: {code: new_old_inversion}}
     near:
-      - {id: pear-first, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, until: seen}
-      - {id: plum-twice, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}, after: seen}
-      - {id: wrong-freeze, kind: node, where: {id: [n1, n3], status: frozen}, together: true, until: won}
-      - {id: too-soon, kind: node, where: {id: n2, status: frozen}, until: seen}
+      - {id: pear-first, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, until: seen,
+         example: [{command: {type: read, client: B, key: x}}]}
+      - {id: plum-twice, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}, after: seen,
+         example: [{command: {type: write, client: A, key: x, value: plum}}, {at_ms: 3, command: {type: read, client: B, key: x}}, {at_ms: 6, command: {type: read, client: B, key: x}}]}
+      - {id: wrong-freeze, kind: node, where: {id: [n1, n3], status: frozen}, together: true, until: won,
+         example: [{command: {type: freeze, node: n1}}]}
+      - {id: too-soon, kind: node, where: {id: n2, status: frozen}, until: seen,
+         example: [{command: {type: freeze, node: n2}}]}
     script:
       - {at_ms: 4, command: {type: write, client: A, key: x, value: plum}}
       - {at_ms: 7, command: {type: read, client: B, key: x}}

@@ -7,68 +7,142 @@ steps:
   - id: claim
     kind: claim
 
-  - id: guess
-    kind: predict
-    choices: [last, both, differ]
-    right: differ
-    proof: looked
-
   - id: once
     kind: do
     controls: [clients]
     tasks:
-      - {id: a-writes, kind: operation, where: {type: write, client: A, outcome: ok}}
-      - {id: b-writes, kind: operation, where: {type: write, client: B, outcome: ok}}
-      - {id: looked, kind: operation, where: {type: read, outcome: ok}, after: all-told}
+      - {id: both, kind: operation, where: {type: write, client: B, value: pear, outcome: ok}, after: plums}
+      - {id: looked, kind: operation, where: {type: read, client: A, outcome: ok, value: pear}, after: both}
     proofs:
-      - {id: all-told, kind: operation, where: {type: write, outcome: ok}, at_least: 2}
+      - {id: plums, kind: operation, where: {type: write, client: A, value: plum}}
+    near:
+      - {id: too-early, kind: operation, where: {type: read}, until: both,
+         example: [{command: {type: read, client: A, key: x}}]}
+      - {id: other-cake, kind: operation, where: {type: write, client: A, value: {not: plum}}, until: looked,
+         example: [{command: {type: write, client: A, key: x, value: fig}}]}
+      - {id: ben-first, kind: record, where: {node: n1, value: plum, version.counter: {min: 2}}, together: true, until: looked,
+         example: [{command: {type: write, client: B, key: x, value: pear}}, {at_ms: 7, command: {type: write, client: A, key: x, value: plum}}]}
     script:
-      - {at_ms: 0, command: {type: write, client: A, key: x, value: milk}}
-      - {at_ms: 0.5, command: {type: write, client: B, key: x, value: bread}}
-      - {at_ms: 9, command: {type: read, client: B, key: x}}
-    lasts_ms: 14
+      - {at_ms: 0, task: both, command: {type: write, client: A, key: x, value: plum, via: n1}}
+      - {at_ms: 0, task: both, command: {type: write, client: B, key: x, value: pear, via: n1}}
+      - {at_ms: 5, task: looked, command: {type: read, client: A, key: x}}
+    lasts_ms: 8
+
+  - id: answers
+    kind: number
+    select: looked
+    numbers:
+      - {id: last, kind: operation, where: {type: read, client: A, outcome: ok}, until: looked, what: last, of: value, is: pear}
+      - {id: values, kind: operation, where: {type: read, client: A, outcome: ok}, until: looked, what: last, of: siblings.count, is: 0, beside: 2}
+
+  - id: fuse
+    kind: do
+    controls: [nodes]
+    tasks:
+      - {id: down, kind: node, where: {id: n1, status: down}, together: true, after: looked}
+      - {id: asked, kind: operation, where: {type: write, client: A, value: plum, outcome: pending}, after: down}
+    near:
+      - {id: wrong-node, kind: node, where: {id: [n2, n3], status: down}, together: true, until: asked,
+         example: [{command: {type: crash, node: n2}}]}
+      - {id: still-up, kind: operation, where: {type: write}, after: looked, until: down,
+         example: [{command: {type: write, client: A, key: x, value: plum}}]}
+      - {id: not-plum, kind: operation, where: {type: write, value: {not: plum}}, after: down, until: asked,
+         example: [{command: {type: crash, node: n1}}, {at_ms: 1, command: {type: write, client: A, key: x, value: pear}}]}
+    script:
+      - {at_ms: 0, task: down, command: {type: crash, node: n1}}
+      - {at_ms: 1, task: asked, command: {type: write, client: A, key: x, value: plum}}
+    lasts_ms: 1.1
+    stops: true
+
+  - id: guess
+    kind: predict
+    choices: [both, leader, leaderless]
+    right: leaderless
+    proof: refused
+    lasts_ms: 5
 
   - id: count
     kind: number
+    select: refused
+    proofs:
+      - {id: refused, kind: operation, where: {type: write, client: A, value: plum, outcome: fail}, after: down}
     numbers:
-      - {id: values, kind: operation, where: {type: read, outcome: ok}, after: all-told, until: leader-down, what: last, of: siblings.count, is: 0, beside: 2}
-      - {id: write-ms, kind: operation, where: {type: write, outcome: ok}, until: leader-down, what: mean, of: took_ms, is: 5, beside: 2}
+      - {id: fails, kind: operation, where: {type: write, outcome: fail}, after: down, what: count, is: 1, beside: 0}
+      - {id: oks, kind: operation, where: {type: write, outcome: ok}, after: down, what: count, is: 0, beside: 1}
+      - {id: copies, kind: operation, where: {type: write, value: plum}, after: down, until: refused, what: last, of: copies, is: 0, beside: 2}
 
   - id: change
     kind: change
-    controls: [nodes]
     tasks:
-      - {id: leader-down, kind: node, where: {id: n1, status: down}, after: looked}
-      - {id: refused, kind: operation, where: {type: write, outcome: fail}, after: leader-down}
+      - {id: crowned, kind: node, where: {id: n2, role: leader}, after: refused}
+      - {id: saved, kind: operation, where: {type: write, client: A, value: plum, outcome: ok}, after: refused}
+      - {id: checked, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}, after: saved}
+    near:
+      - {id: no-leader, kind: operation, where: {type: write, code: no_leader}, after: refused, until: saved,
+         example: [{command: {type: write, client: A, key: x, value: plum}}]}
+      - {id: other-leader, kind: node, where: {id: n3, role: leader}, together: true, until: crowned,
+         example: [{command: {type: promote, node: n3}}]}
+      - {id: not-yet, kind: operation, where: {type: read, client: B}, after: refused, until: saved,
+         example: [{command: {type: read, client: B, key: x}}]}
     script:
-      - {at_ms: 0, command: {type: crash, node: n1}}
-      - {at_ms: 1, command: {type: write, client: A, key: x, value: rice}}
-    lasts_ms: 8
+      - {at_ms: 0, task: crowned, command: {type: promote, node: n2}}
+      - {at_ms: 3, task: saved, command: {type: write, client: A, key: x, value: plum, via: n2}}
+      - {at_ms: 8, task: checked, command: {type: read, client: B, key: x, via: n2}}
+    lasts_ms: 11
 
-  - id: stopped
+  - id: price
     kind: number
+    select: checked
     numbers:
-      - {id: failed, kind: operation, where: {type: write, outcome: fail}, after: leader-down, what: count, is: 1, beside: 0}
-      - {id: went-on, kind: operation, where: {type: write, outcome: ok}, after: leader-down, what: count, is: 0, beside: 1}
+      - {id: cake, kind: operation, where: {type: read, client: B, outcome: ok, siblings.count: 0}, after: down, what: last, of: value, is: plum, beside: plum}
 
   - id: why
     kind: why
 
-  - id: balance
-    kind: keep
-    choices: [leader, leaderless]
-    right: leader
-
-  - id: likes
-    kind: keep
-    choices: [order, merge]
-    right: merge
-
-  - id: basket
-    kind: keep
-    choices: [leader, newest, both]
-    right: both
+  - id: puzzle
+    kind: puzzle
+    scenario:
+      nodes: 3
+      clients: [A, B]
+      settings: {w: 1, r: 1, latency: EVEN, versions: counter}
+      prepared:
+        - {type: write, client: A, key: x, value: pear}
+        - {type: crash, node: n1}
+    allowed:
+      - {type: configure, w: [2, 3]}
+      - {type: configure, r: [2, 3]}
+      - {type: configure, read_repair: [async, blocking]}
+      - {type: write, client: A, key: x, value: plum}
+      - {type: read, client: B, key: x}
+    actions: 5
+    tasks:
+      - {id: safe, kind: cluster, where: {w: 2, r: 2, read_repair: blocking}}
+      - {id: promised, kind: operation, where: {type: write, value: plum, outcome: ok, needed: 2, copies: 2}}
+      - {id: won, kind: operation, where: {type: read, client: B, outcome: ok, value: plum}, after: safe}
+    near:
+      - {id: all-write, kind: cluster, where: {w: 3}, together: true,
+         example: [{command: {type: configure, w: 3}}]}
+      - {id: all-read, kind: cluster, where: {r: 3}, together: true,
+         example: [{command: {type: configure, r: 3}}]}
+      - {id: background, kind: cluster, where: {read_repair: async}, together: true,
+         example: [{command: {type: configure, read_repair: async}}]}
+      - {id: one-copy, kind: operation, where: {type: write, value: plum, needed: 1},
+         example: [{command: {type: write, client: A, key: x, value: plum}}]}
+      - {id: unsafe, kind: operation, where: {type: read, outcome: ok, value: plum},
+         example: [{command: {type: configure, w: 2}}, {at_ms: 1, command: {type: write, client: A, key: x, value: plum}}, {at_ms: 4, command: {type: read, client: B, key: x}}]}
+      - {id: pear-again, kind: operation, where: {type: read, outcome: ok, value: pear},
+         example: [{command: {type: read, client: B, key: x}}]}
+    script:
+      - {at_ms: 0, command: {type: configure, w: 2}}
+      - {at_ms: 1, command: {type: configure, r: 2}}
+      - {at_ms: 2, command: {type: configure, read_repair: blocking}}
+      - {at_ms: 3, command: {type: write, client: A, key: x, value: plum}}
+      - {at_ms: 6, command: {type: read, client: B, key: x}}
+    lasts_ms: 9
 
 stated:
-  two: [w, beside.values]
+  "1": [puzzle.w, puzzle.r]
+  "3": puzzle.nodes
+  two: [w, beside.values, puzzle.w]
   three: nodes
+  five: actions

@@ -19,10 +19,13 @@ steps:
     tasks:                    # each gets a checkmark when the learner has done it
       - {id: down, kind: node, where: {status: down}}
       - {id: written, kind: operation, where: {type: write, outcome: ok}, after: down}
-    script:                   # what "Show me" does
-      - {at_ms: 0, command: {type: crash, node: n1}}
-      - {at_ms: 1, command: {type: write, client: A, key: x, value: apple}}
+    script:                   # what the tasks' buttons and "Show me" do
+      - {at_ms: 0, task: down, command: {type: crash, node: n1}}
+      - {at_ms: 1, task: written, command: {type: write, client: A, key: x, value: apple}}
     lasts_ms: 5
+    near:                     # typical mistakes, each with an example
+      - {id: early, kind: operation, where: {type: write}, until: down,
+         example: [{command: {type: write, client: A, key: x, value: apple}}]}
 
   - id: count
     kind: number
@@ -35,18 +38,27 @@ steps:
       - {id: two-down, kind: node, where: {status: down}, together: true, at_least: 2}
       - {id: failed, kind: operation, where: {type: write, outcome: fail}}
     script:
-      - {at_ms: 0, command: {type: crash, node: n2}}
-      - {at_ms: 1, command: {type: write, client: A, key: x, value: pear}}
+      - {at_ms: 0, task: two-down, command: {type: crash, node: n2}}
+      - {at_ms: 1, task: failed, command: {type: write, client: A, key: x, value: pear}}
     lasts_ms: 5
 
   - id: why
     kind: why
     select: failed            # show the details of what met this goal
 
-  - id: keep
-    kind: keep
-    choices: [all, some]
-    right: some
+  - id: puzzle                # starts with a new cluster
+    kind: puzzle
+    allowed:
+      - {type: crash, node: [n1, n2, n3]}
+      - {type: read, client: A, key: x}
+    actions: 3
+    tasks:
+      - {id: no-read, kind: operation, where: {type: read, outcome: fail}}
+    script:                   # a solution
+      - {at_ms: 0, command: {type: crash, node: n2}}
+      - {at_ms: 1, command: {type: crash, node: n3}}
+      - {at_ms: 2, command: {type: read, client: A, key: x}}
+    lasts_ms: 6
 
 # The source of each number in the text, in words or digits: "three" is the number of nodes.
 stated: {three: nodes}

@@ -10,6 +10,7 @@ from engine.commands import (
     Command,
     Configure,
     Crash,
+    Freeze,
     Gossip,
     Heal,
     Promote,
@@ -28,7 +29,7 @@ WATCH = """() => {
   const taken = (window.taken = { count: 0, refused: "" });
   connection.ask = async (event, request, expected) => {
     const answer = await ask(event, request, expected);
-    if (event === "command" && request.command.type !== "set_speed") {
+    if (event === "command" && !["set_speed", "run", "pause", "step"].includes(request.command.type)) {
       if (answer && !("error" in answer)) taken.count += 1;
       else taken.refused += ` ${JSON.stringify(request.command)}: ${JSON.stringify(answer)}`;
     }
@@ -186,15 +187,17 @@ class Gestures:
         self.instead: dict[str, str] = {}
         page.evaluate(WATCH)
 
-    def give(self, command: Command) -> None:
-        """Give the command and wait until the server has accepted it."""
+    def give(self, command: Command, button: Locator | None = None) -> None:
+        """Give the command, with a button if it has its own, and wait until the server has accepted it."""
         before, operations = self.page.evaluate("[taken.count, quorumscope.run.timeline.invoked.length]")
         match command:
+            case _ if button is not None:
+                self.hands.press(button)
             case Write() | Read():
                 self._ask(command)
             case Crash(node, disk):
                 self._act("node", node, "crash" if disk == "kept" else "crash_lost")
-            case Restart(node) | Wipe(node) | Promote(node):
+            case Restart(node) | Wipe(node) | Freeze(node) | Promote(node):
                 self._act("node", node, type(command).__name__.lower())
             case Skew(actor, skew_us):
                 self._skew(actor, skew_us / 1000)

@@ -1,4 +1,4 @@
-"""A learner who takes a lesson step by step and performs its scripts by hand."""
+"""A learner who takes a lesson step by step, with its buttons or by hand."""
 
 import json
 import re
@@ -7,14 +7,12 @@ from typing import Any
 
 from playwright.sync_api import BrowserContext, Locator, Page, expect
 
+from engine.commands import Heal, Workload
 from tests.browser.conftest import address_of, watch
 from tests.browser.gestures import Gestures, Keys, Mouse
 from tests.server import Server
-from webapp.lessons.experiment import UNSURE, LessonStep
+from webapp.lessons.experiment import Cue, LessonStep
 from webapp.lessons.lesson import Lesson, shown
-
-# How long a slow learner needs for a gesture, at the lesson's own speed.
-GESTURE_S = 2.0
 
 # Let virtual time pass. In between, the room is paused, so it doesn't matter how long a gesture takes.
 PASS = f"""async (ms) => {{
@@ -22,14 +20,25 @@ PASS = f"""async (ms) => {{
   await pass(quorumscope, ms);
 }}"""
 
-# The goals that aren't met yet.
-UNMET = "goals => goals.filter((goal) => quorumscope.run.timeline.at('goal', goal, Infinity)?.done_us == null)"
+# What the learner can do next, once there is something.
+OFFER = """() => {
+  const button = document.getElementById("lesson-do");
+  if (!document.querySelector(".step:not([hidden]) .task:not(.met)")) return "continue";
+  return !button.hidden && button.ariaDisabled === "false" && "press";
+}"""
+
+# Whether an element is on the screen, and nothing covers it.
+IN_SIGHT = """(selector) => {
+  const element = document.querySelector(selector);
+  const { left, width, top, bottom } = element.getBoundingClientRect();
+  return [top + 4, bottom - 4].every((y) => element.contains(document.elementFromPoint(left + width / 2, y)));
+}"""
 
 # Each number on the page: its ID, its cluster, the text, and the run's value.
 NUMBERS = """() => {
   const { run } = window.quorumscope;
   return [...document.querySelectorAll(".step:not([hidden]) [data-number]")]
-    .filter((output) => output.checkVisibility())
+    .filter((output) => output.checkVisibility() && !(output.closest("td") && output.textContent === "–"))
     .map((output) => {
       const { number, side } = output.dataset;
       const timeline = side === "beside" ? run.twin : run.timeline;
@@ -92,9 +101,7 @@ class Learner:
 
     def ready(self) -> None:
         ready(self.page)
-        self.began = self.room
         self.gestures = Gestures(self.page, self.hands)
-        self.wait(0)
 
     # State
 
@@ -118,41 +125,35 @@ class Learner:
 
     @property
     def room(self) -> str:
-        """The page's room. ``began`` is the room that this learner started last."""
         return self.page.evaluate("quorumscope.joined.room")
 
     def task(self, name: str) -> Locator:
         return self.section.locator(f"[data-task={name}]")
 
-    def ticked(self) -> list[str]:
-        return self.section.locator(".met").evaluate_all("tasks => tasks.map((task) => task.dataset.task)")
-
     # Steps
 
     def go_on(self) -> None:
-        room, left = self.room, self.step
+        room = self.room
+        self._set_speed(5)
         self.hands.press(self.next)
         self.place += 1
         if self.step.kind == "puzzle":
-            self._arrive_after(room)
-        elif left.kind == "predict" and left.lasts_ms:
-            self.wait(left.lasts_ms)
+            self.arrive_after(room)
 
-    def check_place(self, *, is_new: bool = True) -> None:
-        """Check that only this step is shown, with its content. If ``is_new``, the focus is at its start."""
+    def check_place(self) -> None:
+        """Check that only this step is shown, with its controls, and that the focus is at its start."""
         expect(self.page.locator(".step:visible")).to_have_attribute("data-step", self.step.id)
         expect(self.page.locator("#lesson-count")).to_have_text(f"{self.place + 1} of {len(self.steps)}")
         assert address_of(self.page).endswith(f"/lessons/{self.lesson.slug}#{self.step.id}")
-        if self.place and is_new:
+        if self.place:
             expect(self.section.locator("h2")).to_be_focused()
         names = {name for step in self.steps[: self.place + 1] for name in step.controls}
-        # The room is paused, so the page shows how to continue.
-        names |= {"time"} | {"settings" for name in names if name.startswith("settings:")}
+        names |= {"settings" for name in names if name.startswith("settings:")}
         for of, is_in, is_visible in self.page.evaluate(CONTROLS):
             wanted = bool(names.intersection(of))
             assert is_in == wanted, f"{self.step.id}: {of} is {'' if is_in else 'not '}on the page"
             assert is_in or not is_visible, f"{self.step.id}: {of} is to be seen"
-        for name in names - {"nodes", "inspector"}:
+        for name in names - {"nodes", "inspector"} if self.step.kind != "puzzle" else ():
             if setting := re.fullmatch("settings:(.+)", name):
                 expect(self.page.locator(f"#setting-{setting[1]}")).to_be_visible()
             else:
@@ -170,9 +171,11 @@ class Learner:
     def check_said(self) -> None:
         """Check that only the feedback for this learner's choice is shown."""
         for said in self.section.locator("[data-said]").all():
-            step, _, choice = (said.get_attribute("data-said") or "").partition(":")
-            assert choice in (*next(one for one in self.steps if one.id == step).choices, UNSURE)
-            expect(said).to_be_visible(visible=self.answers.get(step) == choice)
+            answers = [one.split(":") for one in (said.get_attribute("data-said") or "").split()]
+            expect(said).to_be_visible(visible=any(self.answers.get(step) == choice for step, choice in answers))
+
+    def check_in_sight(self, selector: str) -> None:
+        self.page.wait_for_function(IN_SIGHT, arg=selector)
 
     def check_evidence(self) -> None:
         """Check that the page shows details of what met the step's goal."""
@@ -193,43 +196,53 @@ class Learner:
         """Let virtual time pass, and pause the room."""
         self.page.evaluate(PASS, ms)
 
-    def do(self, *, at_leisure: bool = False, part: slice = slice(None)) -> list[str]:
-        """Perform the step's script by hand. Return the open tasks.
+    def _set_speed(self, times: float) -> None:
+        speed = min((self.step.speed or self.lesson.experiment.speed) * times, 0.1)
+        self.page.evaluate("speed => quorumscope.connection.command({ type: 'set_speed', speed })", speed)
 
-        Args:
-            at_leisure: Spend as much time on each gesture as a beginner does.
-            part: The part of the script to perform.
-        """
-        step = self.step
-        cues = step.script[part]
-        after = step.script[part.stop :] if part.stop is not None else ()
-        busy_ms = GESTURE_S * 1000 * self.lesson.experiment.speed if at_leisure else 0.0
-        ends_ms = [*(cue.at_ms for cue in cues[1:]), after[0].at_ms if after else step.lasts_ms]
-        for cue, ends_at_ms in zip(cues, ends_ms, strict=False):
-            self.gestures.give(cue.command)
-            if (ms := max(busy_ms, ends_at_ms - cue.at_ms)) > 0:
-                self.wait(ms)
-        tasks = [task.id for task in step.tasks]
-        if not after and self.page.evaluate(UNMET, tasks):
-            # Slow gestures can have later results.
-            self.wait(max(20.0, step.lasts_ms))
-        return self.page.evaluate(UNMET, tasks)
-
-    def crash(self, *nodes: str) -> None:
-        """Crash nodes with the keyboard."""
-        down = self.down()
-        for node in nodes:
-            if node not in down:
-                self.page.locator(f"#stage g.node[data-node={node}]").focus()
-                self.page.keyboard.press("c")
-        self.page.wait_for_function(
-            "nodes => nodes.every((node) => quorumscope.run.timeline.at('node', node, Infinity).status === 'down')",
-            arg=nodes,
+    def _run(self) -> None:
+        """Let time run. If it has to stop at the right moment, that's at the lesson's own speed."""
+        self._set_speed(1 if self.step.stops else 5)
+        self.page.evaluate(
+            "quorumscope.connection.ask('command', { command: { type: 'run' } }, new Set(['already_running']))"
         )
 
-    def down(self) -> list[str]:
-        nodes: list[tuple[str, dict]] = self.page.evaluate("quorumscope.run.timeline.all('node', Infinity)")
-        return [name for name, state in nodes if state["status"] == "down"]
+    def do(self) -> None:
+        """Press the button of each task, which must be in sight, like the picture. Or solve the puzzle."""
+        if self.step.kind == "puzzle":
+            self.perform(self.step.script)
+        else:
+            self._set_speed(1 if self.step.stops else 5)
+            for _ in self.step.script:
+                self.page.wait_for_function(OFFER)
+                if self.page.evaluate(OFFER) == "continue":
+                    break
+                self.check_in_sight("#lesson-do")
+                expect(self.page.locator(".world")).to_be_in_viewport(ratio=0.95)
+                expect(self.section.locator(".near:visible")).to_have_count(0)
+                self.hands.press(self.page.locator("#lesson-do"))
+        self.check_done()
+
+    def perform(self, script: tuple[Cue, ...]) -> None:
+        """Give commands with the picture and the usual controls, or the puzzle's. Then let time run."""
+        now_ms = 0.0
+        self._set_speed(0.5)
+        for cue in script:
+            self.wait(cue.at_ms - now_ms)
+            now_ms = cue.at_ms
+            if self.step.kind == "puzzle":
+                place = [command for row in self.step.options for command in row].index(cue.command)
+                self.gestures.give(cue.command, self.section.locator(".options button").nth(place))
+            elif self._is_offered(cue):
+                self.gestures.give(cue.command, self.page.locator("#lesson-do"))
+            else:
+                self.gestures.give(cue.command)
+        self._run()
+
+    def _is_offered(self, cue: Cue) -> bool:
+        """Return True if only the task's button can give this command."""
+        is_asked = any(cue.command == one.command for one in self.step.script)
+        return is_asked and (isinstance(cue.command, Workload | Heal) or getattr(cue.command, "via", None) is not None)
 
     def start_over(self) -> None:
         """Restart the step in a new room."""
@@ -238,22 +251,20 @@ class Learner:
     def show_me(self) -> None:
         """Open a new room in which the engine performs the step."""
         self._begin("#lesson-show")
-        self.wait(2 * self.step.lasts_ms)
+        self._set_speed(1 if self.step.stops else 5)
         self.check_done()
 
     def _begin(self, button: str) -> None:
         room = self.room
         self.hands.press(self.page.locator(button))
-        self._arrive_after(room)
+        self.arrive_after(room)
 
-    def _arrive_after(self, room: str) -> None:
-        """Wait for another room, and pause it."""
+    def arrive_after(self, room: str) -> None:
+        """Wait for another room."""
         self.page.wait_for_function(
             "room => quorumscope.joined.room !== room && quorumscope.run.room === quorumscope.joined.room", arg=room
         )
-        self.began = self.room
-        assert self.page.evaluate("quorumscope.playhead.isMoving"), "the clock of a new room isn't running"
-        self.wait(0)
+        painted(self.page)
         self.gestures.instead.clear()
 
     def check_done(self) -> None:
@@ -266,8 +277,8 @@ class Learner:
         expect(self.next).to_have_class(re.compile(r"\bprimary\b"))
         expect(self.next).to_have_text("Next")
 
-    def check_numbers(self, *, exactly: bool) -> None:
-        """Check that every number matches the run, and with ``exactly``, the number in the lesson."""
+    def check_numbers(self) -> None:
+        """Check that every number matches the run, and what the lesson expects."""
         self.page.wait_for_function(
             f"""() => ({NUMBERS})().every(([, , text, value]) =>
               value !== null && (text === value || Math.abs(Number(text) - value) <= 0.005 * Math.abs(value)))"""
@@ -276,5 +287,5 @@ class Learner:
         numbers |= {(number.id, True): number.expected_beside for number in self.step.numbers}
         for name, beside, text, _ in self.page.evaluate(NUMBERS):
             where = f"{self.lesson.slug}/{self.step.id}: {'beside.' if beside else ''}{name}"
-            if exactly and (expected := numbers.get((name, beside))) is not None:
+            if (expected := numbers.get((name, beside))) is not None:
                 assert text == shown(expected), f"{where} is {text}, and {shown(expected)} is said"

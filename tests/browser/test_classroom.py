@@ -30,7 +30,6 @@ class Teacher(Learner):
         self.steps, self.place, self.answers = LESSON.experiment.steps, 0, {}
         ready(page)
         self.gestures = Gestures(page, hands)
-        self.wait(0)
 
 
 class Story:
@@ -163,7 +162,7 @@ def test_a_class_answers_a_question_of_a_lesson(server: Server, open_page: Open)
     teacher.click("#class-take-lesson")
     teacher.click(f"#take-lesson-list [data-slug={LESSON.slug}]")
     teacher.wait_for_url(f"**/lesson/{LESSON.slug}*")
-    teacher.click("#lesson-next")
+    teacher.click("[data-dot=guess][href]")
     choice(student, "new").check()
     expect(teacher.locator("#poll-asking")).to_contain_text("1 of 1 answered")
     teacher.click("#class-shows [data-board=stage]")
@@ -215,6 +214,14 @@ def test_a_class_takes_a_whole_lesson(
         page.wait_for_function("() => quorumscope.selection.is('node', 'n3')")
     teacher.evaluate("quorumscope.selection.clear()")
 
+    # Do: the teacher runs the experiment, and every page shows the result.
+    for step in ("write", "read"):
+        lead.go_on()
+        story.at(step)
+        lead.do()
+    for page in story.pages:
+        expect(page.locator("[data-step=read] [data-task].met")).to_have_count(3)
+
     # Predict: students answer alone and don't see the counts.
     lead.go_on()
     story.at("guess")
@@ -232,21 +239,11 @@ def test_a_class_takes_a_whole_lesson(
     assert teacher.evaluate("quorumscope.classroom.seen.poll.counts") is None
     story.check(teacher, ben)
 
-    # Do: the teacher runs the experiment, and every page shows the result.
-    lead.go_on()
-    story.at("write")
-    assert anna.evaluate("quorumscope.classroom.seen.poll.phase") == "closed"
-    assert lead.do() == []
-    lead.go_on()
-    story.at("read")
-    assert lead.do() == []
-    for page in story.pages:
-        expect(page.locator("[data-step=read] [data-task].met")).to_have_count(3)
-
     # Reveal: the counts appear next to the run.
     lead.go_on()
     story.at("count")
-    expect(anna.locator("[data-number=copies]")).to_have_text("3")
+    assert anna.evaluate("quorumscope.classroom.seen.poll.phase") == "closed"
+    expect(anna.locator("[data-number=replies]")).to_have_text("3")
     story.press(teacher, "#poll-reveal")
     right = LESSON.experiment.steps[STEPS.index("guess")].right
     for page in (teacher, *story.pages, story.board):
@@ -323,7 +320,7 @@ def test_a_class_takes_a_whole_lesson(
     expect(report).to_be_visible()
     for name in expected:
         expect(report.locator("#report-members")).to_contain_text(name)
-    expect(report.locator("#report-questions")).to_contain_text("Two nodes with the new value crash")
+    expect(report.locator("#report-questions")).to_contain_text("Which cake goes in the van?")
     story.check(teacher)
     with teacher.expect_download() as saved:
         story.press(teacher, "#report-csv")

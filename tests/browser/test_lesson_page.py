@@ -26,10 +26,8 @@ def test_a_lesson_on_a_phone(open_page: Open, server: Server) -> None:
     page.evaluate(
         "for (const other of document.querySelectorAll('#panel > :not(#lesson)')) other.style.display = 'none'"
     )
-    page.check(".step:not([hidden]) input[value=yes]")
     page.click("#lesson-next")
-    expect(page.locator(".step:visible")).to_have_attribute("data-step", "write")
+    expect(page.locator(".step:visible")).to_have_attribute("data-step", "guess")
     assert page.locator("#lesson").bounding_box()["y"] == starts, "short and long steps start at different places"
     page.go_back()
-    expect(page.locator("#step-guess-title")).to_be_focused()
-    expect(page.locator("input[value=yes]")).to_be_disabled()
+    expect(page.locator("#step-write-title")).to_be_focused()

@@ -1,179 +1,108 @@
-"""Take every lesson by hand, as intended and otherwise."""
+"""Take every lesson as intended and with each typical mistake, on a desktop and a phone: ``make test-lessons``."""
 
-import re
+import os
 from collections.abc import Callable
+from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, BrowserContext, expect
 
-from engine.commands import Read, Write
 from tests.browser.axe import check_accessible
-from tests.browser.conftest import DESKTOP, settled
+from tests.browser.conftest import DESKTOP, in_scheme, settled
 from tests.browser.gestures import Keys, Mouse
 from tests.browser.learner import Learner
 from tests.server import Server
-from webapp.lessons.lesson import Lesson
 from webapp.lessons.library import built_in
 
 pytestmark = pytest.mark.browser
 
-PHONE = {"width": 390, "height": 844}
+SCREENS = {"desktop": DESKTOP, "phone": {"width": 390, "height": 844}}
 
 
-def lessons(sample: str) -> pytest.MarkDecorator:
-    """All lessons. Only the sample is part of a short test run, because tests/page takes every lesson, too."""
-    marks = {lesson.slug: () if lesson.slug == sample else pytest.mark.long for lesson in built_in()}
-    params = [pytest.param(lesson, id=lesson.slug, marks=marks[lesson.slug]) for lesson in built_in()]
-    return pytest.mark.parametrize("lesson", params)
-
-
-# The number of open tasks, and the label of the next button.
-LEFT = """[
-  document.querySelectorAll(".step:not([hidden]) .task:not(.met)").length,
-  document.getElementById("lesson-next").textContent,
-]"""
+def lessons(*sample: str) -> pytest.MarkDecorator:
+    """All lessons on all screens. Only the sample, a slug and a screen, is part of ``make test``."""
+    cases = [(lesson.slug, screen) for lesson in built_in() for screen in SCREENS]
+    params = [pytest.param(*case, marks=() if case == sample else pytest.mark.long) for case in cases]
+    return pytest.mark.parametrize(("slug", "screen"), params)
 
 
 @pytest.fixture
 def learn(browser: Browser, contexts: list[BrowserContext], server: Server) -> Callable[..., Learner]:
-    def learn(lesson: Lesson, hands: type, viewport: dict, scheme: str) -> Learner:
-        context = browser.new_context(viewport=viewport, color_scheme=scheme, reduced_motion="reduce")
-        contexts.append(context)
-        return Learner(context, server, lesson, hands)
+    def learn(slug: str, screen: str, hands: type) -> Learner:
+        contexts.append(browser.new_context(viewport=SCREENS[screen], reduced_motion="reduce"))
+        return Learner(contexts[-1], server, built_in().get(slug), hands)
 
     return learn
 
 
-def is_exact(lesson: Lesson) -> bool:
-    """Return True if slightly later commands give the same numbers."""
-    return lesson.experiment.scenario.settings.latency == "EVEN"
-
-
-def check_fits(learner: Learner) -> None:
-    page = learner.page
-    assert page.evaluate("document.documentElement.scrollWidth") <= page.viewport_size["width"]
-
-
-@pytest.mark.long
-@lessons("five-masters")
-def test_with_the_mouse_as_intended(learn: Callable[..., Learner], server: Server, lesson: Lesson) -> None:
-    learner = learn(lesson, Mouse, DESKTOP, "light")
-    page = learner.page
-    looked: set[str] = set()
+@lessons()
+def test_as_intended(learn: Callable[..., Learner], server: Server, slug: str, screen: str) -> None:
+    learner = learn(slug, screen, Mouse)
+    page, room = learner.page, learner.room
+    result = next(step for step in learner.steps if learner.lesson.prose.sections[step.id].xpath("p[@data-said]"))
     for step in learner.steps:
-        learner.check_place()
-        check_fits(learner)
-        match step.kind:
-            case "predict":
-                expect(learner.next).to_be_disabled()
-                learner.choose(step.right)
-            case "do" | "change":
-                left, says = page.evaluate(LEFT)
-                assert says == ("Skip" if left else "Next")
-                assert learner.do() == []
-                learner.check_done()
-            case "number":
-                learner.check_numbers(exactly=is_exact(lesson))
-            case "why":
-                learner.check_evidence()
-            case "keep":
-                learner.choose(step.right)
-                expect(learner.section.locator(".judged")).to_contain_text("✓")
-            case "puzzle":
-                assert learner.do() == []
-                learner.check_done()
-        learner.check_said()
-        if step.kind in ("do", "why") and step.kind not in looked:
-            looked.add(step.kind)
+        check_step(learner)
+        if step.kind == "predict":
+            expect(learner.next).to_be_disabled()
+            learner.choose(step.right)
+            photograph(learner, f"question-{screen}")
+        elif step.tasks:
+            learner.do()
+        learner.check_numbers()
+        if step is result:
+            photograph(learner, f"result-{screen}")
+        if step is result or step.kind == "puzzle":
             settled(page)
             check_accessible(page)
-        if step is not learner.steps[-1]:
-            assert learner.room == learner.began, "there is another room, though all was done"
+        if step.kind != "puzzle":
+            assert learner.room == room, "there is another room, though everything was done"
             learner.go_on()
-    expect(page.locator("#lesson-on")).to_be_visible()
+    learner.check_in_sight("#lesson-on")
     page.goto(f"{server.address}lessons")
-    expect(page.locator(f"[data-lesson={lesson.slug}] .lesson-state")).to_have_attribute("data-state", "done")
+    expect(page.locator(f"[data-lesson={slug}] .lesson-state")).to_have_attribute("data-state", "done")
 
 
-@lessons("sleeping-node")
-def test_with_the_keyboard_on_a_phone_and_not_as_intended(learn: Callable[..., Learner], lesson: Lesson) -> None:
-    learner = learn(lesson, Keys, PHONE, "dark")
-    page = learner.page
-    tasks = [step for step in learner.steps if step.kind in ("do", "change")]
+@lessons("five-masters", "phone")
+def test_with_typical_mistakes(learn: Callable[..., Learner], slug: str, screen: str) -> None:
+    learner = learn(slug, screen, Keys if screen == "desktop" else Mouse)
     for step in learner.steps:
-        learner.check_place()
-        check_fits(learner)
-        match step.kind:
-            case "predict":
-                learner.hands.tab_to(learner.section.get_by_role("radio").first)
-                learner.choose(learner.wrong())
-                learner.hands.tab_to(learner.next)
-            case "do" | "change" if step is tasks[0]:
-                ask_for_help(learner)
-                at_another_time(learner)
-            case "do" | "change" if step is tasks[1]:
-                learner.crash(*(f"n{number + 1}" for number in range(learner.lesson.experiment.scenario.nodes)))
-                learner.show_me()
-                settled(page)
-                check_accessible(page)
-            case "do" | "change":
-                assert learner.do(at_leisure=True) == []
-                learner.check_done()
-            case "number":
-                learner.check_numbers(exactly=False)
-            case "why":
-                learner.check_evidence()
-            case "keep":
-                learner.choose(learner.wrong())
-                expect(learner.section.locator(".judged")).to_contain_text("✗")
-                learner.check_said()
-                learner.choose(step.right)
-                expect(learner.section.locator(".judged")).to_contain_text("✓")
-            case "puzzle":
-                learner.show_me()
-        learner.check_said()
-        if step is not learner.steps[-1]:
+        check_step(learner)
+        if step is next(one for one in learner.steps if one.tasks):
+            settled(learner.page)
+            check_accessible(learner.page)
+        for near in step.near:
+            learner.perform(near.example)
+            expect(learner.section.locator(".near:visible")).to_have_attribute("data-near", near.id)
+            learner.check_in_sight(f"[data-near={near.id}]")
+            learner.start_over()
+        if step.kind == "predict":
+            learner.choose(learner.wrong())
+        elif step.kind == "puzzle":
+            learner.hands.press(learner.page.locator("#lesson-hint"))
+            learner.check_in_sight(".step[data-kind=puzzle] .hint")
+            settled(learner.page)
+            check_accessible(learner.page)
+            learner.show_me()
+        elif step.tasks:
+            learner.do()
+        learner.check_numbers()
+        if step.kind != "puzzle":
             learner.go_on()
-    expect(page.locator("#lesson-on")).to_be_visible()
     assert learner.known["finished"]
     assert learner.known["answers"] == learner.answers
 
 
-def ask_for_help(learner: Learner) -> None:
-    """Open a hint, do something else, and restart the step."""
-    page = learner.page
-    hints = learner.section.locator("[data-hint]")
-    expect(hints.first).to_be_hidden()
-    learner.hands.press(page.locator("#lesson-hint"))
-    expect(hints.first).to_be_visible()
-    room = learner.room
-    learner.crash("n1")
-    learner.start_over()
-    assert learner.room != room
-    expect(page.locator("#stage g.node[data-node=n1]")).not_to_have_class(re.compile(r"\bdown\b"))
-    expect(learner.section.locator(".met")).to_have_count(0)
+def check_step(learner: Learner) -> None:
+    learner.check_place()
+    learner.check_said()
+    if not learner.step.tasks:
+        learner.check_evidence()
+    assert learner.page.evaluate("document.documentElement.scrollWidth") <= learner.page.viewport_size["width"]
 
 
-def at_another_time(learner: Learner) -> None:
-    """Do the last task first, then all of them. Leave the page and return in between."""
-    step, page = learner.step, learner.page
-    last = step.script[-1]
-    if isinstance(last.command, Write | Read):
-        learner.gestures.give(last.command)
-        learner.wait(last.at_ms)
-    half = (len(step.script) + 1) // 2
-    learner.do(at_leisure=True, part=slice(half))
-    ticked, room, known = learner.ticked(), learner.room, learner.known
-    page.reload()
-    learner.ready()
-    learner.check_place(is_new=False)
-    for task in ticked:
-        expect(learner.task(task)).to_have_class(re.compile(r"\bmet\b"))
-    assert learner.room == room
-    # Time has passed, so more tasks may be done.
-    assert set(learner.known["done"]) >= set(known["done"])
-    assert learner.known | {"done": known["done"]} == known
-    expect(learner.section.locator("[data-hint]").first).to_be_visible()
-    if learner.do(at_leisure=True, part=slice(half, None)):
-        learner.show_me()
-    learner.check_done()
+def photograph(learner: Learner, name: str) -> None:
+    """Save screenshots in light and dark, if TEST_LESSON_PICTURES names a folder."""
+    if folder := os.environ.get("TEST_LESSON_PICTURES"):
+        for scheme in ("dark", "light"):
+            in_scheme(learner.page, scheme)
+            learner.page.screenshot(path=Path(folder) / f"{learner.lesson.number:02}-{name}-{scheme}.png")

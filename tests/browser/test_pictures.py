@@ -138,14 +138,10 @@ STATES: dict[str, tuple[str, list, float, State]] = {
 
 
 def shown(page: Page) -> None:
-    """The third step of a lesson, after “Show me”."""
+    """The second step of a lesson, after its first task."""
     page.click("#lesson-next")
-    page.locator(".choice", has_text="Yes.").click()
-    page.click("#lesson-next")
-    page.click("#lesson-show")
-    expect(page.locator("#lesson-said")).not_to_be_empty()
-    page.evaluate("window.quorumscope.actions.send({type: 'set_speed', speed: 0.02})")
-    expect(page.locator(".step:not([hidden]) .task.met")).to_have_count(3)
+    page.click("#lesson-do")
+    expect(page.locator("#lesson-do")).to_have_text("Crash n1 and n2")
     expect(page.locator("g.message")).to_have_count(0)
 
 

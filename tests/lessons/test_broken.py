@@ -75,6 +75,12 @@ def test_a_new_lesson_has_no_problems(tmp_path: Path) -> None:
         ("stated: {three: nodes}", "stated: {three: nodes, four: nodes}", "four"),
         ("controls: [clients, nodes]", "controls: [clients, knobs]", "unknown control knobs"),
         ("select: failed", "select: passed", "unknown goal passed"),
+        ("task: written", "task: wrote", "task must be one of down, written"),
+        ("[{command: {type: write, client: A, key: x, value: apple}}]", "[{command: {type: gossip}}]", "with nothing"),
+        ("until: down,", "until: written,", "the script looks like the mistake early"),
+        ("node: [n1, n2, n3]", "node: [n1, n2]", "this command isn't allowed in the puzzle"),
+        ("- {type: read, client: A, key: x}", "- {type: read, client: A}", "missing required field `key`"),
+        ("where: {type: read, outcome: fail}", "where: {type: read, outcome: ok}", "the script doesn't meet no-read"),
         ("lasts_ms: 5", "lasts_ms: 0", "the simulation refuses this"),
     ],
 )
@@ -124,6 +130,17 @@ def test_the_structure_of_an_experiment_is_checked(tmp_path: Path) -> None:
     assert f"17-mine.yaml:{steps}: a step of the kind why is missing" in found
 
 
+def test_a_claim_must_hold_at_any_pace(tmp_path: Path) -> None:
+    found = problems(tmp_path, experiment=replaced("outcome: ok}", "outcome: ok, invoked_us: {max: 5000}}"))
+    assert lines_of(found, "at a slow learner's pace, the scripts don't meet written")
+    assert not any("hasty" in problem for problem in found)
+
+
+def test_a_lesson_from_an_older_version_is_still_valid() -> None:
+    (lesson,) = Library(Path(__file__).with_name("older"))
+    assert check(lesson) == []
+
+
 def test_two_lessons_cannot_have_the_same_slug(tmp_path: Path) -> None:
     for number in (17, 18):
         (tmp_path / f"{number}-mine.html").write_text(PROSE)
@@ -138,7 +155,7 @@ def test_the_command_creates_and_checks_a_lesson(tmp_path: Path) -> None:
     assert made.exit_code == 0, made.output
     checked = run(main, ["lessons", "check", str(tmp_path)])
     assert checked.exit_code == 0
-    assert checked.output.startswith("17-mine: OK. Goals: 4, numbers: 1, digest: ")
+    assert checked.output.startswith("17-mine: OK. Goals: 5, numbers: 2, digest: ")
     path = tmp_path / "17-mine.yaml"
     path.write_text(path.read_text().replace("is: 2", "is: 3"))
     refused = run(main, ["lessons", "check", str(tmp_path / "17-mine.html")])

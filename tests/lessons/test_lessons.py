@@ -49,12 +49,12 @@ def test_every_step_can_be_opened_and_shown(lesson: Lesson) -> None:
             opening = lesson.opening(step.id, show=show)
             assert scenario_of(text_of(opening.scenario)) == opening.scenario
             if step.kind == "puzzle":
-                assert opening.clock_us == 0
+                assert opening.clock_us == begins_us(puzzle, 0)
                 continue
             assert opening.clock_us == begins_us(story, place)
             before = sum(len(earlier.script) for earlier in story.steps[: place + show])
             assert len(opening.scenario.script) == before + len(story.scenario.prepared)
-    opening = lesson.opening(story.steps[-2 if puzzle else -1].id, show=True)
+    opening = lesson.opening(story.steps[-2].id, show=True)
     simulation = Simulation(opening.scenario, opening.seed)
     simulation.run_until(opening.scenario.ends_us)
     assert simulation.digest() == lesson.run.digest

@@ -25,7 +25,7 @@ test("the class takes a lesson together", async () => {
   assert.deepEqual(anna.all("#lesson-next"), []);
 
   // Choosing an option in the lesson answers the class's question. The right answer appears only after the reveal.
-  await teacher.press("#lesson-next");
+  teacher.one("[data-dot=guess]").click();
   await isAt(anna, "guess");
   await anna.says("#lesson-with", "Choose an answer.");
   // Not even the page's source has the right answer.
@@ -40,7 +40,7 @@ test("the class takes a lesson together", async () => {
   anna.app.connection.socket.connect();
   await anna.says("#lesson-with", "Your answer is in. You can still change it.");
   await teacher.press("#class-progress");
-  await teacher.says("#progress-said", "Everyone is at step 2 of 8. 1 of 2 has answered.");
+  await teacher.says("#progress-said", "Everyone is at step 4 of 10. 1 of 2 has answered.");
   assert.deepEqual(teacher.texts("#progress-rows .progress-words"), ["Answered", "Not answered yet"]);
   await teacher.press("#progress-board [data-close]");
   assert.equal(judged(anna, "old"), "");
@@ -50,21 +50,22 @@ test("the class takes a lesson together", async () => {
 
   // A student who looks back returns when they want, or with the next step.
   await teacher.press("#lesson-next");
-  await isAt(anna, "sleep");
-  assert.equal(anna.text("#lesson-note"), "Your teacher does this step. You can watch.");
+  await isAt(anna, "count");
+  await until(() => feedback.textContent && !feedback.hidden);
+  // Skipped tasks were done in a new class cluster.
+  await anna.says("[data-number=current]", "4");
   await anna.press("#lesson-back");
   await isAt(anna, "guess");
   assert.ok(anna.one("[data-step=guess] input[value=old]").checked);
   await anna.press("#lesson-return");
-  await isAt(anna, "sleep");
-  await teacher.app.actions.write("A", "x", "apple");
-  await until(() => anna.all("[data-task=first].met").length);
-  await anna.press("#lesson-back");
-  teacher.one("[data-dot=count]").click();
   await isAt(anna, "count");
-  await until(() => feedback.textContent && !feedback.hidden);
-  // Skipped tasks are done in a new class cluster.
-  await anna.says("[data-number=asked]", "5");
+  await anna.press("#lesson-back");
+  await teacher.press("#lesson-next");
+  await isAt(anna, "ask");
+  assert.equal(anna.text("#lesson-note"), "Your teacher does this step. You can watch.");
+  await anna.gone("#lesson-do");
+  await teacher.press("#lesson-do", "Run a gossip round");
+  await until(() => anna.all("[data-task=caught-up].met").length);
   await until(() => teacher.app.run.room === anna.app.run.room);
   assert.equal(teacher.localStorage.getItem("quorumscope.progress"), null);
   await teacher.press("#class-leave-lesson");
@@ -82,9 +83,6 @@ test("students take a lesson at their own pace", async () => {
 
   await isAt(ben, "claim");
   await ben.press("#lesson-next");
-  assert.ok(ben.one("#lesson-next").disabled);
-  await ben.press("[data-step=guess] input[value=new]");
-  await ben.press("#lesson-next");
   await isAt(ben, "sleep");
   // “Show me” creates their new copy.
   const before = ben.app.run.room;
@@ -92,30 +90,34 @@ test("students take a lesson at their own pace", async () => {
   await until(() => ben.app.run.room !== before);
   await arrives(ben);
   await ben.press("#lesson-next");
-  await isAt(ben, "ask");
+  await ben.press("#lesson-next");
+  await isAt(ben, "guess");
+  assert.ok(ben.one("#lesson-next").disabled);
+  await ben.press("[data-step=guess] input[value=new]");
   await isAt(teacher, "claim");
   assert.notEqual(teacher.app.classroom.seen.poll?.phase, "open");
 
   await teacher.press("#class-progress");
   await teacher.says("#progress-said", "No one has finished yet. 2 are at steps 1 to 4.");
   const rows = () => ["name", "words"].map((part) => teacher.texts(`#progress-rows .progress-${part}`).join());
-  assert.deepEqual(rows(), ["Ben,Anna", "Step 4 of 8,Step 1 of 8"]);
-  for (const step of ["count", "change", "why", "keep"]) {
+  assert.deepEqual(rows(), ["Ben,Anna", "Step 4 of 10,Step 1 of 10"]);
+  for (const step of ["count", "ask", "change", "price", "why", "puzzle"]) {
     await ben.press("#lesson-next");
     await isAt(ben, step);
   }
-  await ben.press("[data-step=keep] input[value=stays]");
+  await ben.press(".options [aria-label='Restart n2']");
+  await ben.press(".options [aria-label='Write “pear” as A']");
   await ben.says("#lesson-with", "You’ve finished the lesson.");
   await teacher.says("#progress-said", "1 of 2 has finished. 1 has reached step 1.");
-  assert.deepEqual(rows(), ["Ben,Anna", "Finished,Step 1 of 8"]);
+  assert.deepEqual(rows(), ["Ben,Anna", "Finished,Step 1 of 10"]);
 
   // A student who is brought back keeps their place in the lesson.
   const { member } = ben.app.classroom.seat;
   await does(teacher, "call_back", { member, on: true });
   await isAt(ben, "claim");
   await does(teacher, "call_back", { member, on: false });
-  await isAt(ben, "keep");
-  assert.ok(ben.one("[data-step=keep] input[value=stays]").checked);
+  await isAt(ben, "puzzle");
+  await ben.says(".solved", "Solved!");
 });
 
 test("the progress summary is accurate", () => {

@@ -85,8 +85,8 @@ test("a question appears next to the cluster, also a lesson's", async () => {
   await board.says(".poll-number", "100");
   await does(teacher, "mode", { mode: "follow" });
   void teacher.app.classroom.do({ type: "lesson", slug: "one-random-node", step: "guess" });
-  await board.says("#board-lesson", "One random node: How many reads are stale?");
-  await board.says("#board-poll", "Some, but fewer than 50.");
+  await board.says("#board-lesson", "One random node: Ben asks one random node. How often is it wrong?");
+  await board.says("#board-poll", "About 10. It takes bad timing.");
   await until(() => teacher.window.location.pathname.endsWith("/one-random-node") && isInClass(teacher));
 
   await does(teacher, "revoke", { link: "viewer" });

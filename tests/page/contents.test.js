@@ -95,7 +95,7 @@ test("a lesson can be shared and embedded", async () => {
   const page = await openContents();
   page.one("[data-lesson=five-masters] [data-send]").click();
   assert.equal(page.one("#send-address").value, `${SERVER}lessons/five-masters`);
-  assert.match(page.one("#send-embed").value, new RegExp(`^<iframe src="${SERVER}embed/lessons/five-masters" .*title="Five masters · Quorumscope"`));
+  assert.match(page.one("#send-embed").value, new RegExp(`^<iframe src="${SERVER}embed/lessons/five-masters" .*title="Five nodes, no leader · Quorumscope"`));
 });
 
 const openQuiz = () => openPage("lessons/review?seed=5", { isReady: isAsked });

@@ -8,7 +8,7 @@ import { pass } from "./virtual_time.js";
 
 const LESSON = "lessons/five-masters";
 const KEY = "quorumscope.progress";
-const AT_WRITE = { step: "write", reached: 2, room: null, answers: { guess: "no" }, hints: {}, done: [], finished: false };
+const AT_WRITE = { step: "write", reached: 1, room: null, answers: { guess: "no" }, hints: {}, done: [], finished: false };
 
 /** The saved progress in the lesson. @param {Page} page @returns {any} */
 const saved = (page) => JSON.parse(page.localStorage.getItem(KEY) ?? "{}").lessons["five-masters"];
@@ -30,74 +30,44 @@ function next(page, choice) {
 
 /** Send a command, and wait for its results. @param {Page} page @param {object} command */
 async function act(page, command) {
-  assert((await page.command(command)).accepted);
+  assert((await page.app.actions.send(command)).accepted);
   await pass(page.app, 20);
 }
 
 /** Another room than before, once the page shows it. @param {Page} page @param {string} before */
 const anotherRoom = (page, before) => until(() => page.app.run.room === page.app.joined.room && page.app.run.room !== before);
 
-test("a lesson from start to finish", async () => {
+test("a lesson introduces its steps and controls one by one, and continues where the learner left off", async () => {
   const page = await openPage(LESSON);
   const isIntroduced = (/** @type {string} */ control) => page.one(control).closest("[data-control]").hasAttribute("data-in");
-  assert.equal(page.document.title, "Five masters · Quorumscope");
+  assert.equal(page.document.title, "Five nodes, no leader · Quorumscope");
   assert(!isIntroduced("#clients"));
   assert.equal(page.all("#lesson-dots [href]").length, 1);
   next(page);
-  assert.equal(page.window.location.hash, "#guess");
-  assert.equal(page.document.activeElement, page.one("#step-guess-title"));
-  page.one("input[value=no]").click();
-  next(page, "yes");
-
+  assert.equal(page.window.location.hash, "#write");
+  assert.equal(page.document.activeElement, page.one("#step-write-title"));
   assert(isIntroduced("#clients"));
-  await act(page, { type: "write", client: "A", key: "x", value: "apple" });
-  await page.says("#lesson-said", "Done: Write apple as client A, and watch it reach every node.");
-  for (const node of ["n4", "n5"]) await act(page, { type: "crash", node });
-  await act(page, { type: "write", client: "B", key: "x", value: "fig" });
-  await page.says("[data-task=still] [data-state]", "(done)");
-  next(page);
-
-  await page.says("[data-number=acks]", "3");
-  assert.deepEqual(page.all(".step [data-said]").map(({ dataset }) => dataset.said), ["guess:yes"]);
-  next(page);
-  await act(page, { type: "crash", node: "n3" });
-  await act(page, { type: "write", client: "A", key: "x", value: "lime" });
-  await page.says("#lesson-next", "Next");
-  next(page);
-  next(page);
-  await page.says("#inspector-title", "op3");
-  next(page);
-  await page.gone("#inspector");
-
-  for (const [choice, mark] of [["all", "✗"], ["three", "✓"]]) {
-    page.one(`.step input[value=${choice}]`).click();
-    await page.says(".step .judged", mark);
-    assert.equal(page.one(".step [data-said]").dataset.said, `keep:${choice}`);
-  }
-  await page.says("#lesson-on", "Next lesson");
-  const { finished, answers, done } = saved(page);
-  assert(finished);
-  assert.deepEqual(answers, { guess: "yes", keep: "three" });
-  assert.deepEqual(done.sort(), ["failed", "first", "still", "three-down", "two-down"]);
-});
-
-test("a lesson continues where the learner left off", async () => {
-  const page = await openPage(LESSON);
-  next(page);
-  next(page, "unsure");
   page.one("#lesson-hint").click();
   await act(page, { type: "write", client: "A", key: "x", value: "apple" });
-  await page.says("[data-task=first] [data-state]", "(done)");
+  await page.says("#lesson-said", "Done: Write apple as client A.");
   const { room } = saved(page);
   await page.goto(LESSON);
   assert.deepEqual([step(page), page.app.joined.room, page.all(".hint").length], ["write", room, 1]);
   await page.says("[data-task=first] [data-state]", "(done)");
+  next(page);
+  next(page, "unsure");
   page.one("#lesson-back").click();
   assert(page.one("input[value=unsure]").checked && page.one("input[value=unsure]").disabled);
 });
 
+test("an answer that the lesson no longer has can be given again", async () => {
+  const page = await openPage(LESSON, { saved: earlier({ step: "guess", reached: 5, answers: { guess: "gone" } }) });
+  next(page, "yes");
+  assert.deepEqual([saved(page).step, saved(page).answers], ["count", { guess: "yes" }]);
+});
+
 test("a step starts again if its room is gone, and the address can't open steps that the learner hasn't reached", async () => {
-  const page = await openPage(`${LESSON}#keep`, { saved: earlier({ room: "there-is-none", step: "change", reached: 4 }) });
+  const page = await openPage(`${LESSON}#puzzle`, { saved: earlier({ room: "there-is-none", step: "change", reached: 4 }) });
   assert.deepEqual([step(page), page.window.location.hash], ["change", "#change"]);
   await until(() => seen(page, "n1").includes("down"));
   await page.gone(".toast");
@@ -106,7 +76,6 @@ test("a step starts again if its room is gone, and the address can't open steps 
 test("a learner can always continue, whatever they did to the cluster", async () => {
   const page = await openPage(LESSON);
   next(page);
-  next(page, "reads");
   for (const node of ["n1", "n2", "n3", "n4"]) await page.command({ type: "crash", node });
   let { room } = page.app.joined;
   page.one("#lesson-again").click();
@@ -119,11 +88,13 @@ test("a learner can always continue, whatever they did to the cluster", async ()
   await pass(page.app, 20);
   await page.says("#lesson-next", "Next");
   next(page);
+  next(page, "reads");
+  await page.says("[data-number=acks]", "3");
   next(page);
   ({ room } = page.app.joined);
   // They skip tasks that the next step needs, so the page does them.
   next(page);
-  await page.says("[data-number=copies]", "2");
+  await page.says("[data-number=copies]", "3");
   await anotherRoom(page, room);
 
   // Without a connection, that happens later.
@@ -136,21 +107,20 @@ test("a learner can always continue, whatever they did to the cluster", async ()
   socket.disconnect();
   next(page);
   socket.connect();
-  await page.says("[data-number=down]", "2");
   await anotherRoom(page, room);
+  await until(() => seen(page, "n1").includes("down"));
 });
 
 test("changing the past starts a branch of the lesson", async () => {
   const page = await openPage(LESSON);
   next(page);
-  next(page, "unsure");
   await act(page, { type: "write", client: "A", key: "x", value: "apple" });
   const { room } = saved(page);
   page.key("Home");
   // The page shows the way back to live, even if the lesson hasn't introduced time travel.
   await page.says("#where", "In the past");
   await page.press("form[data-client=B] [data-do=write]");
-  await until(() => saved(page).room !== room);
+  await until(() => page.app.joined.room !== room);
   assert.equal(page.window.location.href.split(/[?#]/)[0], `${SERVER}${LESSON}`);
 });
 
@@ -167,17 +137,16 @@ test("a double click counts once", async () => {
   const doubleClick = (/** @type {string} */ button) => {
     for (const detail of [1, 2]) page.one(button).dispatchEvent(new page.window.MouseEvent("click", { bubbles: true, detail }));
   };
-  next(page);
-  page.one(".step input[value=yes]").click();
   doubleClick("#lesson-next");
   assert.equal(step(page), "write");
   doubleClick("#lesson-again");
   assert.equal(requests.length, 1);
   // In a step that the learner has already reached, nothing can be skipped by mistake.
+  next(page);
   page.one("#lesson-back").click();
   page.one("#lesson-back").click();
   doubleClick("#lesson-next");
-  assert.equal(step(page), "write");
+  assert.equal(step(page), "guess");
 });
 
 test("saved rooms of other lessons are ignored, and tabs of one lesson keep all progress", async () => {
@@ -188,7 +157,7 @@ test("saved rooms of other lessons are ignored, and tabs of one lesson keep all 
   const tab = await openPage(LESSON, { profile: page });
   next(page);
   tab.one("#lesson-hint").click();
-  assert.deepEqual([saved(page).reached, saved(page).hints, saved(page).answers], [3, { write: 1 }, { guess: "no" }]);
+  assert.deepEqual([saved(page).reached, saved(page).hints, saved(page).answers], [2, { write: 1 }, { guess: "no" }]);
   // After a reset in another tab, the lesson starts at the current step.
   page.localStorage.removeItem(KEY);
   tab.one("#lesson-hint").click();
@@ -202,7 +171,6 @@ test("a lesson works without storage", async () => {
   };
   await page.goto(LESSON);
   next(page);
-  next(page, "yes");
   assert.equal(step(page), "write");
 });
 
@@ -222,15 +190,16 @@ test("a term's definition opens in place", async () => {
   await page.gone(".term-note");
   assert.equal(page.document.activeElement, term);
   term.click();
+  next(page);
   page.all(".step [data-term=acknowledgement]")[0].click();
   await page.says(".term-note", "acknowledgment");
   assert.equal(page.one(".term-note a").href, `${SERVER}glossary#acknowledgement`);
 });
 
 test("the picture shows how many values a read returned", async () => {
-  const page = await openPage("lessons/leader-or-leaderless", { saved: earlier({ step: "change", reached: 4 }, "leader-or-leaderless") });
-  const outcomes = () => page.all("g.client[data-client=B]").map((client) => client.getAttribute("aria-label").split("✓ ").at(-1));
-  await until(() => outcomes().join() === "OK: bread,OK: 2 values");
+  const page = await openPage("lessons/leader-or-leaderless", { saved: earlier({ step: "answers", reached: 2 }, "leader-or-leaderless") });
+  const outcomes = () => page.all("g.client[data-client=A]").map((client) => client.getAttribute("aria-label").split("✓ ").at(-1));
+  await until(() => outcomes().join() === "OK: pear,OK: 2 values");
 });
 
 test("nodes that a write doesn't reach are still replicas", async () => {

@@ -8,17 +8,18 @@
  * Pause the room, and go to just after the last event in the next milliseconds.
  * @param {any} app @param {number} ms
  */
-export async function pass({ connection, playhead }, ms) {
-  // Only a workload takes this long. It has too many events for single steps, and may take even longer.
-  const isWorkload = ms > 100;
+export async function pass({ connection, playhead, run }, ms) {
+  // A workload has too many events for single steps.
+  const isWorkload = ms > 10 && run.timeline.at("workload", "workload", Infinity) !== null;
   /** @type {any} the room's latest frame */
   let now = null;
   const hear = (/** @type {any} */ frame) => (now = frame);
   const pause = () => new Promise((done) => setTimeout(done, 5));
   /** Send a command, and wait until everything that's due has happened. @param {string} type @param {object} [more] */
   const send = async (type, more) => {
-    const { seq } = await connection.command({ type, ...more });
-    while (!(now?.seq >= seq) || now.quiet_until_us === now.now_us) await pause();
+    // A lesson may have stopped or continued time, too.
+    const { seq } = await connection.ask("command", { command: { type, ...more } }, new Set(["already_running", "already_paused"]));
+    while (seq && (!(now?.seq >= seq) || now.quiet_until_us === now.now_us)) await pause();
   };
   /** Let a few microseconds pass, so that the next command comes after the last event. */
   const tick = async () => {
@@ -28,13 +29,13 @@ export async function pass({ connection, playhead }, ms) {
 
   connection.socket.on("frame", hear);
   if (playhead.pace.running) await send("pause");
-  else await Promise.all([send("run"), send("pause")]);
+  while (!now) await Promise.all([send("run"), send("pause")]);
   const until_us = now.now_us + 1000 * ms;
   if (isWorkload) {
     const { speed } = playhead.pace;
     await send("set_speed", { speed: 0.2 });
     await send("run");
-    while (now.now_us < until_us) await pause();
+    while (now.now_us < until_us && now.pace.running) await pause();
     await send("pause");
     await send("set_speed", { speed });
   }

@@ -2,13 +2,14 @@
 
 from typing import Any
 
+import msgspec
 from flask import Blueprint
 
 from engine.commands import Workload, Write
 from webapp.http.request_context import site
 from webapp.http.room_pages import page, sandbox_boot
 from webapp.i18n.languages import spoken, translating
-from webapp.lessons.experiment import LessonStep
+from webapp.lessons.experiment import Experiment, LessonStep
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.prose import TERMS
 from webapp.lessons.rendering import heard, render
@@ -66,7 +67,7 @@ def _lesson(slug: str, *, embedded: bool) -> str:
 def lesson_boot(lesson: Lesson, *, feedback: bool = True) -> dict[str, Any]:
     """Return a lesson's data for the template, and for the page's script as ``boot``. See ``render``."""
     told = lesson_told(lesson)
-    steps = [_step(step) for step in lesson.experiment.steps]
+    steps = [_step(lesson.experiment, place) for place in range(len(lesson.experiment.steps))]
     return {
         "boot": {"lesson": {"slug": lesson.slug, "title": told["title"], "steps": steps}},
         "lesson": told,
@@ -94,10 +95,13 @@ def lesson_told(lesson: Lesson) -> dict[str, Any]:
     }
 
 
-def _step(step: LessonStep) -> dict[str, Any]:
+def _step(experiment: Experiment, place: int) -> dict[str, Any]:
+    """Return a step for the page. See LessonStep in static/js/app.js."""
+    step = experiment.steps[place]
+    is_puzzle = step.kind == "puzzle"
     same = {
         name: getattr(step, name)
-        for name in ("id", "kind", "controls", "choices", "view", "select", "stops", "allowed", "actions")
+        for name in ("id", "kind", "controls", "choices", "view", "select", "stops", "actions")
     }
     tasks = [goal.id for goal in step.tasks]
     # Only the last question gets feedback immediately. In a class, the teacher reveals the others.
@@ -107,6 +111,12 @@ def _step(step: LessonStep) -> dict[str, Any]:
     return same | {
         "right": right,
         "tasks": tasks,
+        "proofs": [goal.id for goal in step.proofs if tasks],
+        "moves": msgspec.to_builtins({task: step.moves(task) for task in tasks}),
+        "stopped": experiment.is_stopped(place) and not is_puzzle,
+        "awaits": experiment.awaited(place),
+        "allowed": msgspec.to_builtins(step.options),
+        "solution": msgspec.to_builtins(commands if is_puzzle else []),
         "near": near,
         "show": bool(step.script),
         "writes": [{"client": each.client, "value": each.value} for each in commands if isinstance(each, Write)],

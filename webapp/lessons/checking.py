@@ -2,22 +2,22 @@
 
 import re
 from collections.abc import Iterable, Iterator
-from itertools import chain
+from itertools import chain, groupby
 from typing import TypeAlias
 
 import msgspec
 from msgspec import structs
 
-from engine.changes import GoalState
-from engine.goals import Goal
+from engine.changes import GoalState, MeasureState
 from engine.goals import problems as pattern_problems
 from engine.outcomes import Refused
 from engine.settings import Settings
+from engine.units import Us
 from webapp.i18n.catalog import sentence
-from webapp.lessons.experiment import CONTROLS, UNSURE, Experiment, LessonStep
+from webapp.lessons.experiment import CONTROLS, UNSURE, LessonStep
 from webapp.lessons.lesson import Lesson, shown
 from webapp.lessons.problems import Problem
-from webapp.lessons.script_run import RefusedCue, ScriptRun, StepResults
+from webapp.lessons.script_run import RefusedCue, ScriptRun, begins_us, rehearse
 from webapp.lessons.text_checks import number_problems, reference_problems, wording_problems
 from webapp.rooms.scenarios import text_of
 
@@ -29,10 +29,15 @@ _LAST = ("keep", "puzzle")
 _PARTS = (
     ("goals", "tasks"),
     ("goals", "proofs"),
-    ("goals", "near"),
     ("measures", "numbers"),
     ("measures", "near"),
 )
+
+# How many seconds learners think before each click. A lesson's claims must hold at any pace.
+_PACES = {"hasty": 0.3, "slow": 20}
+
+# How long the answer to a mistake may take, in seconds.
+_ANSWER_S = 10
 
 # Problems in the experiment's file: the path of each, such as ``$.steps[2].proof``, and what's wrong.
 Found: TypeAlias = Iterator[tuple[str, str]]
@@ -42,7 +47,8 @@ def check(lesson: Lesson) -> list[Problem]:
     """Return all problems of a lesson, sorted by line. If there are none, the lesson is ready to publish."""
     if problems := [*misfits(lesson), *wording_problems(lesson)]:
         return sorted(problems)
-    return sorted([*_located(lesson, _results(lesson, lesson.run)), *number_problems(lesson, lesson.run)])
+    found = [*_results(lesson, lesson.run), *_puzzle(lesson)] or [*_rehearsals(lesson), *_near_misses(lesson)]
+    return sorted([*_located(lesson, found), *number_problems(lesson, lesson.run)])
 
 
 def misfits(lesson: Lesson) -> list[Problem]:
@@ -51,7 +57,7 @@ def misfits(lesson: Lesson) -> list[Problem]:
     return sorted([*found, *reference_problems(lesson)]) or _located(lesson, _refusals(lesson))
 
 
-def _located(lesson: Lesson, found: Found) -> list[Problem]:
+def _located(lesson: Lesson, found: Iterable[tuple[str, str]]) -> list[Problem]:
     return [lesson.yaml.problem(path, reason) for path, reason in found]
 
 
@@ -120,12 +126,15 @@ def _step(lesson: Lesson, step: LessonStep) -> Found:
         yield "", f"a step of the kind {step.kind} needs tasks, and a script that does them"
     if (step.tasks or step.near or step.script or step.stops) and not acts:
         yield "", "only steps of the kinds do, change, and puzzle can have tasks, near, a script, and stops"
+    for number, cue in enumerate(step.script):
+        if step.kind != "puzzle" and lesson.experiment.puzzle and cue.task not in [task.id for task in step.tasks]:
+            yield f".script[{number}]", f"task must be one of {_list(task.id for task in step.tasks)}"
     if step.lasts_ms and not (acts or step.kind == "predict"):
         yield ".lasts_ms", "nothing happens in this step"
     if step.kind == "puzzle":
         yield from _rules(step)
-    elif step.allowed or step.actions or step.scenario:
-        yield "", "only a puzzle can have allowed, actions, and its own scenario"
+    elif step.allowed or step.actions or step.scenario or step.speed:
+        yield "", "only a puzzle can have allowed, actions, and its own scenario and speed"
     if step.kind in ("predict", "keep"):
         yield from _question(step)
     elif step.choices or step.right or step.proof:
@@ -143,10 +152,19 @@ def _rules(step: LessonStep) -> Found:
     """Check that a puzzle's solution follows its rules."""
     if len(step.script) != step.actions:
         yield ".actions", f"the script has {len(step.script)} commands"
-    for number, cue in enumerate(step.script):
-        command = msgspec.to_builtins(cue.command)
-        if not any(rule.items() <= command.items() for rule in step.allowed):
-            yield f".script[{number}]", "this command isn't allowed in the puzzle"
+    if any(sum(isinstance(value, tuple) for value in rule.values()) > 1 for rule in step.allowed):
+        yield ".allowed", "only one field of a command can be a list"
+        return
+    try:
+        allowed = list(chain(*step.options))
+    except msgspec.ValidationError as error:
+        yield ".allowed", str(error)
+        return
+    examples = {f".near[{number}].example": near.example for number, near in enumerate(step.near)}
+    for path, script in {".script": step.script, **examples}.items():
+        for number, cue in enumerate(script):
+            if cue.command not in allowed or number >= step.actions:
+                yield f"{path}[{number}]", "this command isn't allowed in the puzzle"
 
 
 def _question(step: LessonStep) -> Found:
@@ -173,8 +191,6 @@ def _patterns(lesson: Lesson) -> Found:
 
 def _results(lesson: Lesson, run: ScriptRun) -> Found:
     """Check that running the scripts gives the results that the lesson claims."""
-    if lesson.experiment.puzzle is not None:
-        yield from _puzzle(lesson, lesson.experiment.puzzle)
     for place, step in enumerate(lesson.experiment.story.steps):
         path, before, after = f"$.steps[{place}]", run.results[place].goals, run.results[place + 1].goals
         for part in ("tasks", "proofs"):
@@ -184,9 +200,8 @@ def _results(lesson: Lesson, run: ScriptRun) -> Found:
                     yield where, f"the scripts don't meet {goal.id}: {end.count} of {end.needed} by the end of the step"
                 elif part == "tasks" and _met(before[goal.id]):
                     yield where, f"{goal.id} is already met before its step starts"
-        for number, near in enumerate(step.near):
-            if _happens(near, run.results[place]):
-                yield f"{path}.near[{number}]", f"the mistake {near.id} is there before the step starts"
+        for near in dict.fromkeys(filter(None, _answers(step, run, run.results[place].at_us))):
+            yield f"{path}.near", f"the script looks like the mistake {near}"
         for number, measure in enumerate(step.numbers):
             expectations = (("is", measure.expected, run), ("beside", measure.expected_beside, run.beside))
             for field, expected, side in expectations:
@@ -205,28 +220,74 @@ def _results(lesson: Lesson, run: ScriptRun) -> Found:
                 yield f"{path}.proof", f"the scripts don't meet {step.proof}"
             elif step.kind == "predict" and _met(before[step.proof]):
                 yield f"{path}.proof", f"{step.proof} is already met before the question, which gives away the answer"
+            elif step.lasts_ms and not _met(after[step.proof]):
+                yield f"{path}.lasts_ms", f"{step.proof} isn't met in this time"
 
 
-def _puzzle(lesson: Lesson, puzzle: Experiment) -> Found:
+def _rehearsals(lesson: Lesson) -> Found:
+    """Check the same claims for learners who press the tasks' buttons. Lessons without a puzzle have none."""
+    for pace, think_s in _PACES.items() if lesson.experiment.puzzle else ():
+        run = rehearse(lesson.scenario, lesson.experiment.story, think_s)
+        yield from ((path, f"at a {pace} learner's pace, {reason}") for path, reason in _results(lesson, run))
+
+
+def _puzzle(lesson: Lesson) -> Found:
     """Check that the solution wins the puzzle, and that doing nothing doesn't."""
+    if (puzzle := lesson.experiment.puzzle) is None:
+        return
     (step,), path = puzzle.steps, f"$.steps[{len(lesson.experiment.steps) - 1}]"
-    solved = lesson.run_puzzle(puzzle).results[-1]
+    try:
+        solved = lesson.run_part(puzzle)
+    except RefusedCue as error:
+        yield f"{path}.script[{error.cue}]", f"the simulation refuses this: {_told(error.refused)}"
+        return
     for number, goal in enumerate(step.tasks):
-        if not _met(solved.goals[goal.id]):
+        if not _met(solved.results[-1].goals[goal.id]):
             yield f"{path}.tasks[{number}]", f"the script doesn't meet {goal.id}"
-    for number, near in enumerate(step.near):
-        if _happens(near, solved):
-            yield f"{path}.near[{number}]", f"the solution looks like the mistake {near.id}"
+    for near in dict.fromkeys(filter(None, _answers(step, solved, solved.results[0].at_us))):
+        yield f"{path}.near", f"the solution looks like the mistake {near}"
     idle = structs.replace(puzzle, steps=(structs.replace(step, script=()),))
-    goals = lesson.run_puzzle(idle).results[-1].goals
+    goals = lesson.run_part(idle).results[-1].goals
     if all(_met(goals[goal.id]) for goal in step.tasks):
         yield path, "the puzzle is solved without any action"
 
 
-def _happens(near: Goal, results: StepResults) -> bool:
-    """Return True if the page would answer this mistake."""
-    count = results.measures[near.id].value
-    return isinstance(count, int) and count >= near.at_least and not (near.until and _met(results.goals[near.until]))
+def _near_misses(lesson: Lesson) -> Found:
+    """Check that the example of each mistake gets the answer that was written for it."""
+    for place, step in enumerate(lesson.experiment.steps):
+        part = (step.kind == "puzzle" and lesson.experiment.puzzle) or lesson.experiment.story
+        at = part.place(step.id)
+        later = [structs.replace(one, script=(), lasts_ms=0) for one in part.steps[at + 1 :]]
+        for number, near in enumerate(step.near):
+            path = f"$.steps[{place}].near[{number}].example"
+            lasts_ms = near.example[-1].at_ms + 1000 * _ANSWER_S * part.speed
+            mistaken = structs.replace(step, script=near.example, lasts_ms=lasts_ms)
+            try:
+                run = lesson.run_part(structs.replace(part, steps=(*part.steps[:at], mistaken, *later)))
+            except RefusedCue as error:
+                yield f"{path}[{error.cue}]", f"the simulation refuses this: {_told(error.refused)}"
+                continue
+            if (answer := _answers(step, run, begins_us(part, at))[-1]) != near.id:
+                yield path, f"in the end, the page answers this with {answer or 'nothing'}, not with {near.id}"
+
+
+def _answers(step: LessonStep, run: ScriptRun, from_us: Us) -> list[str | None]:
+    """Return which mistake the page answers, moment by moment: the latest one that still matters, or None."""
+    met: set[str] = set()
+    counts: dict[str, tuple[int, Us]] = {}
+    answers: list[str | None] = []
+    changes = (change for change in run.changes if change.kind in ("goal", "measure"))
+    for _, moment in groupby(changes, key=lambda change: max(from_us, change.at_us)):
+        for change in moment:
+            if isinstance(change.fields, MeasureState):
+                counts[change.id] = change.fields.count, change.at_us
+            elif isinstance(change.fields, GoalState) and _met(change.fields):
+                met.add(change.id)
+        if met.issuperset(task.id for task in step.tasks):
+            return [*answers, None]
+        made = [near.id for near in step.near if counts[near.id][0] >= near.at_least and near.until not in met]
+        answers.append(max(made, key=lambda near: counts[near][1], default=None))
+    return answers
 
 
 def _met(goal: GoalState) -> bool:

@@ -1,5 +1,6 @@
 """A lesson's experiment: the types of the file ``NN-slug.yaml``, and how to read it."""
 
+from itertools import groupby, product
 from pathlib import Path
 from typing import Annotated, Literal, TypeAlias
 
@@ -54,7 +55,7 @@ class _Part(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 class Setup(_Part, frozen=True, kw_only=True):
     """The lesson's cluster at the start.
 
-    Commands in ``prepared`` run at time 0. If there's a comparison cluster, ``beside`` has its settings.
+    The commands in ``prepared`` have run before, one after another. ``beside`` has a comparison cluster's settings.
     """
 
     nodes: Count = 5
@@ -65,10 +66,17 @@ class Setup(_Part, frozen=True, kw_only=True):
 
 
 class Cue(_Part, frozen=True, kw_only=True):
-    """A command in a step's script. ``at_ms`` counts from the start of the step, in virtual time."""
+    """A command in a script. ``at_ms`` counts from the start of the step. The button for ``task`` sends the command."""
 
     command: Command
     at_ms: Ms = 0
+    task: Id | None = None
+
+
+class NearMiss(Goal, frozen=True, kw_only=True, forbid_unknown_fields=True):
+    """A typical mistake. ``example`` makes it, in place of the step's script."""
+
+    example: Annotated[tuple[Cue, ...], Meta(min_length=1)]
 
 
 class Number(Measure, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -93,9 +101,9 @@ class LessonStep(_Part, frozen=True, kw_only=True):
         proof: A goal that the scripts meet if ``right`` is correct.
         script: Does what the step asks the learner to do.
         lasts_ms: How long the script takes, in virtual time. For a prediction: how long the run continues after it.
-        stops: Whether time stops when all tasks are done. It continues after the prediction that follows.
+        stops: Whether time stops when all tasks are done. The next command or prediction lets it continue.
         near: Typical mistakes. Each has a text that says what to do instead.
-        allowed: For a puzzle: tests for the fields of the commands that learners may use.
+        allowed: For a puzzle: the commands that learners may use. In each, one field can be a list of options.
         actions: For a puzzle: how many of these commands they may use.
         proofs: Further goals that the script meets. Learners don't see them as tasks.
         view: The view that the step opens.
@@ -114,12 +122,27 @@ class LessonStep(_Part, frozen=True, kw_only=True):
     script: tuple[Cue, ...] = ()
     lasts_ms: Ms = 0
     stops: bool = False
-    near: tuple[Goal, ...] = ()
+    near: tuple[NearMiss, ...] = ()
     scenario: Setup | None = None
-    allowed: tuple[dict[str, Scalar], ...] = ()
+    speed: Speed | None = None
+    allowed: tuple[dict[str, Scalar | tuple[Scalar, ...]], ...] = ()
     actions: Annotated[int, Meta(ge=0, le=20)] = 0
     view: Picture | None = None
     select: Id | None = None
+
+    def moves(self, task: str) -> list[list[Command]]:
+        """Return what each press of a task's button sends. Commands at the same time are one move."""
+        cues = (cue for cue in self.script if cue.task == task)
+        return [[cue.command for cue in move] for _, move in groupby(cues, key=lambda cue: cue.at_ms)]
+
+    @property
+    def options(self) -> list[list[Command]]:
+        """The commands that each entry of ``allowed`` stands for. Raises msgspec.ValidationError."""
+        rows = []
+        for rule in self.allowed:
+            combinations = product(*(value if isinstance(value, tuple) else (value,) for value in rule.values()))
+            rows.append([dict(zip(rule, values, strict=True)) for values in combinations])
+        return msgspec.convert(rows, list[list[Command]])
 
 
 class Experiment(_Part, frozen=True, kw_only=True):
@@ -138,6 +161,15 @@ class Experiment(_Part, frozen=True, kw_only=True):
                 return place
         raise Refused("unknown_step", "step")
 
+    def awaited(self, place: int) -> str | None:
+        """Return the goal that the run must meet before a step is shown, because the step tells the result."""
+        before = self.steps[place - 1]
+        return before.proof if before.lasts_ms else None
+
+    def is_stopped(self, place: int) -> bool:
+        """Return True if an earlier step has stopped time, and it hasn't continued before this one."""
+        return next((step.stops for step in reversed(self.steps[:place]) if step.script or step.lasts_ms), False)
+
     @property
     def story(self) -> "Experiment":
         """The lesson without what happens in its puzzle. The steps stay the same."""
@@ -153,12 +185,13 @@ class Experiment(_Part, frozen=True, kw_only=True):
         step = self.steps[-1]
         if step.kind != "puzzle":
             return None
-        return structs.replace(self, scenario=step.scenario or self.scenario, steps=(step,), stated={})
+        scenario, speed = step.scenario or self.scenario, step.speed or self.speed
+        return structs.replace(self, scenario=scenario, speed=speed, steps=(step,), stated={})
 
     @property
     def goals(self) -> tuple[Goal, ...]:
-        """The tasks, proofs, and typical mistakes of all steps."""
-        return tuple(goal for step in self.steps for goal in (*step.tasks, *step.proofs, *step.near))
+        """The tasks and proofs of all steps."""
+        return tuple(goal for step in self.steps for goal in (*step.tasks, *step.proofs))
 
     @property
     def measures(self) -> tuple[Measure, ...]:

@@ -5,12 +5,11 @@ from functools import cached_property
 from pathlib import Path
 
 from engine import Scenario
-from engine.scenario import Scripted
 from webapp.i18n.catalog import rounded
 from webapp.lessons.experiment import Experiment, read_experiment
 from webapp.lessons.problems import BrokenLesson, Problem
 from webapp.lessons.prose import Prose
-from webapp.lessons.script_run import ScriptRun, begins_us, opening, run_scripts
+from webapp.lessons.script_run import ScriptRun, begins_us, opening, preparation, run_scripts
 from webapp.rooms.room_start import RoomStart
 
 # The limit for slugs in the ``lesson`` event and in the browser's storage.
@@ -54,7 +53,7 @@ class Lesson:
             nodes=setup.nodes,
             clients=setup.clients,
             settings=setup.settings,
-            script=tuple(Scripted(0, command) for command in setup.prepared),
+            script=preparation(setup)[0],
             ends_us=begins_us(experiment, len(experiment.steps)),
             goals=experiment.goals,
             measures=experiment.measures,
@@ -65,9 +64,9 @@ class Lesson:
         """The run of all the lesson's scripts. Raises RefusedCue or Refused if the lesson hasn't been checked."""
         return run_scripts(self.scenario, self.experiment.story)
 
-    def run_puzzle(self, puzzle: Experiment) -> ScriptRun:
-        """Run the script of the lesson's puzzle, which may have been changed. Raises RefusedCue or Refused."""
-        return run_scripts(self._scenario(puzzle), puzzle)
+    def run_part(self, part: Experiment) -> ScriptRun:
+        """Run the puzzle, or a variation of the story. Raises RefusedCue or Refused."""
+        return run_scripts(self._scenario(part), part)
 
     def result(self, name: str, *, beside: bool) -> str:
         """Return the result of a measure as text: the expected one or, if the file doesn't say, that of the run."""

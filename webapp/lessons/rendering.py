@@ -30,6 +30,9 @@ class _Page:
         # The prefix avoids clashes with other IDs on the page.
         name = f"step-{step.id}"
         section.attrib.update({"id": name, "class": "step", "data-step": step.id, "data-kind": step.kind, "hidden": ""})
+        experiment = self._lesson.experiment
+        if awaited := experiment.awaited(experiment.place(step.id)):
+            section.set("data-awaits", awaited)
         for heading in section.iter("h2"):
             heading.attrib.update({"id": f"{name}-title", "tabindex": "-1"})
         for kind in CONDITIONAL:
@@ -62,7 +65,9 @@ class _Page:
                 mark.set("class", f"who-{place % 2}")
             case "q-number":
                 mark.tag, mark.text = "output", "–"
-                mark.attrib.update({"class": "number", "data-number": of})
+                mark.attrib.update({"class": "number", "data-number": of, "aria-live": "off"})
+                if after := next(one.after for one in self._lesson.experiment.measures if one.id == of):
+                    mark.set("data-after", after)
                 if side:
                     mark.set("data-side", side)
             case "q-run":

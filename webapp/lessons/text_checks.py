@@ -114,7 +114,7 @@ def number_problems(lesson: Lesson, run: ScriptRun) -> Iterator[Problem]:
         for name in (names,) if isinstance(names, str) else names:
             if name == GENERAL:
                 continue
-            values = _values(lesson.experiment, run, name)
+            values = _values(lesson, lesson.experiment, run, name)
             if not values:
                 yield lesson.yaml.problem(f"$.stated.{number}", f"unknown number, goal, or setting {name}")
             elif str(WORDS.get(number, number)) not in values:
@@ -124,19 +124,22 @@ def number_problems(lesson: Lesson, run: ScriptRun) -> Iterator[Problem]:
             yield lesson.yaml.problem(f"$.stated.{number}", f"{number} isn't in the text")
 
 
-def _values(experiment: Experiment, run: ScriptRun, name: str) -> list[str]:
+def _values(lesson: Lesson, experiment: Experiment, run: ScriptRun, name: str) -> list[str]:
     """Return the values that a number in the text can have, or an empty list if the name is unknown.
 
-    For a measure or setting, these are its values at the end of each step. For a goal, it's the count that the goal
-    needs. With the prefix ``beside.``, they're from the comparison cluster.
+    For a measure or setting, these are its values before and after each step. For a goal, it's the count that the goal
+    needs. With the prefix ``beside.``, they're from the comparison cluster, and with ``puzzle.``, from the puzzle.
     """
     if name.startswith("beside."):
-        return _values(experiment, run.beside, name.removeprefix("beside.")) if run.beside else []
+        return _values(lesson, experiment, run.beside, name.removeprefix("beside.")) if run.beside else []
+    if name.startswith("puzzle."):
+        puzzle = experiment.puzzle
+        return _values(lesson, puzzle, lesson.run_part(puzzle), name.removeprefix("puzzle.")) if puzzle else []
     if name == "clients":
         return [str(len(experiment.scenario.clients))]
     if name == "actions":
         return [str(step.actions) for step in experiment.steps if step.actions]
-    _, *results = run.results
+    results = run.results
     if name in results[-1].goals:
         return [str(results[-1].goals[name].needed)]
     if name in results[-1].measures:

@@ -88,7 +88,7 @@ class AttendedLesson {
     const controls = new Controls(app, course, () => (classroom.seen && classroom.seat ? controlsFor(classroom.seen, classroom.seat) : null));
     this.card = new AttendingCard(app, course);
     startTerms(byId("prose", HTMLElement));
-    for (const part of [controls, new Results(app, course), new AttendingView(app, course)]) app.add(part);
+    for (const part of [new Results(app, course), this.card.coach, controls, new AttendingView(app, course)]) app.add(part);
     course.onChange(() => void this.report());
   }
 
@@ -334,6 +334,6 @@ class AttendingView extends StepView {
   show() {
     if (!this.follows) return super.show();
     this.place = this.course.place;
-    this.wanted = this.selected = null;
+    this.wanted = null;
   }
 }

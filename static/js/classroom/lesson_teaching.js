@@ -52,7 +52,7 @@ class TaughtLesson {
     if (this.card === null) {
       this.card = new TeachingCard(app, course);
       startTerms(byId("prose", HTMLElement));
-      for (const part of [new Controls(app, course), new Results(app, course), new StepView(app, course)]) app.add(part);
+      for (const part of [new Results(app, course), this.card.coach, new Controls(app, course), new StepView(app, course)]) app.add(part);
     } else if (isNews) this.card.arriveWithClass();
     else course.tell();
   }

@@ -40,7 +40,7 @@ export function startBoard(app, classroom) {
   new ResizeObserver(() => fit(panel)).observe(panel);
   classroom.on(["class"], show);
   classroom.on(["out"], leave);
-  return [stage];
+  return [stage, { draw: () => classroom.seen && lesson.show(classroom.seen, app) }];
 
   function show() {
     const { seen } = classroom;
@@ -49,7 +49,7 @@ export function startBoard(app, classroom) {
     tell(byId("class-title", HTMLElement), seen.title);
     code.show(seen);
     stage.section.hidden = seen.board === "code";
-    lesson.show(seen);
+    lesson.show(seen, app);
     showMode(seen);
     ask(seen);
   }
@@ -136,11 +136,14 @@ class BoardLesson {
     this.fetched = new Map();
   }
 
-  /** @param {ClassView} seen */
-  show({ slug, step }) {
+  /** @param {ClassView} seen @param {App} app */
+  show({ slug, step }, { run }) {
     const lesson = this.lessons.find((one) => one.slug === slug);
     const prose = slug === null ? null : this.prose(slug);
-    const heading = prose?.querySelector(`[data-step="${CSS.escape(step ?? "")}"] h2`)?.textContent?.trim() ?? "";
+    const section = prose?.querySelector(`[data-step="${CSS.escape(step ?? "")}"]`);
+    // The heading must not tell a result before the run does.
+    const isEarly = run.timeline.at("goal", section?.getAttribute("data-awaits") ?? "", Infinity)?.done_us === null;
+    const heading = isEarly ? "" : section?.querySelector("h2")?.textContent?.trim();
     tell(byId("board-lesson", HTMLElement), !lesson ? "" : heading ? say("board.lesson", { lesson: lesson.title, step: heading }) : lesson.title);
   }
 

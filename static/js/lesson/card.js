@@ -7,7 +7,7 @@
  */
 import { byId, make, tell } from "../lib/dom.js";
 import { say } from "../lib/words.js";
-import { Puzzle } from "./puzzle.js";
+import { Coach } from "./coach.js";
 
 export class Card {
   /** @param {App} app @param {Course} course */
@@ -24,12 +24,16 @@ export class Card {
     this.on = byId("lesson-on", HTMLAnchorElement);
     this.note = byId("lesson-note", HTMLElement);
     this.choices = new Choices(course, this.sections);
-    this.help = new Help(app, course, this.sections);
-    this.puzzle = new Puzzle(app, course, this.sections);
+    this.waiting = byId("lesson-waiting", HTMLElement);
+    course.onChange(() => this.show());
+    this.coach = new Coach(app, course, () => this.mayBegin);
+    this.help = new Help(this.coach, course, this.sections);
     this.back.addEventListener("click", () => this.go(course.place - 1));
     this.next.addEventListener("click", ({ detail }) => {
       // Ignore the second click of a double click, or it would skip a step.
-      if (detail < 2 || course.place < course.reached) this.go(course.place + 1);
+      if (detail > 1 && course.place === course.reached) return;
+      if (this.isWaiting && this.mayBegin) void this.coach.begin(false);
+      else this.go(course.place + 1);
     });
     for (const [place, dot] of this.dots.entries()) {
       dot.addEventListener("click", (event) => {
@@ -40,7 +44,6 @@ export class Card {
     // The browser moves the focus to the address's target first. Run after that.
     addEventListener("popstate", () => requestAnimationFrame(() => this.follow()));
     history.scrollRestoration = "manual";
-    course.onChange(() => this.show());
     history.replaceState(null, "", `#${course.step.id}`);
     this.show();
   }
@@ -62,15 +65,8 @@ export class Card {
 
   /** @param {number} place @param {number} [from] the step that they came from */
   enter(place, from = this.course.place) {
-    const { course, app } = this;
-    // If the learner skipped tasks, start a room in which they're done, because later steps build on them. A puzzle has
-    // its own room.
-    const isMissing = course.steps.slice(0, place).some(({ tasks }) => tasks.some((task) => !course.met.has(task)));
-    const isPuzzle = [place, from].some((one) => course.steps[one]?.kind === "puzzle");
-    course.goTo(place);
-    if (((place > from && isMissing) || isPuzzle) && this.mayBegin && app.run.room === app.joined?.room) void this.help.begin(false);
-    // Time has stopped for a prediction. Now show what happens.
-    else if (place === from + 1 && course.steps[from - 1]?.stops) void app.connection.command({ type: "run" });
+    this.course.goTo(place);
+    this.coach.enter(from);
     this.arrive(true);
   }
 
@@ -79,9 +75,14 @@ export class Card {
     return true;
   }
 
+  /** Whether to hide the step until its result is there. A group's cluster may never get there. */
+  get isWaiting() {
+    return this.course.isWaiting && (this.mayBegin || this.app.connection.room === this.app.classroom?.seen?.stage);
+  }
+
   /** Show the start of the step. @param {boolean} withFocus */
   arrive(withFocus) {
-    const heading = this.sections[this.course.place]?.querySelector("h2");
+    const heading = this.isWaiting ? this.waiting : this.sections[this.course.place]?.querySelector("h2");
     if (withFocus) heading?.focus({ preventScroll: true });
     this.scroll();
   }
@@ -95,22 +96,27 @@ export class Card {
   show() {
     const { course } = this;
     const { place, step, steps, isDone } = course;
-    for (const [i, section] of this.sections.entries()) section.hidden = i !== place;
+    const { isWaiting } = this;
+    for (const [i, section] of this.sections.entries()) section.hidden = i !== place || isWaiting;
+    if (!isWaiting && document.activeElement === this.waiting) this.arrive(true);
+    this.waiting.hidden = !isWaiting;
+    this.card.dataset.kind = step.kind;
     tell(this.count, say("lesson.count", { place: place + 1, steps: steps.length }));
     for (const [i, dot] of this.dots.entries()) this.dot(dot, i, place, this.furthest);
     this.choices.show();
     this.help.show();
-    this.puzzle.show();
-    const isTask = step.tasks.length > 0;
+    const isOpen = isWaiting || (step.tasks.length > 0 && !isDone);
     const isLast = place === steps.length - 1;
     this.back.hidden = place === 0;
     this.next.hidden = isLast;
     this.next.disabled = step.kind === "predict" && !isDone;
-    this.next.classList.toggle("primary", !isTask || isDone);
-    tell(this.next, isTask && !isDone ? say("lesson.without") : say("lesson.next"));
+    this.next.classList.toggle("primary", !isOpen);
+    tell(this.next, say(isOpen ? "lesson.without" : steps[place + 1]?.awaits && !course.stands(place) ? "lesson.find_out" : "lesson.next"));
     this.on.hidden = !isLast;
     this.on.classList.toggle("primary", isDone);
-    const note = step.kind !== "predict" ? "" : !isDone ? say("lesson.choose") : course.stands(place) ? say("lesson.chosen") : say("lesson.may_change");
+    const isOvertaken = steps.slice(place + 1).some(({ tasks }) => tasks.some((task) => course.met.has(task))) && place < course.reached;
+    const prediction = !isDone ? "lesson.choose" : course.stands(place) ? "lesson.chosen" : "lesson.may_change";
+    const note = step.kind === "predict" ? say(prediction) : isOvertaken ? say("lesson.looking_back") : "";
     tell(this.note, note);
     this.note.hidden = !note;
   }
@@ -139,9 +145,8 @@ export class Card {
  * room, so they work whatever happened in the current one.
  */
 class Help {
-  /** @param {App} app @param {Course} course @param {HTMLElement[]} sections one per step */
-  constructor(app, course, sections) {
-    this.app = app;
+  /** @param {Coach} coach @param {Course} course @param {HTMLElement[]} sections one per step */
+  constructor(coach, course, sections) {
     this.course = course;
     this.row = byId("lesson-help", HTMLElement);
     this.hint = byId("lesson-hint", HTMLButtonElement);
@@ -152,13 +157,13 @@ class Help {
     this.hint.addEventListener("click", () => this.more());
     for (const [button, show] of /** @type {const} */ ([[this.play, true], [this.again, false]])) {
       // Ignore the second click of a double click.
-      button.addEventListener("click", ({ detail }) => void (detail < 2 && this.begin(show)));
+      button.addEventListener("click", ({ detail }) => void (detail < 2 && coach.begin(show)));
     }
   }
 
   show() {
     const { step, place, known } = this.course;
-    this.row.hidden = step.tasks.length === 0;
+    this.row.hidden = step.tasks.length === 0 || this.course.isWaiting;
     this.play.hidden = !step.show;
     for (const [i, hints] of this.hints.entries()) {
       const shown = known.hints[this.course.steps[i]?.id ?? ""] ?? 0;
@@ -166,7 +171,7 @@ class Help {
     }
     const isLeft = this.hints[place]?.some((hint) => hint.hidden) ?? false;
     // Move the focus before the button disappears.
-    if (!isLeft && document.activeElement === this.hint) this.play.focus();
+    if (!isLeft && document.activeElement === this.hint) this.play.focus({ preventScroll: true });
     this.hint.hidden = !isLeft;
   }
 
@@ -174,14 +179,7 @@ class Help {
     const next = this.hints[this.course.place]?.find((hint) => hint.hidden);
     this.course.hint();
     this.said.textContent = next?.textContent ?? "";
-  }
-
-  /** Start a room at the beginning of the step. @param {boolean} show whether to play the step automatically */
-  async begin(show) {
-    const { app, course } = this;
-    app.leave();
-    const answer = await app.connection.begin({ slug: course.slug, step: course.step.id, show });
-    if (answer && "room" in answer) this.said.textContent = show ? say("lesson.shown") : say("lesson.begun");
+    next?.scrollIntoView({ block: "nearest" });
   }
 }
 
@@ -221,7 +219,11 @@ class Choices {
       }
       for (const feedback of /** @type {NodeListOf<HTMLElement>} */ (section.querySelectorAll("[data-said]"))) {
         const answers = (feedback.dataset.said ?? "").split(/\s+/).map((one) => one.split(":"));
-        feedback.hidden = !answers.some(([id = "", choice]) => course.answer(id) === choice);
+        const [question, choice] = answers.find(([id = "", one]) => course.answer(id) === one) ?? [];
+        feedback.hidden = !question;
+        // The feedback answers a choice that's no longer on the screen.
+        const label = question !== step.id && document.querySelector(`#prose input[name="${question}"][value="${choice}"] + span`);
+        if (label) feedback.dataset.chosen = say("lesson.you_said", { choice: label.textContent ?? "" });
       }
     }
   }

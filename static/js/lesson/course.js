@@ -10,12 +10,16 @@ export class Course {
     this.slug = slug;
     this.steps = steps;
     this.progress = progress;
-    /** The completed tasks in the current room. @type {Set<string>} */
+    /** The tasks and awaited goals that are met in the current room. @type {Set<string>} */
     this.met = new Set();
     /** @type {(() => void)[]} */
     this.listeners = [];
     /** The current room. @type {string | null} */
     this.room = null;
+    /** Whether the lesson has stopped the room's clock. */
+    this.holdsTime = false;
+    /** Whether tasks have buttons. Those in lessons from version 0.6.0 don't. */
+    this.hasButtons = steps.at(-1)?.kind === "puzzle";
     this.place = 0;
     this.place = this.placeOf(this.known.step) ?? 0;
   }
@@ -36,7 +40,14 @@ export class Course {
 
   /** Return the learner's choice in a step. @param {string} step @returns {string | null} */
   answer(step) {
-    return this.known.answers[step] ?? null;
+    const answer = this.known.answers[step] ?? "";
+    // The lesson may have been edited since.
+    return answer === "unsure" || this.steps.some(({ id, choices }) => id === step && choices.includes(answer)) ? answer : null;
+  }
+
+  /** Whether the step tells a result that the run hasn't reached yet. */
+  get isWaiting() {
+    return this.step.awaits !== null && !this.met.has(this.step.awaits);
   }
 
   /** Whether the step has nothing left to do. */
@@ -51,7 +62,7 @@ export class Course {
    * @param {number} place
    */
   stands(place) {
-    return place < this.reached;
+    return place < this.reached && this.answer(this.steps[place]?.id ?? "") !== null;
   }
 
   /**
@@ -98,13 +109,18 @@ export class Course {
     this.keep(() => ({ room }));
   }
 
+  /** Don't return to the current room in the next visit. */
+  forgetRoom() {
+    this.keep(() => ({ room: null }));
+  }
+
   /** Set the completed tasks of the room. @param {Set<string>} met */
   meet(met) {
     if (met.size === this.met.size && [...met].every((task) => this.met.has(task))) return;
     this.met = met;
     const known = this.known.done;
     const isSolved = this.step.kind === "puzzle" && this.isDone;
-    if ([...met].some((task) => !known.includes(task))) this.keep(({ done, finished }) => ({ done: [...new Set([...done, ...met])], finished: finished || isSolved }));
+    if (isSolved || [...met].some((task) => !known.includes(task))) this.keep(({ done, finished }) => ({ done: [...new Set([...done, ...met])], finished: finished || isSolved }));
     else this.tell();
   }
 
@@ -113,7 +129,7 @@ export class Course {
     const { place, room } = this;
     const step = this.step.id;
     // If progress was reset in another tab, start again with the current state.
-    this.progress.change(this.slug, (known) => ({ step, reached: Math.max(known.reached, place), room: known.room ?? room, ...change(known) }));
+    this.progress.change(this.slug, (known) => ({ step, reached: Math.max(known.reached, place), room: known.step ? known.room : room, ...change(known) }));
     this.tell();
   }
 

@@ -62,7 +62,6 @@ export class Controls {
     // The lesson introduces a thing's actions first, and its details later.
     byId("inspector", HTMLElement).toggleAttribute("data-brief", !introduced.has("inspector"));
     const needed = controlsOf([step]);
-    byId("stages", HTMLElement).toggleAttribute("data-new", needed.has("nodes") && !before.has("nodes"));
     // Expand what the learner needs in this step.
     if (needed.has("settings") || needed.has("nodes-count")) this.settings.open = true;
     if (needed.has("workload")) byId("workload", HTMLDetailsElement).open = true;
@@ -72,7 +71,7 @@ export class Controls {
 
   /** After pausing or going into the past, the learner needs the time controls to return. @param {View} view */
   move({ isLive, isMoving }) {
-    const isIn = this.app.introduced?.has("time") === true || !isLive || !isMoving;
+    const isIn = this.app.introduced?.has("time") === true || !isLive || !(isMoving || this.course.holdsTime);
     if (this.time.hasAttribute("data-in") !== isIn) this.time.toggleAttribute("data-in", isIn);
   }
 }
@@ -103,11 +102,9 @@ export class Results {
     this.app = app;
     this.course = course;
     const prose = byId("prose", HTMLElement);
-    this.mistakes = new Map([.../** @type {NodeListOf<HTMLElement>} */ (prose.querySelectorAll("[data-near]"))].map((text) => [text.dataset.near ?? "", text]));
     this.tasks = new Map([.../** @type {NodeListOf<HTMLElement>} */ (prose.querySelectorAll("[data-task]"))].map((item) => [item.dataset.task ?? "", item]));
-    /** The mistakes that the run shows now, latest last. @type {string[]} */
-    this.answered = [];
     this.numbers = /** @type {HTMLElement[]} */ ([...prose.querySelectorAll("[data-number]")]);
+    this.tables = [...prose.querySelectorAll("table")];
     this.room = "";
     /** @type {[timeline: Timeline | null, size: number, twin: number]} */
     this.last_drawn = [null, 0, 0];
@@ -120,31 +117,19 @@ export class Results {
     this.last_drawn = [...now];
     for (const output of this.numbers) {
       const run = output.dataset.side === "beside" ? twin : timeline;
-      tell(output, numberText(run?.at("measure", output.dataset.number ?? "", Infinity)?.value ?? null));
+      const { number = "", after } = output.dataset;
+      // Before the counting starts, 0 would look like a result.
+      const isCounting = !after || run?.at("goal", after, Infinity)?.done_us != null;
+      tell(output, numberText((isCounting ? run?.at("measure", number, Infinity)?.value : null) ?? null));
     }
+    for (const table of this.tables) sizeBars(table);
     this.tick(timeline, room);
-    this.correct(timeline);
-  }
-
-  /** Answer the latest typical mistake, until it's corrected or no longer matters. @param {Timeline} timeline */
-  correct(timeline) {
-    const happens = this.course.step.near.filter(({ id, at_least, until }) => {
-      const isOver = until !== null && timeline.at("goal", until, Infinity)?.done_us != null;
-      return !isOver && Number(timeline.at("measure", id, Infinity)?.value ?? 0) >= at_least;
-    });
-    const now = happens.map(({ id }) => id);
-    this.answered = [...this.answered.filter((id) => now.includes(id)), ...now.filter((id) => !this.answered.includes(id))];
-    for (const [id, text] of this.mistakes) {
-      const isLatest = id === this.answered.at(-1);
-      if (isLatest && text.hidden) byId("lesson-said", HTMLElement).textContent = text.textContent;
-      text.hidden = !isLatest;
-    }
   }
 
   /** @param {Timeline} timeline @param {string} room */
   tick(timeline, room) {
     const { course } = this;
-    const met = new Set(course.steps.flatMap(({ tasks }) => tasks).filter((task) => timeline.at("goal", task, Infinity)?.done_us != null));
+    const met = new Set(course.steps.flatMap(({ tasks, awaits }) => tasks.concat(awaits ?? [])).filter((task) => timeline.at("goal", task, Infinity)?.done_us != null));
     // Announce only tasks completed in this room, not those of a room that was just opened.
     const news = room === this.room ? course.step.tasks.filter((task) => met.has(task) && !course.met.has(task)) : [];
     this.room = room;
@@ -153,10 +138,22 @@ export class Results {
       tell(/** @type {Element} */ (item.querySelector("[data-state]")), met.has(task) ? say("lesson.done") : say("lesson.not_done"));
     }
     course.meet(met);
-    if (!news.length) return;
-    if (course.step.stops && course.isDone) void this.app.connection.command({ type: "pause" });
+    if (!news.length || course.step.kind === "puzzle") return;
+    const open = this.tasks.get(course.step.tasks.find((task) => !met.has(task)) ?? "");
+    // On a phone, bring the next task into view, or the numbers that it counts.
+    (open?.closest(".step")?.querySelector("table") ?? open)?.scrollIntoView({ block: "nearest" });
     const texts = news.map((task) => say("lesson.did", { task: this.tasks.get(task)?.querySelector(".text")?.textContent ?? "" }));
     byId("lesson-said", HTMLElement).textContent = [...texts, ...(course.isDone ? [say("lesson.did_all")] : [])].join(" ");
+  }
+}
+
+/** Compare each number with the largest one in its column. @param {HTMLElement} table */
+function sizeBars(table) {
+  const cells = /** @type {HTMLTableCellElement[]} */ ([...table.querySelectorAll("td")]);
+  const value = (/** @type {Element} */ cell) => Number(cell.querySelector(".number")?.textContent) || 0;
+  for (const cell of cells) {
+    const column = cells.filter(({ cellIndex }) => cellIndex === cell.cellIndex);
+    if (column.length > 1) cell.style.setProperty("--share", `${(100 * value(cell)) / (Math.max(...column.map(value)) || 1)}%`);
   }
 }
 
@@ -177,8 +174,8 @@ export class StepView {
     this.place = -1;
     /** The goal whose entity will be selected once it's known. @type {string | null} */
     this.wanted = null;
-    /** The thing that was selected for the step. @type {Thing | null} */
-    this.selected = null;
+    /** The room in which it was selected. */
+    this.room = "";
     course.onChange(() => this.show());
     this.show();
   }
@@ -189,19 +186,18 @@ export class StepView {
     this.place = place;
     document.dispatchEvent(new CustomEvent("view", { detail: step.view }));
     const { selection } = this.app;
-    if (this.selected && selection.is(this.selected.kind, this.selected.id)) selection.clear();
-    this.selected = null;
+    selection.clear();
     this.wanted = step.select;
+    this.room = "";
   }
 
   move() {
-    if (this.wanted === null) return;
-    const { timeline } = this.app.run;
+    const { timeline, room } = this.app.run;
+    if (this.wanted === null || room === this.room || this.course.isWaiting) return;
     const by = timeline.at("goal", this.wanted, Infinity)?.by;
     const thing = by == null ? null : thingOf(timeline, by);
     if (!thing) return;
-    this.wanted = null;
-    this.selected = thing;
+    this.room = room;
     const { selection } = this.app;
     if (!selection.is(thing.kind, thing.id)) selection.change({ ...thing, isOffered: true });
   }

@@ -1,78 +1,71 @@
 /**
  * The puzzle at the end of a lesson: reach a goal with a few actions. The run decides whether it's solved.
  *
- * @import { App, LessonStep } from "../app.js"
- * @import { RoomCommand } from "../protocol.js"
+ * @import { App } from "../app.js"
  * @import { Course } from "./course.js"
+ * @import { Command } from "./moves.js"
  */
-import { html, render } from "lit";
-import { make, toast } from "../lib/dom.js";
+import { html, nothing } from "lit";
+import { byId, make } from "../lib/dom.js";
+import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
-
-/** These control time, not the cluster, so they're always allowed. */
-const FREE = new Set(["run", "pause", "step", "set_speed"]);
+import { isInEffect, labelOf, matches } from "./moves.js";
 
 export class Puzzle {
-  /** @param {App} app @param {Course} course @param {HTMLElement[]} sections one per step */
-  constructor(app, course, sections) {
+  /** @param {App} app @param {Course} course */
+  constructor(app, course) {
     this.app = app;
     this.course = course;
-    this.section = sections[course.steps.length - 1];
-    this.step = /** @type {LessonStep} */ (course.steps.at(-1));
-    /** The room that `used` is about. @type {string | null} */
-    this.room = null;
-    /** How many actions the learner has used. */
-    this.used = 0;
-    /** The last setting that was changed. Moving a slider again is the same action. */
-    this.last_setting = "";
-    this.slots = make("p", "slots");
-    if (this.step.kind !== "puzzle") return;
-    this.section?.querySelector(".near, .won")?.before(this.slots);
-    app.connection.guard = (command) => this.allows(command);
-    app.connection.onCommand = (command) => this.count(command);
+    this.board = make("div", "puzzle");
+    this.board.tabIndex = -1;
+    const section = document.querySelector("#prose [data-kind=puzzle]");
+    section?.insertBefore(this.board, section.querySelector(".hint, .near, .won, .next"));
+    this.ending = /** @type {HTMLElement[]} */ ([...(section?.querySelectorAll(".won, .next") ?? [])]);
   }
 
-  get isOpen() {
-    return this.course.step === this.step && this.step.kind === "puzzle";
+  /** Return why the rules forbid a command, or "". @param {Command} command @param {number} used */
+  refusal(command, used) {
+    const { step, isDone } = this.course;
+    if (isDone) return "";
+    if (!step.allowed.flat().some((allowed) => matches(command, allowed))) return say("puzzle.not_allowed");
+    return used < step.actions ? "" : say("puzzle.none_left");
   }
 
-  /** Return whether the learner may use a command now, and say why not. @param {RoomCommand} command */
-  allows(command) {
-    if (!this.isOpen || FREE.has(command.type)) return true;
-    const isAllowed = this.step.allowed.some((rule) => Object.entries(rule).every(([field, value]) => Reflect.get(command, field) === value));
-    const isLeft = this.used < this.step.actions || settingOf(command) === this.last_setting;
-    if (!isAllowed) toast(say("puzzle.not_allowed"));
-    else if (!isLeft) toast(say("puzzle.none_left"));
-    return isAllowed && isLeft;
+  /** @param {Command[]} used the actions so far @param {boolean} mayAct @param {boolean} isBusy whether messages are in flight */
+  show(used, mayAct, isBusy) {
+    const { step, isDone } = this.course;
+    const left = step.actions - used.length;
+    const slots = Array.from({ length: step.actions }, (_, i) => used[i]).filter((command) => command || !isDone);
+    const slot = (/** @type {Command | undefined} */ command) => (command ? html`<li class="slot">${labelOf([command])}</li>` : html`<li class="slot" aria-hidden="true"></li>`);
+    const board = html`
+      ${isDone || !mayAct || left <= 0 ? nothing : html`<div class="options" role="group" aria-label=${say("puzzle.options")}>${step.allowed.map((row) => this.row(row))}</div>`}
+      <ol class="slots" aria-label=${say("puzzle.used")}>${slots.map(slot)}</ol>
+      ${isDone ? this.celebration() : html`<p class="soft" role="status">${isBusy ? say("puzzle.busy") : say("puzzle.left", {}, Math.max(0, left))}</p>`}`;
+    show(board, this.board);
+    const isNews = isDone && this.ending.some(({ hidden }) => hidden);
+    for (const text of this.ending) text.hidden = !isDone;
+    if (!isNews) return;
+    byId("lesson-said", HTMLElement).textContent = [say("puzzle.solved"), ...this.ending.map(({ textContent }) => textContent)].join(" ");
+    this.ending.at(-1)?.scrollIntoView({ block: "nearest" });
   }
 
-  /** @param {RoomCommand} command */
-  count(command) {
-    if (!this.isOpen || FREE.has(command.type)) return;
-    const setting = settingOf(command);
-    if (setting === null || setting !== this.last_setting) this.used += 1;
-    this.last_setting = setting ?? "";
-    this.show();
+  /** Labels that differ only in their last word share the rest: “Crash [n1] [n2]”. @param {Command[]} commands */
+  row(commands) {
+    const { app } = this;
+    const starts = new Set(commands.map((command) => labelOf([command]).replace(/\S+$/, "")));
+    const [shared = ""] = commands.length > 1 && starts.size === 1 ? starts : [];
+    const option = (/** @type {Command} */ command) => {
+      const label = labelOf([command]);
+      const isUseless = isInEffect(command, app.run.timeline);
+      const send = (/** @type {MouseEvent} */ { detail }) => detail < 2 && !isUseless && app.actions.send(command);
+      return html`<button class="button" type="button" aria-label=${label} aria-disabled=${isUseless} @click=${send}>${label.slice(shared.length)}</button>`;
+    };
+    return shared ? html`<div class="option-row"><span>${shared}</span>${commands.map(option)}</div>` : commands.map(option);
   }
 
-  show() {
-    if (!this.isOpen) return;
-    const { room } = this.app.connection;
-    if (room !== this.room) {
-      this.room = room;
-      this.used = 0;
-      this.last_setting = "";
-    }
-    const { actions } = this.step;
-    const slots = Array.from({ length: actions }, (_, i) => html`<span class="slot" ?data-used=${i < this.used}></span>`);
-    render(html`<span aria-hidden="true">${slots}</span> ${say("puzzle.left", {}, actions - this.used)}`, this.slots);
-    const isSolved = this.course.isDone;
-    this.slots.hidden = isSolved;
-    for (const text of /** @type {NodeListOf<HTMLElement>} */ (this.section?.querySelectorAll(".won, .next"))) text.hidden = !isSolved;
+  celebration() {
+    const finished = [...this.course.progress.lessons.values()].filter((lesson) => lesson.finished).length;
+    const count = this.app.classroom ? nothing : html`<span class="soft">${say("puzzle.finished", {}, finished)}</span>`;
+    return html`<p class="solved"><span class="medal" aria-hidden="true">✓</span><strong>${say("puzzle.solved")}</strong> ${count}</p>`;
   }
-}
-
-/** Return the settings that a command changes, or null if it does something else. @param {RoomCommand} command */
-function settingOf(command) {
-  return command.type === "configure" ? Object.keys(command).join() : null;
 }

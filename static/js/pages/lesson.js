@@ -23,6 +23,6 @@ course.onChange(() => (where.study.step = course.step.id));
 const app = openPage(boot, where, (_, { room }) => course.enter(room));
 const controls = new Controls(app, course);
 const usual = parts(app);
-new Card(app, course);
+const { coach } = new Card(app, course);
 startTerms(byId("prose", HTMLElement));
-app.start([...usual, controls, new Results(app, course), new StepView(app, course)]);
+app.start([...usual, new Results(app, course), coach, controls, new StepView(app, course)]);

@@ -69,6 +69,7 @@ export class Inspector {
     if (!thing || this.isQuiet) this.box.hidden = true;
     // On a wide screen, the card is at the top of the panel, which may have been scrolled down.
     else if (this.isFirst) byId("panel", HTMLElement).scrollTop = 0;
+    this.box.toggleAttribute("data-offered", thing?.isOffered === true);
     this.isNew = thing !== null && !thing.isOffered;
   }
 

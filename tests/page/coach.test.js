@@ -12,7 +12,7 @@ const write = (/** @type {string} */ client, /** @type {string} */ value) => ({ 
 
 /** Open the lesson at a step. @param {string} step @param {number} reached */
 async function openAt(step, reached) {
-  const known = { step, reached, room: null, answers: { guess: "old" }, hints: {}, done: [], finished: false };
+  const known = { step, reached, room: null, answers: {}, hints: {}, done: [], finished: false };
   const page = await openPage(`lessons/${SLUG}`, { saved: { "quorumscope.progress": JSON.stringify({ version: 1, lessons: { [SLUG]: known } }) } });
   await pass(page.app, 0);
   return page;
@@ -20,7 +20,7 @@ async function openAt(step, reached) {
 
 /** @param {Page} page @param {object} command @param {number} [ms] */
 async function act(page, command, ms = 5) {
-  const answer = await page.command(command);
+  const answer = await page.app.actions.send(command);
   await pass(page.app, ms);
   return answer;
 }
@@ -47,31 +47,59 @@ test("a mistake gets an answer until the task is done, and the fields suggest wh
   await page.gone(".near");
 });
 
-test("time stops before the answer arrives, and continues after the prediction", async () => {
+test("any other command gets an answer, too, and the next step starts with the story's cluster", async () => {
+  const page = await openAt("slow", 1);
+  await act(page, { type: "slow", node: "n3", factor: 10 });
+  await page.says("#lesson-detour", "Slow down n3: that isn’t what the highlighted task asks for.");
+  await act(page, write("A", "plum"));
+  await page.gone(".near");
+  await act(page, read("B"));
+  await page.says("#lesson-next", "Next");
+  await begin(page, "#lesson-next");
+  await page.says("#lesson-detour", "back where the story needs it");
+  assert.equal(page.app.run.timeline.at("node", "n3", Infinity).slow, 1);
+});
+
+test("time stops for the prediction, and the text tells the result only after the run", async () => {
+  const page = await openAt("fuse", 2);
+  const outcome = () => page.app.run.timeline.operationsBy(Infinity, 1)[0][1].outcome;
+  await page.press("#lesson-do", "Crash n2");
+  await page.command({ type: "set_speed", speed: 0.0001 });
+  await page.command({ type: "run" });
+  await page.press("#lesson-do", "Read as B");
+  await until(() => !page.app.playhead.pace.running);
+  await page.press("#lesson-next", "Next");
+  await page.says(".step h2", "What does Ben read this time?");
+  assert.equal(outcome(), "pending");
+  assert.equal(await page.app.actions.crash("n1"), null);
+  await page.says("#toasts", "The lesson has stopped time.");
+  page.one(".step input[value=old]").click();
+  await page.press("#lesson-next", "Find out");
+  assert.deepEqual(page.texts(".step, #lesson-waiting"), ["Watch the cluster…"]);
+  await page.command({ type: "set_speed", speed: 0.1 });
+  await page.says(".step h2", "Stop the printer!");
+  assert.equal(outcome(), "ok");
+});
+
+test("if time stopped too late, the question gets a cluster that doesn't show the answer", async () => {
   const page = await openAt("fuse", 2);
   await act(page, { type: "crash", node: "n2" });
-  await page.command({ type: "run" });
-  await page.command(read("B"));
-  await page.says("#lesson-next", "Next");
-  await until(() => !page.app.playhead.pace.running);
-  page.one("#lesson-next").click();
-  await page.says(".step h2", "What does Ben read this time?");
-  assert.equal(page.app.run.timeline.all("operation", Infinity).at(-1)[1].outcome, "pending");
-  page.one(".step input[value=old]").click();
-  page.one("#lesson-next").click();
-  await until(() => page.app.run.timeline.at("goal", "older", Infinity)?.done_us != null);
+  await act(page, read("B"));
+  await begin(page, "#lesson-next");
+  assert.equal(page.app.run.timeline.operationsBy(Infinity, 1)[0][1].outcome, "pending");
 });
 
 test("a puzzle allows only some actions, and can start over", async () => {
   const page = await openAt("puzzle", 8);
-  await page.says(".slots", "4 actions left");
-  assert.equal(await page.command({ type: "crash", node: "n1" }), null);
+  await page.says(".puzzle", "4 actions left");
+  assert.equal(await page.app.actions.crash("n1"), null);
   await page.says("#toasts", "This puzzle doesn’t allow that.");
   for (let i = 0; i < 4; i++) assert((await act(page, read("B"))).accepted);
-  await page.says(".slots", "No actions left");
-  assert.equal(await page.command(read("B")), null);
-  await begin(page, "#lesson-again");
-  await page.says(".slots", "4 actions left");
+  await page.says(".puzzle", "No actions left");
+  assert.equal(await page.app.actions.send(read("B")), null);
+  await page.says("#lesson-do", "Try again");
+  await begin(page, "#lesson-do");
+  await page.says(".puzzle", "4 actions left");
   await page.gone(".won");
   await begin(page, "#lesson-show");
   await pass(page.app, 20);

@@ -1,0 +1,291 @@
+/**
+ * Keeps a learner's cluster and the lesson's text together. It offers the current task as a button, answers mistakes,
+ * and stops time before a prediction. After a detour, the next step gets the scripts' cluster, so its text is still true.
+ *
+ * `rehearse` in webapp/lessons/script_run.py checks lessons by the same rules.
+ *
+ * @import { App, Part } from "../app.js"
+ * @import { Course } from "./course.js"
+ * @import { Command } from "./moves.js"
+ */
+import { byId, tell, toast } from "../lib/dom.js";
+import { say } from "../lib/words.js";
+import { isInEffect, isRepeatable, labelOf, matches } from "./moves.js";
+import { Puzzle } from "./puzzle.js";
+
+/** Another tab or an assistant may have been faster. */
+const ALREADY = new Set(["already_running", "already_paused"]);
+
+/** @implements {Part} */
+export class Coach {
+  /** @param {App} app @param {Course} course @param {() => boolean} leads whether this page controls its room */
+  constructor(app, course, leads) {
+    this.app = app;
+    this.course = course;
+    this.leads = leads;
+    this.button = byId("lesson-do", HTMLButtonElement);
+    this.detour = byId("lesson-detour", HTMLElement);
+    this.said = byId("lesson-said", HTMLElement);
+    this.answers = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("#prose [data-near]")]);
+    this.puzzle = new Puzzle(app, course);
+    /** The commands of this step in this room, and the task that was open. @type {{ command: Command, task?: string, isAsked: boolean }[]} */
+    this.sent = [];
+    /** Whether the room has had a command that the lesson didn't ask for. */
+    this.hasStrayed = false;
+    /** Whether the step began with a new room because of that. */
+    this.wasReset = false;
+    /** Whether the step's script is playing. */
+    this.isShowing = false;
+    /** How many requests for a new room have no answer yet. */
+    this.beginning = 0;
+    this.hasCheckedRoom = false;
+    /** The room and step in which the page last stopped or continued time. */
+    this.paced = "";
+    /** @type {unknown[]} */
+    this.last_drawn = [];
+    app.actions.supervise = (command, send) => this.supervise(command, send);
+    // The second click of a double click would do the next task.
+    this.button.addEventListener("click", ({ detail }) => detail < 2 && this.press());
+    course.onChange(() => this.show());
+  }
+
+  get timeline() {
+    return this.app.run.timeline;
+  }
+
+  /** @param {string | null} goal */
+  isMet(goal) {
+    return goal !== null && this.timeline.at("goal", goal, Infinity)?.done_us != null;
+  }
+
+  /** The step's first open task. */
+  get task() {
+    return this.course.step.tasks.find((task) => !this.isMet(task));
+  }
+
+  get hasWorkload() {
+    return this.timeline.at("workload", "workload", Infinity) !== null;
+  }
+
+  get isInFlight() {
+    return this.timeline.inFlight(this.timeline.momentBefore(Infinity) ?? 0).length > 0;
+  }
+
+  /** Whether nothing more will happen without a command. */
+  get isOver() {
+    return this.app.playhead.limit_us === Infinity;
+  }
+
+  // Rooms and time
+
+  /** The learner has come to a step. @param {number} from the step that they came from */
+  enter(from) {
+    const { steps, step, place } = this.course;
+    const isSkipped = steps.slice(0, place).some(({ tasks, proofs }) => [...tasks, ...proofs].some((goal) => !this.isMet(goal)));
+    // On a slow connection, time may have stopped too late.
+    const isGivenAway = this.isMet(steps[place + 1]?.awaits ?? null) && !this.course.stands(place);
+    const isPuzzle = [step, steps[from]].some((one) => one?.kind === "puzzle");
+    const isOff = place > from && (isSkipped || isGivenAway || this.hasStrayed || this.beginning > 0);
+    const isReset = this.leads() && isOff && this.hasStrayed && !isPuzzle;
+    this.sent = [];
+    this.isShowing = false;
+    if (this.leads() && (isOff || isPuzzle)) void this.begin(false);
+    // Students who work together can't start the clock.
+    else if (this.task && this.app.classroom?.seen?.mode === "hands_on") this.pace("run");
+    this.wasReset = isReset;
+    this.show();
+  }
+
+  /** Start a room at the beginning of the step. @param {boolean} show whether to play the step automatically */
+  async begin(show) {
+    const { app, course } = this;
+    app.leave();
+    this.wasReset = false;
+    this.beginning += 1;
+    const answer = await app.connection.begin({ slug: course.slug, step: course.step.id, show });
+    this.beginning -= 1;
+    if (answer?.error) return;
+    Object.assign(this, { sent: [], hasStrayed: false, isShowing: show && answer !== null });
+    if (answer) this.said.textContent = show ? say("lesson.shown") : say("lesson.begun");
+    this.show();
+  }
+
+  /** Stop or continue time, but only once in a row: after that, the learner decides. @param {"run" | "pause"} type */
+  pace(type) {
+    const paced = `${this.app.run.room} ${this.course.place} ${type}`;
+    if (paced === this.paced || !this.leads()) return;
+    this.paced = paced;
+    void this.app.connection.ask("command", { command: { type } }, ALREADY);
+  }
+
+  move() {
+    const { app, course, timeline } = this;
+    const { step, steps, place } = course;
+    const { running } = app.playhead.pace;
+    const now = [timeline, timeline.size, running, place, app.held, this.isOver];
+    if (this.beginning || app.run.room !== app.joined?.room || now.every((one, i) => one === this.last_drawn[i])) return;
+    this.last_drawn = now;
+    if (!this.hasCheckedRoom && this.leads() && app.joined.scenario === `lesson-${course.slug}`) {
+      // A saved room may be from before the lesson was edited.
+      this.hasCheckedRoom = true;
+      const goals = steps.filter(({ kind }) => (kind === "puzzle") === (step.kind === "puzzle")).flatMap(({ tasks }) => tasks);
+      if (goals.some((goal) => !timeline.at("goal", goal, Infinity))) return void this.begin(false);
+    }
+    const stops = step.stops && !this.task && (place === course.reached || this.sent.length > 0 || this.isShowing);
+    if (stops) this.pace("pause");
+    else if (step.awaits && !this.isMet(step.awaits)) {
+      // If time has stopped too late, the result may never come.
+      if (this.isOver && this.leads()) return void this.begin(false);
+      this.pace("run");
+    }
+    course.holdsTime = !running && (course.holdsTime || stops || step.stopped);
+    this.show();
+  }
+
+  // Commands
+
+  /** Send a command unless it would spoil the step, and note what it means. @param {Command} command @param {() => Promise<any>} send */
+  async supervise(command, send) {
+    const { app, course, task } = this;
+    const { step } = course;
+    const refusal = this.refusal(command);
+    if (refusal) {
+      toast(refusal);
+      return null;
+    }
+    // In a branch, a puzzle's actions would be undone, but still count.
+    if (step.kind === "puzzle") app.playhead.goLive();
+    const isAsked = app.playhead.isLive && !this.isShowing && this.movesLeft.flat().some((wanted) => matches(command, wanted));
+    const isFirst = this.sent.length === 0;
+    const entry = { command, task, isAsked };
+    this.sent.push(entry);
+    const answer = await send();
+    if (!answer || answer.error) this.sent = this.sent.filter((one) => one !== entry);
+    else {
+      if (!isAsked && course.hasButtons) this.stray();
+      if (isFirst && step.stopped && !(step.stops && !this.task)) this.pace("run");
+      // On a phone, a node's card would cover the next task.
+      if (command.node && app.selection.is("node", command.node) && !app.introduced?.has("inspector")) byId("inspector-close", HTMLElement).click();
+    }
+    this.show();
+    return answer;
+  }
+
+  stray() {
+    this.hasStrayed = true;
+    // After a reload, the page wouldn't know. So then it starts the step again.
+    this.course.forgetRoom();
+  }
+
+  /** Return why the learner can't use a command now, or "". @param {Command} command */
+  refusal(command) {
+    const { step, isWaiting } = this.course;
+    if (step.kind === "puzzle") return this.puzzle.refusal(command, this.sent.length);
+    if (isWaiting && this.leads()) return say("lesson.watch_first");
+    return !this.app.playhead.pace.running && (step.kind === "predict" ? step.stopped : step.stops && !this.task) ? say("lesson.stopped") : "";
+  }
+
+  /** The commands that the learner has sent for the current task. */
+  get tried() {
+    return this.sent.filter(({ task }) => task === this.task).map(({ command }) => command);
+  }
+
+  /** The current task's moves, without what the learner has already done. */
+  get movesLeft() {
+    const { tried } = this;
+    const isLeft = (/** @type {Command} */ wanted) => {
+      const place = tried.findIndex((command) => matches(wanted, command));
+      if (place >= 0) tried.splice(place, 1);
+      return place < 0 && !isInEffect(wanted, this.timeline);
+    };
+    return (this.course.step.moves[this.task ?? ""] ?? []).map((move) => move.filter(isLeft)).filter((move) => move.length > 0);
+  }
+
+  /** Whether what the learner did for the current task is still in progress. */
+  get isBusy() {
+    const { timeline, tried } = this;
+    const last = tried.at(-1);
+    const operation = timeline.operationsBy(Infinity, 1)[0]?.[1];
+    const isPending = operation?.outcome === "pending" && operation.client === last?.client && this.movesLeft.length === 0;
+    return last !== undefined && (isPending || this.hasWorkload || this.isInFlight);
+  }
+
+  /** What the button does now: send a move, start over, or nothing. @returns {Command[] | "again" | "wait"} */
+  get offer() {
+    const { step } = this.course;
+    if (this.isShowing || this.beginning || !this.task) return "wait";
+    if (step.kind === "puzzle") return this.isBusy && !this.mistake ? "wait" : "again";
+    const [move] = this.movesLeft;
+    if (move) return this.isBusy && move.some(isRepeatable) && !this.hasWorkload ? "wait" : move;
+    if (this.isBusy || !(this.isOver || this.hasStrayed)) return "wait";
+    // All moves are made, and the task is still open.
+    const last = step.moves[this.task]?.at(-1);
+    return last?.every(isRepeatable) ? last : this.hasStrayed ? "again" : "wait";
+  }
+
+  press() {
+    const { offer, app } = this;
+    app.playhead.goLive();
+    if (offer === "again") void this.begin(false);
+    else if (offer !== "wait" && this.button.getAttribute("aria-disabled") !== "true") {
+      this.button.setAttribute("aria-disabled", "true");
+      for (const command of offer) void app.actions.send(command);
+    }
+  }
+
+  // Feedback
+
+  /** The latest typical mistake that still matters. */
+  get mistake() {
+    const made = this.course.step.near.flatMap(({ id, at_least, until }) => {
+      const latest = this.timeline.versions("measure", id).at(-1);
+      return this.task && latest && latest.fields?.count >= at_least && !this.isMet(until) ? [{ id, at_us: latest.at_us }] : [];
+    });
+    return made.sort((a, b) => b.at_us - a.at_us)[0]?.id;
+  }
+
+  /** The answer to a mistake that the lesson has no text for. */
+  get remark() {
+    const { course, task } = this;
+    const { moves, kind, tasks } = course.step;
+    const last = this.sent.at(-1);
+    if (this.wasReset && this.sent.length === 0) return say("lesson.reset");
+    if (!task || !last || !this.hasStrayed || kind === "puzzle") return "";
+    const isFor = (/** @type {string} */ one) => moves[one]?.flat().some((wanted) => matches(last.command, wanted));
+    const move = labelOf([last.command]);
+    if (last.task !== task) return !last.isAsked && isFor(task) ? say("lesson.was_early", { move }) : "";
+    if (isFor(task)) return this.isBusy || this.movesLeft.length > 0 ? "" : say("lesson.stuck");
+    return say(tasks.slice(tasks.indexOf(task)).some(isFor) ? "lesson.too_early" : "lesson.other_move", { move });
+  }
+
+  show() {
+    const { app, course, button, task, offer, mistake } = this;
+    const { step } = course;
+    const isPuzzle = step.kind === "puzzle";
+    const mayAct = this.leads() && app.held === null;
+    if (isPuzzle) this.puzzle.show(this.isShowing ? step.solution : this.sent.map(({ command }) => command), mayAct && !this.beginning, this.isInFlight || this.hasWorkload);
+    const isOffered = mayAct && course.hasButtons && !course.isDone && step.tasks.length > 0 && (!isPuzzle || this.sent.length >= step.actions);
+    if (!isOffered && document.activeElement === button) byId(isPuzzle ? "lesson-on" : "lesson-next", HTMLElement).focus({ preventScroll: true });
+    button.hidden = !isOffered;
+    button.setAttribute("aria-disabled", String(offer === "wait"));
+    const { count = 0, needed = 0 } = this.timeline.at("goal", task ?? "", Infinity) ?? {};
+    const waiting = needed > 1 && this.hasWorkload ? say("lesson.counting", { done: count, needed }) : say("lesson.watch");
+    tell(button, offer === "wait" ? waiting : offer === "again" ? say("lesson.try_again") : labelOf(offer));
+    const targets = isOffered && Array.isArray(offer) ? offer.map(({ node }) => node) : [];
+    for (const node of document.querySelectorAll(".stages g.node")) node.toggleAttribute("data-target", targets.includes(node.getAttribute("data-node")));
+    for (const answer of this.answers) this.reveal(answer, answer.dataset.near === mistake);
+    const remark = mistake ? "" : this.remark;
+    if (remark !== this.detour.textContent) this.detour.hidden = true;
+    tell(this.detour, remark);
+    this.reveal(this.detour, remark !== "");
+  }
+
+  /** @param {HTMLElement} answer @param {boolean} isShown */
+  reveal(answer, isShown) {
+    const isNew = isShown && answer.hidden;
+    answer.hidden = !isShown;
+    if (!isNew) return;
+    this.said.textContent = answer.textContent;
+    if (this.sent.length > 0) answer.scrollIntoView({ block: "nearest" });
+  }
+}

@@ -1,0 +1,137 @@
+scenario:
+  nodes: 5
+  clients: [A, B]
+  # A client waits 1.5 times the timeout for its coordinator.
+  settings: {versions: counter, strategy: coordinator, w: 3, r: 3, latency: EVEN, timeout_us: 5000}
+  beside: {strategy: client}
+steps:
+  - id: claim
+    kind: claim
+
+  - id: watch
+    kind: do
+    controls: [clients]
+    tasks:
+      - {id: calm, kind: operation, where: {type: write, client: A, value: pear, outcome: ok}}
+    numbers:
+      - {id: requests, kind: message, where: {source: A, role: request}, until: calm, what: count, is: 1, beside: 5}
+      - {id: calm-ms, kind: operation, where: {type: write, outcome: ok}, until: calm, what: last, of: took_ms, is: 4, beside: 2}
+    near:
+      - {id: not-pear, kind: operation, where: {type: write, client: A, value: {not: pear}}, until: calm,
+         example: [{command: {type: write, client: A, key: x, value: fig}}]}
+      - {id: ben-writes, kind: operation, where: {type: write, client: B}, until: calm,
+         example: [{command: {type: write, client: B, key: x, value: pear}}]}
+    script:
+      - {at_ms: 0, task: calm, command: {type: write, client: A, key: x, value: pear, via: n1}}
+    lasts_ms: 5
+
+  - id: order
+    kind: do
+    tasks:
+      - {id: sent, kind: coordination, where: {node: n1, type: write, value: plum, outcome: pending}, after: ordered}
+    proofs:
+      - {id: ordered, kind: operation, where: {type: write, client: A, value: plum, via: n1}, after: calm}
+    near:
+      - {id: not-plum, kind: operation, where: {type: write, value: {not: plum}}, after: calm, until: sent,
+         example: [{command: {type: write, client: A, key: x, value: fig}}]}
+      - {id: other-node, kind: operation, where: {type: write, value: plum, via: {not: n1}}, after: calm, until: sent,
+         example: [{command: {type: read, client: A, key: x}}, {at_ms: 5, command: {type: write, client: A, key: x, value: plum}}]}
+    script:
+      - {at_ms: 0, task: sent, command: {type: write, client: A, key: x, value: plum, via: n1}}
+    lasts_ms: 1.1
+    stops: true
+
+  - id: fuse
+    kind: do
+    controls: [nodes]
+    tasks:
+      - {id: down, kind: node, where: {id: n1, status: down}, together: true, after: sent}
+    near:
+      - {id: wrong-node, kind: node, where: {id: {not: n1}, status: down}, after: sent, until: down,
+         example: [{command: {type: crash, node: n2}}]}
+    script:
+      - {at_ms: 0, task: down, command: {type: crash, node: n1}}
+    lasts_ms: 0.1
+    stops: true
+
+  - id: guess
+    kind: predict
+    choices: [ok, unknown, fail]
+    right: unknown
+    proof: unheard
+    lasts_ms: 6.5
+
+  - id: count
+    kind: number
+    select: unheard
+    proofs:
+      - {id: unheard, kind: operation, where: {type: write, client: A, value: plum, outcome: unknown}}
+    numbers:
+      - {id: unknowns, kind: operation, where: {type: write, outcome: unknown}, what: count, is: 1, beside: 0}
+      - {id: oks, kind: operation, where: {type: write, value: plum, outcome: ok}, what: count, is: 0, beside: 1}
+      - {id: others, kind: node, where: {status: up}, together: true, what: count, is: 4}
+
+  - id: change
+    kind: change
+    tasks:
+      - {id: there, kind: operation, where: {type: read, client: B, outcome: ok, value: plum, saw: unknown}, after: unheard}
+    near:
+      - {id: restarted, kind: node, where: {id: n1, status: up}, together: true, after: unheard, until: there,
+         example: [{command: {type: restart, node: n1}}]}
+      - {id: rewrites, kind: operation, where: {type: write}, after: unheard, until: there,
+         example: [{command: {type: write, client: A, key: x, value: plum}}]}
+    script:
+      - {at_ms: 0, task: there, command: {type: read, client: B, key: x, via: n3}}
+    lasts_ms: 5
+
+  - id: price
+    kind: number
+    select: there
+    numbers:
+      - {id: seen, kind: operation, where: {type: read, client: B, outcome: ok}, until: there, what: last, of: value, is: plum}
+      - {id: copies, kind: operation, where: {type: write, value: plum}, until: there, what: last, of: copies, is: 4}
+      - {id: silent-ms, kind: operation, where: {type: write, value: plum}, until: there, what: last, of: took_ms, is: 7.5, beside: 2}
+      - {id: check-ms, kind: operation, where: {type: read, client: B, outcome: ok}, until: there, what: last, of: took_ms, is: 4}
+
+  - id: why
+    kind: why
+
+  - id: puzzle
+    kind: puzzle
+    scenario:
+      nodes: 5
+      clients: [A, B]
+      settings: {versions: counter, strategy: coordinator, w: 3, r: 3, latency: EVEN, timeout_us: 5000}
+      prepared:
+        - {type: write, client: A, key: x, value: pear, via: n1}
+    allowed:
+      - {type: write, client: A, key: x, value: plum, via: n1}
+      - {type: read, client: B, key: x, via: n3}
+      - {type: crash, node: n1}
+      - {type: freeze, node: [n1, n2]}
+      - {type: thaw, node: [n1, n2]}
+    actions: 4
+    tasks:
+      - {id: nowhere, kind: operation, where: {type: write, value: plum, outcome: unknown, copies: 0}}
+      - {id: awake, kind: note, where: {code: node_thawed, facts.node: n1}, after: nowhere}
+      - {id: won, kind: operation, where: {type: read, outcome: ok, value: plum, saw: unknown}}
+    near:
+      - {id: answered, kind: operation, where: {type: write, value: plum, outcome: ok},
+         example: [{command: {type: write, client: A, key: x, value: plum, via: n1}}]}
+      - {id: crashed, kind: node, where: {id: n1, status: down}, until: won,
+         example: [{command: {type: crash, node: n1}}]}
+      - {id: stored, kind: operation, where: {type: write, outcome: unknown, copies: {min: 1}}, until: nowhere,
+         example: [{command: {type: write, client: A, key: x, value: plum, via: n1}}, {at_ms: 1.5, command: {type: freeze, node: n1}}]}
+      - {id: only-pear, kind: operation, where: {type: read, outcome: ok, value: pear}, until: won,
+         example: [{command: {type: read, client: B, key: x, via: n3}}]}
+    script:
+      - {at_ms: 0, command: {type: freeze, node: n1}}
+      - {at_ms: 1, command: {type: write, client: A, key: x, value: plum, via: n1}}
+      - {at_ms: 9, command: {type: thaw, node: n1}}
+      - {at_ms: 12, command: {type: read, client: B, key: x, via: n3}}
+    lasts_ms: 17
+
+stated:
+  three: w
+  four: [others, actions]
+  five: nodes

@@ -1,0 +1,52 @@
+# The cluster. For its `settings`, see the command `configure` in docs/PROTOCOL.md.
+scenario:
+  nodes: 3
+  clients: [A]
+  settings: {versions: counter, w: 2, r: 2, latency: EVEN}
+steps:
+  - id: claim
+    kind: claim
+
+  - id: guess
+    kind: predict
+    choices: ["no", "yes"]
+    right: "yes"
+    proof: written            # the goal that confirms the right choice: the scripts below must meet it
+
+  - id: write
+    kind: do
+    controls: [clients, nodes]
+    tasks:                    # each gets a checkmark when the learner has done it
+      - {id: down, kind: node, where: {status: down}}
+      - {id: written, kind: operation, where: {type: write, outcome: ok}, after: down}
+    script:                   # what "Show me" does
+      - {at_ms: 0, command: {type: crash, node: n1}}
+      - {at_ms: 1, command: {type: write, client: A, key: x, value: apple}}
+    lasts_ms: 5
+
+  - id: count
+    kind: number
+    numbers:
+      - {id: acks, kind: operation, where: {type: write}, what: last, of: acks, is: 2}
+
+  - id: change
+    kind: change
+    tasks:
+      - {id: two-down, kind: node, where: {status: down}, together: true, at_least: 2}
+      - {id: failed, kind: operation, where: {type: write, outcome: fail}}
+    script:
+      - {at_ms: 0, command: {type: crash, node: n2}}
+      - {at_ms: 1, command: {type: write, client: A, key: x, value: pear}}
+    lasts_ms: 5
+
+  - id: why
+    kind: why
+    select: failed            # show the details of what met this goal
+
+  - id: keep
+    kind: keep
+    choices: [all, some]
+    right: some
+
+# The source of each number in the text, in words or digits: "three" is the number of nodes.
+stated: {three: nodes}
