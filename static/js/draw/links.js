@@ -138,6 +138,6 @@ function faults({ cut, loss, duplicate, reorder }) {
   const told = [];
   if (loss) told.push(say("stage.link.loss", { percent: percent(loss) }));
   if (duplicate) told.push(say("stage.link.duplicate", { percent: percent(duplicate) }));
-  if (reorder) told.push(say("stage.link.reorder", { percent: percent(reorder) }));
+  if (reorder) told.push(say(reorder === 1 ? "stage.link.slow" : "stage.link.reorder", { percent: percent(reorder) }));
   return told.join(", ");
 }
