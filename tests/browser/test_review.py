@@ -35,12 +35,11 @@ def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict,
     check_accessible(page)
     assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
 
-    page.click("#watch")
-    frame = page.frame_locator("#run iframe")
+    frame = page.frame_locator("#run")
     expect(frame.locator("g.node")).to_have_count(question_of(SEED, 1).start.scenario.nodes)
     expect(frame.locator("#clock")).not_to_have_text("")
-    page.click("#watch")
-    expect(page.locator("#run iframe")).to_have_count(0)
-    page.focus("#go")
+    expect(page.locator("#run")).to_be_in_viewport(ratio=0.9)
+    expect(page.locator("#go")).to_be_in_viewport()
     page.keyboard.press("Enter")
     expect(page.locator("#place")).to_contain_text("Question 2")
+    expect(page.locator("#run")).to_have_count(0)

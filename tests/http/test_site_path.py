@@ -30,8 +30,6 @@ def test_everything_on_a_page_is_below_the_path(below_path: Server) -> None:
     assert "immutable" in fetch(below_path, icon).headers["cache-control"]
     assert f"<title>{own}join/KDM4TR</title>" in fetch(below_path, "/quorumscope/join/kdm4tr/qr.svg").text
     assert "frame-ancestors" not in fetch(below_path, "/quorumscope/embed").headers["content-security-policy"]
-    quiz = ask(below_path, "/quorumscope/lessons/review?lang=en").headers["location"]
-    assert re.fullmatch(r"/quorumscope/lessons/review\?lang=en&seed=\d+", quiz)
 
 
 def test_only_the_sites_own_pages_can_open_a_socket_below_the_path(below_path: Server) -> None:

@@ -98,7 +98,33 @@ test("a lesson can be shared and embedded", async () => {
   assert.match(page.one("#send-embed").value, new RegExp(`^<iframe src="${SERVER}embed/lessons/five-masters" .*title="Five nodes, no leader · Quorumscope"`));
 });
 
-const openQuiz = () => openPage("lessons/review?seed=5", { isReady: isAsked });
+/** @param {string} [query] @param {object} [kept] results from earlier visits */
+async function openQuiz(query = "?seed=5", kept = {}) {
+  const saved = { "quorumscope.review": JSON.stringify({ version: 1, taken: 0, best: 0, lessons: {}, ...kept }) };
+  const page = await openPage(`lessons/review${query}`, { saved, isReady: isAsked });
+  // tests/browser/test_review.py watches the player.
+  page.browser.settings.navigation.disableChildFrameNavigation = true;
+  return page;
+}
+
+/** @param {Page} page */
+const resultsOf = (page) => JSON.parse(page.localStorage.getItem("quorumscope.review") ?? "");
+
+/** Return earlier answers. @param {string} marks + for right, - for wrong */
+const answers = (marks) => [...marks].map((mark) => ({ lesson: "five-masters", right: mark === "+" }));
+
+const localDay = (now = new Date()) => Date.UTC(now.getFullYear(), now.getMonth(), now.getDate()) / 86_400_000;
+
+/** Answer a question of quiz 5 correctly, and continue. @param {Page} page @param {number} number */
+async function solve(page, number) {
+  await page.says("#place", new RegExp(`uestion ${number} `));
+  const choice = page.all("#choices input")[0].value;
+  const { correct } = await (await fetch(`${SERVER}lessons/review/answer?seed=5&number=${number}&choice=${choice}`)).json();
+  page.one(`#choices input[value="${correct}"]`).click();
+  page.one("#go").click();
+  await page.says(".review-verdict", "That’s right.");
+  page.one("#go").click();
+}
 
 /** @param {Page} page */
 const isAsked = (page) => page.all("#choices input:not([disabled])").length > 0 || page.all("#score").length > 0;
@@ -108,7 +134,7 @@ test("a quiz: ten questions, their answers, and the score", async () => {
   let right = 0;
   for (let number = 1; number <= 10; number++) {
     await until(() => isAsked(page));
-    await page.reads("#place", `Question ${number} of 10`);
+    await page.reads("#place", `Question ${number} of 10 · ${number <= 3 ? "Easy" : number <= 7 ? "Medium" : "Hard"}`);
     assert(page.one("#go").disabled);
     page.all("#choices input")[0].click();
     page.one("#go").click();
@@ -122,14 +148,44 @@ test("a quiz: ten questions, their answers, and the score", async () => {
     } else page.one("#go").click();
   }
   await page.says("#score", `You got ${right} of 10 right`);
-  await page.reads("#best", `Your best score: ${right} of 10`);
+  assert.equal(page.texts(".review-statistics dd")[2], `${right}/10`);
   assert.equal(page.all(".review-row[data-judged=wrong]").length, 10 - right);
   // A finished quiz counts once, even after a reload.
   await page.goto("lessons/review?seed=5", isAsked);
-  const { taken, best } = JSON.parse(page.localStorage.getItem("quorumscope.review") ?? "");
+  const { taken, best } = resultsOf(page);
   assert.deepEqual([taken, best], [1, right]);
-  page.one("#same").click();
-  await page.says("#place", "Question 1 of 10");
+});
+
+test("streaks grow, the result is ready to share, and a second try doesn't change it", async () => {
+  const page = await openQuiz("?seed=5&beat=7", { days: { last: localDay() - 1, count: 4 }, recent: [{ seed: 5, given: answers("+-+++-++") }] });
+  assert.deepEqual(page.texts("#badges li"), ["2 in a row", "Score to beat: 7 of 10", "4-day streak", "Quiz 5"]);
+  await solve(page, 9);
+  await page.reads("#streak", "3 in a row");
+  await solve(page, 10);
+  await page.says("#duel", "You beat");
+  assert.deepEqual(page.texts(".review-statistics dd"), ["4", "5", "8/10", "3/16"]);
+  assert.deepEqual(page.one("#shared").value.split("\n").slice(1), ["✓✗✓✓✓✗✓✓✓✓", `${SERVER}lessons/review?seed=5&beat=8`]);
+  const before = resultsOf(page);
+  page.one("#missed").click();
+  await solve(page, 2);
+  await solve(page, 6);
+  await page.says("#score", "8 of 10");
+  assert.deepEqual(resultsOf(page), before);
+});
+
+test("a day counts once, and a day without a quiz ends the streak (long)", async () => {
+  for (const [ago, after] of [[0, 4], [2, 1]]) {
+    const page = await openQuiz("?seed=5", { days: { last: localDay() - ago, count: 4 }, recent: [{ seed: 5, given: answers("---------") }] });
+    assert.deepEqual(page.texts("#days"), ago ? [] : ["4-day streak"]);
+    await solve(page, 10);
+    await page.reads("#days", `${after}-day streak`);
+  }
+});
+
+test("after today's quiz, you see its result and get other questions", async () => {
+  const page = await openQuiz("", { recent: [{ seed: localDay(), given: answers("++++++++++") }] });
+  await page.says("#badges", "Today’s quiz");
+  assert.match(page.one("#another").href, /review\?seed=\d+$/);
 });
 
 test("without an answer from the server, you can try again, and it counts once", async () => {
@@ -144,14 +200,13 @@ test("without an answer from the server, you can try again, and it counts once",
   page.one("form").requestSubmit();
   await page.says(".review-verdict", /./);
   await page.gone("#trouble");
-  assert.equal(JSON.parse(page.sessionStorage.getItem("quorumscope.review.5") ?? "").length, 1);
+  assert.equal(resultsOf(page).recent[0].given.length, 1);
 });
 
-test("the run that shows an answer is loaded on request", async () => {
+test("the run appears with the answer, and not before", async () => {
   const page = await openQuiz();
   page.all("#choices input")[0].click();
-  page.one("#go").click();
-  await page.says("#watch", /./);
   assert.equal(page.document.querySelector("iframe"), null);
-  assert.match(page.one("#open").href, /\/run#./);
+  page.one("#go").click();
+  assert.match((await until(() => page.one("#run"))).src, /\/embed\?.*#./);
 });

@@ -79,8 +79,8 @@ export class Page {
   constructor(profile) {
     /** Errors on the page. @type {string[]} */
     this.errors = [];
-    // Leaving a page aborts its requests.
-    const error = (/** @type {any} */ thrown) => void (thrown?.stack && !/abort/i.test(thrown.message) && this.errors.push(thrown.stack));
+    // Leaving a page aborts its requests, and a test may turn off frames.
+    const error = (/** @type {any} */ thrown) => void (thrown?.stack && !/abort|iframe page loading is disabled/i.test(thrown.message) && this.errors.push(thrown.stack));
     const settings = { enableJavaScriptEvaluation: true, suppressInsecureJavaScriptEnvironmentWarning: true, handleDisabledFileLoadingAsSuccess: true };
     this.browser = profile?.browser ?? new Browser({ settings, console: { ...console, error } });
     // Scripts don't change during a test, so load and translate them only once.

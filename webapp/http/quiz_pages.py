@@ -1,12 +1,11 @@
 """The quiz page and its questions. The server reveals the correct choice only after an answer."""
 
 import secrets
+import time
 from typing import Annotated, Any, TypeAlias
-from urllib.parse import urlencode
 
-from flask import Blueprint, Response, redirect, request, url_for
+from flask import Blueprint, Response, make_response, request
 from msgspec import Meta, Struct
-from werkzeug.wrappers import Response as AnyResponse
 
 from engine.outcomes import Refused
 from webapp.http import responses
@@ -14,7 +13,7 @@ from webapp.http.lesson_pages import lesson_told
 from webapp.http.request_context import arguments, site
 from webapp.http.room_pages import page
 from webapp.http.room_pages import refused as refused_page
-from webapp.lessons.quiz.quiz import QUESTIONS, SEED_MAX, card, feedback, lessons_of, question_of
+from webapp.lessons.quiz.quiz import LEVELS, MAKERS, QUESTIONS, SEED_MAX, card, feedback, question_of
 
 review_pages = Blueprint("review", __name__)
 
@@ -22,9 +21,10 @@ Seed: TypeAlias = Annotated[int, Meta(ge=0, le=SEED_MAX)]
 
 
 class PageArguments(Struct, frozen=True, forbid_unknown_fields=True):
-    """URL parameters of the quiz. Without a seed, the server picks one."""
+    """URL parameters of the quiz. Without a seed, it's today's quiz. ``beat`` is the score of a friend."""
 
     seed: Seed | None = None
+    beat: Annotated[int, Meta(ge=0, le=QUESTIONS)] | None = None
 
 
 class QuestionArguments(Struct, frozen=True, forbid_unknown_fields=True):
@@ -46,18 +46,20 @@ def refused(error: Refused) -> Any:
 
 
 @review_pages.get("/lessons/review")
-def review() -> str | AnyResponse:
-    """Show a quiz. Without a seed, redirect to a random one, so that every quiz has a URL to share."""
-    seed = arguments(PageArguments).seed
-    if seed is None:
-        answer = redirect(
-            f"{url_for('review.review')}?{urlencode({**request.args, 'seed': secrets.randbelow(SEED_MAX)})}"
-        )
-        answer.headers["Cache-Control"] = "no-store"
-        return answer
-    lessons = [lesson_told(lesson) for lesson in site().lessons if lesson.slug in lessons_of(seed)]
-    boot = {"review": {"seed": seed, "questions": QUESTIONS, "lessons": lessons}}
-    return page("review.html", "js/pages/review.js", boot)
+def review() -> Response:
+    """Show a quiz. The page picks today's seed, because only the browser knows the learner's time zone."""
+    wanted = arguments(PageArguments)
+    quiz = {
+        "seed": wanted.seed,
+        "beat": wanted.beat,
+        "next_seed": secrets.randbelow(SEED_MAX),
+        "wall_ms": round(time.time() * 1000),
+        "levels": [level.name for level in LEVELS for _ in range(level.questions)],
+        "lessons": [lesson_told(lesson) for lesson in site().lessons if lesson.slug in MAKERS],
+    }
+    response = make_response(page("review.html", "js/pages/review.js", {"review": quiz}))
+    response.headers["Cache-Control"] = "no-store"
+    return response
 
 
 @review_pages.get("/lessons/review/question")

@@ -1,9 +1,16 @@
 /**
- * Quiz results, stored only in this browser, and the answers of the current quiz, stored until its tab closes.
+ * Quiz results and streaks, stored only in this browser. A day is a number: days since 1970 on the learner's calendar.
  *
  * @typedef {{ right: number, asked: number }} Tally
- * @typedef {{ lesson: string, choice: string, right: boolean }} Given an answer in the current quiz
- * @typedef {{ version: number, taken: number, best: number, lessons: { [slug: string]: Tally } }} Kept
+ * @typedef {{ lesson: string, right: boolean }} Given the first answer to a question
+ *
+ * @typedef {object} Kept
+ * @property {number} version
+ * @property {number} taken
+ * @property {number} best
+ * @property {{ [slug: string]: Tally }} lessons
+ * @property {{ last: number, count: number }} [days] the latest series of days with a finished quiz
+ * @property {{ seed: number, given: Given[] }[]} [recent] the latest quizzes, the newest first
  */
 import { keep, recall } from "../lib/storage.js";
 
@@ -11,52 +18,77 @@ const KEY = "quorumscope.review";
 const VERSION = 1;
 const LESSONS_MAX = 500;
 const QUESTIONS_MAX = 100;
+const RECENT_MAX = 30;
 const SLUG = /^[a-z0-9][a-z0-9-]{0,63}$/;
 
 /** If the browser blocks storage, results last as long as the page. */
 export class ReviewRecord {
-  /** @param {number} seed */
-  constructor(seed) {
-    this.place = `${KEY}.${seed}`;
+  /** @param {number} seed @param {number} questions how many the quiz has @param {number} today */
+  constructor(seed, questions, today) {
+    this.seed = seed;
+    this.questions = questions;
+    this.today = today;
     /** @type {Kept} */
     this.kept = reviewsKept() ?? { version: VERSION, taken: 0, best: 0, lessons: {} };
-    /** @type {Given[]} */
-    this.given = parse(recall(this.place, true), isGiven) ?? [];
   }
 
-  /** @param {Given} answer */
-  answer(answer) {
-    this.given.push(answer);
-    keep(this.place, JSON.stringify(this.given), true);
+  /** @param {number} seed */
+  answersTo(seed) {
+    return this.kept.recent?.find((quiz) => quiz.seed === seed)?.given.slice(0, this.questions) ?? [];
+  }
+
+  get given() {
+    return this.answersTo(this.seed);
   }
 
   get right() {
     return this.given.filter(({ right }) => right).length;
   }
 
-  /** Count a finished quiz, once. */
-  finish() {
-    // Another tab may have finished one, too.
+  /** After each answer, how many were right in a row. */
+  get streaks() {
+    let streak = 0;
+    return this.given.map(({ right }) => (streak = right ? streak + 1 : 0));
+  }
+
+  /** Days in a row with a finished quiz. Yesterday's streak lasts until today ends. */
+  get days() {
+    const { days } = this.kept;
+    return days && days.last >= this.today - 1 ? days.count : 0;
+  }
+
+  /** Store an answer, unless the question already has one. @param {number} number from 1 @param {Given} answer */
+  answer(number, answer) {
+    const before = this.given;
+    // Another tab may have answered, too.
     this.kept = reviewsKept() ?? this.kept;
-    const { lessons } = this.kept;
-    for (const { lesson, right } of this.given) {
-      const before = lessons[lesson] ?? { right: 0, asked: 0 };
-      lessons[lesson] = { right: before.right + Number(right), asked: before.asked + 1 };
-    }
-    this.kept.taken += 1;
-    this.kept.best = Math.max(this.kept.best, this.right);
+    if (number <= Math.max(before.length, this.given.length)) return;
+    const others = this.kept.recent?.filter(({ seed }) => seed !== this.seed) ?? [];
+    this.kept.recent = [{ seed: this.seed, given: [...before, answer] }, ...others].slice(0, RECENT_MAX);
+    if (number === this.questions) this.#finish();
     keep(KEY, JSON.stringify(this.kept));
   }
 
-  forget() {
-    this.given = [];
-    keep(this.place, null, true);
+  #finish() {
+    const { kept, today } = this;
+    for (const { lesson, right } of this.given) {
+      const before = kept.lessons[lesson] ?? { right: 0, asked: 0 };
+      kept.lessons[lesson] = { right: before.right + Number(right), asked: before.asked + 1 };
+    }
+    kept.taken += 1;
+    kept.best = Math.max(kept.best, this.right);
+    if (today > (kept.days?.last ?? 0)) kept.days = { last: today, count: this.days + 1 };
   }
 }
 
 /** Return the results of all quizzes. @returns {Kept | null} */
 export function reviewsKept() {
-  return parse(recall(KEY), isKept);
+  try {
+    const data = JSON.parse(recall(KEY) ?? "null");
+    return isKept(data) ? data : null;
+  } catch {
+    return null;
+  }
 }
 
 /** Import results from a file, if they include more quizzes than this browser's. @param {unknown} there */
@@ -69,19 +101,11 @@ export function forgetReviews() {
   keep(KEY, null);
 }
 
-/** @template T @param {string | null} text @param {(data: any) => data is T} isGood */
-function parse(text, isGood) {
-  try {
-    const data = JSON.parse(text ?? "null");
-    return isGood(data) ? data : null;
-  } catch {
-    return null;
-  }
-}
-
 /** @param {any} data @returns {data is Kept} */
 function isKept(data) {
   if (data?.version !== VERSION || !isCount(data.taken) || !isCount(data.best) || typeof data.lessons !== "object" || !data.lessons) return false;
+  const { days = { last: 0, count: 0 }, recent = [] } = data;
+  if (!isCount(days?.last) || !isCount(days.count) || !Array.isArray(recent) || !recent.every((quiz) => isGiven(quiz?.given))) return false;
   const tallies = Object.entries(data.lessons);
   return tallies.length <= LESSONS_MAX && tallies.every(([slug, tally]) => SLUG.test(slug) && isCount(tally?.right) && isCount(tally?.asked));
 }
@@ -91,7 +115,7 @@ function isGiven(data) {
   return (
     Array.isArray(data) &&
     data.length <= QUESTIONS_MAX &&
-    data.every((one) => typeof one?.lesson === "string" && typeof one?.choice === "string" && typeof one?.right === "boolean")
+    data.every((one) => typeof one?.lesson === "string" && SLUG.test(one.lesson) && typeof one?.right === "boolean")
   );
 }
 

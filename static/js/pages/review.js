@@ -1,5 +1,5 @@
 /**
- * The quiz: ten questions, one at a time. The server reveals the right answer only after the learner has answered.
+ * The quiz: ten questions, from easy to hard. The server reveals the right answer only after the learner has answered.
  *
  * @import { Facts } from "../lib/words.js"
  * @typedef {{ code: string, facts: Facts }} Sentence the code of a text without `review.`, and its values
@@ -15,7 +15,7 @@
  * @property {Sentence} asks
  * @property {{ id: string, says: Sentence }[]} choices
  *
- * @typedef {{ at_us: number, nodes: ClusterNode[], n: number, w: number, r: number | null, rules: string[], gives_up_us: number | null }} Cluster
+ * @typedef {{ at_us: number, nodes: ClusterNode[], n: number, w: number, r: number | null, rules: Sentence[] }} Cluster
  *
  * @typedef {object} ClusterNode
  * @property {string} id
@@ -30,40 +30,53 @@
  */
 import { html, keyed, nothing, render } from "lit";
 import { ReviewRecord } from "../lesson/quiz_record.js";
-import { byId } from "../lib/dom.js";
-import { fetchFrom } from "../lib/http.js";
+import { byId, copy } from "../lib/dom.js";
+import { fetchFrom, keepLanguage } from "../lib/http.js";
 import { startReadingPage } from "../lib/theme.js";
-import { urlOf } from "../lib/urls.js";
 import { say } from "../lib/words.js";
 
 /** Show a run in about this many seconds, but never slower than one second per virtual millisecond. */
-const RUN_S = 15;
+const RUN_S = 7;
 const SPEED_MIN = 0.001;
 /** The most nodes to describe with text. In larger clusters, boxes only show who stores the value. */
 const NODES_MAX = 9;
+const DAY_MS = 86_400_000;
 
-/** @type {{ review: { seed: number, questions: number, lessons: { slug: string, number: number, title: string }[] } }} */
+/**
+ * @type {{ review: { seed: number | null, beat: number | null, next_seed: number, wall_ms: number, levels: string[],
+ *   lessons: { slug: string, number: number, title: string }[] } }}
+ */
 const boot = startReadingPage();
 
-const { seed, questions: count, lessons } = boot.review;
-const record = new ReviewRecord(seed);
+const { beat, next_seed, wall_ms, levels, lessons } = boot.review;
+const count = levels.length;
+const today = Math.floor((wall_ms - new Date(wall_ms).getTimezoneOffset() * 60_000) / DAY_MS);
+const seed = boot.review.seed ?? today;
+const record = new ReviewRecord(seed, count, today);
+/** The numbers of the missed questions that are left for a second try. @type {number[]} */
+let practice = [];
 /** The question on screen. @type {Question | null} */
 let question = null;
 let choice = "";
 /** @type {Feedback | null} */
 let feedback = null;
 let isWaiting = false;
-let isWatching = false;
 /** Repeats the request that the server didn't answer. @type {(() => void) | null} */
 let retry = null;
 
+/** Return the number of the next question, if there's one. */
+function upcoming() {
+  const answered = record.given.length;
+  return answered < count ? answered + 1 : practice.find((missed) => missed > (question?.number ?? 0));
+}
+
 /** Load the next question, or show the result. Return the ID of the element to focus. */
 async function next() {
-  if (record.given.length < count) question = await request("question", { number: record.given.length + 1 });
-  else question = null;
+  const number = upcoming();
+  question = number ? await request("question", { number }) : null;
+  practice = practice.filter((missed) => number && missed >= number);
   choice = "";
   feedback = null;
-  isWatching = false;
   scrollTo({ top: 0 });
   return question ? "place" : "score";
 }
@@ -72,8 +85,7 @@ async function next() {
 async function answer() {
   const { number, lesson } = /** @type {Question} */ (question);
   feedback = /** @type {Feedback} */ (await request("answer", { number, choice }));
-  record.answer({ lesson, choice, right: feedback.right });
-  if (number === count) record.finish();
+  record.answer(number, { lesson, right: feedback.right });
   return "go";
 }
 
@@ -88,7 +100,7 @@ async function request(what, wanted) {
 /** Do one thing at a time. If the server doesn't answer, offer to try again. @param {() => Promise<string>} act */
 async function attempt(act) {
   if (isWaiting) return;
-  const isFirst = !question;
+  const isFirst = !question && !practice.length;
   isWaiting = true;
   retry = null;
   draw();
@@ -97,18 +109,31 @@ async function attempt(act) {
   if (!target) retry = () => void attempt(act);
   draw();
   // A new page starts at its top.
-  if (target && !isFirst) byId(target, HTMLElement).focus();
+  if (target && !isFirst) byId(target, HTMLElement).focus({ preventScroll: true });
+  if (feedback) byId("explanation", HTMLElement).scrollIntoView({ block: "nearest" });
 }
 
 function draw() {
-  const { given } = record;
-  const place = given.length - (feedback ? 1 : 0);
-  const isDone = place === count;
-  const marks = Array.from({ length: count }, (_, i) => html`<li class=${i === place ? "current" : ""} data-judged=${judged(given[i]?.right)}></li>`);
-  const where = isDone ? "" : question ? say("review.of", { number: place + 1, count }) : say("review.loading");
+  const { given, days, streaks } = record;
+  const isDone = !question && given.length === count;
+  const streak = isDone || practice.length ? 0 : (streaks.at(-1) ?? 0);
+  const mark = (/** @type {string} */ level, /** @type {number} */ i) =>
+    html`<li class=${i + 1 === question?.number ? "current" : ""} ?data-level-up=${i && level !== levels[i - 1]} data-judged=${judged(given[i]?.right)}></li>`;
+  const where = question
+    ? html`${say(practice.length ? "review.practice" : "review.of", { number: question.number, count })} · <strong>${say(`review.level.${levels[question.number - 1]}`)}</strong>`
+    : isDone ? "" : say("review.loading");
   const page = html`
-    <p class="lead" id="about" ?hidden=${place > 0}>${say("review.about")}</p>
-    <div class="review-steps"><ol class="review-marks" id="marks" aria-hidden="true">${marks}</ol><p class="soft" id="place" tabindex="-1">${where}</p></div>
+    <p class="lead" id="about" ?data-started=${given.length}>${say("review.about")}</p>
+    <div class="review-steps">
+      <ol class="review-marks" id="marks" aria-hidden="true">${levels.map(mark)}</ol>
+      <p id="place" tabindex="-1">${where}</p>
+      <ul class="review-badges" id="badges">
+        ${streak > 1 ? keyed(streak, html`<li class="review-streak" id="streak">${say("review.streak", {}, streak)}</li>`) : nothing}
+        ${beat === null ? nothing : html`<li>${say("review.beat", { of: count }, beat)}</li>`}
+        ${days ? html`<li id="days">${say("review.days", {}, days)}</li>` : nothing}
+        <li>${say(seed === today ? "review.today" : "review.numbered", { seed })}</li>
+      </ul>
+    </div>
     <div role="alert">${retry ? html`<div id="trouble" class="review-trouble"><p>${say("review.failed")}</p><button class="button" type="button" id="retry" @click=${retry}>${say("review.again")}</button></div>` : nothing}</div>
     ${isDone ? result() : question ? keyed(question.number, form(question)) : nothing}`;
   render(page, byId("quiz", HTMLElement));
@@ -124,7 +149,7 @@ const sentence = ({ code, facts }) => say(`review.${code}`, facts);
 const ms = (us) => String(Number((us / 1000).toFixed(1)));
 
 /** @param {Question} question */
-function form({ picture, past, beside, then, asks, choices, lesson, number }) {
+function form({ picture, past, beside, then, asks, choices, lesson }) {
   const submit = (/** @type {SubmitEvent} */ event) => {
     event.preventDefault();
     void attempt(feedback ? next : answer);
@@ -140,28 +165,31 @@ function form({ picture, past, beside, then, asks, choices, lesson, number }) {
     return html`<li><label class="choice" data-judged=${isJudged ? judged(id === feedback?.correct) : nothing}><input type="radio" name="choice" value=${id} ?disabled=${feedback} @change=${choose}><span>${sentence(says)}</span></label></li>`;
   };
   return html`<form class="review-question" id="question" @submit=${submit}>
-    <div class="review-figures">${figures(picture)}</div>
-    ${past.length ? html`<h2>${say("review.so_far")}</h2>${story(past)}` : nothing}
-    <h2 id="cluster-title">${say("review.cluster", { ms: ms(picture.at_us) })}</h2>
-    <ul class="review-nodes ${picture.nodes.length > NODES_MAX ? "many" : ""}" aria-labelledby="cluster-title">${picture.nodes.map((node) => box(node, picture.n < picture.nodes.length))}</ul>
-    ${beside ? html`<p class="soft" id="beside">${say("review.beside")}</p>` : nothing}
-    <h2>${say("review.next_up")}</h2>
-    ${story(then)}
-    <fieldset><legend tabindex="-1">${sentence(asks)}</legend><ul class="choices" id="choices">${choices.map(item)}</ul></fieldset>
-    <div class="review-said" role="status">${feedback && verdict(feedback, choices)}</div>
-    ${feedback ? run(feedback) : nothing}
-    <p class="review-foot">${feedback ? lessonLink(lesson, "review-lesson") : nothing} <button class="button primary" id="go" ?disabled=${!choice || isWaiting} @click=${click}>${say(!feedback ? "review.answer" : number === count ? "review.finish" : "review.next")}</button></p>
+    <div class="review-cluster">
+      ${figures(picture)}
+      ${past.length ? html`<h2>${say("review.so_far")}</h2>${story(past)}` : nothing}
+      <h2 id="cluster-title">${say("review.cluster", { ms: ms(picture.at_us) })}</h2>
+      <ul class="review-nodes ${picture.nodes.length > NODES_MAX ? "many" : ""}" aria-labelledby="cluster-title">${picture.nodes.map((node) => box(node, picture.n < picture.nodes.length))}</ul>
+      ${beside ? html`<p id="beside">${say("review.beside")}</p>` : nothing}
+    </div>
+    <div class="review-ask">
+      <h2>${say("review.next_up")}</h2>
+      ${story(then)}
+      <fieldset><legend>${sentence(asks)}</legend><ul class="choices" id="choices">${choices.map(item)}</ul></fieldset>
+      <div id="explanation">
+        <div class="review-said" role="status">${feedback && verdict(feedback, choices)}</div>
+        ${feedback ? run(feedback) : nothing}
+        <p class="review-foot">${feedback ? lessonLink(lesson, "review-lesson") : nothing} <button class="button primary" id="go" ?disabled=${!choice || isWaiting} @click=${click}>${say(!feedback ? "review.answer" : upcoming() ? "review.next" : "review.finish")}</button></p>
+      </div>
+    </div>
   </form>`;
 }
 
 /** The settings that matter. @param {Cluster} cluster */
-function figures({ n, w, r, rules, gives_up_us }) {
+function figures({ n, w, r, rules }) {
   const numbers = Object.entries({ n, w, r }).filter(([, value]) => value !== null);
-  // A code such as setting.gossip_mode.pull names a setting and its value.
-  const texts = rules.map((code) => say("review.rule", { name: say(code.slice(0, code.lastIndexOf("."))), means: say(code) }));
-  if (gives_up_us !== null) texts.push(say("review.gives_up", { ms: ms(gives_up_us) }));
   return html`<dl class="review-numbers">${numbers.map(([name, value]) => html`<div><dt>${name} = ${value}</dt><dd class="soft">${say(`review.figure.${name}`)}</dd></div>`)}</dl>
-    ${texts.length ? html`<ul class="review-rules soft">${texts.map((text) => html`<li>${text}</li>`)}</ul>` : nothing}`;
+    <ul class="review-rules">${rules.map((rule) => html`<li>${sentence(rule)}</li>`)}<li>${say("review.defaults")}</li></ul>`;
 }
 
 /** @param {ClusterNode} node @param {boolean} isPartial whether only some nodes store the key */
@@ -187,44 +215,66 @@ function verdict({ right, correct, why }, choices) {
   return html`<p class="review-verdict" data-judged=${judged(right)}>${right ? say("review.right") : say("review.wrong", { choice: says ? sentence(says) : "" })}</p><p>${sentence(why)}</p>`;
 }
 
-/** The run that shows the answer. It's loaded only on request. @param {Feedback} feedback */
+/** The run. It plays up to the moment that shows the answer. @param {Feedback} feedback */
 function run({ packed, from_us, to_us }) {
-  const watch = () => {
-    isWatching = !isWatching;
-    draw();
-  };
   const speed = Math.min(1, Math.max(SPEED_MIN, (to_us - from_us) / 1e6 / RUN_S));
-  const player = urlOf(`embed?speed=${Number(speed.toPrecision(3))}&from=${from_us / 1000}&to=${to_us / 1000}#${packed}`);
-  return html`<p class="row" id="run-row">
-      <button class="button with-icon" type="button" id="watch" aria-expanded=${isWatching} aria-controls="run" @click=${watch}><svg class="icon" viewBox="0 0 20 20" aria-hidden="true"><path d="M6.5 4v12l9.5-6z"/></svg>${say("review.watch")}</button>
-      <a class="button quiet" id="open" target="_blank" rel="noopener" href=${urlOf(`run#${packed}`)}>${say("review.open")}</a>
-    </p>
-    <div class="review-run" id="run" ?hidden=${!isWatching}>${isWatching ? html`<iframe title=${say("review.watched")} src=${player}></iframe>` : nothing}</div>`;
+  const player = keepLanguage(`embed?speed=${Number(speed.toPrecision(3))}&from=${from_us / 1000}&to=${to_us / 1000}#${packed}`);
+  return html`<iframe class="review-run" id="run" title=${say("review.watched")} src=${player}></iframe>`;
 }
 
 /** @param {string} slug @param {string} [style] */
 function lessonLink(slug, style = "") {
   const lesson = lessons.find((one) => one.slug === slug);
-  return lesson ? html`<a class=${style} href=${urlOf(`lessons/${slug}`)}>${say("review.from_lesson", { number: lesson.number, title: lesson.title })}</a>` : nothing;
+  return lesson ? html`<a class=${style} href=${keepLanguage(`lessons/${slug}`)}>${say("review.from_lesson", { number: lesson.number, title: lesson.title })}</a>` : nothing;
 }
 
-/** The score, and the lessons to look at again. */
+/** The score, the streaks, and the lessons to look at again. */
 function result() {
-  const { given, kept, right } = record;
-  const repeat = () => {
-    record.forget();
+  const { given, kept, right, days, streaks } = record;
+  const retryMissed = () => {
+    practice = given.flatMap((one, i) => (one.right ? [] : [i + 1]));
     void attempt(next);
   };
+  const statistics = [
+    [say("review.stat_streak"), Math.max(...streaks)],
+    [say("review.stat_days"), days],
+    [say("review.stat_best"), `${kept.best}/${count}`],
+    [say("review.stat_topics"), `${lessons.filter(({ slug }) => kept.lessons[slug]?.right).length}/${lessons.length}`],
+  ];
+  const isTodayDone = record.answersTo(today).length === count;
   return html`<section id="result" aria-labelledby="score">
-    <h2 id="score" tabindex="-1">${say("review.score", { of: count }, right)}</h2>
-    <p id="best">${say("review.best", { of: count }, kept.best)}</p>
-    <ol class="review-rows">${given.map(({ lesson, right }) => html`<li class="review-row" data-judged=${judged(right)}><span class="review-row-word">${say(right ? "review.row_right" : "review.row_wrong")}</span> ${lessonLink(lesson)}</li>`)}</ol>
-    <p class="row">
-      <a class="button primary" href=${urlOf("lessons/review")}>${say("review.new")}</a>
-      <button class="button" type="button" id="same" @click=${repeat}>${say("review.same")}</button>
-    </p>
-    <p class="soft">${say("review.send")}</p>
+    <div>
+      <h2 id="score" tabindex="-1">${say("review.score", { of: count }, right)}</h2>
+      ${beat === null ? nothing : html`<p id="duel">${say(right > beat ? "review.won" : right < beat ? "review.lost" : "review.tied", {}, beat)}</p>`}
+      <dl class="review-statistics">${statistics.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
+      <p class="soft">${say("review.tomorrow")}</p>
+      ${sharing()}
+    </div>
+    <div>
+      <ol class="review-rows">${given.map(({ lesson, right }) => html`<li class="review-row" data-judged=${judged(right)}><span class="review-row-word">${say(right ? "review.row_right" : "review.row_wrong")}</span> ${lessonLink(lesson)}</li>`)}</ol>
+      <p class="row">
+        ${right < count ? html`<button class="button" type="button" id="missed" @click=${retryMissed}>${say("review.missed")}</button>` : nothing}
+        <a class="button" id="another" href=${keepLanguage(isTodayDone ? `lessons/review?seed=${next_seed}` : "lessons/review")}>${say(isTodayDone ? "review.new" : "review.play_today")}</a>
+      </p>
+    </div>
   </section>`;
+}
+
+/** The result as a message that gives no answer away. */
+function sharing() {
+  const { given, right } = record;
+  const marks = given.map((one) => (one.right ? "✓" : "✗")).join("");
+  const text = [say("review.shared", { of: count }, right), marks, keepLanguage(`lessons/review?seed=${seed}&beat=${right}`)].join("\n");
+  // Closing the system's dialog rejects the promise.
+  const share = () => navigator.share({ text }).catch(() => {});
+  return html`<div class="review-share">
+    <label for="shared">${say("review.send")}</label>
+    <textarea id="shared" rows="5" readonly .value=${text}></textarea>
+    <p class="row">
+      <button class="button primary" type="button" id="copy" data-copy="shared" aria-live="polite" .textContent=${say("share.copy")} @click=${() => copy(byId("copy", HTMLButtonElement))}></button>
+      ${"share" in navigator ? html`<button class="button" type="button" @click=${share}>${say("review.share")}</button>` : nothing}
+    </p>
+  </div>`;
 }
 
 void attempt(next);

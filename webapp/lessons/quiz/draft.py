@@ -1,4 +1,8 @@
-"""What all questions are made of: a random cluster, a script for it, and the run that has the answer."""
+"""What all questions are made of: a random cluster, a script for it, and the run that has the answer.
+
+The answer must follow from what the question states. It can't depend on the random seed, or on which of two messages
+that take equally long arrives first. tests/lessons/test_quiz.py checks that.
+"""
 
 import math
 import random
@@ -11,7 +15,7 @@ from engine.commands import Command, Configure, Read, Write
 from engine.scenario import Scenario, timed
 from engine.settings import named
 from engine.simulation import Simulation
-from engine.units import MS
+from engine.units import MS, Us
 from webapp.rooms.room_start import RoomStart
 
 # The key that clients read and write.
@@ -41,6 +45,7 @@ class Question(Struct, frozen=True, kw_only=True):
         why: An explanation with numbers from the run.
         past: Replaces the description of what happened before, if that's one thing repeated many times.
         then: The same for what happens next.
+        decided_us: When the picture shows the answer best, if that's not the end of the last event.
     """
 
     asks: Phrase
@@ -51,6 +56,7 @@ class Question(Struct, frozen=True, kw_only=True):
     in_order: bool = False
     past: tuple[Phrase, ...] = ()
     then: tuple[Phrase, ...] = ()
+    decided_us: Us | None = None
 
 
 class QuizRun:
@@ -80,6 +86,13 @@ class QuizRun:
         """Return the nodes that had a value at this time, or in the end."""
         return [node for node, record in self.records(at_ms).items() if value in values(record)]
 
+    def decided_us(self) -> Us:
+        """Return when the answer is clear: at the response to the last command, or else at the last change."""
+        last = self.operations[-1]
+        if last.invoked_us == self.start.scenario.script[-1].at_us and last.responded_us is not None:
+            return last.responded_us
+        return max(change.at_us for change in self.changes)
+
     def hints(self, node: str) -> list[HintState]:
         """Return all hints that were ever stored for a node."""
         states = (change.fields for change in self.changes)
@@ -87,14 +100,11 @@ class QuizRun:
 
 
 class Draft(random.Random):
-    """The random numbers, the values, and the script for a question.
+    """The random numbers, the values, and the script for a question."""
 
-    Another ``variant`` has the same cluster, but different random delays.
-    """
-
-    def __init__(self, seed: str, variant: int = 0) -> None:
+    def __init__(self, seed: str) -> None:
         super().__init__(seed)
-        self._run_seed = self.randrange(1, 10_000) + 10_000 * variant
+        self._run_seed = self.randrange(1, 10_000)
         self._script: list[tuple[float, Command]] = []
         self.old, self.new = self.sample(FRUIT, 2)
 
@@ -112,7 +122,7 @@ class Draft(random.Random):
         self._script += ((ms, command) for command in commands)
 
     def run(self, nodes: Collection[str], settings: Configure, *, asked_ms: float, ends_ms: float) -> QuizRun:
-        """Run the script so far. Messages take 1 ms unless ``settings`` changes that."""
+        """Run the script so far. The question states all ``settings``, so leave out those that don't matter."""
         scenario = Scenario(
             name=NAME,
             title=TITLE,

@@ -1,6 +1,6 @@
-"""The quiz: ten questions from ten lessons. The same seed always gives the same questions."""
+"""The quiz: ten questions from ten lessons, from easy to hard. The same seed always gives the same questions."""
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from functools import lru_cache
 from random import Random
 
@@ -10,7 +10,7 @@ from msgspec import Struct
 from engine import ENGINE_VERSION
 from engine.units import MS, Us
 from webapp.lessons.quiz import reads, replicas, writes
-from webapp.lessons.quiz.draft import Draft, Phrase, Question
+from webapp.lessons.quiz.draft import Draft, Phrase, Question, QuizRun
 from webapp.lessons.quiz.story import ClusterPicture, StoryLine, picture, story
 from webapp.rooms.commands import Compare
 from webapp.rooms.link_codec import pack
@@ -20,36 +20,63 @@ from webapp.store.log_store import Entry, RoomRow
 # Returns None if the random cluster doesn't make a good question. Then it's called again with other random values.
 Maker = Callable[[Draft], Question | None]
 
-# The functions that create questions, by the slug of their lesson.
-MAKERS: Mapping[str, tuple[Maker, ...]] = {
-    "one-leader": (reads.after_failover,),
-    "five-masters": (writes.some_unreachable,),
-    "version-numbers": (replicas.missed_versions, reads.newest_reply),
-    "sleeping-node": (replicas.after_restart,),
-    "read-by-majority": (reads.after_ok,),
-    "one-random-node": (reads.random_replica,),
-    "tune-w-r-n": (writes.slow_nodes,),
-    "who-fans-out": (writes.coordinator_crashes,),
-    "how-many-may-fail": (writes.crashes,),
-    "fail-is-not-undone": (replicas.copies, reads.after_fail),
-    "two-writers": (replicas.two_counters, replicas.two_clocks, replicas.two_versions),
-    "new-old-inversion": (reads.second_read,),
-    "sloppy-quorums": (replicas.hinted_handoff, reads.across_partition),
-    "how-stale": (reads.stale_reads,),
-    "gossip-at-scale": (replicas.gossip_rounds, replicas.compared_keys),
-    "leader-or-leaderless": (writes.leader_or_leaderless,),
-}
 
-QUESTIONS = 10
-DRAFTS_MAX = 50
+class Level(Struct, frozen=True):
+    """A level of difficulty: how many questions a quiz has of it, and their makers by the slug of their lesson."""
+
+    name: str
+    questions: int
+    makers: Mapping[str, tuple[Maker, ...]]
+
+
+LEVELS = (
+    # Apply one rule.
+    Level(
+        "easy",
+        3,
+        {
+            "five-masters": (writes.some_unreachable,),
+            "version-numbers": (replicas.missed_versions, reads.newest_reply),
+            "sleeping-node": (replicas.after_restart,),
+            "one-random-node": (reads.random_replica,),
+            "how-many-may-fail": (writes.crashes,),
+        },
+    ),
+    # Combine a rule with a fault, or resist a first guess.
+    Level(
+        "medium",
+        4,
+        {
+            "one-leader": (reads.after_failover,),
+            "tune-w-r-n": (writes.slow_nodes,),
+            "fail-is-not-undone": (replicas.copies, reads.after_fail),
+            "two-writers": (replicas.two_clocks, replicas.two_versions),
+            "gossip-at-scale": (replicas.gossip_rounds, replicas.compared_keys),
+            "leader-or-leaderless": (writes.leader_or_leaderless,),
+        },
+    ),
+    # Follow single messages through time.
+    Level(
+        "hard",
+        3,
+        {
+            "read-by-majority": (reads.after_ok,),
+            "who-fans-out": (writes.coordinator_crashes,),
+            "new-old-inversion": (reads.second_read,),
+            "sloppy-quorums": (replicas.hinted_handoff, reads.across_partition),
+            "how-stale": (reads.stale_reads,),
+        },
+    ),
+)
+MAKERS = {lesson: makers for level in LEVELS for lesson, makers in level.makers.items()}
+
+QUESTIONS = sum(level.questions for level in LEVELS)
+DRAFTS_MAX = 100
 # Short enough for URLs that people share.
 SEED_MAX = 10**9
 
-# How many runs with different random delays must give the same answer. Otherwise, learners could only guess.
-_VARIANTS = 3
-
-# The replay starts this long before the first event after the question.
-_LEAD_US: Us = 1 * MS
+# The replay starts this long before the first event after the question, and ends this long after the answer is clear.
+_MARGIN_US: Us = MS // 5
 
 
 class Choice(Struct, frozen=True):
@@ -91,7 +118,8 @@ class Feedback(Struct, frozen=True, kw_only=True):
 
 def lessons_of(seed: int) -> list[str]:
     """Return the lessons that a quiz covers, in order."""
-    return Random(seed).sample(list(MAKERS), QUESTIONS)
+    random = Random(seed)
+    return [lesson for level in LEVELS for lesson in random.sample(list(level.makers), level.questions)]
 
 
 @lru_cache(maxsize=200)
@@ -104,18 +132,11 @@ def question_of(seed: int, number: int, yield_control: Callable[[], None] = lamb
     """
     maker = Random(f"{seed} {number}").choice(MAKERS[lessons_of(seed)[number - 1]])
     for draft in range(DRAFTS_MAX):
-        variants = _variants(maker, f"{seed} {number} {draft}", yield_control)
-        question = next(variants)
-        if question is not None and all(other is not None and other.right == question.right for other in variants):
+        question = maker(Draft(f"{seed} {number} {draft}"))
+        yield_control()
+        if question is not None:
             return question
     raise RuntimeError(f"{maker.__name__} finds nothing to ask in {DRAFTS_MAX} drafts: seed {seed}, question {number}")
-
-
-def _variants(maker: Maker, seed: str, yield_control: Callable[[], None]) -> Iterator[Question | None]:
-    """Yield the same question with different random delays."""
-    for variant in range(_VARIANTS):
-        yield maker(Draft(seed, variant))
-        yield_control()
 
 
 def card(seed: int, number: int, yield_control: Callable[[], None] = lambda: None) -> QuestionCard:
@@ -140,13 +161,14 @@ def card(seed: int, number: int, yield_control: Callable[[], None] = lambda: Non
 def feedback(question: Question, choice: str) -> Feedback:
     start = question.start
     next_us = min(scripted.at_us for scripted in start.scenario.script if scripted.at_us > start.clock_us)
+    decided_us = question.decided_us or QuizRun(start).decided_us()
     return Feedback(
         right=choice == question.right,
         correct=question.right,
         why=question.why,
         packed=packed(question),
-        from_us=max(0, next_us - _LEAD_US),
-        to_us=start.scenario.ends_us,
+        from_us=max(0, next_us - _MARGIN_US),
+        to_us=min(decided_us + _MARGIN_US, start.scenario.ends_us),
     )
 
 

@@ -1,5 +1,7 @@
 """Questions about what a client reads, and whether the latest write is in the replies that it gets."""
 
+from msgspec.structs import replace
+
 from engine.commands import Configure, Crash, Freeze, Heal, Link, Partition, Promote, Restart, Thaw
 from engine.settings import ReadRepair
 from engine.units import MS
@@ -169,88 +171,78 @@ def across_partition(draft: Draft) -> Question | None:
     if heals:
         draft.at(20, Heal())
     draft.at(40 if heals else 20, read("B"))
-    settings = Configure(
-        n=3, w=w, r=r, sloppy=sloppy, suspect_after_us=3 * MS, handoff_every_us=6 * MS, timeout_us=10 * MS
-    )
+    settings = Configure(n=3, w=w, r=r, sloppy=sloppy, timeout_us=10 * MS)
+    if sloppy:
+        settings = replace(settings, suspect_after_us=3 * MS, handoff_every_us=6 * MS)
     run = draft.run(nodes, settings, asked_ms=6.5, ends_ms=56)
     held = len(run.holders(draft.new, run.operations[-1].invoked_us / MS))
     # If enough nodes can answer but too few have the value, the result depends on which replies come first. That's not
     # a fair question.
     if heals and 0 < held <= 3 - r:
         return None
+    # If only fallback nodes reply, the read finds no value, and that isn't one of the choices.
+    if run.operations[-1].outcome == "ok" and run.operations[-1].value is None:
+        return None
     why = phrase(f"other_side.{_result(draft, run)}", value=draft.new, count=held, needed=r)
     return _question(draft, run, phrase("other_side", client="B"), why)
 
 
-READS = 40
+READS = 10
 
 
 def random_replica(draft: Draft) -> Question | None:
-    """Ask how many reads are stale if each asks one random node, and only some nodes have the latest write."""
+    """Ask how likely a read is stale if it asks one random node, and only some nodes have the latest write."""
     nodes = draft.nodes(4, 5, 6)
     n = len(nodes)
-    reached = draft.some(nodes, 0, n)
+    reached = draft.some(nodes, 1, n - 1)
     lacking = [node for node in nodes if node not in reached]
     draft.at(0, write("A", draft.old))
-    if lacking:
-        draft.at(5, Partition((("A", *reached), tuple(lacking))))
+    draft.at(5, Partition((("A", *reached), tuple(lacking))))
     draft.at(6, write("A", draft.new))
     for number in range(READS):
         draft.at(12 + 3 * number, read("B"))
-    settings = Configure(w=draft.randint(1, n), read_from="one", timeout_us=5 * MS)
+    settings = Configure(w=draft.randint(1, len(reached)), read_from="one")
     run = draft.run(nodes, settings, asked_ms=11.5, ends_ms=12 + 3 * READS)
     stale = sum(operation.type == "read" and operation.value == draft.old for operation in run.operations)
-    # The number of outdated nodes that would give this many stale reads on average.
-    outdated = round(stale * n / READS)
-    if abs(stale * n / READS - outdated) > 0.35:
-        return None
+    outdated = len(run.holders(draft.old))
     return Question(
         start=run.start,
         then=(phrase("story.many_reads", client="B", count=READS),),
-        asks=phrase("one_of", client="B", count=READS, old=draft.old),
+        asks=phrase("one_of", old=draft.old),
         choices={
-            f"{number}": phrase("choice.about", count=round(number * READS / n), of=READS)
-            for number in draft.numbers(outdated, (), range(n + 1))
+            f"{number}": phrase("choice.chance", count=number, of=n)
+            for number in draft.numbers(outdated, {0, n - outdated}, range(n + 1))
         },
         in_order=True,
         right=f"{outdated}",
-        why=phrase("one_of.why", count=stale, of=READS, lacking=len(lacking), n=n),
+        why=phrase("one_of.why", count=stale, of=READS, lacking=outdated, n=n, old=draft.old),
     )
 
 
-PAIRS = 12
-APART_MS = 100
-
-
 def stale_reads(draft: Draft) -> Question | None:
-    """Ask how many reads are stale if each starts some time after a write was OK."""
+    """Ask how many of three reads are stale, while a write that was OK is still in flight to the reader's nodes."""
     nodes = draft.nodes(3)
-    w, r = draft.choice(((1, 1), (1, 1), (1, 1), (1, 1), (1, 2), (2, 1), (2, 2), (3, 1)))
-    wait_ms = draft.choice((0, 0, 0, 1, 3, 10))
-    settings = Configure(w=w, r=r, latency=draft.choice(("LNKD-DISK", "LNKD-DISK", "EXPONENTIAL")))
-    for number in range(PAIRS):
-        draft.at(5 + APART_MS * number, write("A", f"v{number + 1}"))
-    # Each link has its own random numbers, so adding another client's reads doesn't change the writes.
-    for operation in draft.run(nodes, settings, asked_ms=0, ends_ms=APART_MS * PAIRS).operations:
-        if took_ms(operation) > APART_MS / 2:
-            return None
-        draft.at(operation.invoked_us / MS + took_ms(operation) + wait_ms, read("B"))
-    run = draft.run(nodes, settings, asked_ms=0, ends_ms=APART_MS * PAIRS)
-    written, reads = run.operations[::2], run.operations[1::2]
-    stale = sum(one.value != other.value for one, other in zip(written, reads, strict=True))
-    few, many = PAIRS // 6, PAIRS // 3
-    if few < stale < many:
-        return None
+    w, r = draft.choice(((1, 1), (1, 1), (1, 2), (2, 1), (2, 2)))
+    order = draft.sample(nodes, 3)
+    draft.at(0, write("A", draft.old))
+    draft.at(5, *(Link("A", node, reorder=1.0) for node in order[w:]))
+    draft.at(5, *(Link("B", node, reorder=1.0) for node in order[:-r]))
+    draft.at(10, write("A", draft.new))
+    # Not at 14 ms: that read would arrive together with the write.
+    for ms in draft.sample((12.5, 13, 13.5, 14.5, 16), 3):
+        draft.at(ms, read("B"))
+    run = draft.run(nodes, Configure(w=w, r=r), asked_ms=6, ends_ms=24)
+    stale = sum(operation.value == draft.old for operation in run.operations[2:])
+    near = sorted(order[-r:])
+    arrived_us = max(change.at_us for change in run.changes if change.kind == "record")
+    code = "commit.overlap" if w + r > len(nodes) else "commit.why"
     return Question(
         start=run.start,
-        then=(phrase("story.pairs" if wait_ms else "story.pairs_at_once", count=PAIRS, ms=wait_ms),),
-        asks=phrase("commit", client="B", count=PAIRS),
-        choices={
-            "none": phrase("choice.stale_none"),
-            "few": phrase("choice.stale_few", most=few),
-            "many": phrase("choice.stale_many", least=many),
-        },
+        asks=phrase("commit", old=draft.old),
+        choices={f"{count}": phrase("choice.stale", count=count) for count in range(4)},
         in_order=True,
-        right="none" if stale == 0 else "few" if stale <= few else "many",
-        why=phrase("commit.overlap" if w + r > 3 else "commit.why", count=stale, of=PAIRS, sum=w + r, n=3),
+        right=f"{stale}",
+        why=phrase(code, count=stale, nodes=names(near), value=draft.new, at_us=arrived_us, sum=w + r, n=len(nodes)),
+        # The stale reads come first. Stop at the last of them.
+        decided_us=run.operations[1 + stale].responded_us if stale else None,
     )

@@ -5,7 +5,7 @@ from engine.commands import Configure, Crash, Gossip, Link, Restart, Skew, Write
 from engine.settings import GossipDigestKind
 from engine.units import MS
 from webapp.i18n.catalog import rounded
-from webapp.lessons.quiz.draft import FRUIT, Draft, Phrase, Question, QuizRun, acks, phrase, read, values, write
+from webapp.lessons.quiz.draft import FRUIT, KEY, Draft, Phrase, Question, QuizRun, acks, phrase, read, values, write
 
 
 def _stored(draft: Draft, run: QuizRun, node: str) -> str:
@@ -43,8 +43,8 @@ def after_restart(draft: Draft) -> Question | None:
     settings = Configure(
         w=n // 2 + 1,
         r=n,
-        gossip_mode="push" if event == "push" else "pull",
-        read_repair="async" if event == "repair" else "off",
+        gossip_mode="push" if event == "push" else "pull" if event == "pull" else None,
+        read_repair="async" if event == "repair" else "off" if event == "read" else None,
     )
     run = draft.run(nodes, settings, asked_ms=9, ends_ms=24)
     return _question(draft, run, node, phrase(f"wakes.{event}", node=node, value=draft.new))
@@ -54,7 +54,7 @@ def hinted_handoff(draft: Draft) -> Question | None:
     """Ask what a node stores after it was down for a write. A fallback may have stored a hint for it."""
     nodes = draft.nodes(4, 5, 6)
     sloppy = draft.random() < 0.8
-    settings = Configure(n=3, w=3, r=1, sloppy=sloppy, suspect_after_us=8 * MS, handoff_every_us=6 * MS)
+    settings = Configure(n=3, w=3, r=1, sloppy=sloppy, handoff_every_us=6 * MS if sloppy else None)
     draft.at(0, write("A", draft.old))
     node = draft.choice(draft.run(nodes, settings, asked_ms=0, ends_ms=5).replicas)
     draft.at(5, Crash(node, draft.choice(("kept", "lost"))))
@@ -127,16 +127,6 @@ def copies(draft: Draft) -> Question | None:
     )
 
 
-def two_counters(draft: Draft) -> Question | None:
-    """Ask which value wins if each client counts its own versions."""
-    a_ms, b_ms = draft.choice(((6, 6), (6, 12), (12, 6)))
-    draft.at(a_ms, write("A", draft.old))
-    draft.at(b_ms, write("B", draft.new))
-    run = draft.run(draft.nodes(3), Configure(w=2, r=2), asked_ms=3, ends_ms=26)
-    version = max(record.version.counter for record in run.records().values())
-    return _two_writers(draft, run, "counted.tie" if a_ms == b_ms else "counted.again", version=version)
-
-
 def two_clocks(draft: Draft) -> Question | None:
     """Ask which value wins if wall clocks decide, and one of them may be wrong."""
     a_ms, b_ms = draft.choice(((56, 62), (62, 56)))
@@ -182,46 +172,45 @@ def _two_writers(draft: Draft, run: QuizRun, code: str, **facts: Fact) -> Questi
 
 
 def gossip_rounds(draft: Draft) -> Question | None:
-    """Ask how many nodes have a value after some rounds of gossip."""
-    nodes = draft.nodes(8, 16, 32)
-    n = len(nodes)
-    rounds = draft.randint(1, 7)
+    """Ask how many nodes gossip can reach at most. Peers are random, so only this limit is certain."""
+    nodes = draft.nodes(16)
+    fanout, rounds = draft.choice(((1, 2), (1, 3), (1, 3), (2, 2), (2, 2)))
     draft.at(0, write("A", draft.new))
     for number in range(rounds):
         draft.at(5 + 6 * number, Gossip())
-    settings = Configure(w=1, r=1, write_to="exact", gossip_mode=draft.choice(("pull", "push", "push_pull")))
+    settings = Configure(w=1, r=1, write_to="exact", gossip_mode="push", gossip_fanout=fanout)
     run = draft.run(nodes, settings, asked_ms=4, ends_ms=6 * rounds + 8)
-    having = len(run.holders(draft.new))
-    ranges = {"few": (0, n // 4), "half": (n * 3 // 8, n * 5 // 8), "most": (n - n // 8, n)}
-    right = [choice for choice, (low, high) in ranges.items() if low <= having <= high]
-    if not right:
+    counts = [len(run.holders(draft.new, 5 + 6 * number)) for number in range(rounds + 1)]
+    most = counts[-1]
+    # The run has to show the best case.
+    if most != (1 + fanout) ** rounds:
         return None
     return Question(
         start=run.start,
         then=(phrase("story.steps", count=rounds),),
-        asks=phrase("rumour", nodes=n, value=draft.new),
+        asks=phrase("rumour", value=draft.new),
         choices={
-            "few": phrase("choice.rumour_few", most=ranges["few"][1]),
-            "half": phrase("choice.rumour_half", low=ranges["half"][0], high=ranges["half"][1]),
-            "most": phrase("choice.rumour_most", least=ranges["most"][0], of=n),
+            f"{count}": phrase("choice.copies", count=count)
+            for count in draft.numbers(most, {1 + fanout * rounds, len(nodes)}, range(2, len(nodes) + 1))
         },
         in_order=True,
-        right=right[0],
-        why=phrase("rumour.why", having=having, nodes=n, count=rounds),
+        right=f"{most}",
+        why=phrase("rumour.why", fanout=fanout, counts=" → ".join(map(str, counts))),
     )
 
 
 def compared_keys(draft: Draft) -> Question | None:
     """Ask how many keys two nodes compare during gossip, with a list of all versions or with a Merkle tree."""
     digest: GossipDigestKind = draft.choice(("versions", "merkle", "merkle"))
-    keys = [f"k{number + 1}" for number in range(draft.randint(12, 24))]
-    missed = draft.sample(keys, draft.choice((0, 1, 1, 2)))
+    # The picture shows only one key, so that's the first to change.
+    keys = [KEY, *(f"k{number}" for number in range(1, draft.randint(12, 24)))]
+    missed = keys[: draft.choice((0, 1, 1, 2))]
     for number, key in enumerate(keys):
-        draft.at(3 * number, Write("A", key, "first"))
+        draft.at(3 * number, Write("A", key, draft.old))
     crash_ms = 3 * len(keys) + 2
     draft.at(crash_ms, Crash("n2"))
     for number, key in enumerate(missed):
-        draft.at(crash_ms + 3 * number + 1, Write("A", key, "second"))
+        draft.at(crash_ms + 3 * number + 1, Write("A", key, draft.new))
     restart_ms = crash_ms + 3 * len(missed) + 4
     draft.at(restart_ms, Restart("n2"))
     draft.at(restart_ms + 2, Gossip("n2"))

@@ -7,16 +7,13 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.changes import HintState, NodeState, RecordState
-from engine.commands import Command, Configure, Crash, Freeze, Link, Partition, Read, Skew, Write
+from engine.commands import Command, Configure, Crash, Link, Partition, Read, Skew, Write
 from engine.scenario import Scripted
 from engine.settings import majority, named
 from engine.simulation import Simulation
 from engine.units import MS, Us
 from webapp.i18n.catalog import rounded
 from webapp.lessons.quiz.draft import KEY, Phrase, Question, names, phrase, values
-
-# Settings that don't matter for any question, and n, w, and r, which are shown separately.
-_HIDDEN = frozenset({"n", "w", "r", "timeout_us", "suspect_after_us", "handoff_every_us"})
 
 
 class StoryLine(Struct, frozen=True):
@@ -49,8 +46,7 @@ class ClusterPicture(Struct, frozen=True):
 
     Attributes:
         r: None if there's a leader, or if reads ask only one node.
-        rules: Catalog codes for all settings that differ from the defaults.
-        gives_up_us: How long a client waits, or None if it doesn't matter.
+        rules: A sentence for each of the scenario's other settings.
     """
 
     at_us: Us
@@ -58,8 +54,7 @@ class ClusterPicture(Struct, frozen=True):
     n: int
     w: int
     r: int | None
-    rules: tuple[str, ...]
-    gives_up_us: Us | None
+    rules: tuple[Phrase, ...]
 
 
 def story(question: Question) -> tuple[tuple[StoryLine, ...], tuple[StoryLine, ...]]:
@@ -118,7 +113,6 @@ def picture(question: Question) -> ClusterPicture:
     settings = start.scenario.settings
     n = settings.n or start.scenario.nodes
     no_r = settings.strategy == "leader" or settings.read_from == "one"
-    freezes = any(isinstance(scripted.command, Freeze) for scripted in start.scenario.script)
     return ClusterPicture(
         at_us=start.clock_us,
         nodes=tuple(
@@ -138,15 +132,11 @@ def picture(question: Question) -> ClusterPicture:
         w=settings.w or majority(n),
         r=None if no_r else settings.r or majority(n),
         rules=tuple(_rules(settings)),
-        gives_up_us=settings.timeout_us if freezes else None,
     )
 
 
-def _rules(settings: Configure) -> Iterator[str]:
+def _rules(settings: Configure) -> Iterator[Phrase]:
     for name, value in named(settings).items():
-        if name in _HIDDEN or value == "EVEN":
-            continue
-        if isinstance(value, str):
-            yield f"setting.{name}.{value}"
-        elif value is True:
-            yield f"setting.{name}.means"
+        if name not in ("n", "w", "r"):
+            code = f"{name}.is_{value}".lower() if isinstance(value, str | bool) else name
+            yield Phrase(f"rule.{code}", {name: value})

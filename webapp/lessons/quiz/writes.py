@@ -5,7 +5,7 @@ from msgspec.structs import replace
 from engine.commands import Configure, Crash, Freeze, Partition, Slow, Thaw
 from engine.units import MS
 from webapp.i18n.catalog import rounded
-from webapp.lessons.quiz.draft import Draft, Question, acks, names, phrase, read, took_ms, write
+from webapp.lessons.quiz.draft import FRUIT, Draft, Question, acks, names, phrase, read, took_ms, write
 
 LEADER = "n1"
 
@@ -58,6 +58,7 @@ def slow_nodes(draft: Draft) -> Question | None:
         start=run.start,
         asks=phrase(f"slow.{what}", client=last.client, value=draft.new, needed=needed),
         choices={f"trip-{place}": phrase("choice.takes", ms=2 * factor) for place, factor in enumerate(factors)},
+        in_order=True,
         right=f"trip-{factors.index(round(took_ms(last) / 2))}",
         why=phrase(
             f"slow.{what}_why", needed=needed, ms=rounded(took_ms(last)), trips=", ".join(map(str, round_trips))
@@ -74,7 +75,7 @@ def crashes(draft: Draft) -> Question | None:
     draft.at(0, write("A", draft.old))
     for number, node in enumerate(crashing, start=1):
         draft.at(10 * number, Crash(node))
-        draft.at(10 * number + 1, write("A", f"v{number}"), read("B"))
+        draft.at(10 * number + 1, write("A", FRUIT[number]), read("B"))
     run = draft.run(nodes, Configure(w=w, r=r), asked_ms=5, ends_ms=10 * n + 5)
     # After each crash, there's a write and a read.
     pairs = zip(run.operations[1::2], run.operations[2::2], strict=True)
@@ -90,6 +91,7 @@ def crashes(draft: Draft) -> Question | None:
         in_order=True,
         right=f"{survived}",
         why=phrase("crashes.why", count=survived, w=w, r=r, up=n - survived),
+        decided_us=next((one.responded_us for one in run.operations if one.outcome != "ok"), None),
     )
 
 
@@ -98,12 +100,13 @@ def coordinator_crashes(draft: Draft) -> Question | None:
     nodes = draft.nodes(3, 4, 5)
     n = len(nodes)
     coordinator = draft.choice(nodes)
-    w = draft.randint(1, n)
+    # With w = 1, the answer would depend on how fast the coordinator reaches itself.
+    w = draft.randint(2, n)
     draft.at(0, write("A", draft.old, coordinator))
-    if draft.random() < 0.65:
+    if draft.random() < 0.4:
         draft.at(7, *map(Crash, draft.some([node for node in nodes if node != coordinator], 1, n - 1)))
     draft.at(9, write("A", draft.new, coordinator))
-    draft.at(9 + draft.choice((0.5, 1.5, 2.5, 3.5, 3.5)), Crash(coordinator))
+    draft.at(9 + draft.choice((0.5, 1.5, 5)), Crash(coordinator))
     settings = Configure(strategy="coordinator", w=w, r=1, timeout_us=8 * MS)
     run = draft.run(nodes, settings, asked_ms=8, ends_ms=34)
     last = run.operations[-1]
@@ -149,4 +152,5 @@ def leader_or_leaderless(draft: Draft) -> Question | None:
         choices={choice: phrase(f"choice.{choice}") for choice in ("both", "led", "free", "neither")},
         right=right,
         why=phrase(f"both_ways.{right}", needed=w, acks=acks(free.operations[-1]), nodes=names(lost)),
+        decided_us=max(led.decided_us(), free.decided_us()),
     )
