@@ -57,6 +57,11 @@ class Server:
         self._readers: list[threading.Thread] = []
 
     @property
+    def sandbox(self) -> str:
+        """The address of a new sandbox."""
+        return f"{self.address}sandbox"
+
+    @property
     def pid(self) -> int:
         assert self._process is not None, "the server has not been started"
         return self._process.pid

@@ -1190,6 +1190,8 @@ export interface ReportProgress {
 
 /**
  * Event `open`: create a room and join it. Without a `seed`, the server picks a random one.
+ *
+ * The scenario `bakery` is the cluster on the home page. It always has the same seed.
  */
 export interface OpenRequest {
   readonly scenario?: string;

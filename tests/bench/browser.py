@@ -50,18 +50,18 @@ def main() -> None:
             context.close()
 
         for which in ("the server's first page", "a second visitor"):
-            with opened(server.address) as (page, cdp):
-                first_load(page, cdp, server.address, which)
-        with opened(server.address) as (page, cdp):
-            open_room(page, server.address)
+            with opened(server.sandbox) as (page, cdp):
+                first_load(page, cdp, server.sandbox, which)
+        with opened(server.sandbox) as (page, cdp):
+            open_room(page, server.sandbox)
             click_to_dot(page)
-        with opened(server.address) as (page, cdp):
-            frames(page, cdp, server.address)
-        with opened(server.address) as (page, cdp):
-            scrub(page, cdp, server.address)
+        with opened(server.sandbox) as (page, cdp):
+            frames(page, cdp, server.sandbox)
+        with opened(server.sandbox) as (page, cdp):
+            scrub(page, cdp, server.sandbox)
         if minutes:
-            with opened(server.address) as (page, cdp):
-                memory(page, cdp, server.address, minutes)
+            with opened(server.sandbox) as (page, cdp):
+                memory(page, cdp, server.sandbox, minutes)
         browser.close()
 
 

@@ -95,7 +95,7 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
 
     # On another device, the teacher signs in from the sandbox, and returns to it.
     other = device(browser, contexts, viewport=PHONE)
-    other.goto(site.address)
+    other.goto(site.sandbox)
     live(other)
     other.wait_for_url("**/r/*")
     room = address_of(other)

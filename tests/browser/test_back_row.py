@@ -45,7 +45,7 @@ def be_in(page: Page, wanted: str) -> None:
 
 @pytest.mark.long
 def test_back_and_forward_switch_between_branches(server: Server, open_page: Open) -> None:
-    page = open_page(server.address)
+    page = open_page(server.sandbox)
     written(page)
     page.locator("#scrub").fill("0")
     first = forked(page)
@@ -66,7 +66,7 @@ def test_back_and_forward_switch_between_branches(server: Server, open_page: Ope
 
 
 def test_a_branch_can_have_any_name(server: Server, open_page: Open) -> None:
-    page = open_page(server.address)
+    page = open_page(server.sandbox)
     here = room(page)
     page.keyboard.press("b")
     field = branch(page, here).locator("input")
@@ -81,7 +81,7 @@ def test_a_branch_can_have_any_name(server: Server, open_page: Open) -> None:
 
 def test_losing_the_connection_changes_neither_focus_nor_moment(tmp_path: Path, open_page: Open) -> None:
     with Server(tmp_path) as server:
-        page = open_page(server.address)
+        page = open_page(server.sandbox)
         written(page)
         page.click("#turn-back")
         page.click("#turn-back")

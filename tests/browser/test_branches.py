@@ -38,7 +38,7 @@ def forked(page: Page) -> str:
 
 @pytest.mark.long
 def test_branches_and_comparisons_fit_and_are_accessible(server: Server, open_page: Open) -> None:
-    page = open_page(server.address, PHONE)
+    page = open_page(server.sandbox, PHONE)
     written(page)
     page.locator("#scrub").fill("0")
     first = forked(page)

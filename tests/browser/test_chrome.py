@@ -16,7 +16,7 @@ SMALL = {"width": 320, "height": 640}
 def test_a_toast_does_not_cover_the_time_bar_and_selections_are_visible(
     server: Server, open_page: Open, viewport: dict
 ) -> None:
-    page = open_page(server.address, viewport=viewport)
+    page = open_page(server.sandbox, viewport=viewport)
     page.evaluate("quorumscope.actions.send({ type: 'crash', node: 'n99' })")
     said = page.locator(".toast").bounding_box()
     bar = page.locator(".time").bounding_box()

@@ -55,7 +55,7 @@ class Story:
         self.contexts.append(context)
         page = context.new_page()
         watch(page)
-        page.goto(self.server.address)
+        page.goto(self.server.sandbox)
         ready(page)
         return page, self.kind(page)
 
@@ -64,7 +64,7 @@ class Story:
         hands.press(page.locator(selector))
 
     def open_class(self) -> None:
-        """Go from the home page to the code on the projector."""
+        """Go from the sandbox to the code on the projector."""
         teacher = self.teacher
         self.press(teacher, "#class-entry summary")
         self.press(teacher, "#class-start")
@@ -82,7 +82,7 @@ class Story:
         expect(teacher.locator("#class-code")).to_have_text(self.code)
 
     def join(self, name: str) -> Page:
-        """Join from the home page with the code."""
+        """Join from the sandbox with the code."""
         page, hands = self.profile()
         self.students[name] = page, hands
         hands.press(page.locator("#class-entry summary"))
@@ -134,7 +134,7 @@ def choice(page: Page, of: str) -> Locator:
 
 
 def test_a_class_answers_a_question_of_a_lesson(server: Server, open_page: Open) -> None:
-    teacher = open_page(server.address)
+    teacher = open_page(server.sandbox)
     teacher.click("#class-entry summary")
     teacher.click("#class-start")
     expect(teacher.locator("#projector")).to_be_enabled()
@@ -148,7 +148,7 @@ def test_a_class_answers_a_question_of_a_lesson(server: Server, open_page: Open)
     code = board.locator("#code-letters").text_content() or ""
     teacher.bring_to_front()
 
-    student = open_page(server.address, viewport=PHONE)
+    student = open_page(server.sandbox, viewport=PHONE)
     student.click("#class-entry summary")
     student.fill("#class-join-code", code.lower())
     student.keyboard.press("Enter")

@@ -18,7 +18,7 @@ LOOKS = [(PHONE, "dark", "both"), *((DESKTOP, "light", view) for view in ("stage
 def test_it_fits_is_accessible_and_respects_reduced_motion(
     server: Server, open_page: Open, viewport: dict, scheme: str, view: str
 ) -> None:
-    page = open_page(server.address, viewport, scheme)
+    page = open_page(server.sandbox, viewport, scheme)
     page.emulate_media(reduced_motion="reduce")
     page.goto(f"{server.address}embed/scenario/partition?speed=0.02&from=2&to=9&view={view}")
     clock, play = page.locator("#clock"), page.locator("#play")
@@ -35,7 +35,7 @@ def test_it_fits_is_accessible_and_respects_reduced_motion(
 
 
 def test_it_plays_in_a_frame_and_opens_a_copy(server: Server, open_page: Open) -> None:
-    page = open_page(server.address).context.new_page()
+    page = open_page(server.sandbox).context.new_page()
     player = f"{server.address}embed/scenario/partition?speed=0.01"
     page.set_content(f'<h1>A lecture</h1><iframe src="{player}" width="640" height="480"></iframe>')
     frame = page.frame_locator("iframe")

@@ -1,27 +1,22 @@
-"""A new visitor writes, crashes a node, and reads what survived, without instructions."""
+"""A new visitor gets from the home page to the first surprise. ``pytest -s`` shows how long it takes."""
 
-import re
+import time
 
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from tests.browser.axe import check_accessible
-from tests.browser.conftest import DESKTOP, PHONE, Open, settled
-from tests.browser.test_story import node
+from tests.browser.conftest import DESKTOP, PHONE, Open, in_scheme, settled
 from tests.server import Server
 
 pytestmark = pytest.mark.browser
 
-CLICKS_MAX = 6
+CLICKS_MAX = 3
+SECONDS_MAX = 60
+# A slow reader: 150 words a minute.
+WORDS_PER_S = 2.5
 
-
-def task(page: Page, name: str) -> Locator:
-    return page.locator(f"#first [data-task={name}]")
-
-
-def expect_done(page: Page, *names: str, within_ms: float = 30_000) -> None:
-    for name in names:
-        expect(task(page, name)).to_have_class(re.compile(r"\bdone\b"), timeout=within_ms)
+SURPRISE = "Cleo ordered plum. She gets"
 
 
 class Hand:
@@ -43,21 +38,49 @@ class Hand:
         thing.click()
 
 
-@pytest.mark.parametrize("viewport", [PHONE, pytest.param(DESKTOP, marks=pytest.mark.long)], ids=["phone", "desktop"])
-def test_write_crash_and_read_in_a_few_clicks(server: Server, open_page: Open, viewport: dict) -> None:
-    page = open_page(server.address, viewport)
+def is_alive(page: Page) -> None:
+    page.wait_for_selector("g.message")
+
+
+@pytest.mark.parametrize(
+    ("viewport", "target"),
+    [
+        pytest.param(PHONE, "#bakery-next", id="phone"),
+        # Ben asks n3 last, so this takes longest.
+        pytest.param(DESKTOP, "g.node[data-node=n3]", id="desktop", marks=pytest.mark.long),
+    ],
+)
+def test_the_first_surprise_takes_under_a_minute(server: Server, open_page: Open, viewport: dict, target: str) -> None:
+    started_s = time.monotonic()
+    page = open_page(server.address, viewport, ready=is_alive)
     hand = Hand(page)
-    hand.click(page.get_by_role("button", name="Write apple"))
-    expect_done(page, "write")
-    hand.click(node(page, "n2"))
-    hand.click(page.locator("#inspector [data-action=crash]"))
-    expect_done(page, "crash")
-    hand.click(page.get_by_role("button", name="Read as B", exact=True))
-    expect_done(page, "read")
+    texts = page.locator("h1").all_inner_texts()
+    for label in ("Crash a node", "Restart"):
+        expect(page.locator("#bakery-next")).to_contain_text(label)
+        texts += page.locator(".caption, #bakery-next").all_inner_texts()
+        hand.click(page.locator(target))
+    expect(page.locator("#caption")).to_contain_text(SURPRISE)
+    playing_s, reading_s = time.monotonic() - started_s, len(" ".join(texts).split()) / WORDS_PER_S
+    print(f"First surprise: {hand.clicks} clicks, {playing_s:.1f} s, plus {reading_s:.1f} s for a slow reader")
     assert hand.clicks <= CLICKS_MAX
-    told = "n2 is down, but B still read apple. 3 of the other 4 nodes answered, and 3 are enough."
-    expect(page.locator("#first-sentence")).to_have_text(told)
-    expect(page.locator("#first").get_by_role("link", name="Lesson 2")).to_have_attribute(
-        "href", "/lessons/five-masters"
-    )
+    assert playing_s + reading_s <= SECONDS_MAX
+    expect(page.locator("#caption")).to_be_in_viewport(ratio=1)
+    assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
+    check_accessible(page)
+
+
+@pytest.mark.long
+def test_the_keyboard_leads_to_the_first_lesson_and_back(server: Server, open_page: Open) -> None:
+    page = open_page(server.address, ready=is_alive)
+    page.focus("#bakery-next")
+    for label, key in (("Crash a node", "Enter"), ("Restart n2", "Enter"), ("Why?", "Enter"), ("Play again", "Tab")):
+        expect(page.locator(":focus")).to_have_text(label)
+        page.keyboard.press(key)
+    for scheme in ("light", "dark"):
+        in_scheme(page, scheme)
+        check_accessible(page)
+    page.keyboard.press("Enter")
+    page.wait_for_function("() => localStorage.getItem('quorumscope.progress')")
+    page.go_back()
+    expect(page.locator("#resume a")).to_have_text("Continue lesson 1")
     check_accessible(page)

@@ -207,10 +207,10 @@ def test_in_a_progress_file(server: Server, page: Page, tmp_path: Path) -> None:
             # The page resets the field after reading the file.
             page.wait_for_function("() => document.getElementById('progress-file').value === ''")
             untouched(page)
-    kept = ("progress", "review", "classes", "rooms", "first", "account", "wanted", "word", "class")
+    kept = ("progress", "review", "classes", "rooms", "account", "wanted", "word", "class")
     hostile = {f"quorumscope.{name}": json.dumps([[IMAGE, {"title": IMAGE, "owner": SCRIPT}], SCRIPT]) for name in kept}
     page.evaluate("(kept) => Object.assign(localStorage, kept)", hostile)
-    for path in ("lessons", "teach", "join", "lessons/one-leader"):
+    for path in ("", "lessons", "teach", "join", "lessons/one-leader"):
         page.goto(f"{server.address}{path}")
         untouched(page)
     page.wait_for_selector("g.node")

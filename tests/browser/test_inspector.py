@@ -97,7 +97,7 @@ def test_after_a_delivery_the_next_message_has_the_focus(server: Server, open_pa
 
 
 def test_the_context_menu_and_the_card_with_the_mouse(server: Server, open_page: Open) -> None:
-    page = open_page(server.address)
+    page = open_page(server.sandbox)
     menu = page.locator("#thing-menu")
     node(page, "n1").click(button="right")
     menu.locator("[data-action=crash]").click()

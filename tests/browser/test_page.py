@@ -45,7 +45,7 @@ COLLECT = f"""() => {{
 
 
 def test_messages_are_where_the_data_says(server: Server, open_page: Open) -> None:
-    page = open_page(server.address)
+    page = open_page(server.sandbox)
     # Start before the first message, and go slowly enough to see each one.
     page.click("#run")
     expect(page.locator("#run")).to_have_text("Run")
@@ -66,7 +66,7 @@ def test_messages_are_where_the_data_says(server: Server, open_page: Open) -> No
 
 @pytest.mark.parametrize("viewport", [PHONE, pytest.param(DESKTOP, marks=pytest.mark.long)], ids=["phone", "desktop"])
 def test_it_fits_and_is_accessible(server: Server, open_page: Open, subtests: pytest.Subtests, viewport: dict) -> None:
-    page = open_page(server.address, viewport)
+    page = open_page(server.sandbox, viewport)
     faster(page)
     act(page, "A", "write", "apple")
     toggle(page, "n1", "n2", "n3")

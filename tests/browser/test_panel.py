@@ -36,7 +36,7 @@ def open_card(page: Page, card: str) -> None:
 @pytest.mark.long
 @pytest.mark.parametrize("viewport", [SMALL, pytest.param(DESKTOP, marks=pytest.mark.long)], ids=["small", "desktop"])
 def test_the_panel_is_usable_with_many_clients_and_nodes(server: Server, open_page: Open, viewport: dict) -> None:
-    page = open_page(server.address, viewport)
+    page = open_page(server.sandbox, viewport)
     page.evaluate(
         """async () => {
           for (let i = 0; i < 24; i++) await quorumscope.actions.send({ type: "add_client" });
@@ -58,7 +58,7 @@ def test_the_panel_is_usable_with_many_clients_and_nodes(server: Server, open_pa
 
 
 def test_a_dialog_closes_with_escape_or_a_click_outside(server: Server, open_page: Open) -> None:
-    page = open_page(server.address)
+    page = open_page(server.sandbox)
     dialog = page.locator("#scenarios")
     page.locator("#scenario").focus()
     page.keyboard.press("Enter")
@@ -76,7 +76,7 @@ def test_a_dialog_closes_with_escape_or_a_click_outside(server: Server, open_pag
 
 
 def test_colors_are_chosen_and_remembered(server: Server, open_page: Open) -> None:
-    page = open_page(server.address)
+    page = open_page(server.sandbox)
     paper = "getComputedStyle(document.body).backgroundColor"
     light = page.evaluate(paper)
     page.click("#more > summary")
@@ -99,7 +99,7 @@ def test_colors_are_chosen_and_remembered(server: Server, open_page: Open) -> No
 
 
 def test_arrow_keys_switch_tabs(server: Server, open_page: Open) -> None:
-    page = open_page(server.address)
+    page = open_page(server.sandbox)
     page.click("#tab-story")
     expect(page.locator("#panel-story")).to_be_visible()
     expect(page.locator("#panel-act")).to_be_hidden()

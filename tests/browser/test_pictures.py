@@ -120,7 +120,6 @@ def verdict(page: Page) -> None:
 
 
 STATES: dict[str, tuple[str, list, float, State]] = {
-    "first-visit": ("five-masters", [], 0.0, nothing),
     "messages-in-flight": ("five-masters", FLYING, 31.0, nothing),
     "write-fails": ("five-masters", FAILED, 44.0, nothing),
     "trouble": ("five-masters", TROUBLED, 43.0, select("node", "n2")),
@@ -145,8 +144,18 @@ def shown(page: Page) -> None:
     expect(page.locator("g.message")).to_have_count(0)
 
 
+def surprised(page: Page) -> None:
+    """The home page after two clicks. With reduced motion, the old order doesn't depend on when they come."""
+    page.emulate_media(reduced_motion="reduce")
+    page.reload()
+    for name in ("Crash a node", "Restart n2"):
+        page.get_by_role("button", name=name).click()
+    expect(page.locator("#caption")).to_have_text("Cleo ordered plum. She gets pear.")
+
+
 # Other pages: the address, what to wait for, and what to do there.
 PAGES: dict[str, tuple[str, str, State]] = {
+    "home": ("", "g.node", surprised),
     "lessons": ("lessons", "#progress:not([hidden])", nothing),
     "lesson": ("lessons/five-masters", "g.node", shown),
     "review": ("lessons/review?seed=5", "input[type=radio]", nothing),

@@ -46,7 +46,7 @@ def pause(page: Page) -> None:
 @pytest.mark.long
 def test_a_room_survives_sigkill(tmp_path: Path, open_page: Open) -> None:
     with Server(tmp_path) as server:
-        page = open_page(server.address)
+        page = open_page(server.sandbox)
         faster(page)
         act(page, "A", "write", "apple")
         until_versions(page, 1, 1, 1, 1, 1)

@@ -130,7 +130,7 @@ def test_links_are_copied_and_the_command_line_reads_the_data(server: Server, op
     ("viewport", "scheme"), [(PHONE, "dark"), pytest.param(DESKTOP, "light", marks=pytest.mark.long)]
 )
 def test_the_dialog_is_accessible_and_fits(server: Server, open_page: Open, viewport: dict, scheme: str) -> None:
-    page = open_page(server.address, viewport, scheme)
+    page = open_page(server.sandbox, viewport, scheme)
     open_dialog(page)
     for part in ("Embed in a page or slide", "Download images and data"):
         unfold(page, part)

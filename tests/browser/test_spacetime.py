@@ -121,7 +121,7 @@ def test_a_past_run_with_a_mouse_and_on_a_phone(server: Server, open_page: Open,
 
 @pytest.mark.long
 def test_a_long_run_is_followed_until_the_user_scrolls(server: Server, open_page: Open) -> None:
-    page = open_page(server.address)
+    page = open_page(server.sandbox)
     show(page, "spacetime")
     faster(page, -1.5)
     page.evaluate("() => quorumscope.actions.send({ type: 'workload', rate: 2000, read_share: 0.5, keys: 1 })")

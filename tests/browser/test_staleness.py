@@ -15,7 +15,7 @@ pytestmark = pytest.mark.browser
     ("width", "scheme"), [SIZES[1], *(pytest.param(*size, marks=pytest.mark.long) for size in (SIZES[0], SIZES[2]))]
 )
 def test_it_fits_is_accessible_and_can_be_stopped(server: Server, open_page: Open, width: int, scheme: str) -> None:
-    page = open_page(server.address, {"width": width, "height": 800}, scheme)
+    page = open_page(server.sandbox, {"width": width, "height": 800}, scheme)
     page.click("#tab-lab")
     expect(page.locator("#staleness-map button")).to_have_count(25)
     # The calculation only gets idle CPU time.

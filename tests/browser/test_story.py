@@ -56,7 +56,7 @@ def log(page: Page) -> list[str]:
 
 
 def test_the_main_story(server: Server, open_page: Open) -> None:
-    page = open_page(server.address)
+    page = open_page(server.sandbox)
     faster(page)
     expect(page.locator("#overlap")).to_contain_text("3 + 3 > 5")
 
@@ -122,7 +122,7 @@ def test_the_main_story(server: Server, open_page: Open) -> None:
 @pytest.mark.long
 def test_the_picture_of_the_readme(server: Server, open_page: Open, tmp_path) -> None:
     """A moment that shows everything. `make pictures` saves it in docs/images."""
-    page = open_page(server.address)
+    page = open_page(server.sandbox)
     faster(page)
     act(page, "A", "write", "apple")
     until_versions(page, 1, 1, 1, 1, 1)

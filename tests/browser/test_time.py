@@ -52,7 +52,7 @@ def check_dots(page: Page, least: int) -> None:
 
 
 def test_messages_are_where_the_data_says_while_the_mouse_scrubs(server: Server, open_page: Open) -> None:
-    page = open_page(server.address)
+    page = open_page(server.sandbox)
     two_writes(page)
     expect(where(page)).to_have_text("Live")
     end = moment(page)
@@ -97,7 +97,7 @@ def test_messages_are_where_the_data_says_while_the_mouse_scrubs(server: Server,
 
 
 def test_a_hidden_tab_returns_to_the_current_moment(server: Server, open_page: Open) -> None:
-    page = open_page(server.address)
+    page = open_page(server.sandbox)
     act(page, "A", "write", "apple")
     page.wait_for_selector("g.message")
     browser = page.context.new_cdp_session(page)

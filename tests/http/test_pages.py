@@ -38,13 +38,18 @@ def boot(text: str) -> dict[str, Any]:
 
 
 def test_the_sandbox_gets_its_initial_data(server: Server) -> None:
-    told = boot(fetch(server, "/").text)
+    told = boot(fetch(server, "/sandbox").text)
     assert [told[name] for name in ("room", "scenario", "seed", "run")] == [None, "five-masters", None, None]
     assert [one["name"] for one in told["scenarios"]] == list(SCENARIOS)
     assert set(told["scenarios"][0]) == {"name", "title", "claim", "text", "ends_us"}
     assert "LNKD-DISK" in told["profiles"]
     assert told["words"]["app.name"] == "Quorumscope"
     assert [one["name"] for one in told["settings"]] == [*Settings.__struct_fields__]
+
+
+def test_a_link_to_the_home_page_with_a_scenario_opens_it(server: Server) -> None:
+    told = boot(fetch(server, "/?scenario=overlap&seed=7&lang=en").text)
+    assert (told["scenario"], told["seed"]) == ("overlap", 7)
 
 
 def test_every_setting_has_a_control_in_the_order_of_the_source() -> None:
@@ -145,8 +150,9 @@ def imports(source: str) -> list[str]:
     return re.findall(r"""^(?:import(?:[\s\w*{},$]+from)?|export[\s\w*{},$]+from)\s*["']([^"']+)["']""", source, re.M)
 
 
-def test_a_first_visit_is_small_and_loads_all_modules_in_parallel(server: Server) -> None:
-    page = fetch(server, "/", accept="gzip")
+@pytest.mark.parametrize("address", ["/", "/sandbox"])
+def test_a_first_visit_is_small_and_loads_all_modules_in_parallel(server: Server, address: str) -> None:
+    page = fetch(server, address, accept="gzip")
     (importmap,) = re.findall(r'<script type="importmap">(.*?)</script>', page.text)
     libraries = json.loads(importmap)["imports"]
     asked = {html.unescape(found) for found in re.findall(r'(?:href|src)="(/static/[^"]+)"', page.text)}

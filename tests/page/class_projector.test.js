@@ -1,4 +1,4 @@
-/** From the home page to the join code on the projector, and from the code to the class cluster. */
+/** From the sandbox to the join code on the projector, and from the code to the class cluster. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { does, isInClass, newClass } from "./classes.js";

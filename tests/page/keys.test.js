@@ -118,6 +118,6 @@ test("single-key shortcuts can be turned off", async () => {
   page.key(" ");
   await page.says("#run", "Run");
   assert.equal(page.one("[role=tab][aria-selected=true]").id, "tab-act");
-  const next = await openPage("", { profile: page });
+  const next = await openPage("sandbox", { profile: page });
   assert.equal(next.document.documentElement.dataset.keys, "off");
 });

@@ -44,7 +44,7 @@ export function closeAll() {
  * @param {{ profile?: Page, saved?: Record<string, string>, isReady?: (page: Page) => unknown }} [options] profile: a
  *   page whose browser data this one shares, like another tab; saved: browser data from an earlier visit
  */
-export async function openPage(path = "", { profile, saved = {}, isReady = showsRoom } = {}) {
+export async function openPage(path = "sandbox", { profile, saved = {}, isReady = showsRoom } = {}) {
   const page = new Page(profile);
   for (const [name, text] of Object.entries(saved)) page.localStorage.setItem(name, text);
   closeLater(page);

@@ -1,46 +1,12 @@
-/** The sandbox for new visitors: the introduction, scenarios, and rooms that several people see. */
+/** The sandbox: scenarios, and rooms that several people see. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { openPage, SERVER, showsRoom, until } from "./page.js";
 
 /** @typedef {import("./page.js").Page} Page */
 
-test("the introduction checks what the visitor does", async () => {
-  const page = await openPage();
-  await page.command({ type: "set_speed", speed: 0.1 });
-  await page.press("#first button", "Write apple");
-  await done(page, "write");
-  // A read counts only while a node is down.
-  await page.press("form[data-client=B] [data-do=read]");
-  await until(() => page.scene.operations[0][1].type === "read" && page.scene.operations[0][1].outcome === "ok");
-  await page.command({ type: "crash", node: "n2" });
-  await done(page, "crash");
-  await page.command({ type: "restart", node: "n2" });
-  await page.says("#first-read-why", "All nodes are up again. Crash one first.");
-  assert.equal(task(page, "read").classList.contains("done"), false);
-  await page.command({ type: "crash", node: "n4" });
-  await page.command({ type: "crash", node: "n5" });
-  await page.press("#first button", "Read as B");
-  await done(page, "read");
-  await page.says("#first-sentence", "n4, n5 are down, but B still read apple. 3 of the other 3 nodes answered, and 3 are enough.");
-  assert.equal(page.one("#first a", "lesson 2").href, `${SERVER}lessons/five-masters`);
-});
-
-test("the introduction appears only on the first visit, and not in rooms of others", async () => {
-  const page = await openPage();
-  await page.press("#first button", "Not now");
-  await page.gone("#first");
-  const later = await openPage("", { profile: page });
-  await until(() => later.app.parts.length > 0);
-  await later.gone("#first");
-  for (const path of [`r/${page.app.joined.room}`, "scenario/leader-dies"]) {
-    assert.equal((await openPage(path)).document.querySelector("#first"), null);
-  }
-});
-
 test("a scenario can be found and opened", async () => {
   const page = await openPage();
-  await until(() => page.all("#first").length === 1);
   await page.gone("#about");
   await page.press("#scenario");
   await page.fill("#scenario-find", "no such thing");
@@ -49,7 +15,6 @@ test("a scenario can be found and opened", async () => {
   await page.press("[data-scenario=hint-lost]");
   await page.says("#about-title", "A lost hint");
   await page.reads("#scenario", "A lost hint");
-  await page.gone("#first");
 
   await page.press("#scenario");
   assert.equal(page.one("[data-scenario=hint-lost]").getAttribute("aria-current"), "true");
@@ -95,14 +60,4 @@ function world(page) {
   const settings = ["n", "w", "r"].map((name) => page.one(`#set-${name}`).value);
   const operations = page.scene.operations.map(([/** @type {string} */ id]) => id);
   return JSON.stringify([messages.sort(), settings, operations, ...["#clock", "g.node", "g.client", "#operations li", "#log li", "#run", "#reading"].map((part) => page.document.querySelectorAll(part)).map((parts) => [...parts].map((part) => part.textContent))]);
-}
-
-/** @param {Page} page @param {string} name */
-function task(page, name) {
-  return page.one(`#first [data-task=${name}]`);
-}
-
-/** @param {Page} page @param {string} name */
-function done(page, name) {
-  return until(() => task(page, name).classList.contains("done"));
 }

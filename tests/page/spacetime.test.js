@@ -180,7 +180,7 @@ test("the view is chosen by mouse or key and remembered, and shows two clusters"
   assert.deepEqual(shown(), ["#spacetime"]);
   await page.press("#views [value=both]");
   await until(() => page.all(".st-label").length > 0);
-  await page.goto("");
+  await page.goto("sandbox");
   assert.deepEqual(shown(), ["#stages", "#spacetime"]);
   assert.equal(page.one("#views input:checked").value, "both");
 

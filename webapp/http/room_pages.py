@@ -51,13 +51,10 @@ class Embedding(Struct, frozen=True, forbid_unknown_fields=True, rename={"from_m
     seed: Annotated[int, Meta(ge=0, le=SEED_MAX)] = 1
 
 
-@pages.get("/")
-def home() -> str:
-    """Show a private sandbox. Its room is created when the page connects, and the URL then changes to the room's.
-
-    First-time visitors see suggestions for what to try.
-    """
-    return page("sandbox.html", "js/pages/sandbox.js", sandbox_boot(), first=True)
+@pages.get("/sandbox")
+def sandbox() -> str:
+    """Show a private sandbox. Its room is created when the page connects, and the URL then changes to the room's."""
+    return _sandbox()
 
 
 @pages.get("/r/<room_id>")

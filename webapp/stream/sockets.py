@@ -22,6 +22,7 @@ from webapp.i18n.languages import spoken
 from webapp.limits.limits import Limits
 from webapp.limits.storage import writer
 from webapp.monitoring.metrics import Metrics
+from webapp.rooms.bakery import BAKERY
 from webapp.rooms.branches import BranchTrees
 from webapp.rooms.frames import Accepted, Branches, Digest, Frame, Joined, Shared
 from webapp.rooms.registry import Rooms
@@ -259,6 +260,8 @@ class Sockets:
                 return self._enter(viewer, token)
             case InClass(command):
                 return self._do_in_class(viewer, command)
+            case Open(BAKERY.scenario.name):
+                return self._watch(viewer, self._rooms.begin(BAKERY, made_in, viewer.shard))
             case Open(scenario, seed):
                 return self._watch(viewer, self._rooms.open(scenario, seed, made_in, viewer.shard))
             case Join(room):

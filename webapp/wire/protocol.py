@@ -29,7 +29,10 @@ class _Request(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Open(_Request, frozen=True):
-    """Event `open`: create a room and join it. Without a `seed`, the server picks a random one."""
+    """Event `open`: create a room and join it. Without a `seed`, the server picks a random one.
+
+    The scenario `bakery` is the cluster on the home page. It always has the same seed.
+    """
 
     scenario: Annotated[str, Meta(max_length=64)] = "five-masters"
     seed: Annotated[int, Meta(ge=0, le=2**53 - 1)] | None = None

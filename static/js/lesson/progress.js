@@ -58,6 +58,8 @@ export class Progress {
     // Another tab may have changed the progress.
     this.read();
     const known = this.lesson(slug);
+    // Keep the lessons in the order in which the learner last worked on them.
+    this.lessons.delete(slug);
     this.lessons.set(slug, { ...known, ...change(known) });
     this.write();
   }

@@ -3,6 +3,7 @@
  *
  * @typedef {{ slug: string, number: number, title: string, minutes: number, steps: number }} Lesson
  */
+import { nextLesson } from "../lesson/next_lesson.js";
 import { Progress, ProgressError } from "../lesson/progress.js";
 import { forgetReviews, reviewsKept, takeReviews } from "../lesson/quiz_record.js";
 import { startDialog } from "../lib/dialogs.js";
@@ -32,15 +33,12 @@ function draw() {
   if (lessons.length) drawNext();
 }
 
-/** Continue the lesson in progress, or else start the first one that isn't finished. */
 function drawNext() {
-  const left = lessons.filter(({ slug }) => stateOf(slug) !== "done");
-  const next = left.find(({ slug }) => stateOf(slug) === "begun") ?? left[0];
-  const isNew = left.length === lessons.length && left.every(({ slug }) => stateOf(slug) === "none");
+  const { url, label, about } = nextLesson(progress, lessons);
   const button = byId("go", HTMLAnchorElement);
-  button.href = urlOf(`lessons/${next?.slug ?? "review"}`);
-  tell(button, next ? say(isNew ? "contents.start" : "contents.go_on", { number: next.number }) : say("contents.all_done"));
-  tell(byId("go-title", HTMLElement), next ? say("contents.go_title", { title: next.title, count: next.minutes }) : "");
+  button.href = url;
+  tell(button, label);
+  tell(byId("go-title", HTMLElement), about);
 }
 
 /** @param {string} slug */

@@ -36,5 +36,4 @@ byId("class-join", HTMLFormElement).addEventListener("submit", (event) => {
   event.preventDefault();
   void classEntry().then(({ joinClass }) => joinClass());
 });
-if (document.getElementById("first")) void import("../panel/introduction.js").then(({ FirstMinute, isFirst }) => isFirst() && app.add(new FirstMinute(app)));
 document.title = say("app.name");

@@ -1,0 +1,24 @@
+/** @import { Progress } from "./progress.js" */
+import { urlOf } from "../lib/urls.js";
+import { say } from "../lib/words.js";
+
+/**
+ * Return a link to the unfinished lesson that the learner worked on last, or else to the first one that's left, or else
+ * to the quiz. `isNew`: they haven't started any lesson.
+ * @param {Progress} progress
+ * @param {{ slug: string, number: number, title: string, minutes: number }[]} lessons
+ */
+export function nextLesson(progress, lessons) {
+  const left = lessons.filter(({ slug }) => !progress.lesson(slug).finished);
+  const begun = [...progress.lessons].flatMap(([slug, { step }]) => left.filter((lesson) => step && lesson.slug === slug)).at(-1);
+  const isNew = !begun && left.length === lessons.length;
+  const next = begun ?? left[0];
+  if (!next) return { isNew, url: urlOf("lessons/review"), label: say("contents.all_done"), about: "" };
+  const { slug, number, title, minutes } = next;
+  return {
+    isNew,
+    url: urlOf(`lessons/${slug}`),
+    label: say(isNew ? "contents.start" : "contents.go_on", { number }),
+    about: say("contents.go_title", { title, count: minutes }),
+  };
+}

@@ -1,0 +1,150 @@
+/**
+ * The story on the home page: the visitor crashes a node and restarts it, and Ben reads an old order.
+ *
+ * The run alone says where the story is. Ada and Ben send one command at a time, and wait until it's on screen, so it
+ * doesn't matter when the visitor clicks, or whether the connection drops. The cluster is in webapp/rooms/bakery.py.
+ *
+ * @import { App, Part, View } from "../app.js"
+ * @import { Scene } from "../model/scene.js"
+ * @import { RoomCommand } from "../protocol.js"
+ *
+ * @typedef {object} Beat a moment in the story
+ * @property {"ordering" | "deciding" | "saved" | "reading" | "checking" | "stale" | "explained"} name
+ * @property {string} node the node that the visitor crashed, or else the one that the button crashes
+ * @property {string} [value] what Ben read last
+ * @property {RoomCommand} [next] what Ada or Ben does next
+ */
+import { Stage } from "../draw/stage.js";
+import { byId, tell } from "../lib/dom.js";
+import { say } from "../lib/words.js";
+import { sceneAt } from "../model/scene.js";
+
+/** What Cleo orders until a node crashes. The list ends, so that a forgotten tab costs nothing. */
+const WHIMS = ["pear", "apple", "lemon", "cherry", "peach", "fig", "mango", "pear"];
+const ORDER = "plum";
+/** Time to read an outcome before the next operation replaces it. */
+const REST_US = 1000;
+/** Time to start reading a new caption before something moves. */
+const CAPTION_US = 1500;
+/** How long to wait before sending a lost or refused command again, unless the server says. */
+const RETRY_S = 3;
+
+/** @implements {Part} */
+export class Bakery {
+  everyMs = 0;
+
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    const ignore = () => {};
+    this.stage = new Stage(byId("stage", HTMLElement), {
+      onSelect: (kind, id) => kind === "node" && this.toggle(id),
+      onResize: () => app.redraw(),
+      onNothing: ignore,
+      onMenu: ignore,
+      onStroke: ignore,
+    });
+    /** @type {Beat | null} */
+    this.beat = null;
+    /** When Ada and Ben may act in this beat. */
+    this.continues_us = 0;
+    /** What the visitor asked for in this beat. @type {RoomCommand | null} */
+    this.requested = null;
+    /** The state in which the last command was sent; null: no command is in flight. @type {string | null} */
+    this.sentIn = null;
+    /** What the button does now. @type {(() => void) | undefined} */
+    this.onPress = undefined;
+    this.button = byId("bakery-next", HTMLButtonElement);
+    // A double click on “Why?” must not skip the answer.
+    this.button.addEventListener("click", ({ detail }) => detail < 2 && this.onPress?.());
+  }
+
+  /** Crash or restart a node, if the story is waiting for that. @param {string} node */
+  toggle(node) {
+    if (this.beat?.name === "ordering") this.requested ??= { type: "crash", node, disk: "kept" };
+    if (this.beat?.name === "saved" && node === this.beat.node) this.requested = { type: "restart", node };
+    this.app.redraw();
+  }
+
+  /** @param {View} view */
+  draw(view) {
+    this.stage.draw(view);
+    const beat = beatOf(view, this.app.calm.matches ? WHIMS.slice(0, 1) : WHIMS);
+    const { name, node, value = "" } = beat;
+    if (name !== this.beat?.name) {
+      this.requested = null;
+      this.continues_us = name === "ordering" ? 0 : this.app.playhead.now() + CAPTION_US;
+    }
+    this.beat = beat;
+    const facts = { node, value, order: ORDER };
+    byId("bakery", HTMLElement).dataset.beat = name;
+    tell(byId("caption", HTMLElement), say(`bakery.says.${name}`, facts));
+    tell(byId("bakery-adds", HTMLElement), say(`bakery.adds.${name}`, facts));
+    const [label, onPress] = (!this.requested && this.offer(beat, view)) || ["bakery.watch"];
+    this.onPress = onPress;
+    tell(this.button, say(label, facts));
+    // A disabled button would lose the focus.
+    if (onPress) this.button.removeAttribute("aria-disabled");
+    else this.button.setAttribute("aria-disabled", "true");
+    this.button.classList.toggle("primary", Boolean(onPress) && name !== "explained");
+    byId("bakery-lesson", HTMLElement).hidden = name !== "explained";
+  }
+
+  /** Return what the visitor can do now. @param {Beat} beat @param {View} view @returns {[label: string, onPress: () => void] | null} */
+  offer({ name, node }, { scene, selection }) {
+    const { connection, boot } = this.app;
+    if (name === "ordering") return ["bakery.crash", () => this.toggle(node)];
+    if (name === "saved") return ["bakery.restart", () => this.toggle(node)];
+    if (name === "stale") return ["bakery.why", () => selection.select("operation", scene.operations[0]?.[0] ?? "")];
+    if (name === "explained") return ["bakery.again", () => void connection.join("open", { scenario: boot.scenario })];
+    return null;
+  }
+
+  /** @param {View} view */
+  move(view) {
+    this.stage.move(view);
+    const { app } = this;
+    const command = this.due(view.scene);
+    const state = stateOf(view.scene);
+    const isConnected = !this.button.disabled && app.joined?.room === app.run.room;
+    if (!command || state === this.sentIn || !isConnected) return;
+    // The picture is a little behind the room, where the command may already have run.
+    if (state !== stateOf(sceneAt(app.run.timeline, Infinity, app.key) ?? view.scene)) return;
+    this.sentIn = state;
+    void app.actions.send(command).then((answer) => {
+      if (answer && !answer.error) return;
+      setTimeout(() => {
+        if (this.sentIn === state) this.sentIn = null;
+      }, (answer?.error.retry_s ?? RETRY_S) * 1000);
+    });
+  }
+
+  /** Return the command that's due, if any. @param {Scene} scene */
+  due({ nodes, operations }) {
+    // A node that crashes before it has any order would have no old one for Ben.
+    if (this.requested && nodes.every(({ record }) => record)) return this.requested;
+    const ended_us = operations[0] ? (operations[0][1].responded_us ?? Infinity) : -Infinity;
+    return this.app.playhead.now() >= Math.max(ended_us + REST_US, this.continues_us) ? this.beat?.next : undefined;
+  }
+}
+
+/** Return where the story is. @param {View} view @param {string[]} whims @returns {Beat} */
+function beatOf({ scene: { nodes, operations, key }, selection }, whims) {
+  const write = (/** @type {string} */ value) => /** @type {const} */ ({ type: "write", client: "Ada", key, value });
+  const succeeded = operations.map(([, operation]) => operation).filter(({ outcome }) => outcome === "ok");
+  const down = nodes.find(({ state }) => state.status === "down")?.id;
+  if (!succeeded.some(({ value }) => value === ORDER)) {
+    const whim = whims[operations.length];
+    return down ? { name: "deciding", node: down, next: write(ORDER) } : { name: "ordering", node: "n2", ...(whim && { next: write(whim) }) };
+  }
+  if (down) return { name: "saved", node: down };
+  const node = nodes.find(({ behind }) => behind)?.id ?? "";
+  const value = succeeded.find(({ type }) => type === "read")?.value ?? "";
+  if (value && value !== ORDER) return { name: selection.thing ? "explained" : "stale", node, value };
+  return { name: value ? "checking" : "reading", node, value, next: { type: "read", client: "Ben", key } };
+}
+
+/** Return a text that changes with each command of the story, and with nothing else. @param {Scene} scene */
+function stateOf({ operations, nodes }) {
+  return [operations[0]?.[0], ...nodes.map(({ state }) => state.status)].join();
+}

@@ -1,0 +1,80 @@
+/** The home page: its story is true whatever the visitor clicks and when, and learners continue where they left off. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Progress } from "../../static/js/lesson/progress.js";
+import { openPage, SERVER, until } from "./page.js";
+
+/** @typedef {import("./page.js").Page} Page */
+
+const NEXT = "#bakery-next";
+const FAST = { type: "set_speed", speed: 0.1 };
+
+test("an impatient visitor gets the surprise, its reason, and another round", async () => {
+  const page = await openPage("");
+  for (const node of ["n3", "n3", "n1"]) click(page, node);
+  await page.press(NEXT);
+  await page.command(FAST);
+  await finish(page, "n3", 3);
+  assert.equal(page.one("#bakery-lesson", "lesson 1").href, `${SERVER}lessons/one-leader`);
+  await page.press(NEXT, "Play again");
+  await page.press(NEXT, "Crash a node");
+  await page.command(FAST);
+  await finish(page, "n2", 1);
+  assert.equal(page.window.location.href, SERVER);
+  assert.equal(page.localStorage.length, 0);
+});
+
+test("the story waits for a slow visitor, and survives a lost connection (long)", async () => {
+  const page = await openPage("");
+  await page.command(FAST);
+  await until(() => page.scene.operations.length === 8 && page.scene.operations[0][1].outcome === "ok");
+  const { connection } = page.app;
+  // The connection drops just as the page sends the crash.
+  connection.guard = () => Boolean(connection.socket.disconnect());
+  click(page, "n1");
+  await until(() => !connection.socket.connected);
+  connection.guard = () => true;
+  connection.socket.connect();
+  await page.reads(NEXT, "Restart n1");
+  const { joined } = page.app;
+  connection.socket.disconnect().connect();
+  await until(() => page.app.joined !== joined);
+  await finish(page, "n1", 2);
+});
+
+test("learners continue the lesson that they worked on last", async () => {
+  const page = await openPage("", { saved: { "quorumscope.rooms": JSON.stringify([{ id: "mine", title: "Mine" }]) } });
+  const links = (/** @type {string} */ selector) => page.all(selector).map(({ href }) => href.replace(SERVER, ""));
+  assert.deepEqual(links("nav a"), ["lessons", "sandbox", "teach"]);
+  assert.deepEqual(links("#resume a"), ["r/mine"]);
+  const progress = new Progress(page.localStorage);
+  for (const slug of ["sleeping-node", "five-masters", "sleeping-node", "no-longer-there"]) progress.change(slug, () => ({ step: "start" }));
+  progress.change("one-leader", () => ({ step: "end", finished: true }));
+  page.window.dispatchEvent(new page.window.Event("storage"));
+  await page.reads("h1", "Welcome back");
+  await page.reads("#resume .button", "Continue lesson 4");
+  await page.says("#resume", page.app.boot.lessons[3].title);
+  await page.reads("#about-lessons", "1 of 16 finished");
+  assert.deepEqual(links("#resume a"), ["lessons/sleeping-node", "r/mine"]);
+});
+
+/** @param {Page} page @param {string} node */
+function click(page, node) {
+  page.one(`g.node[data-node=${node}]`).dispatchEvent(new page.window.MouseEvent("click", { bubbles: true }));
+}
+
+/** Play from the crash to the end, and compare the story with the run. @param {Page} page @param {string} node @param {number} reads */
+async function finish(page, node, reads) {
+  await page.press(NEXT, `Restart ${node}`);
+  await page.reads(NEXT, "Why?");
+  const operations = page.scene.operations.map((/** @type {any[]} */ [, operation]) => operation);
+  const [read, write] = [operations[0], operations[reads]];
+  assert.deepEqual([write.type, write.value, write.outcome], ["write", "plum", "ok"]);
+  assert.deepEqual([read.outcome, ...read.asked], ["ok", node]);
+  assert.notEqual(read.value, "plum");
+  await page.reads("#caption", `Cleo ordered plum. She gets ${read.value}.`);
+  for (const { id, state, record } of page.scene.nodes) assert.deepEqual([state.status, record.value], ["up", id === node ? read.value : "plum"]);
+  await page.press(NEXT, "Why?");
+  await page.says("#caption", `${node} missed the new order`);
+  assert.deepEqual(page.texts(".toast"), []);
+}
