@@ -33,7 +33,8 @@ def test_page(request: pytest.FixtureRequest, scripts: list[Path]) -> None:
 @SCRIPTS
 def test_page_for_long(request: pytest.FixtureRequest, scripts: list[Path]) -> None:
     """Run the tests whose names end in "(long)"."""
-    run(request, scripts, r"--test-name-pattern=/\(long\)$/")
+    # Node also applies the pattern to the parents of a test: its file (run.js) and the root. These must still run.
+    run(request, scripts, r"--test-skip-pattern=/(?<!\(long\)|\.test\.js|<root>|^)$/")
 
 
 def run(request: pytest.FixtureRequest, scripts: list[Path], which: str) -> None:
