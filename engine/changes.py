@@ -238,6 +238,22 @@ class VerdictState(Struct, frozen=True, tag_field="kind", tag="verdict"):
     witness: tuple[str, ...]
 
 
+class StaleReadState(Struct, frozen=True, tag_field="kind", tag="stale_read"):
+    """A read that ended with OK, but returned old data. The id is that of its operation.
+
+    It didn't return ``value``, from the newer ``write``, which ``client`` had known since ``known_us``. ``missed``:
+    that client had got OK for the write. ``outranked``: the same, but the older value has the higher version, so nodes
+    prefer it. ``inversion``: that client had read the newer value.
+    """
+
+    kind: ClassVar[str] = "stale_read"
+    reason: Literal["missed", "outranked", "inversion"]
+    write: str
+    value: str
+    client: str
+    known_us: Us
+
+
 class GoalState(Struct, frozen=True, tag_field="kind", tag="goal"):
     """A goal of the scenario, with the same id. So far, ``count`` of the ``needed`` entities match.
 
@@ -283,104 +299,13 @@ State: TypeAlias = (
     | CoordinationState
     | WorkloadState
     | VerdictState
+    | StaleReadState
     | GoalState
     | MeasureState
     | NoteState
 )
 
 STATES: tuple[type[State], ...] = get_args(State)
-
-NOTES: dict[str, tuple[str, ...]] = {
-    # Operations, as seen by the client or node that fans out
-    "asks_first": ("client", "operation", "key", "asked", "needed"),
-    "ask_fails": ("client", "operation", "key", "value", "replies", "needed", "code"),
-    "write_begins": ("client", "operation", "key", "value", "counter", "asked", "needed"),
-    "write_again": ("client", "operation", "key", "held", "counter"),
-    "write_ok": ("client", "operation", "key", "value", "counter", "needed"),
-    "write_fails": ("client", "operation", "key", "value", "counter", "acks", "needed", "code"),
-    "read_begins": ("client", "operation", "key", "asked", "needed"),
-    "read_ok": ("client", "operation", "key", "value", "counter", "needed", "winner"),
-    "read_siblings": ("client", "operation", "key", "values", "count"),
-    "read_empty": ("client", "operation", "key", "needed"),
-    "read_fails": ("client", "operation", "key", "replies", "needed", "code"),
-    "ack": ("client", "operation", "node", "have", "needed"),
-    "late_ack": ("client", "operation", "node", "have", "needed"),
-    "stale": ("client", "operation", "node", "counter"),
-    "reply": ("client", "operation", "node", "value", "counter", "have", "needed"),
-    "reply_siblings": ("client", "operation", "node", "values", "have", "needed"),
-    "reply_empty": ("client", "operation", "node", "have", "needed"),
-    "late_reply": ("client", "operation", "node"),
-    "refused": ("client", "operation", "node"),
-    "retries": ("client", "operation", "attempt"),
-    "stands_in": ("client", "operation", "node", "silent"),
-    "asked_instead": ("client", "operation", "node", "silent"),
-    "writes_back": ("client", "operation", "value", "counter", "have", "needed"),
-    "repairs": ("client", "operation", "node", "value", "counter"),
-    "repaired": ("client", "operation", "node"),
-    # Operations that a node handles for a client
-    "requests": ("client", "operation", "node", "key"),
-    "redirected": ("client", "operation", "node", "leader"),
-    "nobody_leads": ("client", "operation", "node"),
-    "coordinator_answers": ("client", "operation", "code", "acks"),
-    "told_ok": ("client", "operation", "key", "value", "counter", "node"),
-    "told_empty": ("client", "operation", "key", "node"),
-    "told_fail": ("client", "operation", "key", "node", "code"),
-    "told_nothing": ("client", "operation", "key", "node"),
-    # A single leader
-    "leader_takes": ("node", "operation", "key", "value", "counter", "needed"),
-    "leads": ("node", "term", "entries"),
-    "steps_down": ("node", "leader", "term"),
-    "write_lost": ("node", "operation", "key", "value", "counter"),
-    "catches_up": ("node", "entries"),
-    "stands": ("node", "term"),
-    "votes": ("node", "candidate", "term"),
-    "promoted": ("node",),
-    # Nodes and links
-    "node_down": ("node",),
-    "disk_lost": ("node",),
-    "disk_wiped": ("node",),
-    "node_up": ("node", "records"),
-    "node_frozen": ("node",),
-    "node_thawed": ("node", "waiting"),
-    "node_slow": ("node", "factor"),
-    "node_joins": ("node",),
-    "node_joined": ("node", "records"),
-    "node_leaves": ("node", "records"),
-    "node_gone": ("node",),
-    "moves": ("node", "target", "records"),
-    "client_joins": ("client",),
-    "skewed": ("actor", "skew_us"),
-    "partitioned": ("groups",),
-    "healed": (),
-    "link_cut": ("source", "target"),
-    "link_faulty": ("source", "target"),
-    "link_whole": ("source", "target"),
-    # Messages controlled by hand
-    "held": ("message", "type", "source", "target"),
-    "released": ("message", "type", "source", "target"),
-    "dropped": ("message", "type", "source", "target"),
-    "duplicated": ("message", "type", "source", "target"),
-    "delivered_by_hand": ("message", "type", "source", "target"),
-    # Repair
-    "handed_over": ("node", "target", "key"),
-    "gossip_asks": ("node", "peer"),
-    "gossip_refused": ("node", "peer"),
-    "gossip_pulled": ("node", "peer", "records"),
-    "gossip_pushes": ("node", "peer", "records"),
-    "gossip_got": ("node", "peer", "records"),
-    "gossip_same": ("node", "peer"),
-    "gossip_alone": ("node",),
-    # A workload
-    "workload_runs": ("rate", "percent", "keys"),
-    "workload_stops": ("invoked", "skipped"),
-    # Settings
-    "settings": ("n", "w", "r", "sum"),
-    "gossip_runs": ("every_us",),
-    "gossip_by_hand": (),
-    "timeout_set": ("timeout_us",),
-    "latency_set": ("latency",),
-    "setting": ("name", "value"),
-}
 
 
 class Change(Struct, frozen=True, gc=False):

@@ -29,6 +29,7 @@ Kind: TypeAlias = Literal[
     "operation",
     "partition",
     "record",
+    "stale_read",
     "verdict",
     "workload",
 ]

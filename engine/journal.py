@@ -7,7 +7,8 @@ from typing import Protocol, TypeAlias
 
 import msgspec
 
-from engine.changes import NOTES, Change, CoordinationState, Fact, Fate, MessageState, NoteState, OperationState, State
+from engine.changes import Change, CoordinationState, Fact, Fate, MessageState, NoteState, OperationState, State
+from engine.notes import NOTES
 from engine.snapshot import without
 from engine.units import Us
 

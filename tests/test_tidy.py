@@ -4,7 +4,7 @@ import re
 from graphlib import TopologicalSorter
 from pathlib import Path
 
-from engine.changes import NOTES
+from engine.notes import NOTES
 from engine.outcomes import OUTCOMES
 from webapp.i18n.catalog import catalogue
 from webapp.wire import codegen

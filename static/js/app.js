@@ -106,6 +106,11 @@ export function everyMsIn(element) {
   return element.closest("[hidden]") ? HIDDEN_MS : EVERY_MS;
 }
 
+/** Return the view of the cluster that the selected thing is in. @param {View} view @returns {View} */
+export function selectedSide(view) {
+  return view.selection.thing?.isOther ? { ...view, ...view.other } : view;
+}
+
 export class App {
   /**
    * @param {object} made
@@ -200,6 +205,12 @@ export class App {
   redraw() {
     this.drawn.changes = -1;
     this.wake();
+  }
+
+  /** Open the explanation of an operation, and move the focus there. @param {string} id @param {boolean} [isOther] in the comparison cluster */
+  explain(id, isOther = false) {
+    this.selection.change({ kind: "operation", id, isOther });
+    document.dispatchEvent(new CustomEvent("inspect"));
   }
 
   /** Clear what belongs to this room before the page shows another one. */

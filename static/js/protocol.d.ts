@@ -310,6 +310,22 @@ export interface VerdictState {
 }
 
 /**
+ * A read that ended with OK, but returned old data. The id is that of its operation.
+ *
+ * It didn't return `value`, from the newer `write`, which `client` had known since `known_us`. `missed`:
+ * that client had got OK for the write. `outranked`: the same, but the older value has the higher version, so nodes
+ * prefer it. `inversion`: that client had read the newer value.
+ */
+export interface StaleReadState {
+  readonly kind: "stale_read";
+  readonly reason: "inversion" | "missed" | "outranked";
+  readonly write: string;
+  readonly value: string;
+  readonly client: string;
+  readonly known_us: number;
+}
+
+/**
  * A goal of the scenario, with the same id. So far, `count` of the `needed` entities match.
  *
  * `done_us` is when the goal was met, and `by` is the entity that met it. Once met, a goal stays met.
@@ -358,6 +374,7 @@ export type Change =
   { readonly at_us: number; readonly kind: "coordination"; readonly id: string; readonly fields: CoordinationState | null } |
   { readonly at_us: number; readonly kind: "workload"; readonly id: string; readonly fields: WorkloadState | null } |
   { readonly at_us: number; readonly kind: "verdict"; readonly id: string; readonly fields: VerdictState | null } |
+  { readonly at_us: number; readonly kind: "stale_read"; readonly id: string; readonly fields: StaleReadState | null } |
   { readonly at_us: number; readonly kind: "goal"; readonly id: string; readonly fields: GoalState | null } |
   { readonly at_us: number; readonly kind: "measure"; readonly id: string; readonly fields: MeasureState | null } |
   { readonly at_us: number; readonly kind: "note"; readonly id: string; readonly fields: NoteState | null };
@@ -376,6 +393,7 @@ export interface States {
   readonly coordination: CoordinationState;
   readonly workload: WorkloadState;
   readonly verdict: VerdictState;
+  readonly stale_read: StaleReadState;
   readonly goal: GoalState;
   readonly measure: MeasureState;
   readonly note: NoteState;

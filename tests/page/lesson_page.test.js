@@ -196,10 +196,10 @@ test("a term's definition opens in place", async () => {
   assert.equal(page.one(".term-note a").href, `${SERVER}glossary#acknowledgement`);
 });
 
-test("the picture shows how many values a read returned", async () => {
+test("the picture shows all values that a read returned", async () => {
   const page = await openPage("lessons/leader-or-leaderless", { saved: earlier({ step: "answers", reached: 2 }, "leader-or-leaderless") });
   const outcomes = () => page.all("g.client[data-client=A]").map((client) => client.getAttribute("aria-label").split("✓ ").at(-1));
-  await until(() => outcomes().join() === "OK: pear,OK: 2 values");
+  await until(() => outcomes().join() === "OK: pear,OK: plum / pear");
 });
 
 test("nodes that a write doesn't reach are still replicas", async () => {

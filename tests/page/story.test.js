@@ -145,3 +145,71 @@ test("a joining node is shown everywhere, also as tables", async () => {
   // Only important messages are announced.
   await page.says("#said", /./);
 });
+
+test("a stale read is marked everywhere, with a way to its explanation", async () => {
+  const page = await openPage(await runAt(12, [], { scenario: "skewed-clock" }));
+  const sentence = "Stale read: B got x = apple, but B had already written pear.";
+  await until(() => page.app.view.timeline.from_us === 0 && !page.app.due.size);
+  assert.equal(page.all("#stage .stale-read").length, 0);
+  await page.fill("#speed", "-1");
+  await page.press("#run");
+  await page.reads("#caption", `${sentence} Why?`);
+  await page.says("#said", sentence);
+  assert.match(page.one("#stage [data-client=B]").getAttribute("aria-label"), /Stale: apple/);
+  page.one("#stage [data-why=op3]").focus();
+  page.key("Enter");
+  await page.says("#why p", "pear was written later and got OK, but it’s lost.");
+  await until(() => page.document.activeElement.id === "inspector-title");
+  // The verdict names only the first one.
+  await page.command({ type: "read", client: "A", key: "x" });
+  await page.press("#tab-story");
+  await page.press("[data-operation=op4] .why-button");
+  await page.says("#why .missed", "A got x = apple");
+  assert.deepEqual(page.texts("#operations .outcome"), ["Stale", "Stale", "OK", "OK"]);
+  assert.equal(page.all("#stage .stale-frame").length, 2);
+
+  // Nothing flashes during a workload.
+  await page.command({ type: "workload", rate: 200, read_share: 1, keys: 1 });
+  await until(() => page.scene.workload && page.all("#operations.rushing").length);
+  await page.command({ type: "read", client: "A", key: "x" });
+  await page.says("#stage .stale-tag", "Was stale");
+  await page.gone("#stage .stale-frame, #caption button");
+});
+
+test("the explanation fits what happened (long)", async () => {
+  const explained = async (page, id, text) => {
+    page.app.explain(id);
+    await page.says("#why p", text);
+    return page;
+  };
+  await explained(await ended("new-old-inversion"), "op4", "missed this write of pear, although an earlier read had returned it");
+  await explained(await ended("leader-dies"), "op3", "But another leader, n2, answered the read");
+  await explained(await ended("skewed-clock"), "op2", "pear was written later and got OK, but it’s lost");
+
+  const [write, read] = [{ type: "write", client: "A", key: "x", value: "fig" }, { type: "read", client: "B", key: "x" }];
+  const others = (at_ms, type) => ["n2", "n3", "n4", "n5"].map((node) => [at_ms, { type, node }]);
+  const failed = await ended("five-masters", [[0, { type: "configure", w: 1, latency: "EVEN" }], ...others(0, "crash"), [1, write], [9, read]]);
+  await explained(failed, "op2", "A read needs its whole quorum (r = 3)");
+  assert.doesNotMatch(failed.text("#why"), /luck/);
+
+  const page = await ended("five-masters", [[0, { type: "configure", r: 5, latency: "EVEN" }], ...others(0, "crash"), [1, write], ...others(5, "restart"), [9, read]]);
+  await explained(page, "op2", "That doesn’t remove it from the nodes that stored it");
+  assert.match(page.text("[data-quorum=n1]"), /★/);
+  await page.command({ type: "wipe", node: "n1" });
+  await page.says("#why p", "n1 had fig when it replied, but no longer does.");
+  assert.doesNotMatch(page.text("[data-quorum=n1]"), /★/);
+});
+
+test("a stale read of the comparison cluster is explained by that cluster (long)", async () => {
+  const page = await ended("five-masters", [
+    [0, { type: "compare", settings: { type: "configure", versions: "clock" } }],
+    [0, { type: "skew", actor: "A", skew_us: 1_000_000 }],
+    [1, { type: "write", client: "A", key: "x", value: "apple" }],
+    [100, { type: "write", client: "B", key: "x", value: "pear" }],
+    [200, { type: "read", client: "B", key: "x" }],
+  ]);
+  assert.equal(page.all("#stage [data-why]").length, 0);
+  page.one("#stage-other [data-why]").focus();
+  page.key("Enter");
+  await page.says("#why .missed", "B got x = apple");
+});

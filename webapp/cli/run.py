@@ -11,7 +11,7 @@ import click
 import msgspec
 
 from engine import ENGINE_VERSION, SCENARIOS
-from engine.changes import Change, GoalState, MeasureState, NoteState, OperationState, VerdictState
+from engine.changes import Change, GoalState, MeasureState, NoteState, OperationState, StaleReadState, VerdictState
 from engine.checks import from_changes
 from engine.commands import Configure
 from engine.outcomes import Refused, invalid
@@ -87,7 +87,7 @@ def run(
             return
         operations: dict[str, OperationState] = {}
         for change in changes:
-            if isinstance(change.fields, VerdictState | GoalState | MeasureState):
+            if isinstance(change.fields, VerdictState | StaleReadState | GoalState | MeasureState):
                 continue  # not part of the run; the digest doesn't include them either
             if as_json:
                 sys.stdout.buffer.write(msgspec.json.encode(change) + b"\n")

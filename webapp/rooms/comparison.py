@@ -9,6 +9,7 @@ from engine import Scenario, Simulation
 from engine.changes import Change, MessageState
 from engine.checks.goals import LiveGoals
 from engine.checks.monitor import LiveVerdict
+from engine.checks.stale_reads import LiveStaleReads
 from engine.commands import Command, Configure
 from engine.outcomes import Refused
 from engine.settings import named
@@ -34,7 +35,7 @@ def route(simulation: Simulation, command: object) -> Route | None:
 
 
 class Watched:
-    """A cluster whose changes include the verdict on its history, its goals, and its measures.
+    """A cluster whose changes include the verdict on its history, its stale reads, its goals, and its measures.
 
     ``work`` is the cost so far: the number of changes, or of events without any. ``changes`` is the number of changes.
     """
@@ -44,6 +45,7 @@ class Watched:
         self.work = 0
         self.changes = 0
         self._verdict = LiveVerdict()
+        self._stale_reads = LiveStaleReads()
         self._goals = LiveGoals(simulation.scenario)
         self._looked = 0
         self._news: list[Change] = []
@@ -73,7 +75,7 @@ class Watched:
         changes = self.simulation.take_changes()
         if not changes:
             return 0
-        changes = self._goals.watch(self._verdict.watch(changes))
+        changes = self._goals.watch(self._verdict.watch(self._stale_reads.watch(changes)))
         self._news += changes
         self.changes += len(changes)
         looked, self._looked = self._looked, self._goals.looked // LOOKS_PER_CHANGE
@@ -89,7 +91,8 @@ class Watched:
         """Return the latest version of every existing entity."""
         self._gather()
         verdict = self._verdict.present()
-        return [*self.simulation.snapshot(), *([verdict] if verdict else []), *self._goals.present()]
+        stale_reads = [read for read in self._stale_reads.present() if self.simulation.get("operation", read.id)]
+        return [*self.simulation.snapshot(), *stale_reads, *([verdict] if verdict else []), *self._goals.present()]
 
 
 class Comparison(Watched):

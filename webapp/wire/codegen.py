@@ -11,11 +11,12 @@ from collections.abc import Iterable
 import msgspec
 from msgspec import inspect as shapes
 
-from engine.changes import NOTES, STATES, Answer, Change, Sibling
+from engine.changes import STATES, Answer, Change, Sibling
 from engine.checks.guarantees import GUARANTEES, LEADERLESS, NEEDS, RULES, WITH_LEADER, survives
 from engine.cluster.configuration import first_settings
 from engine.commands import Configure
 from engine.inspection import Inspection, MerkleLeaf
+from engine.notes import NOTES
 from engine.outcomes import OUTCOMES
 from engine.scenario import Scenario
 from engine.values import Version

@@ -11,7 +11,8 @@ import { html, render } from "lit";
 import { ELSEWHERE } from "../connection.js";
 import { byId, tell } from "../lib/dom.js";
 import { shortUrl, urlOf } from "../lib/urls.js";
-import { milliseconds, say, sayNote } from "../lib/words.js";
+import { milliseconds, say } from "../lib/words.js";
+import { lineText } from "../model/descriptions.js";
 import { DETAILS } from "../panel/narration.js";
 import { WORDS } from "../panel/verdict.js";
 import { forgetKey } from "./access_tokens.js";
@@ -259,7 +260,7 @@ class BoardStage {
   draw(view) {
     const { timeline, at_us, scene } = view;
     const latest = timeline.notesBy(at_us, HEARD).findLast(({ note }) => !DETAILS.has(note.code));
-    tell(byId("caption", HTMLElement), latest ? sayNote(latest.note) : (this.app.joined?.title ?? ""));
+    tell(byId("caption", HTMLElement), latest ? lineText(timeline, latest) : (this.app.joined?.title ?? ""));
     this.verdict.hidden = !scene.verdict;
     if (scene.verdict) this.judge(scene.verdict.word);
     if (!this.frames.spacetime.hidden) this.diagram?.draw(view);

@@ -8,7 +8,7 @@
  * @import { Selection as Drawn } from "d3-selection"
  */
 import { say } from "../lib/words.js";
-import { progress } from "../model/descriptions.js";
+import { progress, valuesOf } from "../model/descriptions.js";
 import { ahead, CLOCK, drawBadges } from "./nodes.js";
 import { appendTexts, callByTexts, changed, fit } from "./svg.js";
 
@@ -35,7 +35,7 @@ export function drawClients(layer, { scene, layout, selection }) {
   const moved = changed(groups, ({ id, state }) => [seats, state, selection.is("client", id), layout.clients[state.place]]);
   if (!moved.empty()) place(moved, layout, selection);
   if (layout.meter === "none") return;
-  const progressed = changed(groups, ({ latest }) => [seats, layout.width, latest && [latest[0], latest[1].outcome, latest[1].round, latest[1].have]], "meter");
+  const progressed = changed(groups, (client) => [seats, layout.width, what(client), outcome(client), client.latest?.[1].have, client.latest?.[1].needed], "meter");
   if (!progressed.empty()) drawProgress(progressed, layout);
 }
 
@@ -71,7 +71,7 @@ function place(groups, layout, selection) {
   // Below the client and away from the ring, where no messages pass.
   const anchor = (/** @type {SceneClient} */ client) => (layout.narrow ? "middle" : isLeft(client) ? "end" : "start");
   const side = (/** @type {SceneClient} */ client) => (layout.narrow ? 0 : (isLeft(client) ? -1 : 1) * (isBelow ? -meterAt(client, layout).inward : size + 7));
-  groups.select("text.what").attr("x", side).attr("y", size + 18).style("text-anchor", anchor);
+  groups.select("text.what").attr("x", side).attr("y", size + 20).style("text-anchor", anchor);
   groups.select("g.pips").attr("transform", (client) => `translate(${side(client)} ${size + 26})`);
   groups
     .select("text.outcome")
@@ -106,7 +106,7 @@ function drawProgress(groups, layout) {
   groups.select("text.what").text((client) => (isBelow ? fitted(what(client), client) : ""));
   groups
     .select("text.outcome")
-    .attr("data-outcome", (client) => client.latest?.[1].outcome ?? "none")
+    .attr("data-outcome", word)
     .text((client) => (isBelow ? fitted(outcome(client), client) : short(client)));
   callByTexts(groups, (client) => [client.id, what(client), outcome(client)]);
   if (isBelow) drawPips(groups, layout.narrow);
@@ -146,7 +146,14 @@ function what({ latest }) {
 }
 
 /** @param {SceneClient} client */
-function outcome({ latest }) {
+function word({ latest, staleRead }) {
+  if (!latest) return "none";
+  return latest[0] === staleRead ? "stale" : latest[1].outcome;
+}
+
+/** @param {SceneClient} client */
+function outcome(client) {
+  const { latest } = client;
   if (!latest) return "";
   const [, operation] = latest;
   if (operation.outcome === "pending") {
@@ -154,21 +161,20 @@ function outcome({ latest }) {
     if (operation.via !== null) return say("operation.via", { node: operation.via });
     return progress(operation);
   }
-  const { siblings, value } = operation;
-  const found = siblings.length > 1 ? say("node.values", {}, siblings.length) : (value ?? "–");
-  const read = operation.type === "read" && operation.outcome === "ok" ? `: ${found}` : "";
-  return `${mark(operation.outcome)} ${say(`operation.${operation.outcome}`)}${read}`;
+  const read = operation.type === "read" && operation.outcome === "ok" ? `: ${valuesOf(operation)}` : "";
+  return `${mark(word(client))} ${say(`operation.${word(client)}`)}${read}`;
 }
 
 /** Return the outcome for clients without room for words. @param {SceneClient} client */
-function short({ latest }) {
+function short(client) {
+  const { latest } = client;
   if (!latest) return "";
   const [, operation] = latest;
-  if (operation.outcome !== "pending") return mark(operation.outcome);
+  if (operation.outcome !== "pending") return mark(word(client));
   return operation.via !== null ? "…" : `${operation.have}/${operation.needed}`;
 }
 
 /** @param {string} outcome */
 function mark(outcome) {
-  return outcome === "ok" ? "✓" : outcome === "fail" ? "✗" : "?";
+  return outcome === "ok" ? "✓" : outcome === "unknown" ? "?" : "✗";
 }

@@ -11,7 +11,7 @@
  * @import { Selection as Drawn } from "d3-selection"
  *
  * @typedef {Pick<View, "scene" | "timeline" | "at_us" | "isMoving" | "selection">} Shown what the stage shows
- * @typedef {Shown & { layout: Layout, places: Places, isSmall: boolean }} Picture
+ * @typedef {Shown & { layout: Layout, places: Places, isSmall: boolean, canExplain: boolean }} Picture
  *
  * @typedef {Drawn<SVGGElement, unknown, null, undefined>} Layer
  * @typedef {(layer: Layer, picture: Picture) => void} Mark draws into its layer, or updates what's there
@@ -28,6 +28,7 @@
  * @property {(groups: [string[], string[]]) => void} onStroke the user drew a line across the ring, with these groups
  *   on its sides
  * @property {() => void} onResize
+ * @property {(operation: string) => void} [onWhy] the user asks why a read was stale; missing: the page can't explain it
  */
 import { select } from "d3-selection";
 import { actorsOf } from "../model/scene.js";
@@ -39,6 +40,7 @@ import { drawNodes } from "./nodes.js";
 import { drawPartition } from "./partitions.js";
 import { drawQuorum } from "./quorum.js";
 import { StageInput } from "./stage_input.js";
+import { drawStaleReads } from "./stale_reads.js";
 import { mark, set } from "./svg.js";
 
 /**
@@ -52,6 +54,7 @@ const MARKS = {
   links: drawLinks,
   paths: null,
   quorum: drawQuorum,
+  "stale-reads": drawStaleReads,
   nodes: drawNodes,
   clients: drawClients,
   moving: null,
@@ -66,6 +69,7 @@ export class Stage {
   constructor(box, handlers, { isSmall = false } = {}) {
     this.box = box;
     this.isSmall = isSmall;
+    this.canExplain = handlers?.onWhy !== undefined;
     /** Size in pixels of the page. One unit of the drawing is `times` pixels. */
     this.size = { width: 0, height: 0 };
     this.times = 1;
@@ -112,7 +116,7 @@ export class Stage {
   /** @param {Shown} shown @returns {Picture} */
   picture({ scene, timeline, at_us, isMoving, selection }) {
     const layout = this.layOut(scene);
-    return { scene, timeline, at_us, isMoving, selection, layout, places: this.places, isSmall: this.isSmall };
+    return { scene, timeline, at_us, isMoving, selection, layout, places: this.places, isSmall: this.isSmall, canExplain: this.canExplain };
   }
 
   /** Return the layout. Compute it again if the size, the nodes, or the clients have changed. @param {Scene} scene */

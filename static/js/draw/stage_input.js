@@ -17,7 +17,7 @@ const LONG_PRESS_MS = 500;
 const STILL = 8;
 /** How far a click may be from a mark, by mouse and by finger. */
 const REACH = { mouse: 5, finger: 12 };
-const THINGS = "[data-message], [data-node], [data-client], [data-link]";
+const THINGS = "[data-message], [data-node], [data-client], [data-link], [data-why]";
 
 export class StageInput {
   /** @param {Stage} stage @param {Handlers} handlers */
@@ -83,8 +83,14 @@ export class StageInput {
       return;
     }
     const thing = this.thingAt(event);
-    if (thing) this.handlers.onSelect(thing.kind, thing.id);
+    if (thing) this.choose(thing);
     else this.handlers.onNothing();
+  }
+
+  /** @param {Thing} thing */
+  choose({ kind, id }) {
+    if (kind === "operation" && this.handlers.onWhy) this.handlers.onWhy(id);
+    else this.handlers.onSelect(kind, id);
   }
 
   /** @param {MouseEvent} event */
@@ -109,7 +115,7 @@ export class StageInput {
       if (element.getAttribute("aria-pressed") === "true" && event.key === "Enter") return;
       event.preventDefault();
       event.stopPropagation();
-      this.handlers.onSelect(thing.kind, thing.id);
+      this.choose(thing);
     } else if (event.key === "ContextMenu" || (event.key === "F10" && event.shiftKey)) {
       event.preventDefault();
       this.isAsked = true;
@@ -215,7 +221,8 @@ export class StageInput {
  */
 function thingOf(target) {
   const found = target instanceof Element ? /** @type {SVGElement | null} */ (target.closest(THINGS)) : null;
-  const { message, node, client, link } = found?.dataset ?? {};
+  const { message, node, client, link, why } = found?.dataset ?? {};
+  if (why) return { kind: "operation", id: why };
   if (message) return { kind: "message", id: message };
   if (node) return { kind: "node", id: node };
   if (client) return { kind: "client", id: client };

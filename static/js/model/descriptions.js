@@ -4,8 +4,9 @@
  * @import { Answer, LinkState, MessageState, OperationState, Version } from "../protocol.js"
  * @import { Asking } from "./quorums.js"
  * @import { Thing } from "./selection.js"
+ * @import { Line, Timeline } from "./timeline.js"
  */
-import { isolated, milliseconds, say } from "../lib/words.js";
+import { isolated, milliseconds, say, sayNote } from "../lib/words.js";
 import { endsOf } from "./scene.js";
 
 /** @param {Thing} thing */
@@ -28,6 +29,39 @@ const OUTCOMES = {
 /** Return an operation's request as a sentence. @param {OperationState} state */
 export function what({ client, type, key, value }) {
   return say(`operation.${type}`, { client, key, value: value ?? "" });
+}
+
+/** Return the value of a record or a read, or all its siblings. @param {Pick<OperationState, "value" | "siblings">} state */
+export function valuesOf({ value, siblings }) {
+  return siblings.length > 1 ? siblings.map((sibling) => isolated(sibling.value)).join(" / ") : (value ?? "–");
+}
+
+/** Return the outcome to show. A stale read is OK only for its client. @param {Timeline} timeline @param {string} id @param {OperationState} state */
+export function outcomeOf(timeline, id, { outcome }) {
+  return outcome === "ok" && timeline.at("stale_read", id, Infinity) ? "stale" : outcome;
+}
+
+/** Say what a stale read returned, and what it missed; "": it isn't one. @param {Timeline} timeline @param {string} id @param {number} at_us */
+export function staleText(timeline, id, at_us) {
+  const stale = timeline.at("stale_read", id, at_us);
+  const read = stale && timeline.at("operation", id, at_us);
+  if (!stale || !read) return "";
+  const facts = { reader: read.client, key: read.key, value: valuesOf(read), client: stale.client, newer: stale.value };
+  if (stale.reason === "inversion") return say(read.value === null ? "stale.inversion_empty" : "stale.inversion", facts);
+  return say(read.value === null ? "stale.missed_empty" : "stale.missed", facts);
+}
+
+const RESULTS = new Set(["read_ok", "read_empty", "read_siblings", "told_ok", "told_empty"]);
+
+/** Return the stale read whose result a line of the log reports, or "". @param {Timeline} timeline @param {Line} line */
+export function staleReadIn(timeline, { note, at_us }) {
+  const id = String(note.facts.operation);
+  return RESULTS.has(note.code) && timeline.at("stale_read", id, at_us) ? id : "";
+}
+
+/** @param {Timeline} timeline @param {Line} line */
+export function lineText(timeline, line) {
+  return staleText(timeline, staleReadIn(timeline, line), line.at_us) || sayNote(line.note);
 }
 
 /**

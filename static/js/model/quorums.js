@@ -17,7 +17,7 @@
  *
  * @typedef {[id: string, state: OperationState]} Entry
  *
- * @typedef {"saw" | "missed" | "newer" | "beside" | "other" | "pending" | "unanswered"} Relation
+ * @typedef {"saw" | "missed" | "outranked" | "inversion" | "concurrent" | "newer" | "beside" | "other" | "pending" | "unanswered"} Relation
  * @typedef {{ write: Entry, read: Entry, relation: Relation }} Pair a write and a read of the same key
  *
  * @typedef {"asked" | "yes" | "late" | "no" | "wrote" | "read" | "both"} Part a node's part in an operation; late: it
@@ -69,14 +69,16 @@ export function counted({ answers, round }, type) {
 
 /** Return the node whose reply gave a read its value. @param {OperationState} state @param {Asking} asked */
 export function winnerOf(state, asked) {
-  if (!asked.by || state.version === null) return state.winner;
+  if (state.version === null) return null;
+  if (!asked.by) return state.winner;
   const { version } = state;
   return counted(asked, "read").find((answer) => answer.version && compare(answer.version, version) === 0)?.node ?? null;
 }
 
 /**
- * Return the pairs that explain an operation, the most useful first. For a read, that's the write it returned and the
- * newest write acknowledged before it. For a write, it's the reads that could have returned it, the latest first.
+ * Return the pairs that explain an operation, the most useful first. For a read, that's the write it missed, the one it
+ * returned, and the newest one acknowledged before it. For a write, it's the reads that could have returned it: those
+ * that missed it, then the latest.
  * @param {Timeline} timeline @param {string} id @param {OperationState} state @param {number} at_us @returns {Pair[]}
  */
 export function pairs(timeline, id, state, at_us) {
@@ -87,17 +89,23 @@ export function pairs(timeline, id, state, at_us) {
   if (state.type === "write") {
     return others
       .filter(([, read]) => read.responded_us === null || read.responded_us >= state.invoked_us)
-      .slice(0, OFFERED)
-      .map((read) => pair([id, state], read, ordered));
+      .map((read) => pair(timeline, [id, state], read, ordered))
+      .sort((a, b) => Number(isMissed(b)) - Number(isMissed(a)))
+      .slice(0, OFFERED);
   }
   const newest = newestBefore(others, ordered);
   /** @type {Pair[]} */
   const found = [];
-  for (const write of new Set([newest, state.write])) {
+  for (const write of new Set([timeline.at("stale_read", id, at_us)?.write ?? null, state.write, newest])) {
     const known = write === null ? null : timeline.at("operation", write, at_us);
-    if (write !== null && known) found.push(pair([write, known], [id, state], ordered));
+    if (write !== null && known) found.push(pair(timeline, [write, known], [id, state], ordered));
   }
-  return found.sort((a, b) => Number(b.relation === "missed") - Number(a.relation === "missed") || Number(b.relation === "saw") - Number(a.relation === "saw"));
+  return found;
+}
+
+/** Return true if the read should have returned the write. @param {Pair} pair */
+export function isMissed({ relation }) {
+  return relation === "missed" || relation === "outranked" || relation === "inversion";
 }
 
 /**
@@ -122,20 +130,26 @@ function isLater(write, other, ordered) {
   return (write.responded_us ?? 0) > (other.responded_us ?? 0);
 }
 
-/** @param {Entry} write @param {Entry} read @param {boolean} ordered @returns {Pair} */
-function pair(write, read, ordered) {
-  return { write, read, relation: relation(write, read[1], ordered) };
+/** @param {Timeline} timeline @param {Entry} write @param {Entry} read @param {boolean} ordered @returns {Pair} */
+function pair(timeline, write, read, ordered) {
+  return { write, read, relation: relation(timeline, write, read, ordered) };
 }
 
-/** @param {Entry} write @param {OperationState} read @param {boolean} ordered @returns {Relation} */
-function relation([id, write], read, ordered) {
+/** @param {Timeline} timeline @param {Entry} write @param {Entry} read @param {boolean} ordered @returns {Relation} */
+function relation(timeline, [id, write], [readId, read], ordered) {
   if (read.outcome === "pending") return "pending";
   if (read.outcome !== "ok") return "unanswered";
   if (read.write === id || read.siblings.some((sibling) => sibling.write === id)) return "saw";
+  const stale = timeline.at("stale_read", readId, Infinity);
+  if (stale?.write === id) return stale.reason;
   if (!isAfter(write, read)) return "beside";
   if (read.version === null) return "missed";
   if (!ordered || !write.version) return "other";
-  return compare(read.version, write.version) > 0 ? "newer" : "missed";
+  const returned = timeline.at("operation", read.write ?? "", Infinity);
+  if (returned && isAfter(write, returned)) return "newer";
+  if (compare(read.version, write.version) <= 0) return "missed";
+  if (!returned) return "newer";
+  return isAfter(returned, write) ? "outranked" : "concurrent";
 }
 
 /**
@@ -210,7 +224,7 @@ export function partsIn(timeline, id, at_us) {
   const operation = timeline.at("operation", id, at_us);
   if (!operation) return new Map();
   const [pair] = operation.type === "read" ? pairs(timeline, id, operation, at_us) : [];
-  if (pair) return new Map(overlap(timeline, pair, at_us).columns.map((column) => [column.node, { part: partIn(column), wins: column.won }]));
+  if (pair) return new Map(overlap(timeline, pair, at_us).columns.map((column) => [column.node, { part: partIn(column), wins: column.won && stillHas(timeline, column.node, operation, at_us) }]));
   const asked = asking(timeline, id, operation, at_us);
   const winner = winnerOf(operation, asked);
   // A write that first looks for the newest version waits for replies, like a read.
@@ -222,7 +236,17 @@ export function partsIn(timeline, id, at_us) {
     if (answered_us !== undefined) return answered_us <= asked.ended_us ? "yes" : "late";
     return no.has(node) ? "no" : "asked";
   };
-  return new Map([...new Set([...asked.asked, ...yes.keys()])].map((node) => [node, { part: part(node), wins: node === winner }]));
+  return new Map([...new Set([...asked.asked, ...yes.keys()])].map((node) => [node, { part: part(node), wins: node === winner && stillHas(timeline, node, operation, at_us) }]));
+}
+
+/**
+ * Return true if a node still stores what a read returned, as a record or a hint.
+ * @param {Timeline} timeline @param {string} node @param {OperationState} read @param {number} at_us
+ */
+export function stillHas(timeline, node, { key, write }, at_us) {
+  const record = timeline.at("record", `${node}/${key}`, at_us);
+  const hints = timeline.all("hint", at_us).map(([, hint]) => hint).filter(({ holder }) => holder === node);
+  return [record, ...(record?.siblings ?? []), ...hints].some((one) => one?.write === write);
 }
 
 /** @param {Column} column @returns {Part} */

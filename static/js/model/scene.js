@@ -18,6 +18,7 @@
  * @property {string} id
  * @property {ClientState} state
  * @property {[id: string, state: OperationState] | null} latest
+ * @property {string | null} staleRead its latest operation, if that's a stale read. During a workload, its latest stale read
  *
  * @typedef {object} Scene
  * @property {number} at_us
@@ -54,9 +55,13 @@ export function sceneAt(timeline, at_us, key) {
   const hints = timeline.all("hint", at_us).map(([, hint]) => hint);
   const operations = timeline.operationsBy(at_us, OPERATIONS);
   const nodes = nodesAt(timeline, at_us, key, cluster.n, records, hints, operations);
+  const earlier = staleInWorkload(timeline, at_us);
   const clients = timeline
     .all("client", at_us)
-    .map(([id, state]) => ({ id, state, latest: operations.find(([, operation]) => operation.client === id) ?? null }))
+    .map(([id, state]) => {
+      const latest = operations.find(([, operation]) => operation.client === id) ?? null;
+      return { id, state, latest, staleRead: latest && timeline.at("stale_read", latest[0], at_us) ? latest[0] : (earlier.get(id) ?? null) };
+    })
     .sort((a, b) => a.state.place - b.state.place);
   const links = timeline.all("link", at_us).map(([, link]) => link);
   return {
@@ -75,6 +80,24 @@ export function sceneAt(timeline, at_us, key) {
     workload: timeline.at("workload", "workload", at_us),
     copies: countBy(records, (record) => record.siblings.map((sibling) => sibling.write).concat(record.siblings.length ? [] : record.write)),
   };
+}
+
+/** Return each client's latest stale read with the current workload and settings. @param {Timeline} timeline @param {number} at_us */
+function staleInWorkload(timeline, at_us) {
+  /** @type {Map<string, string>} */
+  const found = new Map();
+  if (!timeline.at("workload", "workload", at_us)) return found;
+  const since_us = Math.max(timeline.changedAt("workload", "workload", at_us), timeline.changedAt("cluster", "cluster", at_us));
+  for (const [id] of timeline.all("stale_read", at_us)) {
+    const read = timeline.at("operation", id, at_us);
+    if (read && read.invoked_us >= since_us) found.set(read.client, id);
+  }
+  return found;
+}
+
+/** Return true if operations may follow each other so fast that highlights would flash. @param {{ scene: Scene, isMoving: boolean }} view */
+export function isRushing({ scene, isMoving }) {
+  return isMoving && scene.workload !== null;
 }
 
 /**

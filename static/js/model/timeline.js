@@ -222,6 +222,11 @@ export class Timeline {
     return [...(this.kinds.get(kind)?.keys() ?? [])];
   }
 
+  /** Return when an entity last changed, up to a moment. @param {keyof States} kind @param {string} id @param {number} at_us */
+  changedAt(kind, id, at_us) {
+    return this.versions(kind, id).findLast((version) => version.at_us <= at_us)?.at_us ?? at_us;
+  }
+
   /** Return how many changes have happened by a moment. @param {number} at_us */
   changesBy(at_us) {
     return countUntil(this.moments, at_us, itself);
@@ -261,6 +266,7 @@ export class Timeline {
       }
     }
     const operations = this.kinds.get("operation");
+    for (const id of this.ids("stale_read")) if (!operations?.has(id)) this.kinds.get("stale_read")?.delete(id);
     this.invoked = this.invoked.filter((id) => operations?.has(id));
     this.notes.splice(0, countUntil(this.notes, at_us, (note) => note.at_us));
     this.moments.splice(0, countUntil(this.moments, at_us, itself));

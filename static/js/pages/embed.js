@@ -7,7 +7,8 @@
 import { App } from "../app.js";
 import { byId, tell } from "../lib/dom.js";
 import { keepLanguage } from "../lib/http.js";
-import { milliseconds, say, sayNote, useWords } from "../lib/words.js";
+import { milliseconds, say, useWords } from "../lib/words.js";
+import { lineText } from "../model/descriptions.js";
 import { history } from "../model/history.js";
 import { Playhead } from "../model/playhead.js";
 import { Selection } from "../model/selection.js";
@@ -84,7 +85,7 @@ class Player {
   draw({ timeline, at_us, isMoving }) {
     tell(this.button, say(isMoving ? "embed.pause" : "embed.play"));
     const latest = timeline.notesBy(at_us, 1)[0];
-    const text = latest ? sayNote(/** @type {any} */ (latest.note)) : this.title;
+    const text = latest ? lineText(timeline, latest) : this.title;
     tell(byId("caption", HTMLElement), this.stopped && at_us >= this.stopped.at_us ? this.stopped.text : text);
   }
 

@@ -7,6 +7,7 @@
  * @import { App, Part, View } from "../app.js"
  * @import { Thing } from "../model/selection.js"
  */
+import { selectedSide } from "../app.js";
 import { byId, tell } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
@@ -84,7 +85,7 @@ export class Inspector {
     this.drawn = { wall_ms: this.app.playhead.wall_ms(), at_us: view.at_us };
     const { thing } = view.selection;
     if (!thing || this.isQuiet || !this.things) return;
-    const found = this.things[thing.kind](this, view, thing);
+    const found = this.things[thing.kind](this, selectedSide(view), thing);
     const isOperation = thing.kind === "operation";
     this.box.dataset.kind = thing.kind;
     tell(this.title, nameOf(thing));
@@ -143,7 +144,7 @@ export class Inspector {
     const wasInside = this.box.contains(document.activeElement);
     this.app.selection.clear();
     if (!wasInside || !thing) return;
-    const drawn = document.querySelector(`.stages [data-${thing.kind}="${CSS.escape(thing.id)}"]`);
+    const drawn = document.querySelector(`.stages [data-${thing.kind === "operation" ? "why" : thing.kind}="${CSS.escape(thing.id)}"]`);
     /** @type {SVGElement | null} */ (drawn)?.focus();
   }
 }

@@ -12,7 +12,7 @@
 import { html, keyed, live, nothing, repeat } from "lit";
 import { facts, more, table, unlessTyped } from "../lib/templates.js";
 import { milliseconds, say } from "../lib/words.js";
-import { carries, linkText, messageName, versionName, what } from "../model/descriptions.js";
+import { carries, linkText, messageName, outcomeOf, versionName, what } from "../model/descriptions.js";
 import { actorsOf, compare, endsOf, isParted, linksBetween } from "../model/scene.js";
 import { MerkleTree } from "./merkle_tree.js";
 import { actionsOffered, perform, setLink } from "./thing_actions.js";
@@ -55,7 +55,7 @@ function client(card, view, thing) {
   if (!found) return null;
   const { state, latest } = found;
   const [operation, request] = latest ?? ["", null];
-  const outcome = request && say(`operation.${request.outcome}`);
+  const outcome = request && say(`operation.${outcomeOf(view.timeline, operation, request)}`);
   return {
     summary: outcome ?? say("inspector.idle"),
     body: html`
@@ -77,7 +77,7 @@ function message(card, view, thing) {
   const versions = timeline.versions("message", thing.id);
   // When a held message is released, its `sent_us` moves forward. So take the time from the first version.
   const { sent_us } = versions[0]?.fields;
-  const changed_us = versions.findLast((version) => version.at_us <= at_us)?.at_us ?? at_us;
+  const changed_us = timeline.changedAt("message", thing.id, at_us);
   const at = (/** @type {number} */ us) => say("inspector.at", { ms: milliseconds(us) });
   return {
     summary: `${messageName(type)}, ${source} → ${target} · ${say(`fate.${fate}`, { target })}`,

@@ -7,9 +7,11 @@
  */
 import { html, repeat } from "lit";
 import { everyMsIn } from "../app.js";
-import { byId, tell } from "../lib/dom.js";
+import { byId, make } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
-import { milliseconds, say, sayNote } from "../lib/words.js";
+import { milliseconds, say } from "../lib/words.js";
+import { lineText, staleReadIn } from "../model/descriptions.js";
+import { isRushing } from "../model/scene.js";
 
 const SHOWN = 200;
 /** Shortest time between two announcements while time runs, in wall-clock time. */
@@ -32,6 +34,11 @@ export class Narration {
     this.caption = byId("caption", HTMLElement);
     /** The caption before anything has happened. */
     this.start = this.caption.textContent ?? "";
+    /** The stale read that the caption is about. */
+    this.stale = "";
+    this.why = make("button", "why-button");
+    this.why.textContent = say("why.title");
+    this.why.addEventListener("click", () => app.explain(this.stale));
     this.announcements = new Announcements(app);
     /** The messages in the list. @type {Line[]} */
     this.shown = [];
@@ -41,10 +48,17 @@ export class Narration {
   }
 
   /** @param {View} view */
-  draw({ timeline, at_us, isMoving }) {
+  draw(view) {
+    const { timeline, at_us, isMoving } = view;
     const important = timeline.notesBy(at_us, SHOWN).filter(({ note }) => !DETAILS.has(note.code));
     const latest = important.at(-1);
-    tell(this.caption, latest ? sayNote(latest.note) : this.start);
+    // The repairs that follow a stale read don't replace its result.
+    const line = important.findLast((one) => one.note.facts.operation === latest?.note.facts.operation && staleReadIn(timeline, one)) ?? latest;
+    this.stale = line && !isRushing(view) ? staleReadIn(timeline, line) : "";
+    const text = line ? lineText(timeline, line) : this.start;
+    if (this.caption.firstChild?.textContent !== text || this.why.isConnected !== Boolean(this.stale)) {
+      this.caption.replaceChildren(text, ...(this.stale ? [" ", this.why] : []));
+    }
     this.announcements.add(timeline, important, isMoving);
   }
 
@@ -71,7 +85,7 @@ export class Narration {
     this.shown = lines;
     if (!this.current || !lines.includes(this.current)) this.current = lines.at(-1);
     const item = (/** @type {Line} */ line) => html`<li class=${DETAILS.has(line.note.code) ? "detail" : "main"} data-at-us=${line.at_us}>
-      <button class="line" type="button" tabindex=${line === this.current ? 0 : -1} @click=${() => this.go(line)}><span class="when">${milliseconds(line.at_us)}</span> <span class="said">${sayNote(line.note)}</span></button></li>`;
+      <button class="line" type="button" tabindex=${line === this.current ? 0 : -1} @click=${() => this.go(line)}><span class="when">${milliseconds(line.at_us)}</span> <span class="said">${lineText(this.app.timeline, line)}</span></button></li>`;
     show(repeat(lines, (line) => line, item), this.list);
   }
 
@@ -127,13 +141,15 @@ class Announcements {
   }
 
   speak() {
+    const { timeline } = this;
     const last = this.waiting.at(-1);
-    if (!last) return;
+    if (!last || !timeline) return;
     const wall_ms = this.app.playhead.wall_ms();
     if (wall_ms - this.announced_ms < PAUSE_MS) return;
     this.announced_ms = wall_ms;
-    const skipped = this.waiting.length - 1;
-    const text = sayNote(last.note);
+    const stale = this.waiting.findLast((line) => staleReadIn(timeline, line)) ?? last;
+    const text = [...new Set([stale, last])].map((line) => lineText(timeline, line)).join(" ");
+    const skipped = this.waiting.length - (stale === last ? 1 : 2);
     this.status.textContent = skipped ? say("log.skipped", { text }, skipped) : text;
     this.waiting = [];
   }

@@ -9,8 +9,9 @@ import { everyMsIn } from "../app.js";
 import { byId } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
-import { cost, count, describe, means, reason, sign, through, versionName, what } from "../model/descriptions.js";
+import { cost, count, describe, means, outcomeOf, reason, sign, staleText, through, versionName, what } from "../model/descriptions.js";
 import { asking, inOrder, winnerOf } from "../model/quorums.js";
+import { isRushing } from "../model/scene.js";
 import { messagesOf, roundTrips } from "../model/statistics.js";
 
 const SHOWN = 8;
@@ -29,12 +30,14 @@ export class OperationCards {
 
   /** @param {View} view */
   draw(view) {
+    this.list.classList.toggle("rushing", isRushing(view));
     show(repeat(entries(view), ([id]) => id, (entry) => this.card(view, entry)), this.list);
   }
 
   /** @param {View} view @param {Entry} entry */
   card({ scene, timeline, at_us, selection }, [id, state]) {
-    const { type, client, outcome, siblings } = state;
+    const { type, client, siblings } = state;
+    const outcome = outcomeOf(timeline, id, state);
     const { cluster } = scene;
     const asked = asking(timeline, id, state, at_us);
     const winner = winnerOf(state, asked);
@@ -42,9 +45,14 @@ export class OperationCards {
     const isSelected = selection.is("operation", id);
     const price = cost(state, messagesOf(timeline, id, state, at_us), roundTrips(timeline, id, state, asked, cluster, at_us), cluster.strategy === "leader");
     const select = () => (isSelected ? selection.clear() : selection.select("operation", id));
+    const explain = (/** @type {Event} */ event) => {
+      event.stopPropagation();
+      this.app.explain(id);
+    };
     // Empty elements are hidden, so they may contain no spaces.
     return html`<li class="operation who-${place % 2} ${outcome} ${isSelected ? "selected" : ""}" data-operation=${id} data-outcome=${outcome} @click=${select}>
       <div class="head"><button class="what" type="button" aria-pressed=${isSelected}>${what(state)}</button><span class="outcome">${say(`operation.${outcome}`)}</span></div>
+      ${outcome === "stale" ? html`<p class="missed">${staleText(timeline, id, at_us)} <button class="why-button" type="button" @click=${explain}>${say("why.title")}</button></p>` : ""}
       <div class="meter"><span class="answers">${answers(type, asked, winner)}</span><span class="count">${count(state, asked)}</span></div>
       <p class="through">${through(state)}</p>
       <ul class="siblings">${siblings.length > 1 ? siblings.map(({ value, version }) => html`<li>${value} ${versionName(version)}</li>`) : ""}</ul>

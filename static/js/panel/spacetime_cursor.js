@@ -15,7 +15,7 @@ import { beside, courseOf, eventsOn, nearest, sent } from "../draw/spacetime/cau
 import { LABELS, RULER } from "../draw/spacetime/diagram.js";
 import { make } from "../lib/dom.js";
 import { milliseconds, say } from "../lib/words.js";
-import { carries, messageName, what } from "../model/descriptions.js";
+import { carries, messageName, outcomeOf, what } from "../model/descriptions.js";
 
 export class SpaceTimeCursor {
   /** @param {App} app @param {SpaceTime} diagram */
@@ -174,7 +174,7 @@ export function eventName(timeline, event) {
   if (kind === "state") return say("spacetime.state", { lane, at, state: stateName(timeline, id, at_us) });
   if (kind === "invoke" || kind === "respond") {
     const state = /** @type {OperationState} */ (timeline.versions("operation", id).at(-1)?.fields);
-    const facts = { id, at, what: what(state), outcome: say(`operation.${state.outcome}`) };
+    const facts = { id, at, what: what(state), outcome: say(`operation.${outcomeOf(timeline, id, state)}`) };
     return kind === "invoke" ? say("spacetime.invoke", facts) : say("spacetime.respond", facts);
   }
   const flight = timeline.flights[timeline.flightOf.get(id) ?? -1];

@@ -8,7 +8,7 @@ import { html, render } from "lit";
 import { startDialog } from "../lib/dialogs.js";
 import { byId } from "../lib/dom.js";
 import { isolated, milliseconds, say } from "../lib/words.js";
-import { messageName, what } from "../model/descriptions.js";
+import { messageName, outcomeOf, what } from "../model/descriptions.js";
 
 const OPERATIONS = 30;
 
@@ -51,14 +51,14 @@ function nodes({ scene }) {
 }
 
 /** @param {View} view @returns {Table} */
-function operations({ scene }) {
+function operations({ scene, timeline }) {
   return {
     title: say("tables.operations"),
     heads: ["operation", "what", "outcome", "value", "began", "took", "answers"].map((head) => say(`tables.${head}`)),
     rows: scene.operations.slice(0, OPERATIONS).map(([id, operation]) => [
       id,
       what(operation),
-      say(`operation.${operation.outcome}`),
+      say(`operation.${outcomeOf(timeline, id, operation)}`),
       operation.value === null ? "–" : `${isolated(operation.value)} ${version(operation.version)}`,
       `${milliseconds(operation.invoked_us)} ms`,
       operation.responded_us === null ? "–" : `${milliseconds(operation.responded_us - operation.invoked_us)} ms`,

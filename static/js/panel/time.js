@@ -155,16 +155,17 @@ export class TimeControls {
     this.mark(timeline, from_us, to_us);
   }
 
-  /** Draw a tick for each operation that wasn't OK, and for each violation. @param {Timeline} timeline @param {number} from_us @param {number} to_us */
+  /** Draw a tick for each operation that wasn't OK, each violation, and each stale read. @param {Timeline} timeline @param {number} from_us @param {number} to_us */
   mark(timeline, from_us, to_us) {
     const place = (/** @type {number} */ at_us) => (((at_us - from_us) / (to_us - from_us)) * WIDE).toFixed(1);
     const isShown = (/** @type {{ at_us: number }} */ { at_us }) => at_us >= from_us && at_us <= to_us;
     const endings = talliesOf(timeline).follow().endings.filter(isShown);
     const violations = timeline.versions("verdict", "verdict").filter(({ fields }, i, all) => fields?.word === "violated" && all[i - 1]?.fields?.word !== "violated");
+    violations.push(...timeline.ids("stale_read").flatMap((id) => timeline.versions("stale_read", id)));
     const lines = [
       endings.filter(({ outcome }) => outcome === "fail").map(({ at_us }) => `M${place(at_us)} 0V10`),
       endings.filter(({ outcome }) => outcome === "unknown").map(({ at_us }) => `M${place(at_us)} 5V10`),
-      violations.filter(isShown).map(({ at_us }) => `M${place(at_us)} 0V10`),
+      [...new Set(violations.filter(isShown).map(({ at_us }) => `M${place(at_us)} 0V10`))],
     ];
     for (const [i, path] of this.marks.entries()) {
       const d = lines[i]?.join("") ?? "";

@@ -79,12 +79,18 @@ export class Stages {
       onStroke: (groups) => app.can("break") && app.held === null && void app.actions.send({ type: "partition", groups }),
       onResize: () => app.redraw(),
     };
-    this.first = new Stage(byId("stage", HTMLElement), this.handlers);
+    this.first = this.stageIn(byId("stage", HTMLElement), false);
     /** @type {Stage | null} */
     this.second = null;
     this.hasWaited = false;
     /** @type {[HTMLElement, HTMLElement]} */
     this.titles = [make("p", "stage-title"), make("p", "stage-title")];
+  }
+
+  /** @param {HTMLElement} box @param {boolean} isOther */
+  stageIn(box, isOther) {
+    // A player or a projector has no inspector.
+    return new Stage(box, document.getElementById("inspector") ? { ...this.handlers, onWhy: (id) => this.app.explain(id, isOther) } : this.handlers);
   }
 
   /** @param {View} view */
@@ -122,7 +128,7 @@ export class Stages {
     byId("stage", HTMLElement).append(this.titles[0]);
     this.row.append(box);
     this.row.classList.add("two");
-    this.second = new Stage(box, this.handlers);
+    this.second = this.stageIn(box, true);
     this.app.redraw();
   }
 

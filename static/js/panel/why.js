@@ -6,11 +6,12 @@
  * @import { OperationState } from "../protocol.js"
  */
 import { html, live, nothing, render, repeat } from "lit";
+import { selectedSide } from "../app.js";
 import { drawOverlap } from "../draw/quorum_overlap.js";
 import { byId } from "../lib/dom.js";
 import { say } from "../lib/words.js";
-import { what } from "../model/descriptions.js";
-import { asking, overlap, pairs, winnerOf } from "../model/quorums.js";
+import { staleText, valuesOf, what } from "../model/descriptions.js";
+import { asking, isMissed, overlap, pairs, stillHas, winnerOf } from "../model/quorums.js";
 
 /** @implements {Part} */
 export class Why {
@@ -27,8 +28,9 @@ export class Why {
     this.drawn = "";
   }
 
-  /** @param {View} view */
-  draw(view) {
+  /** @param {View} both */
+  draw(both) {
+    const view = selectedSide(both);
     const { thing } = view.selection;
     if (thing?.kind !== "operation") return;
     const { id } = thing;
@@ -39,11 +41,14 @@ export class Why {
     const found = state ? pairs(view.timeline, id, state, view.at_us) : [];
     const pair = found.find((one) => other(one, id)[0] === this.chosen) ?? found[0];
     const shown = pair && overlap(view.timeline, pair, view.at_us);
-    const sentences = pair && shown ? explain(view, pair, shown) : state ? [say(state.type === "write" ? "why.no_read" : "why.no_write")] : [];
-    render(html`<h3>${say("why.title")}</h3>
-      ${pair && found.length > 1 ? this.choice(found, id, pair) : nothing}
+    const stale = staleText(view.timeline, id, view.at_us);
+    const alone = state?.type === "write" ? "why.no_read" : stale ? "why.long_ago" : "why.no_write";
+    const sentences = pair && shown ? explain(view, pair, shown) : state ? [say(alone)] : [];
+    render(html`${stale ? html`<p class="missed">${stale}</p>` : nothing}
+      <h3>${say("why.title")}</h3>
+      <div class="why-told">${sentences.map((sentence) => html`<p>${sentence}</p>`)}</div>
       <div class="why-picture" ?hidden=${!shown}><svg></svg></div>
-      <div class="why-told">${sentences.map((sentence) => html`<p>${sentence}</p>`)}</div>`, this.box);
+      ${pair && found.length > 1 ? this.choice(found, id, pair) : nothing}`, this.box);
     if (pair && shown) this.drawPicture(view, pair, shown);
     if (isAnother && !thing.isOffered) this.box.parentElement?.scrollIntoView({ block: "nearest" });
   }
@@ -86,12 +91,15 @@ export class Why {
 }
 
 /** @param {View} view @param {Pair} pair @param {Overlap} shown */
-function explain({ scene, timeline, at_us }, pair, shown) {
+function explain(view, pair, shown) {
+  const { timeline, at_us } = view;
   const { write: [writeId, write], read: [readId, read] } = pair;
   const gets = asking(timeline, readId, read, at_us);
+  const winner = winnerOf(read, gets);
   return [
-    relationText(pair, winnerOf(read, gets)),
-    reasonText(shown, scene.cluster.strategy === "leader" ? (read.via ?? "") : null),
+    relationText(pair, winner),
+    reasonText(view, pair, shown),
+    winner && !stillHas(timeline, winner, read, at_us) ? say("why.since", { winner, value: valuesOf(read) }) : "",
     shown.forgot.length ? say("why.forgot", { nodes: list(shown.forgot) }) : "",
     unheardOutcome(asking(timeline, writeId, write, at_us), write, writeId),
     unheardOutcome(gets, read, readId),
@@ -108,6 +116,9 @@ function relationName({ relation }) {
   return {
     saw: say("why.saw_it"),
     missed: say("why.missed_it"),
+    outranked: say("why.missed_it"),
+    inversion: say("why.missed_it"),
+    concurrent: say("why.saw_not"),
     newer: say("why.saw_newer"),
     beside: say("why.saw_not"),
     other: say("why.saw_not"),
@@ -117,13 +128,19 @@ function relationName({ relation }) {
 }
 
 /** Say what the read did with the write. @param {Pair} pair @param {string | null} winner */
-function relationText({ read: [, read], relation }, winner) {
-  const facts = { value: read.value ?? "", counter: read.version?.counter ?? 0, winner: winner ?? "" };
+function relationText({ write: [, write], read: [, read], relation }, winner) {
+  const facts = { value: valuesOf(read), written: write.value ?? "", own: write.version?.counter ?? 0, counter: read.version?.counter ?? 0, winner: winner ?? "" };
   switch (relation) {
     case "saw":
       return say(read.siblings.length > 1 ? "why.saw_beside" : "why.saw", facts);
     case "missed":
       return read.value === null ? say("why.missed_nothing") : say("why.missed", facts);
+    case "outranked":
+      return say("why.outranked", facts);
+    case "inversion":
+      return say("why.inversion", facts);
+    case "concurrent":
+      return say("why.concurrent", facts);
     case "newer":
       return say("why.newer", facts);
     case "beside":
@@ -139,12 +156,21 @@ function relationText({ read: [, read], relation }, winner) {
 
 /**
  * Explain why this could happen, or had to.
- * @param {Overlap} shown
- * @param {string | null} alone with a single leader: the node that answered alone
+ * @param {View} view @param {Pair} pair @param {Overlap} shown
  */
-function reasonText({ n, w, r, both, promised, shifted }, alone) {
-  const facts = { n, w, r, nodes: list(both), node: alone ?? "" };
-  if (alone !== null) return say(both.length ? "why.led_both" : "why.led_none", facts);
+function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, promised, shifted }) {
+  const { write: [, write], read: [, read], relation } = pair;
+  const facts = { n, w, r, nodes: list(both), node: read.via ?? "", leader: write.version?.writer ?? "" };
+  if (cluster.strategy === "leader") {
+    if (read.outcome !== "ok") return "";
+    const leads = timeline.at("node", facts.node, read.responded_us ?? 0)?.role === "leader";
+    if (leads && isMissed(pair) && facts.leader && facts.leader !== facts.node) return say("why.other_leader", facts);
+    return say(both.length ? "why.led_both" : "why.led_none", facts);
+  }
+  if (relation === "unanswered") return read.outcome === "fail" ? say("why.no_quorum", facts) : "";
+  if (relation === "pending" && w + r <= n) return "";
+  if (relation === "outranked" || relation === "concurrent") return say(cluster.versions === "clock" ? "why.by_clock" : "why.by_version");
+  if (relation === "saw" && write.outcome === "fail") return say("why.not_undone");
   if (shifted) return say(both.length ? "why.shifted_both" : "why.shifted_none", facts);
   if (!promised) return say(both.length ? "why.unpromised_both" : "why.unpromised_none", facts);
   const least = w + r - n;

@@ -1,6 +1,6 @@
 /**
  * Operations as boxes on their client's lane, from invocation to response. Frame, fill, and a word show the outcome: OK
- * is solid, FAIL striped, and UNKNOWN dashed. A pending operation is open to the right.
+ * is solid, FAIL striped, and UNKNOWN dashed. A stale read is red and dashed. A pending operation is open to the right.
  *
  * @import { Timeline, Version } from "../../model/timeline.js"
  * @import { OperationState } from "../../protocol.js"
@@ -14,6 +14,7 @@
  * @property {number} row the row among operations of the same client that overlap
  */
 import { isolated, say } from "../../lib/words.js";
+import { outcomeOf, valuesOf } from "../../model/descriptions.js";
 import { countUntil } from "../../model/timeline.js";
 import { fit, mark, Marks, px } from "../svg.js";
 import { start } from "./faults.js";
@@ -104,17 +105,18 @@ export class OperationMarks {
       const lane = lanes.of.get(client);
       if (!lane) continue;
       for (const row of rows) {
-        for (const [box, next] of boxes.seen(row, from_us, to_us)) this.box(box, next, lane, window);
+        for (const [box, next] of boxes.seen(row, from_us, to_us)) this.box(box, next, lane, window, boxes.timeline);
       }
     }
     this.marks.end();
     this.texts.end();
   }
 
-  /** @param {Box} box @param {Box | undefined} next @param {Lane} lane @param {Window} window */
-  box({ id, versions, from_us, row }, next, lane, window) {
+  /** @param {Box} box @param {Box | undefined} next @param {Lane} lane @param {Window} window @param {Timeline} timeline */
+  box({ id, versions, from_us, row }, next, lane, window, timeline) {
     const { scale, witness, selected } = window;
     const state = stateOf(versions);
+    const outcome = outcomeOf(timeline, id, state);
     const left = scale.x(from_us);
     const right = Math.max(left + 3, scale.x(state.responded_us ?? Math.max(window.now_us, from_us)));
     const begin = start(left, right, window);
@@ -122,11 +124,11 @@ export class OperationMarks {
     const isSelected = selected?.kind === "operation" && selected.id === id;
     const isWitness = witness.includes(id);
     const aside = state.key !== window.of;
-    const told = `${px(left)} ${px(right)} ${px(begin)} ${px(room)} ${state.outcome} ${state.value} ${isSelected} ${isWitness} ${aside} ${lane.y} ${lane.rows}`;
+    const told = `${px(left)} ${px(right)} ${px(begin)} ${px(room)} ${outcome} ${state.value} ${isSelected} ${isWitness} ${aside} ${lane.y} ${lane.rows}`;
     const top = lane.y - (lane.rows * ROW) / 2 + row * ROW + (ROW - HEIGHT) / 2;
     this.marks.show(id, told, (element) => {
       const open = state.responded_us === null;
-      element.setAttribute("class", `st-op ${state.outcome} who-${lane.who}${aside ? " aside" : ""}${isSelected ? " selected" : ""}${isWitness ? " witness" : ""}`);
+      element.setAttribute("class", `st-op ${outcome} who-${lane.who}${aside ? " aside" : ""}${isSelected ? " selected" : ""}${isWitness ? " witness" : ""}`);
       element.dataset.op = id;
       const d = `M${px(right)} ${px(top)}H${px(left)}v${HEIGHT}H${px(right)}${open ? "" : "Z"}`;
       element.append(mark("path", { class: "st-box", d }));
@@ -134,7 +136,8 @@ export class OperationMarks {
     });
     if (room < 16) return;
     this.texts.show(id, told, (element) => {
-      const text = fit((isWitness ? "✗ " : "") + textOf(state), room, SIZE);
+      const word = outcome === "pending" ? "…" : say(`operation.${outcome}`);
+      const text = fit(outcome === "stale" ? `✗ ${say("operation.stale")}: ${textOf(state)}` : `${isWitness ? "✗ " : ""}${textOf(state)} ${word}`, room, SIZE);
       element.append(mark("text", { class: "st-text", x: px(begin + 5), y: px(top + HEIGHT / 2), dy: "0.35em" }, text));
       // With several rows, there's only room for the icon, not for the word.
       if (isWitness && lane.rows === 1) element.append(mark("text", { class: "st-text witness", x: px(begin), y: px(top - 4) }, fit(say("spacetime.witness"), room, SIZE)));
@@ -154,9 +157,8 @@ function endOf(versions) {
 
 /** @param {OperationState} state */
 function textOf({ type, key, value, version, outcome, siblings }) {
-  const held = value === null ? "–" : siblings.length > 1 ? siblings.map((sibling) => isolated(sibling.value)).join("|") : isolated(value);
+  const held = isolated(valuesOf({ value, siblings }));
   const known = type === "write" || outcome === "ok" ? `=${held}` : "";
   const which = version && known ? ` v${version.counter}` : "";
-  const word = outcome === "pending" ? "…" : say(`operation.${outcome}`);
-  return `${type === "write" ? "w" : "r"} ${isolated(key)}${known}${which} ${word}`;
+  return `${type === "write" ? "w" : "r"} ${isolated(key)}${known}${which}`;
 }
