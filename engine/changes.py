@@ -239,7 +239,7 @@ class VerdictState(Struct, frozen=True, tag_field="kind", tag="verdict"):
 
 
 class StaleReadState(Struct, frozen=True, tag_field="kind", tag="stale_read"):
-    """A read that ended with OK, but returned old data. The id is that of its operation.
+    """A read that ended with OK, but returned old data. It has the same id as its operation.
 
     It didn't return ``value``, from the newer ``write``, which ``client`` had known since ``known_us``. ``missed``:
     that client had got OK for the write. ``outranked``: the same, but the older value has the higher version, so nodes

@@ -21,7 +21,7 @@ class Inspection(Struct, frozen=True, kw_only=True):
 
     The Merkle tree covers all keys of the node, and its root has 12 hex digits. With a single leader, ``log`` is the
     length of the node's replication log, and ``term`` and ``leader`` are what the node believes. Otherwise, they are
-    null.
+    null. ``merkle_branches`` has the non-empty hashes below the root, by path: one hex digit for each level.
     """
 
     node: str
@@ -31,6 +31,7 @@ class Inspection(Struct, frozen=True, kw_only=True):
     hints: int
     merkle_root: str
     merkle_leaves: tuple[MerkleLeaf, ...]
+    merkle_branches: dict[str, str] = {}
     log: int | None = None
     term: int | None = None
     leader: str | None = None
@@ -57,6 +58,7 @@ def inspect(cluster: Cluster, node: str, at_us: Us) -> Inspection:
         merkle_leaves=tuple(
             MerkleLeaf(place, _hex(digest), tuple(keys[place])) for place, digest in tree.leaves().items()
         ),
+        merkle_branches={path: _hex(digest) for path, digest in tree.branches().items()},
         log=len(storage.log) if leads else None,
         term=storage.ballot[0] if leads else None,
         leader=replica.leadership.leader if leads else None,

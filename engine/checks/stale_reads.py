@@ -62,7 +62,7 @@ class LiveStaleReads:
         self._writes: dict[str, _Write] = {}
         self._acknowledged: defaultdict[str, _Newest] = defaultdict(_Newest)
         self._returned: defaultdict[str, _Newest] = defaultdict(_Newest)
-        # What had been acknowledged and returned when each operation in progress began.
+        # The newest acknowledged and returned writes when each operation in progress began.
         self._pending: dict[str, tuple[tuple[_Sighting, ...], tuple[_Sighting, ...]]] = {}
         self._latest: deque[Change] = deque(maxlen=OPERATIONS_KEPT)
 

@@ -43,6 +43,11 @@ class Tree:
         """Return the hashes of all leaves that have keys."""
         return dict(sorted(self._hashes[LEVELS].items()))
 
+    def branches(self) -> dict[str, int]:
+        """Return the hashes of all nodes below the root that have keys, by path: one hex digit for each level."""
+        levels = range(1, LEVELS + 1)
+        return {f"{node:0{level}x}": digest for level in levels for node, digest in sorted(self._hashes[level].items())}
+
     def hashes(self, level: int, nodes: Iterable[int]) -> dict[int, int]:
         """Return the hashes of these nodes. A node without keys has 0."""
         known = self._hashes[level]

@@ -70,7 +70,7 @@ export interface MerkleLeaf {
  *
  * The Merkle tree covers all keys of the node, and its root has 12 hex digits. With a single leader, `log` is the
  * length of the node's replication log, and `term` and `leader` are what the node believes. Otherwise, they are
- * null.
+ * null. `merkle_branches` has the non-empty hashes below the root, by path: one hex digit for each level.
  */
 export interface Inspection {
   readonly node: string;
@@ -80,6 +80,7 @@ export interface Inspection {
   readonly hints: number;
   readonly merkle_root: string;
   readonly merkle_leaves: readonly MerkleLeaf[];
+  readonly merkle_branches: Record<string, string>;
   readonly log: number | null;
   readonly term: number | null;
   readonly leader: string | null;
@@ -310,7 +311,7 @@ export interface VerdictState {
 }
 
 /**
- * A read that ended with OK, but returned old data. The id is that of its operation.
+ * A read that ended with OK, but returned old data. It has the same id as its operation.
  *
  * It didn't return `value`, from the newer `write`, which `client` had known since `known_us`. `missed`:
  * that client had got OK for the write. `outranked`: the same, but the older value has the higher version, so nodes

@@ -70,7 +70,7 @@ class Mouse(Hands):
         button.click()
 
     def pick(self, thing: Locator) -> None:
-        """Avoid the middle, where a node's messages to itself are."""
+        """Avoid the middle, where messages may pass."""
         body = thing.locator(".body")
         box = body.bounding_box()
         assert box is not None

@@ -35,6 +35,7 @@ def test_every_key_is_in_its_leaf_and_the_root_covers_all(story: Story) -> None:
     for place in seen.merkle_leaves:
         root ^= int(place.hash, 16)
     assert seen.merkle_root == f"{root:012x}"
+    assert all(seen.merkle_branches[f"{place.leaf:03x}"] == place.hash for place in seen.merkle_leaves)
 
 
 def test_nodes_with_equal_data_have_equal_roots(story: Story) -> None:

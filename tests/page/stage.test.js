@@ -21,6 +21,10 @@ async function openStage(...run) {
   return page;
 }
 
+test("a narrow layout has the height of its stage", () => {
+  for (const height of [340, 500]) assert.equal(layOut(375, height, 3, 2).height, height);
+});
+
 test("every cluster fits, on any screen", () => {
   const sizes = [[1280, 800], [900, 480], [760, 400], [640, 360], [820, 700], [375, 420], [320, 400]];
   for (const [width, height] of sizes) {
@@ -79,7 +83,7 @@ test("leaders, hints, and siblings are marked", async () => {
   assert.match(description(hinted.all("#stage .node:has(.badge-mark.hints)")[0]), /It stores 1 hint for another node\./);
 
   const split = await openStage(30, [[0, { type: "configure", versions: "vector", w: 1 }], [1, WRITE], [1, { ...WRITE, client: "B", value: "pear" }]]);
-  assert.deepEqual(split.texts("#stage .node.split .value"), Array(5).fill("2 values"));
+  assert.deepEqual(split.texts("#stage .node.split .value"), Array(5).fill("apple / pear"));
 });
 
 test("a partition is one line, and a faulty link is one arrow", async () => {
@@ -142,4 +146,39 @@ test("many moving messages are drawn together", async () => {
   await until(() => page.all("#stage [data-message]").length === 0 && page.all("#stage .crowd path[d]").length > 0);
   await page.press("#run");
   await until(() => page.all("#stage [data-message]").length > 0 && page.all("#stage .crowd path[d]").length === 0);
+});
+
+test("home replicas, long versions, a message to oneself, and titles of a comparison", async () => {
+  const page = await openStage(5.5, [
+    [0, { type: "configure", strategy: "coordinator", versions: "clock", n: 3, w: 2, r: 2, latency: "EVEN" }],
+    [0, { type: "compare", settings: { type: "configure", versions: "vector" } }],
+    [4.5, { ...WRITE, via: "n1" }],
+  ]);
+  await until(() => page.texts(".stage-title").join() === "Last write wins,Version vectors");
+  const homes = page.all("#stage .node").filter((node) => node.querySelector(".home") && /home replica/.test(description(node)));
+  assert.equal(homes.length, 3);
+  assert.deepEqual(homes.map(({ dataset }) => dataset.node), page.all("#stage .message").map(({ dataset }) => dataset.target).sort());
+  const own = page.one("#stage .message[data-source=n1][data-target=n1]");
+  const width = Number(own.querySelector("rect").getAttribute("width"));
+  assert.equal(own.textContent, "5500");
+  const x = (element) => parseFloat(element.getAttribute("transform").slice("translate(".length));
+  assert.ok(Math.abs(x(own) - x(page.one("#stage [data-node=n1]"))) - width / 2 > Number(page.one("#stage [data-node=n1] .body").getAttribute("r")));
+});
+
+test("a client shows the value of another run that differs in nothing else (long)", async () => {
+  const page = await openStage(100, [[0, WRITE]]);
+  const other = await openStage(100, [[0, { ...WRITE, value: "pear" }]]);
+  page.app.parts.find((part) => part.first).draw(other.app.view);
+  assert.equal(page.text("#stage [data-client=A] .what"), "writes x = pear");
+});
+
+test("with Merkle gossip, a selected node shows its tree (long)", async () => {
+  const page = await openStage(21, [], { scenario: "merkle-tree" });
+  page.app.selection.select("node", "n1");
+  await page.says(".merkle", "If x changes");
+  const hashes = page.texts(".merkle .hash");
+  assert.equal(hashes.length, 4);
+  // n2 missed a write of x.
+  page.app.selection.select("node", "n2");
+  await until(() => page.texts(".merkle .hash").filter((hash) => !hashes.includes(hash)).length === 4);
 });

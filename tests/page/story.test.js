@@ -209,6 +209,7 @@ test("a stale read of the comparison cluster is explained by that cluster (long)
     [200, { type: "read", client: "B", key: "x" }],
   ]);
   assert.equal(page.all("#stage [data-why]").length, 0);
+  await page.says("[role=status]", "Last write wins. Stale read: B got x = apple");
   page.one("#stage-other [data-why]").focus();
   page.key("Enter");
   await page.says("#why .missed", "B got x = apple");

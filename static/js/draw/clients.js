@@ -103,11 +103,17 @@ function drawProgress(groups, layout) {
   // The text is larger in presentation mode.
   const size = parseFloat(getComputedStyle(/** @type {Element} */ (groups.select("text.what").node())).fontSize);
   const fitted = (/** @type {string} */ text, /** @type {SceneClient} */ client) => fit(text, meterAt(client, layout).room, size);
+  // If there's too little room, the values that a read returned matter more than the word.
+  const result = (/** @type {SceneClient} */ client) => {
+    const [text, operation] = [outcome(client), client.latest?.[1]];
+    const isTight = operation?.type === "read" && operation.outcome === "ok" && fitted(text, client) !== text;
+    return fitted(isTight ? `${mark(word(client))} ${valuesOf(operation)}` : text, client);
+  };
   groups.select("text.what").text((client) => (isBelow ? fitted(what(client), client) : ""));
   groups
     .select("text.outcome")
     .attr("data-outcome", word)
-    .text((client) => (isBelow ? fitted(outcome(client), client) : short(client)));
+    .text((client) => (isBelow ? result(client) : short(client)));
   callByTexts(groups, (client) => [client.id, what(client), outcome(client)]);
   if (isBelow) drawPips(groups, layout.narrow);
   else groups.select("g.pips").selectAll("rect").remove();
@@ -124,7 +130,7 @@ function drawPips(groups, centred) {
     .data((client) => {
       if (!client.latest) return [];
       const [, operation] = client.latest;
-      const have = Math.min(operation.have, operation.needed);
+      const have = operation.outcome === "ok" ? operation.needed : Math.min(operation.have, operation.needed);
       const step = Math.min(PIP + GAP, 112 / operation.needed);
       const width = operation.needed * step - GAP;
       const start = centred ? -width / 2 : isLeft(client) ? -width : 0;

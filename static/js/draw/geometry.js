@@ -51,7 +51,7 @@ export function layOut(width, height, nodeCount, clientCount, small = false) {
   const base = narrow ? clamp(width * 0.093, 26, 36) : clamp(Math.min(width, height) * 0.085, 40, 56);
   const squat = narrow && isSquat(width, height, clientCount);
   const row = narrow && !squat ? rowsBelow(width, height, clientCount) : null;
-  const free = height - (row ? row.height : 8);
+  const free = height - (row ? row.space : 8);
   const found = ringIn(width / 2 - (squat ? 2 * SMALL_CLIENT + 14 : narrow ? 10 : 150), (free - LABEL) / 2 - 10, base, nodeCount);
   const { node } = found;
   const detail = node >= FULL ? "full" : node >= COMPACT ? "compact" : "dots";
@@ -138,14 +138,14 @@ function ringIn(acrossHalf, downHalf, base, count, least = 60) {
  * @param {number} width
  * @param {number} height
  * @param {number} count
- * @returns {{ height: number, client: number, meter: Layout["meter"], clients: Point[] }}
+ * @returns {{ space: number, client: number, meter: Layout["meter"], clients: Point[] }}
  */
 function rowsBelow(width, height, count) {
   if (height >= LOW && count <= Math.floor(width / 118)) {
     const client = 20;
     const x = (/** @type {number} */ place) => (count === 2 ? (place === 0 ? 58 : width - 58) : ((place + 0.5) * width) / count);
     const clients = Array.from({ length: count }, (_, place) => ({ x: x(place), y: height - METER - client }));
-    return { height: METER + 2 * client + 4, client, meter: "below", clients };
+    return { space: METER + 2 * client + 4, client, meter: "below", clients };
   }
   const client = count > 16 ? 13 : SMALL_CLIENT;
   const columns = Math.max(1, Math.min(count, Math.floor(width / (2 * client + 12))));
@@ -155,7 +155,7 @@ function rowsBelow(width, height, count) {
     x: (((place % columns) + 0.5) * width) / columns,
     y: height - (rows - Math.floor(place / columns)) * pitch + client + 2,
   }));
-  return { height: rows * pitch + 4, client, meter: "mark", clients };
+  return { space: rows * pitch + 4, client, meter: "mark", clients };
 }
 
 /**

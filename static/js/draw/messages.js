@@ -130,7 +130,7 @@ export class Messages {
     const { type, source, target, role } = state;
     const dot = mark("g", { class: `message ${role} ${family}`, "data-message": id, "data-type": type, "data-source": source, "data-target": target });
     const path = mark("line", { class: `path ${family}` });
-    dot.append(shapeOf(state, this.radius));
+    dot.append(shapeOf(state, this.radius, this.isSmall ? 0 : pillWidth(state)));
     if (!this.isSmall) {
       dot.append(mark("text", { dy: "0.35em" }, contents(state)));
       set(dot, { role: "button", tabindex: -1 });
@@ -250,7 +250,7 @@ export class Messages {
   /** Return the link whose path is nearest to a point. @param {Point} point @param {number} reach */
   linkNear(point, reach) {
     if (this.dots.size > PATHS_MAX) return undefined;
-    const found = nearest(this.dots.values(), ({ from, to }) => distance(point, footOn(point, from, to)), reach);
+    const found = nearest([...this.dots.values()].filter(({ state }) => state.source !== state.target), ({ from, to }) => distance(point, footOn(point, from, to)), reach);
     return found && `${found.state.source}>${found.state.target}`;
   }
 }
@@ -275,8 +275,15 @@ function versionAt(versions, at_us) {
 }
 
 /** Return a message's path, from edge to edge; null: one end is gone. @param {MessageState} state @param {Places} places */
-function pathOf({ source, target }, places) {
+function pathOf(state, places) {
+  const { source, target, role } = state;
   const [a, b] = [places.get(source), places.get(target)];
+  if (a && a === b) {
+    // A node's message to itself passes next to it: a request downward, and the reply back up.
+    const x = a.point.x + a.inward * (a.radius + Math.max(10, pillWidth(state) / 2) + 4);
+    const half = a.radius * (role === "request" ? 0.6 : -0.6);
+    return { from: { x, y: a.point.y - half }, to: { x, y: a.point.y + half } };
+  }
   return a && b ? edgeToEdge(a.point, a.radius, b.point, b.radius) : null;
 }
 
@@ -285,8 +292,15 @@ function trace({ from, to }, path) {
   set(path, { x1: from.x.toFixed(1), y1: from.y.toFixed(1), x2: to.x.toFixed(1), y2: to.y.toFixed(1) });
 }
 
-/** @param {MessageState} state @param {number} radius */
-function shapeOf({ operation }, radius) {
+/** Return how wide a message must be for a long version, such as a clock time; 0: a dot is enough. @param {MessageState} state */
+function pillWidth(state) {
+  const { length } = contents(state);
+  return state.version && length > 2 ? length * 8 + 8 : 0;
+}
+
+/** @param {MessageState} state @param {number} radius @param {number} width */
+function shapeOf({ operation }, radius, width) {
+  if (width) return mark("rect", { class: "shape", x: -width / 2, y: -8, width, height: 16, rx: operation ? 8 : 0 });
   if (operation) return mark("circle", { class: "shape", r: radius });
   const side = radius * 1.7;
   return mark("rect", { class: "shape", x: -side / 2, y: -side / 2, width: side, height: side, transform: "rotate(45)" });

@@ -15,6 +15,7 @@
  * @property {string} text
  */
 import { milliseconds, say } from "../lib/words.js";
+import { valuesOf } from "../model/descriptions.js";
 import { onRing } from "./geometry.js";
 import { appendTexts, callByTexts, changed, fit } from "./svg.js";
 
@@ -70,13 +71,25 @@ function update(groups, layout, selection) {
   groups
     .select("text.name")
     .attr("x", (node) => (detail === "dots" ? outward(node).x : 0))
-    .attr("y", (node) => (detail === "dots" ? outward(node).y + 3 : isFull ? -radius * 0.45 : -1))
+    .attr("y", (node) => (detail === "dots" ? outward(node).y + 3 : isFull || isSplit(node) ? -radius * 0.45 : -1))
     .text((node) => (named ? node.id : ""));
-  groups.select("text.value").attr("y", radius * 0.08).text((node) => (isFull ? fit(value(node), radius * 1.85, isSnug ? 13 : 16) : ""));
+  // Siblings take two lines. In a small node, they matter more than their versions.
+  const isStacked = (/** @type {SceneNode} */ node) => isSplit(node) && detail !== "dots";
+  const lines = (/** @type {SceneNode} */ node) => (isStacked(node) ? siblingLines(node, radius) : [isFull ? fit(value(node), radius * 1.85, isSnug ? 13 : 16) : ""]);
+  groups
+    .select("text.value")
+    .classed("stacked", isStacked)
+    .attr("y", (node) => (isStacked(node) && !isSnug ? -3 : radius * 0.08))
+    .selectAll("tspan")
+    .data(lines)
+    .join("tspan")
+    .attr("x", 0)
+    .attr("dy", (_, i) => `${i}em`)
+    .text((line) => line);
   groups
     .select("text.version")
-    .attr("y", isFull ? radius * 0.52 : detail === "compact" ? radius * 0.6 : 3)
-    .text((node) => (isFull ? fit(version(node), radius * 1.7, 12) : named && node.record ? String(node.record.version.counter) : ""));
+    .attr("y", (node) => (isFull && !isSplit(node) ? radius * 0.52 : detail === "dots" ? 3 : radius * 0.6))
+    .text((node) => (isStacked(node) && isSnug ? "" : isFull ? fit(version(node), radius * 1.7, 12) : named && node.record ? String(node.record.version.counter) : ""));
   // The text may be wider than the node, but not leave the picture.
   const room = (/** @type {SceneNode} */ { seat }) => {
     const { x } = /** @type {Point} */ (layout.nodes[seat]);
@@ -100,13 +113,14 @@ function sign(status, radius) {
 }
 
 /** @param {SceneNode} node @returns {Badge[]} */
-function badges({ state, hints }) {
+function badges({ state, hints, replica }) {
   /** @type {Badge[]} */
   const found = [];
   const term = state.term === null ? "" : say("node.term", { term: state.term });
   if (state.role === "leader") found.push({ name: "leader", turn: 0, mark: CROWN, text: term });
   if (state.role === "candidate") found.push({ name: "candidate", turn: 0, mark: QUESTION, text: term });
   if (state.role === "follower") found.push({ name: "follower", turn: 0, mark: null, text: term });
+  if (replica) found.push({ name: "home", turn: 0, mark: HOUSE, text: "" });
   if (hints) found.push({ name: "hints", turn: 0.13, mark: ENVELOPE, text: String(hints) });
   if (state.skew_us) found.push({ name: "skew", turn: 0.37, mark: CLOCK, text: ahead(state.skew_us) });
   if (state.slow !== 1) found.push({ name: "slow", turn: 0.63, mark: null, text: say("node.slow", { factor: state.slow }) });
@@ -130,9 +144,15 @@ function isSplit({ record }) {
 }
 
 /** @param {SceneNode} node */
-function value(node) {
-  if (isSplit(node)) return say("node.values", {}, node.record?.siblings.length);
-  return node.record?.value ?? "–";
+function value({ record }) {
+  return record ? valuesOf(record) : "–";
+}
+
+/** Return the first two siblings, and how many more there are. @param {SceneNode} node @param {number} radius */
+function siblingLines({ record }, radius) {
+  const [first = "", second = "", ...rest] = record?.siblings.map((sibling) => sibling.value) ?? [];
+  const width = Math.max(32, radius * 1.6);
+  return [`${fit(first, width, 11)} / `, rest.length ? `${fit(second, width - 12, 11)} +${rest.length}` : fit(second, width, 11)];
 }
 
 /** @param {SceneNode} node */
@@ -146,14 +166,15 @@ function version({ record }) {
 function label(node) {
   const status = STATUS[node.state.status];
   if (status) return say(status);
-  if (!node.record) return say(node.replica ? "node.empty" : "node.aside");
+  if (!node.record) return say(node.replica === false ? "node.aside" : "node.empty");
   return node.behind === 0 ? say("node.newest") : say("node.behind", {}, node.behind);
 }
 
 /** Describe a node's badges for screen readers. @param {SceneNode} node */
-function description({ id, state, hints }) {
+function description({ id, state, hints, replica }) {
   const told = [say(`node.tip.${state.status}`, { node: id })];
   if (state.role) told.push(say(ROLE[state.role], { term: state.term ?? 0 }));
+  if (replica) told.push(say("node.home"));
   if (hints) told.push(say("node.hints", {}, hints));
   if (state.slow !== 1) told.push(say("node.takes", { factor: state.slow }));
   if (state.skew_us) told.push(say("node.clock", { skew: ahead(state.skew_us) }));
@@ -161,6 +182,7 @@ function description({ id, state, hints }) {
 }
 
 const CROWN = "M-6 4 -7 -3.5 -3 0 0 -5.5 3 0 7 -3.5 6 4z";
+const HOUSE = "M0 -6 7 0H4.5V5H1.5V1H-1.5V5H-4.5V0H-7z";
 const ENVELOPE = "M-6 -4H6V4H-6zM-6 -4 0 1 6 -4";
 export const CLOCK = "M0 -5.5a5.5 5.5 0 1 0 .01 0zM0 -3V0H2.5";
 export const QUESTION = "M-2.5 -3a2.5 2.5 0 1 1 3.6 2.3Q0 0 0 1.2M0 3.6v.6";

@@ -38,7 +38,8 @@ export function drawOverlap(box, { columns }, labels, who) {
   const width = Math.max(WIDTH, step * columns.length);
   const left = (width - step * columns.length) / 2;
   const radius = Math.min(17, step * 0.36);
-  const titles = { write: wrap(labels.write, width, TITLE), read: wrap(labels.read, width, TITLE) };
+  // Bold letters are wider.
+  const titles = { write: wrap(labels.write, width * 0.9, TITLE), read: wrap(labels.read, width * 0.9, TITLE) };
   const upper = titles.write.length * LABEL + 10 + radius;
   const lower = upper + 2 * radius + 22;
   const bottom = lower + radius + 36;

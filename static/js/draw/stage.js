@@ -16,8 +16,8 @@
  * @typedef {Drawn<SVGGElement, unknown, null, undefined>} Layer
  * @typedef {(layer: Layer, picture: Picture) => void} Mark draws into its layer, or updates what's there
  *
- * @typedef {{ point: Point, radius: number, who: number | null }} Place radius: from its center to its edge; who: a
- *   client's color, 0 or 1; null: a node
+ * @typedef {{ point: Point, radius: number, who: number | null, inward: number }} Place radius: from its center to its edge; who: a
+ *   client's color, 0 or 1; null: a node; inward: 1 if the middle of the stage is to its right, otherwise -1
  * @typedef {Map<string, Place>} Places by the name of the node or client
  *
  * @typedef {object} Handlers what happens on input
@@ -157,9 +157,11 @@ function rosterOf(scene) {
 
 /** @param {Layout} layout @param {Scene} scene @returns {Places} */
 function placesIn(layout, { nodes, clients }) {
+  /** @param {string} id @param {Point | undefined} point @param {number} radius @param {number | null} who @returns {[string, Place]} */
+  const place = (id, point = layout.centre, radius, who) => [id, { point, radius, who, inward: point.x < layout.centre.x + 1 ? 1 : -1 }];
   return new Map([
-    ...nodes.map(({ id, seat }) => /** @type {[string, Place]} */ ([id, { point: layout.nodes[seat], radius: layout.node, who: null }])),
-    ...clients.map(({ id }, i) => /** @type {[string, Place]} */ ([id, { point: layout.clients[i], radius: layout.client, who: i % 2 }])),
+    ...nodes.map(({ id, seat }) => place(id, layout.nodes[seat], layout.node, null)),
+    ...clients.map(({ id }, i) => place(id, layout.clients[i], layout.client, i % 2)),
   ]);
 }
 

@@ -2,12 +2,13 @@
  * Stale reads: a dashed frame around the client, a line from the node that gave it the old value, and a tag that leads to
  * the explanation. During a workload, these would flash, so there's only a tag that stays.
  *
+ * @import { Entry } from "../model/quorums.js"
  * @import { Point } from "./geometry.js"
  * @import { Mark, Picture, Place } from "./stage.js"
  */
 import { say } from "../lib/words.js";
 import { staleText } from "../model/descriptions.js";
-import { asking, winnerOf } from "../model/quorums.js";
+import { asking, stillHas, winnerOf } from "../model/quorums.js";
 import { isRushing } from "../model/scene.js";
 import { edgeToEdge } from "./geometry.js";
 import { changed, mark, set } from "./svg.js";
@@ -17,25 +18,31 @@ const FRAME = 7;
 
 /** @type {Mark} */
 export function drawStaleReads(layer, picture) {
-  const { scene, timeline, at_us, places, layout } = picture;
+  const { scene, timeline, at_us, places } = picture;
   const reads = scene.clients.flatMap(({ id, latest, staleRead }) => {
     const place = places.get(id);
-    return staleRead && place ? [{ id, place, read: staleRead, text: staleText(timeline, staleRead, at_us), isNow: staleRead === latest?.[0] && !isRushing(picture) }] : [];
+    if (!staleRead || !place) return [];
+    const isNow = staleRead === latest?.[0] && !isRushing(picture);
+    return [{ id, place, read: staleRead, isNow, source: isNow ? sourceOf(picture, latest) : undefined }];
   });
   const groups = layer.selectAll("g.stale-read").data(reads, (one) => /** @type {{ id: string }} */ (one).id).join("g").attr("class", "stale-read");
   // A tag that stays is the same element for each new read, so it keeps the focus and doesn't lose a click.
-  changed(groups, ({ place, isNow, read, text }) => [place, layout.nodes, isNow && [read, text]]).each(function ({ place, read, isNow }) {
-    /** @type {Element} */ (this).replaceChildren(...(isNow ? frame(picture, place, read) : []), ...(picture.isSmall ? [] : [tag(picture, place, isNow)]));
+  changed(groups, ({ place, isNow, source }) => [place, isNow, source]).each(function ({ place, source, isNow }) {
+    /** @type {Element} */ (this).replaceChildren(...(isNow ? frame(picture, place, source) : []), ...(picture.isSmall ? [] : [tag(picture, place, isNow)]));
   });
-  groups.select(".stale-tag").attr("data-why", ({ read }) => read).attr("aria-description", ({ text, isNow }) => (isNow ? text : null));
+  groups.select(".stale-tag").attr("data-why", ({ read }) => read).attr("aria-description", ({ read, isNow }) => (isNow ? staleText(timeline, read, at_us) : null));
 }
 
-/** @param {Picture} picture @param {Place} client @param {string} id */
-function frame({ timeline, at_us, places, isSmall }, { point, radius }, id) {
+/** Return the node that gave a read its value, until that node has another one. @param {Picture} picture @param {Entry} read */
+function sourceOf({ timeline, at_us, places }, [id, read]) {
+  const node = winnerOf(read, asking(timeline, id, read, at_us));
+  return node && stillHas(timeline, node, read, at_us) ? places.get(node) : undefined;
+}
+
+/** @param {Picture} picture @param {Place} client @param {Place | undefined} node */
+function frame({ isSmall }, { point, radius }, node) {
   const half = radius + (isSmall ? 2 : FRAME);
   const box = mark("rect", { class: "stale-frame", x: point.x - half, y: point.y - half, width: 2 * half, height: 2 * half, rx: half * 0.35 });
-  const read = timeline.at("operation", id, at_us);
-  const node = read && places.get(winnerOf(read, asking(timeline, id, read, at_us)) ?? read.via ?? "");
   if (!node || isSmall) return [box];
   const { from, to } = edgeToEdge(node.point, node.radius + 3, point, half * 1.25);
   const turn = (Math.atan2(point.y - node.point.y, point.x - node.point.x) * 180) / Math.PI;
@@ -67,11 +74,13 @@ function tag(picture, client, isNow) {
 function freeSpot({ layout, places }, { point, radius }, half) {
   const across = (radius + FRAME + half.x + 3) * (point.x < layout.centre.x ? -1 : 1);
   const down = radius + FRAME + half.y + 3;
-  const spots = [[across, 0], [0, -down], [-across, 0], [0, down]].map(([dx = 0, dy = 0]) => {
+  // Stay out of the way of the replies.
+  const isBelowRing = point.y > layout.centre.y + layout.ring;
+  const spots = [[across, 0], ...(isBelowRing ? [[-across, 0]] : []), [0, -down], [0, down]].map(([dx = 0, dy = 0]) => {
     const x = Math.max(half.x + 1, Math.min(layout.width - half.x - 1, point.x + dx));
     const y = Math.max(half.y + 1, Math.min(layout.height - half.y - 1, point.y + dy));
     const gaps = [...places.values()].map((one) => Math.max(Math.abs(one.point.x - x) - half.x, Math.abs(one.point.y - y) - half.y) - one.radius);
-    return { x, y, room: Math.min(FRAME, ...gaps) };
+    return { x, y, room: Math.min(FRAME + 2, ...gaps) };
   });
   return spots.reduce((best, spot) => (spot.room > best.room ? spot : best));
 }

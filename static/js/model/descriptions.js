@@ -75,7 +75,7 @@ export function progress({ type, round, have, needed }) {
 
 /** Say the same in more detail, for a card. @param {OperationState} state @param {Asking} asked */
 export function count({ type }, asked) {
-  const counts = progress({ ...asked, type });
+  const counts = progress({ ...asked, type, have: asked.outcome === "ok" ? asked.needed : asked.have });
   return type === "write" && asked.round > 1 ? `${counts} · ${say("operation.round", { round: asked.round })}` : counts;
 }
 

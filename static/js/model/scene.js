@@ -11,7 +11,7 @@
  * @property {NodeState} state
  * @property {RecordState | null} record what it stores for the selected key
  * @property {number} behind how many newer versions of the key exist on other nodes; 0: it's up to date
- * @property {boolean} replica whether it's a replica of the key, as far as operations have shown
+ * @property {boolean | null} replica whether it's a replica of the key; null: all nodes are, or the run hasn't shown it yet
  * @property {number} hints how many hints it stores for other nodes
  *
  * @typedef {object} SceneClient
@@ -54,7 +54,7 @@ export function sceneAt(timeline, at_us, key) {
   const records = timeline.all("record", at_us).map(([, record]) => record);
   const hints = timeline.all("hint", at_us).map(([, hint]) => hint);
   const operations = timeline.operationsBy(at_us, OPERATIONS);
-  const nodes = nodesAt(timeline, at_us, key, cluster.n, records, hints, operations);
+  const nodes = nodesAt(timeline, at_us, key, cluster, records, hints, operations);
   const earlier = staleInWorkload(timeline, at_us);
   const clients = timeline
     .all("client", at_us)
@@ -101,15 +101,14 @@ export function isRushing({ scene, isMoving }) {
 }
 
 /**
- * @param {Timeline} timeline @param {number} at_us @param {string} key @param {number} n
+ * @param {Timeline} timeline @param {number} at_us @param {string} key @param {ClusterState} cluster
  * @param {RecordState[]} records @param {HintState[]} hints @param {[string, OperationState][]} operations
  * @returns {SceneNode[]}
  */
-function nodesAt(timeline, at_us, key, n, records, hints, operations) {
+function nodesAt(timeline, at_us, key, cluster, records, hints, operations) {
   const ofKey = records.filter((record) => record.key === key);
   const versions = distinctNewestFirst(ofKey.map((record) => record.version));
-  // Only an operation that contacted at least n nodes shows all replicas.
-  const latest = operations.find(([, operation]) => operation.key === key && operation.asked.length >= n)?.[1];
+  const replicas = replicasOf(timeline, at_us, cluster, operations.filter(([, operation]) => operation.key === key), ofKey);
   return timeline
     .all("node", at_us)
     .sort(([, a], [, b]) => a.place - b.place)
@@ -121,10 +120,28 @@ function nodesAt(timeline, at_us, key, n, records, hints, operations) {
         state,
         record,
         behind: record ? versions.findIndex((version) => compare(version, record.version) === 0) : versions.length,
-        replica: !latest || (latest.asked.includes(id) && !(id in latest.fallbacks)),
+        replica: replicas && replicas.has(id),
         hints: hints.filter((hint) => hint.holder === id).length,
       };
     });
+}
+
+/**
+ * Return the n replicas of a key: the nodes that store it, and those that its operations asked, except fallback nodes.
+ * Return null if that's every node, or not exactly n, as it is while data moves.
+ * @param {Timeline} timeline @param {number} at_us @param {ClusterState} cluster
+ * @param {[string, OperationState][]} operations newest first @param {RecordState[]} records
+ */
+function replicasOf(timeline, at_us, { n, nodes, strategy }, operations, records) {
+  if (n >= nodes || strategy === "leader") return null;
+  const found = new Set(records.map(({ node }) => node));
+  for (const [id, operation] of operations) {
+    const then = timeline.at("cluster", "cluster", operation.invoked_us);
+    if (found.size >= n || (then && (then.n !== n || then.nodes !== nodes))) break;
+    const request = strategy === "client" ? operation : timeline.at("coordination", `${id}@${operation.via}`, at_us);
+    if (request) for (const node of request.asked) found.add(request.fallbacks[node] ?? node);
+  }
+  return found.size === n ? found : null;
 }
 
 /** @type {WeakMap<Timeline, { links: LinkState[], groups: string[][] }>} */

@@ -67,6 +67,9 @@ export class Timeline {
     this.clear();
     this.from_us = now_us;
     for (const change of [...changes].sort((a, b) => a.at_us - b.at_us)) this.add(change);
+    // A snapshot has an operation at its last change, which may be a late reply.
+    const began_us = (/** @type {string} */ id) => this.at("operation", id, Infinity)?.invoked_us ?? 0;
+    this.invoked.sort((a, b) => began_us(a) - began_us(b));
   }
 
   /** Add the changes that follow, in time order. @param {readonly Change[]} changes */

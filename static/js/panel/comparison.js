@@ -10,10 +10,12 @@
  * @typedef {{ row: number, name: string, value: any }} Chosen a setting of the other cluster; `row` identifies its row
  */
 import { html, keyed, live, repeat } from "lit";
-import { byId, tell } from "../lib/dom.js";
+import { byId, make, tell } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { milliseconds, say } from "../lib/words.js";
+import { staleText } from "../model/descriptions.js";
 import { talliesOf } from "../model/statistics.js";
+import { titlesOf } from "./comparison_titles.js";
 import { nameOf, settingField, valueText } from "./setting_fields.js";
 
 /** @type {Record<string, string>} */
@@ -27,6 +29,10 @@ export class Comparison {
   constructor(app) {
     this.app = app;
     this.box = byId("sides", HTMLElement);
+    /** The narration is only about the first cluster, so this announces the stale reads of the other one. */
+    this.status = make("span", "unseen");
+    this.status.setAttribute("role", "status");
+    this.box.after(this.status);
     byId("end-comparing", HTMLButtonElement).addEventListener("click", () => this.end());
   }
 
@@ -45,7 +51,10 @@ export class Comparison {
   /** @param {View} view */
   draw({ other, scene, timeline, at_us }) {
     this.box.hidden = !other;
-    if (!other) return;
+    if (!other) return tell(this.status, "");
+    const [latest = ""] = other.scene.operations.find(([, { type }]) => type === "read") ?? [];
+    const stale = other.scene.workload ? "" : staleText(other.timeline, latest, at_us);
+    tell(this.status, stale && `${other.title || titlesOf(scene.cluster, other.scene.cluster)[1]}. ${stale}`);
     const [first, second] = this.titles(scene.cluster, other.scene.cluster, other.title);
     show([side(first, { scene, timeline }, at_us), side(second, other, at_us)], /** @type {HTMLElement} */ (this.box.firstElementChild));
   }

@@ -10,6 +10,7 @@
  * @typedef {{ summary: string, body?: unknown }} Details
  */
 import { html, keyed, live, nothing, repeat } from "lit";
+import { merklePicture } from "../draw/merkle_tree.js";
 import { facts, more, table, unlessTyped } from "../lib/templates.js";
 import { milliseconds, say } from "../lib/words.js";
 import { carries, linkText, messageName, outcomeOf, versionName, what } from "../model/descriptions.js";
@@ -35,16 +36,18 @@ function node(card, view, thing) {
   if (!state) return null;
   const records = scene.records.filter((record) => record.node === id).sort(byKey);
   const hints = scene.hints.filter(({ holder }) => holder === id);
+  const usesTree = scene.cluster.gossip_digest === "merkle";
   return {
     summary: nodeStatus(state),
     body: html`
+      ${usesTree ? treeFigure(card.app, view, id) : nothing}
       ${actions(card, view, thing, clockForm(card.app, id, state.skew_us))}
       ${facts([{ name: say("inspector.clock"), text: clockText(view.at_us, state.skew_us) }])}
       ${records.length ? recordTable(records, scene.records) : html`<p class="soft">${say("inspector.no_records")}</p>`}
       ${hints.length ? more(card, "hints", say("inspector.hints_held", {}, hints.length), () => hintTable(hints)) : nothing}
       ${links(card, view, id)}
       ${more(card, "traffic", say("inspector.traffic"), () => traffic(view, id))}
-      ${more(card, "tree", say("inspector.tree"), () => merkleTree(card.app, view, id))}`,
+      ${more(card, "tree", say(usesTree ? "inspector.leaves" : "inspector.tree"), () => merkleTree(card.app, view, id))}`,
   };
 }
 
@@ -237,8 +240,8 @@ function recordTable(records, all) {
     const values = siblings.length ? siblings : [{ value, version }];
     return [
       key,
-      values.map((one) => one.value).join(" | "),
-      values.map((one) => versionName(one.version)).join(" | "),
+      values.map((one) => one.value).join(" / "),
+      values.map((one) => versionName(one.version)).join(" / "),
       newer ? say("inspector.newer_exist", {}, newer) : say("inspector.newest"),
     ];
   });
@@ -277,10 +280,29 @@ function traffic({ timeline, at_us }, id) {
 let tree = null;
 
 /** @param {App} app @param {View} view @param {string} id */
-function merkleTree(app, view, id) {
+function treeOf(app, view, id) {
   tree ??= new MerkleTree(app);
   tree.follow(view, id);
-  const { answer, problem } = tree;
+  return tree;
+}
+
+/** The tree with the path to the selected key, or to another one if the node doesn't have it. @param {App} app @param {View} view @param {string} id */
+function treeFigure(app, view, id) {
+  const { answer, problem } = treeOf(app, view, id);
+  const leaves = answer?.node === id ? answer.merkle_leaves : null;
+  const selected = leaves?.find(({ keys }) => keys.includes(view.scene.key));
+  const leaf = selected ?? leaves?.[0];
+  const key = selected ? view.scene.key : (leaf?.keys[0] ?? "");
+  const text = leaf ? say("inspector.tree_means", { key }) : say(leaves ? "inspector.tree_empty" : "inspector.asking");
+  return html`<figure class="merkle">
+    ${answer && leaf ? merklePicture(answer, leaf, key) : nothing}
+    <figcaption><b>${say("inspector.tree")}</b> ${problem || text}</figcaption>
+  </figure>`;
+}
+
+/** @param {App} app @param {View} view @param {string} id */
+function merkleTree(app, view, id) {
+  const { answer, problem } = treeOf(app, view, id);
   const rows = answer?.merkle_leaves.map(({ leaf, hash, keys }) => [leaf, hash, keys.join(", ")]) ?? [];
   return html`
     <p class="soft">${problem}</p>

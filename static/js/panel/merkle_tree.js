@@ -2,14 +2,7 @@
  * A node's Merkle tree and its view of the cluster. The server computes them when the inspector shows them.
  *
  * @import { App, View } from "../app.js"
- *
- * @typedef {object} Inspection the server's answer about a node (engine/inspection.py)
- * @property {number} keys
- * @property {string} merkle_root
- * @property {{ leaf: number, hash: string, keys: string[] }[]} merkle_leaves
- * @property {number | null} log
- * @property {number | null} term
- * @property {string | null} leader
+ * @import { Inspection } from "../protocol.js"
  */
 import { fetchFrom } from "../lib/http.js";
 import { say } from "../lib/words.js";
@@ -44,7 +37,7 @@ export class MerkleTree {
     }
     this.requested = wanted;
     this.next_ms = playhead.wall_ms() + EVERY_MS;
-    this.problem = say("inspector.asking");
+    if (this.answer?.node !== id) this.problem = say("inspector.asking");
     void this.request(`r/${joined.room}/inspect?node=${encodeURIComponent(id)}&at_us=${Math.floor(at_us)}`, wanted);
   }
 

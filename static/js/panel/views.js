@@ -85,6 +85,8 @@ export class Stages {
     this.hasWaited = false;
     /** @type {[HTMLElement, HTMLElement]} */
     this.titles = [make("p", "stage-title"), make("p", "stage-title")];
+    /** Loaded with the first comparison. @type {typeof import("./comparison_titles.js").titlesOf | null} */
+    this.titlesOf = null;
   }
 
   /** @param {HTMLElement} box @param {boolean} isOther */
@@ -102,8 +104,8 @@ export class Stages {
     this.first.draw(view);
     if (!other) return;
     this.second?.draw({ ...view, ...other });
-    tell(this.titles[0], say("stage.this"));
-    tell(this.titles[1], other.title || say("compare.other"));
+    const titles = other.title ? [say("stage.this"), other.title] : this.titlesOf?.(view.scene.cluster, other.scene.cluster);
+    for (const [i, title] of this.titles.entries()) tell(title, titles?.[i] ?? "");
   }
 
   /** @param {View} view */
@@ -120,6 +122,10 @@ export class Stages {
   }
 
   open() {
+    void import("./comparison_titles.js").then(({ titlesOf }) => {
+      this.titlesOf = titlesOf;
+      this.app.redraw();
+    });
     const box = make("div", "stage");
     box.id = "stage-other";
     box.setAttribute("role", "group");
