@@ -1197,7 +1197,7 @@ export interface ChangeName {
  *
  * - `place`: The current step, counted from 0.
  * - `reached`: The furthest step so far.
- * - `finished`: Whether you have answered the last question.
+ * - `finished`: Whether you have completed the last step.
  */
 export interface ReportProgress {
   readonly type: "progress";

@@ -220,7 +220,7 @@ class ReportProgress(_Command, frozen=True, tag="progress"):
 
     - `place`: The current step, counted from 0.
     - `reached`: The furthest step so far.
-    - `finished`: Whether you have answered the last question.
+    - `finished`: Whether you have completed the last step.
     """
 
     slug: Slug

@@ -8,7 +8,7 @@
  * @property {{ [step: string]: string }} answers choices, by step
  * @property {{ [step: string]: number }} hints how many hints were shown, by step
  * @property {string[]} done all tasks that were ever completed
- * @property {boolean} finished whether the last question was answered
+ * @property {boolean} finished whether the last step was completed
  */
 const KEY = "quorumscope.progress";
 const VERSION = 1;
