@@ -49,7 +49,7 @@ steps:
 
   - id: count
     kind: number
-    select: missed  # the cause: n2 refused this write
+    select: awake
     proofs:
       - {id: looked, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, after: awake}
       - {id: behind, kind: record, where: {node: n2, value: nut}, together: true, after: looked}

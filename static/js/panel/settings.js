@@ -20,6 +20,7 @@ export class SettingsControls {
   /** @param {App} app */
   constructor(app) {
     const { actions } = app;
+    this.app = app;
     this.sliders = NAMES.map((name) => byId(`set-${name}`, HTMLInputElement));
     this.reset = byId("quorum-was", HTMLButtonElement);
     this.gossipRun = byId("gossip-run", HTMLInputElement);
@@ -32,8 +33,8 @@ export class SettingsControls {
     this.isHeld = false;
     /** How many requests are waiting for an answer. Until then, the sliders keep their new values. */
     this.pending = 0;
-    /** When the last change takes effect. The picture shows it slightly later. */
-    this.due_us = 0;
+    /** When the last change takes effect, and in which room. The picture shows it slightly later. */
+    this.due = { at_us: 0, room: "" };
     for (const [i, slider] of this.sliders.entries()) {
       slider.addEventListener("input", () => {
         this.isHeld = true;
@@ -42,9 +43,10 @@ export class SettingsControls {
       slider.addEventListener("change", async () => {
         this.isHeld = false;
         this.pending += 1;
+        const { room } = app.run;
         const answer = await actions.configure(this.chosen(NAMES[i]));
         this.pending -= 1;
-        this.due_us = answer?.at_us ?? 0;
+        this.due = { at_us: answer?.at_us ?? 0, room };
         // The picture may have passed that moment before the answer arrived.
         app.redraw();
       });
@@ -67,8 +69,8 @@ export class SettingsControls {
   /** @param {View} view */
   draw({ scene: { cluster }, timeline, at_us, isLive }) {
     this.cluster = cluster;
-    if (this.isHeld || this.pending > 0 || (isLive && at_us < this.due_us)) return;
-    this.due_us = 0;
+    if (this.isHeld || this.pending > 0 || (isLive && this.app.run.room === this.due.room && at_us < this.due.at_us)) return;
+    this.due.at_us = 0;
     const { n, w, r, nodes, strategy, gossip_every_us } = cluster;
     const first = timeline.versions("cluster", "cluster")[0]?.fields ?? cluster;
     this.first = { n: first.n, w: first.w, r: first.r };
