@@ -66,6 +66,8 @@ export class Controls {
     if (needed.has("settings") || needed.has("nodes-count")) this.settings.open = true;
     if (needed.has("workload")) byId("workload", HTMLDetailsElement).open = true;
     if (step.workload) presetWorkload(step.workload);
+    // Otherwise, a paused room would have no time controls until the next frame.
+    if (app.view) this.move(app.view);
     app.redraw();
   }
 
