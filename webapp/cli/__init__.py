@@ -1,8 +1,10 @@
 """The ``quorumscope`` command. Each subcommand has its own module."""
 
+import gc
 import os
 import sys
 from importlib import import_module
+from types import ModuleType
 from typing import Any
 
 import click
@@ -29,6 +31,16 @@ COMMANDS = {
 }
 
 
+def _import(module: str) -> ModuleType:
+    """Import a module without searching it for garbage, now or at exit. That would take a third of a command's time."""
+    gc.disable()
+    try:
+        return import_module(module)
+    finally:
+        gc.freeze()
+        gc.enable()
+
+
 class OneLine(click.Group):
     """A group of commands that prints errors on one line. Click uses three."""
 
@@ -39,7 +51,7 @@ class OneLine(click.Group):
         if name not in COMMANDS:
             return None
         module, command = COMMANDS[name].split(":")
-        found: click.Command = getattr(import_module(module), command)
+        found: click.Command = getattr(sys.modules.get(module) or _import(module), command)
         return found
 
     def main(self, *args: Any, **extra: Any) -> Any:
