@@ -31,7 +31,8 @@ test("a write in the past creates a branch, and the tree leads back", async () =
 
   await page.press(`[data-branch-does=go-${first}]`);
   await until(() => value(page) === "apple");
-  assert.equal(page.window.location.href, `${SERVER}r/${first}`);
+  // The first frame comes before the answer, which changes the address.
+  await until(() => page.window.location.href === `${SERVER}r/${first}`);
   assert.equal(page.all("dialog").length, 0);
 
   await page.press("#branches");

@@ -137,7 +137,7 @@ test("a page that opened after the question suggests no answer", async () => {
   await until(() => !playhead.pace.running && playhead.present() === playhead.limit_us);
   await teacher.press("#poll-ask");
   await teacher.press("#poll-quick button", "Will the next write of x be OK?");
-  await until(() => teacher.app.classroom.seen.poll);
+  await until(() => teacher.app.classroom.seen.poll.phase === "open");
   await teacher.command({ type: "run" });
   await actions.write("A", "x", "pear");
   await teacher.says("#poll-proposal", "The write of x: OK");

@@ -78,7 +78,7 @@ test("a question appears next to the cluster, also a lesson's", async () => {
   await does(teacher, "ask", { question: hostile, choices: ["apple", "pear"] });
   await board.says("#board-poll", hostile);
   const ben = await week.member("Ben");
-  await ben.does("answer", { poll: teacher.app.classroom.seen.poll.id, choice: 0 });
+  await ben.does("answer", { poll: await until(() => teacher.app.classroom.seen.poll.id), choice: 0 });
   await board.says("#board-poll", "One answer");
   assert.deepEqual(board.all(".poll-number"), []);
   await does(teacher, "reveal", { right: 0 });

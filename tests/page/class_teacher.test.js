@@ -86,12 +86,22 @@ test("members can be found, messaged, renamed, and removed", async () => {
   assert.deepEqual(names(), ["Chiara", "Anna", "Ben"]);
   await page.says(row("Chiara"), /First hand up/);
 
-  // Rows move with their focus.
-  page.one(`${row("Anna")} .member-name`).focus();
+  // Rows are moved, not replaced.
   const rows = page.all("#members-list .member");
   await page.press(`${row("Chiara")} .member-hand`);
   await until(() => names().join() === "Anna,Ben,Chiara");
   assert.deepEqual(new Set(page.all("#members-list .member")), new Set(rows));
+
+  // A row that moves keeps the focus.
+  const focused = page.one(`${row("Chiara")} .member-name`);
+  focused.focus();
+  await anna.does("hand", { up: false });
+  for (const up of [true, false]) {
+    await chiara.does("hand", { up });
+    await until(() => names().join() === (up ? "Chiara,Anna,Ben" : "Anna,Ben,Chiara"));
+    assert.ok(page.document.activeElement === focused, "the row lost the focus");
+  }
+  await anna.does("hand", { up: true });
 
   // A student who lost the connection is still a member.
   chiara.close();
