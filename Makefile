@@ -1,5 +1,9 @@
 # Needs make and Python 3.11 or newer, nothing else. `make help` lists the targets.
-PYTHON ?= python3
+
+# Prefer the system's Python if it's new enough and can make a virtual environment. It's built with optimizations that
+# others, such as pyenv's, usually don't have.
+PYTHON ?= $(shell /usr/bin/python3 -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 11))' 2> /dev/null \
+  && echo /usr/bin/python3 || echo python3)
 
 BIN := .venv/bin
 RUN_READY := .venv/run.stamp
