@@ -53,9 +53,10 @@ help:
 run: $(RUN_READY)
 	@exec $(BIN)/quorumscope serve
 
-# Each worker needs the compiled tests. So compile them once, while the checks run.
-test: chromium services
-	@$(BIN)/python -m pytest --collect-only --quiet > /dev/null & $(MAKE) check audit && wait
+# Each worker needs the compiled tests. So compile them once, while the checks run. The audit mostly waits for answers.
+test: chromium services $(NODE_READY)
+	@$(BIN)/python -m pytest --collect-only --quiet > /dev/null & $(MAKE) audit & audit=$$!; \
+	  $(MAKE) check && wait $$audit && wait
 	$(PYTEST)
 
 test-fast: lint

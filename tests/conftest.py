@@ -1,4 +1,4 @@
-"""What all tests of a process share: a server and a browser. Also how many random examples they use."""
+"""The servers and the browser that tests share, the order of the tests, and how many random examples they use."""
 
 from __future__ import annotations
 
@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 
 # The settings of a site on this computer don't apply to tests.
 os.environ["QUORUMSCOPE_SETTINGS"] = os.devnull
+# All cores are busy, so more threads would only slow numpy down.
+os.environ["OPENBLAS_NUM_THREADS"] = "1"
 
 # While tests are imported, there's no garbage.
 gc.disable()
@@ -38,6 +40,8 @@ def pytest_xdist_auto_num_workers() -> int:
     return 2 * len(os.sched_getaffinity(0))
 
 
+# Last, because the parts are only equal if no tests are removed or moved afterward.
+@pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Let each worker begin with what takes long, so that all end at the same time.
 
@@ -56,7 +60,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         min(parts, key=len).extend(file)
     for item in short:
         min(parts, key=len).append(item)
-    items[:] = chain(*parts)
+    # If the tests can't be divided evenly, the last workers get one more.
+    items[:] = chain(*sorted(parts, key=len))
 
 
 def pytest_collection_finish() -> None:
@@ -67,14 +72,8 @@ def pytest_collection_finish() -> None:
     gc.enable()
 
 
-@pytest.fixture(scope="session")
-def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
-    # Tests click faster than people.
-    with Server(tmp_path_factory.mktemp("data"), **UNLIMITED) as server:
-        yield server
-
-
-@pytest.fixture(scope="session")
+# No server stays until the end of all tests, because even an idle one needs CPU time.
+@pytest.fixture(scope="module")
 def below_path(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
     """A server whose site is below a path."""
     from tests.services import free_port
@@ -85,7 +84,7 @@ def below_path(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
         yield server
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def abroad(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
     """A server with the test language."""
     translations = tmp_path_factory.mktemp("translations")

@@ -10,9 +10,11 @@ from tests.browser.conftest import settled
 AXE = Path(__file__).parents[2] / "node_modules" / "axe-core" / "axe.min.js"
 
 # Don't collect details about checks that pass.
+# Don't parse the style sheets again: only an experimental rule needs them.
 RUN = """async ([within, rules]) => {
   const include = within.length ? { include: within } : document;
-  return (await axe.run(include, { resultTypes: ["violations"], ...(rules.length && { runOnly: rules }) })).violations;
+  const options = { resultTypes: ["violations"], preload: { assets: ["media"] } };
+  return (await axe.run(include, { ...options, ...(rules.length && { runOnly: rules }) })).violations;
 }"""
 
 

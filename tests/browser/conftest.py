@@ -8,6 +8,7 @@ from playwright.sync_api import Browser, BrowserContext, ConsoleMessage, Page, e
 
 from tests.browser.strain import strain
 from tests.browser.waiting import look_without_eval
+from tests.server import UNLIMITED, Server
 
 DESKTOP = {"width": 1280, "height": 800}
 TABLET = {"width": 820, "height": 1180}
@@ -25,6 +26,13 @@ look_without_eval()
 mistakes: list[str] = []
 
 
+@pytest.fixture(scope="package")
+def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
+    # Tests click faster than people.
+    with Server(tmp_path_factory.mktemp("data"), **UNLIMITED) as server:
+        yield server
+
+
 @pytest.fixture
 def contexts(browser: Browser) -> Iterator[list[BrowserContext]]:
     made: list[BrowserContext] = []
@@ -40,12 +48,10 @@ def no_mistakes() -> Iterator[None]:
     assert not mistakes, "a page failed"
 
 
-# Draw 15 frames a second. Without a graphics card, drawing takes most of the browser's time.
-_FEWER_FRAMES = """{
-  const next = window.requestAnimationFrame.bind(window);
-  window.requestAnimationFrame = (draw) => setTimeout(() => next(draw), 50);
-  window.cancelAnimationFrame = clearTimeout;
-}"""
+# Draw at most 15 frames a second. Without a graphics card, drawing takes most of the browser's time.
+_DRAW_LESS_OFTEN = (Path(__file__).parents[1] / "page" / "frames.js").read_text().replace("export ", "")
+_FEWER_FRAMES = f"""if (!window.drawsLessOften) ({_DRAW_LESS_OFTEN})(window, 50, requestAnimationFrame.bind(window));
+window.drawsLessOften = true;"""
 
 
 def watch(page: Page) -> None:
@@ -55,7 +61,8 @@ def watch(page: Page) -> None:
     """
     page.on("pageerror", lambda error: mistakes.append(f"{page.url}: {error.stack or error}"))
     page.on("console", lambda said: mistakes.append(f"{page.url}: {said.text}") if _is_stopped(said) else None)
-    page.add_init_script(_FEWER_FRAMES)
+    # This includes the windows that the page opens.
+    page.context.add_init_script(_FEWER_FRAMES)
     strain(page)
 
 

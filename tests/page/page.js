@@ -9,6 +9,7 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { Browser, PropertySymbol, Storage } from "happy-dom";
+import { drawLessOften } from "./frames.js";
 
 /** The server's address. It ends in a slash. */
 export const SERVER = process.env.TEST_SERVER ?? "";
@@ -255,8 +256,7 @@ function isShown(element) {
 
 /** What happy-dom doesn't have. @param {any} window */
 function fillGaps(window) {
-  window.requestAnimationFrame = (/** @type {(now: number) => void} */ draw) => window.setTimeout(() => draw(window.performance.now()), FRAME_MS);
-  window.cancelAnimationFrame = window.clearTimeout;
+  drawLessOften(window, FRAME_MS, (draw) => draw(window.performance.now()));
   window.HTMLElement.prototype.hidePopover = () => {};
   // Without style sheets, this is the same, but a hundred times as fast.
   window.getComputedStyle = (/** @type {HTMLElement} */ { style }) => {

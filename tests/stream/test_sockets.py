@@ -14,7 +14,7 @@ import pytest
 import websocket
 
 from tests.clients import Client, Raw, fold, lasting
-from tests.fixtures import entries, export
+from tests.fixtures import entries, told_log
 from tests.server import Server
 
 Make = Callable[..., Client]
@@ -88,12 +88,12 @@ def test_two_viewers_of_a_room_see_the_same_in_the_same_order(client: Make) -> N
         [f for f in viewer.frames if not f["whole"] and f["number"] > joined["number"]] for viewer in (first, second)
     ]
     assert told[0] == told[1] != []
-    seqs = [entry["seq"] for entry in entries(export_of(first))]
+    seqs = [entry["seq"] for entry in entries(log_of(first))]
     assert seqs == [1, 2, 3, 4, 5, 6]
 
 
-def export_of(viewer: Client) -> bytes:
-    return export(viewer.server, viewer.room)
+def log_of(viewer: Client) -> bytes:
+    return told_log(viewer.server, viewer.room)
 
 
 def test_both_viewers_are_named_in_the_log(client: Make) -> None:
@@ -101,14 +101,14 @@ def test_both_viewers_are_named_in_the_log(client: Make) -> None:
     second.join(first.open())
     first.do("crash", node="n1")
     second.do("crash", node="n2")
-    actors = [entry["actor"] for entry in entries(export_of(first))]
+    actors = [entry["actor"] for entry in entries(log_of(first))]
     assert len(set(actors)) == 2
 
 
 def test_rooms_are_independent(client: Make) -> None:
     first, second = client(), client()
     assert first.open() != second.open()
-    before = export_of(second)
+    before = log_of(second)
     first.do("crash", node="n1")
     first.do("pause")
     first.do("write", client="A", key="x", value="1")
@@ -116,7 +116,7 @@ def test_rooms_are_independent(client: Make) -> None:
     assert whole["pace"]["running"]
     assert all(c["fields"]["status"] == "up" for c in whole["changes"] if c["kind"] == "node")
     assert second.operations() == []
-    assert entries(export_of(second)) == entries(before) == []
+    assert entries(log_of(second)) == entries(before) == []
     assert {f["room"] for f in second.frames} == {second.room}
 
 
@@ -131,7 +131,7 @@ def test_after_changing_rooms_no_frames_come_from_the_old_one(client: Make) -> N
     mover.do("pause")
     mover.until(lambda: not mover.frames[-1]["pace"]["running"])
     assert {f["room"] for f in mover.frames[count:]} == {new}
-    assert [e["command"]["type"] for e in entries(export(mover.server, old))] == ["crash"]
+    assert [e["command"]["type"] for e in entries(told_log(mover.server, old))] == ["crash"]
 
 
 def test_a_latecomer_sees_the_same_as_the_first_viewer(client: Make) -> None:
@@ -202,7 +202,7 @@ def test_a_refused_command_says_why_and_changes_nothing(client: Make) -> None:
     viewer.open()
     viewer.do("crash", node="n1")
     viewer.do("pause")
-    before, log = viewer.resync(), export_of(viewer)
+    before, log = viewer.resync(), log_of(viewer)
     for command, code, field in REFUSED:
         answer = viewer.ask("command", {"command": command})
         assert answer["accepted"] is False, command
@@ -213,8 +213,8 @@ def test_a_refused_command_says_why_and_changes_nothing(client: Make) -> None:
     viewer.do("pause")
     after = viewer.resync()
     assert lasting(fold([after])) == lasting(fold([before]))
-    assert entries(export_of(viewer))[:-2] == entries(log)
-    assert [e["command"]["type"] for e in entries(export_of(viewer))[-2:]] == ["run", "pause"]
+    assert entries(log_of(viewer))[:-2] == entries(log)
+    assert [e["command"]["type"] for e in entries(log_of(viewer))[-2:]] == ["run", "pause"]
 
 
 def test_too_many_pending(client: Make) -> None:
@@ -224,7 +224,7 @@ def test_too_many_pending(client: Make) -> None:
     answers = [viewer.command("write", client="A", key="x", value=str(n)) for n in range(25)]
     assert [a["accepted"] for a in answers] == [True] * 20 + [False] * 5
     assert answers[-1]["error"]["code"] == "too_many_pending"
-    assert len(entries(export_of(viewer))) == 21
+    assert len(entries(log_of(viewer))) == 21
 
 
 def test_pause_step_run_and_speed(client: Make) -> None:
