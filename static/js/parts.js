@@ -50,7 +50,6 @@ export function parts(app) {
     new WorkloadControls(app),
     onFirstView(app, ({ other }) => other !== null, () => comparison().then(({ Comparison }) => new Comparison(app))),
     new ActiveFaults(app),
-    onFirstView(app, ({ selection }) => selection.thing?.kind === "operation", () => import("./panel/why.js").then(({ Why }) => new Why(app))),
     onFirstView(app, () => !lab.hidden, () => import("./panel/staleness.js").then(({ Staleness }) => new Staleness(app))),
   ];
 }

@@ -26,12 +26,12 @@ test("a narrow layout has the height of its stage", () => {
 });
 
 test("every cluster fits, on any screen", () => {
-  const sizes = [[1280, 800], [900, 480], [760, 400], [640, 360], [820, 700], [375, 420], [320, 400]];
+  const sizes = [[1280, 800], [900, 480], [760, 400], [640, 360], [820, 700], [375, 420], [320, 400], [390, 274]];
   for (const [width, height] of sizes) {
     for (const nodes of [1, 2, 3, 5, 9, 20, 50]) {
       for (const clients of [1, 2, 4, 9, 26]) {
         // If there are more clients, the page makes the stage higher.
-        if (width < 620 && clients > 9) continue;
+        if (width < 620 && clients > (height < 300 ? 4 : 9)) continue;
         const about = `${nodes} nodes and ${clients} clients in ${width} × ${height}`;
         const layout = layOut(width, height, nodes, clients);
         const circles = layout.nodes.map(({ x, y }) => ({ x, y, r: layout.node }));

@@ -1,6 +1,7 @@
 /** What the page says about a run: operations, their quorums, the verdict, the log, and tables. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sceneAt } from "../../static/js/model/scene.js";
 import { openPage, runAt, textOf, until } from "./page.js";
 
 /** Open a run after everything has happened, and show its operations. @param {string} scenario @param {[number, object][]} [commands] */
@@ -213,4 +214,53 @@ test("a stale read of the comparison cluster is explained by that cluster (long)
   page.one("#stage-other [data-why]").focus();
   page.key("Enter");
   await page.says("#why .missed", "B got x = apple");
+});
+
+/** Select an operation, and return its explanation as soon as the card has its heading. @param {import("./page.js").Page} page @param {string} id */
+async function whyOf(page, id) {
+  page.app.explain(id);
+  await page.says("#inspector-title", id);
+  return page.texts("#why .why-told p").join(" ");
+}
+
+const FIG = { type: "write", client: "A", key: "x", value: "fig" };
+
+test("concurrent writes can cause a stale read in a linearizable run", async () => {
+  const page = await ended("five-masters", [
+    [0, { type: "configure", w: 1, r: 1, versions: "clock", latency: "EVEN" }],
+    [0, { type: "partition", groups: [["A", "n1", "n2", "n3"], ["B", "n4", "n5"]] }],
+    [1, FIG],
+    [2, { ...FIG, client: "B", value: "pear" }],
+    [9, { type: "read", client: "A", key: "x" }],
+  ]);
+  assert.equal(textIn(page, "op3", ".outcome"), "Stale");
+  await page.says("#verdict", "Still linearizable");
+  assert.match(await whyOf(page, "op3"), /^The read missed .* in either order/);
+  assert.match(await whyOf(page, "op1"), /^The write is OK.* A was cut off from n4 and n5. n1, n2, and n3 have fig now. On n4 and n5, it lost to a higher version: pear/);
+});
+
+test("a write's explanation begins with its own outcome (long)", async () => {
+  const failed = await ended("five-masters", [[0, { type: "configure", w: 4, latency: "EVEN", timeout_us: 50_000 }], [0, { type: "crash", node: "n1" }], [0, { type: "freeze", node: "n2" }], [1, FIG]]);
+  assert.match(await whyOf(failed, "op1"), /^The write failed .* 3 of the 4 needed. n1 was down. n2 was frozen./);
+  assert.match(await whyOf(await ended("coordinator-dies"), "op2"), /^The outcome is UNKNOWN because A got no answer from n1/);
+});
+
+test("with a leader, the page doesn't talk about read quorums (long)", async () => {
+  const page = await ended("stale-follower", [[100, { type: "configure", w: 2 }], [101, FIG]]);
+  await page.says("#log li", "The leader now waits until 2 nodes have a write");
+  assert.match(page.one("#stage [data-node=n1]").getAttribute("aria-label"), /leader$/);
+  assert.match(await whyOf(page, page.scene.operations.find(([, { value }]) => value === "fig")[0]), /^The write is OK. It needed 2 nodes, and n1.* n\d acknowledged it/);
+});
+
+test("a read that went back isn't called stale (long)", async () => {
+  const page = await ended("new-old-inversion");
+  assert.equal(textIn(page, "op4", ".outcome"), "Went back");
+  await page.says("#stage .stale-tag", "Went back");
+  const workload = [0, { type: "workload", rate: 500, read_share: 0.8, keys: 1 }];
+  const busy = await ended("five-masters", [[0, { type: "configure", w: 1, r: 1, versions: "clock", latency: "LNKD-DISK" }], workload, [200, { type: "configure", w: 5 }]]);
+  const { timeline } = busy.app;
+  await until(() => timeline.from_us === 0);
+  const isTagged = (at_us) => sceneAt(timeline, at_us, "x").clients.some(({ staleRead }) => staleRead);
+  assert.ok(timeline.all("stale_read", 500_000).some(([, { reason, known_us }]) => reason === "inversion" && known_us > 200_000));
+  assert.deepEqual([199_000, 500_000].map(isTagged), [true, false]);
 });

@@ -15,7 +15,7 @@ import { byId, tell } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
 import { Playhead } from "../model/playhead.js";
-import { WORDS } from "../panel/verdict.js";
+import { titleOf, WORDS } from "../panel/verdict.js";
 import { hasGallery, studentClusters } from "./student_clusters.js";
 
 /** Shortest time between two requests. */
@@ -115,7 +115,7 @@ export class Gallery {
         <span class="tile-head">
           <span class="tile-name">${group === null ? row?.name : say("wall.group", { number: group })}</span>
           <span class="tile-hand" ?hidden=${hand === null}><span class="unseen">${say("wall.hand")}</span></span>
-          ${verdict ? html`<span class="tile-verdict" data-word=${verdict.word}><span aria-hidden="true">${WORDS[verdict.word].sign}</span><span>${say(WORDS[verdict.word].code)}</span></span>` : nothing}
+          ${verdict && picture.view ? html`<span class="tile-verdict" data-word=${verdict.word}><span aria-hidden="true">${WORDS[verdict.word].sign}</span><span>${titleOf(verdict.word, picture.view)}</span></span>` : nothing}
         </span>
         <span class="tile-state">${states(cluster).join(" · ")}</span>
       </button>

@@ -14,7 +14,7 @@ import { shortUrl, urlOf } from "../lib/urls.js";
 import { milliseconds, say } from "../lib/words.js";
 import { lineText } from "../model/descriptions.js";
 import { DETAILS } from "../panel/narration.js";
-import { WORDS } from "../panel/verdict.js";
+import { titleOf, WORDS } from "../panel/verdict.js";
 import { forgetKey } from "./access_tokens.js";
 import { fetchProse } from "./lesson_prose.js";
 import { answered, pollResults, pollTexts } from "./poll_results.js";
@@ -262,17 +262,17 @@ class BoardStage {
     const latest = timeline.notesBy(at_us, HEARD).findLast(({ note }) => !DETAILS.has(note.code));
     tell(byId("caption", HTMLElement), latest ? lineText(timeline, latest) : (this.app.joined?.title ?? ""));
     this.verdict.hidden = !scene.verdict;
-    if (scene.verdict) this.judge(scene.verdict.word);
+    if (scene.verdict) this.judge(scene.verdict.word, view);
     if (!this.frames.spacetime.hidden) this.diagram?.draw(view);
   }
 
-  /** @param {keyof typeof WORDS} word */
-  judge(word) {
-    const { sign, code } = WORDS[word];
+  /** @param {keyof typeof WORDS} word @param {View} view */
+  judge(word, view) {
+    const { sign } = WORDS[word];
     const [mark, text] = this.verdict.children;
     this.verdict.dataset.word = word;
     tell(/** @type {Element} */ (mark), sign);
-    tell(/** @type {Element} */ (text), say(code));
+    tell(/** @type {Element} */ (text), titleOf(word, view));
   }
 
   /** @param {View} view */

@@ -8,7 +8,7 @@
  */
 import { select } from "d3-selection";
 import { say } from "../lib/words.js";
-import { wrap } from "./svg.js";
+import { wrap } from "./wrap.js";
 
 const WIDTH = 340;
 const HEIGHT = 226;

@@ -1,14 +1,15 @@
 /**
  * Clients outside the ring: a square, and the progress of their latest operation.
  *
- * @import { SceneClient } from "../model/scene.js"
  * @import { Selection } from "../model/selection.js"
  * @import { Layout, Point } from "./geometry.js"
  * @import { Mark } from "./stage.js"
  * @import { Selection as Drawn } from "d3-selection"
+ *
+ * @typedef {import("../model/scene.js").SceneClient & { word: string }} SceneClient word: the outcome to show
  */
 import { say } from "../lib/words.js";
-import { progress, valuesOf } from "../model/descriptions.js";
+import { outcomeOf, progress, valuesOf } from "../model/descriptions.js";
 import { ahead, CLOCK, drawBadges } from "./nodes.js";
 import { appendTexts, callByTexts, changed, fit } from "./svg.js";
 
@@ -18,10 +19,11 @@ const GAP = 4;
 const LINE = 148;
 
 /** @type {Mark} */
-export function drawClients(layer, { scene, layout, selection }) {
+export function drawClients(layer, { scene, timeline, layout, selection }) {
+  const clients = scene.clients.map((client) => ({ ...client, word: client.latest ? outcomeOf(timeline, ...client.latest) : "none" }));
   const groups = layer
     .selectAll("g.client")
-    .data(scene.clients, (client) => /** @type {SceneClient} */ (client).id)
+    .data(clients, (client) => /** @type {SceneClient} */ (client).id)
     .join((enter) => {
       const group = enter.append("g").attr("data-client", ({ id }) => id);
       if (layout.detail !== "small") group.attr("tabindex", 0).attr("role", "button");
@@ -35,7 +37,7 @@ export function drawClients(layer, { scene, layout, selection }) {
   const moved = changed(groups, ({ id, state }) => [seats, state, selection.is("client", id), layout.clients[state.place]]);
   if (!moved.empty()) place(moved, layout, selection);
   if (layout.meter === "none") return;
-  const progressed = changed(groups, (client) => [seats, layout.width, what(client), outcome(client), client.latest?.[1].have, client.latest?.[1].needed], "meter");
+  const progressed = changed(groups, (client) => [seats, layout.width, what(client), outcome(client), client.latest?.[1].have, client.latest?.[1].needed, client.latest?.[1].via], "meter");
   if (!progressed.empty()) drawProgress(progressed, layout);
 }
 
@@ -76,7 +78,6 @@ function place(groups, layout, selection) {
   groups
     .select("text.outcome")
     .attr("x", side)
-    .attr("y", isBelow ? size + 26 + PIP + 15 : layout.meter === "mark" ? size + 13 : 4)
     .style("text-anchor", anchor);
   drawBadges(groups.select("g.badges"), ({ state }) => (state.skew_us ? [{ name: "skew", turn: 0, mark: CLOCK, text: ahead(state.skew_us) }] : []), size, isBelow, false);
 }
@@ -107,12 +108,13 @@ function drawProgress(groups, layout) {
   const result = (/** @type {SceneClient} */ client) => {
     const [text, operation] = [outcome(client), client.latest?.[1]];
     const isTight = operation?.type === "read" && operation.outcome === "ok" && fitted(text, client) !== text;
-    return fitted(isTight ? `${mark(word(client))} ${valuesOf(operation)}` : text, client);
+    return fitted(isTight ? `${mark(client.word)} ${valuesOf(operation)}` : text, client);
   };
   groups.select("text.what").text((client) => (isBelow ? fitted(what(client), client) : ""));
   groups
     .select("text.outcome")
-    .attr("data-outcome", word)
+    .attr("y", ({ latest }) => (isBelow ? layout.client + 37 + (latest?.[1].via ? 0 : PIP + GAP) : layout.meter === "mark" ? layout.client + 13 : 4))
+    .attr("data-outcome", ({ word }) => word)
     .text((client) => (isBelow ? result(client) : short(client)));
   callByTexts(groups, (client) => [client.id, what(client), outcome(client)]);
   if (isBelow) drawPips(groups, layout.narrow);
@@ -120,7 +122,7 @@ function drawProgress(groups, layout) {
 }
 
 /**
- * Draw a pip for each answer that the operation needs, and fill them as answers arrive.
+ * Draw a pip for each replica that the client itself waits for, and fill them as answers arrive.
  * @param {Drawn<any, SceneClient, any, unknown>} groups @param {boolean} centred
  */
 function drawPips(groups, centred) {
@@ -128,7 +130,7 @@ function drawPips(groups, centred) {
     .select("g.pips")
     .selectAll("rect")
     .data((client) => {
-      if (!client.latest) return [];
+      if (!client.latest || client.latest[1].via) return [];
       const [, operation] = client.latest;
       const have = operation.outcome === "ok" ? operation.needed : Math.min(operation.have, operation.needed);
       const step = Math.min(PIP + GAP, 112 / operation.needed);
@@ -152,12 +154,6 @@ function what({ latest }) {
 }
 
 /** @param {SceneClient} client */
-function word({ latest, staleRead }) {
-  if (!latest) return "none";
-  return latest[0] === staleRead ? "stale" : latest[1].outcome;
-}
-
-/** @param {SceneClient} client */
 function outcome(client) {
   const { latest } = client;
   if (!latest) return "";
@@ -168,7 +164,7 @@ function outcome(client) {
     return progress(operation);
   }
   const read = operation.type === "read" && operation.outcome === "ok" ? `: ${valuesOf(operation)}` : "";
-  return `${mark(word(client))} ${say(`operation.${word(client)}`)}${read}`;
+  return `${mark(client.word)} ${say(`operation.${client.word}`)}${read}`;
 }
 
 /** Return the outcome for clients without room for words. @param {SceneClient} client */
@@ -176,7 +172,7 @@ function short(client) {
   const { latest } = client;
   if (!latest) return "";
   const [, operation] = latest;
-  if (operation.outcome !== "pending") return mark(word(client));
+  if (operation.outcome !== "pending") return mark(client.word);
   return operation.via !== null ? "…" : `${operation.have}/${operation.needed}`;
 }
 

@@ -51,8 +51,10 @@ export function layOut(width, height, nodeCount, clientCount, small = false) {
   const base = narrow ? clamp(width * 0.093, 26, 36) : clamp(Math.min(width, height) * 0.085, 40, 56);
   const squat = narrow && isSquat(width, height, clientCount);
   const row = narrow && !squat ? rowsBelow(width, height, clientCount) : null;
-  const free = height - (row ? row.space : 8);
-  const found = ringIn(width / 2 - (squat ? 2 * SMALL_CLIENT + 14 : narrow ? 10 : 150), (free - LABEL) / 2 - 10, base, nodeCount);
+  const free = height - (row ? row.space : squat ? -6 : 8);
+  // Three or five nodes leave the bottom of the ring empty, so it can be larger.
+  const stretch = squat && (nodeCount === 3 || nodeCount === 5) ? 1.08 : 1;
+  const found = ringIn(width / 2 - (squat ? 2 * SMALL_CLIENT + 14 : narrow ? 10 : 150), ((free - LABEL) / 2 - 10) * stretch, squat && nodeCount > 4 ? Math.min(base, 32) : base, nodeCount);
   const { node } = found;
   const detail = node >= FULL ? "full" : node >= COMPACT ? "compact" : "dots";
   // The names of the smallest nodes are outside the ring, if they don't overlap there.

@@ -23,6 +23,10 @@ const STATUS = { down: "node.down", frozen: "node.frozen", joining: "node.joinin
 const ROLE = { leader: "node.leader", follower: "node.follower", candidate: "node.candidate" };
 /** Nodes smaller than this have smaller text. */
 const SNUG = 36;
+/** Nodes smaller than this show a version instead of a value. */
+const TINY = 16;
+/** With this much room next to the ring, badges are outside their nodes. */
+const BADGE_ROOM = 44;
 
 /** @type {Mark} */
 export function drawNodes(layer, { scene, layout, selection }) {
@@ -49,6 +53,7 @@ export function drawNodes(layer, { scene, layout, selection }) {
 function update(groups, layout, selection) {
   const { node: radius, detail, named } = layout;
   const isFull = detail === "full";
+  const hasValue = radius >= TINY;
   const isSnug = layout.narrow || radius < SNUG;
   const snug = isSnug ? " snug" : "";
   groups
@@ -71,15 +76,15 @@ function update(groups, layout, selection) {
   groups
     .select("text.name")
     .attr("x", (node) => (detail === "dots" ? outward(node).x : 0))
-    .attr("y", (node) => (detail === "dots" ? outward(node).y + 3 : isFull || isSplit(node) ? -radius * 0.45 : -1))
+    .attr("y", (node) => (detail === "dots" ? outward(node).y + 3 : isFull || isSplit(node) ? -radius * 0.45 : hasValue ? -4 : -1))
     .text((node) => (named ? node.id : ""));
   // Siblings take two lines. In a small node, they matter more than their versions.
   const isStacked = (/** @type {SceneNode} */ node) => isSplit(node) && detail !== "dots";
-  const lines = (/** @type {SceneNode} */ node) => (isStacked(node) ? siblingLines(node, radius) : [isFull ? fit(value(node), radius * 1.85, isSnug ? 13 : 16) : ""]);
+  const lines = (/** @type {SceneNode} */ node) => (isStacked(node) ? siblingLines(node, radius) : [hasValue ? fit(value(node), radius * 1.85, !isFull ? 11 : isSnug ? 13 : 16) : ""]);
   groups
     .select("text.value")
     .classed("stacked", isStacked)
-    .attr("y", (node) => (isStacked(node) && !isSnug ? -3 : radius * 0.08))
+    .attr("y", (node) => (isStacked(node) && !isSnug ? -3 : isFull || isStacked(node) ? radius * 0.08 : 8))
     .selectAll("tspan")
     .data(lines)
     .join("tspan")
@@ -89,15 +94,15 @@ function update(groups, layout, selection) {
   groups
     .select("text.version")
     .attr("y", (node) => (isFull && !isSplit(node) ? radius * 0.52 : detail === "dots" ? 3 : radius * 0.6))
-    .text((node) => (isStacked(node) && isSnug ? "" : isFull ? fit(version(node), radius * 1.7, 12) : named && node.record ? String(node.record.version.counter) : ""));
+    .text((node) => (isStacked(node) && isSnug ? "" : isFull ? fit(version(node), radius * 1.7, 12) : named && !hasValue && node.record ? String(node.record.version.counter) : ""));
   // The text may be wider than the node, but not leave the picture.
   const room = (/** @type {SceneNode} */ { seat }) => {
     const { x } = /** @type {Point} */ (layout.nodes[seat]);
     return 2 * Math.min(x, layout.width - x);
   };
   groups.select("text.label").attr("y", radius + 16).text((node) => (isFull ? fit(label(node), room(node), isSnug ? 11 : 12) : ""));
-  drawBadges(groups.select("g.badges"), badges, radius, isFull, !layout.narrow);
-  callByTexts(groups, (node) => [node.id, value(node), version(node), label(node)]);
+  drawBadges(groups.select("g.badges"), badges, radius, isFull, layout.centre.x - layout.ring - radius > BADGE_ROOM);
+  callByTexts(groups, (node) => [node.id, value(node), version(node), label(node), node.state.role === "leader" ? say("node.leads") : ""]);
 }
 
 /**

@@ -49,7 +49,7 @@ export function drawPartition(layer, { scene: { groups }, places, layout }) {
     });
   cuts.select("path").attr("d", ([a, b]) => `M${a.x.toFixed(1)} ${a.y.toFixed(1)}L${b.x.toFixed(1)} ${b.y.toFixed(1)}`);
   cuts.select("text").attr("transform", ([a, b]) => {
-    const { x, y } = between(a, b, 0.06);
+    const { x, y } = between(a, b, distance(a, layout.centre) + 1 > distance(b, layout.centre) ? 0.06 : 0.94);
     return `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
   });
 }

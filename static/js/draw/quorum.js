@@ -3,7 +3,7 @@
  * returned.
  *
  * @import { Part } from "../model/quorums.js"
- * @import { Mark } from "./stage.js"
+ * @import { Mark, Picture, Place } from "./stage.js"
  */
 import { say } from "../lib/words.js";
 import { partsIn } from "../model/quorums.js";
@@ -12,15 +12,17 @@ import { changed } from "./svg.js";
 
 /** Labels next to the ring, so that color isn't the only sign. @type {Record<Part, string>} */
 const TAGS = { asked: "…", yes: "✓", late: "", no: "×", wrote: "W", read: "R", both: "W + R" };
-const TURN = 0.87;
+/** Where a tag may be on the right of a node, the best place first. Hints have their badge at the first one. */
+const TURNS = [0.13, 0.25, 0.33];
 
 /** @type {Mark} */
-export function drawQuorum(layer, { timeline, at_us, selection: { thing }, places, layout }) {
+export function drawQuorum(layer, picture) {
+  const { scene, timeline, at_us, selection: { thing }, places, layout } = picture;
   const withTag = layout.detail === "full";
   const parts = thing?.kind === "operation" ? partsIn(timeline, thing.id, at_us) : new Map();
   const marks = [...parts].flatMap(([node, { part, wins }]) => {
     const place = places.get(node);
-    return place ? [{ node, part, wins, place }] : [];
+    return place ? [{ node, part, wins, place, hasHints: scene.hints.some(({ holder }) => holder === node) }] : [];
   });
   const groups = layer
     .selectAll("g.quorum-mark")
@@ -33,7 +35,7 @@ export function drawQuorum(layer, { timeline, at_us, selection: { thing }, place
       tag.append("text").attr("dy", "0.36em");
       return group;
     });
-  const others = changed(groups, ({ part, wins, place }) => [part, wins, place, withTag]);
+  const others = changed(groups, (mark) => [mark, withTag, places.size]);
   if (others.empty()) return;
   const text = (/** @type {{ part: Part, wins: boolean }} */ { part, wins }) => (TAGS[part] || say("stage.quorum.late")) + (wins ? " ★" : "");
   const wide = (/** @type {{ part: Part, wins: boolean }} */ mark) => text(mark).length * 7 + 12;
@@ -46,13 +48,24 @@ export function drawQuorum(layer, { timeline, at_us, selection: { thing }, place
   others
     .select("g.tag")
     .attr("transform", (mark) => {
-      const { point, radius } = mark.place;
-      const { x, y } = onRing({ x: 0, y: 0 }, radius + 11, TURN);
-      // Outside the node, but inside the stage.
-      const middle = Math.max(x + 3 - wide(mark) / 2, wide(mark) / 2 + 2 - point.x);
-      return `translate(${middle.toFixed(1)} ${y.toFixed(1)})`;
+      const { x, y } = tagSpot(picture, mark, wide(mark) / 2);
+      return `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
     })
     .attr("display", withTag ? null : "none");
   others.select("g.tag rect").attr("x", (mark) => -wide(mark) / 2).attr("width", wide);
   others.select("g.tag text").text(text);
+}
+
+/**
+ * Return where a node's tag fits: outside the ring, and clear of other things and the text below them.
+ * @param {Picture} picture @param {{ place: Place, hasHints: boolean }} mark @param {number} half half of the tag's width
+ */
+function tagSpot({ layout, places }, { place: { point, radius, inward }, hasHints }, half) {
+  const spots = TURNS.slice(hasHints && inward < 0 ? 1 : 0).map((turn) => {
+    const edge = onRing(point, radius + 11, -inward * turn);
+    const x = Math.max(half + 2, Math.min(layout.width - half - 2, edge.x - inward * (half - 3)));
+    const gaps = [...places.values()].map((one) => (one.point === point ? 0 : Math.max(Math.abs(one.point.x - x) - half, Math.abs(one.point.y + 9 - edge.y) - 18) - one.radius));
+    return { x: x - point.x, y: edge.y - point.y, room: Math.min(...gaps) };
+  });
+  return spots.reduce((best, spot) => (spot.room > best.room ? spot : best));
 }

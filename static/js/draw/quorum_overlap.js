@@ -15,7 +15,8 @@
  * @property {string} nothing
  */
 import { select } from "d3-selection";
-import { fit, wrap } from "./svg.js";
+import { fit } from "./svg.js";
+import { wrap } from "./wrap.js";
 
 /** The picture is as wide as the narrowest panel. With many nodes, it's wider. */
 const WIDTH = 264;

@@ -7,7 +7,7 @@
  * @import { Mark, Picture, Place } from "./stage.js"
  */
 import { say } from "../lib/words.js";
-import { staleText } from "../model/descriptions.js";
+import { outcomeOf, staleText } from "../model/descriptions.js";
 import { asking, stillHas, winnerOf } from "../model/quorums.js";
 import { isRushing } from "../model/scene.js";
 import { edgeToEdge } from "./geometry.js";
@@ -21,14 +21,16 @@ export function drawStaleReads(layer, picture) {
   const { scene, timeline, at_us, places } = picture;
   const reads = scene.clients.flatMap(({ id, latest, staleRead }) => {
     const place = places.get(id);
-    if (!staleRead || !place) return [];
-    const isNow = staleRead === latest?.[0] && !isRushing(picture);
-    return [{ id, place, read: staleRead, isNow, source: isNow ? sourceOf(picture, latest) : undefined }];
+    const isNow = latest !== null && !isRushing(picture) && Boolean(timeline.at("stale_read", latest[0], at_us));
+    const read = isNow ? latest[0] : staleRead;
+    if (!read || !place) return [];
+    const label = isNow ? say(`operation.${outcomeOf(timeline, ...latest)}`) : say("stale.earlier");
+    return [{ id, place, read, label, isNow, source: isNow ? sourceOf(picture, latest) : undefined }];
   });
   const groups = layer.selectAll("g.stale-read").data(reads, (one) => /** @type {{ id: string }} */ (one).id).join("g").attr("class", "stale-read");
   // A tag that stays is the same element for each new read, so it keeps the focus and doesn't lose a click.
-  changed(groups, ({ place, isNow, source }) => [place, isNow, source]).each(function ({ place, source, isNow }) {
-    /** @type {Element} */ (this).replaceChildren(...(isNow ? frame(picture, place, source) : []), ...(picture.isSmall ? [] : [tag(picture, place, isNow)]));
+  changed(groups, ({ place, label, source }) => [place, label, source]).each(function ({ place, label, source, isNow }) {
+    /** @type {Element} */ (this).replaceChildren(...(isNow ? frame(picture, place, source) : []), ...(picture.isSmall ? [] : [tag(picture, place, label, isNow)]));
   });
   groups.select(".stale-tag").attr("data-why", ({ read }) => read).attr("aria-description", ({ read, isNow }) => (isNow ? staleText(timeline, read, at_us) : null));
 }
@@ -53,10 +55,10 @@ function frame({ isSmall }, { point, radius }, node) {
   ];
 }
 
-/** @param {Picture} picture @param {Place} client @param {boolean} isNow */
-function tag(picture, client, isNow) {
+/** @param {Picture} picture @param {Place} client @param {string} label @param {boolean} isNow */
+function tag(picture, client, label, isNow) {
   const { canExplain, layout } = picture;
-  const lines = [say(isNow ? "operation.stale" : "stale.earlier"), ...(canExplain ? [say("why.title")] : [])];
+  const lines = [label, ...(canExplain ? [say("why.title")] : [])];
   const size = layout.narrow || !isNow ? 12 : 16;
   const half = { x: Math.max(...lines.map(({ length }) => length)) * size * 0.3 + 6, y: lines.length * size * 0.6 + 5 };
   const { x, y } = freeSpot(picture, client, half);

@@ -1,7 +1,7 @@
 /**
- * Describe things in words: operations, messages, and links.
+ * Describe things in words: operations and links.
  *
- * @import { Answer, LinkState, MessageState, OperationState, Version } from "../protocol.js"
+ * @import { Answer, LinkState, OperationState, Version } from "../protocol.js"
  * @import { Asking } from "./quorums.js"
  * @import { Thing } from "./selection.js"
  * @import { Line, Timeline } from "./timeline.js"
@@ -36,9 +36,10 @@ export function valuesOf({ value, siblings }) {
   return siblings.length > 1 ? siblings.map((sibling) => isolated(sibling.value)).join(" / ") : (value ?? "–");
 }
 
-/** Return the outcome to show. A stale read is OK only for its client. @param {Timeline} timeline @param {string} id @param {OperationState} state */
+/** Return the outcome to show. A read of old data is OK only for its client. @param {Timeline} timeline @param {string} id @param {OperationState} state */
 export function outcomeOf(timeline, id, { outcome }) {
-  return outcome === "ok" && timeline.at("stale_read", id, Infinity) ? "stale" : outcome;
+  const old = outcome === "ok" && timeline.at("stale_read", id, Infinity);
+  return old ? (old.reason === "inversion" ? "inversion" : "stale") : outcome;
 }
 
 /** Say what a stale read returned, and what it missed; "": it isn't one. @param {Timeline} timeline @param {string} id @param {number} at_us */
@@ -61,6 +62,8 @@ export function staleReadIn(timeline, { note, at_us }) {
 
 /** @param {Timeline} timeline @param {Line} line */
 export function lineText(timeline, line) {
+  const cluster = line.note.code === "settings" && timeline.at("cluster", "cluster", line.at_us);
+  if (cluster && cluster.strategy === "leader") return say("log.copies", {}, Number(line.note.facts.w));
   return staleText(timeline, staleReadIn(timeline, line), line.at_us) || sayNote(line.note);
 }
 
@@ -149,47 +152,6 @@ export function sign(answer) {
 export function describe(node, answer) {
   const says = !answer ? "none" : answer.says === "value" && !answer.version ? "empty" : answer.says;
   return say(`operation.answer.${says}`, { node, counter: answer?.version?.counter ?? 0 });
-}
-
-/** @type {Record<string, string>} */
-const CODES = {
-  put_request: "message.put_request",
-  put_ack: "message.put_ack",
-  put_stale: "message.put_stale",
-  get_request: "message.get_request",
-  get_reply: "message.get_reply",
-  repair_request: "message.repair_request",
-  repair_ack: "message.repair_ack",
-  client_request: "message.client_request",
-  client_reply: "message.client_reply",
-  gossip_digest: "message.gossip_digest",
-  gossip_delta: "message.gossip_delta",
-  gossip_push: "message.gossip_push",
-  gossip_kept: "message.gossip_kept",
-  merkle_hashes: "message.merkle_hashes",
-  merkle_differs: "message.merkle_differs",
-  handoff: "message.handoff",
-  handoff_ack: "message.handoff_ack",
-  refusal: "message.refusal",
-  append: "message.append",
-  append_reply: "message.append_reply",
-  catch_up: "message.catch_up",
-  vote_request: "message.vote_request",
-  vote_reply: "message.vote_reply",
-};
-
-/** @param {string} type */
-export function messageName(type) {
-  const code = CODES[type];
-  return code ? say(code) : type;
-}
-
-/** Return a record, a number of records, or "". @param {MessageState} message */
-export function carries({ key, value, version, count }) {
-  if (count !== null) return say("message.carries_many", {}, count);
-  const held = version ? ` v${version.counter}·${version.writer}` : "";
-  if (value !== null) return `${isolated(key ?? "")} = ${isolated(value)}${held}`;
-  return key === null ? "" : `${isolated(key)}${held}`;
 }
 
 /** Describe the faults of one direction of a link. @param {LinkState | null} state */

@@ -18,7 +18,7 @@
  * @property {string} id
  * @property {ClientState} state
  * @property {[id: string, state: OperationState] | null} latest
- * @property {string | null} staleRead its latest operation, if that's a stale read. During a workload, its latest stale read
+ * @property {string | null} staleRead its latest stale read with the current workload and settings
  *
  * @typedef {object} Scene
  * @property {number} at_us
@@ -60,7 +60,7 @@ export function sceneAt(timeline, at_us, key) {
     .all("client", at_us)
     .map(([id, state]) => {
       const latest = operations.find(([, operation]) => operation.client === id) ?? null;
-      return { id, state, latest, staleRead: latest && timeline.at("stale_read", latest[0], at_us) ? latest[0] : (earlier.get(id) ?? null) };
+      return { id, state, latest, staleRead: earlier.get(id) ?? null };
     })
     .sort((a, b) => a.state.place - b.state.place);
   const links = timeline.all("link", at_us).map(([, link]) => link);
@@ -88,9 +88,9 @@ function staleInWorkload(timeline, at_us) {
   const found = new Map();
   if (!timeline.at("workload", "workload", at_us)) return found;
   const since_us = Math.max(timeline.changedAt("workload", "workload", at_us), timeline.changedAt("cluster", "cluster", at_us));
-  for (const [id] of timeline.all("stale_read", at_us)) {
+  for (const [id, { reason }] of timeline.all("stale_read", at_us)) {
     const read = timeline.at("operation", id, at_us);
-    if (read && read.invoked_us >= since_us) found.set(read.client, id);
+    if (read && reason !== "inversion" && read.invoked_us >= since_us) found.set(read.client, id);
   }
   return found;
 }

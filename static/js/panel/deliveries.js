@@ -8,7 +8,7 @@ import { html, repeat } from "lit";
 import { byId, tell } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { milliseconds, say } from "../lib/words.js";
-import { carries, messageName } from "../model/descriptions.js";
+import { carries, messageName } from "../model/message_descriptions.js";
 
 /** How many messages to list. If there are more, the earliest are the most useful. */
 const SHOWN = 60;

@@ -1,8 +1,8 @@
 /**
  * The card for the selected thing: what it is, its details, and what the user can do with it.
  *
- * The details are in inspector_things.js, which is loaded when something is first selected. When the card opens, the
- * focus stays on the stage until the user moves it with a key.
+ * The details are in inspector_things.js and why.js, which are loaded when something is first selected. When the card
+ * opens, the focus stays on the stage until the user moves it with a key.
  *
  * @import { App, Part, View } from "../app.js"
  * @import { Thing } from "../model/selection.js"
@@ -29,7 +29,8 @@ export class Inspector {
     this.summary = byId("inspector-summary", HTMLElement);
     this.past = byId("inspector-past", HTMLElement);
     this.body = byId("inspector-body", HTMLElement);
-    this.why = byId("why", HTMLElement);
+    /** @type {import("./why.js").Why | null} */
+    this.why = null;
     /** @type {typeof import("./inspector_things.js").THINGS | null} */
     this.things = null;
     /** The names of the expanded sections. They stay expanded when the user selects another thing. @type {Set<string>} */
@@ -76,7 +77,9 @@ export class Inspector {
 
   async load() {
     if (this.things) return;
-    this.things = (await import("./inspector_things.js")).THINGS;
+    const [{ THINGS }, { Why }] = await Promise.all([import("./inspector_things.js"), import("./why.js")]);
+    this.things = THINGS;
+    this.why ??= new Why(this.app);
     this.app.redraw();
   }
 
@@ -84,16 +87,17 @@ export class Inspector {
   draw(view) {
     this.drawn = { wall_ms: this.app.playhead.wall_ms(), at_us: view.at_us };
     const { thing } = view.selection;
-    if (!thing || this.isQuiet || !this.things) return;
+    if (!thing || this.isQuiet || !this.things || !this.why) return;
     const found = this.things[thing.kind](this, selectedSide(view), thing);
     const isOperation = thing.kind === "operation";
     this.box.dataset.kind = thing.kind;
     tell(this.title, nameOf(thing));
     tell(this.summary, found?.summary ?? say("inspector.not_there"));
     this.past.hidden = view.isLive || isOperation || !this.app.can("arrange");
-    this.why.hidden = !isOperation || !found;
+    this.why.box.hidden = !isOperation || !found;
     show(found?.body, this.body);
     this.box.hidden = false;
+    this.why.draw(view);
     if (this.isNew && !this.isFirst) this.box.scrollIntoView({ block: "nearest" });
     this.isNew = false;
   }

@@ -52,7 +52,7 @@ export class OperationCards {
     // Empty elements are hidden, so they may contain no spaces.
     return html`<li class="operation who-${place % 2} ${outcome} ${isSelected ? "selected" : ""}" data-operation=${id} data-outcome=${outcome} @click=${select}>
       <div class="head"><button class="what" type="button" aria-pressed=${isSelected}>${what(state)}</button><span class="outcome">${say(`operation.${outcome}`)}</span></div>
-      ${outcome === "stale" ? html`<p class="missed">${staleText(timeline, id, at_us)} <button class="why-button" type="button" @click=${explain}>${say("why.title")}</button></p>` : ""}
+      ${outcome !== state.outcome ? html`<p class="missed">${staleText(timeline, id, at_us)} <button class="why-button" type="button" @click=${explain}>${say("why.title")}</button></p>` : ""}
       <div class="meter"><span class="answers">${answers(type, asked, winner)}</span><span class="count">${count(state, asked)}</span></div>
       <p class="through">${through(state)}</p>
       <ul class="siblings">${siblings.length > 1 ? siblings.map(({ value, version }) => html`<li>${value} ${versionName(version)}</li>`) : ""}</ul>

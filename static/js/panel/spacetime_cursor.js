@@ -15,7 +15,8 @@ import { beside, courseOf, eventsOn, nearest, sent } from "../draw/spacetime/cau
 import { LABELS, RULER } from "../draw/spacetime/diagram.js";
 import { make } from "../lib/dom.js";
 import { milliseconds, say } from "../lib/words.js";
-import { carries, messageName, outcomeOf, what } from "../model/descriptions.js";
+import { outcomeOf, what } from "../model/descriptions.js";
+import { carries, messageName } from "../model/message_descriptions.js";
 
 export class SpaceTimeCursor {
   /** @param {App} app @param {SpaceTime} diagram */

@@ -8,7 +8,8 @@ import { html, render } from "lit";
 import { startDialog } from "../lib/dialogs.js";
 import { byId } from "../lib/dom.js";
 import { isolated, milliseconds, say } from "../lib/words.js";
-import { messageName, outcomeOf, what } from "../model/descriptions.js";
+import { outcomeOf, what } from "../model/descriptions.js";
+import { messageName } from "../model/message_descriptions.js";
 
 const OPERATIONS = 30;
 

@@ -18,6 +18,16 @@ export const WORDS = {
   unknown: { sign: "?", code: "verdict.unknown" },
 };
 
+/** Return a verdict's title. Next to a stale read, "consistent" would be misleading. @param {VerdictState["word"]} word @param {Pick<View, "timeline" | "at_us">} view */
+export function titleOf(word, view) {
+  return say(isDespiteStale(word, view) ? "verdict.still" : WORDS[word].code);
+}
+
+/** @param {VerdictState["word"]} word @param {Pick<View, "timeline" | "at_us">} view */
+function isDespiteStale(word, { timeline, at_us }) {
+  return word === "ok" && timeline.all("stale_read", at_us).length > 0;
+}
+
 /** @implements {Part} */
 export class Verdict {
   /** @param {App} app */
@@ -35,8 +45,8 @@ export class Verdict {
     this.chip.hidden = !verdict;
     if (!verdict) return;
     const { word, code, facts, witness } = verdict;
-    const title = say(WORDS[word].code);
-    const sentence = say(`check.${code}`, facts);
+    const title = titleOf(word, { timeline, at_us });
+    const sentence = isDespiteStale(word, { timeline, at_us }) ? say("verdict.either_order") : say(`check.${code}`, facts);
     this.chip.dataset.word = word;
     render(html`<span class="sign" aria-hidden="true">${WORDS[word].sign}</span> <span class="text">${title}</span>`, this.chip);
     const operation = (/** @type {string} */ id) => {

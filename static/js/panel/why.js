@@ -1,7 +1,7 @@
 /**
  * Why an operation had its outcome: the two quorums, the nodes in both, and the reply that the read returned.
  *
- * @import { App, Part, View } from "../app.js"
+ * @import { App, View } from "../app.js"
  * @import { Asking, Overlap, Pair } from "../model/quorums.js"
  * @import { OperationState } from "../protocol.js"
  */
@@ -10,10 +10,11 @@ import { selectedSide } from "../app.js";
 import { drawOverlap } from "../draw/quorum_overlap.js";
 import { byId } from "../lib/dom.js";
 import { say } from "../lib/words.js";
-import { staleText, valuesOf, what } from "../model/descriptions.js";
+import { reason, staleText, valuesOf, what } from "../model/descriptions.js";
 import { asking, isMissed, overlap, pairs, stillHas, winnerOf } from "../model/quorums.js";
+import { explainWrite, list } from "../model/write_outcome.js";
 
-/** @implements {Part} */
+/** The inspector draws this together with its heading, so both are always about the same operation. */
 export class Why {
   /** @param {App} app */
   constructor(app) {
@@ -43,7 +44,11 @@ export class Why {
     const shown = pair && overlap(view.timeline, pair, view.at_us);
     const stale = staleText(view.timeline, id, view.at_us);
     const alone = state?.type === "write" ? "why.no_read" : stale ? "why.long_ago" : "why.no_write";
-    const sentences = pair && shown ? explain(view, pair, shown) : state ? [say(alone)] : [];
+    const sentences = [
+      ...(state ? ownOutcome(view, id, state, pair) : []),
+      ...(pair && shown ? explain(view, pair, shown) : [say(alone)]),
+      stale && view.scene.verdict?.word === "ok" ? say("verdict.either_order") : "",
+    ].filter(Boolean);
     render(html`${stale ? html`<p class="missed">${stale}</p>` : nothing}
       <h3>${say("why.title")}</h3>
       <div class="why-told">${sentences.map((sentence) => html`<p>${sentence}</p>`)}</div>
@@ -90,6 +95,12 @@ export class Why {
   }
 }
 
+/** Say how the selected operation itself ended. @param {View} view @param {string} id @param {OperationState} state @param {Pair | undefined} pair */
+function ownOutcome({ timeline, at_us }, id, state, pair) {
+  if (state.type === "read") return [reason(state, asking(timeline, id, state, at_us))];
+  return [...explainWrite(timeline, id, state, at_us), pair ? say("why.next_read", { client: pair.read[1].client, operation: pair.read[0] }) : ""];
+}
+
 /** @param {View} view @param {Pair} pair @param {Overlap} shown */
 function explain(view, pair, shown) {
   const { timeline, at_us } = view;
@@ -97,13 +108,13 @@ function explain(view, pair, shown) {
   const gets = asking(timeline, readId, read, at_us);
   const winner = winnerOf(read, gets);
   return [
-    relationText(pair, winner),
+    relationText(pair, winner, shown.r),
     reasonText(view, pair, shown),
     winner && !stillHas(timeline, winner, read, at_us) ? say("why.since", { winner, value: valuesOf(read) }) : "",
     shown.forgot.length ? say("why.forgot", { nodes: list(shown.forgot) }) : "",
     unheardOutcome(asking(timeline, writeId, write, at_us), write, writeId),
     unheardOutcome(gets, read, readId),
-  ].filter(Boolean);
+  ];
 }
 
 /** Return the other operation of a pair. @param {Pair} pair @param {string} id */
@@ -127,12 +138,12 @@ function relationName({ relation }) {
   }[relation];
 }
 
-/** Say what the read did with the write. @param {Pair} pair @param {string | null} winner */
-function relationText({ write: [, write], read: [, read], relation }, winner) {
+/** Say what the read did with the write. @param {Pair} pair @param {string | null} winner @param {number} r */
+function relationText({ write: [, write], read: [, read], relation }, winner, r) {
   const facts = { value: valuesOf(read), written: write.value ?? "", own: write.version?.counter ?? 0, counter: read.version?.counter ?? 0, winner: winner ?? "" };
   switch (relation) {
     case "saw":
-      return say(read.siblings.length > 1 ? "why.saw_beside" : "why.saw", facts);
+      return say(read.siblings.length > 1 ? "why.saw_beside" : r === 1 ? "why.saw_alone" : "why.saw", facts);
     case "missed":
       return read.value === null ? say("why.missed_nothing") : say("why.missed", facts);
     case "outranked":
@@ -165,7 +176,7 @@ function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, pro
     if (read.outcome !== "ok") return "";
     const leads = timeline.at("node", facts.node, read.responded_us ?? 0)?.role === "leader";
     if (leads && isMissed(pair) && facts.leader && facts.leader !== facts.node) return say("why.other_leader", facts);
-    return say(both.length ? "why.led_both" : "why.led_none", facts);
+    return say(both.length || relation === "saw" ? "why.led_both" : "why.led_none", facts);
   }
   if (relation === "unanswered") return read.outcome === "fail" ? say("why.no_quorum", facts) : "";
   if (relation === "pending" && w + r <= n) return "";
@@ -188,9 +199,4 @@ function unheardOutcome({ by, outcome }, state, id) {
   if (!by || outcome === state.outcome) return "";
   const facts = { node: by, operation: id, client: state.client, outcome: say(`operation.${outcome}`) };
   return outcome === "pending" ? say("why.undecided", facts) : say("why.unheard", facts);
-}
-
-/** @param {string[]} nodes */
-function list(nodes) {
-  return nodes.length > 1 ? say("why.list", { nodes: nodes.slice(0, -1).join(", "), last: nodes.at(-1) ?? "" }) : (nodes[0] ?? "");
 }

@@ -137,7 +137,7 @@ export class OperationMarks {
     if (room < 16) return;
     this.texts.show(id, told, (element) => {
       const word = outcome === "pending" ? "…" : say(`operation.${outcome}`);
-      const text = fit(outcome === "stale" ? `✗ ${say("operation.stale")}: ${textOf(state)}` : `${isWitness ? "✗ " : ""}${textOf(state)} ${word}`, room, SIZE);
+      const text = fit(outcome !== state.outcome ? `✗ ${word}: ${textOf(state)}` : `${isWitness ? "✗ " : ""}${textOf(state)} ${word}`, room, SIZE);
       element.append(mark("text", { class: "st-text", x: px(begin + 5), y: px(top + HEIGHT / 2), dy: "0.35em" }, text));
       // With several rows, there's only room for the icon, not for the word.
       if (isWitness && lane.rows === 1) element.append(mark("text", { class: "st-text witness", x: px(begin), y: px(top - 4) }, fit(say("spacetime.witness"), room, SIZE)));
