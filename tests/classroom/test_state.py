@@ -17,7 +17,8 @@ from tests.rooms.site import Site
 from webapp.classroom import commands as c
 from webapp.classroom.classes import LOG_MAX, LOG_OF_STAFF, Classes
 from webapp.classroom.classroom import Classroom
-from webapp.classroom.events import Event
+from webapp.classroom.events import Event, QuestionAsked, ResultsShown
+from webapp.classroom.handlers import decide
 from webapp.classroom.projections import class_view, own_view, roster
 from webapp.classroom.state import ClassState, fold
 from webapp.classroom.tokens import Access
@@ -255,6 +256,13 @@ def test_only_the_last_answer_counts(school: School) -> None:
     with pytest.raises(Refused, match="poll_closed"):
         school.classes.do(seat, c.AnswerQuestion("q1", 0))
     assert state.polls["q1"].counts == [0, 1]
+
+
+def test_results_can_be_shown_after_the_lesson_has_lost_the_step(school: School) -> None:
+    _, owner, _ = school.open()
+    state = fold([QuestionAsked("one-leader/gone", ("a", "b"), "", "one-leader", "gone")])
+    events = decide(state, owner, c.ShowResults(None), lambda slug: LESSONS.get(slug).experiment)
+    assert events == [ResultsShown("one-leader/gone", None)]
 
 
 def test_answers_are_secret_until_the_results_are_shown(school: School) -> None:

@@ -1,7 +1,7 @@
 /** A class takes a lesson, step by step with the teacher or solo. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { does, isInClass, newClass } from "./classes.js";
+import { does, isInClass, Member, newClass } from "./classes.js";
 import { until } from "./page.js";
 
 /** @typedef {import("./page.js").Page} Page */
@@ -142,3 +142,33 @@ test("the progress summary is accurate", () => {
     assert.equal(teacher.text("#progress-said"), text);
   }
 });
+
+for (const groups of [1, 2]) {
+  test(`students who work together in ${groups > 1 ? "groups" : "one cluster"} get past a stop, and can act in the puzzle (long)`, async () => {
+    const lab = await newClass();
+    const staff = new Member(lab.key);
+    await until(() => staff.seat);
+    await staff.does("lesson", { slug: "who-fans-out" });
+    staff.close();
+    const owner = await lab.open(`teach/${lab.id}/lesson/who-fans-out#owner=${lab.key}`);
+    await until(() => isInClass(owner) && owner.app.joined.scenario === "lesson-who-fans-out");
+    const cleo = await lab.open(`class/${lab.id}/lesson/who-fans-out#student=${await lab.join("Cleo")}`);
+    await does(owner, "mode", { mode: "hands_on", hands: "nodes", groups });
+    await until(() => cleo.app.classroom.seat.mode === "hands_on" && cleo.app.classroom.seat.room && isInClass(cleo));
+    for (let i = 0; i < 6; i++) assert((await cleo.app.actions.send({ type: i % 2 ? "restart" : "crash", node: "n3" })).accepted);
+    for (const step of ["fuse", "puzzle"]) {
+      const { room } = cleo.app.run;
+      await owner.press(`[data-dot=${step}]`);
+      await isAt(cleo, step);
+      if (groups > 1) {
+        await owner.says("#lesson-note", "start “Work together” again");
+        await until(() => isInClass(owner) && owner.app.run.room !== owner.app.classroom.seen.origin && owner.app.playhead.pace.running);
+        await does(owner, "mode", { mode: "hands_on", hands: "nodes", groups });
+      }
+      await until(() => cleo.app.run.room !== room && cleo.app.playhead.pace.running);
+    }
+    await cleo.gone(".slots, .puzzle [role=status]");
+    const fault = cleo.app.boot.lesson.steps.at(-1).allowed.flat().find((/** @type {any} */ { type }) => type === "crash");
+    assert((await cleo.app.actions.send(fault)).accepted);
+  });
+}

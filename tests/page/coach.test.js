@@ -10,10 +10,10 @@ const SLUG = "new-old-inversion";
 const read = (/** @type {string} */ client) => ({ type: "read", client, key: "x" });
 const write = (/** @type {string} */ client, /** @type {string} */ value) => ({ type: "write", client, key: "x", value });
 
-/** Open the lesson at a step. @param {string} step @param {number} reached */
-async function openAt(step, reached) {
+/** Open a lesson at a step. @param {string} step @param {number} reached */
+async function openAt(step, reached, slug = SLUG) {
   const known = { step, reached, room: null, answers: {}, hints: {}, done: [], finished: false };
-  const page = await openPage(`lessons/${SLUG}`, { saved: { "quorumscope.progress": JSON.stringify({ version: 1, lessons: { [SLUG]: known } }) } });
+  const page = await openPage(`lessons/${slug}`, { saved: { "quorumscope.progress": JSON.stringify({ version: 1, lessons: { [slug]: known } }) } });
   await pass(page.app, 0);
   return page;
 }
@@ -105,4 +105,75 @@ test("a puzzle allows only some actions, and can start over", async () => {
   await pass(page.app, 20);
   await page.says(".won", "Not one crash!");
   await page.says(".next", "the wind is picking up");
+});
+
+/** @param {Page} page */
+async function reconnect({ app }, meanwhile = async () => {}) {
+  const { joined } = app;
+  app.connection.socket.disconnect();
+  await meanwhile();
+  app.connection.socket.connect();
+  await until(() => app.joined !== joined);
+}
+
+/** @param {Page} page @param {string} goal */
+const isMet = (page, goal) => page.app.run.timeline.at("goal", goal, Infinity).done_us !== null;
+
+test("jumping over a prediction's result doesn't leave time stopped", async () => {
+  const page = await openAt("guess", 8);
+  await begin(page, "[data-dot=change]");
+  assert(page.app.playhead.pace.running);
+});
+
+test("time continues after a prediction that was made without a connection (long)", async () => {
+  const page = await openAt("guess", 3);
+  await page.command({ type: "set_speed", speed: 0.1 });
+  await reconnect(page, async () => {
+    page.one(".step input[value=old]").click();
+    await page.press("#lesson-next", "Find out");
+    await new Promise((move) => page.app.add({ move }));
+  });
+  await page.says(".step h2", "Stop the printer!");
+});
+
+test("a workload stops while the learner rereads an earlier step (long)", async () => {
+  const page = await openAt("count", 2, "one-random-node");
+  await page.press("#lesson-do", "Start the workload");
+  await until(() => isMet(page, "load"));
+  await page.press("#lesson-back");
+  await page.command({ type: "set_speed", speed: 0.1 });
+  await page.command({ type: "run" });
+  await until(() => isMet(page, "reads") && !page.app.playhead.pace.running);
+});
+
+test("a lost puzzle doesn't ask the learner to wait for the end of a workload (long)", async () => {
+  const page = await openAt("puzzle", 20, "one-random-node");
+  await act(page, { type: "configure", w: 4 });
+  await act(page, { type: "workload", rate: 1000, read_share: 0.8 });
+  await page.says("#lesson-do", "Try again");
+  await page.says(".puzzle", "No actions left");
+});
+
+test("a reload doesn't return to the room of a tab at an earlier step (long)", async () => {
+  const page = await openAt("slow", 8);
+  const tab = await openPage(`lessons/${SLUG}#change`, { profile: page });
+  await until(() => tab.app.run.room !== page.app.run.room);
+});
+
+test("a reload doesn't return to a detour, even after reconnecting (long)", async () => {
+  const page = await openAt("slow", 1);
+  await act(page, { type: "crash", node: "n3" });
+  await reconnect(page);
+  await page.goto(`lessons/${SLUG}`);
+  assert.equal(page.app.run.timeline.at("node", "n3", Infinity).status, "up");
+});
+
+test("“Show me” ends when the learner reloads or leaves the step (long)", async () => {
+  const page = await openAt("change", 5);
+  await begin(page, "#lesson-show");
+  const { room } = page.app.joined;
+  await page.goto(`lessons/${SLUG}`);
+  assert.notEqual(page.app.joined.room, room);
+  await begin(page, "#lesson-show");
+  await begin(page, "#lesson-back");
 });

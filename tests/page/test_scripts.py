@@ -21,7 +21,8 @@ COMPILED = HERE.parents[1] / "node_modules" / ".cache" / "node"
 # Files share a process, because starting one takes long. ``pytest tests/page -k keys`` runs the group of keys.test.js.
 TOGETHER = 3
 TRANSLATIONS = HERE / "translations.test.js"
-OTHERS = sorted({*HERE.glob("*.test.js")} - {TRANSLATIONS})
+SITE_LESSON = HERE / "site_lesson.test.js"
+OTHERS = sorted({*HERE.glob("*.test.js")} - {TRANSLATIONS, SITE_LESSON})
 GROUPS = [[TRANSLATIONS], *(OTHERS[first : first + TOGETHER] for first in range(0, len(OTHERS), TOGETHER))]
 SCRIPTS = pytest.mark.parametrize(
     "scripts", GROUPS, ids=lambda scripts: " ".join(script.name.removesuffix(".test.js") for script in scripts)
@@ -41,12 +42,23 @@ def test_page_for_long(request: pytest.FixtureRequest, scripts: list[Path]) -> N
     run(request, scripts, r"--test-skip-pattern=/(?<!\(long\)|\.test\.js|<root>|^)$/")
 
 
+@pytest.mark.long
+def test_site_lesson(tmp_path: Path) -> None:
+    older = HERE.parent / "lessons" / "older"
+    with Server(tmp_path, QUORUMSCOPE_LESSONS=str(older), QUORUMSCOPE_ROOMS_MADE="1/2 seconds") as server:
+        run_with(server, [SITE_LESSON])
+
+
 def run(request: pytest.FixtureRequest, scripts: list[Path], which: str) -> None:
     # Below a path, an address that a script builds in another way than static/js/lib/urls.js leads nowhere.
     server: Server = request.getfixturevalue("abroad" if TRANSLATIONS in scripts else "below_path")
+    run_with(server, scripts, which)
+
+
+def run_with(server: Server, scripts: list[Path], *options: str) -> None:
     settings = {"TEST_SERVER": server.address, "PYTHON": sys.executable, "NODE_COMPILE_CACHE": str(COMPILED)}
     ran = subprocess.run(
-        [*NODE, "--test-reporter=spec", "--test-force-exit", which, HERE / "run.js", *scripts],
+        [*NODE, "--test-reporter=spec", "--test-force-exit", *options, HERE / "run.js", *scripts],
         env=os.environ | settings,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

@@ -65,9 +65,9 @@ def _decide_for_staff(state: ClassState, command: ClassCommand, experiments: Exp
         case commands.ShowResults(right):
             poll = _current_poll(state)
             if poll.slug is not None and poll.step is not None:
-                # The lesson defines the right choice.
+                # The lesson defines the right choice, unless it has lost the step since.
                 experiment = experiments(poll.slug)
-                of_lesson = experiment.steps[experiment.place(poll.step)].right
+                of_lesson = next((step.right for step in experiment.steps if step.id == poll.step), None)
                 right = poll.choices.index(of_lesson) if of_lesson in poll.choices else None
             if right is not None and right >= len(poll.choices):
                 raise Refused("unknown_choice", "right")

@@ -4,7 +4,7 @@
  *
  * `rehearse` in webapp/lessons/script_run.py checks lessons by the same rules.
  *
- * @import { App, Part } from "../app.js"
+ * @import { App, LessonStep, Part } from "../app.js"
  * @import { Course } from "./course.js"
  * @import { Command } from "./moves.js"
  */
@@ -15,6 +15,11 @@ import { Puzzle } from "./puzzle.js";
 
 /** Another tab or an assistant may have been faster. */
 const ALREADY = new Set(["already_running", "already_paused"]);
+
+/** Return the goals that a learner passes in a step, in order. @param {LessonStep} step */
+function goalsOf({ awaits, tasks }) {
+  return awaits ? [awaits, ...tasks] : tasks;
+}
 
 /** @implements {Part} */
 export class Coach {
@@ -36,8 +41,8 @@ export class Coach {
     this.wasReset = false;
     /** Whether the step's script is playing. */
     this.isShowing = false;
-    /** How many requests for a new room have no answer yet. */
-    this.beginning = 0;
+    /** The latest request for a new room, until it has led to one. @type {{ isNeeded: boolean } | null} */
+    this.beginning = null;
     this.hasCheckedRoom = false;
     /** The room and step in which the page last stopped or continued time. */
     this.paced = "";
@@ -76,36 +81,63 @@ export class Coach {
     return this.app.playhead.limit_us === Infinity;
   }
 
+  /** The steps that have the same cluster as this one. A puzzle has its own. */
+  get story() {
+    const { step, steps } = this.course;
+    return steps.filter(({ kind }) => (kind === "puzzle") === (step.kind === "puzzle"));
+  }
+
+  /** Whether the run lacks something from an earlier step. */
+  get isSkipped() {
+    const { story } = this;
+    return story.slice(0, story.indexOf(this.course.step)).some((step) => [...goalsOf(step), ...step.proofs].some((goal) => !this.isMet(goal)));
+  }
+
+  /** Whether the run is at the end of a step that stops time. The learner may be rereading another one. */
+  get isAtStop() {
+    const { story } = this;
+    const goals = story.flatMap(goalsOf);
+    const last = goals.find((goal, i) => !this.isMet(goal) || !this.isMet(goals[i + 1] ?? null)) ?? null;
+    return [last, ...goalsOf(this.course.step)].every((goal) => this.isMet(goal)) && story.some(({ stops, tasks }) => stops && tasks.at(-1) === last);
+  }
+
   // Rooms and time
 
-  /** The learner has come to a step. @param {number} from the step that they came from */
+  /** The learner has opened a step. @param {number} from the step that they came from */
   enter(from) {
     const { steps, step, place } = this.course;
-    const isSkipped = steps.slice(0, place).some(({ tasks, proofs }) => [...tasks, ...proofs].some((goal) => !this.isMet(goal)));
     // On a slow connection, time may have stopped too late.
     const isGivenAway = this.isMet(steps[place + 1]?.awaits ?? null) && !this.course.stands(place);
     const isPuzzle = [step, steps[from]].some((one) => one?.kind === "puzzle");
-    const isOff = place > from && (isSkipped || isGivenAway || this.hasStrayed || this.beginning > 0);
+    const isPlaying = this.isShowing && steps[from]?.tasks.some((task) => !this.isMet(task));
+    const isOff = place > from && (this.isSkipped || isGivenAway || this.hasStrayed);
     const isReset = this.leads() && isOff && this.hasStrayed && !isPuzzle;
-    this.sent = [];
-    this.isShowing = false;
-    if (this.leads() && (isOff || isPuzzle)) void this.begin(false);
-    // Students who work together can't start the clock.
-    else if (this.task && this.app.classroom?.seen?.mode === "hands_on") this.pace("run");
+    Object.assign(this, { sent: [], isShowing: false, paced: "" });
+    if (this.leads() && (isOff || isPuzzle || isPlaying || this.beginning)) void this.begin(false, true);
     this.wasReset = isReset;
     this.show();
   }
 
-  /** Start a room at the beginning of the step. @param {boolean} show whether to play the step automatically */
-  async begin(show) {
+  /**
+   * Start a room at the beginning of the step.
+   * @param {boolean} show whether to play the step automatically
+   * @param {boolean} [isNeeded] whether the step can't work in the current room. Then try again after a rate limit
+   */
+  async begin(show, isNeeded = this.beginning?.isNeeded ?? false) {
     const { app, course } = this;
     app.leave();
     this.wasReset = false;
-    this.beginning += 1;
+    const request = (this.beginning = { isNeeded });
     const answer = await app.connection.begin({ slug: course.slug, step: course.step.id, show });
-    this.beginning -= 1;
-    if (answer?.error) return;
+    const wait_s = isNeeded && answer?.error?.retry_s;
+    if (wait_s) await new Promise((done) => setTimeout(done, wait_s * 1000));
+    if (request !== this.beginning) return;
+    this.beginning = null;
+    if (wait_s && this.leads()) void this.begin(show, true);
+    if (answer?.error) return this.show();
     Object.assign(this, { sent: [], hasStrayed: false, isShowing: show && answer !== null });
+    // After a reload, the page would offer the commands that the script is about to send.
+    if (show) course.forgetRoom();
     if (answer) this.said.textContent = show ? say("lesson.shown") : say("lesson.begun");
     this.show();
   }
@@ -115,27 +147,33 @@ export class Coach {
     const paced = `${this.app.run.room} ${this.course.place} ${type}`;
     if (paced === this.paced || !this.leads()) return;
     this.paced = paced;
-    void this.app.connection.ask("command", { command: { type } }, ALREADY);
+    void this.app.connection.ask("command", { command: { type } }, ALREADY).then((answer) => {
+      // Try again after reconnecting.
+      if (!answer) this.paced = "";
+    });
   }
 
   move() {
     const { app, course, timeline } = this;
-    const { step, steps, place } = course;
+    const { step, place } = course;
+    const mode = app.classroom?.seen?.mode;
     const { running } = app.playhead.pace;
-    const now = [timeline, timeline.size, running, place, app.held, this.isOver];
+    const now = [timeline, timeline.size, running, place, mode, app.joined, app.held, this.isOver];
     if (this.beginning || app.run.room !== app.joined?.room || now.every((one, i) => one === this.last_drawn[i])) return;
     this.last_drawn = now;
     if (!this.hasCheckedRoom && this.leads() && app.joined.scenario === `lesson-${course.slug}`) {
-      // A saved room may be from before the lesson was edited.
+      // A saved room may be from before the lesson was edited, or from a tab at an earlier step.
       this.hasCheckedRoom = true;
-      const goals = steps.filter(({ kind }) => (kind === "puzzle") === (step.kind === "puzzle")).flatMap(({ tasks }) => tasks);
-      if (goals.some((goal) => !timeline.at("goal", goal, Infinity))) return void this.begin(false);
+      if (this.isSkipped || this.story.flatMap(goalsOf).some((goal) => !timeline.at("goal", goal, Infinity))) return void this.begin(false, true);
     }
-    const stops = step.stops && !this.task && (place === course.reached || this.sent.length > 0 || this.isShowing);
+    const stops = this.isAtStop;
     if (stops) this.pace("pause");
     else if (step.awaits && !this.isMet(step.awaits)) {
       // If time has stopped too late, the result may never come.
-      if (this.isOver && this.leads()) return void this.begin(false);
+      if (this.isOver && this.leads()) return void this.begin(false, true);
+      this.pace("run");
+    } else if (step.stopped && this.task && mode === "hands_on") {
+      // Students who work together can't start the clock.
       this.pace("run");
     }
     course.holdsTime = !running && (course.holdsTime || stops || step.stopped);
@@ -153,6 +191,8 @@ export class Coach {
       toast(refusal);
       return null;
     }
+    // Students who share a cluster have no button and can't start over.
+    if (!this.leads()) return send();
     // In a branch, a puzzle's actions would be undone, but still count.
     if (step.kind === "puzzle") app.playhead.goLive();
     const isAsked = app.playhead.isLive && !this.isShowing && this.movesLeft.flat().some((wanted) => matches(command, wanted));
@@ -163,7 +203,7 @@ export class Coach {
     if (!answer || answer.error) this.sent = this.sent.filter((one) => one !== entry);
     else {
       if (!isAsked && course.hasButtons) this.stray();
-      if (isFirst && step.stopped && !(step.stops && !this.task)) this.pace("run");
+      if (isFirst && step.stopped && !this.isAtStop) this.pace("run");
       // On a phone, a node's card would cover the next task.
       if (command.node && app.selection.is("node", command.node) && !app.introduced?.has("inspector")) byId("inspector-close", HTMLElement).click();
     }
@@ -263,7 +303,7 @@ export class Coach {
     const { step } = course;
     const isPuzzle = step.kind === "puzzle";
     const mayAct = this.leads() && app.held === null;
-    if (isPuzzle) this.puzzle.show(this.isShowing ? step.solution : this.sent.map(({ command }) => command), mayAct && !this.beginning, this.isInFlight || this.hasWorkload);
+    if (isPuzzle) this.puzzle.show(this.isShowing ? step.solution : this.sent.map(({ command }) => command), mayAct && !this.beginning, this.hasWorkload ? !mistake : this.isInFlight);
     const isOffered = mayAct && course.hasButtons && !course.isDone && step.tasks.length > 0 && (!isPuzzle || this.sent.length >= step.actions);
     if (!isOffered && document.activeElement === button) byId(isPuzzle ? "lesson-on" : "lesson-next", HTMLElement).focus({ preventScroll: true });
     button.hidden = !isOffered;

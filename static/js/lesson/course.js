@@ -105,6 +105,8 @@ export class Course {
 
   /** @param {string} room */
   enter(room) {
+    // Reconnecting must not save a forgotten room again.
+    if (room === this.room) return;
     this.room = room;
     this.keep(() => ({ room }));
   }

@@ -41,7 +41,8 @@ export class Puzzle {
       ${isDone || !mayAct || left <= 0 ? nothing : html`<div class="options" role="group" aria-label=${say("puzzle.options")}>${step.allowed.map((row) => this.row(row))}</div>`}
       <ol class="slots" aria-label=${say("puzzle.used")}>${slots.map(slot)}</ol>
       ${isDone ? this.celebration() : html`<p class="soft" role="status">${isBusy ? say("puzzle.busy") : say("puzzle.left", {}, Math.max(0, left))}</p>`}`;
-    show(board, this.board);
+    // Students who share a cluster don't know how many actions were used.
+    show(mayAct || isDone ? board : html``, this.board);
     const isNews = isDone && this.ending.some(({ hidden }) => hidden);
     for (const text of this.ending) text.hidden = !isDone;
     if (!isNews) return;
