@@ -159,11 +159,11 @@ test("a lesson asks its own question (long)", async () => {
   assert.deepEqual(teacher.all("#poll-right"), []);
   await teacher.press("#poll-reveal");
   await anna.says("#poll-note", "Not this time.");
-  assert.equal(anna.text("#poll-picture .poll-question"), "Two nodes with the new value crash");
+  assert.equal(anna.text("#poll-picture .poll-question"), "Which cake goes in the van?");
   assert.deepEqual(await results(anna), [
-    ["“apple”. Most of the remaining nodes have it.", "Your answer", "1 · 100%"],
-    ["Either one. It depends on who answers first.", "", "0 · 0%"],
-    ["“pear”, every time.", "Right", "0 · 0%"],
+    ["Nut. Too few pears are left.", "Your answer", "1 · 100%"],
+    ["Pear, every single time.", "Right", "0 · 0%"],
+    ["Either. The fastest node decides.", "", "0 · 0%"],
     ["I’m not sure.", "", "0 · 0%"],
   ]);
 });
