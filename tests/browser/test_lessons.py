@@ -35,7 +35,7 @@ def learn(browser: Browser, contexts: list[BrowserContext], server: Server) -> C
     return learn
 
 
-@lessons()
+@lessons("two-writers", "desktop")
 def test_as_intended(learn: Callable[..., Learner], server: Server, slug: str, screen: str) -> None:
     learner = learn(slug, screen, Mouse)
     page, room = learner.page, learner.room

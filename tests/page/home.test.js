@@ -28,12 +28,12 @@ test("the story waits for a slow visitor, and survives a lost connection (long)"
   const page = await openPage("");
   await page.command(FAST);
   await until(() => page.scene.operations.length === 8 && page.scene.operations[0][1].outcome === "ok");
-  const { connection } = page.app;
+  const { connection, actions } = page.app;
   // The connection drops just as the page sends the crash.
-  connection.guard = () => Boolean(connection.socket.disconnect());
+  actions.supervise = (_, send) => connection.socket.disconnect() && send();
   click(page, "n1");
   await until(() => !connection.socket.connected);
-  connection.guard = () => true;
+  actions.supervise = (_, send) => send();
   connection.socket.connect();
   await page.reads(NEXT, "Restart n1");
   const { joined } = page.app;

@@ -207,3 +207,15 @@ test("nodes that a write doesn't reach are still replicas", async () => {
   await act(page, { type: "write", client: "A", key: "x", value: "apple" });
   await until(() => page.all("#stage g.node").every((node) => /newest|no value/.test(node.getAttribute("aria-label"))));
 });
+
+test("a slider does a task just like its button, and goes back when the step starts over", async () => {
+  const page = await openPage("lessons/version-numbers", { saved: earlier({ step: "change", reached: 6 }, "version-numbers") });
+  await page.reads("#show-r", "3");
+  await page.fill("#set-r", "1");
+  await page.says("#lesson-do", "Read as B");
+  await pass(page.app, 0);
+  // After a detour, the room wouldn't be saved.
+  assert.equal(JSON.parse(page.localStorage.getItem(KEY) ?? "").lessons["version-numbers"].room, page.app.joined.room);
+  page.one("#lesson-again").click();
+  await page.reads("#show-r", "3");
+});

@@ -10,7 +10,7 @@
  */
 import { byId, tell, toast } from "../lib/dom.js";
 import { say } from "../lib/words.js";
-import { isInEffect, isRepeatable, labelOf, matches } from "./moves.js";
+import { changesOf, isInEffect, isRepeatable, labelOf, matches } from "./moves.js";
 import { Puzzle } from "./puzzle.js";
 
 /** Another tab or an assistant may have been faster. */
@@ -48,7 +48,7 @@ export class Coach {
     this.paced = "";
     /** @type {unknown[]} */
     this.last_drawn = [];
-    app.actions.supervise = (command, send) => this.supervise(command, send);
+    app.actions.supervise = (command, send) => this.supervise(changesOf(command, this.timeline), send);
     // The second click of a double click would do the next task.
     this.button.addEventListener("click", ({ detail }) => detail < 2 && this.press());
     course.onChange(() => this.show());
@@ -97,8 +97,9 @@ export class Coach {
   get isAtStop() {
     const { story } = this;
     const goals = story.flatMap(goalsOf);
-    const last = goals.find((goal, i) => !this.isMet(goal) || !this.isMet(goals[i + 1] ?? null)) ?? null;
-    return [last, ...goalsOf(this.course.step)].every((goal) => this.isMet(goal)) && story.some(({ stops, tasks }) => stops && tasks.at(-1) === last);
+    const open = goals.findIndex((goal) => !this.isMet(goal));
+    const last = open < 0 ? goals.at(-1) : goals[open - 1];
+    return goalsOf(this.course.step).every((goal) => this.isMet(goal)) && story.some(({ stops, tasks }) => stops && tasks.at(-1) === last);
   }
 
   // Rooms and time

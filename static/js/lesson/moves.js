@@ -61,6 +61,13 @@ export function isInEffect({ type, ...fields }, timeline) {
   return type in STATUS && timeline.at("node", Reflect.get(fields, "node"), Infinity)?.status === STATUS[type];
 }
 
+/** Return a command without the settings that stay the same. The sliders always send n, w, and r. @param {Command} command @param {Timeline} timeline @returns {Command} */
+export function changesOf(command, timeline) {
+  if (command.type !== "configure") return command;
+  const changes = Object.entries(command).filter(([name, value]) => !isInEffect({ type: "configure", [name]: value }, timeline));
+  return changes.length > 0 ? { type: "configure", ...Object.fromEntries(changes) } : command;
+}
+
 /** Whether it makes sense to send a command again. @param {Command} command */
 export function isRepeatable({ type }) {
   return type === "write" || type === "read" || type === "gossip";
