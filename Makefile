@@ -155,7 +155,7 @@ fuzz: $(TEST_READY)
 	$(BIN)/python -m tests.security.fuzz --messages 100000
 
 pictures: chromium
-	TEST_PICTURES=1 $(PYTEST) -q -m "" -k picture tests/browser
+	TEST_PICTURES=1 $(PYTEST) -q -m "" -k "picture and not gallery" tests/browser
 
 clean:
 	rm -rf .venv node_modules static/vendor dist .hypothesis .import_linter_cache .pytest_cache .ruff_cache

@@ -22,6 +22,8 @@ import { sceneAt } from "../model/scene.js";
 /** What Cleo orders until a node crashes. The list ends, so that a forgotten tab costs nothing. */
 const WHIMS = ["pear", "apple", "lemon", "cherry", "peach", "fig", "mango", "pear"];
 const ORDER = "plum";
+/** The node that the button crashes. */
+const VICTIM = "n2";
 /** Time to read an outcome before the next operation replaces it. */
 const REST_US = 1000;
 /** Time to start reading a new caption before something moves. */
@@ -38,7 +40,7 @@ export class Bakery {
     this.app = app;
     const ignore = () => {};
     this.stage = new Stage(byId("stage", HTMLElement), {
-      onSelect: (kind, id) => kind === "node" && this.toggle(id),
+      onSelect: (kind, id) => (kind === "operation" ? app.selection.select(kind, id) : kind === "node" && this.toggle(id)),
       onResize: () => app.redraw(),
       onNothing: ignore,
       onMenu: ignore,
@@ -53,7 +55,7 @@ export class Bakery {
     /** The state in which the last command was sent; null: no command is in flight. @type {string | null} */
     this.sentIn = null;
     /** What the button does now. @type {(() => void) | undefined} */
-    this.onPress = undefined;
+    this.onPress = () => this.toggle(VICTIM);
     this.button = byId("bakery-next", HTMLButtonElement);
     // A double click on “Why?” must not skip the answer.
     this.button.addEventListener("click", ({ detail }) => detail < 2 && this.onPress?.());
@@ -61,7 +63,8 @@ export class Bakery {
 
   /** Crash or restart a node, if the story is waiting for that. @param {string} node */
   toggle(node) {
-    if (this.beat?.name === "ordering") this.requested ??= { type: "crash", node, disk: "kept" };
+    // A quick visitor clicks before the first frame is drawn.
+    if (!this.beat || this.beat.name === "ordering") this.requested ??= { type: "crash", node, disk: "kept" };
     if (this.beat?.name === "saved" && node === this.beat.node) this.requested = { type: "restart", node };
     this.app.redraw();
   }
@@ -71,7 +74,7 @@ export class Bakery {
     this.stage.draw(view);
     const beat = beatOf(view, this.app.calm.matches ? WHIMS.slice(0, 1) : WHIMS);
     const { name, node, value = "" } = beat;
-    if (name !== this.beat?.name) {
+    if (this.beat && name !== this.beat.name) {
       this.requested = null;
       this.continues_us = name === "ordering" ? 0 : this.app.playhead.now() + CAPTION_US;
     }
@@ -135,7 +138,7 @@ function beatOf({ scene: { nodes, operations, key }, selection }, whims) {
   const down = nodes.find(({ state }) => state.status === "down")?.id;
   if (!succeeded.some(({ value }) => value === ORDER)) {
     const whim = whims[operations.length];
-    return down ? { name: "deciding", node: down, next: write(ORDER) } : { name: "ordering", node: "n2", ...(whim && { next: write(whim) }) };
+    return down ? { name: "deciding", node: down, next: write(ORDER) } : { name: "ordering", node: VICTIM, ...(whim && { next: write(whim) }) };
   }
   if (down) return { name: "saved", node: down };
   const node = nodes.find(({ behind }) => behind)?.id ?? "";
