@@ -110,12 +110,12 @@ def start(learner: Client, step: str, **more: bool) -> dict[str, Any]:
 def test_a_step_starts_with_all_earlier_steps_done(learner: Client) -> None:
     first = start(learner, "claim")
     assert (first["now_us"], first["seq"]) == (0, 0)
-    assert asked(first) == {"down": None, "written": None, "two-down": None, "failed": None, "acks": None}
+    assert asked(first) == {"down": None, "written": None, "two-down": None, "failed": None, "acks": None, "early": 0}
     later = start(learner, "change")
     assert later["room"] != first["room"]
     assert later["now_us"] == 5_400
     assert later["pace"] == {"running": True, "speed": SPEED_DEFAULT}
-    assert asked(later) == {"down": 400, "written": 3_400, "two-down": None, "failed": None, "acks": 2}
+    assert asked(later) == {"down": 400, "written": 3_400, "two-down": None, "failed": None, "acks": 2, "early": 0}
     joined = learner.ask("resync", {})
     assert joined["title"] == "A majority is enough"
     assert joined["scenario"] == "lesson-of-the-test"

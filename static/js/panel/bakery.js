@@ -40,7 +40,7 @@ export class Bakery {
     this.app = app;
     const ignore = () => {};
     this.stage = new Stage(byId("stage", HTMLElement), {
-      onSelect: (kind, id) => (kind === "operation" ? app.selection.select(kind, id) : kind === "node" && this.toggle(id)),
+      onSelect: (kind, id) => kind === "node" && this.toggle(id),
       onResize: () => app.redraw(),
       onNothing: ignore,
       onMenu: ignore,
