@@ -14,6 +14,7 @@ pytestmark = pytest.mark.browser
 
 def world(page: Page) -> dict:
     """Return everything that the page shows of the room, after it has loaded the history and drawn it."""
+    page.click("#tab-story")
     page.wait_for_function(
         """() => {
           const { due, drawn, run, timeline, view } = window.quorumscope;
@@ -61,6 +62,7 @@ def test_a_room_survives_sigkill(tmp_path: Path, open_page: Open) -> None:
         page.wait_for_function("stood_us => quorumscope.playhead.limit_us > stood_us", arg=stood_us)
         arrived(page)
         before = world(page)
+        page.click("#tab-act")
         server.kill()
         expect(page.locator("#link")).to_have_text("Connection lost. Reconnecting…")
 
@@ -74,6 +76,7 @@ def test_a_room_survives_sigkill(tmp_path: Path, open_page: Open) -> None:
         assert world(newcomer) == before
         assert world(page) == before
         page.click("#run")
+        page.click("#tab-act")
         act(page, "A", "write", "plum")
         expect(card(page, "op4")).to_have_attribute("data-outcome", "ok")
         expect(card(newcomer, "op4")).to_have_attribute("data-outcome", "ok")

@@ -114,6 +114,9 @@ test("a line of the log leads to its moment", async () => {
   assert.equal(page.document.activeElement, page.all("#log button")[0]);
   page.document.activeElement.click();
   await until(() => page.scene.at_us < at_us && !page.all("#operations li").length);
+  // Removed lines leave nothing behind: lit-html needs two comments for each line, and one for the list.
+  const list = page.one("#log-lines");
+  assert.equal(list.childNodes.length, 3 * list.children.length + 1);
 });
 
 test("a write that fails may surface", async () => {

@@ -6,7 +6,6 @@
  * @import { Line, Timeline } from "../model/timeline.js"
  */
 import { html, repeat } from "lit";
-import { everyMsIn } from "../app.js";
 import { byId, make } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { milliseconds, say } from "../lib/words.js";
@@ -62,14 +61,11 @@ export class Narration {
     this.announcements.add(timeline, important, isMoving);
   }
 
-  /** The list is a separate part, so that it can update less often while it's hidden. @returns {Part} */
+  /** The list is a separate part, because it takes long to draw. @returns {Part} */
   get lines() {
-    const { list } = this;
     return {
-      get everyMs() {
-        return everyMsIn(list);
-      },
       draw: ({ timeline, at_us }) => {
+        if (this.list.closest("[hidden]") || this.app.introduced?.has("log") === false) return;
         const notes = timeline.notesBy(at_us, SHOWN);
         if (notes.length !== this.shown.length || notes.some((line, place) => line !== this.shown[place])) this.drawLines(notes);
       },
