@@ -230,6 +230,7 @@ class Learner:
         for cue in script:
             self.wait(cue.at_ms - now_ms)
             now_ms = cue.at_ms
+            painted(self.page)
             if self.step.kind == "puzzle":
                 place = [command for row in self.step.options for command in row].index(cue.command)
                 self.gestures.give(cue.command, self.section.locator(".options button").nth(place))

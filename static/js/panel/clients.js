@@ -80,11 +80,16 @@ export class ClientControls {
       values.set(id, this.suggest(id));
       if (app.view) this.draw(app.view);
     };
+    const type = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
+      // A suggestion that isn't drawn yet must not replace what the user types.
+      this.follow();
+      values.set(id, target.value);
+    };
     const read = () => void app.actions.read(id, app.key, { ...chosen("via", this.via), ...chosen("r", this.r) });
     return html`<form class="client-row who-${place % 2}" data-client=${id} @submit=${write}>
       <span class="badge" aria-label=${say("clients.name", { client: id })}>${id}</span>
       <input maxlength="64" autocomplete="off" spellcheck="false" aria-label=${say("clients.value_of", { client: id })}
-        .value=${live(values.get(id) ?? "")} @input=${(/** @type {{ target: HTMLInputElement }} */ { target }) => values.set(id, target.value)}>
+        .value=${live(values.get(id) ?? "")} @input=${type}>
       <button class="button" data-do="write" aria-label=${say("clients.write_of", { client: id })}>${say("clients.write")}</button>
       <button class="button" type="button" data-do="read" aria-label=${say("clients.read_of", { client: id })} @click=${read}>${say("clients.read")}</button>
     </form>`;
