@@ -22,7 +22,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help run test test-fast test-long test-lessons check lint types imports chromium format protocol translations services audit lock wheel image release pictures bench bench-browser bench-lessons bench-class bench-slices bench-idle load soak faults fuzz clean
+.PHONY: help run test test-fast test-long test-lessons check lint types imports chromium format protocol translations services audit lock wheel image release pictures bench bench-search bench-browser bench-lessons bench-class bench-slices bench-idle load soak faults fuzz clean
 
 help:
 	@echo "make run           set up what's missing, and serve on 127.0.0.1:8000 (change it with HOST and PORT)"
@@ -39,6 +39,7 @@ help:
 	@echo "make release       build a wheel, and a container image if an engine is running (make wheel, make image)"
 	@echo "make lock          update the versions and hashes of the packages in a release"
 	@echo "make bench         print the figures that the docs quote"
+	@echo "make bench-search  print which counterexamples the search finds, and how fast"
 	@echo "make bench-browser print the figures that need a browser"
 	@echo "make bench-lessons print how late changes arrive if a hundred people take lessons"
 	@echo "make bench-class   print how late changes arrive in two classes, and how long a question takes"
@@ -60,7 +61,7 @@ test: chromium services $(NODE_READY)
 	$(PYTEST)
 
 test-fast: lint
-	$(PYTEST) $(addprefix tests/,checks engine golden properties stats test_docs.py test_tidy.py)
+	$(PYTEST) $(addprefix tests/,checks engine golden properties search stats test_docs.py test_tidy.py)
 
 test-long: chromium services $(NODE_READY)
 	$(PYTEST) -m 'long or hypothesis' --hypothesis-profile long -o faulthandler_timeout=3600
@@ -125,6 +126,9 @@ bench: $(TEST_READY)
 	$(BIN)/python -m tests.bench.histories
 	$(BIN)/python -m tests.bench.staleness
 	$(BIN)/python -m tests.bench.two_writers
+
+bench-search: $(TEST_READY)
+	$(BIN)/python -m tests.bench.search
 
 bench-browser: chromium
 	$(BIN)/python -m tests.bench.browser

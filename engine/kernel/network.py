@@ -5,7 +5,7 @@ other.
 """
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Any, ClassVar, Literal
 
 import msgspec
@@ -193,6 +193,11 @@ class Network:
         self._write((self._schedule.now_us, envelope, fate))
 
     # Control by hand
+
+    @property
+    def in_flight(self) -> Mapping[str, Envelope]:
+        """A live view of the messages in flight, by ID. Held messages are not in it."""
+        return self._in_flight
 
     def find(self, message: str) -> Envelope | None:
         """Return a message that is in flight or held."""

@@ -21,6 +21,7 @@ COMMANDS = {
     "scenarios": "webapp.cli.run:scenarios",
     "lessons": "webapp.cli.lessons:lessons",
     "check": "webapp.cli.check:check",
+    "find": "webapp.cli.find:find",
     "staleness": "webapp.cli.staleness:staleness",
     "export": "webapp.cli.rooms:export",
     "rooms": "webapp.cli.rooms:rooms",

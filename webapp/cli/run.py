@@ -76,7 +76,7 @@ def run(
     """
     row, entries = _source(what, seed)
     until_us = None if until_ms is None else round(until_ms * 1000)
-    with replaying(what, row, _configure(settings)) as played, Progress("Running", len(entries)) as progress:
+    with replaying(what, row, parse_settings(settings)) as played, Progress("Running", len(entries)) as progress:
         watched = progress.over(entries)
         if digest:
             click.echo(replay.replay(row, watched, until_us=until_us, run=played).digest())
@@ -143,7 +143,7 @@ def _source(what: str, seed: int | None) -> tuple[RoomRow, list[Entry]]:
         fail(str(error))
 
 
-def _configure(settings: tuple[str, ...]) -> Configure:
+def parse_settings(settings: tuple[str, ...]) -> Configure:
     """Return the settings from ``--set``."""
     asked: dict[str, str | int | bool] = {"type": "configure"}
     for setting in settings:

@@ -1,0 +1,117 @@
+"""The runs that a search tries: a cluster, a few operations, and the faults that may happen."""
+
+from collections.abc import Iterator
+from typing import Literal, TypeAlias, get_args
+
+from msgspec import Struct, structs
+
+from engine.checks.guarantees import Guarantee
+from engine.cluster.configuration import first_settings
+from engine.commands import Configure, Count, Read, Write
+from engine.kernel.network import Envelope
+from engine.scenario import Scenario
+
+FaultKind: TypeAlias = Literal["loss", "delay", "crash", "partition", "reroute", "skew", "wipe"]
+FAULT_KINDS: tuple[FaultKind, ...] = get_args(FaultKind)
+
+Program: TypeAlias = tuple[Write | Read, ...]
+"""Operations that take turns: each starts after the one before it has ended or timed out."""
+
+_A_WRITES, _B_WRITES = Write("A", "x", "apple"), Write("B", "x", "pear")
+_A_READS, _B_READS = Read("A", "x"), Read("B", "x")
+
+PROGRAMS: dict[Guarantee, tuple[Program, ...]] = {
+    "linearizability": ((_A_WRITES, _B_READS), (_A_WRITES, _B_READS, _B_READS), (_A_WRITES, _B_WRITES, _A_READS)),
+    "monotonic_reads": ((_A_WRITES, _B_READS, _B_READS), (_A_WRITES, _B_WRITES, _A_READS, _A_READS)),
+    "read_your_writes": ((_A_WRITES, _A_READS), (_A_WRITES, _B_WRITES, _B_READS)),
+    # B comes first, because it wins if two versions have the same counter.
+    "no_lost_writes": ((_A_WRITES,), (_B_WRITES, _A_WRITES)),
+    "convergence": ((_A_WRITES,), (_A_WRITES, _B_WRITES)),
+}
+
+
+class InjectedFault(Struct, frozen=True, gc=False):
+    """One fault. ``target`` is a message, a node, or a client, and ``turn`` is the index of an operation.
+
+    - loss: the message is dropped during that operation.
+    - delay: the message is held, and arrives before that operation, or at the end if there is none.
+    - crash: the node is down during that operation, and then restarts.
+    - partition: the node is on the far side of a partition from that operation on. Clients reach both sides.
+    - reroute: the client sends that operation to this node, whichever it would have picked.
+    - skew: the clock of the node or client is 10 s ahead from the start.
+    - wipe: the node loses its disk after that operation.
+    """
+
+    kind: FaultKind
+    target: str
+    turn: int
+
+    @property
+    def is_of_message(self) -> bool:
+        return self.kind in ("loss", "delay")
+
+
+class SearchSpace(Struct, frozen=True, kw_only=True):
+    """What to search. ``operations`` must share one key. Without any, the search tries the PROGRAMS.
+
+    Messages take 1 ms, unless the settings name a latency profile. ``seed`` decides everything that the cluster picks
+    at random, such as coordinators and gossip peers. The search does not vary it.
+    """
+
+    nodes: Count = 3
+    settings: Configure = Configure()
+    guarantee: Guarantee = "linearizability"
+    operations: Program = ()
+    faults: tuple[FaultKind, ...] = tuple(kind for kind in FAULT_KINDS if kind != "wipe")
+    seed: int = 1
+
+    @property
+    def programs(self) -> tuple[Program, ...]:
+        return (self.operations,) if self.operations else PROGRAMS[self.guarantee]
+
+    def scenario(self, program: Program) -> Scenario:
+        """Return the cluster, with the clients of a program."""
+        return Scenario(
+            name="counterexample",
+            title="Counterexample",
+            claim="",
+            nodes=self.nodes,
+            clients=tuple(sorted({operation.client for operation in program})),
+            settings=structs.replace(self.settings, latency=self.settings.latency or "EVEN"),
+        )
+
+    def actor_faults(self, program: Program) -> tuple[InjectedFault, ...]:
+        """Return the faults of nodes and clients, except those that have no effect with these settings."""
+        scenario = self.scenario(program)
+        settings = first_settings(scenario)
+        nodes = tuple(f"n{place + 1}" for place in range(self.nodes))
+        direct = settings.strategy == "client"
+        targets: dict[FaultKind, tuple[str, ...]] = {
+            "crash": nodes,
+            "partition": nodes if not direct or settings.sloppy or settings.gossip_every_us else (),
+            "reroute": () if direct else nodes,
+            "skew": () if settings.versions != "clock" else scenario.clients if direct else nodes,
+            "wipe": nodes,
+        }
+        return tuple(
+            InjectedFault(kind, target, turn)
+            for kind, actors in targets.items()
+            if kind in self.faults
+            for turn in range(1 if kind == "skew" else len(program))
+            for target in actors
+        )
+
+    def message_faults(self, message: Envelope, turn: int, turns: int) -> Iterator[InjectedFault]:
+        """Yield the faults of a message that is sent during an operation.
+
+        Reading doesn't change a replica. So losing the request stands for losing the reply, and for delaying the
+        request past the end of its operation. Replies are never delayed.
+        """
+        body = message.body
+        if "loss" in self.faults and body.type != "get_reply":
+            yield InjectedFault("loss", message.id, turn)
+        if "delay" in self.faults and body.role == "request" and body.type != "get_request":
+            # For clients, a message that arrives after the last operation is the same as a lost one.
+            after_last = "loss" not in self.faults or self.guarantee in ("no_lost_writes", "convergence")
+            for later in range(turn + 1, turns + after_last):
+                yield InjectedFault("delay", message.id, later)

@@ -1,0 +1,166 @@
+"""One run of a search: play a program with some faults, and check the guarantee."""
+
+from msgspec import structs
+
+from engine.changes import OperationState
+from engine.checks import Operation, Verdict, converged, durable, linearizable, sessions
+from engine.checks.history import from_state
+from engine.cluster.preconditions import check
+from engine.cluster.versions import has_seen
+from engine.commands import (
+    Command,
+    Configure,
+    Crash,
+    Drop,
+    Heal,
+    Hold,
+    Partition,
+    Read,
+    Release,
+    Restart,
+    Skew,
+    Wipe,
+    Write,
+)
+from engine.scenario import Scripted
+from engine.search.space import FaultKind, InjectedFault, Program, SearchSpace
+from engine.simulation import Simulation
+from engine.units import MS, SECOND, Us
+
+SKEW_US = 10 * SECOND
+# How long to wait for the last messages of a turn. With frequent gossip, the network is never empty.
+QUIET_US = SECOND // 10
+# How long to wait for an election, in failover timeouts.
+ELECTION_TIMEOUTS = 3
+# How many gossip rounds or failover timeouts replicas get to converge, for each node of the cluster.
+ROUNDS_PER_NODE = 20
+
+
+class Trial(Simulation):
+    """A finished run. It reads the journal's raw lines, because a search needs neither changes nor a digest.
+
+    Attributes:
+        script: The commands that replay this run.
+        further: The faults of all messages that were sent after the last faulty one.
+        verdict: Whether the guarantee held.
+    """
+
+    def __init__(self, space: SearchSpace, program: Program, faults: tuple[InjectedFault, ...]) -> None:
+        super().__init__(space.scenario(program), space.seed)
+        self._space, self._program, self._faults = space, program, faults
+        self._by_message = {fault.target: fault for fault in faults if fault.is_of_message}
+        self._isolated: list[str] = []
+        self.script: list[Scripted] = []
+        self.further: list[InjectedFault] = []
+        for turn, operation in enumerate(program):
+            self._prepare(turn)
+            self._operate(turn, operation)
+            for node in self._targets("crash", turn):
+                self._do(Restart(node))
+            for node in self._targets("wipe", turn):
+                self._do(Wipe(node))
+        if self._isolated:
+            self._do(Heal())
+        self._prepare(len(program))
+        self.verdict = self._judge()
+
+    def _do(self, command: Command) -> None:
+        self._wait(0)  # A replay also runs all due events before a command.
+        check(command, self._cluster)
+        self._carry_out(command)
+        self.script.append(Scripted(self.now_us, command))
+
+    def _wait(self, us: Us) -> None:
+        self.run_until(self.now_us + us)
+
+    def _wait_for_messages(self) -> None:
+        until_us = self.now_us + QUIET_US
+        while self._cluster.network.in_flight and self.now_us < until_us:
+            self.step()
+
+    def _targets(self, kind: FaultKind, turn: int) -> list[str]:
+        return [fault.target for fault in self._faults if fault.turn == turn and fault.kind == kind]
+
+    def _prepare(self, turn: int) -> None:
+        """Deliver the delayed messages, start the turn's faults, and leave time for an election."""
+        for message in self._targets("delay", turn):
+            self._do(Release(message))
+        self._wait_for_messages()
+        for actor in self._targets("skew", turn):
+            self._do(Skew(actor, SKEW_US))
+        for node in self._targets("crash", turn):
+            self._do(Crash(node))
+        if more := self._targets("partition", turn):
+            self._isolated += more
+            apart = tuple(node for node in self._cluster.members if node in self._isolated)
+            self._do(Partition((apart, tuple(node for node in self._cluster.members if node not in apart))))
+        # Operations whose times touch would count as concurrent.
+        self._wait(MS + ELECTION_TIMEOUTS * self._cluster.settings.failover_us)
+
+    def _operate(self, turn: int, operation: Write | Read) -> None:
+        """Run an operation to its outcome, and apply the faults of the messages that are sent until then."""
+        in_flight, client = self._cluster.network.in_flight, self._cluster.clients[operation.client]
+        seen = set(in_flight)
+        for node in self._targets("reroute", turn):
+            operation = structs.replace(operation, via=node)
+        self._do(operation)
+        while True:
+            for message in [message for name, message in in_flight.items() if name not in seen]:
+                seen.add(message.id)
+                if fault := self._by_message.pop(message.id, None):
+                    self._do(Drop(message.id) if fault.kind == "loss" else Hold(message.id))
+                elif not self._by_message:
+                    self.further += self._space.message_faults(message, turn, len(self._program))
+            if not (client.pending and self.step()):
+                break
+        self._wait_for_messages()
+
+    # Verdicts
+
+    def _history(self) -> list[Operation]:
+        """Return the operations so far. Call it before ``snapshot``, which clears the journal's lines."""
+        last = {str(name): state for _, name, state in self._journal.lines if isinstance(state, OperationState)}
+        return [operation for name, state in last.items() if (operation := from_state(name, state))]
+
+    def _judge(self) -> Verdict:
+        match self._space.guarantee:
+            case "linearizability":
+                return linearizable(self._history())
+            case "no_lost_writes":
+                return self._no_lost_writes()
+            case "convergence":
+                return self._convergence()
+        return sessions(self._history())[self._space.guarantee]
+
+    def _wait_for_hints(self) -> None:
+        settings = self._cluster.settings
+        if settings.sloppy:
+            self._wait(self._space.nodes * settings.suspect_after_us + 2 * settings.handoff_every_us + QUIET_US)
+
+    def _no_lost_writes(self) -> Verdict:
+        """Check that acknowledged writes are on a disk, and that a last read of all replicas returns the latest."""
+        self._wait_for_hints()
+        settings, first = self._cluster.settings, self._program[0]
+        has_leader = settings.strategy == "leader"
+        writes = [operation for operation in self._history() if operation.kind == "write"]
+        if settings.versions == "vector" and not has_leader:
+            disks = [replica.storage.records.get(first.key, ()) for replica in self._cluster.replicas.values()]
+            past = {record.version: record.past or () for records in disks for record in records}
+            return durable(writes, self.snapshot(), lambda held, lost: has_seen(past[held], lost))
+        if settings.follower_reads:
+            self._do(Configure(follower_reads=False))
+        start_us = self.now_us
+        self._do(Read(first.client, first.key, r=None if has_leader else settings.n))
+        while self._cluster.clients[first.client].pending:
+            self.step()
+        reads = [operation for operation in self._history() if operation.start_us == start_us]
+        return linearizable(writes + reads) if reads else durable(writes, self.snapshot())
+
+    def _convergence(self) -> Verdict:
+        self._wait_for_hints()
+        settings = self._cluster.settings
+        period_us = max(settings.gossip_every_us, settings.failover_us)
+        until_us = self.now_us + max(SECOND, ROUNDS_PER_NODE * self._space.nodes * period_us)
+        while (verdict := converged(self.snapshot(), self.replicas_of)).word != "ok" and self.now_us < until_us:
+            self._wait(period_us or SECOND)
+        return verdict

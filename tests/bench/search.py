@@ -1,0 +1,54 @@
+"""Print what the search for counterexamples finds, and how long it takes: ``make bench-search``."""
+
+import time
+
+from engine.checks.guarantees import RULES
+from engine.commands import Configure
+from engine.search import SearchSpace, find
+from tests.search.cases import CLASSICS, space_for, unsafe
+from tests.search.delivery_orders import STATE, explore
+from webapp.cli.find import parse_operations
+
+
+def row(name: str, space: SearchSpace, **limits: int) -> bool:
+    """Print the result of a search. Return True if it found a counterexample."""
+    start_s = time.process_time()
+    result = find(space, **limits)
+    found = result.counterexample
+    outcome = f"{found.verdict.kind} at depth {len(found.faults)}" if found else f"none up to depth {result.depth}"
+    print(f"  {name:45} {outcome:30} {result.runs:6,} runs {time.process_time() - start_s:7.3f} s", flush=True)
+    return found is not None
+
+
+def classics() -> None:
+    print("Textbook cases. The depth is the number of faults.")
+    for name, (space, _) in CLASSICS.items():
+        row(name, space)
+
+
+def table() -> None:
+    print("Ways to break a row of the table of guarantees, with the default operations and limits")
+    found = [row(name, space) for name, space in unsafe()]
+    print(f"  Found {sum(found)} of {len(found)}.")
+
+
+def safe() -> None:
+    print("Settings that follow a row of the table")
+    for number, rule in enumerate(RULES, start=1):
+        row(f"{number} {rule.guarantee}", space_for(rule), faults_max=2)
+
+
+def orders() -> None:
+    print(f"Every delivery order of an ABD register. {STATE}")
+    for nodes, operations in ((2, "A writes a, A reads, B writes b, B reads"), (3, "A writes a, A reads")):
+        start_s = time.process_time()
+        found = explore(nodes, Configure(versions="ask", read_repair="blocking"), parse_operations(operations))
+        outcome = f"{found.violation or 'no violation'} in {found.states:,} states, {found.stuck} stuck"
+        print(f"  {nodes} nodes, {operations}: {outcome}, {time.process_time() - start_s:.1f} s", flush=True)
+
+
+if __name__ == "__main__":
+    classics()
+    table()
+    safe()
+    orders()
