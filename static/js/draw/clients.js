@@ -17,6 +17,8 @@ const PIP = 11;
 const GAP = 4;
 /** Maximum width of the text. */
 const LINE = 148;
+/** The font size in each layout. Reading it makes the browser compute all styles. @type {WeakMap<Layout, number>} */
+const fontSizes = new WeakMap();
 
 /** @type {Mark} */
 export function drawClients(layer, { scene, timeline, layout, selection }) {
@@ -102,7 +104,8 @@ function meterAt(client, layout) {
 function drawProgress(groups, layout) {
   const isBelow = layout.meter === "below";
   // The text is larger in presentation mode.
-  const size = parseFloat(getComputedStyle(/** @type {Element} */ (groups.select("text.what").node())).fontSize);
+  const size = fontSizes.get(layout) ?? parseFloat(getComputedStyle(/** @type {Element} */ (groups.select("text.what").node())).fontSize);
+  if (size) fontSizes.set(layout, size);
   const fitted = (/** @type {string} */ text, /** @type {SceneClient} */ client) => fit(text, meterAt(client, layout).room, size);
   // If there's too little room, the values that a read returned matter more than the word.
   const result = (/** @type {SceneClient} */ client) => {

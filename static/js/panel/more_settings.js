@@ -38,6 +38,8 @@ export class MoreSettings {
      * @type {Map<string, { value: unknown, until_us: number }>}
      */
     this.requested = new Map();
+    /** The room in which they were requested. */
+    this.room = "";
     this.box.addEventListener("toggle", () => app.redraw());
     byId("add-node", HTMLButtonElement).addEventListener("click", () => void app.actions.send({ type: "add_node" }));
   }
@@ -46,7 +48,7 @@ export class MoreSettings {
   draw({ at_us, scene: { cluster }, timeline }) {
     if (!this.box.open) return;
     tell(byId("how-many-nodes", HTMLElement), say("settings.nodes", {}, cluster.nodes));
-    for (const [name, { until_us }] of this.requested) if (at_us >= until_us) this.requested.delete(name);
+    for (const [name, { until_us }] of this.requested) if (at_us >= until_us || this.room !== this.app.run.room) this.requested.delete(name);
     const before = /** @type {Record<string, any>} */ (timeline.versions("cluster", "cluster")[0]?.fields ?? {});
     const group = (/** @type {[string, string[]]} */ [group, names]) => html`<section class="setting-group">
       <h3>${say(`settings.${group}`)}</h3>
@@ -97,6 +99,7 @@ export class MoreSettings {
     const isLate = FOUNDATIONS.has(name) && app.view?.timeline.invoked.length !== 0;
     // It's too late in this run, so start a branch at the beginning.
     if (isLate) app.playhead.seek(0);
+    this.room = app.run.room;
     requested.set(name, { value, until_us: Infinity });
     const answer = await app.actions.send(/** @type {ConfigureCommand} */ ({ type: "configure", [name]: value }));
     const isDone = answer && !("error" in answer);
