@@ -27,7 +27,7 @@ unexport PYTHONDONTWRITEBYTECODE
 help:
 	@echo "make run           set up what's missing, and serve on 127.0.0.1:8000 (change it with HOST and PORT)"
 	@echo "make test          run all checks, then the tests; installs a Chromium, PostgreSQL, Redis, and Caddy if necessary"
-	@echo "make test-fast     run ruff, and the tests of the engine and the style rules, which need no server or browser"
+	@echo "make test-fast     run ruff, and the tests of the engine, rooms, lessons, and classes that need no server or browser"
 	@echo "make test-long     run the tests that take long, and look for new failures with random examples"
 	@echo "make test-lessons  take every lesson in a browser, and save its decisive moment in dist/lessons"
 	@echo "make audit         check the installed packages for known vulnerabilities"
@@ -61,7 +61,7 @@ test: chromium services $(NODE_READY)
 	$(PYTEST)
 
 test-fast: lint
-	$(PYTEST) $(addprefix tests/,checks engine golden properties search stats test_docs.py test_tidy.py)
+	$(PYTEST) -m 'not long and not server' $(addprefix tests/,classroom lessons rooms checks engine golden properties search stats test_docs.py test_tidy.py)
 
 test-long: chromium services $(NODE_READY)
 	$(PYTEST) -m 'long or hypothesis' --hypothesis-profile long -o faulthandler_timeout=3600

@@ -40,6 +40,12 @@ def pytest_xdist_auto_num_workers() -> int:
     return 2 * len(os.sched_getaffinity(0))
 
 
+def pytest_itemcollected(item: pytest.Function) -> None:
+    """Mark the tests that get a server or start one. ``make test-fast`` leaves them out."""
+    if {"server", "abroad", "lessons", "Server"} & {*item.fixturenames, *item.function.__code__.co_names}:
+        item.add_marker("server")
+
+
 # Last, because the parts are only equal if no tests are removed or moved afterward.
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
