@@ -143,7 +143,7 @@ class IdToken(OpenIDCode):
 app = Flask(__name__)
 app.secret_key = "of the provider"
 server = AuthorizationServer(app, query_client=lambda _id: Client(), save_token=lambda _token, _asked: None)
-server.register_grant(CodeGrant, [CodeChallenge(required=True), IdToken(require_nonce=True)])
+server.register_grant(CodeGrant, [CodeChallenge(), IdToken(require_nonce=True)])
 
 
 @app.get("/.well-known/openid-configuration")
@@ -160,7 +160,8 @@ def keys() -> Response:
 def authorize() -> Any:
     if request.args.get("code_challenge_method") != "S256":
         return "no proof key", 400
-    return server.create_authorization_response(grant_user=User(wrong.get("user", "ada")))
+    user = User(wrong.get("user", "ada"))
+    return server.create_authorization_response(grant_user=user, grant=server.get_consent_grant(end_user=user))
 
 
 @app.post("/token")

@@ -69,7 +69,7 @@ def sent(person: Person, then: str = "") -> str:
     assert asked["nonce"] and asked["state"]
     assert "account" in asked["redirect_uri"][0]
     back = requests.get(answer.location, allow_redirects=False, timeout=WITHIN_S)
-    assert back.status_code == 302, back.text
+    assert back.status_code in (302, 303), back.text
     return back.headers["Location"].removeprefix("http://localhost")
 
 

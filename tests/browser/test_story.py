@@ -51,8 +51,11 @@ def until_versions(page: Page, *wanted: int) -> None:
 
 
 def log(page: Page) -> list[str]:
+    page.click("#tab-story")
     drawn(page)
-    return page.locator("#log .said").all_inner_texts()
+    lines = page.locator("#log .said").all_inner_texts()
+    page.click("#tab-act")
+    return lines
 
 
 def test_the_main_story(server: Server, open_page: Open) -> None:

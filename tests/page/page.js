@@ -24,7 +24,7 @@ const SCRIPTS = { responseCache, [PropertySymbol.moduleCache]: moduleCache };
 
 // Leaving a page aborts its requests, and happy-dom doesn't catch all of these errors.
 const emit = /** @type {any} */ (process.emit).bind(process);
-process.emit = (/** @type {string} */ event, /** @type {any[]} */ ...values) => (event === "unhandledRejection" && values[0]?.name === "AbortError") || emit(event, ...values);
+process.emit = (/** @type {string} */ event, /** @type {any[]} */ ...values) => (event === "unhandledRejection" && /^AbortError|operation was aborted/.test(`${values[0]?.name} ${values[0]?.message}`)) || emit(event, ...values);
 
 /** What the current file has opened. @type {{ close(): void }[]} */
 const opened = [];
