@@ -70,7 +70,7 @@ test("automatic gossip updates a node that missed a write", async () => {
   const versions = () => page.scene.nodes.map(({ id }) => page.scene.records.find(({ node }) => node === id)?.version.counter ?? 0).join("");
   await page.command({ type: "crash", node: "n5" });
   await page.press("form[data-client=A] [data-do=write]");
-  await until(() => latest()?.outcome === "ok" && page.all("g.message").length === 0);
+  await until(() => latest()?.outcome === "ok" && page.app.timeline.inFlight(page.scene.at_us).length === 0);
   await page.command({ type: "restart", node: "n5" });
   assert.equal(versions(), "11110");
   await page.press("#gossip-run");
