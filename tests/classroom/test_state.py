@@ -448,7 +448,7 @@ def test_a_new_code_also_removes_everyone_who_joined_since_then(school: School) 
 def test_removed_students_take_no_space_in_the_class_or_its_log(
     school: School, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("webapp.classroom.handlers.MEMBERS_MAX", 2)
+    monkeypatch.setattr("webapp.classroom.admission.MEMBERS_MAX", 2)
     monkeypatch.setattr("webapp.classroom.classes.LOG_MAX", LOG_OF_STAFF + 5)
     class_id, owner, code = school.open()
     classes = school.classes

@@ -12,14 +12,14 @@ import msgspec
 from msgspec import structs
 
 from engine.outcomes import Refused
-from webapp.classroom import codes, commands, events, handlers
+from webapp.classroom import admission, codes, commands, events, handlers
+from webapp.classroom.access_control import allow, are_branches
 from webapp.classroom.assignment import Assignment
 from webapp.classroom.classroom import Classroom, Emit
 from webapp.classroom.commands import TITLE_MAX, ClassCommand
 from webapp.classroom.events import Event
 from webapp.classroom.handlers import Experiments
-from webapp.classroom.permissions import YES, Situation, Where, why_not
-from webapp.classroom.state import ClassState, Member
+from webapp.classroom.state import ClassState
 from webapp.classroom.tokens import Access, Tokens, actor, check, is_staff
 from webapp.rooms.ids import new_id
 from webapp.rooms.registry import Rooms
@@ -106,23 +106,14 @@ class Classes:
         """Join a class by its code. Returns the class's ID and the student's access token. Raises Refused."""
         class_id = self.by_code(code)
         with self._rooms.lock:
-            joined = handlers.join(self._own(class_id).state, name)
+            joined = admission.join(self._own(class_id).state, name)
             self.record(class_id, joined.member, [joined])
             return class_id, self.tokens.sign(Access(class_id, "student", joined.member))
 
     def by_code(self, code: str) -> str:
         """Return the ID of the class with this join code. Raises Refused: unknown_code, old_code, or class_ended."""
-        typed = codes.as_typed(code)
-        if len(typed) != codes.LENGTH:
-            raise Refused("unknown_code", "code")
         with self.storage() as store:
-            row = store.class_by_code(typed)
-            if row is not None:
-                return row.id
-            row = store.class_by_old_code(typed)
-        if row is None:
-            raise Refused("unknown_code", "code")
-        raise Refused("old_code" if row.code is not None else "class_ended", "code")
+            return admission.by_code(store, code)
 
     def access(self, token: str) -> Access:
         """Return the access that a token gives. Raises Refused: bad_key, unknown_class, revoked, or removed."""
@@ -248,36 +239,8 @@ class Classes:
     # Act
 
     def allow(self, access: Access, action: str, room: str | None = None, client: str | None = None) -> None:
-        """Raise Refused if the role or the situation doesn't allow an action.
-
-        Args:
-            action: An action from the table in ``permissions``.
-            client: The client whose operation is requested.
-        """
-        state = self.state(access.class_id)
-        check(access, state)
-        member = state.members[access.member] if access.member is not None else None
-        now = Situation(
-            mode=state.mode_of(member) if member else state.mode,
-            hands=state.hands,
-            where=self._where(state, member, room),
-            is_mine=client is not None and member is not None and client == member.client,
-            frozen=state.frozen,
-            ended=state.ended,
-        )
-        if (reason := why_not(access.role, action, now)) != YES:
-            raise Refused(reason)
-
-    def _where(self, state: ClassState, member: Member | None, room: str | None) -> Where:
-        if room is None:
-            return "stage"
-        if member is not None and room == state.room_of(member):
-            return "own"
-        if room == state.stage:
-            return "stage"
-        # Branches of a student's own copy belong to the student, too.
-        copy = member.copy if member is not None and state.mode_of(member) == "own_copy" else None
-        return "own" if copy is not None and self._are_branches(room, copy) else "other"
+        """Raise Refused if an action isn't allowed. For the arguments, see ``access_control.allow``."""
+        allow(self.state(access.class_id), self._rooms, access, action, room, client)
 
     def do(self, access: Access, command: ClassCommand) -> str | None:
         """Carry out a command that ``allow`` has accepted.
@@ -338,15 +301,12 @@ class Classes:
             if state.ended:
                 return
             if is_staff(access):
-                if left == state.stage and (made or self._are_branches(left, room)):
+                if left == state.stage and (made or are_branches(self._rooms, left, room)):
                     self._set_stage(access, room)
             elif access.member is not None:
                 member = state.members[access.member]
                 if state.mode_of(member) == "own_copy" and room not in (member.copy, state.stage):
                     self.record(access.class_id, member.id, [events.MemberPlaced(member.id, room)])
-
-    def _are_branches(self, one: str, other: str) -> bool:
-        return self._rooms.row(one).tree_id == self._rooms.row(other).tree_id
 
     def record(self, class_id: str, who: str, new: Sequence[Event]) -> None:
         """Store events, then apply them. If this raises Refused, nothing has changed."""
@@ -370,9 +330,8 @@ class Classes:
             try:
                 with self.storage() as store:
                     has_ended = any(isinstance(event, events.ClassEnded) for event in new)
-                    new_code = (
-                        self._free_code() if any(isinstance(event, events.CodeReplaced) for event in new) else None
-                    )
+                    needs_code = any(isinstance(event, events.CodeReplaced) for event in new)
+                    new_code = admission.free_code(store) if needs_code else None
                     store.append_to_class(class_id, entries, free_code=has_ended, new_code=new_code)
             except SeqTaken:
                 self._lose(class_id)
@@ -380,16 +339,8 @@ class Classes:
             if new_code is not None:
                 classroom.row = structs.replace(classroom.row, code=new_code)
             classroom.apply(who, new, wall_ms)
-            if any(
-                isinstance(event, events.MemberRemoved | events.CodeReplaced | events.LinksRevoked) for event in new
-            ):
+            if any(isinstance(event, admission.ENDS_ACCESS) for event in new):
                 self._send_out(classroom)
-
-    def _free_code(self) -> str:
-        """Return a join code that no class has."""
-        while self.store.class_by_code(code := codes.new_code()) is not None:
-            pass
-        return code
 
     def _send_out(self, classroom: Classroom) -> None:
         """Disconnect everyone whose access token is no longer valid."""

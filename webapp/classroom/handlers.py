@@ -4,30 +4,18 @@ from collections.abc import Callable, Iterable
 from typing import TypeAlias
 
 from engine.outcomes import Refused
-from webapp.classroom import commands, events
-from webapp.classroom.commands import CHOICE_MAX, COMMENT_MAX, NAME_MAX, QUESTION_MAX, TITLE_MAX, ClassCommand
-from webapp.classroom.events import Event, MemberJoined, QuestionAsked, QuestionClosed
+from webapp.classroom import admission, commands, events
+from webapp.classroom.commands import CHOICE_MAX, COMMENT_MAX, QUESTION_MAX, TITLE_MAX, ClassCommand
+from webapp.classroom.events import Event, QuestionAsked, QuestionClosed
 from webapp.classroom.state import ClassState, Member, Poll
 from webapp.classroom.tokens import Access
 from webapp.lessons.experiment import UNSURE, Experiment
-from webapp.text_validation import line, name
+from webapp.text_validation import line
 
 # Returns a lesson's experiment by its slug. Raises Refused("unknown_lesson").
 Experiments: TypeAlias = Callable[[str], Experiment]
 
-MEMBERS_MAX = 1_000
 POLLS_MAX = 300
-
-
-def join(state: ClassState, typed: str) -> MemberJoined:
-    """Let a student in. Raises Refused if the class has ended or is locked or full, or if the name isn't allowed."""
-    if state.ended:
-        raise Refused("class_ended")
-    if state.locked:
-        raise Refused("class_locked")
-    if len(state.students) >= MEMBERS_MAX:
-        raise Refused("class_full", max=MEMBERS_MAX)
-    return MemberJoined(f"m{len(state.members) + 1}", _free_name(state, typed))
 
 
 def decide(state: ClassState, access: Access, command: ClassCommand, experiments: Experiments) -> list[Event]:
@@ -150,16 +138,8 @@ def _change_hand(member: Member, up: bool) -> list[Event]:
 
 
 def _rename(state: ClassState, member: Member, typed: str) -> list[Event]:
-    free = _free_name(state, typed, member)
+    free = admission.free_name(state, typed, member)
     return [] if free == member.name else [events.MemberRenamed(member.id, free)]
-
-
-def _free_name(state: ClassState, typed: str, member: Member | None = None) -> str:
-    """Return the name if only this member has it, or no one. Raises Refused."""
-    cleaned = name(typed, NAME_MAX)
-    if state.named(cleaned) not in (None, member):
-        raise Refused("name_taken", "name")
-    return cleaned
 
 
 def _member(state: ClassState, member_id: str) -> Member:
