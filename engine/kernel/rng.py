@@ -7,6 +7,7 @@ names share a sequence.
 
 import hashlib
 import struct
+from collections.abc import Iterator
 
 _NUMBERS = 32
 _BLOCK = struct.Struct(f"<{_NUMBERS}Q")
@@ -38,6 +39,11 @@ class Streams:
     def below(self, bound: int, name: tuple[str, ...]) -> int:
         """Return the stream's next integer in [0, bound)."""
         return int(self.uniform(name) * bound)
+
+    def endless(self, name: tuple[str, ...]) -> Iterator[float]:
+        """Yield the numbers of a stream that nothing else uses. For many numbers, that's faster than ``uniform``."""
+        while True:
+            yield from self._draw_block(name)
 
     def fixed(self, name: tuple[str, ...]) -> float:
         """Return the number that belongs to this name. It's always the same."""

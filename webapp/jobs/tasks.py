@@ -22,6 +22,8 @@ from webapp.store.log_store import Entry, RoomRow
 
 # The map shows its values as colors, so it needs fewer trials.
 MAP_TRIALS_MAX = 50_000
+# The most trials times replicas without numpy. In a browser, the cluster waits while they run.
+PLAIN_SAMPLES_MAX = 60_000
 
 # The least that OWASP recommends for Argon2id. More would make everyone wait on a small server:
 # https://cheatsheetseries.owasp.org/cheatsheets/Password_Storage_Cheat_Sheet.html
@@ -88,27 +90,28 @@ def _inspect_node(job: jobs.InspectNode, _emit: Emit) -> Answer:
 @run_job.register
 def _predict_staleness(job: jobs.PredictStaleness, emit: Emit) -> Answer:
     # Importing numpy takes longer than most jobs, so only this one does it.
-    from engine.stats import cells, checked, staleness
+    from engine.stats import HAS_NUMPY, cells, checked, staleness
 
     try:
         checked(job.latency, job.n, job.r, job.w, job.trials, job.seed)
     except Refused as refused:
         field = "latency" if refused.field == "profile" else refused.field
         raise Refused(refused.code, field, **refused.facts) from None
-    map_trials = min(job.trials, MAP_TRIALS_MAX)
-    total = job.trials + map_trials
+    trials = job.trials if HAS_NUMPY else min(job.trials, PLAIN_SAMPLES_MAX // job.n)
+    map_trials = min(trials, MAP_TRIALS_MAX)
+    total = trials + map_trials
     done = 0
 
-    def progress(trials: int) -> None:
+    def progress(count: int) -> None:
         nonlocal done
-        done += trials
+        done += count
         emit({"progress": round(done / total, 4)})
 
     # Start with the map: it's fast, and already gives a rough answer.
     for cell in cells(job.latency, n=job.n, trials=map_trials, seed=job.seed, progress=progress):
         emit({"cells": [cell]})
     found = staleness(
-        job.latency, n=job.n, r=job.r, w=job.w, trials=job.trials, seed=job.seed, at_ms=None, progress=progress
+        job.latency, n=job.n, r=job.r, w=job.w, trials=trials, seed=job.seed, at_ms=None, progress=progress
     )
     emit(
         {

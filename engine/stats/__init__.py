@@ -6,19 +6,28 @@ Quorums", VLDB 2012, sections 3.1 (versions) and 4.1 (WARS).
 A write request takes W to reach a replica, and its acknowledgment takes A. A read request takes R, and its response
 takes S. All are independent. The write commits at the w-th acknowledgment. A read that starts t later uses the first r
 responses. It sees the write if the write reached one of these replicas before the read did.
+
+Without numpy, the trials are slower and use other random numbers. The results agree within their margin of error.
 """
 
 import math
+from array import array
+from bisect import bisect_right
 from collections.abc import Callable, Iterator, Sequence
+from importlib.util import find_spec
 from typing import TypeAlias
 
-import numpy as np
 from msgspec import Struct
-from numpy.typing import NDArray
 
-from engine.kernel.latency import PROFILES, Constant, Exponential, Leg, Mixture, Model, Pareto, Profile, Simple, Uniform
+from engine.kernel.latency import PROFILES, Profile
 from engine.outcomes import Refused
 from engine.settings import NODES_MAX
+
+HAS_NUMPY = find_spec("numpy") is not None
+if HAS_NUMPY:
+    from engine.stats.vectorized import ordered, simulate
+else:
+    from engine.stats.plain import ordered, simulate
 
 TRIALS_MAX = 20_000_000
 AT_MAX_MS = 1_000_000_000
@@ -39,7 +48,6 @@ _CHUNK = 1 << 15
 # The quantile of the standard normal distribution for a confidence of 99%.
 _Z = 2.5758
 
-_Floats: TypeAlias = NDArray[np.float64]
 _Progress: TypeAlias = Callable[[int], None]
 
 
@@ -101,17 +109,16 @@ def staleness(
         Refused: An argument is invalid ("unknown_latency" or "out_of_range").
     """
     model = checked(profile, n, r, w, trials, seed, at_ms or ())
-    visible, read, write = np.empty((3, trials))
-    for part, seen, answered, acknowledged in _simulate(model, n, trials, seed, progress):
-        visible[part], read[part], write[part] = seen[r - 1] - acknowledged[w - 1], answered[r - 1], acknowledged[w - 1]
+    (seen,), (read,), (write,) = _sample(model, n, [r], [w], trials, seed, progress)
+    visible = ordered(seen, write)
     times = _curve_times_ms(visible) if at_ms is None else at_ms
-    consistent = {str(at): float(np.count_nonzero(visible <= at)) / trials for at in times}
+    consistent = {str(at): bisect_right(visible, at) / trials for at in times}
     return Staleness(
         consistent_at=consistent,
         margin={at: _margin_of(share, trials) for at, share in consistent.items()},
         t_visibility_ms=max(0.0, _p999(visible)),
-        read_ms=_p999(read),
-        write_ms=_p999(write),
+        read_ms=_p999(ordered(read)),
+        write_ms=_p999(ordered(write)),
         k_staleness={str(k): k_staleness(n, r, w, k) for k in range(1, VERSIONS_SHOWN + 1)},
         trials=trials,
     )
@@ -127,15 +134,14 @@ def cells(
 ) -> Iterator[Cell]:
     """Yield the cell of every pair of r and w from 1 to n, sorted by r. Raises Refused like ``staleness``."""
     model = checked(profile, n, 1, 1, trials, seed)
-    seen, read, write = np.empty((3, n, trials))
-    for part, *simulated in _simulate(model, n, trials, seed, progress):
-        seen[:, part], read[:, part], write[:, part] = simulated
-    write_ms = [_p999(row) for row in write]
-    for r in range(1, n + 1):
-        read_ms = _p999(read[r - 1])
-        for w in range(1, n + 1):
-            visible = seen[r - 1] - write[w - 1]
-            fresh = float(np.count_nonzero(visible <= 0)) / trials
+    sizes = range(1, n + 1)
+    seen, read, write = _sample(model, n, sizes, sizes, trials, seed, progress)
+    write_ms = [_p999(ordered(row)) for row in write]
+    for r in sizes:
+        read_ms = _p999(ordered(read[r - 1]))
+        for w in sizes:
+            visible = ordered(seen[r - 1], write[w - 1])
+            fresh = bisect_right(visible, 0) / trials
             yield Cell(r, w, fresh, max(0.0, _p999(visible)), read_ms, write_ms[w - 1])
 
 
@@ -169,85 +175,33 @@ def checked(
     return model
 
 
-def _simulate(
-    model: Profile, n: int, trials: int, seed: int, progress: _Progress
-) -> Iterator[tuple[slice, _Floats, _Floats, _Floats]]:
-    """Simulate a write and a read many times, for all quorum sizes together.
-
-    Yields:
-        A part of the trials, and three arrays in ms, each with a row for every quorum size:
-
-        - Row r - 1: the shortest time from sending a write to starting a read with r replies that sees it.
-        - Row r - 1: the latency of that read.
-        - Row w - 1: the latency of a write with w acknowledgments.
-    """
-    rng = np.random.Generator(np.random.PCG64(seed))
-    for start in range(0, trials, _CHUNK):
-        part = slice(start, min(start + _CHUNK, trials))
-        delay = _delays_ms(model, rng, n, part.stop - start)
-        answered = delay["R"] + delay["S"]
-        order = np.argsort(answered, axis=0)
-        # How much later the write reaches a replica than the read would, if both were sent at the same time.
-        late = np.take_along_axis(delay["W"] - delay["R"], order, axis=0)
-        seen = np.minimum.accumulate(late, axis=0)
-        yield part, seen, np.take_along_axis(answered, order, axis=0), np.sort(delay["W"] + delay["A"], axis=0)
-        progress(part.stop - start)
+def _sample(
+    model: Profile, n: int, rs: Sequence[int], ws: Sequence[int], trials: int, seed: int, progress: _Progress
+) -> Sequence[Sequence[Sequence[float]]]:
+    """Return the three tables of ``simulate`` for all trials, with only the rows for these values of r and w."""
+    tables = [{size: array("d") for size in sizes} for sizes in (rs, rs, ws)]
+    counts = [min(_CHUNK, trials - start) for start in range(0, trials, _CHUNK)]
+    for count, chunk in zip(counts, simulate(model, n, counts, seed), strict=True):
+        for table, rows in zip(tables, chunk, strict=True):
+            for size, row in table.items():
+                row.extend(rows[size - 1])
+        progress(count)
+    return [list(table.values()) for table in tables]
 
 
-def _delays_ms(model: Profile, rng: np.random.Generator, n: int, count: int) -> dict[Leg, _Floats]:
-    """Return the latency of each leg in ``count`` trials of a write and a read. Each array has shape (n, count)."""
-    legs: tuple[Leg, ...] = ("W", "A", "R", "S")
-    delay = {leg: _sample_ms(getattr(model, leg), rng, n * count).reshape(n, count) for leg in legs}
-    if model.sites > 1:
-        # The write and the read each start at a random site. Replica i is at site i mod sites.
-        replica_site = np.arange(n)[:, None] % model.sites
-        trips: tuple[tuple[Leg, Leg], ...] = (("W", "A"), ("R", "S"))
-        for there, back in trips:
-            far = model.far_ms * (replica_site != rng.integers(model.sites, size=count))
-            delay[there] += far
-            delay[back] += far
-    return delay
-
-
-def _sample_ms(model: Model, rng: np.random.Generator, count: int) -> _Floats:
-    """Return ``count`` independent latencies in milliseconds."""
-    if not isinstance(model, Mixture):
-        return _simple_ms(model, rng, count)
-    # Choose the part for each sample first, so that no random number is wasted.
-    is_first = rng.random(count) < model.weight
-    firsts = int(np.count_nonzero(is_first))
-    drawn = np.empty(count)
-    drawn[is_first] = _simple_ms(model.first, rng, firsts)
-    drawn[~is_first] = _simple_ms(model.second, rng, count - firsts)
-    return drawn
-
-
-def _simple_ms(model: Simple, rng: np.random.Generator, count: int) -> _Floats:
-    match model:
-        case Constant(ms):
-            return np.full(count, ms)
-        case Uniform(low, high):
-            return low + (high - low) * rng.random(count)
-        case Exponential(rate):
-            return rng.standard_exponential(count) / rate
-        case Pareto(xm, alpha):
-            # If E is exponentially distributed, xm * exp(E / alpha) has a Pareto distribution.
-            return xm * np.exp(rng.standard_exponential(count) / alpha)
-
-
-def _curve_times_ms(visible: _Floats) -> list[float]:
+def _curve_times_ms(visible: Sequence[float]) -> list[float]:
     last_ms = min(CURVE_CAP_MS, max(_CURVE_LEAST_MS, _quantile(visible, _CURVE_UP_TO)))
-    return [0.0, *np.geomspace(last_ms / 10**_CURVE_DECADES, last_ms, CURVE_POINTS - 1).tolist()]
+    steps = CURVE_POINTS - 2
+    return [0.0, *(last_ms / 10 ** (_CURVE_DECADES * step / steps) for step in range(steps, -1, -1))]
 
 
-def _p999(values: _Floats) -> float:
-    return _quantile(values, 0.999)
+def _p999(ascending: Sequence[float]) -> float:
+    return _quantile(ascending, 0.999)
 
 
-def _quantile(values: _Floats, share: float) -> float:
+def _quantile(ascending: Sequence[float], share: float) -> float:
     """Return the smallest value that at least this share of the values doesn't exceed."""
-    place = math.ceil(share * len(values)) - 1
-    return float(np.partition(values, place)[place])
+    return ascending[math.ceil(share * len(ascending)) - 1]
 
 
 def _margin_of(share: float, trials: int) -> float:
