@@ -9,8 +9,9 @@ import msgspec
 from msgspec import Struct
 
 from webapp import __version__
-from webapp.http import api, class_api, class_pages, quiz_pages
-from webapp.http.responses import NDJSON
+from webapp.api import quiz, runs
+from webapp.api.routing import NDJSON
+from webapp.http import class_api, class_pages
 from webapp.wire.protocol import Error
 
 _JSON = "application/json"
@@ -44,16 +45,16 @@ class Endpoint(Struct, frozen=True):
 
 
 ENDPOINTS: tuple[Endpoint, ...] = (
-    Endpoint("get", "/r/<room>/history", NDJSON, api.HistoryArguments),
-    Endpoint("get", "/scenarios/<name>/history", NDJSON, api.ScenarioArguments),
+    Endpoint("get", "/r/<room>/history", NDJSON, runs.HistoryArguments),
+    Endpoint("get", "/scenarios/<name>/history", NDJSON, runs.ScenarioArguments),
     Endpoint("post", "/history", NDJSON, body="text"),
-    Endpoint("get", "/r/<room>/log.jsonl", NDJSON, api.UntilArguments),
+    Endpoint("get", "/r/<room>/log.jsonl", NDJSON, runs.UntilArguments),
     Endpoint("get", "/r/<room>/original.jsonl", NDJSON),
-    Endpoint("get", "/r/<room>/operations.jsonl", NDJSON, api.UntilArguments),
-    Endpoint("get", "/r/<room>/inspect", _JSON, api.InspectArguments),
-    Endpoint("get", "/staleness", NDJSON, api.StalenessArguments),
-    Endpoint("get", "/lessons/review/question", _JSON, quiz_pages.QuestionArguments),
-    Endpoint("get", "/lessons/review/answer", _JSON, quiz_pages.AnswerArguments),
+    Endpoint("get", "/r/<room>/operations.jsonl", NDJSON, runs.UntilArguments),
+    Endpoint("get", "/r/<room>/inspect", _JSON, runs.InspectArguments),
+    Endpoint("get", "/staleness", NDJSON, runs.StalenessArguments),
+    Endpoint("get", "/lessons/review/question", _JSON, quiz.QuestionArguments),
+    Endpoint("get", "/lessons/review/answer", _JSON, quiz.AnswerArguments),
     Endpoint("get", "/join/<code>/qr.svg", "image/svg+xml"),
     Endpoint("post", "/classes", _JSON, body=class_pages.StartClass),
     Endpoint("post", "/classes/find", _JSON, body=class_pages.FindClass),

@@ -2,14 +2,13 @@
 
 from typing import TypeVar
 
-import msgspec
 from flask import current_app, request
 from msgspec import Struct
 
-from engine.outcomes import Refused, invalid
+from engine.outcomes import Refused
+from webapp.api.routing import parse_json, parse_query
 from webapp.classroom.permissions import Situation, why_not
 from webapp.classroom.tokens import Access
-from webapp.i18n.languages import LANG
 from webapp.site import Site
 from webapp.store.log_store import RoomRow
 
@@ -48,18 +47,9 @@ def body(form: type[A]) -> A:
     if request.mimetype != "application/json":
         # Browsers don't let other sites send this type without permission, which prevents cross-site requests.
         raise Refused("invalid", reason="expected application/json")
-    try:
-        return msgspec.json.decode(request.get_data(), type=form)
-    except msgspec.ValidationError as error:
-        raise invalid(error) from None
-    except msgspec.DecodeError as error:
-        raise Refused("invalid", reason=str(error)) from None
+    return parse_json(request.get_data(), form)
 
 
 def arguments(form: type[A]) -> A:
     """Parse the URL parameters, except for the language. Raises Refused("invalid") with the invalid one."""
-    asked = {name: value for name, value in request.args.items() if name != LANG}
-    try:
-        return msgspec.convert(asked, form, strict=False)
-    except msgspec.ValidationError as error:
-        raise invalid(error) from None
+    return parse_query(request.args, form)

@@ -8,13 +8,11 @@ import msgspec
 from flask import Response, request
 
 from engine.outcomes import Refused
+from webapp.api.routing import NDJSON, error_body, translated
 from webapp.i18n.catalog import Language
 from webapp.i18n.languages import spoken
-from webapp.jobs import first, refusal_in
+from webapp.jobs import first
 from webapp.wire.error_codes import HTTP_STATUS
-from webapp.wire.protocol import rejected
-
-NDJSON = "application/x-ndjson"
 
 
 def refusal(refused: Refused, language: Language | None = None) -> Response:
@@ -23,7 +21,7 @@ def refusal(refused: Refused, language: Language | None = None) -> Response:
     Args:
         language: By default, the language of the current request.
     """
-    content = _error(refused, language or spoken())
+    content = error_body(refused, language or spoken())
     return Response(content, status(refused), retry_after(refused), mimetype="application/json")
 
 
@@ -36,17 +34,14 @@ def retry_after(refused: Refused) -> dict[str, str]:
     return {"Retry-After": str(refused.facts["retry_s"])} if "retry_s" in refused.facts else {}
 
 
-def _error(refused: Refused, language: Language) -> bytes:
-    return msgspec.json.encode({"error": rejected(refused, language).error})
-
-
 def json(value: object) -> Response:
     return Response(msgspec.json.encode(value), mimetype="application/json")
 
 
 def stream(lines: Generator[bytes, None, None]) -> Response:
     """Stream a job's output as it arrives. If the client disconnects, the job stops. Raises Refused."""
-    body: Iterable[bytes] = _translated(first(lines), lines, spoken())
+    language = spoken()
+    body = (translated(line, language) for line in chain([first(lines)], lines))
     zipped = request.accept_encodings.quality("gzip") > 0
     response = Response(_zipped(body) if zipped else body, mimetype=NDJSON)
     response.call_on_close(lines.close)
@@ -57,19 +52,6 @@ def stream(lines: Generator[bytes, None, None]) -> Response:
     if zipped:
         response.headers["Content-Encoding"] = "gzip"
     return response
-
-
-def _translated(head: bytes, lines: Iterator[bytes], language: Language) -> Iterator[bytes]:
-    """Yield the lines, with errors and titles in the given language."""
-    for line in chain((head,), lines):
-        if refused := refusal_in(line):
-            yield _error(refused, language) + b"\n"
-        elif line.startswith(b'{"done"') and b'"title"' in line:
-            run = msgspec.json.decode(line)
-            run["title"] = language.title(run["scenario"], run["title"])
-            yield msgspec.json.encode(run) + b"\n"
-        else:
-            yield line
 
 
 def _zipped(lines: Iterable[bytes]) -> Iterator[bytes]:

@@ -16,6 +16,9 @@ from webapp.paths import STATIC
 
 Facts = Mapping[str, str | int]
 
+# The name of both the URL parameter and the cookie that choose a language.
+LANG = "lang"
+
 
 @cache
 def catalogue() -> dict[str, str]:

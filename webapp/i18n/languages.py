@@ -11,11 +11,8 @@ from urllib.parse import urlencode
 from flask import Flask, Response, current_app, g, request
 from werkzeug.datastructures import LanguageAccept
 
-from webapp.i18n.catalog import ENGLISH, Language, sentence
+from webapp.i18n.catalog import ENGLISH, LANG, Language, sentence
 from webapp.i18n.po_files import read_all
-
-# The name of both the URL parameter and the cookie.
-LANG = "lang"
 
 _KEPT_S = 365 * 24 * 3600
 

@@ -10,24 +10,21 @@ import flask_socketio
 import msgspec
 from flask import request
 from flask_socketio import SocketIO
-from msgspec import Struct, structs
+from msgspec import Struct
 
 from engine.outcomes import Refused
+from webapp.api.room_requests import CREATING, LessonOpening, RoomAnswer, RoomRequests, titled
 from webapp.classroom.classes import Classes
 from webapp.classroom.classroom import everyone, staff
 from webapp.classroom.commands import ClassCommand, Revoke, SetMode
 from webapp.classroom.tokens import Access, is_staff
-from webapp.i18n.catalog import ENGLISH, Language
+from webapp.i18n.catalog import ENGLISH
 from webapp.i18n.languages import spoken
 from webapp.limits.limits import Limits
 from webapp.limits.storage import writer
 from webapp.monitoring.metrics import Metrics
-from webapp.rooms.bakery import BAKERY
-from webapp.rooms.branches import BranchTrees
-from webapp.rooms.frames import Accepted, Branches, Digest, Frame, Joined, Shared
+from webapp.rooms.frames import Frame, Joined
 from webapp.rooms.registry import Rooms
-from webapp.rooms.room_start import RoomStart
-from webapp.rooms.sharing import Sharing
 from webapp.store.log_store import StoreFailed
 from webapp.stream.authorization import Permission
 from webapp.stream.broadcast import BACKLOG_BYTES, Broadcaster
@@ -37,37 +34,20 @@ from webapp.wire.codec import Json
 from webapp.wire.protocol import (
     REQUESTS,
     Again,
-    Copy,
     Do,
     Done,
     Enter,
     Entered,
-    Fingerprint,
-    Fork,
     InClass,
     Join,
-    ListBranches,
-    Open,
-    OpenLesson,
-    Peek,
-    Peeked,
     Rejected,
-    Rename,
     Resync,
     Seen,
-    Share,
-    Unpack,
     parse,
     rejected,
 )
 
-# Returns the start of a lesson's step, by its slug, step, and whether to run the step's script. Raises Refused.
-LessonOpening: TypeAlias = Callable[[str, str, bool], RoomStart]
-
-Answer: TypeAlias = Joined | Accepted | Branches | Peeked | Shared | Digest | Entered | Done
-
-# Requests that create a room or a recording.
-_MAKES = (Open, Copy, Unpack, OpenLesson, Fork, Share)
+Answer: TypeAlias = RoomAnswer | Entered | Done
 
 _log = logging.getLogger(__name__)
 
@@ -95,14 +75,14 @@ class Sockets:
         self._socketio = socketio
         self._rooms = rooms
         self._classes = classes
-        self._lesson_opening = lesson_opening
         self._limits = limits
         self._metrics = metrics
         self._worker = worker
         self._permission = Permission(rooms, classes)
         self.feeds = Broadcaster(metrics)
-        self._branch_trees = BranchTrees(rooms, lambda rooms, branches: self.feeds.send(rooms, "branches", branches))
-        self._sharing = Sharing(rooms)
+        self._requests = RoomRequests(
+            rooms, lesson_opening, self._watch, self._subscriber, lambda to, tree: self.feeds.send(to, "branches", tree)
+        )
         self.viewers: dict[str, Viewer] = {}
         # Viewers who watch classes of other workers.
         self.watching = Receiver(None, rooms, classes, time.monotonic)
@@ -248,36 +228,23 @@ class Sockets:
                 self._rooms.present(viewer.room, self._subscriber(viewer, viewer.room))
             return Done()
         if self.watching.has(viewer) and isinstance(requested, Join | Resync):
-            return _titled(self.watching.answer(viewer, requested), viewer.language)
+            return titled(self.watching.answer(viewer, requested), viewer.language)
         self._permission.check(viewer, event, requested)
         if self.watching.has(viewer) and not isinstance(requested, Enter):
             raise Refused("elsewhere")
-        if isinstance(requested, _MAKES):
+        if isinstance(requested, CREATING):
             self._limits.made(viewer.address)
-        made_in = viewer.class_id
         match requested:
             case Enter(token):
                 return self._enter(viewer, token)
             case InClass(command):
                 return self._do_in_class(viewer, command)
-            case Open(BAKERY.scenario.name):
-                return self._watch(viewer, self._rooms.begin(BAKERY, made_in, viewer.shard))
-            case Open(scenario, seed):
-                return self._watch(viewer, self._rooms.open(scenario, seed, made_in, viewer.shard))
             case Join(room):
                 viewer.check_shard(room)
-                return self._watch(viewer, room, made=False)
-            case Copy(room, at_us):
-                return self._watch(viewer, self._sharing.copy(room, at_us, viewer.actor, made_in, near=viewer.shard))
-            case Unpack(packed):
-                return self._watch(viewer, self._sharing.unpack(packed, viewer.actor, made_in, near=viewer.shard))
-            case OpenLesson(slug, step, show):
-                opening = self._lesson_opening(slug, step, show)
-                return self._watch(viewer, self._rooms.begin(opening, made_in, viewer.shard))
-            case Peek(room):
-                return Peeked(self._rooms.peek(room))
-            case inside:
-                return self._answer_inside(viewer, viewer.room_now, inside)
+        answer = self._requests.answer(viewer, requested)
+        if isinstance(requested, Do):
+            self._metrics.accepted.inc()
+        return answer
 
     def _holder(self, viewer: Viewer, event: str, args: tuple[Any, ...]) -> str:
         """Return whose access token a request is for, or "" if there's none."""
@@ -285,30 +252,7 @@ class Sockets:
             return self._classes.tokens.holder(args[0].get("key"))
         return "" if viewer.access is None else viewer.access.holder
 
-    def _answer_inside(self, viewer: Viewer, room: str, requested: Struct) -> Answer:
-        """Answer a request that's only possible inside a room."""
-        match requested:
-            case Do(command):
-                accepted = self._rooms.submit(room, viewer.actor, command)
-                self._metrics.accepted.inc()
-                return accepted
-            case Resync():
-                return _titled(self._rooms.present(room, self._subscriber(viewer, room)), viewer.language)
-            case Fork():
-                joined = self._watch(viewer, self._branch_trees.fork(room, viewer.actor, *structs.astuple(requested)))
-                self._branch_trees.announce(room)
-                return joined
-            case ListBranches():
-                return self._branch_trees.branches(room)
-            case Rename(other, name):
-                return self._branch_trees.rename(room, other, name)
-            case Share(at_us):
-                return self._sharing.share(room, at_us)
-            case Fingerprint():
-                return self._rooms.digest(room)
-        raise TypeError(f"nothing answers {type(requested).__name__}")
-
-    def _watch(self, viewer: Viewer, room: str, *, made: bool = True) -> Joined:
+    def _watch(self, viewer: Viewer, room: str, made: bool) -> Joined:
         if viewer.access is not None:
             self._classes.moved(viewer.access, viewer.room, room, made=made)
         left = viewer.room
@@ -317,7 +261,7 @@ class Sockets:
             self._rooms.leave(left)
             if left != room:
                 self.feeds.leave(viewer, left)
-        return _titled(joined, viewer.language)
+        return joined
 
     def _subscriber(self, viewer: Viewer, room: str) -> Callable[[Frame], None]:
         """Return a function that sends the viewer the full state of a room, and subscribes it to new frames."""
@@ -389,10 +333,6 @@ class Sockets:
         if (viewer := self.viewers.get(sid)) is not None:
             self._leave_class(viewer)
             self._socketio.emit("out", rejected(refused, viewer.language).error, to=sid)
-
-
-def _titled(joined: Joined, language: Language) -> Joined:
-    return msgspec.structs.replace(joined, title=language.title(joined.scenario, joined.title))
 
 
 def _sid() -> str:

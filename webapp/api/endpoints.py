@@ -1,0 +1,17 @@
+"""The table of HTTP endpoints that work both with and without a server. docs/HTTP.md describes them."""
+
+from webapp.api import quiz, runs
+from webapp.api.routing import Route
+
+ROUTES: tuple[Route, ...] = (
+    Route("GET", "/r/<room>/history", runs.room_history, runs.HistoryArguments),
+    Route("GET", "/scenarios/<name>/history", runs.scenario_history, runs.ScenarioArguments),
+    Route("POST", "/history", runs.packed_history),
+    Route("GET", "/r/<room>/log.jsonl", runs.log_file, runs.UntilArguments),
+    Route("GET", "/r/<room>/original.jsonl", runs.original_log_file),
+    Route("GET", "/r/<room>/operations.jsonl", runs.operations_file, runs.UntilArguments),
+    Route("GET", "/r/<room>/inspect", runs.inspect, runs.InspectArguments),
+    Route("GET", "/staleness", runs.staleness, runs.StalenessArguments),
+    Route("GET", "/lessons/review/question", quiz.question, quiz.QuestionArguments),
+    Route("GET", "/lessons/review/answer", quiz.answer, quiz.AnswerArguments),
+)

@@ -1,0 +1,108 @@
+"""Endpoints about runs: their changes, logs, and histories, the data inside a node, and staleness predictions."""
+
+from typing import Annotated
+
+from msgspec import Meta
+
+from engine import ENGINE_VERSION, SCENARIOS
+from engine.outcomes import Refused
+from engine.simulation import SEED_MAX
+from engine.units import SECOND, Us
+from webapp import jobs
+from webapp.api.routing import ApiCall, Arguments, Attachment, JobStream
+from webapp.rooms.run import WORK_MAX
+from webapp.store.log_file import write_log
+from webapp.store.log_store import RoomRow
+from webapp.wire.protocol import Moment
+
+# Without new commands, a run has nothing new to show after this time.
+UNTIL_MAX_US: Us = 3600 * SECOND
+TRIALS_MAX = 1_000_000
+MAP_NODES_MAX = 9
+PACKED_BYTES_MAX = 1_000_000
+
+Seq = Annotated[int, Meta(ge=0, le=2**31)]
+Seed = Annotated[int, Meta(ge=0, le=SEED_MAX)]
+Copies = Annotated[int, Meta(ge=1, le=MAP_NODES_MAX)]
+
+
+class HistoryArguments(Arguments, frozen=True):
+    seq: Seq | None = None
+    until: Moment | None = None
+
+
+class ScenarioArguments(Arguments, frozen=True):
+    seed: Seed = 1
+    until: Annotated[int, Meta(ge=0, le=UNTIL_MAX_US)] | None = None
+
+
+class UntilArguments(Arguments, frozen=True):
+    until: Moment | None = None
+
+
+class InspectArguments(Arguments, frozen=True):
+    node: Annotated[str, Meta(max_length=32)]
+    seq: Seq | None = None
+    at_us: Moment | None = None
+
+
+class StalenessArguments(Arguments, frozen=True):
+    latency: Annotated[str, Meta(max_length=32)] = "LNKD-DISK"
+    n: Copies = 3
+    r: Copies = 1
+    w: Copies = 1
+    trials: Annotated[int, Meta(ge=1, le=TRIALS_MAX)] = 100_000
+    seed: Seed = 1
+    room: Annotated[str, Meta(max_length=32)] | None = None
+
+
+def room_history(call: ApiCall, asked: HistoryArguments, room: str) -> JobStream:
+    """Stream all changes of a room's run, one per line."""
+    return JobStream(lambda: jobs.StreamHistory(*call.log(room, asked.until), asked.seq))
+
+
+def scenario_history(_call: ApiCall, asked: ScenarioArguments, name: str) -> JobStream:
+    """Stream a scenario's run without creating a room. By default, it ends with the scenario."""
+    if name not in SCENARIOS:
+        raise Refused("unknown_scenario", "scenario")
+    until_us = SCENARIOS[name].ends_us if asked.until is None else asked.until
+    row = RoomRow(name, ENGINE_VERSION, name, asked.seed, until_us)
+    return JobStream(lambda: jobs.StreamHistory(row, []))
+
+
+def packed_history(call: ApiCall, _asked: Arguments) -> JobStream:
+    """Stream the run of a packed log from the request body."""
+    packed = call.body(PACKED_BYTES_MAX, Refused("too_long", "packed", max=WORK_MAX)).decode(errors="replace")
+    return JobStream(lambda: jobs.StreamPackedHistory(packed.strip()))
+
+
+def log_file(call: ApiCall, asked: UntilArguments, room: str) -> Attachment:
+    """Return a room's log for ``quorumscope run``."""
+    return Attachment(f"{room}.log.jsonl", b"".join(write_log(*call.log(room, asked.until))))
+
+
+def original_log_file(call: ApiCall, _asked: Arguments, room: str) -> Attachment:
+    """Return a room's original log from an older version, in case this version can't replay all of it."""
+    row, entries = call.log(room)
+    return Attachment(f"{room}.original.jsonl", call.rooms.originals(room) or b"".join(write_log(row, entries)))
+
+
+def operations_file(call: ApiCall, asked: UntilArguments, room: str) -> Attachment:
+    """Return a room's history for ``quorumscope check``."""
+    operations = call.result(lambda: jobs.ExportOperations(*call.log(room, asked.until)))
+    return Attachment(f"{room}.operations.jsonl", operations["history"].encode())
+
+
+def inspect(call: ApiCall, asked: InspectArguments, room: str) -> object:
+    """Return the data inside a node, now or at an earlier moment."""
+    return call.result(lambda: jobs.InspectNode(*call.log(room, asked.at_us), asked.node, asked.seq))["inspection"]
+
+
+def staleness(call: ApiCall, asked: StalenessArguments) -> JobStream:
+    """Predict how stale reads are. With a room, also measure its actual reads."""
+
+    def job() -> jobs.Job:
+        row, entries = call.log(asked.room) if asked.room is not None else (None, [])
+        return jobs.PredictStaleness(asked.latency, asked.n, asked.r, asked.w, asked.trials, asked.seed, row, entries)
+
+    return JobStream(job)
