@@ -482,22 +482,48 @@ export interface ClassView {
 }
 
 /**
- * The current question.
+ * The current question. For the other fields, see the command `ask`.
  *
- * - `counts`: The number of answers for each choice, or null until the results are shown.
  * - `slug` and `step`: The lesson that the question is from, if any. Its text is in the lesson, and `choices` has
  *   their IDs.
+ * - `vote` and `answers`: The latest vote (1 or 2), and how many students have answered in it.
+ * - `ends_ms`: When the timer runs out, in ms since 1970.
+ * - `tally`: Null until the results are shown. Its `right` and the `explanation` follow when the answer is shown.
  */
 export interface PollView {
+  readonly id: string;
   readonly question: string;
+  readonly kind: "choice" | "node" | "number" | "text";
   readonly choices: readonly string[];
   readonly slug: string | null;
   readonly step: string | null;
-  readonly counts: number[] | null;
-  readonly right: number | null;
-  readonly id: string;
-  readonly phase: "closed" | "open" | "revealed";
+  readonly phase: "closed" | "discuss" | "open" | "results" | "revealed";
+  readonly second_vote: boolean;
+  readonly predicts: boolean;
+  readonly action: ReadCommand | WriteCommand | null;
+  readonly vote: number;
   readonly answers: number;
+  readonly ends_ms: number | null;
+  readonly tally: Tally | null;
+  readonly explanation: string;
+}
+
+/**
+ * How many students gave each answer.
+ *
+ * - `choices`: The question's choices, or the most common of the answers that students typed.
+ * - `counts`: The final answers. A student who misses the second vote keeps their first answer.
+ * - `first_counts`: The answers in the first vote, or null if there was no second one.
+ * - `total` and `first_total`: The number of these answers, including those that are not in `choices`.
+ * - `right`: The position of the right answer in `choices`, if there is one.
+ */
+export interface Tally {
+  readonly choices: readonly string[];
+  readonly counts: number[];
+  readonly total: number;
+  readonly first_counts: number[] | null;
+  readonly first_total: number;
+  readonly right: number | null;
 }
 
 /**
@@ -505,7 +531,8 @@ export interface PollView {
  *
  * - `mode`: The mode that applies to this student. It is `follow` if the teacher has brought them back.
  * - `room`: Where the student works. If it is null, ask for a place with `take_place`.
- * - `answer`: The student's answer to the current question.
+ * - `answer`: The student's answer in the latest vote on the current question.
+ * - `first_answer`: Their answer in its first vote.
  */
 export interface OwnView {
   readonly role: "anonymous" | "assistant" | "owner" | "student" | "viewer";
@@ -517,7 +544,8 @@ export interface OwnView {
   readonly client: string | null;
   readonly hand: boolean;
   readonly called_back: boolean;
-  readonly answer: number | null;
+  readonly answer: number | string | null;
+  readonly first_answer: number | string | null;
   readonly comment: Comment | null;
 }
 
@@ -539,9 +567,12 @@ export interface TeacherView {
 
 /**
  * Event `roster`: the list of students, in the order in which they joined. Only staff get it.
+ *
+ * `tally` has the answers to the current question so far, and its right answer.
  */
 export interface Roster {
   readonly rows: RosterRow[];
+  readonly tally: Tally | null;
 }
 
 /**
@@ -638,10 +669,13 @@ export interface Digest {
 
 /**
  * The answer to `enter`. The class then sends the events `class`, `seat`, `look`, and, for staff, `roster`.
+ *
+ * `now_ms` is the server's time in ms since 1970, so that timers do not depend on the clock of a phone.
  */
 export interface Entered {
   readonly class_id: string;
   readonly role: "anonymous" | "assistant" | "owner" | "student" | "viewer";
+  readonly now_ms: number;
   readonly accepted: boolean;
 }
 
@@ -1028,28 +1062,61 @@ export interface SetBoard {
 
 /**
  * Ask all students a question.
+ *
+ * - `kind`: Students pick one of the `choices` or a `node` of the class cluster, or type a `number` or a `text`.
+ * - `right` and `explanation`: The right answer, as in `answer`, and why. Students get them with `reveal`.
+ * - `second_vote`: Whether a discussion and a second vote are planned.
+ * - `seconds`: The timer for each vote. A discussion gets twice as long.
+ * - `predicts`: Whether the run shows the answer. Then the class cluster waits, and running it closes the question.
+ * - `action`: What the teacher's page sends to the cluster to find out.
  */
 export interface AskQuestion {
   readonly type: "ask";
   readonly question: string;
-  readonly choices: readonly string[];
+  readonly choices?: readonly string[];
+  readonly kind?: "choice" | "node" | "number" | "text";
+  readonly right?: number | string | null;
+  readonly explanation?: string;
+  readonly second_vote?: boolean;
+  readonly seconds?: number | null;
+  readonly predicts?: boolean;
+  readonly action?: ReadCommand | WriteCommand | null;
 }
 
 /**
- * Stop accepting answers to the question.
+ * End the first vote, and let students talk to their neighbors.
+ */
+export interface StartDiscussion {
+  readonly type: "discuss";
+}
+
+/**
+ * Start the second vote. This is refused once the class has seen the results or the run.
+ */
+export interface StartSecondVote {
+  readonly type: "vote_again";
+}
+
+/**
+ * Stop accepting answers, and show everyone the results, but not the right answer.
+ */
+export interface ShowVotes {
+  readonly type: "results";
+}
+
+/**
+ * Stop accepting answers. If the question has paused the class cluster, it continues.
  */
 export interface CloseQuestion {
   readonly type: "close";
 }
 
 /**
- * Show the results to everyone.
- *
- * `right` is the choice that proved correct, if there is one. Questions from lessons already have one.
+ * Show everyone the results and the right answer. `right` replaces the prepared one, except in a lesson.
  */
-export interface ShowResults {
+export interface ShowAnswer {
   readonly type: "reveal";
-  readonly right?: number | null;
+  readonly right?: number | string | null;
 }
 
 /**
@@ -1168,12 +1235,15 @@ export interface RequestPlace {
 }
 
 /**
- * Answer the question. You can change your answer until the question closes.
+ * Answer the question. Your latest answer in each `vote` counts, until the class sees the results or the run.
+ *
+ * `choice` is the position of a choice or node, counted from 0, or the answer as text.
  */
 export interface AnswerQuestion {
   readonly type: "answer";
   readonly poll: string;
-  readonly choice: number;
+  readonly choice: number | string;
+  readonly vote?: number;
 }
 
 /**
@@ -1375,8 +1445,11 @@ export type ClassCommand =
   ShareView |
   SetBoard |
   AskQuestion |
+  StartDiscussion |
+  StartSecondVote |
+  ShowVotes |
   CloseQuestion |
-  ShowResults |
+  ShowAnswer |
   HideQuestion |
   GoToStep |
   LockClass |

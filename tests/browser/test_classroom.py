@@ -236,7 +236,7 @@ def test_a_class_takes_a_whole_lesson(
             arg=expected[name],
         )
     expect(teacher.locator("#poll-asking")).to_contain_text("3 of 3 answered")
-    assert teacher.evaluate("quorumscope.classroom.seen.poll.counts") is None
+    assert teacher.evaluate("quorumscope.classroom.seen.poll.tally") is None
     story.check(teacher, ben)
 
     # Reveal: the counts appear next to the run.
@@ -248,8 +248,9 @@ def test_a_class_takes_a_whole_lesson(
     right = LESSON.experiment.steps[STEPS.index("guess")].right
     for page in (teacher, *story.pages, story.board):
         page.wait_for_function("() => quorumscope.classroom.seen.poll?.phase === 'revealed'", polling=50)
-        assert sorted(page.evaluate("quorumscope.classroom.seen.poll.counts")) == [0, 1, 1, 1]
-    assert teacher.evaluate("quorumscope.classroom.seen.poll.choices[quorumscope.classroom.seen.poll.right]") == right
+        assert sorted(page.evaluate("quorumscope.classroom.seen.poll.tally.counts")) == [0, 1, 1, 1]
+    tally = teacher.evaluate("quorumscope.classroom.seen.poll.tally")
+    assert tally["choices"][tally["right"]] == right
     expect(anna.locator("#poll-picture")).to_be_visible()
     story.check(teacher, chidi, story.board)
 

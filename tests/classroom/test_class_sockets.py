@@ -61,7 +61,7 @@ def test_latecomers_see_the_current_state(server: Server, person: Make) -> None:
     late.does("answer", poll="q1", choice=1)
     again = person(one.key)
     again.until(lambda: bool(again.rows))
-    assert (again.seen["poll"]["answers"], again.seen["poll"]["counts"]) == (1, None)
+    assert (again.seen["poll"]["answers"], again.seen["poll"]["tally"]) == (1, None)
     assert again.rows[0]["answered"]
 
 

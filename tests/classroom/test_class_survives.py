@@ -98,7 +98,7 @@ def test_accepted_answers_are_stored_exactly_once(server: Server) -> None:
         assert (owner.seen["stage"], owner.seen["code"]) == (before["stage"], before["code"])
         owner.does("reveal")
         owner.until(lambda: owner.seen["poll"]["phase"] == "revealed")
-        assert owner.seen["poll"]["counts"] == [last[choice] for choice in range(3)]
+        assert owner.seen["poll"]["tally"]["counts"] == [last[choice] for choice in range(3)]
 
 
 def test_after_a_kill_everyone_is_where_they_were(server: Server) -> None:

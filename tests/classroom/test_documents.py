@@ -76,7 +76,7 @@ def busy(site: Site) -> Site:
     site.do(site.owner, c.AskQuestion(f"What will {NAME} read?", (VALUE, "nothing")))
     site.do(student, c.AnswerQuestion("q1", 0))
     site.do(other, c.AnswerQuestion("q1", 1))
-    site.do(site.owner, c.ShowResults(0))
+    site.do(site.owner, c.ShowAnswer(0))
     site.do(site.owner, c.SendComment(f"Well done, {NAME}"))
     site.do(site.owner, c.SetMode("hands_on"))
     site.do(student, c.RequestPlace())

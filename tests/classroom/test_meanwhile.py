@@ -247,7 +247,7 @@ def test_a_refused_request_changes_nothing(lesson: Lesson) -> None:
         (lesson.owner, c.GoToStep("no-such-lesson")),
         (lesson.owner, c.AskQuestion("Which?", ("a", "A"))),
         (lesson.owner, c.CallBackMember("m1")),
-        (lesson.owner, c.ShowResults()),
+        (lesson.owner, c.ShowAnswer()),
         (lesson.student, c.AnswerQuestion("q1", 0)),
         (lesson.student, c.ChangeName("\u202e")),
     ):

@@ -7,6 +7,7 @@ import msgspec
 
 from engine.commands import Read, Write
 from webapp.classroom.events import (
+    AnswerShown,
     ClassEnded,
     ClassOpened,
     CommentSent,
@@ -20,7 +21,6 @@ from webapp.classroom.events import (
     QuestionAnswered,
     QuestionAsked,
     QuestionClosed,
-    ResultsShown,
     StageChanged,
     StepChanged,
 )
@@ -59,7 +59,7 @@ CLASS = (
     QuestionAnswered("q1", "m2", 0),
     QuestionAnswered("q1", "m1", 0),
     QuestionClosed("q1"),
-    ResultsShown("q1", 0),
+    AnswerShown("q1", 0),
 )
 
 
@@ -86,7 +86,7 @@ def test_without_a_right_choice_no_answer_is_right_or_wrong() -> None:
     assert question.right_share is None
     assert {answer.right for answer in question.answers} == {None}
     assert [(member.answered, member.judged) for member in told(*CLASS[:-1]).members] == [(1, 0), (1, 0), (0, 0)]
-    unanswered = told(*CLASS[:5], ResultsShown("q1", 1)).questions[0]
+    unanswered = told(*CLASS[:5], AnswerShown("q1", 1)).questions[0]
     assert (unanswered.counts, unanswered.right_share) == ([0, 0, 0], None)
 
 
@@ -130,7 +130,7 @@ def test_the_timeline_leaves_out_answers_and_private_messages() -> None:
         MemberJoined,
         QuestionAsked,
         QuestionClosed,
-        ResultsShown,
+        AnswerShown,
         ClassEnded,
     ]
 

@@ -17,7 +17,7 @@ from tests.rooms.site import Site
 from webapp.classroom import commands as c
 from webapp.classroom.classes import LOG_MAX, LOG_OF_STAFF, Classes
 from webapp.classroom.classroom import Classroom
-from webapp.classroom.events import Event, QuestionAsked, ResultsShown
+from webapp.classroom.events import AnswerShown, Event, QuestionAsked
 from webapp.classroom.handlers import decide
 from webapp.classroom.projections import class_view, own_view, roster
 from webapp.classroom.state import ClassState, fold
@@ -79,7 +79,9 @@ def everything(state: ClassState) -> dict[str, Any]:
         "class": class_view(state, "id", "CODE", 0),
         "roster": roster(state, set(), Counter()),
         "seats": {member.id: own_view(state, "student", member.id) for member in state.members.values()},
-        "answers": {poll.id: (poll.phase, poll.right, poll.answers, poll.counts) for poll in state.polls.values()},
+        "answers": {
+            poll.id: (poll.phase, poll.right, poll.answers, poll.tally().counts) for poll in state.polls.values()
+        },
         "rest": (state.seq, state.switched, state.generations, state.group_rooms, state.origin, state.comments),
     }
 
@@ -100,8 +102,8 @@ STAFF: st.SearchStrategy[c.ClassCommand] = st.one_of(
     st.builds(
         c.AskQuestion, st.sampled_from(["Which?", ""]), st.sampled_from([("a", "b"), ("a", "b", "c"), ("a", "A")])
     ),
-    st.just(c.CloseQuestion()),
-    st.builds(c.ShowResults, st.one_of(st.none(), st.integers(0, 5))),
+    st.sampled_from([c.StartDiscussion(), c.StartSecondVote(), c.ShowVotes(), c.CloseQuestion()]),
+    st.builds(c.ShowAnswer, st.one_of(st.none(), st.integers(0, 5))),
     st.just(c.HideQuestion()),
     st.builds(
         c.GoToStep,
@@ -197,10 +199,10 @@ class ClassMachine(RuleBasedStateMachine):
         present = state.students
         assert len({likeness(member.name) for member in present}) == len(present), "two look the same"
         for poll in state.polls.values():
-            assert sum(poll.counts) == len(poll.answers), "an answer counts once"
+            assert sum(poll.tally().counts) == len(poll.answers), "an answer counts once"
             for member, choice in poll.answers.items():
                 assert self.answers[poll.id, member] == choice, "it is the last one that counts"
-                assert poll.phase == "revealed" or not state.members[member].removed
+                assert poll.is_shown or not state.members[member].removed
         hands = [member.hand for member in present if member.hand is not None]
         assert len(set(hands)) == len(hands)
         assert all(member.hand is None for member in state.members.values() if member.removed or state.ended)
@@ -249,20 +251,20 @@ def test_only_the_last_answer_counts(school: School) -> None:
     for choice in (0, 0, 1, 1):
         school.classes.do(seat, c.AnswerQuestion("q1", choice))
     state = school.classes.state(class_id)
-    assert state.polls["q1"].counts == [0, 1]
+    assert state.polls["q1"].tally().counts == [0, 1]
     # Repeating an answer doesn't store it again.
     assert state.seq == 5
     school.classes.do(owner, c.CloseQuestion())
     with pytest.raises(Refused, match="poll_closed"):
         school.classes.do(seat, c.AnswerQuestion("q1", 0))
-    assert state.polls["q1"].counts == [0, 1]
+    assert state.polls["q1"].tally().counts == [0, 1]
 
 
 def test_results_can_be_shown_after_the_lesson_has_lost_the_step(school: School) -> None:
     _, owner, _ = school.open()
     state = fold([QuestionAsked("one-leader/gone", ("a", "b"), "", "one-leader", "gone")])
-    events = decide(state, owner, c.ShowResults(None), lambda slug: LESSONS.get(slug).experiment)
-    assert events == [ResultsShown("one-leader/gone", None)]
+    events = decide(state, owner, c.ShowAnswer(None), lambda slug: LESSONS.get(slug).experiment)
+    assert events == [AnswerShown("one-leader/gone", None)]
 
 
 def test_answers_are_secret_until_the_results_are_shown(school: School) -> None:
@@ -271,14 +273,15 @@ def test_answers_are_secret_until_the_results_are_shown(school: School) -> None:
     school.classes.do(owner, c.AskQuestion("Which?", ("a", "b")))
     school.classes.do(seat, c.AnswerQuestion("q1", 1))
     state = school.classes.state(class_id)
-    for command in (c.CloseQuestion(), c.ShowResults(1)):
+    for command in (c.CloseQuestion(), c.ShowAnswer(1)):
         told = class_view(state, class_id, code, 1).poll
         assert told is not None
-        assert (told.answers, told.counts, told.right) == (1, None, None)
+        assert (told.answers, told.tally) == (1, None)
         school.classes.do(owner, command)
     told = class_view(state, class_id, code, 1).poll
     assert told is not None
-    assert (told.phase, told.counts, told.right) == ("revealed", [0, 1], 1)
+    assert told.tally is not None
+    assert (told.phase, told.tally.counts, told.tally.right) == ("revealed", [0, 1], 1)
 
 
 def test_removed_students_count_only_in_results_that_everyone_has_seen(school: School) -> None:
@@ -289,12 +292,12 @@ def test_removed_students_count_only_in_results_that_everyone_has_seen(school: S
         for seat in seats:
             school.classes.do(seat, c.AnswerQuestion(poll, 1))
         if poll == "q1":
-            school.classes.do(owner, c.ShowResults(0))
+            school.classes.do(owner, c.ShowAnswer(0))
     school.classes.do(seats[1], c.RaiseHand(True))
     school.classes.do(owner, c.RemoveMember("m2"))
     state = school.classes.state(class_id)
-    assert state.polls["q1"].counts == [0, 2]
-    assert state.polls["q2"].counts == [0, 1]
+    assert state.polls["q1"].tally().counts == [0, 2]
+    assert state.polls["q2"].tally().counts == [0, 1]
     assert class_view(state, class_id, code, 0).members == 1
     assert [row.id for row in roster(state, set(), Counter()).rows] == ["m1"]
     with pytest.raises(Refused, match="removed"):
@@ -334,7 +337,7 @@ def test_an_event_that_cannot_be_stored_does_not_happen(school: School, monkeypa
         (seat, c.AnswerQuestion("q1", 0)),
         (seat, c.RaiseHand(True)),
         (owner, c.SetMode("own_copy")),
-        (owner, c.ShowResults(0)),
+        (owner, c.ShowAnswer(0)),
         (owner, c.EndClass()),
     ):
         with pytest.raises(StoreFailed):
@@ -345,7 +348,7 @@ def test_an_event_that_cannot_be_stored_does_not_happen(school: School, monkeypa
     monkeypatch.undo()
     assert school.log(class_id) == log
     school.classes.do(seat, c.AnswerQuestion("q1", 0))
-    assert school.classes.state(class_id).polls["q1"].counts == [1, 0]
+    assert school.classes.state(class_id).polls["q1"].tally().counts == [1, 0]
 
 
 def test_a_class_that_cannot_be_stored_is_not_created(school: School, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -122,8 +122,8 @@ def test_questions_can_have_symbols_and_are_on_one_line(school: School) -> None:
     school.classes.do(owner, c.AskQuestion("Is w + r > n?\nWhy? <script>alert(1)</script>", ("yes ✓", "no ❤️", "{x}")))
     poll = school.classes.state(class_id).poll
     assert poll is not None
-    assert poll.question == "Is w + r > n? Why? <script>alert(1)</script>"
-    assert poll.choices == ("yes ✓", "no ❤️", "{x}")
+    assert poll.asked.question == "Is w + r > n? Why? <script>alert(1)</script>"
+    assert poll.asked.choices == ("yes ✓", "no ❤️", "{x}")
     with pytest.raises(Refused, match="same_choices"):
         school.classes.do(owner, c.AskQuestion("Which?", ("a b", "A  B")))
 

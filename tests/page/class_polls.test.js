@@ -76,7 +76,7 @@ test("the class predicts a read, and the run settles it", async () => {
   // Until the reveal, no page has the counts.
   for (const page of [teacher, anna, ben]) {
     await until(() => page.app.classroom.seen.poll.phase === "closed");
-    assert.equal(page.app.classroom.seen.poll.counts, null);
+    assert.equal(page.app.classroom.seen.poll.tally, null);
     assert.deepEqual(page.all(".poll-number"), []);
   }
   await actions.read("B", "x");
@@ -144,7 +144,6 @@ test("a page that opened after the question suggests no answer", async () => {
   const later = await week.teacher();
   await until(() => later.app.run.timeline.invoked.length);
   assert.deepEqual([later.one("#poll-right").value, later.text("#poll-proposal")], ["", ""]);
-  await teacher.press("#poll-close");
   await teacher.press("#poll-put-away");
 });
 

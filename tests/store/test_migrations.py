@@ -72,7 +72,7 @@ def test_a_class_of_schema_3_continues_with_all_its_data(tmp_path: Path) -> None
     owner, anna = (classes.access(key) for key in KEYS_OF_3)
     assert (owner.role, anna.member) == ("owner", "m1"), "old access tokens still work"
     assert [member.name for member in classes.state("v3-class").members.values()] == ["Anna", "Ben"]
-    assert classes.state("v3-class").polls["q1"].counts == [0, 1]
+    assert classes.state("v3-class").polls["q1"].tally().counts == [0, 1]
     assert [row.id for row, _, _ in classes.store.class_rooms("v3-class")] == ["v3-stage", "v3-copy", "v3-sealed"]
     assert [name for name, _ in classes.store.class_runs("v3-class")] == ["v3-replay"]
     classes.join("CODE22", "Cleo")

@@ -12,7 +12,7 @@ from engine.commands import AddClient
 from engine.outcomes import Refused
 from engine.settings import CLIENTS_MAX
 from engine.units import Us
-from webapp.classroom import handlers
+from webapp.classroom import poll_handlers
 from webapp.classroom.commands import SetMode
 from webapp.classroom.events import Event, MemberPlaced, ModeChanged
 from webapp.classroom.state import ClassState, Member
@@ -62,8 +62,8 @@ class Assignment:
             if state.ended:
                 raise Refused("class_ended")
             # Students who work solo also answer the lesson's questions alone.
-            is_alone = command.mode == "own_copy" and state.poll is not None and state.poll.slug is not None
-            closing = handlers.closing(state) if is_alone else []
+            is_alone = command.mode == "own_copy" and state.poll is not None and state.poll.asked.slug is not None
+            closing = poll_handlers.closing(state) if is_alone else []
             self._record(class_id, actor(access), [*closing, event])
 
     def place(self, access: Access) -> None:

@@ -19,6 +19,7 @@ from webapp.classroom.classroom import Classroom, Emit
 from webapp.classroom.commands import TITLE_MAX, ClassCommand
 from webapp.classroom.events import Event
 from webapp.classroom.handlers import Experiments
+from webapp.classroom.lecture import Lecture
 from webapp.classroom.state import ClassState
 from webapp.classroom.tokens import Access, Tokens, actor, check, is_staff
 from webapp.rooms.ids import new_id
@@ -81,6 +82,7 @@ class Classes:
         self._loaded: dict[str, Classroom] = {}
         self._next_check_s = 0.0
         self._assignment = Assignment(rooms, lambda class_id: self._own(class_id).state, self.record)
+        self.lecture = Lecture(rooms, lambda class_id: self._own(class_id).state, self.record)
 
     # Create and find
 
@@ -251,6 +253,10 @@ class Classes:
         Raises:
             Refused: The command isn't possible.
         """
+        with self.lecture.pacing(access.class_id):
+            return self._do(access, command)
+
+    def _do(self, access: Access, command: ClassCommand) -> str | None:
         class_id = access.class_id
         match command:
             case commands.ShareView():
@@ -262,6 +268,8 @@ class Classes:
                 return self.tokens.sign(Access(class_id, link, None, generation))
             case commands.SetMode():
                 self._assignment.change_mode(access, command)
+            case commands.AskQuestion():
+                self.lecture.ask(access, command)
             case commands.SetStage(room):
                 self._set_stage(access, room)
             case commands.RequestPlace():
@@ -296,7 +304,7 @@ class Classes:
         Raises:
             Refused: The change can't be stored.
         """
-        with self._rooms.lock:
+        with self.lecture.pacing(access.class_id), self._rooms.lock:
             state = self._own(access.class_id).state
             if state.ended:
                 return

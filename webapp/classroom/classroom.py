@@ -9,7 +9,7 @@ from msgspec import Struct
 from webapp.classroom.commands import ShareView
 from webapp.classroom.events import Event, read_event
 from webapp.classroom.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
-from webapp.classroom.state import ClassState, fold
+from webapp.classroom.state import ClassState
 from webapp.classroom.tokens import Access, is_staff
 from webapp.store.class_store import ClassEntry, ClassRow
 
@@ -37,7 +37,9 @@ class Classroom:
 
     def __init__(self, row: ClassRow, entries: Sequence[ClassEntry], emit: Emit, wall_s: float) -> None:
         self.row = row
-        self.state: ClassState = fold(read_event(entry.event) for entry in entries)
+        self.state = ClassState()
+        for entry in entries:
+            self.state.apply(read_event(entry.event), entry.wall_ms)
         self.event_counts = Counter(entry.actor for entry in entries)
         self.joined_ms = {entry.actor: entry.wall_ms for entry in reversed(entries)}
         self.here: dict[str, Access] = {}
@@ -64,7 +66,7 @@ class Classroom:
     def apply(self, actor: str, events: Sequence[Event], wall_ms: int) -> None:
         """Apply events that have been stored."""
         for event in events:
-            self.state.apply(event)
+            self.state.apply(event, wall_ms)
         self.event_counts[actor] += len(events)
         self.joined_ms.setdefault(actor, wall_ms)
         self._schedule_update()

@@ -4,14 +4,16 @@ from typing import Annotated, Literal, TypeAlias, get_args
 
 from msgspec import Meta, Struct
 
+from engine.commands import Read, Write
 from engine.units import Us
-from webapp.classroom.events import Board, Hands, LinkRole, Mode
+from webapp.classroom.events import Board, Hands, LinkRole, Mode, QuestionKind
 
 TITLE_MAX = 60
 NAME_MAX = 24
 QUESTION_MAX = 160
 CHOICE_MAX = 80
 CHOICES_MAX = 6
+ANSWER_MAX = 40
 COMMENT_MAX = 280
 
 # Each group has its own cluster.
@@ -22,7 +24,7 @@ RoomId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=32, pattern=r"^
 PollId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=120)]
 Slug: TypeAlias = Annotated[str, Meta(max_length=64, pattern=r"^[a-z][a-z0-9-]*\Z")]
 Place: TypeAlias = Annotated[int, Meta(ge=0, le=100)]
-Choice: TypeAlias = Annotated[int, Meta(ge=0, lt=CHOICES_MAX)]
+Choice: TypeAlias = Annotated[int, Meta(ge=0, le=2**53 - 1)] | Annotated[str, Meta(max_length=4 * CHOICE_MAX)]
 
 
 class _Command(Struct, frozen=True, tag_field="type", forbid_unknown_fields=True, omit_defaults=True):
@@ -89,23 +91,50 @@ Choices: TypeAlias = tuple[Annotated[str, Meta(max_length=4 * CHOICE_MAX)], ...]
 
 
 class AskQuestion(_Command, frozen=True, tag="ask"):
-    """Ask all students a question."""
+    """Ask all students a question.
+
+    - `kind`: Students pick one of the `choices` or a `node` of the class cluster, or type a `number` or a `text`.
+    - `right` and `explanation`: The right answer, as in `answer`, and why. Students get them with `reveal`.
+    - `second_vote`: Whether a discussion and a second vote are planned.
+    - `seconds`: The timer for each vote. A discussion gets twice as long.
+    - `predicts`: Whether the run shows the answer. Then the class cluster waits, and running it closes the question.
+    - `action`: What the teacher's page sends to the cluster to find out.
+    """
 
     question: Annotated[str, Meta(max_length=4 * QUESTION_MAX)]
-    choices: Annotated[Choices, Meta(min_length=2, max_length=CHOICES_MAX)]
+    choices: Annotated[Choices, Meta(max_length=CHOICES_MAX)] = ()
+    kind: QuestionKind = "choice"
+    right: Choice | None = None
+    explanation: Annotated[str, Meta(max_length=4 * COMMENT_MAX)] = ""
+    second_vote: bool = False
+    seconds: Annotated[int, Meta(ge=1, le=600)] | None = None
+    predicts: bool = True
+    action: Read | Write | None = None
+
+
+class StartDiscussion(_Command, frozen=True, tag="discuss"):
+    """End the first vote, and let students talk to their neighbors."""
+
+
+class StartSecondVote(_Command, frozen=True, tag="vote_again"):
+    """Start the second vote. This is refused once the class has seen the results or the run."""
+
+
+class ShowVotes(_Command, frozen=True, tag="results"):
+    """Stop accepting answers, and show everyone the results, but not the right answer."""
 
 
 class CloseQuestion(_Command, frozen=True, tag="close"):
-    """Stop accepting answers to the question."""
+    """Stop accepting answers. If the question has paused the class cluster, it continues."""
 
 
-class ShowResults(_Command, frozen=True, tag="reveal"):
-    """Show the results to everyone.
-
-    `right` is the choice that proved correct, if there is one. Questions from lessons already have one.
-    """
+class ShowAnswer(_Command, frozen=True, tag="reveal"):
+    """Show everyone the results and the right answer. `right` replaces the prepared one, except in a lesson."""
 
     right: Choice | None = None
+
+
+PollCommand: TypeAlias = StartDiscussion | StartSecondVote | ShowVotes | CloseQuestion | ShowAnswer
 
 
 class HideQuestion(_Command, frozen=True, tag="put_away"):
@@ -197,10 +226,14 @@ class RequestPlace(_Command, frozen=True, tag="take_place"):
 
 
 class AnswerQuestion(_Command, frozen=True, tag="answer"):
-    """Answer the question. You can change your answer until the question closes."""
+    """Answer the question. Your latest answer in each `vote` counts, until the class sees the results or the run.
+
+    `choice` is the position of a choice or node, counted from 0, or the answer as text.
+    """
 
     poll: PollId
     choice: Choice
+    vote: Annotated[int, Meta(ge=1, le=2)] = 1
 
 
 class RaiseHand(_Command, frozen=True, tag="hand"):
@@ -230,7 +263,7 @@ class ReportProgress(_Command, frozen=True, tag="progress"):
 
 
 ClassCommand: TypeAlias = (
-    RenameClass | SetMode | SetStage | ShareView | SetBoard | AskQuestion | CloseQuestion | ShowResults | HideQuestion
+    RenameClass | SetMode | SetStage | ShareView | SetBoard | AskQuestion | PollCommand | HideQuestion
     | GoToStep | LockClass | PauseStudents | RemoveMember | ReplaceCode | RenameMember | CallBackMember | SendComment
     | LowerHand | Invite | Revoke | EndClass | RequestPlace | AnswerQuestion | RaiseHand | ChangeName | ReportProgress
 )  # fmt: skip

@@ -5,12 +5,16 @@ from typing import Literal, TypeAlias
 import msgspec
 from msgspec import Struct
 
+from engine.commands import Read, Write
 from engine.units import Us
 
 Mode: TypeAlias = Literal["follow", "hands_on", "own_copy"]
 Hands: TypeAlias = Literal["clients", "nodes"]
 Board: TypeAlias = Literal["code", "stage"]
-Phase: TypeAlias = Literal["open", "closed", "revealed"]
+Phase: TypeAlias = Literal["open", "discuss", "results", "closed", "revealed"]
+QuestionKind: TypeAlias = Literal["choice", "number", "text", "node"]
+# An answer: the position of a choice or node, or a number or text that someone typed.
+Response: TypeAlias = int | str
 LinkRole: TypeAlias = Literal["owner", "assistant", "viewer"]
 
 
@@ -112,26 +116,49 @@ class StepChanged(_Event, frozen=True, tag="studied"):
 
 
 class QuestionAsked(_Event, frozen=True, tag="asked"):
-    """A question. If it's from a lesson, ``choices`` has IDs from the lesson's text."""
+    """A question, as in ``AskQuestion``. If it's from a lesson, ``choices`` has IDs from the lesson's text."""
 
     poll: str
     choices: tuple[str, ...]
     question: str = ""
     slug: str | None = None
     step: str | None = None
+    kind: QuestionKind = "choice"
+    right: Response | None = None
+    explanation: str = ""
+    second_vote: bool = False
+    seconds: int | None = None
+    predicts: bool = True
+    action: Read | Write | None = None
+
+
+class DiscussionStarted(_Event, frozen=True, tag="discussed"):
+    """The first vote is over, and students talk to their neighbors."""
+
+    poll: str
+
+
+class SecondVoteStarted(_Event, frozen=True, tag="asked_again"):
+    poll: str
+
+
+class VotesShown(_Event, frozen=True, tag="counted"):
+    """Everyone can see the results, but not the right answer."""
+
+    poll: str
 
 
 class QuestionClosed(_Event, frozen=True, tag="closed"):
-    """The question accepts no more answers."""
+    """The question accepts no more answers, and the cluster may run."""
 
     poll: str
 
 
-class ResultsShown(_Event, frozen=True, tag="revealed"):
-    """Everyone can see the results. ``right`` is the correct choice, or None if there isn't one."""
+class AnswerShown(_Event, frozen=True, tag="revealed"):
+    """Everyone can see the results and the right answer. ``right`` is None if there isn't one."""
 
     poll: str
-    right: int | None = None
+    right: Response | None = None
 
 
 class QuestionHidden(_Event, frozen=True, tag="put_away"):
@@ -141,11 +168,12 @@ class QuestionHidden(_Event, frozen=True, tag="put_away"):
 
 
 class QuestionAnswered(_Event, frozen=True, tag="answered"):
-    """A student's answer, which replaces any earlier one."""
+    """A student's answer, which replaces their earlier one in the same vote."""
 
     poll: str
     member: str
-    choice: int
+    choice: Response
+    vote: int = 1
 
 
 class ProgressReported(_Event, frozen=True, tag="progressed"):
@@ -192,10 +220,15 @@ class DataErased(_Event, frozen=True, tag="erased"):
     """Replaces an event with personal data that was deleted."""
 
 
+PollEvent: TypeAlias = (
+    QuestionAnswered | DiscussionStarted | SecondVoteStarted | VotesShown | QuestionClosed | AnswerShown
+    | QuestionHidden
+)  # fmt: skip
+
 Event: TypeAlias = (
     ClassOpened | ClassRenamed | MemberJoined | MemberRenamed | MemberRemoved | HandChanged | ModeChanged | MemberPlaced
-    | MemberCalledBack | StageChanged | BoardChanged | StepChanged | QuestionAsked | QuestionClosed | ResultsShown
-    | QuestionHidden | QuestionAnswered | ProgressReported | CommentSent | ClassLocked | StudentsPaused | LinksRevoked
+    | MemberCalledBack | StageChanged | BoardChanged | StepChanged | QuestionAsked | PollEvent
+    | ProgressReported | CommentSent | ClassLocked | StudentsPaused | LinksRevoked
     | CodeReplaced | ClassEnded | DataErased
 )  # fmt: skip
 

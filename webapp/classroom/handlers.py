@@ -1,21 +1,20 @@
 """Decide which events a command causes, or refuse it. Pure: ``classes`` handles rooms and tokens."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from typing import TypeAlias
 
 from engine.outcomes import Refused
 from webapp.classroom import admission, commands, events
-from webapp.classroom.commands import CHOICE_MAX, COMMENT_MAX, QUESTION_MAX, TITLE_MAX, ClassCommand
-from webapp.classroom.events import Event, QuestionAsked, QuestionClosed
-from webapp.classroom.state import ClassState, Member, Poll
+from webapp.classroom.commands import COMMENT_MAX, TITLE_MAX, ClassCommand
+from webapp.classroom.events import Event, QuestionAsked
+from webapp.classroom.poll_handlers import advance, answer, asking, closing, hiding
+from webapp.classroom.state import ClassState, Member
 from webapp.classroom.tokens import Access
 from webapp.lessons.experiment import UNSURE, Experiment
 from webapp.text_validation import line
 
 # Returns a lesson's experiment by its slug. Raises Refused("unknown_lesson").
 Experiments: TypeAlias = Callable[[str], Experiment]
-
-POLLS_MAX = 300
 
 
 def decide(state: ClassState, access: Access, command: ClassCommand, experiments: Experiments) -> list[Event]:
@@ -41,27 +40,10 @@ def _decide_for_staff(state: ClassState, command: ClassCommand, experiments: Exp
         case commands.GoToStep(slug, step_id):
             return _go_to_step(state, slug, step_id, experiments)
 
-        case commands.AskQuestion(typed, typed_choices):
-            question = line(typed, "question", QUESTION_MAX)
-            choices = tuple(line(choice, "choices", CHOICE_MAX) for choice in typed_choices)
-            if len({choice.casefold() for choice in choices}) < len(choices):
-                raise Refused("same_choices", "choices")
-            return _asking(state, QuestionAsked(f"q{len(state.polls) + 1}", choices, question))
-        case commands.CloseQuestion():
-            _current_poll(state)
-            return closing(state)
-        case commands.ShowResults(right):
-            poll = _current_poll(state)
-            if poll.slug is not None and poll.step is not None:
-                # The lesson defines the right choice, unless it has lost the step since.
-                experiment = experiments(poll.slug)
-                of_lesson = next((step.right for step in experiment.steps if step.id == poll.step), None)
-                right = poll.choices.index(of_lesson) if of_lesson in poll.choices else None
-            if right is not None and right >= len(poll.choices):
-                raise Refused("unknown_choice", "right")
-            return [] if (poll.phase, poll.right) == ("revealed", right) else [events.ResultsShown(poll.id, right)]
+        case _ if isinstance(command, commands.PollCommand):
+            return advance(state, command)
         case commands.HideQuestion():
-            return [events.QuestionHidden(state.poll.id)] if state.poll else []
+            return hiding(state)
 
         case commands.RemoveMember(member_id):
             return [events.MemberRemoved(_member(state, member_id).id)]
@@ -87,15 +69,8 @@ def _decide_for_student(
     state: ClassState, member: Member, command: ClassCommand, experiments: Experiments
 ) -> list[Event]:
     match command:
-        case commands.AnswerQuestion(poll_id, choice):
-            poll = state.poll
-            if poll is None or poll.id != poll_id or poll.phase != "open":
-                raise Refused("poll_closed", "poll")
-            if choice >= len(poll.choices):
-                raise Refused("unknown_choice", "choice")
-            # Students resend an answer if they don't know whether it arrived.
-            is_known = poll.answers.get(member.id) == choice
-            return [] if is_known else [events.QuestionAnswered(poll.id, member.id, choice)]
+        case commands.AnswerQuestion():
+            return answer(state, member.id, command)
         case commands.RaiseHand(up):
             return _change_hand(member, up)
         case commands.ChangeName(typed):
@@ -117,20 +92,9 @@ def _go_to_step(state: ClassState, slug: str | None, step_id: str | None, experi
     moving: list[Event] = [] if (slug, step.id) == (state.slug, state.step) else [events.StepChanged(slug, step.id)]
     poll = f"{slug}/{step.id}"
     if step.kind == "predict" and state.mode != "own_copy" and poll not in state.polls:
-        return _asking(state, QuestionAsked(poll, (*step.choices, UNSURE), "", slug, step.id), moving)
+        right = step.choices.index(step.right) if step.right in step.choices else None
+        return asking(state, QuestionAsked(poll, (*step.choices, UNSURE), "", slug, step.id, right=right), moving)
     return [*closing(state), *moving] if moving else []
-
-
-def _asking(state: ClassState, question: QuestionAsked, first: Iterable[Event] = ()) -> list[Event]:
-    """Close the current question, then ask a new one."""
-    if len(state.polls) >= POLLS_MAX:
-        raise Refused("too_many_polls", max=POLLS_MAX)
-    return [*closing(state), *first, question]
-
-
-def closing(state: ClassState) -> list[Event]:
-    """Close the current question if it's open."""
-    return [QuestionClosed(state.poll.id)] if state.poll and state.poll.phase == "open" else []
 
 
 def _change_hand(member: Member, up: bool) -> list[Event]:
@@ -147,9 +111,3 @@ def _member(state: ClassState, member_id: str) -> Member:
     if member is None or member.removed:
         raise Refused("unknown_member", "member")
     return member
-
-
-def _current_poll(state: ClassState) -> Poll:
-    if state.poll is None:
-        raise Refused("no_poll")
-    return state.poll

@@ -23,8 +23,8 @@ EXPORT_VERSION = 1
 
 _VALUE_MAX = 64
 
-# The fields of events that contain what the teacher typed.
-_TYPED = ("title", "question", "choices", "text")
+# The fields of events that contain what people typed.
+_TYPED = ("title", "question", "choices", "text", "explanation")
 
 
 class StudentData:
@@ -38,6 +38,7 @@ class StudentData:
             raise Refused("unknown_member", "member")
         self._names = NameFilter(named)
         self._number = f"student-{member.removeprefix('m')}"
+        self._numeric = {one.poll for _, one in log if isinstance(one, events.QuestionAsked) and one.kind == "number"}
         self.is_removed = any(isinstance(event, events.MemberRemoved) for _, event in self._own)
         # The class may still need a copy that the teacher has shown to everyone.
         shared = {entry.room for entry, _ in log}
@@ -63,14 +64,16 @@ class StudentData:
         return [structs.replace(entry, event=_json(self._erased(event))) for entry, event in log]
 
     def _erased(self, event: Event) -> Event:
-        if isinstance(event, events.QuestionAnswered | events.MemberRemoved):
+        if isinstance(event, events.MemberRemoved):
             return event
-        if _is_about(event, self.member):
+        if _is_about(event, self.member) and not isinstance(event, events.QuestionAnswered):
             return events.MemberJoined(self.member, self._number) if isinstance(event, events.MemberJoined) else _ERASED
         if isinstance(event, events.MemberJoined | events.MemberRenamed) or getattr(event, "slug", None) is not None:
             return event
+        # A name can be a number, but answers that are numbers must stay numbers.
+        typed = _TYPED if getattr(event, "poll", None) in self._numeric else (*_TYPED, "choice", "right")
         clean = each_text(
-            msgspec.to_builtins(event), lambda text, field: self.erased_from_text(text) if field in _TYPED else text
+            msgspec.to_builtins(event), lambda text, field: self.erased_from_text(text) if field in typed else text
         )
         return msgspec.convert(clean, Event)
 

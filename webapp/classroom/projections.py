@@ -6,34 +6,11 @@ from typing import Literal, TypeAlias
 from msgspec import Struct
 
 from webapp.classroom.commands import ShareView
-from webapp.classroom.events import Board, Hands, Mode, Phase
-from webapp.classroom.state import ClassState, Comment, Member, Poll
+from webapp.classroom.events import Board, Hands, Mode, Response
+from webapp.classroom.polls import PollView, Tally
+from webapp.classroom.state import ClassState, Comment, Member
 
 Role: TypeAlias = Literal["owner", "assistant", "student", "viewer", "anonymous"]
-
-
-class PollSummary(Struct, frozen=True):
-    """A question and its results. See ``PollView``."""
-
-    question: str
-    choices: tuple[str, ...]
-    slug: str | None
-    step: str | None
-    counts: list[int] | None
-    right: int | None
-
-
-class PollView(PollSummary, frozen=True):
-    """The current question.
-
-    - `counts`: The number of answers for each choice, or null until the results are shown.
-    - `slug` and `step`: The lesson that the question is from, if any. Its text is in the lesson, and `choices` has
-      their IDs.
-    """
-
-    id: str
-    phase: Phase
-    answers: int
 
 
 class ClassView(Struct, frozen=True):
@@ -68,7 +45,8 @@ class OwnView(Struct, frozen=True):
 
     - `mode`: The mode that applies to this student. It is `follow` if the teacher has brought them back.
     - `room`: Where the student works. If it is null, ask for a place with `take_place`.
-    - `answer`: The student's answer to the current question.
+    - `answer`: The student's answer in the latest vote on the current question.
+    - `first_answer`: Their answer in its first vote.
     """
 
     role: Role
@@ -80,7 +58,8 @@ class OwnView(Struct, frozen=True):
     client: str | None
     hand: bool
     called_back: bool
-    answer: int | None
+    answer: Response | None
+    first_answer: Response | None
     comment: Comment | None
 
 
@@ -111,9 +90,13 @@ class RosterRow(Struct, frozen=True):
 
 
 class Roster(Struct, frozen=True):
-    """Event `roster`: the list of students, in the order in which they joined. Only staff get it."""
+    """Event `roster`: the list of students, in the order in which they joined. Only staff get it.
+
+    `tally` has the answers to the current question so far, and its right answer.
+    """
 
     rows: list[RosterRow]
+    tally: Tally | None
 
 
 class TeacherView(Struct, frozen=True):
@@ -142,28 +125,13 @@ def class_view(state: ClassState, class_id: str, code: str, here: int) -> ClassV
         ended=state.ended,
         members=len(state.students),
         here=here,
-        poll=None if state.poll is None else poll_view(state.poll),
-    )
-
-
-def poll_view(poll: Poll) -> PollView:
-    is_revealed = poll.phase == "revealed"
-    return PollView(
-        id=poll.id,
-        question=poll.question,
-        choices=poll.choices,
-        slug=poll.slug,
-        step=poll.step,
-        phase=poll.phase,
-        answers=len(poll.answers),
-        counts=poll.counts if is_revealed else None,
-        right=poll.right if is_revealed else None,
+        poll=None if state.poll is None else state.poll.view(),
     )
 
 
 def own_view(state: ClassState, role: Role, member_id: str | None) -> OwnView:
     if member_id is None:
-        return OwnView(role, None, "", state.mode, state.stage, None, None, False, False, None, None)
+        return OwnView(role, None, "", state.mode, state.stage, None, None, False, False, None, None, None)
     member = state.members[member_id]
     return OwnView(
         role=role,
@@ -175,13 +143,15 @@ def own_view(state: ClassState, role: Role, member_id: str | None) -> OwnView:
         client=member.client,
         hand=member.hand is not None,
         called_back=member.called_back,
-        answer=state.poll.answers.get(member_id) if state.poll else None,
+        answer=state.poll.votes[-1].get(member_id) if state.poll else None,
+        first_answer=state.poll.votes[0].get(member_id) if state.poll else None,
         comment=member.comment,
     )
 
 
 def roster(state: ClassState, here: set[str], joined_ms: Mapping[str, int]) -> Roster:
-    return Roster([_row(state, member, joined_ms[member.id], member.id in here) for member in state.students])
+    rows = [_row(state, member, joined_ms[member.id], member.id in here) for member in state.students]
+    return Roster(rows, state.poll.tally(prepared=True) if state.poll else None)
 
 
 def _row(state: ClassState, member: Member, joined_ms: int, here: bool) -> RosterRow:
@@ -197,7 +167,7 @@ def _row(state: ClassState, member: Member, joined_ms: int, here: bool) -> Roste
         client=member.client,
         copy=member.copy,
         called_back=member.called_back,
-        answered=state.poll is not None and member.id in state.poll.answers,
+        answered=state.poll is not None and member.id in state.poll.votes[-1],
         slug=lesson.slug if lesson else None,
         place=lesson.place if lesson else 0,
         reached=lesson.reached if lesson else 0,

@@ -10,9 +10,9 @@ from engine.commands import Write
 from engine.units import Us
 from webapp.classroom import events
 from webapp.classroom.events import Event, Hands, Mode
-from webapp.classroom.projections import PollSummary
+from webapp.classroom.polls import Poll, PollSummary
 from webapp.classroom.report import ClassLog
-from webapp.classroom.state import ClassState, Poll, fold
+from webapp.classroom.state import ClassState, fold
 from webapp.rooms.commands import RoomCommand
 from webapp.store.log_store import NOBODY, Entry
 
@@ -76,7 +76,7 @@ def _details(event: Event, state: ClassState, names: "NameFilter") -> dict[str, 
             return {"kind": "lesson", "slug": slug, "step": step}
         case events.QuestionAsked(poll):
             return {"kind": "question", "poll": _summary(state.polls[poll], names)}
-        case events.ResultsShown():
+        case events.AnswerShown():
             return {"kind": "revealed"}
         case events.ClassEnded():
             return {"kind": "ended"}
@@ -84,9 +84,11 @@ def _details(event: Event, state: ClassState, names: "NameFilter") -> dict[str, 
 
 
 def _summary(poll: Poll, names: "NameFilter") -> PollSummary:
-    choices = poll.choices if poll.slug else tuple(names.replace(choice) for choice in poll.choices)
-    counts = poll.counts if poll.phase == "revealed" else None
-    return PollSummary(names.replace(poll.question), choices, poll.slug, poll.step, counts, poll.right)
+    asked, tally = poll.asked, poll.tally()
+    choices, counts = (tally.choices, tally.counts) if poll.is_shown else (asked.choices, None)
+    if not asked.slug:
+        choices = tuple(names.replace(choice) for choice in choices)
+    return PollSummary(names.replace(asked.question), choices, asked.slug, asked.step, counts, tally.right)
 
 
 class NameFilter:

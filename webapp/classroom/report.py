@@ -10,9 +10,9 @@ from typing import Literal, TypeAlias
 from msgspec import Struct
 
 from webapp.classroom import events
-from webapp.classroom.events import Event, Phase, read_event
-from webapp.classroom.projections import PollSummary
-from webapp.classroom.state import Member, Poll, fold
+from webapp.classroom.events import Event, Phase, QuestionAsked, read_event
+from webapp.classroom.polls import Poll, PollSummary
+from webapp.classroom.state import Member, fold
 from webapp.store.class_store import ClassEntry, ClassRow
 from webapp.store.log_store import RoomRow
 
@@ -24,7 +24,7 @@ REPORT_VERSION = 1
 _ON_TIMELINE = (
     events.ClassOpened, events.ClassRenamed, events.MemberJoined, events.MemberRenamed, events.MemberRemoved,
     events.ModeChanged, events.MemberCalledBack, events.StageChanged, events.StepChanged, events.QuestionAsked,
-    events.QuestionClosed, events.ResultsShown, events.ClassLocked, events.StudentsPaused, events.CodeReplaced,
+    events.QuestionClosed, events.AnswerShown, events.ClassLocked, events.StudentsPaused, events.CodeReplaced,
     events.ClassEnded,
 )  # fmt: skip
 
@@ -163,27 +163,34 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
 
 
 def _question(poll: Poll, when_ms: dict[str | tuple[str, str], int], texts: LessonTexts) -> ReportedQuestion:
-    question, choices = question_texts(poll, texts)
+    question, choices = question_texts(poll.asked, texts)
+    tally = poll.tally(most=None)
+    choices = choices or list(tally.choices)
     answers = [
-        ReportedAnswer(member, choice, None if poll.right is None else choice == poll.right, when_ms[poll.id, member])
+        ReportedAnswer(
+            member,
+            choices.index(choice) if isinstance(choice, str) else choice,
+            None if poll.right is None else choice == poll.right,
+            when_ms[poll.id, member],
+        )
         for member, choice in poll.answers.items()
     ]
     return ReportedQuestion(
         id=poll.id,
-        lesson=poll.slug,
-        step=poll.step,
+        lesson=poll.asked.slug,
+        step=poll.asked.step,
         question=question,
         choices=choices,
         phase=poll.phase,
         asked_ms=when_ms[poll.id],
-        counts=poll.counts,
-        right=poll.right,
-        right_share=None if poll.right is None or not answers else poll.counts[poll.right] / len(answers),
+        counts=tally.counts,
+        right=tally.right,
+        right_share=None if tally.right is None or not answers else tally.counts[tally.right] / len(answers),
         answers=answers,
     )
 
 
-def question_texts(poll: Poll | PollSummary, texts: LessonTexts) -> tuple[str, list[str]]:
+def question_texts(poll: QuestionAsked | PollSummary, texts: LessonTexts) -> tuple[str, list[str]]:
     """Return a question's text and its choices. For a question from a lesson, they come from the lesson."""
     if poll.slug is None:
         return poll.question, list(poll.choices)

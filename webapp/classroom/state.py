@@ -6,26 +6,9 @@ from itertools import dropwhile
 from msgspec import Struct
 
 from webapp.classroom import events
-from webapp.classroom.events import Board, Event, Hands, LinkRole, Mode, ModeChanged, Phase, ProgressReported
+from webapp.classroom.events import Board, Event, Hands, LinkRole, Mode, ModeChanged, ProgressReported
+from webapp.classroom.polls import Poll
 from webapp.text_validation import likeness
-
-
-class Poll(Struct):
-    """A question, with the answers by student. If it has a ``slug``, its text is in that lesson."""
-
-    id: str
-    question: str
-    choices: tuple[str, ...]
-    slug: str | None = None
-    step: str | None = None
-    phase: Phase = "open"
-    right: int | None = None
-    answers: dict[str, int] = {}
-
-    @property
-    def counts(self) -> list[int]:
-        chosen = list(self.answers.values())
-        return [chosen.count(choice) for choice in range(len(self.choices))]
 
 
 class Comment(Struct, frozen=True):
@@ -109,7 +92,8 @@ class ClassState:
         looks = likeness(name)
         return next((member for member in self.students if likeness(member.name) == looks), None)
 
-    def apply(self, event: Event) -> None:
+    def apply(self, event: Event, wall_ms: int = 0) -> None:
+        """Apply an event that was logged at ``wall_ms``, in ms since 1970."""
         self.seq += 1
         match event:
             # The class
@@ -175,29 +159,18 @@ class ClassState:
                     member.comment = comment
 
             # Questions
-            case events.QuestionAsked(poll_id, choices, question, slug, step):
-                self.poll = self.polls[poll_id] = Poll(poll_id, question, choices, slug, step)
-            case events.QuestionAnswered(poll_id, member_id, choice):
-                self.polls[poll_id].answers[member_id] = choice
-            case events.QuestionClosed(poll_id):
-                self.polls[poll_id].phase = "closed"
-            case events.ResultsShown(poll_id, right):
-                poll = self.polls[poll_id]
-                poll.phase, poll.right = "revealed", right
-            case events.QuestionHidden(poll_id):
-                poll = self.polls[poll_id]
-                if poll.phase == "open":
-                    poll.phase = "closed"
-                if self.poll is poll:
+            case events.QuestionAsked(poll_id):
+                self.poll = self.polls[poll_id] = Poll(event, wall_ms)
+            case _ if isinstance(event, events.PollEvent):
+                self.polls[event.poll].apply(event, wall_ms)
+                if isinstance(event, events.QuestionHidden):
                     self.poll = None
 
     def _remove(self, members: Iterable[Member]) -> None:
         for member in members:
             member.removed, member.hand = True, None
             for poll in self.polls.values():
-                # Results that everyone has seen don't change.
-                if poll.phase != "revealed":
-                    poll.answers.pop(member.id, None)
+                poll.forget(member.id)
 
     def _change_mode(self, event: ModeChanged) -> None:
         self.mode, self.hands, self.group_rooms = event.mode, event.hands, event.rooms

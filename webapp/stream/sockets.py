@@ -244,6 +244,7 @@ class Sockets:
         answer = self._requests.answer(viewer, requested)
         if isinstance(requested, Do):
             self._metrics.accepted.inc()
+            self._classes.lecture.notice(viewer.access, viewer.room or "", requested.command)
         return answer
 
     def _holder(self, viewer: Viewer, event: str, args: tuple[Any, ...]) -> str:

@@ -21,7 +21,8 @@ from engine.outcomes import OUTCOMES
 from engine.scenario import Scenario
 from engine.values import Version
 from webapp.classroom.commands import CLASS_COMMANDS
-from webapp.classroom.projections import ClassView, OwnView, PollView, Roster, RosterRow, TeacherView
+from webapp.classroom.polls import PollView, Tally
+from webapp.classroom.projections import ClassView, OwnView, Roster, RosterRow, TeacherView
 from webapp.classroom.state import Comment
 from webapp.rooms.clock import Pace
 from webapp.rooms.commands import ROOM_COMMANDS
@@ -32,7 +33,7 @@ from webapp.wire.protocol import ANSWERS, REQUESTS, Again, HowFar
 
 Struct = type[msgspec.Struct]
 
-_CLASS: tuple[Struct, ...] = (ClassView, PollView, OwnView, Comment, TeacherView, Roster, RosterRow)
+_CLASS: tuple[Struct, ...] = (ClassView, PollView, Tally, OwnView, Comment, TeacherView, Roster, RosterRow)
 _SHARED: tuple[Struct, ...] = (Version, Answer, Sibling, Pace, Stopped, MerkleLeaf, Inspection)
 _STRATEGIES: dict[tuple[str, ...], str] = {LEADERLESS: "no leader", WITH_LEADER: "a leader"}
 

@@ -49,6 +49,8 @@ _SERVER: dict[str, tuple[int, str]] = {
     "unknown_member": (400, "The class has no such member."),
     "unknown_choice": (400, "The question has no such choice."),
     "same_choices": (400, "Two of the choices are the same."),
+    "few_choices": (400, "The question has fewer than two choices."),
+    "not_a_number": (400, "The question needs a number as its answer."),
     "no_poll": (400, "No question is open."),
     "poll_closed": (400, "The question no longer accepts answers."),
     "too_many_polls": (400, "The class has reached its limit of questions."),

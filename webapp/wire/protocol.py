@@ -4,6 +4,7 @@ A request is a Socket.IO event with one object. Its acknowledgment is an answer 
 Changes in a room are only sent as frames. docs/PROTOCOL.md and the browser's types are generated from this file.
 """
 
+import time
 from typing import Annotated, Any, TypeAlias, TypeVar
 
 import msgspec
@@ -208,10 +209,14 @@ class Peeked(Struct, frozen=True):
 
 
 class Entered(Struct, frozen=True):
-    """The answer to `enter`. The class then sends the events `class`, `seat`, `look`, and, for staff, `roster`."""
+    """The answer to `enter`. The class then sends the events `class`, `seat`, `look`, and, for staff, `roster`.
+
+    `now_ms` is the server's time in ms since 1970, so that timers do not depend on the clock of a phone.
+    """
 
     class_id: str
     role: Role
+    now_ms: int = msgspec.field(default_factory=lambda: time.time_ns() // 1_000_000)
     accepted: bool = True
 
 

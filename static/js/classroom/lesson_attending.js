@@ -181,7 +181,7 @@ class AttendedCourse extends Course {
     const poll = this.poll(step);
     if (!poll) return super.answer(step);
     const { choice } = this.own;
-    return choice === null ? null : (poll.choices[choice] ?? null);
+    return choice === null ? null : (poll.choices[Number(choice)] ?? null);
   }
 
   /** @override @param {number} place */
@@ -192,8 +192,8 @@ class AttendedCourse extends Course {
   /** @override @param {LessonStep} step @param {string} choice @returns {"right" | "wrong" | ""} */
   judge(step, choice) {
     const poll = this.poll(step.id);
-    if (poll?.phase !== "revealed" || poll.right === null) return super.judge(step, choice);
-    if (choice === poll.choices[poll.right]) return "right";
+    if (poll?.tally?.right == null) return super.judge(step, choice);
+    if (choice === poll.choices[poll.tally.right]) return "right";
     // “Not sure” isn't a wrong answer.
     return choice === this.answer(step.id) && step.choices.includes(choice) ? "wrong" : "";
   }
@@ -209,7 +209,7 @@ class AttendedCourse extends Course {
   storeAnswer() {
     const { seen, seat } = this.classroom;
     const poll = seen?.poll;
-    const choice = seat?.answer == null ? undefined : poll?.choices[seat.answer];
+    const choice = seat?.answer == null ? undefined : poll?.choices[Number(seat.answer)];
     const step = poll?.step;
     if (choice === undefined || !step || poll.slug !== this.slug || this.known.answers[step] === choice) return;
     this.progress.change(this.slug, ({ answers }) => ({ answers: { ...answers, [step]: choice } }));

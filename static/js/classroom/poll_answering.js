@@ -42,7 +42,7 @@ export class PollAnswering {
     tell(byId("poll-count", HTMLElement), answered(poll, seen?.here ?? 0));
     byId("poll-answers", HTMLElement).hidden = isRevealed || isInProse;
     this.results.hidden = !isRevealed;
-    if (isRevealed) render(pollResults(poll, texts, "", seat.answer), this.results);
+    if (isRevealed) render(pollResults({ ...poll, ...poll.tally }, texts, "", seat.answer), this.results);
     this.showChoices(poll, texts);
     // The note is next to the radio buttons in the prose.
     const isElsewhere = isInProse && !isRevealed;
@@ -60,8 +60,9 @@ export class PollAnswering {
     render(keyed(id, choices.map(field)), byId("poll-choices", HTMLElement));
   }
 
-  /** @param {PollView} poll @param {number | null} answer the one that the server has */
-  noteOn({ phase, right }, answer) {
+  /** @param {PollView} poll @param {number | string | null} answer the one that the server has */
+  noteOn({ phase, tally }, answer) {
+    const right = tally?.right ?? null;
     if (phase === "open") {
       if (this.answer.wanted) return this.answer.hasFailed ? say("polls.note.waiting") : say("polls.note.sending");
       return answer === null ? say("polls.note.choose") : say("polls.note.sent");

@@ -119,14 +119,14 @@ class PollCard {
     const isOnStep = this.app.boot.lesson?.slug === poll.slug && this.classroom.seen?.step === poll.step;
     // The lesson's prose already shows the question.
     this.card.toggleAttribute("data-in-prose", isOnStep && poll.phase !== "revealed");
-    render(pollResults(poll, pollTexts(poll, document.getElementById("prose")), this.count(poll)), byId("poll-asked-picture", HTMLElement));
+    render(pollResults({ ...poll, ...poll.tally }, pollTexts(poll, document.getElementById("prose")), this.count(poll)), byId("poll-asked-picture", HTMLElement));
     // A lesson knows its right answers.
     this.judge.hidden = poll.slug !== null || isOver;
     if (this.judge.hidden) return;
     const proposed = this.since.poll === poll.id ? this.proposed : null;
     options(this.right, [[NONE, say("polls.nobody_knows")], ...poll.choices.map((text, i) => /** @type {[string, string]} */ ([String(i), text]))]);
-    if (this.judged !== poll.id) this.right.value = String(proposed?.choice ?? poll.right ?? NONE);
-    this.mark.hidden = poll.phase !== "revealed" || this.chosen === poll.right;
+    if (this.judged !== poll.id) this.right.value = String(proposed?.choice ?? poll.tally?.right ?? NONE);
+    this.mark.hidden = poll.phase !== "revealed" || this.chosen === poll.tally?.right;
     const sentence = proposed?.sentence ?? "";
     tell(byId("poll-proposal", HTMLElement), sentence && proposed?.choice === null ? say("polls.settled_none", { sentence }) : sentence);
   }

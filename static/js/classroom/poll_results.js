@@ -10,12 +10,12 @@ import { share } from "../lib/templates.js";
 import { say } from "../lib/words.js";
 
 /**
- * @param {PollView} poll
+ * @param {{ id: string, phase: string, choices: readonly string[], counts?: number[] | null, right?: number | null, [more: string]: unknown }} poll
  * @param {PollTexts} texts
  * @param {string} count how many have answered, as text
- * @param {number | null} [own] the user's own choice
+ * @param {number | string | null} [own] the user's own choice
  */
-export function pollResults({ id, phase, choices, counts, right }, texts, count, own = null) {
+export function pollResults({ id, phase, choices, counts, right = null }, texts, count, own = null) {
   const all = counts?.reduce((sum, one) => sum + one, 0) ?? 0;
   const choice = (/** @type {string} */ _, /** @type {number} */ i) => {
     const percent = counts && all ? (100 * (counts[i] ?? 0)) / all : 0;

@@ -60,7 +60,7 @@ export function startBoard(app, classroom) {
     panel.hidden = !poll;
     if (!poll) return;
     const texts = pollTexts(poll, poll.slug === null ? null : lesson.prose(poll.slug));
-    render(pollResults(poll, texts, answered(poll, here)), byId("board-poll-picture", HTMLElement));
+    render(pollResults({ ...poll, ...poll.tally }, texts, answered(poll, here)), byId("board-poll-picture", HTMLElement));
     fit(panel);
   }
 
