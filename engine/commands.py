@@ -31,6 +31,7 @@ from engine.values import ActorId, ClientId, Key, MessageId, NodeId, OperationKi
 __all__ = ["COMMANDS", "TIMEOUT_DEFAULT_US", "Command", "Count"]
 
 Probability: TypeAlias = Annotated[float, Meta(ge=0, le=1)]
+Mistake: TypeAlias = Literal["skip_write", "overwrite", "hide_record"]
 
 
 class _Command(Struct, frozen=True, tag_field="type", forbid_unknown_fields=True, omit_defaults=True):
@@ -199,6 +200,17 @@ class Deliver(_Command, frozen=True, tag="deliver"):
     message: MessageId
 
 
+class Mishandle(_Command, frozen=True, tag="mishandle"):
+    """Deliver a request now, and make its node break the rules. No guarantee holds after that.
+
+    ``skip_write`` acknowledges a put_request without storing it. ``overwrite`` stores one even if the node has a newer
+    record. ``hide_record`` answers a get_request as if the node had no record.
+    """
+
+    message: MessageId
+    mistake: Mistake
+
+
 class Gossip(_Command, frozen=True, tag="gossip"):
     """Run a gossip round for one node, or for every node that is up.
 
@@ -275,6 +287,7 @@ Command: TypeAlias = (
     | Drop
     | Duplicate
     | Deliver
+    | Mishandle
     | Gossip
     | Promote
     | AddNode

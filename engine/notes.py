@@ -70,6 +70,9 @@ NOTES: dict[str, tuple[str, ...]] = {
     "released": ("message", "type", "source", "target"),
     "dropped": ("message", "type", "source", "target"),
     "duplicated": ("message", "type", "source", "target"),
+    "skip_write": ("node",),
+    "overwrite": ("node",),
+    "hide_record": ("node",),
     "delivered_by_hand": ("message", "type", "source", "target"),
     # Repair
     "handed_over": ("node", "target", "key"),

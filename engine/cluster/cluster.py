@@ -270,6 +270,13 @@ class Cluster:
         self._note_message("delivered_by_hand", command.message)
         self.deliver(self.network.pull_forward(command.message))
 
+    @do.register
+    def _(self, command: commands.Mishandle) -> None:
+        envelope = self.network.pull_forward(command.message)
+        if self.network.take(envelope):
+            self.network.end(envelope, "delivered")
+            self.replicas[envelope.target].mishandle(envelope.source, envelope.body, command.mistake)
+
     def _note_message(self, code: str, message: str) -> None:
         envelope = self.network.find(message)
         assert envelope is not None

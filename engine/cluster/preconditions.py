@@ -174,6 +174,17 @@ def _(
 
 
 @check.register
+def _(command: commands.Mishandle, cluster: Cluster) -> None:
+    envelope = cluster.network.find(command.message)
+    if envelope is None:
+        raise Refused("unknown_message", "message", message=command.message)
+    expected = "get_request" if command.mistake == "hide_record" else "put_request"
+    if envelope.body.type != expected:
+        raise Refused("invalid", "message", reason=f"Expected a {expected}")
+    _check_running(cluster, envelope.target)
+
+
+@check.register
 def _(command: commands.AddNode, cluster: Cluster) -> None:
     if len(cluster.replicas) >= NODES_MAX:
         raise Refused("too_many_nodes", max=NODES_MAX)

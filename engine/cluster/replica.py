@@ -22,6 +22,7 @@ from engine.cluster.messages import (
 )
 from engine.cluster.rebalancing import Rebalancing
 from engine.cluster.versions import merge_all, siblings
+from engine.commands import Mistake
 from engine.kernel.network import Body
 from engine.settings import Settings
 from engine.values import Siblings
@@ -256,6 +257,20 @@ class Replica(Actor):
         self.show_record(key)
         self.rebalancing.stored(key)
         return True
+
+    def mishandle(self, source: str, request: Body, mistake: Mistake) -> None:
+        """Answer a request for a record against the rules."""
+        assert isinstance(request, PutRequest | GetRequest)
+        assert request.key is not None
+        operation, key, number = request.operation, request.key, request.round
+        self.out.note(mistake, node=self.id)
+        if mistake == "hide_record":
+            self.out.send(source, GetReply(operation=operation, key=key, round=number, epoch=self.placements[0].epoch))
+            return
+        if mistake == "overwrite":
+            self.storage.records.pop(key, None)
+            self.store(key, request.records)
+        self.out.send(source, PutAck(operation=operation, key=key, records=request.records, round=number))
 
     def show_record(self, key: str) -> None:
         held = self.storage.records.get(key)

@@ -479,6 +479,7 @@ export interface ClassView {
   readonly members: number;
   readonly here: number;
   readonly poll: PollView | null;
+  readonly activity: ActivityView | null;
 }
 
 /**
@@ -547,6 +548,7 @@ export interface OwnView {
   readonly answer: number | string | null;
   readonly first_answer: number | string | null;
   readonly comment: Comment | null;
+  readonly activity: GroupView | null;
 }
 
 /**
@@ -599,6 +601,174 @@ export interface RosterRow {
   readonly reached: number;
   readonly steps: number;
   readonly finished: boolean;
+}
+
+/**
+ * The current activity.
+ *
+ * - `step`: Counts from 0. `phase` says what it is, and `next` says what follows it.
+ * - `groups`: How each group is doing, starting with group 1.
+ * - `replay`: The group whose run is being replayed, or 0 for the reference run.
+ * - `seconds_left`: The time until the algorithm answers, if it is waiting for students.
+ */
+export interface ActivityView {
+  readonly kind: "be_the_node" | "break_it" | "design_it";
+  readonly variant: "bank" | "game" | "majorities" | "quick" | "relaxed" | "shop" | "small_quorums";
+  readonly step: number;
+  readonly phase: "intro" | "message" | "play" | "replay" | "results";
+  readonly next: "end" | "intro" | "message" | "play" | "replay" | "results";
+  readonly groups: readonly ("fail" | "ok" | "overwritten" | "pending" | "stale" | "unknown")[];
+  readonly replay: number | null;
+  readonly seconds_left: number | null;
+  readonly summary: BeTheNodeSummary | BreakItSummary | DesignItSummary;
+}
+
+/**
+ * A student's group at a `step` of the activity. `names` has the student in each seat, or null if it is empty.
+ */
+export interface GroupView {
+  readonly step: number;
+  readonly group: number;
+  readonly names: readonly (string | null)[];
+  readonly play: BeTheNodeGroup | BreakItGroup | DesignItGroup;
+}
+
+/**
+ * Be the node, for everyone. Students have `seconds` for each of the `messages`.
+ */
+export interface BeTheNodeSummary {
+  readonly kind: "be_the_node";
+  readonly message: IncomingMessage | null;
+  readonly messages: number;
+  readonly seconds: number;
+}
+
+/**
+ * Be the node, for the student who is `node`.
+ *
+ * - `record` and `had`: What the node stores now, and what it stored when the message arrived.
+ * - `choices`: The possible answers. There are none if the node has no message to handle.
+ * - `reply`: The student's answer, or null if there is none or the algorithm answered.
+ * - `nodes`: What each node did with the message, as far as the others can tell.
+ * - `agreed`: How many of the node's `decided` answers were the same as the algorithm's.
+ */
+export interface BeTheNodeGroup {
+  readonly kind: "be_the_node";
+  readonly node: string;
+  readonly record: Versioned;
+  readonly had: Versioned;
+  readonly choices: readonly ("correct" | "hide_record" | "overwrite" | "silent" | "skip_write")[];
+  readonly reply: "correct" | "hide_record" | "overwrite" | "silent" | "skip_write" | null;
+  readonly nodes: Record<string, "answered" | "lost" | "silent" | "waiting">;
+  readonly operation: OperationResult | null;
+  readonly agreed: number;
+  readonly decided: number;
+}
+
+/**
+ * A message in Be the node. A `late` one is a copy of an old write. It never reaches the nodes in `lost`.
+ */
+export interface IncomingMessage {
+  readonly type: "late" | "read" | "write";
+  readonly record: Versioned | null;
+  readonly lost: readonly string[];
+}
+
+/**
+ * Break it, for everyone: the cluster, the limit of `faults`, and the groups that broke it, the winner first.
+ */
+export interface BreakItSummary {
+  readonly kind: "break_it";
+  readonly n: number;
+  readonly w: number;
+  readonly r: number;
+  readonly faults: number;
+  readonly finishers: readonly number[];
+}
+
+/**
+ * Break it, for a group: each node's record and active `faults`, and the latest `operation`.
+ */
+export interface BreakItGroup {
+  readonly kind: "break_it";
+  readonly turn: number;
+  readonly faults_left: number;
+  readonly records: Record<string, Versioned>;
+  readonly faults: Record<string, readonly ("crash" | "cut_reader" | "cut_writer" | "read" | "start_over" | "write")[]>;
+  readonly operation: OperationResult | null;
+  readonly next_value: string;
+}
+
+/**
+ * Design it, for everyone: the customer's `limits` for a number of `operations`, and the results, best first.
+ */
+export interface DesignItSummary {
+  readonly kind: "design_it";
+  readonly limits: DesignScore;
+  readonly operations: number;
+  readonly results: readonly DesignResult[] | null;
+}
+
+/**
+ * Design it, for a group: its current settings.
+ */
+export interface DesignItGroup {
+  readonly kind: "design_it";
+  readonly design: Design;
+}
+
+/**
+ * A design, the groups that chose it, and the fields of its score that have `missed` the customer's limits.
+ */
+export interface DesignResult {
+  readonly design: Design;
+  readonly groups: readonly number[];
+  readonly score: DesignScore;
+  readonly missed: readonly string[];
+}
+
+/**
+ * The settings that a group chooses in Design it.
+ */
+export interface Design {
+  readonly w: number;
+  readonly r: number;
+  readonly read_repair: "async" | "blocking" | "off";
+}
+
+/**
+ * How a design did, or the most that a customer accepts. Less is better.
+ *
+ * - `lost`: Writes that were OK, and later on no disk, without a newer write in their place.
+ * - `stale`: Stale reads.
+ * - `failed`: Operations that were not OK.
+ * - `wait_us`: The mean duration of all operations.
+ */
+export interface DesignScore {
+  readonly lost: number | null;
+  readonly stale: number | null;
+  readonly failed: number | null;
+  readonly wait_us: number | null;
+}
+
+/**
+ * An operation in an activity. `nodes` made up its quorum, in order. A `stale` read has `missed` a newer value.
+ */
+export interface OperationResult {
+  readonly type: "read" | "write";
+  readonly status: "fail" | "ok" | "overwritten" | "pending" | "stale" | "unknown";
+  readonly value: string | null;
+  readonly nodes: readonly string[];
+  readonly needed: number;
+  readonly missed: string | null;
+}
+
+/**
+ * A value with the counter of its version.
+ */
+export interface Versioned {
+  readonly value: string;
+  readonly version: number;
 }
 
 /**
@@ -892,6 +1062,18 @@ export interface DuplicateCommand {
 export interface DeliverCommand {
   readonly type: "deliver";
   readonly message: string;
+}
+
+/**
+ * Deliver a request now, and make its node break the rules. No guarantee holds after that.
+ *
+ * `skip_write` acknowledges a put_request without storing it. `overwrite` stores one even if the node has a newer
+ * record. `hide_record` answers a get_request as if the node had no record.
+ */
+export interface MishandleCommand {
+  readonly type: "mishandle";
+  readonly message: string;
+  readonly mistake: "hide_record" | "overwrite" | "skip_write";
 }
 
 /**
@@ -1278,6 +1460,82 @@ export interface ReportProgress {
 }
 
 /**
+ * Start an activity in place of the current activity or question. The first `variant` of each is the default.
+ *
+ * - `be_the_node`: `quick` or `relaxed`.
+ * - `break_it`: `small_quorums` or `majorities`.
+ * - `design_it`: `bank`, `shop`, or `game`.
+ */
+export interface StartActivity {
+  readonly type: "activity_start";
+  readonly kind: "be_the_node" | "break_it" | "design_it";
+  readonly variant?: "bank" | "game" | "majorities" | "quick" | "relaxed" | "shop" | "small_quorums" | null;
+}
+
+/**
+ * Go to the next step of the activity. After the last one, end it.
+ */
+export interface AdvanceActivity {
+  readonly type: "activity_next";
+}
+
+/**
+ * Replay a group's run as the class cluster, once there are results.
+ *
+ * Group 0 is the reference run: the algorithm's answers, or a solution. Without a group, show the results again.
+ */
+export interface ChooseReplay {
+  readonly type: "activity_replay";
+  readonly group?: number | null;
+}
+
+/**
+ * End the activity, if there is one, and bring back the class cluster from before its replays.
+ */
+export interface EndActivity {
+  readonly type: "activity_end";
+}
+
+/**
+ * Move to another group in Break it or Design it.
+ */
+export interface JoinGroup {
+  readonly type: "activity_group";
+  readonly group: number;
+}
+
+/**
+ * Handle the message of this `step` in Be the node. Sending the same answer again changes nothing.
+ */
+export interface AnswerMessage {
+  readonly type: "activity_answer";
+  readonly step: number;
+  readonly reply: "correct" | "hide_record" | "overwrite" | "silent" | "skip_write";
+}
+
+/**
+ * Make your group's next move in Break it. A fault needs a `node`, and the same move again repairs it.
+ *
+ * `turn` is from your view of the group. If a teammate has moved since, the move is refused.
+ */
+export interface Attack {
+  readonly type: "activity_attack";
+  readonly turn: number;
+  readonly move: "crash" | "cut_reader" | "cut_writer" | "read" | "start_over" | "write";
+  readonly node?: string | null;
+}
+
+/**
+ * Change some of your group's settings in Design it.
+ */
+export interface ChooseDesign {
+  readonly type: "activity_design";
+  readonly w?: number | null;
+  readonly r?: number | null;
+  readonly read_repair?: "async" | "blocking" | "off" | null;
+}
+
+/**
  * Event `open`: create a room and join it. Without a `seed`, the server picks a random one.
  *
  * The scenario `bakery` is the cluster on the home page. It always has the same seed.
@@ -1427,6 +1685,7 @@ export type RoomCommand =
   DropCommand |
   DuplicateCommand |
   DeliverCommand |
+  MishandleCommand |
   GossipCommand |
   PromoteCommand |
   AddNodeCommand |
@@ -1467,4 +1726,12 @@ export type ClassCommand =
   AnswerQuestion |
   RaiseHand |
   ChangeName |
-  ReportProgress;
+  ReportProgress |
+  StartActivity |
+  AdvanceActivity |
+  ChooseReplay |
+  EndActivity |
+  JoinGroup |
+  AnswerMessage |
+  Attack |
+  ChooseDesign;

@@ -21,6 +21,7 @@ from engine.commands import (
     Heal,
     Hold,
     Link,
+    Mishandle,
     Partition,
     Promote,
     Read,
@@ -103,6 +104,7 @@ BAD: list[tuple[Any, str, str | None]] = [
     (Release("m999"), "unknown_message", "message"),
     (Drop("m999"), "unknown_message", "message"),
     (Duplicate(""), "invalid", "message"),
+    (Mishandle("m999", "overwrite"), "unknown_message", "message"),
     (Deliver("m999"), "unknown_message", "message"),
     (Gossip("n9"), "unknown_node", "node"),
     (Gossip("n5"), "node_down", "node"),
@@ -295,5 +297,5 @@ def test_logged_commands_omit_defaults(command: Command, text: str) -> None:
 
 def test_the_union_has_every_command(story: Story) -> None:
     """A Command type that isn't in the union can't be executed."""
-    assert len(set(COMMANDS)) == len(COMMANDS) == 24
+    assert len(set(COMMANDS)) == len(COMMANDS) == 25
     assert isinstance(Gossip(), Command)

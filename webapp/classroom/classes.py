@@ -172,6 +172,7 @@ class Classes:
             wall_s = self._clock()
             for classroom in list(self._loaded.values()):
                 try:
+                    self._continue_activity(classroom, wall_s)
                     if moved := classroom.tick(wall_s):
                         self.on_moved(moved)
                 except Exception:
@@ -187,6 +188,12 @@ class Classes:
                 with suppress(StoreFailed):  # Try again next time.
                     for class_id in self.store.lost(self._loaded):
                         self._lose(class_id)
+
+    def _continue_activity(self, classroom: Classroom, wall_s: float) -> None:
+        class_id = classroom.row.id
+        with suppress(Refused):  # Try again next time.
+            due = classroom.activity_events(wall_s, lambda start: self._rooms.begin(start, class_id))
+            self.record(class_id, "class", due)
 
     def _unload(self, class_ids: Iterable[str]) -> None:
         if unloaded := list(class_ids):

@@ -6,11 +6,13 @@ from typing import TypeAlias
 
 from msgspec import Struct
 
+from webapp.classroom.activities.host import ActivityHost
 from webapp.classroom.commands import ShareView
 from webapp.classroom.events import Event, read_event
 from webapp.classroom.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
 from webapp.classroom.state import ClassState
 from webapp.classroom.tokens import Access, is_staff
+from webapp.rooms.room_start import RoomStart
 from webapp.store.class_store import ClassEntry, ClassRow
 
 # How often to send updates. Many answers within this time make one update. After a quiet period, updates are immediate.
@@ -45,6 +47,7 @@ class Classroom:
         self.here: dict[str, Access] = {}
         self.idle_since_s = wall_s
         self._emit = emit
+        self._host = ActivityHost(wall_s)
         self._teacher_view: TeacherView | None = None
         # The latest updates sent, to the whole class and to each connection.
         self._sent: ClassView | None = None
@@ -109,6 +112,15 @@ class Classroom:
             events.append(("roster", self._roster()))
         return events
 
+    def activity_events(self, wall_s: float, open_room: Callable[[RoomStart], str]) -> list[Event]:
+        """Run the activity's timer, and return the events to record now. Raises Refused."""
+        if self.state.activity is None:
+            return []
+        shown = self._host.seconds_left
+        due = self._host.due(self.state, self.members_here, wall_s, open_room)
+        self._has_changed |= self._host.seconds_left != shown
+        return due
+
     def tick(self, wall_s: float) -> list[str]:
         """Send updates if they're due. Return the connections for which the rooms of the class may have changed."""
         moved: list[str] = []
@@ -144,7 +156,7 @@ class Classroom:
         return moved
 
     def _view(self) -> ClassView:
-        return class_view(self.state, self.row.id, self.row.code or "", len(self.members_here))
+        return class_view(self.state, self.row.id, self.row.code or "", len(self.members_here), self._host.seconds_left)
 
     def _roster(self) -> Roster:
         return roster(self.state, self.members_here, self.joined_ms)

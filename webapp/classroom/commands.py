@@ -6,6 +6,7 @@ from msgspec import Meta, Struct
 
 from engine.commands import Read, Write
 from engine.units import Us
+from webapp.classroom.activities.commands import ActivityCommand, ChooseReplay, StartActivity
 from webapp.classroom.events import Board, Hands, LinkRole, Mode, QuestionKind
 
 TITLE_MAX = 60
@@ -266,6 +267,17 @@ ClassCommand: TypeAlias = (
     RenameClass | SetMode | SetStage | ShareView | SetBoard | AskQuestion | PollCommand | HideQuestion
     | GoToStep | LockClass | PauseStudents | RemoveMember | ReplaceCode | RenameMember | CallBackMember | SendComment
     | LowerHand | Invite | Revoke | EndClass | RequestPlace | AnswerQuestion | RaiseHand | ChangeName | ReportProgress
+    | ActivityCommand
 )  # fmt: skip
 
 CLASS_COMMANDS: tuple[type[_Command], ...] = get_args(ClassCommand)
+
+
+def rooms_needed(command: ClassCommand) -> int:
+    """Return how many new rooms a command counts as, for the site's limits."""
+    match command:
+        case SetMode(mode, groups) if mode != "follow":
+            return groups
+        case StartActivity() | ChooseReplay(int()):
+            return 1
+    return 0

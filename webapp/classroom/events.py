@@ -7,6 +7,7 @@ from msgspec import Struct
 
 from engine.commands import Read, Write
 from engine.units import Us
+from webapp.classroom.activities.events import ActivityEvent
 
 Mode: TypeAlias = Literal["follow", "hands_on", "own_copy"]
 Hands: TypeAlias = Literal["clients", "nodes"]
@@ -229,7 +230,7 @@ Event: TypeAlias = (
     ClassOpened | ClassRenamed | MemberJoined | MemberRenamed | MemberRemoved | HandChanged | ModeChanged | MemberPlaced
     | MemberCalledBack | StageChanged | BoardChanged | StepChanged | QuestionAsked | PollEvent
     | ProgressReported | CommentSent | ClassLocked | StudentsPaused | LinksRevoked
-    | CodeReplaced | ClassEnded | DataErased
+    | CodeReplaced | ClassEnded | DataErased | ActivityEvent
 )  # fmt: skip
 
 # Decodes an event from JSON. Raises msgspec.ValidationError.

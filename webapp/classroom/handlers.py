@@ -5,6 +5,8 @@ from typing import TypeAlias
 
 from engine.outcomes import Refused
 from webapp.classroom import admission, commands, events
+from webapp.classroom.activities import handlers as activities
+from webapp.classroom.activities.commands import ActivityCommand
 from webapp.classroom.commands import COMMENT_MAX, TITLE_MAX, ClassCommand
 from webapp.classroom.events import Event, QuestionAsked
 from webapp.classroom.poll_handlers import advance, answer, asking, closing, hiding
@@ -19,6 +21,8 @@ Experiments: TypeAlias = Callable[[str], Experiment]
 
 def decide(state: ClassState, access: Access, command: ClassCommand, experiments: Experiments) -> list[Event]:
     """Return the events that a command causes, or none if nothing would change. Raises Refused."""
+    if isinstance(command, ActivityCommand):
+        return activities.decide(state, access.member, command)
     if access.member is None:
         return _decide_for_staff(state, command, experiments)
     return _decide_for_student(state, _member(state, access.member), command, experiments)

@@ -96,6 +96,7 @@ _OWNER = _rules(YES, "owner_only", "teachers_only", "viewers_look")
 _STAFF = _rules(YES, YES, "teachers_only", "viewers_look")
 _TEACHING = _rules(_until_the_end, _until_the_end, "teachers_only", "viewers_look")
 _MEMBER = _rules("students_only", "students_only", _until_the_end, "viewers_look")
+_PLAYING = _rules("students_only", "students_only", _paused, "viewers_look")
 
 # Actions in a room
 _OPERATIONS = _rules(YES, YES, _operate, "viewers_look")
@@ -121,7 +122,7 @@ TABLE: dict[str, Rules] = {
     "rename": _ARRANGING,
     **_each("command", "write read", _OPERATIONS),
     **_each("command", "crash restart wipe freeze thaw slow skew promote gossip", _FAULTS),
-    **_each("command", "partition link heal hold release drop duplicate deliver", _FAULTS),
+    **_each("command", "partition link heal hold release drop duplicate deliver mishandle", _FAULTS),
     **_each("command", "add_client add_node remove_node workload configure compare", _ARRANGING),
     **_each("command", "run pause step set_speed", _ARRANGING),
     # The class
@@ -130,6 +131,8 @@ TABLE: dict[str, Rules] = {
     **_each("class", "remove rename call_back comment lower_hand", _TEACHING),
     **_each("class", "invite revoke end", _OWNER),
     **_each("class", "take_place answer hand name progress", _MEMBER),
+    **_each("class", "activity_start activity_next activity_replay activity_end", _TEACHING),
+    **_each("class", "activity_group activity_answer activity_attack activity_design", _PLAYING),
     # Records of the class
     "report": _STAFF,
     "replay": _STAFF,

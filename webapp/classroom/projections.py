@@ -5,6 +5,7 @@ from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
+from webapp.classroom.activities.views import ActivityView, GroupView
 from webapp.classroom.commands import ShareView
 from webapp.classroom.events import Board, Hands, Mode, Response
 from webapp.classroom.polls import PollView, Tally
@@ -38,6 +39,7 @@ class ClassView(Struct, frozen=True):
     members: int
     here: int
     poll: PollView | None
+    activity: ActivityView | None
 
 
 class OwnView(Struct, frozen=True):
@@ -61,6 +63,7 @@ class OwnView(Struct, frozen=True):
     answer: Response | None
     first_answer: Response | None
     comment: Comment | None
+    activity: GroupView | None = None
 
 
 class RosterRow(Struct, frozen=True):
@@ -106,7 +109,7 @@ class TeacherView(Struct, frozen=True):
     look: ShareView
 
 
-def class_view(state: ClassState, class_id: str, code: str, here: int) -> ClassView:
+def class_view(state: ClassState, class_id: str, code: str, here: int, seconds_left: int | None = None) -> ClassView:
     return ClassView(
         id=class_id,
         title=state.title,
@@ -126,6 +129,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int) -> ClassV
         members=len(state.students),
         here=here,
         poll=None if state.poll is None else state.poll.view(),
+        activity=state.activity.view(seconds_left) if state.activity else None,
     )
 
 
@@ -146,6 +150,7 @@ def own_view(state: ClassState, role: Role, member_id: str | None) -> OwnView:
         answer=state.poll.votes[-1].get(member_id) if state.poll else None,
         first_answer=state.poll.votes[0].get(member_id) if state.poll else None,
         comment=member.comment,
+        activity=state.activity.group_view(member_id) if state.activity else None,
     )
 
 

@@ -6,6 +6,9 @@ from itertools import dropwhile
 from msgspec import Struct
 
 from webapp.classroom import events
+from webapp.classroom.activities.activity import Activity
+from webapp.classroom.activities.events import ActivityEvent
+from webapp.classroom.activities.kinds import activity_after
 from webapp.classroom.events import Board, Event, Hands, LinkRole, Mode, ModeChanged, ProgressReported
 from webapp.classroom.polls import Poll
 from webapp.text_validation import likeness
@@ -66,6 +69,7 @@ class ClassState:
         self.polls: dict[str, Poll] = {}
         self.poll: Poll | None = None
         self.comments = 0
+        self.activity: Activity | None = None
         self.generations: dict[LinkRole, int] = {"owner": 0, "assistant": 0, "viewer": 0}
 
     @property
@@ -123,9 +127,12 @@ class ClassState:
                 self.generations[link] += 1
             case events.ClassEnded():
                 self.ended, self.locked, self.mode = True, True, "follow"
+                self.activity = None
                 for member in self.members.values():
                     member.hand = None
                     member.called_back = False
+            case _ if isinstance(event, ActivityEvent):
+                self.activity = activity_after(self.activity, event, self.members)
 
             # Students
             case events.MemberJoined(member_id, name):

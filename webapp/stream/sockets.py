@@ -16,7 +16,7 @@ from engine.outcomes import Refused
 from webapp.api.room_requests import CREATING, LessonOpening, RoomAnswer, RoomRequests, titled
 from webapp.classroom.classes import Classes
 from webapp.classroom.classroom import everyone, staff
-from webapp.classroom.commands import ClassCommand, Revoke, SetMode
+from webapp.classroom.commands import ClassCommand, Revoke, rooms_needed
 from webapp.classroom.tokens import Access, is_staff
 from webapp.i18n.catalog import ENGLISH
 from webapp.i18n.languages import spoken
@@ -304,10 +304,8 @@ class Sockets:
     def _do_in_class(self, viewer: Viewer, command: ClassCommand) -> Done:
         access = viewer.access
         assert access is not None
-        if isinstance(command, SetMode) and command.mode != "follow":
-            # Each group gets its own room.
-            for _ in range(command.groups):
-                self._limits.made(viewer.address)
+        for _ in range(rooms_needed(command)):
+            self._limits.made(viewer.address)
         if not isinstance(command, Revoke) or command.link != access.role:
             return Done(self._classes.do(access, command))
         # Staff who replace their own link stay connected. They get the new token before the old ones stop working.

@@ -20,6 +20,7 @@ from engine.notes import NOTES
 from engine.outcomes import OUTCOMES
 from engine.scenario import Scenario
 from engine.values import Version
+from webapp.classroom.activities.views import ACTIVITY_VIEWS
 from webapp.classroom.commands import CLASS_COMMANDS
 from webapp.classroom.polls import PollView, Tally
 from webapp.classroom.projections import ClassView, OwnView, Roster, RosterRow, TeacherView
@@ -34,6 +35,7 @@ from webapp.wire.protocol import ANSWERS, REQUESTS, Again, HowFar
 Struct = type[msgspec.Struct]
 
 _CLASS: tuple[Struct, ...] = (ClassView, PollView, Tally, OwnView, Comment, TeacherView, Roster, RosterRow)
+_CLASS += ACTIVITY_VIEWS
 _SHARED: tuple[Struct, ...] = (Version, Answer, Sibling, Pace, Stopped, MerkleLeaf, Inspection)
 _STRATEGIES: dict[tuple[str, ...], str] = {LEADERLESS: "no leader", WITH_LEADER: "a leader"}
 

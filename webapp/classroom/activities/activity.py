@@ -1,0 +1,181 @@
+"""What all activities have in common: steps, groups, and replays."""
+
+from abc import ABC, abstractmethod
+from collections.abc import Collection, Mapping, Sequence
+from math import ceil
+from typing import ClassVar, Protocol
+
+from engine.outcomes import Refused
+from webapp.classroom.activities import events
+from webapp.classroom.activities.commands import JoinGroup, PlayerCommand
+from webapp.classroom.activities.events import ActivityEvent, GroupJoined, Kind, Variant
+from webapp.classroom.activities.group_run import GroupRun
+from webapp.classroom.activities.views import ActivityView, GroupView, Next, Phase, Play, Status, Summary
+from webapp.rooms.commands import SPEED_DEFAULT
+
+GROUP_SIZE = 5
+
+# Students can join their neighbors' group until it has this many.
+GROUP_SIZE_MAX = 10
+
+# In place of a group's number: the run with the algorithm's answers, or with a solution.
+REFERENCE = 0
+
+
+class Player(Protocol):
+    name: str
+    removed: bool
+
+
+class Activity(ABC):
+    """The state of an activity. Applying events only notes the moves; a cluster runs when someone needs its result.
+
+    Attributes:
+        seats: Each student's group and seat.
+        groups: The students of each group, by seat. Removed students keep a seat until someone else takes it.
+        replay: The group whose run the class should see.
+        is_replay_due: Whether that run still needs a room.
+        replayed: The latest replay's room, and the class cluster from before the replays.
+    """
+
+    kind: ClassVar[Kind]
+    variants: ClassVar[tuple[Variant, ...]]
+    phases: ClassVar[tuple[Phase, ...]]
+    replay_speed: ClassVar[float] = SPEED_DEFAULT
+
+    def __init__(self, variant: Variant, members: Mapping[str, Player]) -> None:
+        self.variant: Variant = variant
+        self.step = 0
+        self.seats: dict[str, GroupJoined] = {}
+        self.groups: dict[int, dict[int, str]] = {}
+        self.replay: int | None = None
+        self.is_replay_due = False
+        self.replayed: events.ReplayStarted | None = None
+        self._members = members
+
+    # The rules of each activity
+
+    @abstractmethod
+    def _move(self, seat: GroupJoined, command: PlayerCommand) -> list[ActivityEvent]:
+        """Return the events that a student's move causes. Raises Refused."""
+
+    @abstractmethod
+    def run(self, group: int) -> GroupRun:
+        """Return the run of a group so far, or the REFERENCE run."""
+
+    @abstractmethod
+    def _status(self, group: int) -> Status: ...
+
+    @abstractmethod
+    def _summary(self) -> Summary: ...
+
+    @abstractmethod
+    def _play(self, seat: GroupJoined) -> Play: ...
+
+    @property
+    def featured(self) -> int:
+        """The group whose run the last step replays."""
+        return REFERENCE
+
+    @property
+    def time_limit_s(self) -> int | None:
+        """How long students have for this step, or None if no timer is running."""
+        return None
+
+    def due(self, awaited: Collection[str]) -> list[ActivityEvent]:
+        """Return what happens now without a command, if only these students are still expected to move."""
+        return []
+
+    # Steps
+
+    @property
+    def phase(self) -> Phase:
+        return self.phases[self.step]
+
+    @property
+    def next(self) -> Next:
+        return self.phases[self.step + 1] if self.step + 1 < len(self.phases) else "end"
+
+    @property
+    def is_over(self) -> bool:
+        return self.phase in ("results", "replay")
+
+    def apply(self, event: ActivityEvent) -> None:
+        match event:
+            case events.ActivityAdvanced():
+                self.step += 1
+            case events.ReplayChosen(group):
+                self.replay, self.is_replay_due = group, group is not None
+            case events.ReplayStarted(room, previous):
+                if self.replayed is not None and previous == self.replayed.room:
+                    previous = self.replayed.previous
+                self.replayed, self.is_replay_due = events.ReplayStarted(room, previous), False
+            case GroupJoined(member, group, seat):
+                if (left := self.seats.get(member)) is not None:
+                    del self.groups[left.group][left.seat]
+                self.seats[member] = event
+                # Numbers have no gaps, even if the data of a group's only student was erased.
+                self.groups |= {number: {} for number in range(len(self.groups) + 1, group + 1)}
+                self.groups[group][seat] = member
+
+    # Groups
+
+    def team(self, group: int) -> dict[int, str]:
+        """Return the students of a group by seat, without removed ones."""
+        return {seat: member for seat, member in self.groups[group].items() if not self._members[member].removed}
+
+    def seating(self, newcomers: Sequence[str]) -> list[ActivityEvent]:
+        """Put students into the smallest groups, and add as few groups as possible: 11 students become 4, 4, and 3."""
+        taken = {group: set(self.team(group)) for group in self.groups}
+        free = sum(max(0, GROUP_SIZE - len(seats)) for seats in taken.values())
+        for _ in range(ceil((len(newcomers) - free) / GROUP_SIZE)):
+            taken[len(taken) + 1] = set()
+        joined: list[ActivityEvent] = []
+        for member in newcomers:
+            group = min(taken, key=lambda each: len(taken[each]))
+            seat = _free_seat(taken[group])
+            taken[group].add(seat)
+            joined.append(GroupJoined(member, group, seat))
+        return joined
+
+    def decide(self, member: str, command: PlayerCommand) -> list[ActivityEvent]:
+        """Return the events that a student's command causes. Raises Refused."""
+        seat = self.seats.get(member)
+        if seat is None or self.is_over:
+            raise Refused("not_now")
+        if not isinstance(command, JoinGroup) or self.phase != "play":
+            return self._move(seat, command)
+        if command.group not in self.groups:
+            raise Refused("unknown_group", "group")
+        if command.group == seat.group:
+            return []
+        if len(team := self.team(command.group)) >= GROUP_SIZE_MAX:
+            raise Refused("no_free_seat", "group", max=GROUP_SIZE_MAX)
+        return [GroupJoined(member, command.group, _free_seat(team))]
+
+    # Views
+
+    def view(self, seconds_left: int | None) -> ActivityView:
+        return ActivityView(
+            kind=self.kind,
+            variant=self.variant,
+            step=self.step,
+            phase=self.phase,
+            next=self.next,
+            groups=tuple(self._status(group) for group in self.groups),
+            replay=self.replay,
+            seconds_left=seconds_left,
+            summary=self._summary(),
+        )
+
+    def group_view(self, member: str) -> GroupView | None:
+        """Return what a student sees of their group, or None if they have none."""
+        if (seat := self.seats.get(member)) is None:
+            return None
+        names = {place: self._members[each].name for place, each in self.team(seat.group).items()}
+        in_order = tuple(names.get(place) for place in range(max(names, default=0) + 1))
+        return GroupView(self.step, seat.group, in_order, self._play(seat))
+
+
+def _free_seat(taken: Collection[int]) -> int:
+    return next(seat for seat in range(GROUP_SIZE_MAX) if seat not in taken)

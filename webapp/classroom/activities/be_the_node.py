@@ -1,0 +1,185 @@
+"""Be the node: each student is one of five replicas, and decides what to do with each message."""
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping
+from typing import Literal, TypeAlias
+
+from engine.commands import Configure, Deliver, Drop, Duplicate, Hold, Mishandle
+from engine.outcomes import Refused
+from engine.units import MS
+from webapp.classroom.activities.activity import GROUP_SIZE, Activity, Player
+from webapp.classroom.activities.commands import AnswerMessage, PlayerCommand
+from webapp.classroom.activities.events import ActivityEvent, GroupJoined, MessageAnswered, Reply, Variant
+from webapp.classroom.activities.group_run import VALUES, GroupRun
+from webapp.classroom.activities.views import BeTheNodeGroup, BeTheNodeSummary, IncomingMessage, Status, Versioned
+
+NODES = tuple(f"n{seat + 1}" for seat in range(GROUP_SIZE))
+
+# By step. A read follows each write, so that a lie has its consequence one message later.
+MESSAGES = {
+    1: IncomingMessage("write", Versioned(VALUES[1], 2)),
+    2: IncomingMessage("read"),
+    3: IncomingMessage("late", Versioned(VALUES[0], 1)),
+    4: IncomingMessage("read"),
+    5: IncomingMessage("write", Versioned(VALUES[2], 3), lost=("n4", "n5")),
+    6: IncomingMessage("read"),
+}
+
+_CHOICES: dict[str, tuple[Reply, ...]] = {
+    "write": ("correct", "skip_write", "silent"),
+    "read": ("correct", "hide_record", "silent"),
+    "late": ("overwrite", "correct"),
+}
+
+_SECONDS: dict[Variant, int] = {"quick": 12, "relaxed": 60}
+
+# A group's answers to one message, by node and in order. None is an answer by the algorithm.
+_Answers: TypeAlias = dict[str, Reply | None]
+
+
+class _NodeRun(GroupRun):
+    """A cluster in which each request is held in front of its node until there's an answer.
+
+    Attributes:
+        had: Each node's record when the latest message was sent.
+    """
+
+    def __init__(self) -> None:
+        # The timeout leaves time for all five answers, which take 1 ms each.
+        super().__init__(BeTheNode.kind, GROUP_SIZE, Configure(timeout_us=7 * MS))
+        self._late = {node: self.do(Duplicate(message))[node] for node, message in self.write().items()}
+        self.wait(MS // 4)
+        for message in self._late.values():
+            self.do(Hold(message))
+        self.settle()
+        self.had = {node: self.record(node) for node in NODES}
+        self._step = 0
+        self._held: dict[str, str] = {}
+
+    def catch_up(self, step: int, answers: Mapping[int, _Answers]) -> None:
+        """Run the answers that are new. The algorithm handles what's left of the messages before ``step``."""
+        while True:
+            for node, reply in answers.get(self._step, {}).items():
+                if node in self._held:
+                    self._answer(node, reply)
+            if self._step >= step:
+                return
+            # The nodes that miss a write answer first, so that the last read depends on the quorums' overlap.
+            for node in sorted(self._held, reverse=True):
+                self._answer(node, None)
+            self._step += 1
+            if self._step in MESSAGES:
+                self._send(MESSAGES[self._step])
+
+    def _send(self, message: IncomingMessage) -> None:
+        self.had = {node: self.record(node) for node in NODES}
+        if message.type == "late":
+            self._held = self._late
+            return
+        self._held = self.write() if message.type == "write" else self.read()
+        self.wait(MS * 3 // 4)
+        for node in NODES:
+            self.do(Drop(self._held.pop(node)) if node in message.lost else Hold(self._held[node]))
+
+    def _answer(self, node: str, reply: Reply | None) -> None:
+        message = self._held.pop(node)
+        match reply:
+            case "correct" | None:
+                self.do(Deliver(message))
+            case "silent":
+                self.do(Drop(message))
+            case _:
+                self.do(Mishandle(message, reply))
+        self.wait(MS)
+        if not self._held:
+            self.settle()
+
+
+class BeTheNode(Activity):
+    kind = "be_the_node"
+    variants = tuple(_SECONDS)
+    phases = ("intro", *("message" for _ in MESSAGES), "results", "replay")
+
+    def __init__(self, variant: Variant, members: Mapping[str, Player]) -> None:
+        super().__init__(variant, members)
+        # By group and step.
+        self._answers: defaultdict[int, defaultdict[int, _Answers]] = defaultdict(lambda: defaultdict(dict))
+        self._runs: defaultdict[int, _NodeRun] = defaultdict(_NodeRun)
+
+    def apply(self, event: ActivityEvent) -> None:
+        super().apply(event)
+        if isinstance(event, MessageAnswered):
+            self._answers[event.group][self.step][event.node] = event.reply
+
+    def run(self, group: int) -> _NodeRun:
+        self._runs[group].catch_up(self.step, self._answers[group])
+        return self._runs[group]
+
+    def _waiting(self, group: int) -> list[str]:
+        """Return the nodes that haven't handled the message, in the order in which the algorithm answers for them."""
+        if self.step not in MESSAGES:
+            return []
+        return sorted({*NODES} - {*self._answers[group][self.step], *MESSAGES[self.step].lost}, reverse=True)
+
+    def _move(self, seat: GroupJoined, command: PlayerCommand) -> list[ActivityEvent]:
+        if not isinstance(command, AnswerMessage):
+            raise Refused("not_now")
+        node = NODES[seat.seat]
+        if self._answers[seat.group].get(command.step, {}).get(node) == command.reply:
+            return []
+        if command.step != self.step or node not in self._waiting(seat.group):
+            raise Refused("not_now", "step")
+        if command.reply not in _CHOICES[MESSAGES[self.step].type]:
+            raise Refused("unknown_choice", "reply")
+        return [MessageAnswered(seat.group, node, command.reply)]
+
+    @property
+    def time_limit_s(self) -> int | None:
+        return _SECONDS[self.variant] if any(self._waiting(group) for group in self.groups) else None
+
+    def due(self, awaited: Collection[str]) -> list[ActivityEvent]:
+        """Let the algorithm answer last. Otherwise, a small group would have its quorum before any student taps."""
+        answers: list[ActivityEvent] = []
+        for group, team in self.groups.items():
+            waiting = self._waiting(group)
+            if not any(NODES[seat] in waiting and member in awaited for seat, member in team.items()):
+                answers += [MessageAnswered(group, node) for node in waiting]
+        return answers
+
+    def _status(self, group: int) -> Status:
+        run = self.run(group)
+        if self.is_over:
+            has_failed = any(operation.outcome != "ok" for operation in run.operations.values())
+            return "stale" if run.stale_reads else "fail" if has_failed else "ok"
+        if self.step not in MESSAGES:
+            return "pending"
+        if MESSAGES[self.step].type != "late":
+            return run.latest().status
+        if any(run.record(node) != had for node, had in run.had.items()):
+            return "overwritten"
+        return "pending" if self._waiting(group) else "ok"
+
+    def _summary(self) -> BeTheNodeSummary:
+        return BeTheNodeSummary(MESSAGES.get(self.step), len(MESSAGES), _SECONDS[self.variant])
+
+    def _play(self, seat: GroupJoined) -> BeTheNodeGroup:
+        run, node, message = self.run(seat.group), NODES[seat.seat], MESSAGES.get(self.step)
+        answers = self._answers[seat.group][self.step]
+        decisions = [reply for each in self._answers[seat.group].values() if (reply := each.get(node))]
+
+        def state(other: str) -> Literal["waiting", "answered", "silent", "lost"]:
+            if other in answers:
+                return "silent" if answers[other] == "silent" else "answered"
+            return "lost" if message and other in message.lost else "waiting"
+
+        return BeTheNodeGroup(
+            node=node,
+            record=run.record(node),
+            had=run.had[node],
+            choices=_CHOICES[message.type] if message and state(node) == "waiting" else (),
+            reply=answers.get(node),
+            nodes={other: state(other) for other in NODES},
+            operation=run.latest() if message and message.type != "late" else None,
+            agreed=decisions.count("correct"),
+            decided=len(decisions),
+        )

@@ -1,0 +1,164 @@
+"""Break it: each group attacks its own cluster with a few faults. The first one to cause a stale read wins."""
+
+from collections import Counter, defaultdict
+from collections.abc import Mapping
+from typing import TypeAlias
+
+from msgspec import Struct
+
+from engine.commands import Configure, Crash, Link, Restart, Slow
+from engine.outcomes import Refused
+from engine.units import MS
+from webapp.classroom.activities.activity import REFERENCE, Activity, Player
+from webapp.classroom.activities.commands import Attack, PlayerCommand
+from webapp.classroom.activities.events import ActivityEvent, AttackMade, GroupJoined, Move, Variant
+from webapp.classroom.activities.group_run import READER, WRITER, GroupRun
+from webapp.classroom.activities.views import BreakItGroup, BreakItSummary, Status
+
+# Limit for the moves of one attempt, which keeps its replay short.
+MOVES_MAX = 20
+
+_FAULTS: tuple[Move, ...] = ("crash", "cut_writer", "cut_reader")
+
+_Moves: TypeAlias = list[tuple[Move, str | None]]
+
+
+class _Target(Struct, frozen=True, kw_only=True):
+    """A cluster to attack. Its ``slow`` nodes answer last, so groups can find out which nodes a read relies on."""
+
+    n: int
+    w: int
+    r: int
+    faults: int
+    slow: tuple[str, ...]
+    solution: _Moves
+
+
+_WRITE: _Moves = [("write", None)]
+_READ: _Moves = [("read", None)]
+
+TARGETS: dict[Variant, _Target] = {
+    "small_quorums": _Target(
+        n=5,
+        w=3,
+        r=2,
+        faults=2,
+        slow=("n1", "n3", "n4"),
+        solution=[("cut_writer", "n2"), ("cut_writer", "n5"), *_WRITE, *_READ],
+    ),
+    "majorities": _Target(
+        n=3,
+        w=2,
+        r=2,
+        faults=3,
+        slow=("n3",),
+        solution=[("cut_writer", "n2"), ("cut_writer", "n3"), *_WRITE, *_READ, ("crash", "n1"), *_READ],
+    ),
+}
+
+
+class _Attempt(GroupRun):
+    """A cluster under attack, in which each move runs to its end before the next one."""
+
+    def __init__(self, target: _Target) -> None:
+        super().__init__(BreakIt.kind, target.n, Configure(w=target.w, r=target.r, timeout_us=5 * MS))
+        self.moves = 0
+        self.faults_left = target.faults
+        self.active: set[tuple[Move, str | None]] = set()
+        for node in target.slow:
+            self.do(Slow(node, 2))
+        self.write()
+        self.settle()
+
+    def make(self, move: Move, node: str | None) -> None:
+        self.moves += 1
+        if node is not None:
+            self._toggle(move, node)
+        elif move == "write":
+            self.write()
+        else:
+            self.read()
+        self.settle()
+
+    def _toggle(self, fault: Move, node: str) -> None:
+        self.active ^= {(fault, node)}
+        is_on = (fault, node) in self.active
+        self.faults_left -= is_on
+        if fault == "crash":
+            self.do(Crash(node) if is_on else Restart(node))
+        else:
+            self.do(Link(WRITER if fault == "cut_writer" else READER, node, cut=is_on))
+
+
+class BreakIt(Activity):
+    kind = "break_it"
+    variants = tuple(TARGETS)
+    phases = ("play", "replay")
+
+    def __init__(self, variant: Variant, members: Mapping[str, Player]) -> None:
+        super().__init__(variant, members)
+        self._target = TARGETS[variant]
+        # The current attempt of each group. The group that moved last comes last.
+        self._moves: dict[int, _Moves] = {}
+        self._turns: Counter[int] = Counter()
+        self._runs: defaultdict[int, _Attempt] = defaultdict(lambda: _Attempt(TARGETS[variant]))
+
+    def apply(self, event: ActivityEvent) -> None:
+        super().apply(event)
+        if isinstance(event, AttackMade):
+            self._turns[event.group] += 1
+            earlier = self._moves.pop(event.group, [])
+            if event.move == "start_over":
+                self._runs.pop(event.group, None)
+            else:
+                self._moves[event.group] = [*earlier, (event.move, event.node)]
+
+    def run(self, group: int) -> _Attempt:
+        run = self._runs[group]
+        moves = self._target.solution if group == REFERENCE else self._moves.get(group, [])
+        for move, node in moves[run.moves :]:
+            run.make(move, node)
+        return run
+
+    def _move(self, seat: GroupJoined, command: PlayerCommand) -> list[ActivityEvent]:
+        run = self.run(seat.group)
+        if not isinstance(command, Attack) or run.stale_reads:
+            raise Refused("not_now")
+        if command.turn != self._turns[seat.group]:
+            raise Refused("teammate_moved", "turn")
+        if command.move != "start_over" and run.moves >= MOVES_MAX:
+            raise Refused("no_moves_left", "move", max=MOVES_MAX)
+        if command.move not in _FAULTS:
+            return [AttackMade(seat.group, command.move)]
+        if command.node not in run.nodes:
+            raise Refused("unknown_node", "node", nodes=", ".join(run.nodes))
+        if not run.faults_left and (command.move, command.node) not in run.active:
+            raise Refused("no_faults_left", "move", max=self._target.faults)
+        return [AttackMade(seat.group, command.move, command.node)]
+
+    @property
+    def _finishers(self) -> tuple[int, ...]:
+        # A stale read is a group's last move, so this is the order in which they broke their clusters.
+        return tuple(group for group in self._moves if self.run(group).stale_reads)
+
+    @property
+    def featured(self) -> int:
+        return next(iter(self._finishers), REFERENCE)
+
+    def _status(self, group: int) -> Status:
+        return "stale" if self.run(group).stale_reads else "pending"
+
+    def _summary(self) -> BreakItSummary:
+        target = self._target
+        return BreakItSummary(target.n, target.w, target.r, target.faults, self._finishers)
+
+    def _play(self, seat: GroupJoined) -> BreakItGroup:
+        run = self.run(seat.group)
+        return BreakItGroup(
+            turn=self._turns[seat.group],
+            faults_left=run.faults_left,
+            records={node: run.record(node) for node in run.nodes},
+            faults={node: tuple(fault for fault in _FAULTS if (fault, node) in run.active) for node in run.nodes},
+            operation=run.latest() if len(run.operations) > 1 else None,
+            next_value=run.next_value,
+        )

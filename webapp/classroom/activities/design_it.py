@@ -1,0 +1,173 @@
+"""Design it: each group chooses settings for a customer, and all clusters go through the same bad day."""
+
+from collections.abc import Collection, Mapping
+
+from msgspec import Struct, structs
+
+from engine.checks import durable, from_changes
+from engine.commands import Configure, Crash, Restart, Slow, Wipe
+from engine.outcomes import Refused
+from engine.settings import named
+from engine.units import MS
+from webapp.classroom.activities.activity import REFERENCE, Activity, Player
+from webapp.classroom.activities.commands import ChooseDesign, PlayerCommand
+from webapp.classroom.activities.events import (
+    ActivityEvent,
+    Design,
+    DesignChosen,
+    DesignScore,
+    DesignTested,
+    GroupJoined,
+    Variant,
+)
+from webapp.classroom.activities.group_run import GroupRun
+from webapp.classroom.activities.views import DesignItGroup, DesignItSummary, DesignResult, Status
+
+
+class _Customer(Struct, frozen=True):
+    limits: DesignScore
+    solution: Design
+
+
+CUSTOMERS: dict[Variant, _Customer] = {
+    "bank": _Customer(DesignScore(lost=0, stale=0, failed=5), Design(3, 3, "blocking")),
+    "shop": _Customer(DesignScore(lost=0, failed=2), Design(2, 1, "async")),
+    "game": _Customer(DesignScore(failed=0, wait_us=4 * MS), Design(1, 1, "async")),
+}
+
+# It satisfies no customer, so no group wins by doing nothing.
+FIRST_DESIGN = Design(5, 5, "off")
+
+
+class _Period(Struct, frozen=True):
+    """A part of the day: the nodes that are down, the operations, and a node that loses its disk at the end."""
+
+    down: tuple[str, ...]
+    operations: tuple[str, ...]
+    wiped: str | None = None
+
+
+_DAY = (
+    _Period((), ("write", "read")),
+    _Period(("n1", "n2"), ("write", "read")),
+    _Period((), ("read", "read")),
+    _Period(("n3", "n4", "n5"), ("write", "read")),
+    _Period(("n1", "n2"), ("read",)),
+    _Period((), ("read",)),
+    _Period(("n1", "n2"), ("read",)),
+    _Period(("n2", "n3", "n4", "n5"), ("write", "read", "write"), wiped="n1"),
+    _Period((), ("read", "write", "read")),
+)
+
+
+class BadDay(GroupRun):
+    """The complete run of a design. n1 is the nearest node, and n5 is five times as far away."""
+
+    def __init__(self, design: Design) -> None:
+        super().__init__(DesignIt.kind, 5, Configure(**named(design)))
+        self._lost: set[str] = set()
+        for factor, node in enumerate(self.nodes[1:], start=2):
+            self.do(Slow(node, factor))
+        for period in _DAY:
+            self._go_through(period)
+
+    def _go_through(self, period: _Period) -> None:
+        for node in period.down:
+            self.do(Crash(node))
+        for operation in period.operations:
+            (self.write if operation == "write" else self.read)()
+            self.settle()
+        if period.wiped is not None:
+            self.do(Wipe(period.wiped))
+            # Check now, because the next write would hide the loss.
+            snapshot = self.simulation.snapshot()
+            self._lost |= {each.id for each in from_changes(snapshot) if durable([each], snapshot).word == "violated"}
+        for node in period.down:
+            self.do(Restart(node))
+
+    @property
+    def score(self) -> DesignScore:
+        operations = self.operations.values()
+        return DesignScore(
+            lost=len(self._lost),
+            stale=len(self.stale_reads),
+            failed=sum(each.outcome != "ok" for each in operations),
+            wait_us=sum((each.responded_us or 0) - each.invoked_us for each in operations) // len(operations),
+        )
+
+
+def missed(score: DesignScore, limits: DesignScore) -> tuple[str, ...]:
+    """Return the fields of a score that are over their limits."""
+    return tuple(field for field, limit in named(limits).items() if getattr(score, field) > limit)
+
+
+class DesignIt(Activity):
+    kind = "design_it"
+    variants = tuple(CUSTOMERS)
+    phases = ("play", "results", "replay")
+    replay_speed = 0.003
+
+    def __init__(self, variant: Variant, members: Mapping[str, Player]) -> None:
+        super().__init__(variant, members)
+        self._limits = CUSTOMERS[variant].limits
+        self._designs = {REFERENCE: CUSTOMERS[variant].solution}
+        self._scores: dict[Design, DesignScore] = {}
+
+    def apply(self, event: ActivityEvent) -> None:
+        super().apply(event)
+        match event:
+            case DesignChosen(group, design):
+                self._designs[group] = design
+            case DesignTested(design, score):
+                self._scores[design] = score
+
+    def _design(self, group: int) -> Design:
+        return self._designs.get(group, FIRST_DESIGN)
+
+    def run(self, group: int) -> BadDay:
+        return BadDay(self._design(group))
+
+    def _move(self, seat: GroupJoined, command: PlayerCommand) -> list[ActivityEvent]:
+        if not isinstance(command, ChooseDesign):
+            raise Refused("not_now")
+        design = structs.replace(self._design(seat.group), **named(command))
+        return [] if design == self._designs.get(seat.group) else [DesignChosen(seat.group, design)]
+
+    @property
+    def _untested(self) -> list[Design]:
+        return [design for design in map(self._design, self.groups) if design not in self._scores]
+
+    def due(self, awaited: Collection[str]) -> list[ActivityEvent]:
+        """Test one design at a time, so that other rooms don't have to wait for all of them."""
+        return [DesignTested(design, BadDay(design).score) for design in self._untested[:1] if self.is_over]
+
+    def _results(self) -> tuple[DesignResult, ...]:
+        """Rank the designs by how many limits they miss, then by lost writes, stale reads, failures, and waiting."""
+        results = [
+            DesignResult(
+                design,
+                tuple(group for group in self.groups if self._design(group) == design),
+                score,
+                missed(score, self._limits),
+            )
+            for design, score in self._scores.items()
+        ]
+        return tuple(sorted(results, key=lambda result: (len(result.missed), structs.astuple(result.score))))
+
+    @property
+    def featured(self) -> int:
+        return next((group for result in self._results() if not result.missed for group in result.groups), REFERENCE)
+
+    def _status(self, group: int) -> Status:
+        if not self.is_over:
+            return "ok" if group in self._designs else "pending"
+        score = self._scores.get(self._design(group))
+        return "pending" if score is None else "fail" if missed(score, self._limits) else "ok"
+
+    def _summary(self) -> DesignItSummary:
+        operations = sum(len(period.operations) for period in _DAY)
+        is_ready = self.is_over and not self._untested
+        return DesignItSummary(self._limits, operations, self._results() if is_ready else None)
+
+    def _play(self, seat: GroupJoined) -> DesignItGroup:
+        return DesignItGroup(self._design(seat.group))

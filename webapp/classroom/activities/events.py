@@ -1,0 +1,108 @@
+"""The events of an activity, in the log of its class. Groups count from 1.
+
+Moves name no student, so a run stays the same if a student's data is erased. The log entry's actor says who moved.
+"""
+
+from typing import Literal, TypeAlias
+
+from msgspec import Struct
+
+from engine.commands import Mistake
+from engine.settings import ReadRepair
+from engine.units import Us
+
+Kind: TypeAlias = Literal["be_the_node", "break_it", "design_it"]
+Variant: TypeAlias = Literal["quick", "relaxed", "small_quorums", "majorities", "bank", "shop", "game"]
+Reply: TypeAlias = Literal["correct", "silent", Mistake]
+Move: TypeAlias = Literal["write", "read", "crash", "cut_writer", "cut_reader", "start_over"]
+
+
+class Design(Struct, frozen=True):
+    """The settings that a group chooses in Design it."""
+
+    w: int
+    r: int
+    read_repair: ReadRepair
+
+
+class DesignScore(Struct, frozen=True):
+    """How a design did, or the most that a customer accepts. Less is better.
+
+    - `lost`: Writes that were OK, and later on no disk, without a newer write in their place.
+    - `stale`: Stale reads.
+    - `failed`: Operations that were not OK.
+    - `wait_us`: The mean duration of all operations.
+    """
+
+    lost: int | None = None
+    stale: int | None = None
+    failed: int | None = None
+    wait_us: Us | None = None
+
+
+class _Event(Struct, frozen=True, tag_field="type", omit_defaults=True):
+    pass
+
+
+class ActivityStarted(_Event, frozen=True, tag="activity_started"):
+    kind: Kind
+    variant: Variant
+
+
+class ActivityAdvanced(_Event, frozen=True, tag="activity_advanced"):
+    """The activity has moved to its next step."""
+
+
+class ActivityEnded(_Event, frozen=True, tag="activity_ended"):
+    pass
+
+
+class GroupJoined(_Event, frozen=True, tag="group_joined"):
+    """A student has joined a group, and left any other. ``seat`` counts from 0."""
+
+    member: str
+    group: int
+    seat: int
+
+
+class MessageAnswered(_Event, frozen=True, tag="message_answered"):
+    """A node has handled the current message. If ``reply`` is None, the algorithm did it."""
+
+    group: int
+    node: str
+    reply: Reply | None = None
+
+
+class AttackMade(_Event, frozen=True, tag="attack_made"):
+    group: int
+    move: Move
+    node: str | None = None
+
+
+class DesignChosen(_Event, frozen=True, tag="design_chosen"):
+    group: int
+    design: Design
+
+
+class DesignTested(_Event, frozen=True, tag="design_tested"):
+    design: Design
+    score: DesignScore
+
+
+class ReplayChosen(_Event, frozen=True, tag="replay_chosen"):
+    """The teacher wants to show a group's run, the reference run (0), or the results again (None)."""
+
+    group: int | None = None
+
+
+class ReplayStarted(_Event, frozen=True, tag="replay_started"):
+    """The chosen run plays in ``room``. ``previous`` was the class cluster until then."""
+
+    room: str
+    previous: str
+
+
+ActivityEvent: TypeAlias = (
+    ActivityStarted | ActivityAdvanced | ActivityEnded | GroupJoined | MessageAnswered | AttackMade | DesignChosen
+    | DesignTested | ReplayChosen | ReplayStarted
+)  # fmt: skip
