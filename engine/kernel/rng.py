@@ -49,6 +49,10 @@ class Streams:
         """Return the number that belongs to this name. It's always the same."""
         return self._numbers(name, 0)[0]
 
+    def positions(self) -> list[tuple[tuple[str, ...], int]]:
+        """Return the name of each stream that was used, and how many numbers it has given."""
+        return [(name, self._blocks_drawn[name] * _NUMBERS - len(ready)) for name, ready in self._ready.items()]
+
     def _draw_block(self, name: tuple[str, ...]) -> list[float]:
         block = self._blocks_drawn.get(name, 0)
         self._blocks_drawn[name] = block + 1

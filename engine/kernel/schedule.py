@@ -28,6 +28,10 @@ class Schedule:
         """Return when the next event is due, or None if there is none."""
         return self._heap[0][0] if self._heap else None
 
+    def upcoming(self) -> list[tuple[Us, object]]:
+        """Return all events with their times, in order."""
+        return [(at_us, event) for at_us, _, _, event in sorted(self._heap)]
+
     def peek(self) -> object | None:
         return self._heap[0][3] if self._heap else None
 

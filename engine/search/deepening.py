@@ -1,12 +1,13 @@
 """Try all runs without a fault, then all with one, and so on. So the first violation has the fewest faults.
 
-Each set of faults is built in only one order: the faults of nodes and clients first, then those of messages in the
-order of sending. A run is the same as its parent up to the added fault, so the ID of that message is still right.
+Each set of faults is built in only one order: operation by operation, the faults of nodes and clients first, then those
+of messages in the order of sending. A run is the same as its parent up to the added fault, so the ID of that message is
+still right. A run stops if it reaches a state that was seen before, because the earlier run had no more faults, and its
+children try everything that can follow.
 """
 
 from collections import deque
-from collections.abc import Iterator
-from itertools import combinations
+from collections.abc import Hashable, Iterator
 from typing import Literal, TypeAlias
 
 import msgspec
@@ -15,14 +16,14 @@ from msgspec import Struct, structs
 from engine.checks import Verdict
 from engine.outcomes import Refused, invalid
 from engine.scenario import Scenario
-from engine.search.space import InjectedFault, Program, SearchSpace
+from engine.search.space import LASTING_DELAYS, InjectedFault, Program, SearchSpace
 from engine.search.trial import Trial
 
 FAULTS_DEFAULT = 3
 RUNS_DEFAULT = 20_000
 
 _Faults: TypeAlias = tuple[InjectedFault, ...]
-# A program, the faults of one of its runs, and the message faults that can be added to them.
+# A program, the faults of one of its runs, and the faults that can be added to them.
 _Parent: TypeAlias = tuple[Program, _Faults, list[InjectedFault]]
 
 
@@ -62,35 +63,48 @@ def search(
     """Yield the progress after each run, and then the result. Raises Refused if the search space is invalid."""
     space = _validated(space)
     runs = 0
-    parents: list[_Parent] = []
-    for depth in range(faults_max + 1):
-        candidates, parents = _candidates(space, depth, parents), []
-        for program, faults in candidates:
-            if runs >= runs_max:
-                yield SearchResult("out_of_runs", runs, depth - 1)
-                return
-            trial = Trial(space, program, faults)
-            runs += 1
-            if trial.verdict.word == "violated" or trial.verdict.code == "siblings":
-                scenario = structs.replace(trial.scenario, script=tuple(trial.script), ends_us=trial.now_us)
-                found = Counterexample(scenario, space.seed, faults, trial.verdict)
-                yield SearchResult("found", runs, depth - 1, found)
-                return
-            if depth < faults_max:
-                parents.append((program, faults, trial.further))
-            yield SearchResult("searching", runs, depth - 1)
+    for faults, trial in trials(space, faults_max, set()):
+        depth = len(faults) - 1
+        if runs >= runs_max:
+            yield SearchResult("out_of_runs", runs, depth)
+            return
+        runs += 1
+        if not trial.is_repeat and (trial.verdict.word == "violated" or trial.verdict.code == "siblings"):
+            scenario = structs.replace(trial.scenario, script=tuple(trial.script), ends_us=trial.now_us)
+            yield SearchResult("found", runs, depth, Counterexample(scenario, space.seed, faults, trial.verdict))
+            return
+        yield SearchResult("searching", runs, depth)
     yield SearchResult("none", runs, faults_max)
 
 
-def _candidates(space: SearchSpace, depth: int, parents: list[_Parent]) -> Iterator[tuple[Program, _Faults]]:
-    """Yield every run with ``depth`` faults, given all runs with one fault fewer."""
-    for program in space.programs:
-        for faults in combinations(space.actor_faults(program), depth):
-            yield program, faults
-    # Mixed sets are by far the most numerous, so they come last.
-    for program, faults, further in sorted(parents, key=lambda run: sum(not one.is_of_message for one in run[1])):
-        for fault in further:
-            yield program, (*faults, fault)
+def trials(space: SearchSpace, faults_max: int, seen: set[Hashable] | None) -> Iterator[tuple[_Faults, Trial]]:
+    """Yield each run with its faults, the fewest first. Without a set for the ``seen`` states, none is skipped."""
+    actor_faults = {program: space.actor_faults(program) for program in space.programs}
+    candidates: Iterator[tuple[Program, _Faults]] = ((program, ()) for program in space.programs)
+    for depth in range(faults_max + 1):
+        parents: list[_Parent] = []
+        for program, faults in candidates:
+            trial = Trial(space, program, faults, seen)
+            yield faults, trial
+            if depth < faults_max:
+                possible, turns = actor_faults[program], trial.later_turns
+                if faults and not faults[-1].is_of_message:
+                    possible, turns = possible[possible.index(faults[-1]) + 1 :], [faults[-1].turn, *turns]
+                further = [fault for fault in possible if fault.turn in turns] + trial.further[trial.earlier :]
+                parents.append((program, faults, further))
+        candidates = _children(parents)
+
+
+def _children(parents: list[_Parent]) -> Iterator[tuple[Program, _Faults]]:
+    """Yield every run with one more fault. Those that are easiest to explain come first."""
+    for rank in range(3):
+        for program, faults, further in parents:
+            so_far = max(map(_rank, faults), default=0)
+            yield from ((program, (*faults, fault)) for fault in further if max(so_far, _rank(fault)) == rank)
+
+
+def _rank(fault: InjectedFault) -> int:
+    return fault.is_of_message + (fault.kind in LASTING_DELAYS)
 
 
 def _validated(space: SearchSpace) -> SearchSpace:

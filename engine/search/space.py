@@ -11,8 +11,11 @@ from engine.commands import Configure, Count, Read, Write
 from engine.kernel.network import Envelope
 from engine.scenario import Scenario
 
-FaultKind: TypeAlias = Literal["loss", "delay", "crash", "partition", "reroute", "skew", "wipe"]
+FaultKind: TypeAlias = Literal[
+    "loss", "delay", "link_delay", "node_delay", "crash", "partition", "reroute", "skew", "wipe"
+]
 FAULT_KINDS: tuple[FaultKind, ...] = get_args(FaultKind)
+LASTING_DELAYS: tuple[FaultKind, ...] = ("link_delay", "node_delay")
 
 Program: TypeAlias = tuple[Write | Read, ...]
 """Operations that take turns: each starts after the one before it has ended or timed out."""
@@ -35,6 +38,8 @@ class InjectedFault(Struct, frozen=True, gc=False):
 
     - loss: the message is dropped during that operation.
     - delay: the message is held, and arrives before that operation, or at the end if there is none.
+    - link_delay: the message is held until the end, and so is everything that follows it on its link.
+    - node_delay: the same, but for everything that's sent to its receiver.
     - crash: the node is down during that operation, and then restarts.
     - partition: the node is on the far side of a partition from that operation on. Clients reach both sides.
     - reroute: the client sends that operation to this node, whichever it would have picked.
@@ -48,7 +53,7 @@ class InjectedFault(Struct, frozen=True, gc=False):
 
     @property
     def is_of_message(self) -> bool:
-        return self.kind in ("loss", "delay")
+        return self.kind in ("loss", "delay", *LASTING_DELAYS)
 
 
 class SearchSpace(Struct, frozen=True, kw_only=True):
@@ -69,6 +74,11 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
     def programs(self) -> tuple[Program, ...]:
         return (self.operations,) if self.operations else PROGRAMS[self.guarantee]
 
+    @property
+    def looks_at_disks(self) -> bool:
+        """Whether the guarantee depends on what happens after the last operation."""
+        return self.guarantee in ("no_lost_writes", "convergence")
+
     def scenario(self, program: Program) -> Scenario:
         """Return the cluster, with the clients of a program."""
         return Scenario(
@@ -81,7 +91,7 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
         )
 
     def actor_faults(self, program: Program) -> tuple[InjectedFault, ...]:
-        """Return the faults of nodes and clients, except those that have no effect with these settings."""
+        """Return the faults of nodes and clients by turn, except those that have no effect with these settings."""
         scenario = self.scenario(program)
         settings = first_settings(scenario)
         nodes = tuple(f"n{place + 1}" for place in range(self.nodes))
@@ -95,9 +105,9 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
         }
         return tuple(
             InjectedFault(kind, target, turn)
+            for turn in range(len(program))
             for kind, actors in targets.items()
-            if kind in self.faults
-            for turn in range(1 if kind == "skew" else len(program))
+            if kind in self.faults and (kind != "skew" or turn == 0)
             for target in actors
         )
 
@@ -105,13 +115,17 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
         """Yield the faults of a message that is sent during an operation.
 
         Reading doesn't change a replica. So losing the request stands for losing the reply, and for delaying the
-        request past the end of its operation. Replies are never delayed.
+        request past the end of its operation. No delay begins with a reply.
         """
         body = message.body
         if "loss" in self.faults and body.type != "get_reply":
             yield InjectedFault("loss", message.id, turn)
         if "delay" in self.faults and body.role == "request" and body.type != "get_request":
             # For clients, a message that arrives after the last operation is the same as a lost one.
-            after_last = "loss" not in self.faults or self.guarantee in ("no_lost_writes", "convergence")
+            after_last = "loss" not in self.faults or self.looks_at_disks
             for later in range(turn + 1, turns + after_last):
                 yield InjectedFault("delay", message.id, later)
+        # Lasting delays double the choices. Unless the cluster sends things again, a loss does almost the same.
+        resends = self.settings.retries or self.settings.gossip_every_us or self.settings.failover_us
+        if body.role == "request" and (resends or "loss" not in self.faults):
+            yield from (InjectedFault(kind, message.id, turn) for kind in LASTING_DELAYS if kind in self.faults)

@@ -1,5 +1,7 @@
 """One run of a search: play a program with some faults, and check the guarantee."""
 
+from collections.abc import Hashable
+
 from msgspec import structs
 
 from engine.changes import OperationState
@@ -22,8 +24,10 @@ from engine.commands import (
     Wipe,
     Write,
 )
+from engine.kernel.network import Envelope
 from engine.scenario import Scripted
 from engine.search.space import FaultKind, InjectedFault, Program, SearchSpace
+from engine.search.state import fingerprint
 from engine.simulation import Simulation
 from engine.units import MS, SECOND, Us
 
@@ -42,17 +46,40 @@ class Trial(Simulation):
     Attributes:
         script: The commands that replay this run.
         further: The faults of all messages that were sent after the last faulty one.
+        earlier: How many of those were sent before the last fault of a node or client.
+        later_turns: The operations that it played after the one with the last fault.
         verdict: Whether the guarantee held.
+        is_repeat: Whether it stopped early, in a state that another run has already reached. Then it has no verdict.
     """
 
-    def __init__(self, space: SearchSpace, program: Program, faults: tuple[InjectedFault, ...]) -> None:
+    def __init__(
+        self, space: SearchSpace, program: Program, faults: tuple[InjectedFault, ...], seen: set[Hashable] | None = None
+    ) -> None:
+        """Play the program. After the last fault, add each state between two operations to ``seen``."""
         super().__init__(space.scenario(program), space.seed)
         self._space, self._program, self._faults = space, program, faults
         self._by_message = {fault.target: fault for fault in faults if fault.is_of_message}
+        last_turn = max((fault.turn for fault in faults if not fault.is_of_message), default=-1)
         self._isolated: list[str] = []
+        # Delayed messages, each with the turn before which it arrives.
+        self._held: list[tuple[Envelope, int]] = []
+        # The source and target of each link that holds its messages. Without a source, it's all links to the target.
+        self._stalled: set[tuple[str | None, str]] = set()
         self.script: list[Scripted] = []
         self.further: list[InjectedFault] = []
+        self.later_turns: list[int] = []
+        self.earlier = 0
+        self.is_repeat = False
         for turn, operation in enumerate(program):
+            if turn == last_turn:
+                self.earlier = len(self.further)
+            if not self._by_message and turn > last_turn:
+                if turn and seen is not None:
+                    if (state := self._state(turn)) in seen:
+                        self.is_repeat = True
+                        return
+                    seen.add(state)
+                self.later_turns.append(turn)
             self._prepare(turn)
             self._operate(turn, operation)
             for node in self._targets("crash", turn):
@@ -61,17 +88,53 @@ class Trial(Simulation):
                 self._do(Wipe(node))
         if self._isolated:
             self._do(Heal())
+        self._stalled.clear()
         self._prepare(len(program))
         self.verdict = self._judge()
 
+    def _state(self, turn: int) -> Hashable:
+        """Return everything that the rest of the run and its verdict depend on."""
+        held = [one for one in self._held if one[1] < len(self._program) or self._space.looks_at_disks]
+        cluster = fingerprint(self._cluster, self._schedule, self._streams, [message for message, _ in held])
+        results = tuple((one.id, one.value, one.version, one.siblings, one.end_us is None) for one in self._history())
+        return self._program, turn, results, cluster, tuple(until for _, until in held), frozenset(self._stalled)
+
     def _do(self, command: Command) -> None:
-        self._wait(0)  # A replay also runs all due events before a command.
+        self.run_until(self.now_us)  # A replay also runs all due events before a command.
         check(command, self._cluster)
         self._carry_out(command)
         self.script.append(Scripted(self.now_us, command))
 
     def _wait(self, us: Us) -> None:
-        self.run_until(self.now_us + us)
+        until_us = self.now_us + us
+        while self._stalled and (next_us := self.next_event_us) is not None and next_us <= until_us:
+            self.step()
+        self.run_until(until_us)
+
+    def step(self) -> bool:
+        """Advance to the next event, but first hold the messages on stalled links."""
+        if self._stalled:
+            stalled = [message for message in self._cluster.network.in_flight.values() if self._is_stalled(message)]
+            for message in stalled:
+                self._hold(message, len(self._program))
+            if stalled:
+                return True
+        return super().step()
+
+    def _is_stalled(self, message: Envelope) -> bool:
+        return (message.source, message.target) in self._stalled or (None, message.target) in self._stalled
+
+    def _hold(self, message: Envelope, until_turn: int) -> None:
+        self._do(Hold(message.id))
+        self._held.append((message, until_turn))
+
+    def _inject(self, fault: InjectedFault, message: Envelope) -> None:
+        if fault.kind == "loss":
+            self._do(Drop(message.id))
+        elif fault.kind == "delay":
+            self._hold(message, fault.turn)
+        else:
+            self._stalled.add((message.source if fault.kind == "link_delay" else None, message.target))
 
     def _wait_for_messages(self) -> None:
         until_us = self.now_us + QUIET_US
@@ -83,8 +146,10 @@ class Trial(Simulation):
 
     def _prepare(self, turn: int) -> None:
         """Deliver the delayed messages, start the turn's faults, and leave time for an election."""
-        for message in self._targets("delay", turn):
-            self._do(Release(message))
+        for message, until_turn in self._held:
+            if until_turn == turn:
+                self._do(Release(message.id))
+        self._held = [one for one in self._held if one[1] != turn]
         self._wait_for_messages()
         for actor in self._targets("skew", turn):
             self._do(Skew(actor, SKEW_US))
@@ -108,8 +173,8 @@ class Trial(Simulation):
             for message in [message for name, message in in_flight.items() if name not in seen]:
                 seen.add(message.id)
                 if fault := self._by_message.pop(message.id, None):
-                    self._do(Drop(message.id) if fault.kind == "loss" else Hold(message.id))
-                elif not self._by_message:
+                    self._inject(fault, message)
+                elif not (self._by_message or self._is_stalled(message)):
                     self.further += self._space.message_faults(message, turn, len(self._program))
             if not (client.pending and self.step()):
                 break

@@ -24,6 +24,7 @@ def classics() -> None:
     print("Textbook cases. The depth is the number of faults.")
     for name, (space, _) in CLASSICS.items():
         row(name, space)
+    row("ABD, as deep as it goes", CLASSICS["ABD"][0], faults_max=30)
 
 
 def table() -> None:

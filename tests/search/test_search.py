@@ -8,8 +8,9 @@ from click.testing import CliRunner
 from engine import Refused, Simulation
 from engine.checks import converged, durable, from_changes, linearizable, sessions
 from engine.checks.guarantees import RULES, Rule
-from engine.commands import Configure, Drop, Read
+from engine.commands import Configure, Drop, Hold, Read
 from engine.search import InjectedFault, SearchResult, SearchSpace, find, search
+from engine.search.deepening import trials
 from engine.search.trial import Trial
 from tests.search.cases import CLASSICS, space_for, unsafe
 from tests.search.delivery_orders import explore
@@ -73,6 +74,65 @@ def test_the_search_tries_as_many_runs_as_there_are_sets_of_lost_messages() -> N
     distinct = {tuple(step for step in script if isinstance(step.command, Drop)) for script in scripts}
     # Each replica loses its request, its acknowledgment, or nothing.
     assert find(space, faults_max=6).runs == len(distinct) == 3**3
+
+
+SHORTCUTS = {
+    "r=1": {"r": 1, "versions": "counter"},
+    "clocks": {"versions": "clock", "read_from": "one"},
+    "repair": {"w": 1, "read_repair": "async"},
+    "sloppy": {"n": 2, "sloppy": True},
+    "coordinator": {"strategy": "coordinator", "versions": "vector"},
+    "leader": {"strategy": "leader", "follower_reads": True, "w": 1},
+    "retries": {"retries": 1, "latency": "UNIFORM", "versions": "counter"},
+}
+
+
+@pytest.mark.parametrize("name", sampled(SHORTCUTS))
+@pytest.mark.parametrize("guarantee", ["linearizability", pytest.param("no_lost_writes", marks=pytest.mark.long)])
+def test_skipping_known_states_loses_no_outcome(name: str, guarantee: str) -> None:
+    operations = parse_operations("A writes a, B writes b, A reads")
+    space = SearchSpace(settings=Configure(**SHORTCUTS[name]), operations=operations, guarantee=guarantee)
+
+    def outcomes(seen: set | None) -> tuple[dict, int]:
+        fewest, runs = {}, 0
+        for faults, trial in trials(space, 2, seen):
+            runs += 1
+            if not trial.is_repeat:
+                states = [trial.get("operation", f"op{number}") for number in (1, 2, 3)]
+                results = tuple((state.outcome == "ok", state.value, state.version) for state in states)
+                fewest.setdefault((results, trial.verdict.code), len(faults))
+        return fewest, runs
+
+    (skipping, fewer), (complete, more) = outcomes(set()), outcomes(None)
+    assert skipping == complete
+    assert fewer < more
+
+
+@pytest.mark.parametrize("kind", ["link_delay", "node_delay"])
+def test_one_lasting_delay_holds_up_every_retry(kind: str) -> None:
+    settings = Configure(w=2, r=1, versions="counter", retries=3, read_from="one")
+    operations = parse_operations("A writes a, B reads")
+    space = SearchSpace(nodes=2, settings=settings, operations=operations, faults=(kind,))
+    trial = Trial(space, operations, (InjectedFault(kind, "m1", 0),))
+    assert InjectedFault(kind, "m1", 0) in Trial(space, operations, ()).further
+    assert trial.get("operation", "op1").outcome != "ok"
+    assert sum(isinstance(step.command, Hold) for step in trial.script) >= 4
+
+
+def test_a_delayed_link_needs_fewer_faults_than_losing_every_retry() -> None:
+    operations = parse_operations("A writes a, B reads, B reads")
+    settings = Configure(versions="counter", retries=3)
+    assert find(SearchSpace(settings=settings, operations=operations, faults=("loss",))).status == "none"
+    found = find(SearchSpace(settings=settings, operations=operations, faults=("link_delay",))).counterexample
+    assert linearizable(from_changes(replay.stream(*log_of(found)))) == found.verdict
+
+
+@pytest.mark.long
+def test_the_search_gets_beyond_four_faults() -> None:
+    operations = parse_operations("A writes a, B reads, B reads")
+    seven = SearchSpace(nodes=7, settings=Configure(versions="counter"), operations=operations, faults=("loss",))
+    assert len(find(seven, 6).counterexample.faults) == 5
+    assert find(CLASSICS["ABD"][0], 30).status == "none"
 
 
 def test_the_limit_stops_a_search_at_the_last_complete_depth() -> None:

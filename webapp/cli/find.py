@@ -74,13 +74,15 @@ def find(
     seed. Each of these is one fault:
 
     \b
-      loss       a message is dropped during an operation
-      delay      a request arrives after its operation, or after a later one
-      crash      a node is down during one operation
-      partition  a node is split off until the last operation ends
-      reroute    an operation goes to another node than its client would pick
-      skew       a clock is 10 s ahead
-      wipe       a node loses its disk after an operation
+      loss        a message is dropped during an operation
+      delay       a request arrives after its operation, or after a later one
+      link_delay  from some request on, a link holds all messages until the end
+      node_delay  the same, for all messages to a node
+      crash       a node is down during one operation
+      partition   a node is split off until the last operation ends
+      reroute     an operation goes to another node than its client would pick
+      skew        a clock is 10 s ahead
+      wipe        a node loses its disk after an operation
 
     Finding nothing doesn't prove that the settings are safe. For the exact limits, see docs/PYTHON.md.
 
