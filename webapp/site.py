@@ -13,7 +13,7 @@ from webapp.lessons.checking import misfits
 from webapp.lessons.library import SHIPPED, Library, built_in
 from webapp.lessons.problems import BrokenLesson
 from webapp.limits.limits import Limits
-from webapp.limits.storage import StorageLimits
+from webapp.limits.storage import StorageLimits, writer
 from webapp.monitoring.diagnosis import SECRET, doctor_signer
 from webapp.monitoring.health import Health
 from webapp.monitoring.metrics import Metrics
@@ -21,6 +21,7 @@ from webapp.monitoring.store_monitor import StoreMonitor
 from webapp.retention import Retention
 from webapp.rooms.frames import Frame
 from webapp.rooms.registry import Rooms
+from webapp.rooms.room_start import RoomStart
 from webapp.rooms.ticker import RoomTicker
 from webapp.rooms.yielding import TimeSlice
 from webapp.settings import ServerSettings
@@ -73,6 +74,7 @@ class Site:
             class_store,
             self.rooms,
             lambda slug: self.lessons.get(slug).experiment,
+            self._class_opening,
             self._emit,
             time.monotonic,
             _wall_ms,
@@ -127,6 +129,11 @@ class Site:
         self.sockets.feeds.publish(frame)
         if self.relay is not None:
             self.relay.publish(frame)
+
+    def _class_opening(self, slug: str, step: str, show: bool) -> RoomStart:
+        """Return the start of a class's new room, which counts toward the teacher's limit."""
+        self.limits.made(writer.get() or "")
+        return self.lessons.opening(slug, step, show)
 
     def _emit(self, event: str, value: Struct, to: str) -> None:
         """Send an event to members of a class."""

@@ -474,6 +474,7 @@ export interface ClassView {
   readonly slug: string | null;
   readonly step: string | null;
   readonly locked: boolean;
+  readonly waiting_room: boolean;
   readonly frozen: boolean;
   readonly ended: boolean;
   readonly members: number;
@@ -549,6 +550,7 @@ export interface OwnView {
   readonly first_answer: number | string | null;
   readonly comment: Comment | null;
   readonly activity: GroupView | null;
+  readonly progress: LessonProgress | null;
 }
 
 /**
@@ -570,11 +572,15 @@ export interface TeacherView {
 /**
  * Event `roster`: the list of students, in the order in which they joined. Only staff get it.
  *
- * `tally` has the answers to the current question so far, and its right answer.
+ * - `tally`: The answers to the current question so far, and its right answer.
+ * - `needs`: The students who need attention, the most urgent first.
+ * - `waiting`: The people in the waiting room, in the order in which they came.
  */
 export interface Roster {
   readonly rows: RosterRow[];
   readonly tally: Tally | null;
+  readonly needs: StudentNeed[];
+  readonly waiting: PendingJoin[];
 }
 
 /**
@@ -769,6 +775,39 @@ export interface OperationResult {
 export interface Versioned {
   readonly value: string;
   readonly version: number;
+}
+
+/**
+ * What a student last reported about the class's lesson (`progress`). Another device continues from there.
+ */
+export interface LessonProgress {
+  readonly place: number;
+  readonly reached: number;
+  readonly finished: boolean;
+}
+
+/**
+ * Why a student needs attention. Only students who take a lesson solo can be stuck or behind.
+ *
+ * - `amount`: For `hand`, how many minutes it has been up. For `stuck`, the minutes since the student last reached a
+ *   new step. For `behind`, the number of steps behind the median of the class. For `offline`, 0.
+ */
+export interface StudentNeed {
+  readonly member: string;
+  readonly kind: "behind" | "hand" | "offline" | "stuck";
+  readonly amount: number;
+}
+
+/**
+ * Someone in the waiting room.
+ *
+ * - `number`: Their screen shows it, too, so you can tell who is asking.
+ * - `member`: The student who they say they are, or null for a newcomer.
+ */
+export interface PendingJoin {
+  readonly number: number;
+  readonly name: string;
+  readonly member: string | null;
 }
 
 /**
@@ -1334,7 +1373,7 @@ export interface PauseStudents {
 }
 
 /**
- * Remove a student. Their access token stops working.
+ * Remove a student. Their access token stops working, and the waiting room is turned on.
  */
 export interface RemoveMember {
   readonly type: "remove";
@@ -1536,6 +1575,31 @@ export interface ChooseDesign {
 }
 
 /**
+ * Make new students wait until you admit them, or let them join directly.
+ */
+export interface SetWaitingRoom {
+  readonly type: "waiting_room";
+  readonly on: boolean;
+}
+
+/**
+ * Let in the people in the waiting room who have these `numbers`. If `admit` is false, decline their requests.
+ */
+export interface Admit {
+  readonly type: "admit";
+  readonly numbers: readonly number[];
+  readonly admit?: boolean;
+}
+
+/**
+ * Let in your other device, which is waiting under your name and shows this `number`.
+ */
+export interface ConfirmDevice {
+  readonly type: "confirm_device";
+  readonly number: number;
+}
+
+/**
  * Event `open`: create a room and join it. Without a `seed`, the server picks a random one.
  *
  * The scenario `bakery` is the cluster on the home page. It always has the same seed.
@@ -1734,4 +1798,7 @@ export type ClassCommand =
   JoinGroup |
   AnswerMessage |
   Attack |
-  ChooseDesign;
+  ChooseDesign |
+  SetWaitingRoom |
+  Admit |
+  ConfirmDevice;

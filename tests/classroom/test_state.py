@@ -22,6 +22,7 @@ from webapp.classroom.handlers import decide
 from webapp.classroom.projections import class_view, own_view, roster
 from webapp.classroom.state import ClassState, fold
 from webapp.classroom.tokens import Access
+from webapp.classroom.waiting_room import MustWait
 from webapp.lessons.library import built_in
 from webapp.rooms.commands import Pause, RunClock
 from webapp.store.class_store import ClassEntry
@@ -48,6 +49,7 @@ class School:
             SqlClassStore(self.site.store),
             self.site.rooms,
             lambda slug: LESSONS.get(slug).experiment,
+            LESSONS.opening,
             lambda event, value, to: self.told.append((event, value, to)),
             lambda: self.site.wall_s,
             lambda: 1_700_000_000_000 + round(1000 * self.site.wall_s),
@@ -110,6 +112,7 @@ STAFF: st.SearchStrategy[c.ClassCommand] = st.one_of(
         st.one_of(st.none(), st.sampled_from(SLUGS)),
         st.one_of(st.none(), st.sampled_from([step.id for step in LESSONS.get(SLUGS[0]).experiment.steps] + ["none"])),
     ),
+    st.builds(c.SetWaitingRoom, st.booleans()),
     st.builds(c.LockClass, st.booleans()),
     st.builds(c.PauseStudents, st.booleans()),
     st.builds(c.RemoveMember, MEMBERS),
@@ -155,7 +158,7 @@ class ClassMachine(RuleBasedStateMachine):
         before = everything(self.state)
         try:
             _, key = self.school.classes.join(self.school.classes.row(self.id).code or "", name)
-        except Refused:
+        except (Refused, MustWait):
             assert everything(self.state) == before
         else:
             assert self.school.classes.access(key).member == f"m{len(self.state.members)}"
@@ -302,6 +305,7 @@ def test_removed_students_count_only_in_results_that_everyone_has_seen(school: S
     assert [row.id for row in roster(state, set(), Counter()).rows] == ["m1"]
     with pytest.raises(Refused, match="removed"):
         school.classes.allow(seats[1], "class.hand")
+    school.classes.do(owner, c.SetWaitingRoom(False))
     # The name is free, but the next Ben is a new member.
     again = school.classes.access(school.classes.join(code, "Ben")[1])
     assert again.member == "m3"

@@ -106,6 +106,13 @@ test("students take a lesson at their own pace", async () => {
     await isAt(ben, step);
   }
   await ben.press(".options [aria-label='Restart n2']");
+  // On another device, he's at the same step, and has used the same actions. That's also true after a reload.
+  await until(() => ben.app.classroom.seat.progress.place === 9 && ben.app.run.timeline.at("node", "n2", Infinity).status === "up");
+  const laptop = await week.open(`class/${week.id}/lesson/${LESSON}#student=${ben.app.classroom.key}`);
+  await laptop.says(".slots", "Restart n2");
+  laptop.close();
+  await ben.goto(`class/${week.id}/lesson/${LESSON}`, isInClass);
+  await ben.says(".slots", "Restart n2");
   await ben.press(".options [aria-label='Write “pear” as A']");
   await ben.says("#lesson-with", "You’ve finished the lesson.");
   await teacher.says("#progress-said", "1 of 2 has finished. 1 has reached step 1.");
@@ -160,11 +167,6 @@ for (const groups of [1, 2]) {
       const { room } = cleo.app.run;
       await owner.press(`[data-dot=${step}]`);
       await isAt(cleo, step);
-      if (groups > 1) {
-        await owner.says("#lesson-note", "start “Work together” again");
-        await until(() => isInClass(owner) && owner.app.run.room !== owner.app.classroom.seen.origin && owner.app.playhead.pace.running);
-        await does(owner, "mode", { mode: "hands_on", hands: "nodes", groups });
-      }
       await until(() => cleo.app.run.room !== room && cleo.app.playhead.pace.running);
     }
     await cleo.gone(".slots, .puzzle [role=status]");

@@ -144,6 +144,7 @@ test("in a large class, only the rows of changed members are redrawn", () => {
 });
 
 test("a new code can also remove everyone who joined at the same time", async () => {
+  await page.app.classroom.do({ type: "waiting_room", on: false });
   const bot = await week.member("Bot");
   const { classroom } = page.app;
   const last = await until(() => classroom.rows.find((/** @type {any} */ { name }) => name === "Bot"));

@@ -2,8 +2,9 @@
 
 from engine.outcomes import Refused
 from webapp.classroom import codes, events
+from webapp.classroom.classroom import Classroom
 from webapp.classroom.commands import NAME_MAX
-from webapp.classroom.events import MemberJoined
+from webapp.classroom.events import Event, MemberJoined
 from webapp.classroom.state import ClassState, Member
 from webapp.store.class_store import ClassStore
 from webapp.text_validation import name
@@ -33,15 +34,32 @@ def free_code(store: ClassStore) -> str:
     return code
 
 
-def join(state: ClassState, typed: str) -> MemberJoined:
-    """Let a student in. Raises Refused if the class has ended or is locked or full, or if the name isn't allowed."""
+def join(classroom: Classroom, typed: str, returning: bool, ticket: str, now_s: float) -> tuple[str, list[Event]]:
+    """Let a student in. Return their ID, and the events to record.
+
+    Args:
+        returning: Whether the student says that they've joined under this name before. Someone has to confirm that.
+        ticket: From the last ``MustWait``, or "".
+
+    Raises:
+        MustWait: The student is in the waiting room.
+        Refused: The class has ended or is locked or full, the name isn't allowed, or the teacher has declined.
+    """
+    state, waiting = classroom.state, classroom.waiting
     if state.ended:
         raise Refused("class_ended")
+    if returning and (member := state.named(name(typed, NAME_MAX))) is not None:
+        waiting.ask(ticket, member.name, member.id, now_s)
+        return member.id, []
     if state.locked:
         raise Refused("class_locked")
     if len(state.students) >= MEMBERS_MAX:
         raise Refused("class_full", max=MEMBERS_MAX)
-    return MemberJoined(f"m{len(state.members) + 1}", free_name(state, typed))
+    joined = MemberJoined(f"m{len(state.members) + 1}", free_name(state, typed))
+    if state.waiting_room:
+        waiting.ask(ticket, joined.name, None, now_s)
+    waiting.leave(ticket)
+    return joined.member, [joined]
 
 
 def free_name(state: ClassState, typed: str, member: Member | None = None) -> str:

@@ -96,12 +96,12 @@ class Assignment:
         return self._sharing.begin_with(self._original(room, at_us, seq, class_id))
 
     def _place_at_client(self, state: ClassState, member: Member) -> MemberPlaced:
-        """Pick the smallest group, and a free client there. If all clients are taken, share the least used one."""
+        """Pick the student's group or the smallest one, and a free client there, or else the least used one."""
         rooms = state.group_rooms or (state.stage,)
         with self._rooms.lock:
             others = [other for other in state.students if other.room in rooms]
         sizes = Counter(other.room for other in others)
-        room = min(rooms, key=lambda each: sizes[each])
+        room = rooms[member.group - 1] if member.group else min(rooms, key=lambda each: sizes[each])
         taken = Counter(other.client for other in others if other.room == room)
         clients = self._clients(room)
         if all(taken[client] for client in clients) and len(clients) < CLIENTS_MAX:

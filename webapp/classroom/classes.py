@@ -6,7 +6,7 @@ before it takes effect. Only the process that owns the class can change it, as w
 
 import logging
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager, nullcontext, suppress
 
 import msgspec
 from msgspec import structs
@@ -18,12 +18,14 @@ from webapp.classroom.assignment import Assignment
 from webapp.classroom.classroom import Classroom, Emit
 from webapp.classroom.commands import TITLE_MAX, ClassCommand
 from webapp.classroom.events import Event
+from webapp.classroom.group_lessons import GroupLessons
 from webapp.classroom.handlers import Experiments
 from webapp.classroom.lecture import Lecture
 from webapp.classroom.state import ClassState
 from webapp.classroom.tokens import Access, Tokens, actor, check, is_staff
 from webapp.rooms.ids import new_id
 from webapp.rooms.registry import Rooms
+from webapp.rooms.room_start import RoomStart
 from webapp.rooms.ticker import MARK_EVERY_S
 from webapp.store.class_store import ClassEntry, ClassRow, ClassStore, CodeTaken
 from webapp.store.log_store import SeqTaken, StoreFailed
@@ -64,6 +66,7 @@ class Classes:
         store: ClassStore,
         rooms: Rooms,
         experiments: Experiments,
+        opening: Callable[[str, str, bool], RoomStart],
         emit: Emit,
         clock: Callable[[], float],
         wall_ms: Callable[[], int],
@@ -83,6 +86,7 @@ class Classes:
         self._next_check_s = 0.0
         self._assignment = Assignment(rooms, lambda class_id: self._own(class_id).state, self.record)
         self.lecture = Lecture(rooms, lambda class_id: self._own(class_id).state, self.record)
+        self._groups = GroupLessons(rooms, experiments, opening, lambda one: self._own(one).state, self.record)
 
     # Create and find
 
@@ -104,13 +108,13 @@ class Classes:
             raise
         return row, self.tokens.sign(Access(class_id, "owner"))
 
-    def join(self, code: str, name: str) -> tuple[str, str]:
-        """Join a class by its code. Returns the class's ID and the student's access token. Raises Refused."""
+    def join(self, code: str, name: str, returning: bool = False, ticket: str = "") -> tuple[str, str]:
+        """Join a class by its code. Returns the class's ID and the student's access token. See ``admission.join``."""
         class_id = self.by_code(code)
         with self._rooms.lock:
-            joined = admission.join(self._own(class_id).state, name)
-            self.record(class_id, joined.member, [joined])
-            return class_id, self.tokens.sign(Access(class_id, "student", joined.member))
+            member, caused = admission.join(self._own(class_id), name, returning, ticket, self._clock())
+            self.record(class_id, member, caused)
+            return class_id, self.tokens.sign(Access(class_id, "student", member))
 
     def by_code(self, code: str) -> str:
         """Return the ID of the class with this join code. Raises Refused: unknown_code, old_code, or class_ended."""
@@ -144,7 +148,9 @@ class Classes:
         with self.storage() as store:
             if (found := self._loaded.get(class_id)) is not None:
                 return found
-            return Classroom(self.row(class_id), store.class_entries(class_id), self._emit, self._clock())
+            return Classroom(
+                self.row(class_id), store.class_entries(class_id), self._emit, self._clock(), self._wall_ms
+            )
 
     def state(self, class_id: str) -> ClassState:
         return self.read(class_id).state
@@ -260,12 +266,17 @@ class Classes:
         Raises:
             Refused: The command isn't possible.
         """
-        with self.lecture.pacing(access.class_id):
+        groups = self._groups.following(access.class_id, actor(access)) if is_staff(access) else nullcontext()
+        with self.lecture.pacing(access.class_id), groups:
             return self._do(access, command)
 
     def _do(self, access: Access, command: ClassCommand) -> str | None:
         class_id = access.class_id
         match command:
+            case commands.Admit(numbers, admit):
+                self._own(class_id).waiting.answer(numbers, admit)
+            case commands.ConfirmDevice(number):
+                self._own(class_id).waiting.confirm(number, access.member)
             case commands.ShareView():
                 self._own(class_id).share_view(command)
             case commands.Invite(link) | commands.Revoke(link):

@@ -4,14 +4,16 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from typing import TypeAlias
 
-from msgspec import Struct
+from msgspec import Struct, structs
 
 from webapp.classroom.activities.host import ActivityHost
 from webapp.classroom.commands import ShareView
-from webapp.classroom.events import Event, read_event
+from webapp.classroom.events import CodeReplaced, Event, read_event
+from webapp.classroom.needs import Needs, StudentNeed
 from webapp.classroom.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
 from webapp.classroom.state import ClassState
 from webapp.classroom.tokens import Access, is_staff
+from webapp.classroom.waiting_room import PendingJoin, WaitingRoom
 from webapp.rooms.room_start import RoomStart
 from webapp.store.class_store import ClassEntry, ClassRow
 
@@ -23,6 +25,9 @@ UPDATES_PER_S = 2_000
 
 # How often to send staff the list of students.
 ROSTER_EVERY_S = 0.25
+
+# How often to check what changes without an event: who is waiting, and who needs help.
+CHECK_EVERY_S = 0.5
 
 # Sends an event with a value to a connection, or to all connections in a Socket.IO room.
 Emit: TypeAlias = Callable[[str, Struct, str], None]
@@ -37,11 +42,16 @@ class Classroom:
         here: Each connection's access.
     """
 
-    def __init__(self, row: ClassRow, entries: Sequence[ClassEntry], emit: Emit, wall_s: float) -> None:
+    def __init__(
+        self, row: ClassRow, entries: Sequence[ClassEntry], emit: Emit, wall_s: float, wall_ms: Callable[[], int]
+    ) -> None:
         self.row = row
         self.state = ClassState()
+        self.waiting = WaitingRoom()
+        self._needs = Needs()
+        self._wall_ms = wall_ms
         for entry in entries:
-            self.state.apply(read_event(entry.event), entry.wall_ms)
+            self._apply(read_event(entry.event), entry.wall_ms)
         self.event_counts = Counter(entry.actor for entry in entries)
         self.joined_ms = {entry.actor: entry.wall_ms for entry in reversed(entries)}
         self.here: dict[str, Access] = {}
@@ -53,6 +63,8 @@ class Classroom:
         self._sent: ClassView | None = None
         self._sent_own: dict[str, OwnView] = {}
         self._stage = self.state.stage
+        self._attention: tuple[list[StudentNeed], list[PendingJoin]] = ([], [])
+        self._checked_s = 0.0
         self._has_changed = self._has_roster_changed = False
         self._updated_s = self._roster_updated_s = 0.0
 
@@ -69,10 +81,17 @@ class Classroom:
     def apply(self, actor: str, events: Sequence[Event], wall_ms: int) -> None:
         """Apply events that have been stored."""
         for event in events:
-            self.state.apply(event, wall_ms)
+            self._apply(event, wall_ms)
         self.event_counts[actor] += len(events)
         self.joined_ms.setdefault(actor, wall_ms)
         self._schedule_update()
+
+    def _apply(self, event: Event, wall_ms: int) -> None:
+        self.state.apply(event, wall_ms)
+        self._needs.apply(event, wall_ms)
+        if isinstance(event, CodeReplaced):
+            # Everyone who's waiting came with the old code.
+            self.waiting = WaitingRoom()
 
     def arrive(self, access: Access, sid: str) -> None:
         self.here[sid] = access
@@ -127,6 +146,11 @@ class Classroom:
         if self._has_changed and wall_s - self._updated_s >= max(UPDATE_EVERY_S, len(self.here) / UPDATES_PER_S):
             self._has_changed, self._updated_s = False, wall_s
             moved = self._update()
+        if wall_s - self._checked_s >= CHECK_EVERY_S:
+            self._checked_s = wall_s
+            self.waiting.expire(wall_s)
+            before, self._attention = self._attention, self._find_attention()
+            self._has_roster_changed |= before != self._attention
         if self._has_roster_changed and wall_s - self._roster_updated_s >= ROSTER_EVERY_S:
             self._has_roster_changed, self._roster_updated_s = False, wall_s
             if any(is_staff(access) for access in self.here.values()):
@@ -159,7 +183,11 @@ class Classroom:
         return class_view(self.state, self.row.id, self.row.code or "", len(self.members_here), self._host.seconds_left)
 
     def _roster(self) -> Roster:
-        return roster(self.state, self.members_here, self.joined_ms)
+        needs, waiting = self._find_attention()
+        return structs.replace(roster(self.state, self.members_here, self.joined_ms), needs=needs, waiting=waiting)
+
+    def _find_attention(self) -> tuple[list[StudentNeed], list[PendingJoin]]:
+        return self._needs.find(self.state, self.members_here, self._wall_ms()), self.waiting.requests
 
 
 def everyone(class_id: str) -> str:

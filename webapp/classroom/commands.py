@@ -20,6 +20,10 @@ COMMENT_MAX = 280
 # Each group has its own cluster.
 GROUPS_MAX = 12
 
+# How many people fit into the waiting room.
+WAITING_MAX = 300
+
+RequestNumber: TypeAlias = Annotated[int, Meta(ge=0, le=999)]
 MemberId: TypeAlias = Annotated[str, Meta(max_length=16, pattern=r"^m[0-9]+\Z")]
 RoomId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=32, pattern=r"^[A-Za-z0-9_-]+\Z")]
 PollId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=120)]
@@ -155,6 +159,19 @@ class LockClass(_Command, frozen=True, tag="lock"):
     on: bool
 
 
+class SetWaitingRoom(_Command, frozen=True, tag="waiting_room"):
+    """Make new students wait until you admit them, or let them join directly."""
+
+    on: bool
+
+
+class Admit(_Command, frozen=True, tag="admit"):
+    """Let in the people in the waiting room who have these `numbers`. If `admit` is false, decline their requests."""
+
+    numbers: Annotated[tuple[RequestNumber, ...], Meta(max_length=WAITING_MAX)]
+    admit: bool = True
+
+
 class PauseStudents(_Command, frozen=True, tag="freeze"):
     """Pause students, so that they cannot change anything, or let them resume."""
 
@@ -162,7 +179,7 @@ class PauseStudents(_Command, frozen=True, tag="freeze"):
 
 
 class RemoveMember(_Command, frozen=True, tag="remove"):
-    """Remove a student. Their access token stops working."""
+    """Remove a student. Their access token stops working, and the waiting room is turned on."""
 
     member: MemberId
 
@@ -249,6 +266,12 @@ class ChangeName(_Command, frozen=True, tag="name"):
     name: Annotated[str, Meta(max_length=4 * NAME_MAX)]
 
 
+class ConfirmDevice(_Command, frozen=True, tag="confirm_device"):
+    """Let in your other device, which is waiting under your name and shows this `number`."""
+
+    number: RequestNumber
+
+
 class ReportProgress(_Command, frozen=True, tag="progress"):
     """Report your progress in a lesson.
 
@@ -268,6 +291,7 @@ ClassCommand: TypeAlias = (
     | GoToStep | LockClass | PauseStudents | RemoveMember | ReplaceCode | RenameMember | CallBackMember | SendComment
     | LowerHand | Invite | Revoke | EndClass | RequestPlace | AnswerQuestion | RaiseHand | ChangeName | ReportProgress
     | ActivityCommand
+    | SetWaitingRoom | Admit | ConfirmDevice
 )  # fmt: skip
 
 CLASS_COMMANDS: tuple[type[_Command], ...] = get_args(ClassCommand)

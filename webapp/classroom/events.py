@@ -81,6 +81,12 @@ class ModeChanged(_Event, frozen=True, tag="switched"):
     seq: int | None = None
 
 
+class GroupsMoved(_Event, frozen=True, tag="groups_moved"):
+    """The groups have new clusters, but the same students."""
+
+    rooms: tuple[str, ...]
+
+
 class MemberPlaced(_Event, frozen=True, tag="placed"):
     """A student got a place to work: a room and, if it's shared, a client."""
 
@@ -201,6 +207,12 @@ class ClassLocked(_Event, frozen=True, tag="locked"):
     on: bool
 
 
+class WaitingRoomChanged(_Event, frozen=True, tag="waiting_room"):
+    """New students have to wait until the teacher admits them, or can join directly again."""
+
+    on: bool
+
+
 class StudentsPaused(_Event, frozen=True, tag="frozen"):
     """Students are paused, or have resumed."""
 
@@ -230,7 +242,7 @@ Event: TypeAlias = (
     ClassOpened | ClassRenamed | MemberJoined | MemberRenamed | MemberRemoved | HandChanged | ModeChanged | MemberPlaced
     | MemberCalledBack | StageChanged | BoardChanged | StepChanged | QuestionAsked | PollEvent
     | ProgressReported | CommentSent | ClassLocked | StudentsPaused | LinksRevoked
-    | CodeReplaced | ClassEnded | DataErased | ActivityEvent
+    | CodeReplaced | ClassEnded | DataErased | WaitingRoomChanged | GroupsMoved | ActivityEvent
 )  # fmt: skip
 
 # Decodes an event from JSON. Raises msgspec.ValidationError.

@@ -50,7 +50,10 @@ def _decide_for_staff(state: ClassState, command: ClassCommand, experiments: Exp
             return hiding(state)
 
         case commands.RemoveMember(member_id):
-            return [events.MemberRemoved(_member(state, member_id).id)]
+            # Without accounts, the student could come back as anyone. So the teacher decides about newcomers now.
+            return [events.MemberRemoved(_member(state, member_id).id), events.WaitingRoomChanged(True)]
+        case commands.SetWaitingRoom(on):
+            return [] if on == state.waiting_room else [events.WaitingRoomChanged(on)]
         case commands.ReplaceCode(first):
             if first is not None and first not in state.members:
                 raise Refused("unknown_member", "first")

@@ -128,9 +128,9 @@ TABLE: dict[str, Rules] = {
     # The class
     **_each("class", "title mode stage look show lesson lock new_code freeze", _TEACHING),
     **_each("class", "ask discuss vote_again results close reveal put_away", _TEACHING),
-    **_each("class", "remove rename call_back comment lower_hand", _TEACHING),
+    **_each("class", "remove rename call_back comment lower_hand waiting_room admit", _TEACHING),
     **_each("class", "invite revoke end", _OWNER),
-    **_each("class", "take_place answer hand name progress", _MEMBER),
+    **_each("class", "take_place answer hand name progress confirm_device", _MEMBER),
     **_each("class", "activity_start activity_next activity_replay activity_end", _TEACHING),
     **_each("class", "activity_group activity_answer activity_attack activity_design", _PLAYING),
     # Records of the class

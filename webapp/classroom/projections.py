@@ -8,8 +8,10 @@ from msgspec import Struct
 from webapp.classroom.activities.views import ActivityView, GroupView
 from webapp.classroom.commands import ShareView
 from webapp.classroom.events import Board, Hands, Mode, Response
+from webapp.classroom.needs import StudentNeed
 from webapp.classroom.polls import PollView, Tally
 from webapp.classroom.state import ClassState, Comment, Member
+from webapp.classroom.waiting_room import PendingJoin
 
 Role: TypeAlias = Literal["owner", "assistant", "student", "viewer", "anonymous"]
 
@@ -34,12 +36,21 @@ class ClassView(Struct, frozen=True):
     slug: str | None
     step: str | None
     locked: bool
+    waiting_room: bool
     frozen: bool
     ended: bool
     members: int
     here: int
     poll: PollView | None
     activity: ActivityView | None
+
+
+class LessonProgress(Struct, frozen=True):
+    """What a student last reported about the class's lesson (`progress`). Another device continues from there."""
+
+    place: int
+    reached: int
+    finished: bool
 
 
 class OwnView(Struct, frozen=True):
@@ -64,6 +75,7 @@ class OwnView(Struct, frozen=True):
     first_answer: Response | None
     comment: Comment | None
     activity: GroupView | None = None
+    progress: LessonProgress | None = None
 
 
 class RosterRow(Struct, frozen=True):
@@ -95,11 +107,15 @@ class RosterRow(Struct, frozen=True):
 class Roster(Struct, frozen=True):
     """Event `roster`: the list of students, in the order in which they joined. Only staff get it.
 
-    `tally` has the answers to the current question so far, and its right answer.
+    - `tally`: The answers to the current question so far, and its right answer.
+    - `needs`: The students who need attention, the most urgent first.
+    - `waiting`: The people in the waiting room, in the order in which they came.
     """
 
     rows: list[RosterRow]
     tally: Tally | None
+    needs: list[StudentNeed] = []
+    waiting: list[PendingJoin] = []
 
 
 class TeacherView(Struct, frozen=True):
@@ -124,6 +140,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, seconds_l
         slug=state.slug,
         step=state.step,
         locked=state.locked,
+        waiting_room=state.waiting_room,
         frozen=state.frozen,
         ended=state.ended,
         members=len(state.students),
@@ -137,6 +154,7 @@ def own_view(state: ClassState, role: Role, member_id: str | None) -> OwnView:
     if member_id is None:
         return OwnView(role, None, "", state.mode, state.stage, None, None, False, False, None, None, None)
     member = state.members[member_id]
+    lesson = member.lessons.get(state.slug or "")
     return OwnView(
         role=role,
         member=member.id,
@@ -146,6 +164,7 @@ def own_view(state: ClassState, role: Role, member_id: str | None) -> OwnView:
         group=member.group,
         client=member.client,
         hand=member.hand is not None,
+        progress=LessonProgress(lesson.place, lesson.reached, lesson.finished) if lesson else None,
         called_back=member.called_back,
         answer=state.poll.votes[-1].get(member_id) if state.poll else None,
         first_answer=state.poll.votes[0].get(member_id) if state.poll else None,

@@ -251,7 +251,7 @@ def list_rooms(log: ClassLog, rooms: Iterable[tuple[RoomRow, str, int]]) -> list
         match event:
             case events.ClassOpened(room=room) | events.StageChanged(room=room):
                 stages.append(room)
-            case events.ModeChanged(rooms=made):
+            case events.ModeChanged(rooms=made) | events.GroupsMoved(made):
                 groups |= {room: number for number, room in enumerate(made, start=1)}
             case events.MemberPlaced(member, room, client=None):
                 # In shared rooms, students have a client.

@@ -63,6 +63,7 @@ class ClassState:
         self.slug: str | None = None
         self.step: str | None = None
         self.locked = False
+        self.waiting_room = False
         self.frozen = False
         self.ended = False
         self.members: dict[str, Member] = {}
@@ -110,17 +111,19 @@ class ClassState:
             case events.StageChanged(room):
                 self.stage = room
                 if self.mode == "hands_on" and not self.group_rooms:
-                    # Students work in the class cluster itself, so they need a place in the new one. They'll ask for
-                    # the same client.
-                    self.switched = self.seq
-                    for member in self.members.values():
-                        member.room = None
+                    # Students work in the class cluster itself.
+                    self._clear_places()
+            case events.GroupsMoved(rooms):
+                self.group_rooms = rooms
+                self._clear_places()
             case events.BoardChanged(board):
                 self.board = board
             case events.StepChanged(slug, step):
                 self.slug, self.step = slug, step
             case events.ClassLocked(on):
                 self.locked = on
+            case events.WaitingRoomChanged(on):
+                self.waiting_room = on
             case events.StudentsPaused(on):
                 self.frozen = on
             case events.LinksRevoked(link):
@@ -178,6 +181,12 @@ class ClassState:
             member.removed, member.hand = True, None
             for poll in self.polls.values():
                 poll.forget(member.id)
+
+    def _clear_places(self) -> None:
+        """Make students ask for a place in their new cluster. They'll get the same group and, if it's free, client."""
+        self.switched = self.seq
+        for member in self.members.values():
+            member.room = None
 
     def _change_mode(self, event: ModeChanged) -> None:
         self.mode, self.hands, self.group_rooms = event.mode, event.hands, event.rooms

@@ -12,6 +12,7 @@ from engine.outcomes import Refused
 from webapp.classroom import commands
 from webapp.classroom.codes import as_typed
 from webapp.classroom.commands import NAME_MAX, TITLE_MAX
+from webapp.classroom.waiting_room import MustWait
 from webapp.http import responses
 from webapp.http.account_classes import start_class
 from webapp.http.lesson_pages import lesson_boot, lesson_told
@@ -43,15 +44,22 @@ class FindClass(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class JoinClass(Struct, frozen=True, forbid_unknown_fields=True):
-    """A request to join a class."""
+    """A request to join a class. See ``admission.join``."""
 
     code: Code
     name: Annotated[str, Meta(max_length=4 * NAME_MAX)]
+    returning: bool = False
+    ticket: Annotated[str, Meta(max_length=40)] = ""
 
 
 @class_pages.errorhandler(Refused)
 def refused(error: Refused) -> Any:
     return refused_page(error) if "text/html" in request.accept_mimetypes.values() else responses.refusal(error)
+
+
+@class_pages.errorhandler(MustWait)
+def waiting(wait: MustWait) -> tuple[Response, int]:
+    return responses.json({"ticket": wait.ticket, "number": wait.number}), 202
 
 
 # Pages. They don't check access, because only the page's script has the access token.
@@ -131,7 +139,7 @@ def become_a_member(class_id: str) -> Response:
     with site().limits.in_turn():
         if site().classes.by_code(asked.code) != class_id:
             raise Refused("unknown_code", "code")
-        class_id, token = site().classes.join(asked.code, asked.name)
+        class_id, token = site().classes.join(asked.code, asked.name, asked.returning, asked.ticket)
     return responses.json({"class_id": class_id, "key": token})
 
 

@@ -50,7 +50,7 @@ def limit_requests(app: Flask, limits: Limits, holder: Callable[[str], str]) -> 
         address = request.remote_addr or ""
         if request.endpoint in GUESSES and response.status_code == 404:
             limits.missed(address)
-        if request.endpoint in GUESSES and response.status_code >= 400:
+        if request.endpoint in GUESSES and response.status_code != 200:
             time.sleep(limits.refusal_delay_s(address))
         return response
 

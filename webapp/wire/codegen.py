@@ -22,9 +22,11 @@ from engine.scenario import Scenario
 from engine.values import Version
 from webapp.classroom.activities.views import ACTIVITY_VIEWS
 from webapp.classroom.commands import CLASS_COMMANDS
+from webapp.classroom.needs import StudentNeed
 from webapp.classroom.polls import PollView, Tally
-from webapp.classroom.projections import ClassView, OwnView, Roster, RosterRow, TeacherView
+from webapp.classroom.projections import ClassView, LessonProgress, OwnView, Roster, RosterRow, TeacherView
 from webapp.classroom.state import Comment
+from webapp.classroom.waiting_room import PendingJoin
 from webapp.rooms.clock import Pace
 from webapp.rooms.commands import ROOM_COMMANDS
 from webapp.rooms.frames import Branch, Frame
@@ -36,6 +38,7 @@ Struct = type[msgspec.Struct]
 
 _CLASS: tuple[Struct, ...] = (ClassView, PollView, Tally, OwnView, Comment, TeacherView, Roster, RosterRow)
 _CLASS += ACTIVITY_VIEWS
+_CLASS += (LessonProgress, StudentNeed, PendingJoin)
 _SHARED: tuple[Struct, ...] = (Version, Answer, Sibling, Pace, Stopped, MerkleLeaf, Inspection)
 _STRATEGIES: dict[tuple[str, ...], str] = {LEADERLESS: "no leader", WITH_LEADER: "a leader"}
 

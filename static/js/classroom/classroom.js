@@ -75,7 +75,7 @@ export function isInOtherLesson({ boot }, { seen }) {
 }
 
 /** Errors in typed text. They appear only next to their field. */
-export const TYPED = new Set(["empty_text", "long_text", "hidden_text", "name_signs", "name_taken", "same_choices"]);
+export const TYPED = new Set(["empty_text", "long_text", "hidden_text", "name_signs", "name_taken", "unknown_number", "same_choices"]);
 
 /** The class, as the server last described it. Other parts listen for its changes. */
 export class Classroom {
@@ -98,6 +98,8 @@ export class Classroom {
     this.look = null;
     /** The members. Only the teacher and assistants get them. @type {Roster["rows"]} */
     this.rows = [];
+    /** @type {Roster | null} */
+    this.roster = null;
     /** Why the page was removed from the class; null: it wasn't. @type {Refusal | null} */
     this.out = null;
     /** @type {{ kinds: News[], listener: (what: News) => void }[]} */
@@ -109,7 +111,7 @@ export class Classroom {
     if (what === "class") this.seen = value;
     else if (what === "seat") this.seat = value;
     else if (what === "look") this.look = value;
-    else if (what === "roster") this.rows = value.rows;
+    else if (what === "roster") [this.roster, this.rows] = [value, value.rows];
     else this.out = value;
     for (const { kinds, listener } of this.listeners) if (kinds.includes(what)) listener(what);
   }

@@ -57,7 +57,7 @@ class AttendedLesson {
     const { seen, seat } = this.classroom;
     // Another lesson needs another page.
     if (!seen || !seat || seen.slug !== this.lesson.slug) return;
-    const course = (this.course ??= new AttendedCourse(this.lesson, Progress.load(this.name(seat)), this.classroom));
+    const course = (this.course ??= new AttendedCourse(this.lesson, this.loadProgress(seat), this.classroom));
     const before = course.place;
     const at = Math.max(0, course.steps.findIndex(({ id }) => id === seen.step));
     if (seat.mode !== "own_copy") {
@@ -75,6 +75,16 @@ class AttendedLesson {
     else if (course.place !== before) this.card.arriveWithClass();
     this.settle();
     void this.report();
+  }
+
+  /** Return this browser's progress, with what the student has done on other devices since. @param {OwnView} seat */
+  loadProgress(seat) {
+    const progress = Progress.load(this.name(seat));
+    const { slug, steps } = this.lesson;
+    const { place = -1, reached = 0, finished = false } = seat.progress ?? {};
+    const step = steps[place]?.id;
+    if (step && reached >= progress.lesson(slug).reached) progress.change(slug, (known) => ({ step, reached, finished: finished || known.finished }));
+    return progress;
   }
 
   /** Return the storage key for progress. Two students may share a browser. @param {OwnView} seat */

@@ -132,9 +132,7 @@ class TeachingCard extends ClassCard {
     if (!this.mayBegin) this.help.row.hidden = true;
     const isAsked = seen?.poll?.slug === this.course.slug && seen.poll.step === step.id && seen.poll.phase === "open";
     const isAlone = seen?.mode === "own_copy";
-    // Groups don't get a new class cluster, and can't start a clock that was stopped when they began.
-    const isApart = seen?.mode === "hands_on" && seen.groups > 1 && (seen.origin !== seen.stage || step.stopped || step.awaits !== null);
-    this.noteWith(step.kind === "predict" && isAlone ? say("class_lesson.each_alone") : isAsked ? say("class_lesson.asked") : isApart ? say("class_lesson.groups_apart") : "");
+    this.noteWith(step.kind === "predict" && isAlone ? say("class_lesson.each_alone") : isAsked ? say("class_lesson.asked") : "");
     tell(byId("lesson-with", HTMLElement), place === steps.length - 1 ? say("class_lesson.last") : "");
   }
 }

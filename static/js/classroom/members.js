@@ -13,6 +13,7 @@ import { startDialog } from "../lib/dialogs.js";
 import { byId, tell } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
+import { Overview } from "./overview.js";
 
 export class Members {
   /** @param {App} app @param {Classroom} classroom @param {Prompt} prompt @param {(member: string) => void} visit opens a member's room */
@@ -28,6 +29,23 @@ export class Members {
     this.dialog = startDialog("members-dialog", "class-people", () => this.draw());
     this.find.addEventListener("input", () => this.draw());
     classroom.on(["roster", "class"], () => this.dialog.open && this.draw());
+    const waitingRoom = byId("waiting-room", HTMLInputElement);
+    waitingRoom.addEventListener("change", async () => {
+      const answer = await classroom.do({ type: "waiting_room", on: waitingRoom.checked });
+      if (!answer?.accepted) showSetting();
+    });
+    const showSetting = () => (waitingRoom.checked = classroom.seen?.waiting_room === true);
+    classroom.on(["class"], showSetting);
+    new Overview(classroom, (member) => this.openAt(member));
+  }
+
+  /** Open the list at a student's actions. @param {string} member */
+  openAt(member) {
+    this.open = member;
+    this.find.value = "";
+    this.dialog.showModal();
+    this.draw();
+    this.focus(member);
   }
 
   draw() {

@@ -21,6 +21,7 @@ export function startAttending(app, classroom) {
   const following = new Following(app, classroom, () => card.show());
   const card = new StatusCard(classroom, following);
   startOwnName(app, classroom);
+  startDeviceForm(classroom);
   classroom.on(["class", "seat"], () => card.show());
   classroom.on(["out"], () => {
     forgetKey(classroom.id, classroom.key);
@@ -144,6 +145,22 @@ function startOwnName(app, classroom) {
     byId("me", HTMLElement).hidden = false;
     hand.hidden = form.hidden = seen.ended;
   });
+}
+
+/** Let in the student's other device, by the number that it shows. @param {Classroom} classroom */
+function startDeviceForm(classroom) {
+  const form = byId("device-form", HTMLFormElement);
+  form.addEventListener("submit", async (event) => {
+    event.preventDefault();
+    const number = Number(byId("device-number", HTMLInputElement).value);
+    const answer = await classroom.line?.ask("class", { command: { type: "confirm_device", number } }, TYPED);
+    tell(byId("device-problem", HTMLElement), answer ? (answer.error?.sentence ?? "") : say("classroom.no_answer"));
+    if (!answer?.accepted) return;
+    form.reset();
+    byId("me-dialog", HTMLDialogElement).close();
+    toast(say("student.device_added"));
+  });
+  classroom.on(["class"], () => (form.hidden = classroom.seen?.ended === true));
 }
 
 /** This browser has no access token for the class, or only a teacher's. @param {string} id */

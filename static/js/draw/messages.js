@@ -72,7 +72,7 @@ export class Messages {
     for (const { id, versions, until_us } of flights) {
       const version = until_us > at_us ? versionAt(versions, at_us) : null;
       const dot = version?.fields && (this.dots.get(id) ?? this.enter(id, version.fields, places));
-      if (!dot) continue;
+      if (!dot || !(isLaidOut || pathOf(dot.state, places))) continue;
       dot.round = this.round;
       if (dot.state !== version.fields) {
         dot.state = version.fields;

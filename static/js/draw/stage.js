@@ -161,7 +161,7 @@ function placesIn(layout, { nodes, clients }) {
   const place = (id, point = layout.centre, radius, who) => [id, { point, radius, who, inward: point.x < layout.centre.x + 1 ? 1 : -1 }];
   return new Map([
     ...nodes.map(({ id, seat }) => place(id, layout.nodes[seat], layout.node, null)),
-    ...clients.map(({ id }, i) => place(id, layout.clients[i], layout.client, i % 2)),
+    ...clients.map(({ id, state }, i) => place(id, layout.clients[i], layout.client, state.place % 2)),
   ]);
 }
 

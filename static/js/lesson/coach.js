@@ -44,6 +44,9 @@ export class Coach {
     /** The latest request for a new room, until it has led to one. @type {{ isNeeded: boolean } | null} */
     this.beginning = null;
     this.hasCheckedRoom = false;
+    /** The room for which `sent` has all of a puzzle's actions, unless they're still being counted. */
+    this.counted = "";
+    this.isCounting = false;
     /** The room and step in which the page last stopped or continued time. */
     this.paced = "";
     /** @type {unknown[]} */
@@ -136,7 +139,7 @@ export class Coach {
     this.beginning = null;
     if (wait_s && this.leads()) void this.begin(show, true);
     if (answer?.error) return this.show();
-    Object.assign(this, { sent: [], hasStrayed: false, isShowing: show && answer !== null });
+    Object.assign(this, { sent: [], counted: answer?.room ?? "", hasStrayed: false, isShowing: show && answer !== null });
     // After a reload, the page would offer the commands that the script is about to send.
     if (show) course.forgetRoom();
     if (answer) this.said.textContent = show ? say("lesson.shown") : say("lesson.begun");
@@ -167,6 +170,7 @@ export class Coach {
       this.hasCheckedRoom = true;
       if (this.isSkipped || this.story.flatMap(goalsOf).some((goal) => !timeline.at("goal", goal, Infinity))) return void this.begin(false, true);
     }
+    if (step.kind === "puzzle" && app.classroom && this.leads() && this.counted !== app.run.room) void this.countActions();
     const stops = this.isAtStop;
     if (stops) this.pace("pause");
     else if (step.awaits && !this.isMet(step.awaits)) {
@@ -182,6 +186,18 @@ export class Coach {
   }
 
   // Commands
+
+  /** In a class, a puzzle continues after a reload and on another device, so get its actions from the room's log. */
+  async countActions() {
+    const room = (this.counted = this.app.run.room);
+    this.isCounting = true;
+    const used = await this.puzzle.usedIn(room);
+    this.isCounting = false;
+    if (room !== this.counted || this.course.step.kind !== "puzzle") return;
+    if (used) this.sent = used.map((command) => ({ command, task: this.task, isAsked: false }));
+    else if (this.leads()) void this.begin(false, true);
+    this.show();
+  }
 
   /** Send a command unless it would spoil the step, and note what it means. @param {Command} command @param {() => Promise<any>} send */
   async supervise(command, send) {
@@ -221,7 +237,7 @@ export class Coach {
   /** Return why the learner can't use a command now, or "". @param {Command} command */
   refusal(command) {
     const { step, isWaiting } = this.course;
-    if (step.kind === "puzzle") return this.puzzle.refusal(command, this.sent.length);
+    if (step.kind === "puzzle") return this.isCounting ? say("puzzle.busy") : this.puzzle.refusal(command, this.sent.length);
     if (isWaiting && this.leads()) return say("lesson.watch_first");
     return !this.app.playhead.pace.running && (step.kind === "predict" ? step.stopped : step.stops && !this.task) ? say("lesson.stopped") : "";
   }
@@ -304,7 +320,7 @@ export class Coach {
     const { step } = course;
     const isPuzzle = step.kind === "puzzle";
     const mayAct = this.leads() && app.held === null;
-    if (isPuzzle) this.puzzle.show(this.isShowing ? step.solution : this.sent.map(({ command }) => command), mayAct && !this.beginning, this.hasWorkload ? !mistake : this.isInFlight);
+    if (isPuzzle) this.puzzle.show(this.isShowing ? step.solution : this.sent.map(({ command }) => command), mayAct && !this.beginning && !this.isCounting, this.hasWorkload ? !mistake : this.isInFlight);
     const isOffered = mayAct && course.hasButtons && !course.isDone && step.tasks.length > 0 && (!isPuzzle || this.sent.length >= step.actions);
     if (!isOffered && document.activeElement === button) byId(isPuzzle ? "lesson-on" : "lesson-next", HTMLElement).focus({ preventScroll: true });
     button.hidden = !isOffered;

@@ -7,6 +7,7 @@
  */
 import { html, nothing } from "lit";
 import { byId, make } from "../lib/dom.js";
+import { fetchFrom } from "../lib/http.js";
 import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
 import { isInEffect, labelOf, matches } from "./moves.js";
@@ -21,6 +22,15 @@ export class Puzzle {
     const section = document.querySelector("#prose [data-kind=puzzle]");
     section?.insertBefore(this.board, section.querySelector(".hint, .near, .won, .next"));
     this.ending = /** @type {HTMLElement[]} */ ([...(section?.querySelectorAll(".won, .next") ?? [])]);
+  }
+
+  /** Return the actions that were used in a room, from its log; null: it can't be loaded. @param {string} room @returns {Promise<Command[] | null>} */
+  async usedIn(room) {
+    const log = await fetchFrom(`r/${room}/log.jsonl`).then((answer) => (answer.ok ? answer.text() : null)).catch(() => null);
+    const commands = log?.trim().split("\n").slice(1).map((line) => JSON.parse(line).command);
+    // The sliders send n, w, and r together, so the log has more settings than the action.
+    const allowed = this.course.step.allowed.flat();
+    return commands?.flatMap((command) => allowed.find((action) => matches(action, command)) ?? allowed.find((action) => matches(command, action)) ?? []) ?? null;
   }
 
   /** Return why the rules forbid a command, or "". @param {Command} command @param {number} used */

@@ -1,12 +1,14 @@
 /** A student's page in a class. */
 import { openClass } from "../classroom/classroom.js";
 import { startAttendingLesson } from "../classroom/lesson_attending.js";
+import { PhoneStage } from "../classroom/phone_stage.js";
 import { PollAnswering } from "../classroom/poll_answering.js";
 import { AssignedRoom } from "../classroom/student_room.js";
 import { showNoAccess, startAttending } from "../classroom/student_status.js";
 import { byId } from "../lib/dom.js";
 import { startThemes } from "../lib/theme.js";
 import { useWords } from "../lib/words.js";
+import { Stages } from "../panel/views.js";
 import { parts } from "../parts.js";
 
 /** @type {import("../app.js").Boot} */
@@ -16,7 +18,7 @@ const opened = openClass(boot, ["student"]);
 if (opened) {
   const { app, classroom } = opened;
   new AssignedRoom(app, classroom);
-  const pageParts = [...parts(app), ...startAttending(app, classroom)];
+  const pageParts = [...parts(app).map((part) => (part instanceof Stages ? new PhoneStage(app, part) : part)), ...startAttending(app, classroom)];
   new PollAnswering(app, classroom);
   app.start([...pageParts, ...startAttendingLesson(app, classroom)]);
 } else {

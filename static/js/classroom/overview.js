@@ -1,0 +1,85 @@
+/**
+ * The class at a glance: one square per student, and a list of only the students who need the teacher.
+ *
+ * @import { PendingJoin, StudentNeed, RosterRow } from "../protocol.js"
+ * @import { Classroom } from "./classroom.js"
+ */
+import { html, nothing, repeat } from "lit";
+import { byId, tell } from "../lib/dom.js";
+import { show } from "../lib/templates.js";
+import { say } from "../lib/words.js";
+
+/** Each need has a sign, so that color isn't the only difference. */
+const SIGNS = { hand: "!", stuck: "?", behind: "‹", offline: "" };
+/** Larger classes get smaller squares. */
+const LARGE_SQUARES_MAX = 40;
+
+export class Overview {
+  /** @param {Classroom} classroom @param {(member: string) => void} open shows what the teacher can do for a student */
+  constructor(classroom, open) {
+    this.classroom = classroom;
+    this.open = open;
+    this.box = byId("overview", HTMLElement);
+    classroom.on(["roster", "class"], () => this.draw());
+  }
+
+  draw() {
+    const { seen, rows, roster } = this.classroom;
+    const { needs = [], waiting = [] } = roster ?? {};
+    this.box.hidden = !seen || seen.ended || rows.length + waiting.length === 0;
+    const isAsking = Boolean(seen?.poll);
+    const isFilled = (/** @type {RosterRow} */ row) => (isAsking ? row.answered : row.here);
+    tell(byId("overview-sum", HTMLElement), say(isAsking ? "overview.answered" : "overview.here", { some: rows.filter(isFilled).length, of: rows.length }));
+    tell(byId("overview-said", HTMLElement), waiting.length ? say("overview.waiting", {}, waiting.length) : "");
+    const kinds = new Map(needs.map(({ member, kind }) => [member, kind]));
+    const members = new Map(rows.map((row) => [row.id, row]));
+    const square = (/** @type {RosterRow} */ row) => {
+      const kind = kinds.get(row.id);
+      return html`<span class="square" data-need=${kind ?? nothing} ?data-filled=${isFilled(row)} title=${row.name} @click=${() => this.open(row.id)}>${kind && SIGNS[kind]}</span>`;
+    };
+    const counts = Object.entries(SIGNS).map(([kind, sign]) => {
+      const count = needs.filter((need) => need.kind === kind).length;
+      return count ? html`<span><span class="square" data-need=${kind} aria-hidden="true">${sign}</span> ${say(`overview.count.${kind}`, {}, count)}</span>` : nothing;
+    });
+    // Requests for a student's name need a look at each one.
+    const newcomers = waiting.filter(({ member }) => member === null);
+    const content = html`
+      <div class="squares" ?data-many=${rows.length > LARGE_SQUARES_MAX} aria-hidden="true">${rows.map(square)}</div>
+      <p class="overview-counts" ?hidden=${!needs.length}>${counts}</p>
+      <button class="button small" type="button" ?hidden=${newcomers.length < 2} @click=${() => this.answer(newcomers, true)}>${say("overview.admit_all", {}, newcomers.length)}</button>
+      <ul class="overview-list" ?hidden=${!needs.length && !waiting.length}>
+        ${repeat(waiting, ({ number }) => number, (request) => this.request(request, members.get(request.member ?? "")))}
+        ${repeat(needs, ({ member }) => member, (need) => this.need(need, /** @type {RosterRow} */ (members.get(need.member))))}
+      </ul>`;
+    show(content, byId("overview-content", HTMLElement));
+  }
+
+  /** @param {PendingJoin[]} requests @param {boolean} admit */
+  answer(requests, admit) {
+    void this.classroom.do({ type: "admit", numbers: requests.map(({ number }) => number), admit });
+  }
+
+  /** @param {PendingJoin} request @param {RosterRow | undefined} row the student who they say they are */
+  request(request, row) {
+    const { name, number } = request;
+    const why = say(!row ? "overview.newcomer" : row.here ? "overview.second_device" : "overview.returning", { number });
+    return html`<li data-need="waiting">
+      <span class="overview-who"><strong>${name}</strong> <span class="soft">${why}</span></span>
+      <span class="row">${action(say("overview.admit"), name, () => this.answer([request], true))}${action(say("overview.decline"), name, () => this.answer([request], false))}</span>
+    </li>`;
+  }
+
+  /** @param {StudentNeed} need @param {RosterRow} row */
+  need({ member, kind, amount }, { name, reached, answered }) {
+    const why = kind === "offline" && answered ? say("overview.answer_counts") : say(`overview.need.${kind}`, { step: reached + 1 }, amount);
+    return html`<li data-need=${kind}>
+      <button class="overview-who" type="button" aria-haspopup="dialog" @click=${() => this.open(member)}><strong>${name}</strong> <span class="soft">${why}</span></button>
+      ${kind === "hand" ? action(say("members.lower"), name, () => void this.classroom.do({ type: "lower_hand", member })) : nothing}
+    </li>`;
+  }
+}
+
+/** @param {string} text @param {string} name the student that it's for @param {() => void} perform */
+function action(text, name, perform) {
+  return html`<button class="button small" type="button" aria-label="${text}: ${name}" @click=${perform}>${text}</button>`;
+}
