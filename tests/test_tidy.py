@@ -86,7 +86,7 @@ def _layer(script: Path) -> int:
         {"app.js", "actions.js", "connection.js"},
         {"panel"},
         {"page.js", "parts.js"},
-        {"lesson"},
+        {"embed", "lesson"},
         {"classroom"},
         {"pages"},
     )

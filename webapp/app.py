@@ -10,6 +10,7 @@ from webapp.http.account_pages import account_pages, password_pages
 from webapp.http.api import downloads
 from webapp.http.class_api import class_documents
 from webapp.http.class_pages import class_pages
+from webapp.http.embed_pages import embed_pages
 from webapp.http.home_page import home_page
 from webapp.http.lesson_pages import lesson_pages
 from webapp.http.monitoring import count_refusals, operation
@@ -27,7 +28,18 @@ from webapp.settings import ServerSettings
 from webapp.site import Site
 from webapp.wire.codec import PACKET_BYTES_MAX, Json, PlainPacket
 
-PAGES = (home_page, pages, lesson_pages, review_pages, privacy_page, class_pages, class_documents, downloads, operation)
+PAGES = (
+    home_page,
+    pages,
+    embed_pages,
+    lesson_pages,
+    review_pages,
+    privacy_page,
+    class_pages,
+    class_documents,
+    downloads,
+    operation,
+)
 
 
 def create_app(settings: ServerSettings, async_mode: str) -> tuple[Flask, Site]:

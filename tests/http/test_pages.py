@@ -109,7 +109,7 @@ def test_a_missing_page_shows_an_error_page(server: Server, path: str) -> None:
 def test_an_embedded_player_gets_its_parameters(server: Server, client: Make) -> None:
     room = client().open()
     asked = "speed=0.01&from=2.5&to=40&loop=1&view=both"
-    shown = {"speed": 0.01, "from_ms": 2.5, "to_ms": 40, "loop": True, "view": "both"}
+    shown = {"speed": 0.01, "from": 2.5, "to": 40, "loop": True, "view": "both"}
     for path, names in {
         f"/embed/{room}": {"room": room, "scenario": None, "run": None},
         "/embed/scenario/overlap": {"room": None, "scenario": "overlap", "run": None},
@@ -117,9 +117,10 @@ def test_an_embedded_player_gets_its_parameters(server: Server, client: Make) ->
     }.items():
         told = boot(fetch(server, f"{path}?{asked}").text)
         assert {name: told[name] for name in names} == names
-        assert told["embed"] == shown
+        assert {name: told["embed"][name] for name in shown} == shown
     usual = boot(fetch(server, "/embed").text)["embed"]
-    assert usual == {"speed": 0.001, "from_ms": 0, "to_ms": None, "loop": False, "view": "stage"}
+    assert [usual[name] for name in shown] == [0.001, 0, None, False, "stage"]
+    assert "can only be watched" in fetch(server, f"/embed/{room}?controls=write").text
 
 
 @pytest.mark.parametrize(

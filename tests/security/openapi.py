@@ -12,6 +12,7 @@ from webapp import __version__
 from webapp.api import quiz, runs
 from webapp.api.routing import NDJSON
 from webapp.http import class_api, class_pages
+from webapp.rooms.figure import FigureRequest
 from webapp.wire.protocol import Error
 
 _JSON = "application/json"
@@ -48,6 +49,7 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("get", "/r/<room>/history", NDJSON, runs.HistoryArguments),
     Endpoint("get", "/scenarios/<name>/history", NDJSON, runs.ScenarioArguments),
     Endpoint("post", "/history", NDJSON, body="text"),
+    Endpoint("post", "/figure", NDJSON, body=FigureRequest),
     Endpoint("get", "/r/<room>/log.jsonl", NDJSON, runs.UntilArguments),
     Endpoint("get", "/r/<room>/original.jsonl", NDJSON),
     Endpoint("get", "/r/<room>/operations.jsonl", NDJSON, runs.UntilArguments),

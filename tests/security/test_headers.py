@@ -28,6 +28,8 @@ PAGES = (
     "lessons/one-leader",
     "glossary",
     "privacy",
+    "examples",
+    "why-your-read-was-old",
     "lessons/review?seed=1",
     "teach",
     "join/kdm4tr",

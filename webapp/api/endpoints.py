@@ -7,6 +7,7 @@ ROUTES: tuple[Route, ...] = (
     Route("GET", "/r/<room>/history", runs.room_history, runs.HistoryArguments),
     Route("GET", "/scenarios/<name>/history", runs.scenario_history, runs.ScenarioArguments),
     Route("POST", "/history", runs.packed_history),
+    Route("POST", "/figure", runs.figure),
     Route("GET", "/r/<room>/log.jsonl", runs.log_file, runs.UntilArguments),
     Route("GET", "/r/<room>/original.jsonl", runs.original_log_file),
     Route("GET", "/r/<room>/operations.jsonl", runs.operations_file, runs.UntilArguments),

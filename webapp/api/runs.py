@@ -9,7 +9,8 @@ from engine.outcomes import Refused
 from engine.simulation import SEED_MAX
 from engine.units import SECOND, Us
 from webapp import jobs
-from webapp.api.routing import ApiCall, Arguments, Attachment, JobStream
+from webapp.api.routing import ApiCall, Arguments, Attachment, JobStream, parse_json
+from webapp.rooms.figure import FigureRequest
 from webapp.rooms.run import WORK_MAX
 from webapp.store.log_file import write_log
 from webapp.store.log_store import RoomRow
@@ -74,6 +75,12 @@ def packed_history(call: ApiCall, _asked: Arguments) -> JobStream:
     """Stream the run of a packed log from the request body."""
     packed = call.body(PACKED_BYTES_MAX, Refused("too_long", "packed", max=WORK_MAX)).decode(errors="replace")
     return JobStream(lambda: jobs.StreamPackedHistory(packed.strip()))
+
+
+def figure(call: ApiCall, _: Arguments) -> JobStream:
+    """Stream the run of an embedded cluster, with the reader's commands."""
+    request = parse_json(call.body(PACKED_BYTES_MAX, Refused("too_long", "run", max=WORK_MAX)), FigureRequest)
+    return JobStream(lambda: jobs.StreamFigure(request))
 
 
 def log_file(call: ApiCall, asked: UntilArguments, room: str) -> Attachment:

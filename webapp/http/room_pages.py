@@ -1,6 +1,6 @@
-"""Pages with a cluster: sandboxes, rooms, recordings, and their embedded versions."""
+"""Pages with a cluster: sandboxes, rooms, and recordings."""
 
-from typing import Annotated, Any, Literal, get_args, get_type_hints
+from typing import Annotated, Any, get_args, get_type_hints
 
 from flask import Blueprint, redirect, render_template, url_for
 from msgspec import Meta, Struct
@@ -20,7 +20,7 @@ from webapp.http.responses import retry_after, status
 from webapp.http.static_files import assets
 from webapp.i18n.catalog import sentence
 from webapp.i18n.languages import spoken
-from webapp.rooms.commands import SPEED_DEFAULT, SPEED_MAX, SPEED_MIN, Speed
+from webapp.rooms.commands import SPEED_DEFAULT, SPEED_MAX, SPEED_MIN
 
 pages = Blueprint("pages", __name__)
 
@@ -32,23 +32,6 @@ class NewRoom(Struct, frozen=True, forbid_unknown_fields=True):
     """URL parameters for a new room."""
 
     seed: Annotated[int, Meta(ge=0, le=SEED_MAX)] | None = None
-
-
-class Embedding(Struct, frozen=True, forbid_unknown_fields=True, rename={"from_ms": "from", "to_ms": "to"}):
-    """URL parameters for embedded pages.
-
-    Attributes:
-        from_ms: The start of the part to play, in virtual time.
-        to_ms: Its end.
-        seed: The random seed for scenarios. Rooms and packed runs have their own.
-    """
-
-    speed: Speed = SPEED_DEFAULT
-    from_ms: Annotated[float, Meta(ge=0, le=3_600_000)] = 0.0
-    to_ms: Annotated[float, Meta(ge=0, le=3_600_000)] | None = None
-    loop: Literal["0", "1"] = "0"
-    view: Literal["stage", "spacetime", "both"] = "stage"
-    seed: Annotated[int, Meta(ge=0, le=SEED_MAX)] = 1
 
 
 @pages.get("/sandbox")
@@ -71,7 +54,7 @@ def room(room_id: str) -> str | Response:
 @pages.get("/scenario/<name>")
 def scenario(name: str) -> str:
     """Show a new room with this scenario."""
-    _check_scenario(name)
+    check_scenario(name)
     return _sandbox(scenario=name, seed=arguments(NewRoom).seed)
 
 
@@ -85,23 +68,6 @@ def stored_run(run_id: str) -> str:
     """Show a recording. No one can change it, but anyone can copy it."""
     site().rooms.row(run_id)
     return _sandbox(run=run_id)
-
-
-@pages.get("/embed")
-def embed_packed() -> str:
-    return _embed(run=PACKED)
-
-
-@pages.get("/embed/<room_id>")
-def embed_room(room_id: str) -> str:
-    site().rooms.row(room_id)
-    return _embed(room=room_id)
-
-
-@pages.get("/embed/scenario/<name>")
-def embed_scenario(name: str) -> str:
-    _check_scenario(name)
-    return _embed(scenario=name)
 
 
 @pages.app_errorhandler(HTTPException)
@@ -125,7 +91,7 @@ def _message(text: str, status: int) -> tuple[str, int]:
     return render_template("error.html", words=spoken().words, text=text, modules=()), status
 
 
-def _check_scenario(name: str) -> None:
+def check_scenario(name: str) -> None:
     if name not in SCENARIOS:
         raise Refused("unknown_scenario", "scenario")
 
@@ -153,30 +119,6 @@ def _told(scenario: Scenario) -> dict[str, Any]:
     words = {field: getattr(scenario, field) for field in ("title", "claim", "text")}
     told = {field: text and spoken().text(f"scenario.{scenario.name}.{field}", text) for field, text in words.items()}
     return {"name": scenario.name, "ends_us": scenario.ends_us} | told
-
-
-def _embed(**boot: Any) -> str:
-    asked = arguments(Embedding)
-    if asked.to_ms is not None and asked.to_ms <= asked.from_ms:
-        raise Refused("invalid", "to", reason=f"must be more than from, which is {asked.from_ms:g}")
-    return page(
-        "embed.html",
-        "js/pages/embed.js",
-        {
-            "room": None,
-            "scenario": None,
-            "seed": asked.seed,
-            "run": None,
-            **boot,
-            "embed": {
-                "speed": asked.speed,
-                "from_ms": asked.from_ms,
-                "to_ms": asked.to_ms,
-                "loop": asked.loop == "1",
-                "view": asked.view,
-            },
-        },
-    )
 
 
 def page(template: str, entry: str, boot: dict[str, Any], **more: Any) -> str:

@@ -10,6 +10,7 @@ import msgspec
 from msgspec import Struct
 
 from engine.outcomes import Refused
+from webapp.rooms.figure import FigureRequest
 from webapp.store.log_store import Entry, RoomRow
 
 
@@ -55,6 +56,12 @@ class StreamPackedHistory(_Job, frozen=True):
     """Return all changes of the run in a packed log."""
 
     packed: str
+
+
+class StreamFigure(_Job, frozen=True):
+    """Return all changes of an embedded cluster, then its checked ``options``, and the ``packed`` log for a copy."""
+
+    request: FigureRequest
 
 
 class ExportOperations(_Job, frozen=True):
@@ -105,6 +112,7 @@ class CheckPassword(_Job, frozen=True):
 Job: TypeAlias = (
     StreamHistory
     | StreamPackedHistory
+    | StreamFigure
     | ExportOperations
     | InspectNode
     | PredictStaleness

@@ -16,7 +16,9 @@ from engine.outcomes import Refused
 from engine.units import Us
 from webapp import jobs
 from webapp.rooms import replay
-from webapp.rooms.link_codec import blaming_lines, unpack
+from webapp.rooms.figure import figure_log
+from webapp.rooms.figure_options import parse_options
+from webapp.rooms.link_codec import blaming_lines, pack, unpack
 from webapp.rooms.run import WORK_MAX, Run
 from webapp.store.log_store import Entry, RoomRow
 
@@ -56,6 +58,16 @@ def _stream_packed_history(job: jobs.StreamPackedHistory, emit: Emit) -> Answer:
     row, entries = unpack(job.packed)
     with blaming_lines(entries) as numbered:
         return _replay(row, numbered, emit, work_max=WORK_MAX)
+
+
+@run_job.register
+def _stream_figure(job: jobs.StreamFigure, emit: Emit) -> Answer:
+    options = parse_options(job.request.options)
+    row, entries = figure_log(options, job.request.moves)
+    with blaming_lines(entries) as numbered:
+        ending = _replay(row, numbered, emit, work_max=WORK_MAX)
+    is_built_in = row.scenario == options.scenario and not entries
+    return ending | {"options": options, "packed": None if is_built_in else pack(row, entries)}
 
 
 def _replay(

@@ -209,7 +209,7 @@ function columnsBeside(width, height, centre, ring, node, nodeCount, count) {
   });
   // A single row can be close to a wide enough gap in the ring. A column needs more distance.
   const clear = Math.min(width / 2 + ring + node + client + 20, width - client - 76);
-  const isInGap = rows < 2 && nodeCount > 1 && isFree && ring * 0.4 > client + 8;
+  const isInGap = rows < 2 && nodeCount > 1 && isFree && ring * 0.4 > client + 8 && gap.y + client + METER <= height;
   const x = isInGap ? gap.x : clear;
   const below = full ? METER : 0;
   // Farther away, place a single row halfway down to the gap. At a node's height, that node would hide the others.

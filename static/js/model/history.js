@@ -23,7 +23,10 @@ import { Timeline } from "./timeline.js";
  */
 export async function* lines(path, request) {
   const answer = await fetchFrom(path, request);
-  if (!answer.ok || !answer.body) throw new Error((await answer.json().catch(() => null))?.error?.sentence ?? answer.statusText);
+  if (!answer.ok || !answer.body) {
+    const refusal = (await answer.json().catch(() => null))?.error;
+    throw new Error(refusal?.sentence ?? answer.statusText, { cause: refusal });
+  }
   const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "";
   try {
@@ -55,6 +58,7 @@ export async function history(path, request, isWanted = () => true) {
   let twin = null;
   for await (const line of lines(path, request)) {
     if (!isWanted()) return null;
+    if (line.error) throw new Error(line.error.sentence, { cause: line.error });
     if (line.done) return { timeline, twin, ending: line };
     timeline.take(line.changes);
     if (line.twin) (twin ??= new Timeline()).take(line.twin);

@@ -11,7 +11,7 @@ import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
 
 /** Suggested values, in this order. */
-const VALUES = ["apple", "pear", "plum", "fig", "lime", "mango", "quince", "kiwi", "peach", "grape"];
+export const VALUES = ["apple", "pear", "plum", "fig", "lime", "mango", "quince", "kiwi", "peach", "grape"];
 
 /** With more clients than this, the list scrolls. */
 const SHOWN = 5;

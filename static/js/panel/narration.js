@@ -24,6 +24,18 @@ export const DETAILS = new Set([
   "gossip_asks", "gossip_refused", "gossip_same",
 ]);
 
+/** Return the latest messages, without details. @param {View} view */
+export function importantLines({ timeline, at_us }) {
+  return timeline.notesBy(at_us, SHOWN).filter(({ note }) => !DETAILS.has(note.code));
+}
+
+/** Return the message for the caption. @param {Timeline} timeline @param {Line[]} important */
+export function headline(timeline, important) {
+  const latest = important.at(-1);
+  // The repairs that follow a stale read don't replace its result.
+  return important.findLast((one) => one.note.facts.operation === latest?.note.facts.operation && staleReadIn(timeline, one)) ?? latest;
+}
+
 /** @implements {Part} */
 export class Narration {
   /** @param {App} app */
@@ -48,11 +60,9 @@ export class Narration {
 
   /** @param {View} view */
   draw(view) {
-    const { timeline, at_us, isMoving } = view;
-    const important = timeline.notesBy(at_us, SHOWN).filter(({ note }) => !DETAILS.has(note.code));
-    const latest = important.at(-1);
-    // The repairs that follow a stale read don't replace its result.
-    const line = important.findLast((one) => one.note.facts.operation === latest?.note.facts.operation && staleReadIn(timeline, one)) ?? latest;
+    const { timeline, isMoving } = view;
+    const important = importantLines(view);
+    const line = headline(timeline, important);
     this.stale = line && !isRushing(view) ? staleReadIn(timeline, line) : "";
     const text = line ? lineText(timeline, line) : this.start;
     if (this.caption.firstChild?.textContent !== text || this.why.isConnected !== Boolean(this.stale)) {

@@ -1,0 +1,198 @@
+/**
+ * The player's time, caption, and task.
+ *
+ * @import { App, Part, View } from "../app.js"
+ * @import { RoomCommand } from "../protocol.js"
+ * @import { Figure, Move } from "./figure.js"
+ */
+import { byId, tell, toast } from "../lib/dom.js";
+import { keepLanguage } from "../lib/http.js";
+import { milliseconds, say } from "../lib/words.js";
+import { lineText } from "../model/descriptions.js";
+import { headline, importantLines } from "../panel/narration.js";
+import { notifyHost, onWatched } from "./host.js";
+
+/** While no message moves, show this much viewing time after an event and before the next one, and skip the rest. */
+const IDLE_US = 2_000_000;
+
+/** @implements {Part} */
+export class Player {
+  everyMs = 0;
+
+  /**
+   * @param {App} app
+   * @param {Figure} figure
+   * @param {(moves: Move[]) => Promise<Figure>} replay
+   * @param {string | null} stoppedText why the replay of an older version's log stops
+   */
+  constructor(app, figure, replay, stoppedText) {
+    this.app = app;
+    this.original = figure;
+    this.figure = figure;
+    this.replay = replay;
+    this.stoppedText = stoppedText;
+    this.options = figure.options;
+    this.controls = new Set(this.options.controls.split(/\s+/).filter(Boolean));
+    this.from_us = figure.from_us;
+    this.button = byId("play", HTMLButtonElement);
+    this.scrub = byId("scrub", HTMLInputElement);
+    this.clock = byId("clock", HTMLElement);
+    this.caption = byId("caption", HTMLElement);
+    this.open = byId("open", HTMLAnchorElement);
+    this.task = byId("task", HTMLElement);
+    this.scrub.hidden = this.clock.hidden = !this.controls.has("time");
+    this.open.hidden = !this.controls.has("open");
+    this.task.hidden = !this.options.task;
+    tell(byId("task-text", HTMLElement), this.options.task);
+    const again = byId("again", HTMLButtonElement);
+    again.disabled = this.scrub.disabled = false;
+    again.addEventListener("click", () => void this.enqueue(() => this.restart()));
+    this.button.addEventListener("click", () => this.toggle());
+    this.scrub.addEventListener("input", () => app.playhead.seek(Number(this.scrub.value)));
+    document.addEventListener("keydown", (event) => this.key(event));
+    /** Each change to the run waits for the one before it. @type {Promise<unknown>} */
+    this.queue = Promise.resolve();
+    this.wasMoving = false;
+    this.isWatched = false;
+    /** Whether to play from the next frame that someone watches, however late it's drawn. */
+    this.resumes = !app.calm.matches && !this.options.paused;
+    this.show(figure, this.from_us);
+    onWatched((isWatched) => {
+      this.isWatched = isWatched;
+      if (!isWatched && app.playhead.isMoving) {
+        this.resumes = true;
+        app.playhead.stand();
+      }
+      app.wake();
+    });
+  }
+
+  get to_us() {
+    return this.figure.to_us;
+  }
+
+  /** @param {Figure} figure @param {number} at_us */
+  show(figure, at_us) {
+    const { playhead, run } = this.app;
+    this.figure = figure;
+    run.timeline = figure.timeline;
+    run.twin = figure.twin;
+    const pace = { running: false, speed: this.options.speed };
+    playhead.take({ room: "", epoch: "", number: 0, seq: 0, whole: true, now_us: this.to_us, quiet_until_us: null, pace, changes: [], twin: null });
+    playhead.stop_us = this.to_us;
+    playhead.seek(at_us);
+    Object.assign(this.scrub, { min: String(this.from_us), max: String(this.to_us) });
+    this.button.disabled = this.from_us === this.to_us;
+    this.open.href = keepLanguage(figure.copy);
+    this.app.redraw();
+  }
+
+  /** @param {() => unknown} change */
+  enqueue(change) {
+    return (this.queue = this.queue.then(change));
+  }
+
+  restart() {
+    this.show(this.original, this.from_us);
+    if (!this.options.paused) this.play();
+  }
+
+  /**
+   * Run a command at the moment on screen, in place of the reader's later ones, and play what follows.
+   * @param {RoomCommand} command
+   * @returns {Promise<unknown>} an answer like a room's; null: it failed, and the reader has seen why
+   */
+  act(command) {
+    const { playhead } = this.app;
+    return this.enqueue(async () => {
+      const { isMoving } = playhead;
+      playhead.stand();
+      // After everything on screen: operations at the same microsecond would count as concurrent.
+      const at_us = Math.floor(playhead.now()) + 1;
+      try {
+        this.show(await this.replay([...this.figure.moves.filter((move) => move.at_us < at_us), { at_us, command }]), at_us);
+      } catch (error) {
+        toast(/** @type {Error} */ (error).message);
+        if (isMoving) playhead.play();
+        this.app.redraw();
+        return null;
+      }
+      playhead.play();
+      return { accepted: true };
+    });
+  }
+
+  toggle() {
+    if (this.app.playhead.isMoving) this.app.playhead.stand();
+    else this.play();
+  }
+
+  /**
+   * Space plays or pauses, and the arrow keys move between events, unless the focused element uses these keys.
+   * @param {KeyboardEvent} event
+   */
+  key(event) {
+    const { playhead, timeline } = this.app;
+    const target = /** @type {HTMLElement} */ (event.target);
+    if (event.altKey || event.ctrlKey || event.metaKey || target.closest("input, select, button, a, [role=button], .spacetime")) return;
+    const at_us = playhead.now();
+    if (event.key === " ") this.toggle();
+    else if (event.key === "ArrowRight") playhead.seek(Math.min(timeline.momentAfter(at_us) ?? this.to_us, this.to_us));
+    else if (event.key === "ArrowLeft") playhead.seek(Math.max(timeline.momentBefore(at_us) ?? this.from_us, this.from_us));
+    else return;
+    event.preventDefault();
+  }
+
+  /** @param {number} [at_us] */
+  play(at_us = this.app.playhead.now()) {
+    this.app.playhead.seek(at_us >= this.to_us ? this.from_us : at_us);
+    this.app.playhead.play();
+    // The button must change even if nothing else in the picture does.
+    this.app.redraw();
+  }
+
+  /** @param {View} view */
+  draw(view) {
+    const { timeline, at_us, isMoving } = view;
+    const { title, stopped } = this.figure.ending;
+    tell(this.button, say(isMoving ? "embed.pause" : "embed.play"));
+    const line = headline(timeline, importantLines(view));
+    // Only the player that the reader is using may interrupt a screen reader.
+    this.caption.setAttribute("aria-live", document.hasFocus() ? "polite" : "off");
+    tell(this.caption, (stopped && at_us >= stopped.at_us && this.stoppedText) || (line ? lineText(timeline, line) : title));
+    const isDone = typeof timeline.at("goal", "task", at_us)?.done_us === "number";
+    if (isDone && !this.task.classList.contains("done")) notifyHost("done");
+    this.task.classList.toggle("done", isDone);
+    tell(byId("task-state", HTMLElement), say(isDone ? "lesson.done" : "lesson.not_done"));
+  }
+
+  /** @param {View} view */
+  move(view) {
+    const { playhead } = this.app;
+    const { at_us } = view;
+    if (this.resumes && this.isWatched) {
+      this.resumes = false;
+      playhead.play();
+    }
+    const loops = this.options.loop && this.figure === this.original;
+    if (at_us >= this.to_us && !playhead.isMoving && loops && this.wasMoving) this.play(this.from_us);
+    if (playhead.isMoving) this.skipIdleTime(view);
+    this.wasMoving = playhead.isMoving;
+    const text = say("time.now", { ms: milliseconds(at_us) });
+    if (this.clock.textContent === text) return;
+    this.clock.textContent = text;
+    this.scrub.value = String(at_us);
+    this.scrub.setAttribute("aria-valuetext", text);
+  }
+
+  /** At the usual speed, a reader would wait minutes for a timeout. @param {View} view */
+  skipIdleTime({ timeline, other, at_us }) {
+    const timelines = other ? [timeline, other.timeline] : [timeline];
+    const idle_us = IDLE_US * this.options.speed;
+    const last_us = Math.max(this.from_us, ...timelines.map((one) => one.momentBefore(at_us + 1) ?? 0));
+    const next_us = Math.min(this.to_us, ...timelines.map((one) => one.momentAfter(at_us) ?? Infinity));
+    const now_us = this.app.playhead.now();
+    if (now_us < last_us + idle_us || now_us >= next_us - idle_us) return;
+    if (!timelines.some((one) => one.inFlight(at_us).some(([, { fate }]) => fate === "in_flight"))) this.play(next_us - idle_us);
+  }
+}

@@ -1,0 +1,48 @@
+/** The player's controls and tasks. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { openPage, until } from "./page.js";
+
+/** @param {Record<string, string>} options */
+function openFigure(options) {
+  const given = new URLSearchParams({ scenario: "five-masters", settings: "latency=EVEN", speed: "0.05", ...options });
+  return openPage(`embed#${given}`, { isReady: (page) => page.all("g.node, .failed").length > 0 });
+}
+
+test("a reader gets only the author's controls, solves the task, and starts over", async () => {
+  const page = await openFigure({ controls: "write crash w", task: "<b>Fail.</b>", goal: "operation outcome=fail" });
+  assert.deepEqual(page.texts("#controls button"), ["Write “apple” as A", "Crash"]);
+  assert.equal(page.all("#scrub, #open").length, 0);
+  assert.equal(page.text("#task"), "<b>Fail.</b> (not done yet)");
+  // These don't wait for each other.
+  await page.fill("#controls > label select", "5");
+  await page.press("#controls button", "Crash");
+  await page.press("#controls button", "Write");
+  await page.says("#task-state", "(done)");
+  assert.deepEqual(page.texts("#controls button"), ["Write “pear” as A", "Restart"]);
+  await page.press("#again");
+  await page.says("#task-state", "(not done yet)");
+  assert.deepEqual(page.texts("#controls button"), ["Write “apple” as A", "Crash"]);
+});
+
+test("a command in the past replaces the later ones", async () => {
+  const page = await openFigure({ controls: "time write crash" });
+  await page.press("#controls button", "Write");
+  await page.says("#clock", "4.00 ms");
+  await page.press("#controls button", "Crash");
+  await page.says(".node-controls button", "Restart");
+  await page.fill("#scrub", "3500");
+  await page.press("#controls button", "Write");
+  await page.says("#clock", "7.50 ms");
+  assert.equal(page.text(".node-controls button"), "Crash");
+});
+
+test("the player skips five minutes in which nothing happens (long)", async () => {
+  const page = await openFigure({ scenario: "sleeping-node", speed: "0.001", from: "5", to: "300" });
+  await page.says("#clock", "300.0 ms");
+});
+
+test("a wrong option is named", async () => {
+  const page = await openFigure({ view: "ring" });
+  assert.match(page.text("#caption"), /^Check this cluster’s “view”.*“ring” is unknown. Choose from stage, spacetime, both/);
+});

@@ -1,0 +1,43 @@
+"""Run embedded clusters as a reader would."""
+
+from typing import Any
+
+from lxml import html
+
+from engine import Scripted
+from engine.commands import Command
+from webapp.jobs import StreamFigure
+from webapp.jobs.tasks import run_job
+from webapp.paths import TEMPLATES
+from webapp.rooms.figure import FigureRequest
+
+
+class Figure:
+    """An embedded cluster at the end of its run."""
+
+    def __init__(self, options: dict[str, str], *moves: Scripted) -> None:
+        self.options, self.moves = options, moves
+        lines: list[dict[str, Any]] = []
+        self.ending = run_job(StreamFigure(FigureRequest(options, moves)), lines.append)
+        self._changes = [change for line in lines for change in line["changes"]]
+
+    def then(self, *commands: Command, wait_us: int = 1) -> "Figure":
+        """Run each command when the player has stopped."""
+        figure = self
+        for command in commands:
+            figure = Figure(self.options, *figure.moves, Scripted(figure.ending["at_us"] + wait_us, command))
+        return figure
+
+    def all(self, kind: str) -> dict[str, Any]:
+        return {change.id: change.fields for change in self._changes if change.kind == kind and change.fields}
+
+    def operations(self, kind: str) -> list[Any]:
+        return [operation for operation in self.all("operation").values() if operation.type == kind]
+
+    @property
+    def is_done(self) -> bool:
+        return self.all("goal")["task"].done_us is not None
+
+
+def template(name: str) -> html.HtmlElement:
+    return html.fromstring((TEMPLATES / name).read_text())
