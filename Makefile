@@ -22,7 +22,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help run test test-fast test-long test-lessons check lint types imports chromium format protocol translations services audit lock wheel image release pictures bench bench-search bench-browser bench-lessons bench-class bench-slices bench-idle load soak faults fuzz clean
+.PHONY: help run test test-fast test-long test-lessons check lint types imports chromium format protocol translations services audit lock wheel image release pictures bench bench-search bench-browser bench-lessons bench-class bench-taps bench-slices bench-idle load soak faults fuzz clean
 
 help:
 	@echo "make run           set up what's missing, and serve on 127.0.0.1:8000 (change it with HOST and PORT)"
@@ -43,6 +43,7 @@ help:
 	@echo "make bench-browser print the figures that need a browser"
 	@echo "make bench-lessons print how late changes arrive if a hundred people take lessons"
 	@echo "make bench-class   print how late changes arrive in two classes, and how long a question takes"
+	@echo "make bench-taps    check how soon 150 students see the result of a tap in Be the node"
 	@echo "make bench-slices  print how long each kind of work delays the stream"
 	@echo "make bench-idle    check that a class doesn't notice 5,000 idle connections from one address"
 	@echo "make load          print what one worker can handle, with 50 to 500 viewers"
@@ -138,6 +139,9 @@ bench-lessons: $(TEST_READY)
 
 bench-class: $(TEST_READY)
 	$(BIN)/python -m tests.bench.classroom
+
+bench-taps: $(TEST_READY)
+	$(BIN)/python -m tests.bench.activities
 
 bench-slices: $(TEST_READY)
 	$(BIN)/python -m tests.bench.slices

@@ -748,7 +748,7 @@ export interface Design {
  * - `lost`: Writes that were OK, and later on no disk, without a newer write in their place.
  * - `stale`: Stale reads.
  * - `failed`: Operations that were not OK.
- * - `wait_us`: The mean duration of all operations.
+ * - `wait_us`: The mean duration of the operations that were OK.
  */
 export interface DesignScore {
   readonly lost: number | null;

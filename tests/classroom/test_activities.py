@@ -174,10 +174,13 @@ def test_latecomers_take_a_free_seat_or_start_a_group(hall: Hall) -> None:
     hall.start("be_the_node", 5)
     hall.answer("correct", "skip_write")
     hall.advance()
+    hall.join()
+    hall.join()
+    hall.classes.depart(hall.students[6], "Student 6")
     hall.teach(RemoveMember("m2"))
+    hall.classes.arrive(hall.students[6], "Student 6")
+    hall.wait()
     for student, expected in ((5, (1, "n2", "apple")), (6, (2, "n1", "pear"))):
-        hall.join()
-        hall.wait()
         own = hall.own(student)
         assert (own.group, own.play.node, own.play.record.value) == expected
         assert own.play.choices

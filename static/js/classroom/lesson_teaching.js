@@ -60,7 +60,7 @@ class TaughtLesson {
   move() {
     const { app, classroom, course } = this;
     const { joined } = app;
-    if (this.hasLooked || !this.card || !joined || joined.room !== classroom.seen?.stage) return;
+    if (this.hasLooked || !this.card || !joined || joined.room !== classroom.seen?.stage || classroom.seen.activity) return;
     this.hasLooked = true;
     // The class needs the lesson's cluster, however it got to the lesson.
     const isOther = joined.scenario !== `lesson-${course.slug}`;

@@ -206,6 +206,8 @@ async function toggle() {
 
 /** How many of the latest messages to search for an important one. */
 const HEARD = 40;
+/** An activity holds messages only to put its answers in order. */
+const REPLAY_DETAILS = new Set([...DETAILS, "held", "released", "duplicated"]);
 /** Draw at this size in pixels, then scale up. The clients are next to the ring or, in a narrow frame, below it. */
 const DRAWN = { width: 630, narrow: 440, height: 370 };
 const LARGEST = 4;
@@ -259,7 +261,8 @@ class BoardStage {
   /** @param {View} view */
   draw(view) {
     const { timeline, at_us, scene } = view;
-    const latest = timeline.notesBy(at_us, HEARD).findLast(({ note }) => !DETAILS.has(note.code));
+    const details = this.classroom.seen?.activity ? REPLAY_DETAILS : DETAILS;
+    const latest = timeline.notesBy(at_us, HEARD).findLast(({ note }) => !details.has(note.code));
     tell(byId("caption", HTMLElement), latest ? lineText(timeline, latest) : (this.app.joined?.title ?? ""));
     this.verdict.hidden = !scene.verdict;
     if (scene.verdict) this.judge(scene.verdict.word, view);

@@ -1,4 +1,5 @@
 /** The projector's page of a class. */
+import { mountActivity } from "../classroom/activities/mount.js";
 import { openClass } from "../classroom/classroom.js";
 import { showOut, startBoard, startScreen } from "../classroom/projector.js";
 import { startPops } from "../lib/dialogs.js";
@@ -14,6 +15,7 @@ startPops();
 const opened = openClass(boot, ["viewer"]);
 if (opened) {
   const { app, classroom } = opened;
+  mountActivity(classroom, "projector");
   app.start([new Stages(app), ...startBoard(app, classroom)]);
   startScreen();
 } else {

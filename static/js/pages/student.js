@@ -1,4 +1,5 @@
 /** A student's page in a class. */
+import { mountActivity } from "../classroom/activities/mount.js";
 import { openClass } from "../classroom/classroom.js";
 import { startAttendingLesson } from "../classroom/lesson_attending.js";
 import { PhoneStage } from "../classroom/phone_stage.js";
@@ -17,6 +18,7 @@ useWords(boot.words);
 const opened = openClass(boot, ["student"]);
 if (opened) {
   const { app, classroom } = opened;
+  mountActivity(classroom, "phone");
   new AssignedRoom(app, classroom);
   const pageParts = [...parts(app).map((part) => (part instanceof Stages ? new PhoneStage(app, part) : part)), ...startAttending(app, classroom)];
   new PollAnswering(app, classroom);

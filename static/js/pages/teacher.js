@@ -1,4 +1,5 @@
 /** A teacher's page of a class. */
+import { startActivities } from "../classroom/activities/launcher.js";
 import { startControls } from "../classroom/class_controls.js";
 import { openClass } from "../classroom/classroom.js";
 import { Gallery } from "../classroom/gallery.js";
@@ -27,6 +28,7 @@ if (opened) {
   startControls(app, classroom, prompt);
   new Members(app, classroom, prompt, (member) => visiting.visitMember(member));
   new Invitations(classroom, prompt, new Projector(classroom));
+  startActivities(classroom);
   app.start([
     ...parts(app),
     ...(boot.lesson ? [] : [new Scenarios(app)]),

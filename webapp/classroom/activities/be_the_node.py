@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Collection, Mapping
 from typing import Literal, TypeAlias
 
-from engine.commands import Configure, Deliver, Drop, Duplicate, Hold, Mishandle
+from engine.commands import Configure, Drop, Duplicate, Hold, Mishandle, Release
 from engine.outcomes import Refused
 from engine.units import MS
 from webapp.classroom.activities.activity import GROUP_SIZE, Activity, Player
@@ -33,6 +33,10 @@ _CHOICES: dict[str, tuple[Reply, ...]] = {
 
 _SECONDS: dict[Variant, int] = {"quick": 12, "relaxed": 60}
 
+# A request is held just before it arrives. An answer takes the rest of its way, and the way back.
+_HELD_AFTER_US = MS * 3 // 4
+_ANSWER_US = 2 * MS - _HELD_AFTER_US
+
 # A group's answers to one message, by node and in order. None is an answer by the algorithm.
 _Answers: TypeAlias = dict[str, Reply | None]
 
@@ -45,10 +49,8 @@ class _NodeRun(GroupRun):
     """
 
     def __init__(self) -> None:
-        # The timeout leaves time for all five answers, which take 1 ms each.
-        super().__init__(BeTheNode.kind, GROUP_SIZE, Configure(timeout_us=7 * MS))
+        super().__init__(BeTheNode.kind, GROUP_SIZE, Configure(timeout_us=(GROUP_SIZE + 1) * _ANSWER_US))
         self._late = {node: self.do(Duplicate(message))[node] for node, message in self.write().items()}
-        self.wait(MS // 4)
         for message in self._late.values():
             self.do(Hold(message))
         self.settle()
@@ -77,7 +79,7 @@ class _NodeRun(GroupRun):
             self._held = self._late
             return
         self._held = self.write() if message.type == "write" else self.read()
-        self.wait(MS * 3 // 4)
+        self.wait(_HELD_AFTER_US)
         for node in NODES:
             self.do(Drop(self._held.pop(node)) if node in message.lost else Hold(self._held[node]))
 
@@ -85,12 +87,12 @@ class _NodeRun(GroupRun):
         message = self._held.pop(node)
         match reply:
             case "correct" | None:
-                self.do(Deliver(message))
+                self.do(Release(message))
             case "silent":
                 self.do(Drop(message))
             case _:
                 self.do(Mishandle(message, reply))
-        self.wait(MS)
+        self.wait(_ANSWER_US)
         if not self._held:
             self.settle()
 

@@ -87,12 +87,12 @@ class BadDay(GroupRun):
 
     @property
     def score(self) -> DesignScore:
-        operations = self.operations.values()
+        succeeded = [each for each in self.operations.values() if each.outcome == "ok"]
         return DesignScore(
             lost=len(self._lost),
             stale=len(self.stale_reads),
-            failed=sum(each.outcome != "ok" for each in operations),
-            wait_us=sum((each.responded_us or 0) - each.invoked_us for each in operations) // len(operations),
+            failed=len(self.operations) - len(succeeded),
+            wait_us=sum((each.responded_us or 0) - each.invoked_us for each in succeeded) // len(succeeded),
         )
 
 

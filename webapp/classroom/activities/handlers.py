@@ -4,7 +4,7 @@ from engine.outcomes import Refused
 from webapp.classroom.activities import commands, events
 from webapp.classroom.activities.activity import REFERENCE
 from webapp.classroom.activities.kinds import KINDS
-from webapp.classroom.events import Event, StageChanged
+from webapp.classroom.events import BoardChanged, Event, StageChanged
 from webapp.classroom.poll_handlers import hiding
 from webapp.classroom.state import ClassState
 
@@ -38,7 +38,8 @@ def _start(state: ClassState, command: commands.StartActivity) -> list[Event]:
     variants = KINDS[command.kind].variants
     if command.variant not in (None, *variants):
         raise Refused("invalid", "variant", reason=f"Expected one of {', '.join(variants)}")
-    return [*hiding(state), *_end(state), events.ActivityStarted(command.kind, command.variant or variants[0])]
+    started = events.ActivityStarted(command.kind, command.variant or variants[0])
+    return [*hiding(state), *_end(state), started, BoardChanged("stage")]
 
 
 def _end(state: ClassState) -> list[Event]:

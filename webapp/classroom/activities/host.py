@@ -6,7 +6,7 @@ from math import ceil
 from webapp.classroom.activities.activity import Activity
 from webapp.classroom.activities.events import ReplayStarted
 from webapp.classroom.activities.group_run import SEED
-from webapp.classroom.events import BoardChanged, Event, StageChanged
+from webapp.classroom.events import Event, StageChanged
 from webapp.classroom.state import ClassState
 from webapp.rooms.room_start import RoomStart
 
@@ -46,7 +46,7 @@ class ActivityHost:
 
         if activity.is_replay_due and activity.replay is not None:
             room = self._room(activity, activity.replay, open_room)
-            return [ReplayStarted(room, state.stage), StageChanged(room), BoardChanged("stage")]
+            return [ReplayStarted(room, state.stage), StageChanged(room)]
         self._unrecorded.clear()
         newcomers = [member.id for member in state.students if member.id in here and member.id not in activity.seats]
         if newcomers and not activity.is_over:

@@ -1,0 +1,57 @@
+/**
+ * Break it: a group's cluster with a switch for each fault, and the race between the groups.
+ *
+ * @import { ActivityView, Attack, BreakItGroup, BreakItSummary, GroupView } from "../../protocol.js"
+ * @import { Outcome, Overview, Send } from "./pieces.js"
+ * @typedef {ActivityView & { summary: BreakItSummary }} Activity
+ * @typedef {GroupView & { play: BreakItGroup }} Own
+ */
+import { html, nothing } from "lit";
+import { say } from "../../lib/words.js";
+import { listed, outcome, team, versioned } from "./pieces.js";
+
+const FAULTS = /** @type {const} */ (["crash", "cut_writer", "cut_reader"]);
+
+/** @param {Activity} activity @returns {Overview} */
+export function overview({ summary: { finishers, ...target } }) {
+  const [group] = finishers;
+  return { title: group ? say("activity.break.winner", { group }) : say("activity.break.goal"), text: say("activity.break.rules", target) };
+}
+
+/** @param {Activity} activity @param {Own} own @param {Send} send */
+export function phone(activity, own, send) {
+  const { turn, records, faults, faults_left, next_value } = own.play;
+  const { finishers, ...target } = activity.summary;
+  const isDone = activity.phase !== "play" || finishers.includes(own.group);
+  const attack = (/** @type {Attack["move"]} */ move, /** @type {string | null} */ node = null) => send({ type: "activity_attack", turn, move, node });
+  const toggle = (/** @type {string} */ node, /** @type {Attack["move"]} */ fault) => {
+    const isOn = faults[node]?.includes(fault) ?? false;
+    return html`<button class="button" type="button" aria-pressed=${isOn} ?disabled=${isDone || !(isOn || faults_left)} @click=${() => attack(fault, node)}>${say(`activity.break.${fault}`)}</button>`;
+  };
+  const nodes = Object.entries(records).map(
+    ([node, record]) => html`<div class="break-node" role="group" aria-label=${node}><p><span>${node}</span> ${versioned(record)}</p>${FAULTS.map((fault) => toggle(node, fault))}</div>`,
+  );
+  return html`${team(activity, own, send)}
+    <div class="break-news" role="status">
+      ${outcome(news(activity, own))}
+      ${finishers[0] && !isDone ? html`<p class="activity-notice">${say("activity.break.go_on", { group: finishers[0] })}</p>` : nothing}
+    </div>
+    <p class="break-budget"><span class="soft">${say("activity.break.settings", target)}</span> <b role="status">${say("activity.break.faults_left", {}, faults_left)}</b></p>
+    <div>${nodes}</div>
+    <p class="soft">${say("activity.break.repair")}</p>
+    <fieldset class="break-moves" ?disabled=${isDone}>
+      <button class="button primary" type="button" @click=${() => attack("write")}>${say("activity.break.write", { value: next_value })}</button>
+      <button class="button primary" type="button" @click=${() => attack("read")}>${say("activity.break.read")}</button>
+      <button class="button quiet" type="button" @click=${() => attack("start_over")}>${say("activity.break.start_over")}</button>
+    </fieldset>`;
+}
+
+/** Say what the group's latest operation did. @param {Activity} activity @param {Own} own @returns {Outcome} */
+function news({ summary }, { group, play: { operation } }) {
+  if (!operation) return { title: say("activity.break.goal"), text: say("activity.break.stale_means") };
+  const { type, status, nodes, needed } = operation;
+  const facts = { value: operation.value ?? "", missed: operation.missed ?? "", nodes: listed(nodes), have: nodes.length, needed };
+  if (status === "stale") return { title: say(summary.finishers[0] === group ? "activity.break.won" : "activity.break.broke"), text: say("activity.break.stale", facts) };
+  if (status !== "ok") return { title: say(`activity.${type}_fails`), text: say("activity.too_few", facts), isBad: true };
+  return { title: say(type === "write" ? "activity.write_ok" : "activity.reads", facts), text: say(`activity.break.${type}_by`, facts) };
+}

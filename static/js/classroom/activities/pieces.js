@@ -1,0 +1,54 @@
+/**
+ * What the views of all activities are made of.
+ *
+ * @import { ActivityView, ClassCommand, GroupView, Versioned } from "../../protocol.js"
+ * @typedef {(command: ClassCommand) => unknown} Send
+ * @typedef {{ title: string, text: string, isBad?: boolean }} Outcome
+ * @typedef {{ title: string, text: string, details?: unknown }} Overview what the teacher and the projector show
+ */
+import { html, live, nothing } from "lit";
+import { isolated, say } from "../../lib/words.js";
+
+/** Join names as the page's language does: “Tom, Lea, and you”. @param {readonly string[]} names */
+export const listed = (names) => new Intl.ListFormat(document.documentElement.lang).format(names.map(isolated));
+
+/** @param {Versioned} record */
+export const versioned = ({ value, version }) => html`<b>${value}</b> <code>v${version}</code>`;
+
+/** @param {Outcome} what */
+export const outcome = ({ title, text, isBad }) => html`<p class="activity-outcome" ?data-bad=${isBad}><strong>${title}</strong> <span>${text}</span></p>`;
+
+/** The student's group, and a way to join their neighbors' instead. @param {ActivityView} activity @param {GroupView} own @param {Send} send */
+export function team({ groups, phase }, own, send) {
+  const join = (/** @type {{ target: HTMLSelectElement }} */ { target }) => send({ type: "activity_group", group: Number(target.value) });
+  return html`<div class="activity-team">
+    <select aria-label=${say("activity.your_group")} ?disabled=${phase !== "play"} @change=${join}>
+      ${groups.map((_, place) => html`<option value=${place + 1} .selected=${live(place + 1 === own.group)}>${say("activity.group", { group: place + 1 })}</option>`)}
+    </select>
+    <span class="soft">${listed(own.names.filter((name) => name !== null))}</span>
+  </div>`;
+}
+
+const SIGNS = { pending: "…", ok: "✓", fail: "✗", unknown: "?", stale: "!", overwritten: "!" };
+
+/**
+ * A tile for each group, and a legend that counts them.
+ * @param {ActivityView} activity
+ * @param {((group: number) => unknown) | null} onReplay makes each tile a button
+ */
+export function groupTiles({ kind, phase, groups }, onReplay) {
+  if (!groups.length) return html`<p>${say("activity.no_groups")}</p>`;
+  const meaning = (/** @type {string} */ status) => say(`activity.status.${kind === "design_it" && phase === "play" ? "choosing" : kind}.${status}`);
+  const tiles = groups.map((status, place) => {
+    const facts = { group: place + 1, status: meaning(status) };
+    const face = `${facts.group} ${SIGNS[status]}`;
+    return onReplay
+      ? html`<button type="button" data-status=${status} aria-label=${say("activity.replay_tile", facts)} @click=${() => onReplay(facts.group)}>${face}</button>`
+      : html`<span role="img" data-status=${status} aria-label=${say("activity.tile", facts)}>${face}</span>`;
+  });
+  const legend = Object.entries(SIGNS).map(([status, sign]) => {
+    const count = groups.filter((each) => each === status).length;
+    return count ? html`<li><span data-status=${status} aria-hidden="true">${sign}</span> ${say("activity.legend", { status: meaning(status) }, count)}</li>` : nothing;
+  });
+  return html`<ul class="activity-legend">${legend}</ul><div class="activity-tiles">${tiles}</div>`;
+}

@@ -1,0 +1,85 @@
+/** Each activity from its start to its replay, on the teacher's page, the projector, and a student's page. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { does, isInClass, newClass } from "./classes.js";
+import { openPage, until } from "./page.js";
+
+const week = await newClass();
+const teacher = await week.teacher();
+const { key } = await does(teacher, "invite", { link: "viewer" });
+const board = await openPage(`class/${week.id}/board#viewer=${key}`, { isReady: (page) => page.app?.classroom.seat });
+const mia = await week.student("Mia");
+const others = [await week.member("Tom"), await week.member("Lea")];
+
+/** @param {string} title */
+async function start(title) {
+  await does(teacher, "activity_end");
+  await teacher.press("#activity-start button", title);
+  await board.says("#activity", title);
+}
+
+const next = (/** @type {string} */ label) => teacher.press("#activity-next", label);
+const tap = (/** @type {string} */ label) => mia.press("#activity button", label);
+
+test("a node that lies meets the consequence one message later", async () => {
+  await start("Be the node");
+  await mia.says("#activity", "You are n1");
+  assert.deepEqual(mia.texts(".node-seats span"), ["You", "Tom", "Lea", "Algorithm", "Algorithm"]);
+  await next("Send next message");
+  await tap("Say OK, but keep apple");
+  await mia.says(".node-inbox", "She thinks you have pear, but you still have apple.");
+  assert.match(mia.text(".node-tally"), /needs 2 more/);
+  for (const other of others) await other.does("activity_answer", { step: 1, reply: "silent" });
+  await board.says("#activity", "OK: 1 group");
+  await does(teacher, "activity_next");
+  for (const other of others) await other.does("activity_answer", { step: 2, reply: "correct" });
+  await tap("Say apple, v1");
+  await mia.says(".node-inbox", "Ben reads apple. That’s stale. He heard from Tom, Lea, and you, and no one said pear.");
+  for (let step = 2; step < 7; step++) await does(teacher, "activity_next");
+  await mia.says(".node-inbox", "agreed on 1 of 2 answers");
+  await board.says("#activity", "Ben got a stale read in 1 group.");
+  await teacher.press(".activity-tiles button");
+  await board.says("#activity", "What happened in group 1");
+  await until(() => [teacher, board, mia].every((page) => page.app.joined?.title === "Be the node"));
+  await mia.gone("#activity");
+});
+
+test("the winner of Break it is replayed", async () => {
+  await start("Break it");
+  await mia.press("#activity [aria-label=n2] button", "Cut from Ada");
+  await mia.says("#activity", "1 fault left");
+  await mia.press("#activity [aria-label=n5] button", "Cut from Ada");
+  await mia.says("#activity", "No faults left");
+  assert.ok(mia.one("#activity [aria-label=n1] button", "Crash").disabled);
+  await tap("Write pear");
+  await mia.says("#activity", "Ada’s pear is OK.");
+  await tap("Read (Ben)");
+  await mia.says("#activity", "Your group wins!");
+  await next("Show replay");
+  await board.says("#activity", "Group 1 wins.");
+});
+
+test("a group shares its design, and sees which need it missed", async () => {
+  await start("Design it");
+  await mia.press(".design-setting:first-of-type button", "1");
+  await others[0]?.does("activity_design", { r: 2 });
+  await until(() => mia.texts("#activity [aria-pressed=true]").join() === "1,2,Off");
+  await does(teacher, "comment", { text: "One more minute" });
+  await mia.says("#activity", "One more minute");
+  await next("Show results");
+  await mia.says("#activity", "Your customer isn’t happy.");
+  await board.says(".design-table", "w = 1, r = 2");
+  assert.equal(board.texts(".design-table [data-bad]")[0], "2 ✗");
+});
+
+test("a class that is in a lesson sees the replay, then gets its cluster back (long)", async () => {
+  await does(teacher, "activity_end");
+  void teacher.app.classroom.do({ type: "lesson", slug: "tune-w-r-n" });
+  await until(() => [teacher, mia].every((page) => page.app?.boot.lesson && isInClass(page) && page.app.joined?.scenario.includes("tune-w-r-n")));
+  const { stage } = teacher.app.classroom.seen;
+  await start("Break it");
+  await next("Show replay");
+  await until(() => [teacher, board, mia].every((page) => page.app.joined?.title === "Break it" && page.app.run.timeline.at("record", "n1/x", Infinity)));
+  await next("End activity");
+  await until(() => [teacher, board, mia].every((page) => page.app.run.room === stage));
+});
