@@ -22,7 +22,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help run test test-fast test-long test-lessons check lint types imports chromium format protocol translations services audit lock wheel image release pictures bench bench-search bench-browser bench-lessons bench-class bench-taps bench-slices bench-idle load soak faults fuzz clean
+.PHONY: help run test test-fast test-long test-lessons check lint types imports chromium format protocol translations services audit lock wheel image release pictures bench bench-search bench-browser bench-lessons bench-class bench-taps bench-slices bench-idle bench-drags load soak faults fuzz clean
 
 help:
 	@echo "make run           set up what's missing, and serve on 127.0.0.1:8000 (change it with HOST and PORT)"
@@ -46,6 +46,7 @@ help:
 	@echo "make bench-taps    check how soon 150 students see the result of a tap in Be the node"
 	@echo "make bench-slices  print how long each kind of work delays the stream"
 	@echo "make bench-idle    check that a class doesn't notice 5,000 idle connections from one address"
+	@echo "make bench-drags   print how long 30 students wait for verdicts on the history page"
 	@echo "make load          print what one worker can handle, with 50 to 500 viewers"
 	@echo "make soak          run a class for twenty minutes, and check that memory, files, and greenlets stay stable"
 	@echo "make faults        kill processes while people use the site, and check that nothing is lost"
@@ -148,6 +149,9 @@ bench-slices: $(TEST_READY)
 
 bench-idle: $(TEST_READY)
 	$(BIN)/python -m tests.bench.idle
+
+bench-drags: $(TEST_READY)
+	$(BIN)/python -m tests.bench.drags
 
 load: $(TEST_READY)
 	$(BIN)/python -m tests.bench.load

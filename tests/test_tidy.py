@@ -84,7 +84,7 @@ def _layer(script: Path) -> int:
         {"model"},
         {"draw"},
         {"app.js", "actions.js", "connection.js"},
-        {"panel"},
+        {"linearizability", "panel"},
         {"page.js", "parts.js"},
         {"embed", "lesson"},
         {"classroom"},

@@ -5,7 +5,7 @@ it.
 """
 
 from engine.checks.history import History, HistoryError, Operation, from_changes, from_json, to_json
-from engine.checks.monitor import LiveVerdict, Monitor, linearizable, linearizable_by_key, most_important
+from engine.checks.monitor import LiveVerdict, Monitor, linearizable, linearizable_by_key, linearization, most_important
 from engine.checks.records import converged, durable
 from engine.checks.sessions import sessions
 from engine.checks.staleness import read_staleness
@@ -25,6 +25,7 @@ __all__ = [
     "from_json",
     "linearizable",
     "linearizable_by_key",
+    "linearization",
     "most_important",
     "read_staleness",
     "sessions",

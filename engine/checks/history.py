@@ -51,6 +51,7 @@ REFUSED: dict[str, tuple[str, ...]] = {
     "malformed": ("field", "reason"),
     "no_history": ("field", "reason"),
     "empty": ("field",),
+    "too_many": ("field", "max"),
     "unknown_format": ("field",),
     "unknown_field": ("field", "known"),
     "ends_before_start": ("field", "end", "start"),
@@ -67,7 +68,7 @@ REFUSED: dict[str, tuple[str, ...]] = {
 }
 
 # How a file was understood, if that isn't obvious. The sentence is ``check.note.<code>`` in the catalog.
-NOTES = ("nil_is_unknown", "starts_at_0")
+NOTES = ("nil_is_unknown", "starts_at_0", "partly_replayed")
 
 
 class Operation(Struct, frozen=True, gc=False):

@@ -182,6 +182,25 @@ class Register:
         self.verdict = explain(*self._because)
 
 
+def zone_order(history: Iterable[Operation]) -> list[Operation]:
+    """Return the reads and writes of one key in an order that explains them. They must have passed the zone test.
+
+    If zone a must come before b, and b needn't come before a, then first_us + last_us is smaller for a. So that sum
+    sorts the zones.
+    """
+    zones: dict[WriteId | None, list[Operation]] = {}
+    for operation in sorted(history, key=lambda op: (op.kind == "read", op.start_us)):
+        if operation.kind == "write" or operation.end_us is not None:
+            zones.setdefault(operation.value, []).append(operation)
+    order = zones.pop(None, [])
+    sums_us = {
+        value: min(ends_us) + max(op.start_us for op in zone)
+        for value, zone in zones.items()
+        if (ends_us := [op.end_us for op in zone if op.end_us is not None])
+    }
+    return order + [op for value in sorted(sums_us, key=sums_us.__getitem__) for op in zones[value]]
+
+
 def explain(read: Operation, seen: Zone, newer: Zone) -> Verdict:
     """Why ``read`` can't have returned ``seen``: each of the two values would have to come before the other.
 

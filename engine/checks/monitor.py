@@ -5,12 +5,13 @@ Each key is checked separately: a history is linearizable if and only if the his
 """
 
 from collections.abc import Iterable, Mapping
-from operator import attrgetter
+from itertools import accumulate
+from operator import attrgetter, itemgetter
 
 from engine.changes import Change, OperationState, VerdictState
 from engine.checks.history import HistoryError, Operation, from_state
-from engine.checks.linearizable import LINEARIZABLE, Register
-from engine.checks.search import search
+from engine.checks.linearizable import LINEARIZABLE, Register, zone_order
+from engine.checks.search import BUDGET, search, search_order
 from engine.checks.verdict import Verdict
 from engine.units import Us
 
@@ -151,12 +152,34 @@ def most_important(verdicts: Mapping[str, Verdict], history: Iterable[Operation]
     return next(iter(violated), None) or next((v for v in verdicts.values() if v.word == "unknown"), LINEARIZABLE)
 
 
-def linearizable_by_key(history: Iterable[Operation]) -> dict[str, Verdict]:
-    """Return the verdict on each key, in order of first appearance."""
+def linearizable_by_key(history: Iterable[Operation], budget: int = BUDGET) -> dict[str, Verdict]:
+    """Return the verdict on each key, in order of first appearance. A key's search stops after ``budget`` steps."""
+    return {key: _zones(operations) or search(operations, budget) for key, operations in _by_key(history).items()}
+
+
+def linearization(history: Iterable[Operation], budget: int = BUDGET) -> list[Operation] | None:
+    """Return an order in which a single copy could have run the operations, or None unless the verdict is ok.
+
+    Operations without a response are left out if they don't take effect in this order.
+    """
+    points: list[tuple[Us, Operation]] = []
+    for operations in _by_key(history).values():
+        verdict = _zones(operations)
+        if verdict not in (None, LINEARIZABLE) or any(op.siblings > 1 for op in operations):
+            return None
+        order = zone_order(operations) if verdict else search_order(operations, budget)
+        if order is None:
+            return None
+        # Merge the keys by the earliest moment at which each operation can take effect.
+        points += zip(accumulate((op.start_us for op in order), max), order, strict=True)
+    return [operation for _, operation in sorted(points, key=itemgetter(0))]
+
+
+def _by_key(history: Iterable[Operation]) -> dict[str, list[Operation]]:
     keys: dict[str, list[Operation]] = {}
     for operation in history:
         keys.setdefault(operation.key, []).append(operation)
-    return {key: _zones(operations) or search(operations) for key, operations in keys.items()}
+    return keys
 
 
 def _zones(history: list[Operation]) -> Verdict | None:

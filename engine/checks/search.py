@@ -14,7 +14,7 @@ is enough.
 
 from bisect import bisect_left
 from collections.abc import Callable, Hashable, Sequence
-from operator import attrgetter
+from operator import attrgetter, itemgetter
 from typing import Any, TypeAlias
 
 import msgspec
@@ -23,6 +23,7 @@ from engine.changes import Fact
 from engine.checks.history import INITIAL, Operation, WriteId, quoted
 from engine.checks.linearizable import LINEARIZABLE, from_nowhere, undecidable
 from engine.checks.verdict import Verdict, initial, once
+from engine.units import Us
 
 # Limit for steps from one configuration to another: about ten seconds, and less than 500 MB of memory.
 BUDGET = 10_000_000
@@ -38,6 +39,8 @@ _OTHER: State = ()
 
 # The state, and the pending operations that took effect, as bits: those that must happen, and those that may.
 _Configuration: TypeAlias = tuple[State, int, int]
+# The writes that led to a configuration, as a linked list: the latest, when it took effect, and the ones before it.
+_Trail: TypeAlias = "tuple[Operation, Us, _Trail] | None"
 
 
 class _Spent(Exception):
@@ -56,11 +59,10 @@ class _Budget:
 
 def search(history: Sequence[Operation], budget: int = BUDGET) -> Verdict:
     """Check the operations of one key. The verdict is unknown if that takes more than ``budget`` steps."""
-    start = next((operation.value for operation in history if operation.id == INITIAL), None)
-    operations = [op for op in history if op.siblings == 1 and op.id != INITIAL and not _says_nothing(op)]
+    operations, start = _relevant(history)
     allowed = _Budget(budget)
     try:
-        offending = _unexplained(operations, start, allowed)
+        offending, _ = _sweep(operations, start, allowed)
     except _Spent:
         return Verdict("unknown", "undecided", {"key": history[0].key, "count": budget})
     if offending is not None:
@@ -69,19 +71,57 @@ def search(history: Sequence[Operation], budget: int = BUDGET) -> Verdict:
     return undecidable(several) if several else LINEARIZABLE
 
 
+def search_order(history: Sequence[Operation], budget: int = BUDGET) -> list[Operation] | None:
+    """Return the operations of one key in an order that explains them, or None if ``budget`` steps don't find one."""
+    operations, start = _relevant(history)
+    try:
+        offending, trail = _sweep(operations, start, _Budget(budget))
+    except _Spent:
+        return None
+    if offending is not None:
+        return None
+    writes: list[tuple[Us, Operation]] = []
+    while trail:
+        write, at_us, trail = trail
+        writes.append((at_us, write))
+    reads = [(op.start_us, op) for op in operations if op.kind in PASSIVE]
+    # Replay the writes. As in the search, each read takes effect as soon as the state is right.
+    step, state = _model(operations, start)
+    order = [op for op in history if op.id == INITIAL]
+    waiting: list[Operation] = []
+    for _, operation in sorted([*reads, *reversed(writes)], key=itemgetter(0)):
+        if operation.kind in PASSIVE:
+            waiting.append(operation)
+        else:
+            order.append(operation)
+            (state,) = step(state, operation)
+        order += [read for read in waiting if step(state, read)]
+        waiting = [read for read in waiting if not step(state, read)]
+    return order
+
+
+def _relevant(history: Sequence[Operation]) -> tuple[list[Operation], WriteId | None]:
+    """Return the operations that the search has to explain, and the key's initial value."""
+    start = next((operation.value for operation in history if operation.id == INITIAL), None)
+    return [op for op in history if op.siblings == 1 and op.id != INITIAL and not _says_nothing(op)], start
+
+
 def _says_nothing(operation: Operation) -> bool:
     return operation.end_us is None and operation.kind in PASSIVE
 
 
-def _unexplained(
+def _sweep(
     operations: Sequence[Operation], start: WriteId | None, budget: _Budget, optional: frozenset[str] = frozenset()
-) -> Operation | None:
-    """Return the first operation whose response no order explains. The writes in ``optional`` may not have happened."""
+) -> tuple[Operation | None, _Trail]:
+    """Return the first operation whose response no order explains, or else None and the writes of an order that works.
+
+    The writes in ``optional`` may not have happened.
+    """
     step, state = _model(operations, start)
     events = [(operation.start_us, 0, place) for place, operation in enumerate(operations)]
     events += [(op.end_us, 1, place) for place, op in enumerate(operations) if op.end_us is not None]
     events.sort()
-    configurations: set[_Configuration] = {(state, 0, 0)}
+    configurations: dict[_Configuration, _Trail] = {(state, 0, 0): None}
     # Pending operations, each with its bit.
     passive: dict[int, int] = {}
     active: dict[int, int] = {}
@@ -98,7 +138,7 @@ def _unexplained(
                 must |= bit
         return must
 
-    for _, has_ended, place in events:
+    for at_us, has_ended, place in events:
         operation = operations[place]
         if not has_ended:
             bit = ~used & (used + 1)
@@ -106,7 +146,8 @@ def _unexplained(
             if operation.kind in PASSIVE:
                 passive[place] = bit
                 configurations = {
-                    (state, must | bit if step(state, operation) else must, may) for state, must, may in configurations
+                    (state, must | bit if step(state, operation) else must, may): trail
+                    for (state, must, may), trail in configurations.items()
                 }
             else:
                 active[place] = bit
@@ -117,20 +158,21 @@ def _unexplained(
             continue
         is_optional = operation.id in optional
         bit = passive.get(place) or active[place]
-        explained: set[_Configuration] = set()
-        left: list[_Configuration] = []
-        for configuration in configurations:
+        explained: dict[_Configuration, _Trail] = {}
+        seen: dict[_Configuration, _Trail] = {}
+        for configuration, trail in configurations.items():
             state, must, may = configuration
             if (may if is_optional else must) & bit:
-                explained.add((state, must & ~bit, may & ~bit))
+                explained[state, must & ~bit, may & ~bit] = trail
             else:
-                left.append(configuration)
+                seen[configuration] = trail
                 if is_optional:
-                    explained.add(configuration)
-        seen = set(left)
+                    explained[configuration] = trail
+        left = list(seen)
         while left:
             budget.spend(len(active))
-            state, must, may = left.pop()
+            state, must, may = configuration = left.pop()
+            trail = seen[configuration]
             for other, its_bit in active.items():
                 if (must | may) & its_bit or first.get(other, 0) & ~may:
                     continue
@@ -142,32 +184,32 @@ def _unexplained(
                     now = settle(after, must if is_free else must | its_bit)
                     then = may | its_bit if is_free else may
                     if (now | then) & bit:
-                        explained.add((after, now & ~bit, then & ~bit))
+                        explained[after, now & ~bit, then & ~bit] = write, at_us, trail
                     elif (after, now, then) not in seen:
-                        seen.add((after, now, then))
+                        seen[after, now, then] = write, at_us, trail
                         left.append((after, now, then))
         if not explained:
-            return operation
+            return operation, None
         configurations = _fewest(explained)
         (passive if place in passive else active).pop(place)
         used &= ~bit
-    return None
+    return None, next(iter(configurations.values()))
 
 
-def _fewest(configurations: set[_Configuration]) -> set[_Configuration]:
+def _fewest(configurations: dict[_Configuration, _Trail]) -> dict[_Configuration, _Trail]:
     """Drop each configuration that used more optional writes than another one that is otherwise the same."""
     groups: dict[tuple[State, int], list[int]] = {}
     for state, must, may in configurations:
         groups.setdefault((state, must), []).append(may)
     if len(groups) == len(configurations):
         return configurations
-    kept: set[_Configuration] = set()
+    kept: dict[_Configuration, _Trail] = {}
     for (state, must), group in groups.items():
         fewest: list[int] = []
         for may in sorted(group, key=int.bit_count):
             if not any(less & may == less for less in fewest):
                 fewest.append(may)
-        kept |= {(state, must, may) for may in fewest}
+        kept |= {(state, must, may): configurations[state, must, may] for may in fewest}
     return kept
 
 
@@ -193,7 +235,7 @@ def _witness(
         left = [op for op in known if op.id in needed or op.kind not in PASSIVE]
         optional = frozenset(op.id for op in left if op.id not in needed and op.end_us is not None)
         try:
-            return _unexplained(left, start, budget, optional) is not None
+            return _sweep(left, start, budget, optional)[0] is not None
         except _Spent:
             return False
 

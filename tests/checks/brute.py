@@ -16,6 +16,17 @@ def explained(history: Sequence[Operation]) -> bool:
     return all(_goes_on(tuple(op for op in left if op.key == key), (None, 0)) for key in {op.key for op in left})
 
 
+def is_linearization(order: Sequence[Operation], history: Sequence[Operation]) -> bool:
+    """Return True if an order has each completed operation once, agrees with the times, and explains every answer."""
+    states: dict[str, State] = {}
+    for place, op in enumerate(order):
+        after = _after(op, states.get(op.key, (None, 0)))
+        if after is None or any(later.end_us is not None and later.end_us < op.start_us for later in order[place:]):
+            return False
+        states[op.key] = after
+    return len(set(order)) == len(order) and {op for op in history if op.end_us is not None} <= set(order)
+
+
 def _goes_on(left: tuple[Operation, ...], state: State) -> bool:
     """Return True if the remaining operations can follow from this state."""
     if all(op.end_us is None for op in left):

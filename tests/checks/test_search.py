@@ -4,9 +4,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from engine.checks import REASONS, Operation, linearizable
+from engine.checks import REASONS, Operation, linearizable, linearization
 from engine.checks.search import search
-from tests.checks.brute import explained, prefix
+from tests.checks.brute import explained, is_linearization, prefix
 from webapp.i18n.catalog import sentence
 
 NUMBERS = st.integers(0, 2)
@@ -53,6 +53,8 @@ def test_the_search_agrees_with_brute_force(service: str) -> None:
         assert sentence(f"check.{verdict.code}", verdict.facts)
         if verdict.word == "violated":
             proves(history, verdict.witness)
+        order = linearization(history)
+        assert verdict.word == "violated" if order is None else is_linearization(order, history)
 
     agrees()
 

@@ -42,7 +42,7 @@ test("the text of every page is translated", async () => {
   assertTranslated(window.document, "lessons");
   const lessons = [...window.document.querySelectorAll("[data-lesson]")].map(({ dataset }) => `lessons/${dataset.lesson}`);
   assert.equal(lessons.length, 16);
-  for (const path of [...lessons, "glossary", "privacy", "lessons/review", "embed/scenario/overlap", "r/none"]) {
+  for (const path of [...lessons, "glossary", "linearizability", "privacy", "lessons/review", "embed/scenario/overlap", "r/none"]) {
     const html = await (await fetch(SERVER + inTestLanguage(path))).text();
     assertTranslated(new window.DOMParser().parseFromString(html, "text/html"), path);
   }

@@ -50,6 +50,7 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("get", "/scenarios/<name>/history", NDJSON, runs.ScenarioArguments),
     Endpoint("post", "/history", NDJSON, body="text"),
     Endpoint("post", "/figure", NDJSON, body=FigureRequest),
+    Endpoint("post", "/linearizability/check", NDJSON, body="text"),
     Endpoint("get", "/r/<room>/log.jsonl", NDJSON, runs.UntilArguments),
     Endpoint("get", "/r/<room>/original.jsonl", NDJSON),
     Endpoint("get", "/r/<room>/operations.jsonl", NDJSON, runs.UntilArguments),

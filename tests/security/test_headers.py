@@ -27,6 +27,7 @@ PAGES = (
     "lessons",
     "lessons/one-leader",
     "glossary",
+    "linearizability",
     "privacy",
     "examples",
     "why-your-read-was-old",

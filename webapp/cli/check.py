@@ -11,18 +11,18 @@ from typing import IO, cast
 import click
 import msgspec
 
-from engine.checks import History, HistoryError, Operation, Verdict, from_changes, linearizable_by_key, most_important
+from engine.checks import History, HistoryError, Verdict, from_changes, most_important
 from engine.checks.history import op_json
 from webapp.cli.console import Progress, fail
 from webapp.cli.run import replaying
 from webapp.cli.table import operations_table
 from webapp.histories import Found, read_histories
+from webapp.histories.verdicts import verdicts_of, witness_of
 from webapp.i18n.catalog import sentence
 from webapp.rooms import replay
-from webapp.store.log_file import LogFileError, read_log
+from webapp.store.log_file import LOG_START, LogFileError, read_log
 
 GZIP = b"\x1f\x8b"
-LOG = b'{"quorumscope_log"'
 STDIN = "-"
 
 
@@ -77,7 +77,7 @@ def check(files: tuple[str, ...], as_json: bool, exit_code: bool) -> None:
 
 
 def _print_verdict(history: History, as_json: bool) -> str:
-    verdicts = {key: _blame(history, one) for key, one in linearizable_by_key(history.operations).items()}
+    verdicts = verdicts_of(history)
     verdict = most_important(verdicts, history.operations)
     if as_json:
         answer = {
@@ -85,7 +85,7 @@ def _print_verdict(history: History, as_json: bool) -> str:
             "verdict": verdict.word,
             "reason": _reason(verdict),
             "keys": {key: one.word for key, one in verdicts.items()},
-            "witness": [{"id": op.id} | op_json(op) for op in _witness(history, verdict)],
+            "witness": [{"id": op.id} | op_json(op) for op in witness_of(history, verdict)],
         }
         sys.stdout.buffer.write(msgspec.json.encode(answer) + b"\n")
         return verdict.word
@@ -96,28 +96,13 @@ def _print_verdict(history: History, as_json: bool) -> str:
         if one.word == "ok":
             continue
         click.echo(f"\n  {_reason(one)}")
-        for row in operations_table(history, _witness(history, one)):
+        for row in operations_table(history, witness_of(history, one)):
             click.echo(f"    {row}")
     return verdict.word
 
 
 def _reason(verdict: Verdict) -> str:
     return sentence(f"check.{verdict.code}", verdict.facts)
-
-
-def _blame(history: History, verdict: Verdict) -> Verdict:
-    """Name the failed write if that's where a value from nowhere comes from."""
-    if verdict.code == "value_from_nowhere":
-        for write in history.failed:
-            if (write.key, write.says) == (verdict.facts["key"], verdict.facts["value"]):
-                facts = verdict.facts | {"writer": write.client}
-                return Verdict("violated", "failed_write", facts, (*verdict.witness, write.id))
-    return verdict
-
-
-def _witness(history: History, verdict: Verdict) -> list[Operation]:
-    operations = (*history.operations, *history.failed)
-    return [op for op in operations if op.id in verdict.witness and op.key == verdict.facts["key"]]
 
 
 def _histories(file: str, progress: Progress) -> Iterator[Found]:
@@ -128,7 +113,7 @@ def _histories(file: str, progress: Progress) -> Iterator[Found]:
     with open(0, "rb", closefd=False) if file == STDIN else Path(file).open("rb") as raw:
         try:
             stream = cast(BufferedReader, gzip.GzipFile(fileobj=raw)) if raw.peek(2).startswith(GZIP) else raw
-            if stream.peek(len(LOG)).startswith(LOG):
+            if stream.peek(len(LOG_START)).startswith(LOG_START):
                 yield 1, _of_log(stream, file)
                 return
             for line, history in read_histories(stream, file):

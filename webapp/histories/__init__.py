@@ -15,7 +15,7 @@ Found: TypeAlias = tuple[int, History | HistoryError]
 
 _JSON = re.compile(r'[\[{][\[{\s]*"')
 _EDN = re.compile(r"[\[({][\[({\s]*[:;#]|[;#]")
-_DRAWING = re.compile(r'^[^{"]*\|-', re.MULTILINE)
+_DRAWING = re.compile(r'^[^{"\n]*\|(-|[WR][a-z]\w*[|>])', re.MULTILINE)
 
 
 def read_histories(lines: Iterable[bytes], name: str) -> Iterator[Found]:

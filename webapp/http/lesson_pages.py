@@ -48,6 +48,12 @@ def glossary() -> str:
     return page("glossary.html", "js/pages/glossary.js", {}, terms=terms, first=first)
 
 
+@lesson_pages.get("/linearizability")
+def linearizability() -> str:
+    """Show the page for drawing and checking histories. The history is in the URL's fragment."""
+    return page("linearizability.html", "js/pages/linearizability.js", {})
+
+
 def _lesson(slug: str, *, embedded: bool) -> str:
     """Render a lesson. Raises Refused("unknown_lesson")."""
     lesson = site().lessons.get(slug)

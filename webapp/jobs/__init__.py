@@ -71,6 +71,12 @@ class ExportOperations(_Job, frozen=True):
     entries: list[Entry]
 
 
+class CheckHistories(_Job, frozen=True):
+    """Return a chart with a verdict for each history in a text."""
+
+    text: str
+
+
 class InspectNode(_Job, frozen=True):
     """Return the data inside a node after the log entries up to ``seq``, at the room's current time."""
 
@@ -114,6 +120,7 @@ Job: TypeAlias = (
     | StreamPackedHistory
     | StreamFigure
     | ExportOperations
+    | CheckHistories
     | InspectNode
     | PredictStaleness
     | HashPassword

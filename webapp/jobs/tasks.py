@@ -94,6 +94,15 @@ def _export_operations(job: jobs.ExportOperations, _emit: Emit) -> Answer:
 
 
 @run_job.register
+def _check_histories(job: jobs.CheckHistories, _emit: Emit) -> Answer:
+    # Only one page needs this, so the others don't wait for the import.
+    from webapp.histories.charts import charts_of
+
+    charts, problems = charts_of(job.text)
+    return {"charts": charts, "problems": problems}
+
+
+@run_job.register
 def _inspect_node(job: jobs.InspectNode, _emit: Emit) -> Answer:
     run = replay.replay(job.row, job.entries, job.seq)
     return {"inspection": run.first.simulation.inspect(job.node)}

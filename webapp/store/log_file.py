@@ -9,6 +9,9 @@ from msgspec import Meta, Struct
 from engine.units import Us
 from webapp.store.log_store import Entry, RoomRow
 
+# Every log file begins like this.
+LOG_START = b'{"quorumscope_log"'
+
 
 class LogFileError(Exception):
     """The file isn't a log. ``line`` and ``reason`` say where and why, and the message has both."""

@@ -1,0 +1,100 @@
+/**
+ * Everything around the timelines: the verdict, the tools for the selected bar, and the list of histories.
+ *
+ * @import { Bar, Chart, Verdict } from "./chart.js"
+ * @import { Editor } from "./editor.js"
+ */
+import { html, live, nothing } from "lit";
+import { say } from "../lib/words.js";
+import { NEW_WIDTH } from "./chart.js";
+import { labelOf, lookOf, thumbnail, valueName } from "./timelines.js";
+
+const VALUES = ["0", "1", "2", "3", "4"];
+const SIGNS = { ok: "✓", violated: "✗", unknown: "?" };
+
+/** @param {string} text @param {() => void} onClick */
+const button = (text, onClick, look = "") => html`<button class="button ${look}" type="button" @click=${onClick}>${text}</button>`;
+
+/** Answer the page's question, or say why there's no answer. @param {Editor} editor */
+export function answer(editor) {
+  const { chart, verdict, sheet, loading } = editor;
+  const plain = (/** @type {string} */ title, /** @type {unknown} */ detail = "") => html`<p class="history-word">${title}</p><p>${detail}</p>`;
+  if (loading) return plain(say("history.checking"));
+  const error = sheet.error || (!verdict && chart.bars.length ? editor.checker.error : "");
+  if (error) return plain(say("history.not_checked"), html`${error} ${button(say("history.retry"), () => editor.retry())}`);
+  if (!chart.bars.length) return sheet.problems.length ? plain(say("history.unreadable"), sheet.problems[0]) : plain(say("history.empty"), say("history.empty_hint"));
+  if (!verdict) return plain(say("history.checking"));
+  if (editor.isAsking) return plain(say("history.ask"), [button(say("history.yes"), () => editor.guess("ok"), "guess"), button(say("history.no"), () => editor.guess("violated"), "guess")]);
+  return html`<p class="history-word" data-word=${verdict.word}><span aria-hidden="true">${SIGNS[verdict.word]}</span> ${say(`history.verdict.${verdict.word}`)}</p>
+    ${reason(chart, verdict)}${editor.guessFirst ? feedback(editor) : nothing}`;
+}
+
+/** @param {Chart} chart @param {Verdict} verdict */
+function reason(chart, { order, code, facts }) {
+  if (!order.length) return html`<p>${say(`check.${code}`, facts)}</p>`;
+  const step = (/** @type {Bar} */ bar) => html`<li class=${lookOf(bar)}><small>${chart.lanes[bar.lane]}:</small> ${labelOf(chart, bar)}</li>`;
+  return html`<ol class="history-order" aria-label=${say("history.order")}>${order.map((index) => step(chart.bars[index]))}</ol>`;
+}
+
+/** @param {Editor} editor */
+function feedback(editor) {
+  const { chart, choices, guesses } = editor;
+  const guess = guesses.get(chart.id);
+  const place = choices.findIndex(({ id }) => id === chart.id);
+  const next = [...choices.slice(place + 1), ...choices.slice(0, Math.max(0, place))].find(({ id }) => !guesses.has(id));
+  return html`<p class="history-feedback">
+    ${guess?.chart === chart ? say(guess.isRight ? "history.right" : "history.wrong") : nothing}
+    ${next ? button(say("history.next"), () => editor.open(next), "primary") : nothing}
+  </p>`;
+}
+
+/** @param {Editor} editor */
+export function tools(editor) {
+  const { chart, selected } = editor;
+  if (!editor.isEditable) return html`<p class="soft">${about(editor).join(" ")}</p>`;
+  if (!selected) return html`<p class="soft">${say("history.hint")}</p>`;
+  const { kind, value, start, end } = selected;
+  const choice = (/** @type {string} */ text, /** @type {boolean} */ isOn, /** @type {Partial<Bar>} */ fields, look = "") =>
+    html`<button class="button ${look}" type="button" aria-pressed=${isOn} @click=${() => editor.change(fields)}>${text}</button>`;
+  const values = [...new Set([...VALUES, ...chart.bars.map((bar) => bar.value).filter(Boolean), ...(kind === "read" ? [""] : [])])];
+  return html`
+    <div role="group" aria-label=${say("history.operation")}>${["write", "read"].map((one) => choice(say(`history.make.${one}`), one === kind, { kind: one }))}</div>
+    <div role="group" aria-label=${say("history.value")}>${values.map((one) => choice(valueName(one), one === value, { value: one }, lookOf({ kind: one === value ? "write" : "read", value: one })))}</div>
+    <label class="check"><input type="checkbox" .checked=${live(end === null)} @change=${() => editor.change({ end: end === null ? start + NEW_WIDTH : null })}>${say("history.unanswered")}</label>
+    ${button(say("history.delete"), () => editor.edit(selected, null), "quiet")}`;
+}
+
+/** Return sentences about a history that can't be edited. @param {Editor} editor */
+function about({ chart, selected, verdict, isAsking }) {
+  if (selected) return [say("history.source", { label: labelOf(chart, selected), client: chart.lanes[selected.lane], source: selected.source })];
+  const violated = isAsking ? [] : (verdict?.violated ?? []);
+  const counts = { shown: chart.bars.length, total: (chart.bars.length + chart.omitted).toLocaleString(document.documentElement.lang) };
+  return [
+    chart.omitted ? say(violated.length ? "history.excerpt_proof" : "history.excerpt", counts) : "",
+    violated.length > 1 ? say("history.violated_keys", { keys: violated.join(", ") }) : "",
+    ...chart.notes.map((note) => say(`check.note.${note}`)),
+    say("history.read_only"),
+  ];
+}
+
+/** List the text's histories if it has several, and otherwise the examples. @param {Editor} editor */
+export function choices(editor) {
+  const { guesses, guessFirst, examples, choices: all } = editor;
+  const results = all.flatMap(({ id }) => guesses.get(id) ?? []);
+  const mark = (/** @type {Chart} */ chart) => {
+    const guess = guesses.get(chart.id);
+    if (guess) return html`<small>${say(guess.isRight ? "history.was_right" : "history.was_wrong")}</small>`;
+    const word = !guessFirst && all !== examples && editor.checker.verdict(chart)?.word;
+    return word ? html`<b role="img" data-word=${word} aria-label=${say(`history.mark.${word}`)}>${SIGNS[word]}</b>` : nothing;
+  };
+  const choice = (/** @type {Chart} */ chart, /** @type {number} */ index) =>
+    html`<li><button type="button" aria-current=${chart.id === editor.chart.id} @click=${() => editor.open(chart)}>
+      ${thumbnail(chart)}<span>${chart.name || say("history.number", { number: index + 1 })}</span> ${mark(chart)}
+    </button></li>`;
+  return html`<div class="card-head">
+      <h2>${say(all === examples ? "history.examples" : "history.histories")}</h2>
+      <label class="check"><input id="guess-first" type="checkbox" .checked=${live(guessFirst)} @change=${() => editor.setGuessFirst(!guessFirst)}>${say("history.guess_first")}</label>
+    </div>
+    <ul>${all.map(choice)}</ul>
+    ${guessFirst ? html`<p class="soft">${results.length ? say("history.score", { right: results.filter(({ isRight }) => isRight).length, answered: results.length }) : say("history.exercise_hint")}</p>` : nothing}`;
+}

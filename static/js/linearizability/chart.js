@@ -1,0 +1,131 @@
+/**
+ * A history as bars on the clients' timelines, and the ways to change it. Charts are immutable. Times are the columns of a
+ * text drawing, so what you see is exactly what's checked. webapp/histories/charts.py describes the fields.
+ *
+ * @import { Facts } from "../lib/words.js"
+ * @typedef {{ lane: number, kind: string, key: string, value: string, expected: string, start: number, end: number | null, source: string }} Bar
+ * @typedef {{ word: "ok" | "violated" | "unknown", code: string, facts: Facts, witness: number[], arrows: number[][], order: number[], violated: string[] }} Verdict
+ * @typedef {"whole" | "start" | "end"} Grip the part of a bar that moves
+ *
+ * @typedef {object} Chart
+ * @property {symbol} id stays the same when the chart is edited
+ * @property {string} name
+ * @property {string[]} lanes
+ * @property {Bar[]} bars
+ * @property {number} columns the right edge. A bar that reaches it has no end
+ * @property {number} omitted
+ * @property {boolean} is_drawable
+ * @property {string[]} notes
+ * @property {Verdict | null} verdict null after an edit: the checker has the new one
+ */
+
+// The same limits as in webapp/histories/charts.py.
+const BARS_MAX = 40;
+const COLUMNS_MAX = 120;
+
+const COLUMNS_MIN = 32;
+export const NEW_WIDTH = 6;
+
+/** Complete a chart from the server. Without one, return an empty chart. @param {Partial<Chart>} [known] @returns {Chart} */
+export function newChart(known = {}) {
+  const { bars = [] } = known;
+  const columns = Math.max(COLUMNS_MIN, ...bars.map((bar) => (bar.end ?? bar.start + leastWidth(bar)) + 3));
+  return { name: "", lanes: ["A", "B"], omitted: 0, is_drawable: true, notes: [], verdict: null, ...known, id: Symbol(), bars, columns };
+}
+
+/** Return a chart as a text drawing, without its title. @param {Chart} chart */
+export function drawingOf({ lanes, bars }) {
+  const margin = Math.max(...bars.map(({ lane }) => lanes[lane].length)) + 2;
+  /** @type {string[]} */
+  const rows = [];
+  for (const { lane, kind, key, value, start, end } of bars) {
+    const label = `${kind === "write" ? "W" : "R"}${key}${value}`;
+    const inside = end === null ? label.length + 2 : end - start - 1;
+    const dashes = label.padStart((inside + label.length) / 2, "-").padEnd(inside, "-");
+    rows[lane] = `${(rows[lane] ?? `${lanes[lane]}:`).padEnd(margin + start)}|${dashes}${end === null ? ">" : "|"}`;
+  }
+  return rows.map((row) => `${row}\n`).join("");
+}
+
+/** Return charts as one text. Empty ones are left out. @param {Chart[]} charts */
+export function textOf(charts) {
+  const drawn = charts.filter(({ bars }) => bars.length);
+  return drawn.map((chart) => `${chart.name || drawn.length > 1 ? `# ${chart.name}\n` : ""}${drawingOf(chart)}`).join("");
+}
+
+/**
+ * Add, replace, or remove a bar. The lane after the last one belongs to a new client.
+ * @param {Chart} chart
+ * @param {Bar | null} old
+ * @param {Bar | null} bar
+ * @returns {Chart}
+ */
+export function replaced(chart, old, bar) {
+  const bars = [...chart.bars.filter((one) => one !== old), ...(bar ? [bar] : [])];
+  // A verdict names bars by their index, so sort them as the server does.
+  bars.sort((one, other) => one.start - other.start || one.lane - other.lane);
+  const lanes = bar?.lane === chart.lanes.length ? [...chart.lanes, newClient(chart.lanes)] : chart.lanes;
+  return { ...chart, bars, lanes, columns: Math.max(chart.columns, (bar?.end ?? 0) + 1), verdict: null };
+}
+
+/** @param {string[]} lanes */
+function newClient(lanes) {
+  return [..."ABCDEFGHIJKLMNOPQRSTUVWXYZ"].find((name) => !lanes.includes(name)) ?? `C${lanes.length + 1}`;
+}
+
+/** Return a write for an empty chart, and otherwise a read of the latest write. @param {Chart} chart @param {number} lane @param {number} start @returns {Bar} */
+export function newBar({ bars }, lane, start) {
+  const write = bars.filter(({ kind }) => kind === "write").at(-1);
+  return widened({ lane, kind: write ? "read" : "write", key: write?.key ?? "x", value: write?.value ?? "1", expected: "", start, end: start + NEW_WIDTH, source: "" });
+}
+
+/** Make a bar long enough for its text. @param {Bar} bar @returns {Bar} */
+export function widened(bar) {
+  return { ...bar, end: bar.end === null ? null : Math.max(bar.end, bar.start + leastWidth(bar)) };
+}
+
+/** @param {Bar} bar */
+function leastWidth({ key, value }) {
+  return key.length + value.length + 2;
+}
+
+/** Whether a chart has room for a bar in place of the old one. A client does one thing at a time. @param {Chart} chart @param {Bar | null} old @param {Bar} bar */
+export function fits({ bars }, old, bar) {
+  const others = bars.filter((one) => one !== old);
+  const last = bar.end ?? bar.start + leastWidth(bar);
+  const isApart = (/** @type {Bar} */ one) => one.lane !== bar.lane || (one.end ?? Infinity) < bar.start || (bar.end ?? Infinity) < one.start;
+  return others.length < BARS_MAX && last - bar.start >= leastWidth(bar) && last <= COLUMNS_MAX && others.every(isApart);
+}
+
+/**
+ * Return everything that a bar can become if one part of it moves along its lane, from left to right.
+ * @param {Chart} chart
+ * @param {Bar | null} old the bar that it replaces
+ * @param {Bar} bar
+ * @param {Grip} grip
+ * @returns {Bar[]}
+ */
+export function positions(chart, old, bar, grip) {
+  const all = Array.from({ length: chart.columns + 1 }, (_, column) => {
+    if (grip === "end") return { ...bar, end: column === chart.columns ? null : column };
+    return { ...bar, start: column, end: grip === "start" || bar.end === null ? bar.end : bar.end - bar.start + column };
+  });
+  return all.filter((one) => (one.end ?? one.start + leastWidth(one)) < chart.columns && fits(chart, old, one));
+}
+
+/** Return the column of the part that moves. @param {Chart} chart @param {Bar} bar @param {Grip} grip */
+export function columnOf({ columns }, { start, end }, grip) {
+  return grip === "end" ? (end ?? columns) : grip === "start" || end === null ? start : (start + end) / 2;
+}
+
+/**
+ * Return the position that's closest to a column, if there's any.
+ * @param {Chart} chart
+ * @param {Bar | null} old
+ * @param {Bar} bar
+ * @param {Grip} grip
+ */
+export function nearest(chart, old, bar, grip, column = columnOf(chart, bar, grip)) {
+  const distance = (/** @type {Bar} */ one) => Math.abs(columnOf(chart, one, grip) - column);
+  return positions(chart, old, bar, grip).sort((one, other) => distance(one) - distance(other)).at(0);
+}

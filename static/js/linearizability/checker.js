@@ -1,0 +1,65 @@
+/**
+ * Ask the engine's checker for verdicts. The page never judges a history on its own.
+ *
+ * @import { Chart, Verdict } from "./chart.js"
+ */
+import { fetchAnswer } from "../lib/http.js";
+import { say } from "../lib/words.js";
+import { drawingOf, newChart, textOf } from "./chart.js";
+
+const CACHED_MAX = 5000;
+
+/**
+ * Check the histories in a text of any format.
+ * @param {string} text
+ * @returns {Promise<{ charts: Chart[], problems: string[], error: string }>} problems: what's wrong with the text; error: why the request failed, or ""
+ */
+export async function check(text) {
+  if (!text.trim()) return { charts: [newChart()], problems: [], error: "" };
+  const answer = await fetchAnswer("linearizability/check", { method: "POST", body: text });
+  if (!answer.charts) return { charts: [], problems: [], error: answer.error?.sentence ?? say("history.no_answer") };
+  const problem = (/** @type {any} */ { line, code, facts }) => {
+    const reason = say(`check.refused.${code}`, facts);
+    return line > 1 && code !== "not_drawn" ? say("history.in_line", { line, reason }) : reason;
+  };
+  return { charts: answer.charts.map(newChart), problems: answer.problems.map(problem), error: "" };
+}
+
+/** The verdicts on edited charts. It sends one request at a time, so a slow server never gets a backlog from this page. */
+export class Checker {
+  /** Why the latest request failed, or "". */
+  error = "";
+  /** @type {Map<string, Verdict | null>} by drawing */
+  #verdicts = new Map();
+  /** @type {Chart[]} */
+  #wanted = [];
+  #isBusy = false;
+  #onAnswer;
+
+  /** @param {() => void} onAnswer */
+  constructor(onAnswer) {
+    this.#onAnswer = onAnswer;
+  }
+
+  /** Return a chart's verdict, or null if it isn't known yet. @param {Chart} chart */
+  verdict(chart) {
+    return chart.verdict ?? this.#verdicts.get(drawingOf(chart)) ?? null;
+  }
+
+  /** Get the verdicts on these charts in one request. It replaces any request that hasn't been sent yet. @param {Chart[]} charts */
+  async request(charts) {
+    this.#wanted = charts;
+    if (this.#isBusy) return;
+    if (this.#verdicts.size > CACHED_MAX) this.#verdicts.clear();
+    const missing = charts.filter((chart) => chart.bars.length && !this.verdict(chart));
+    if (!missing.length) return;
+    this.#isBusy = true;
+    this.error = "";
+    const answer = await check(textOf(missing));
+    this.#isBusy = false;
+    this.error = answer.problems[0] ?? answer.error;
+    if (!this.error) missing.forEach((chart, index) => this.#verdicts.set(drawingOf(chart), answer.charts[index].verdict));
+    if (this.#wanted !== charts) void this.request(this.#wanted);
+    this.#onAnswer();
+  }
+}

@@ -1,0 +1,203 @@
+/**
+ * The state of the page: a text, its charts, the selected bar, and the learner's guesses.
+ *
+ * @import { Bar, Chart, Grip } from "./chart.js"
+ *
+ * @typedef {object} Sheet what Undo restores
+ * @property {string} text
+ * @property {Chart[]} charts none if the text can't be read
+ * @property {number} number the index of the chart on screen
+ * @property {string[]} problems what's wrong with the text
+ * @property {string} error why the text wasn't checked, or ""
+ */
+import { toast } from "../lib/dom.js";
+import { say } from "../lib/words.js";
+import { columnOf, fits, nearest, newBar, newChart, positions, replaced, textOf, widened } from "./chart.js";
+import { check, Checker } from "./checker.js";
+
+const UNDO_MAX = 200;
+const BLANK = newChart();
+
+export class Editor {
+  /** @type {Sheet} */
+  sheet = { text: "", charts: [], number: 0, problems: [], error: "" };
+  /** @type {Sheet[]} */
+  past = [];
+  /** @type {Sheet[]} */
+  future = [];
+  /** @type {Chart[]} */
+  examples = [];
+  /** @type {Bar | null} */
+  selected = null;
+  /** @type {Grip | null} the part of the selected bar that was last moved */
+  grip = null;
+  /** @type {{ column: number, chart: Chart }[]} where that part can go, and the chart that results */
+  alternatives = [];
+  /** @type {{ text: string } | null} the text that's being checked, and will replace the sheet */
+  loading = null;
+  guessFirst = false;
+  /** @type {Map<symbol, { chart: Chart, isRight: boolean }>} by the chart's ID */
+  guesses = new Map();
+
+  /** @param {() => void} onChange */
+  constructor(onChange) {
+    this.onChange = onChange;
+    this.checker = new Checker(onChange);
+  }
+
+  get chart() {
+    return this.sheet.charts[this.sheet.number] ?? BLANK;
+  }
+
+  get text() {
+    return (this.loading ?? this.sheet).text;
+  }
+
+  /** The verdict on the chart, or null if there's none yet. */
+  get verdict() {
+    return this.loading || !this.chart.bars.length ? null : this.checker.verdict(this.chart);
+  }
+
+  /** Whether the verdict is hidden until the learner has guessed. */
+  get isAsking() {
+    return this.guessFirst && !this.guesses.has(this.chart.id) && this.verdict?.word !== "unknown";
+  }
+
+  /** An edit rewrites the whole text as drawings, and that must not lose anything. */
+  get isEditable() {
+    return this.sheet.charts.every((chart) => chart.is_drawable);
+  }
+
+  /** The charts to choose from. */
+  get choices() {
+    return this.sheet.charts.length > 1 ? this.sheet.charts : this.examples;
+  }
+
+  /**
+   * Check a text, and show it unless something else has happened by then.
+   * @param {string} text
+   * @param {{ number?: number, after_ms?: number }} [options] after_ms: how long to wait for more typing
+   */
+  async load(text, { number = this.sheet.number, after_ms = 0 } = {}) {
+    const loading = (this.loading = { text });
+    this.select(null);
+    await new Promise((resolve) => setTimeout(resolve, after_ms));
+    if (this.loading !== loading) return;
+    const answer = await check(text);
+    if (this.loading === loading) this.#commit({ ...answer, text, number: answer.charts[number] ? number : 0 });
+  }
+
+  retry() {
+    if (this.sheet.error) void this.load(this.text);
+    else this.select(this.selected, this.grip);
+  }
+
+  /** Show one of the sheet's charts, or replace the sheet with another chart. @param {Chart} chart */
+  open(chart) {
+    const number = this.sheet.charts.indexOf(chart);
+    if (number < 0) this.#commit(sheetOf([chart], 0));
+    else this.#show({ ...this.sheet, number });
+  }
+
+  addChart() {
+    this.#commit(sheetOf([...this.sheet.charts, newChart()], this.sheet.charts.length));
+  }
+
+  /** Select a bar. With a grip, also check all of its positions, so that moving it needs no more requests. @param {Bar | null} bar @param {Grip | null} [grip] */
+  select(bar, grip = null) {
+    const { chart } = this;
+    this.selected = bar;
+    this.grip = grip;
+    this.alternatives = bar && grip ? positions(chart, bar, bar, grip).map((one) => ({ column: columnOf(chart, one, grip), chart: replaced(chart, bar, one) })) : [];
+    void this.checker.request([chart, ...this.alternatives.map((one) => one.chart)]);
+    this.onChange();
+  }
+
+  /**
+   * Add, replace, or remove a bar.
+   * @param {Bar | null} old
+   * @param {Bar | null} bar
+   * @param {Grip | null} [grip]
+   * @param {Sheet} [base] the sheet to change. All edits of the same one, as in a drag, are one step for Undo
+   */
+  edit(old, bar, grip = null, base = this.sheet) {
+    const charts = [...base.charts];
+    charts[base.number] = replaced(charts[base.number] ?? newChart(), old, bar);
+    const sheet = sheetOf(charts, base.number);
+    if (base === this.sheet) this.#commit(sheet, bar, grip);
+    else this.#show(sheet, bar, grip);
+  }
+
+  /** Change the selected bar. If it doesn't fit anymore, move it to the nearest free place. @param {Partial<Bar>} fields */
+  change(fields) {
+    const { chart, selected } = this;
+    if (!selected) return;
+    const changed = { ...selected, ...fields };
+    const bar = widened({ ...changed, value: changed.value || (changed.kind === "write" ? "1" : "") });
+    this.#place(selected, fits(chart, selected, bar) ? bar : nearest(chart, selected, bar, "whole"));
+  }
+
+  /** Add a bar after the last one of the client that's free first. */
+  addBar() {
+    const { chart } = this;
+    const last = (/** @type {number} */ lane) => Math.max(-1, ...chart.bars.filter((bar) => bar.lane === lane).map(({ end }) => end ?? Infinity));
+    const bars = chart.lanes.map((_, lane) => newBar(chart, lane, last(lane) + 2)).sort((one, other) => one.start - other.start);
+    this.#place(null, [...bars, newBar(chart, chart.lanes.length, 1)].find((bar) => fits(chart, null, bar)));
+  }
+
+  undo() {
+    this.#restore(this.past, this.future);
+  }
+
+  redo() {
+    this.#restore(this.future, this.past);
+  }
+
+  /** @param {boolean} isOn */
+  setGuessFirst(isOn) {
+    this.guessFirst = isOn;
+    this.guesses.clear();
+    this.onChange();
+  }
+
+  /** @param {"ok" | "violated"} word */
+  guess(word) {
+    const { chart, verdict } = this;
+    this.guesses.set(chart.id, { chart, isRight: verdict?.word === word });
+    this.onChange();
+  }
+
+  /** @param {Bar | null} old @param {Bar | undefined} bar */
+  #place(old, bar) {
+    if (bar) return this.edit(old, bar);
+    toast(say("history.no_room"));
+    this.onChange();
+  }
+
+  /** @param {Sheet[]} from @param {Sheet[]} to */
+  #restore(from, to) {
+    const sheet = from.pop();
+    if (!sheet) return;
+    to.push(this.sheet);
+    this.#show(sheet);
+  }
+
+  /** @param {Sheet} sheet @param {Bar | null} [bar] @param {Grip | null} [grip] */
+  #commit(sheet, bar, grip) {
+    if (this.sheet.text || this.sheet.charts.length) this.past = [...this.past, this.sheet].slice(-UNDO_MAX);
+    this.future = [];
+    this.#show(sheet, bar, grip);
+  }
+
+  /** @param {Sheet} sheet @param {Bar | null} [bar] @param {Grip | null} [grip] */
+  #show(sheet, bar = null, grip = null) {
+    this.sheet = sheet;
+    this.loading = null;
+    this.select(bar, grip);
+  }
+}
+
+/** @param {Chart[]} charts @param {number} number @returns {Sheet} */
+function sheetOf(charts, number) {
+  return { text: textOf(charts), charts, number, problems: [], error: "" };
+}

@@ -1,0 +1,47 @@
+/**
+ * Histories in links and files. A link has the whole text in its fragment, so nothing is stored on a server.
+ *
+ * @typedef {{ text: string | null, number: number, guessFirst: boolean }} Link number: the index of the history on screen
+ */
+
+// The same limit as in webapp/api/linearizability.py.
+export const BYTES_MAX = 1_000_000;
+// Longer texts are compressed.
+const PLAIN_MAX = 400;
+
+/** Return a link's fragment, without the "#". @param {Link & { text: string }} link */
+export async function writeLink({ text, number, guessFirst }) {
+  const fields = new URLSearchParams();
+  if (guessFirst) fields.set("guess", "1");
+  if (number) fields.set("number", String(number + 1));
+  if (text.length <= PLAIN_MAX) {
+    fields.set("text", text);
+  } else {
+    const packed = await new Response(new Blob([text]).stream().pipeThrough(new CompressionStream("gzip"))).arrayBuffer();
+    const base64 = btoa(Array.from(new Uint8Array(packed), (byte) => String.fromCharCode(byte)).join(""));
+    fields.set("gzip", base64);
+  }
+  return fields.toString();
+}
+
+/** Read a fragment. Throw an error if it's damaged, or its text is too long. @param {string} fragment @returns {Promise<Link>} */
+export async function readLink(fragment) {
+  const fields = new URLSearchParams(fragment);
+  const base64 = fields.get("gzip");
+  const text = base64 ? await readFile(new Blob([Uint8Array.from(atob(base64), (character) => character.charCodeAt(0))])) : fields.get("text");
+  return { text, number: Number(fields.get("number") ?? 1) - 1, guessFirst: fields.get("guess") === "1" };
+}
+
+/** Return a file's text, also if it's compressed with gzip. Throw a RangeError if it's too long, and another error if it's damaged. @param {Blob} file */
+export async function readFile(file) {
+  const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
+  const reader = (first === 0x1f && second === 0x8b ? file.stream().pipeThrough(new DecompressionStream("gzip")) : file.stream()).getReader();
+  const chunks = [];
+  let size = 0;
+  for (let read = await reader.read(); !read.done; read = await reader.read()) {
+    size += read.value.length;
+    if (size > BYTES_MAX) throw new RangeError("too long");
+    chunks.push(read.value);
+  }
+  return new Blob(chunks).text();
+}

@@ -1,0 +1,149 @@
+/**
+ * Draw a chart: the bars, and the checker's proof. Color stands for the value. Marks get their place from the CSS properties
+ * `--from` and `--to` (columns) and `--row`.
+ *
+ * @import { Bar, Chart, Verdict } from "./chart.js"
+ * @import { Editor } from "./editor.js"
+ */
+import { html, nothing, svg } from "lit";
+import { say } from "../lib/words.js";
+import { columnOf } from "./chart.js";
+
+const COLORS = 6;
+// With more keys, the rows of the single copy would crowd out the clients.
+const COPIES_MAX = 3;
+// A chart with more columns scrolls on a phone, and one with more rows gets lower ones.
+const NARROW_COLUMNS = 40;
+const TALL_ROWS = 7;
+// The preferred distance between linearization points, in columns.
+const GAP = 0.6;
+
+/** @param {Editor} editor */
+export function timelines(editor) {
+  const { chart, isEditable, isAsking } = editor;
+  const verdict = isAsking ? null : editor.verdict;
+  const keys = keysOf(chart);
+  const copies = keys.length > COPIES_MAX ? [] : keys;
+  const lines = chart.lanes.length + Number(isEditable);
+  const rows = lines + copies.length;
+  return html`<div class="history-chart" ?data-editable=${isEditable} ?data-wide=${chart.columns > NARROW_COLUMNS} ?data-tall=${!isEditable && rows > TALL_ROWS} .style=${`--columns: ${chart.columns}`}>
+    <div class="chart-names" aria-hidden="true">
+      ${chart.lanes.map((client) => html`<p><b>${client}</b></p>`)}
+      ${isEditable ? html`<p><b class="new">+</b></p>` : nothing}
+      ${copies.map((key) => html`<p class="chart-copy">${say(keys.length > 1 ? "history.copy_of" : "history.copy", { key })}</p>`)}
+    </div>
+    <div class="chart-plot">
+      ${chart.lanes.map(() => html`<div class="chart-line"></div>`)}
+      ${isEditable ? html`<div class="chart-line new"><span>${say("history.add_client")}</span></div>` : nothing}
+      ${copies.map((key) => html`<div class="chart-copy">${verdict?.violated.includes(key) ? html`<p>${say("history.no_order")}</p>` : nothing}</div>`)}
+      ${chart.bars.map((bar, index) => barButton(editor, verdict, bar, index))}
+      <div class="chart-proof" aria-hidden="true">
+        ${verdict ? [order(chart, verdict, copies, lines), arrows(chart, verdict, rows)] : nothing}
+        ${isAsking ? nothing : strip(editor)}
+      </div>
+    </div>
+  </div>`;
+}
+
+/** @param {Chart} chart */
+export function thumbnail({ bars, lanes, columns }) {
+  return html`<svg viewBox="0 0 ${columns} ${Math.max(3, lanes.length)}" preserveAspectRatio="none" aria-hidden="true">
+    ${bars.map((bar) => svg`<rect class=${lookOf(bar)} x=${bar.start} y=${bar.lane} width=${(bar.end ?? columns) - bar.start} height="0.7"></rect>`)}
+  </svg>`;
+}
+
+/** Return what a bar says, such as "write 1". @param {Chart} chart @param {Bar} bar */
+export function labelOf(chart, { kind, key, value, expected }) {
+  const label = say(`history.kind.${kind}`, { value: valueName(value), expected: valueName(expected) });
+  return keysOf(chart).length > 1 ? `${key}: ${label}` : label;
+}
+
+/** Return the CSS classes for a value's color, and for whether the operation changes it. @param {Pick<Bar, "kind" | "value">} bar */
+export function lookOf(bar) {
+  const color = [...bar.value].reduce((sum, character) => sum + character.charCodeAt(0), 0) % COLORS;
+  return `hue-${bar.value ? color : "none"} ${isWriting(bar) ? "writes" : "reads"}`;
+}
+
+/** @param {string} value */
+export const valueName = (value) => value || say("history.nothing");
+
+/** @param {Pick<Bar, "kind">} bar */
+const isWriting = ({ kind }) => !["read", "refused", "failed"].includes(kind);
+
+/** @param {Chart} chart */
+const keysOf = ({ bars }) => (bars.length ? [...new Set(bars.map(({ key }) => key))].sort() : ["x"]);
+
+/** @param {number} row @param {number} from */
+const at = (row, from, to = from) => `--row: ${row}; --from: ${from}; --to: ${to}`;
+
+/** @param {Editor} editor @param {Verdict | null} verdict @param {Bar} bar @param {number} index */
+function barButton({ chart, selected, isEditable }, verdict, bar, index) {
+  const { lane, start, end } = bar;
+  const label = labelOf(chart, bar);
+  const isProof = verdict?.word === "violated" && verdict.witness.includes(index);
+  const isFaded = verdict?.word === "violated" ? !isProof : Boolean(verdict?.order.length && !verdict.order.includes(index));
+  const name = say(end === null ? "history.bar_open" : "history.bar", { label, client: chart.lanes[lane], start, end: end ?? "" });
+  return html`<button class="chart-bar ${lookOf(bar)}" type="button" data-bar=${index} ?data-proof=${isProof} ?data-faded=${isFaded} ?data-open=${end === null}
+    aria-current=${bar === selected} aria-label=${isProof ? say("history.bar_proves", { bar: name }) : name} aria-describedby=${isEditable ? "history-keys" : nothing}
+    .style=${at(lane, start, end ?? chart.columns)}>
+    <span>${label}</span>${isEditable ? html`<i data-grip="start"></i><i data-grip="end"></i>` : nothing}
+  </button>`;
+}
+
+/**
+ * Draw when each operation takes effect, and what a single copy has in between.
+ * @param {Chart} chart
+ * @param {Verdict} verdict
+ * @param {string[]} copies the keys that have a row
+ * @param {number} firstRow
+ */
+function order(chart, verdict, copies, firstRow) {
+  const bars = verdict.order.map((index) => chart.bars[index]);
+  const points = pointsOf(bars, chart.columns);
+  return bars.map((bar, place) => {
+    const row = copies.length ? firstRow + copies.indexOf(bar.key) : bar.lane;
+    const until = points[bars.findIndex((later, index) => index > place && later.key === bar.key && isWriting(later))] ?? chart.columns;
+    const value = { append: `…${bar.value}`, maybe: "?" }[bar.kind] ?? bar.value;
+    return html`
+      ${copies.length && isWriting(bar) ? html`<span class="chart-value ${lookOf(bar)}" .style=${at(row, points[place], until)}>${value}</span>` : nothing}
+      <i class="chart-point ${lookOf(bar)}" .style=${`${at(bar.lane, points[place])}; --drop: ${row - bar.lane}`}></i>`;
+  });
+}
+
+/** Return a column inside each bar, in the bars' order, and as far apart as there's room for. @param {Bar[]} bars @param {number} columns */
+function pointsOf(bars, columns) {
+  const bounds = (/** @type {number} */ gap) => {
+    let [low, high] = [0, columns];
+    const lows = bars.map(({ start }) => (low = Math.max(low, start) + gap));
+    const highs = [...bars].reverse().map(({ end }) => (high = Math.min(high, end ?? columns) - gap)).reverse();
+    return { lows, highs };
+  };
+  const [strict, roomy] = [bounds(0), bounds(GAP)];
+  return bars.map((_, place) => Math.max(strict.lows[place], Math.min(strict.highs[place], (roomy.lows[place] + roomy.highs[place]) / 2)));
+}
+
+/** @param {Chart} chart @param {Verdict} verdict @param {number} rows */
+function arrows({ bars, columns }, verdict, rows) {
+  const pairs = verdict.arrows.map((pair) => pair.map((index) => bars[index]));
+  const x = (/** @type {number | null} */ column) => `${(100 * Number(column)) / columns}%`;
+  const y = (/** @type {number} */ lane) => `${(100 * (lane + 0.5)) / rows}%`;
+  // A label goes between two lanes, where no bar is.
+  const label = (/** @type {Bar[]} */ [earlier, later]) => {
+    const row = Math.ceil((earlier.lane + later.lane) / 2);
+    const share = earlier.lane === later.lane ? 0.5 : (row - earlier.lane - 0.5) / (later.lane - earlier.lane);
+    const column = Number(earlier.end) * (1 - share) + later.start * share;
+    return html`<b class="chart-before" .style=${at(row, column)}>${say("history.before", { earlier: valueName(earlier.value), later: valueName(later.value) })}</b>`;
+  };
+  return html`<svg>
+      <marker id="chart-arrow" viewBox="0 0 10 10" refX="9" refY="5" markerWidth="4.5" markerHeight="4.5" orient="auto"><path d="M0 0 10 5 0 10z"></path></marker>
+      ${pairs.map(([earlier, later]) => svg`<line x1=${x(earlier.end)} y1=${y(earlier.lane)} x2=${x(later.start)} y2=${y(later.lane)} marker-end="url(#chart-arrow)"></line>`)}
+    </svg>${pairs.map(label)}`;
+}
+
+/** Show below the selected bar which verdict each of its positions gets. @param {Editor} editor */
+function strip({ chart, selected, grip, alternatives, checker }) {
+  if (!selected || !grip) return nothing;
+  const cell = (/** @type {{ column: number, chart: Chart }} */ one) =>
+    html`<i class="chart-strip" data-word=${checker.verdict(one.chart)?.word ?? ""} .style=${at(selected.lane, one.column - 0.5, one.column + 0.5)}></i>`;
+  return html`${alternatives.map(cell)}<i class="chart-here" .style=${at(selected.lane, columnOf(chart, selected, grip))}></i>`;
+}

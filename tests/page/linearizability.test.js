@@ -1,0 +1,42 @@
+/** The history page: text and bars stay in sync, and a link makes an exercise. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { openPage, until } from "./page.js";
+
+const TEXT = "#history-text";
+const open = (fragment = "") => openPage(`linearizability${fragment}`, { isReady: (page) => page.all(".chart-bar").length });
+
+test("pasted JSON can be edited as a drawing, and Undo brings it back", async () => {
+  const page = await open();
+  const json = JSON.stringify({ id: "mine", ops: [{ client: 0, op: "w", value: 7, start: 0, end: 500 }, { client: 1, op: "r", value: null, start: 600, end: 900 }] });
+  await page.fill(TEXT, json);
+  await page.says("#answer", "Client 1 found nothing in x");
+  await page.press(".chart-bar", "read nothing");
+  await page.press("#tools button", "7");
+  await page.says("#answer", "Yes.");
+  assert.equal(page.one(TEXT).value, "# mine\n0:  |--Wx7--|\n1:            |----Rx7-----|\n");
+  await page.press("#undo");
+  assert.equal(page.one(TEXT).value, json);
+  await page.fill(TEXT, "A: |--Q--|");
+  await page.says("#answer", "|--Q--| isn’t an operation");
+  await page.gone(".chart-bar");
+});
+
+test("a teacher's link hides each verdict until the student has guessed", async () => {
+  const teacher = await open();
+  await teacher.press("#add-chart");
+  await teacher.press("#add-bar");
+  await teacher.press("#choices button", "No. 1");
+  await teacher.press("#guess-first");
+  await until(() => teacher.window.location.hash.startsWith("#guess=1"));
+
+  const page = await open(teacher.window.location.hash);
+  for (const feedback of ["Not what you guessed.", "You called it."]) {
+    await page.says("#answer", "What do you think?");
+    await page.gone("[data-word], [data-proof], [data-faded], .chart-point, .chart-before, .chart-copy p");
+    await page.press("#answer button", "Yes");
+    await page.says("#answer", feedback);
+    page.all("#answer button")[0]?.click();
+  }
+  await page.says("#choices", "Right so far: 1 of 2");
+});

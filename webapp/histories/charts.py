@@ -1,0 +1,274 @@
+"""Turn a text with histories into charts: bars on the clients' timelines, each chart with its verdict and proof.
+
+A chart's times are columns, as in a drawing. One bar ends before another starts if and only if its operation does.
+"""
+
+import io
+import re
+from collections.abc import Iterator, Sequence
+from itertools import islice, permutations
+from typing import Literal, TypeAlias
+
+from msgspec import Struct
+
+from engine.changes import Fact
+from engine.checks import History, HistoryError, Operation, Verdict, from_changes, linearization, most_important
+from engine.checks.history import INITIAL, Kind, WriteId, quoted
+from engine.checks.search import BUDGET
+from engine.checks.verdict import Word
+from webapp.histories import Found, read_histories
+from webapp.histories.verdicts import verdicts_of, witness_of
+from webapp.rooms import replay
+from webapp.rooms.link_codec import blaming_lines
+from webapp.rooms.run import WORK_MAX, Run
+from webapp.store.log_file import LOG_START, LogFileError, read_log
+
+# Enough for every position of a bar in the widest drawing.
+HISTORIES_MAX = 200
+COLUMNS_MAX = 120
+# The chart of a longer history is an excerpt.
+BARS_MAX = 40
+# How many operations an excerpt shows in addition to those that prove a violation.
+CONTEXT = 4
+
+_Span: TypeAlias = tuple[int, int | None]
+
+
+class Bar(Struct, frozen=True):
+    """An operation, from column ``start`` to ``end``, which is None without a response.
+
+    ``value`` and ``expected`` are as people read them, "" for none. ``source`` is its place in the text, such as
+    ``ops[3]``. The kind ``failed`` is a write that definitely didn't happen.
+    """
+
+    lane: int
+    kind: Kind | Literal["failed"]
+    key: str
+    value: str
+    expected: str
+    start: int
+    end: int | None
+    source: str
+
+
+class ChartVerdict(Struct, frozen=True):
+    """A verdict that names bars by their index.
+
+    Attributes:
+        witness: The bars that prove a violation.
+        arrows: Pairs of those that show which value came first: one bar ends before the other starts.
+        order: If the verdict is ok, the bars that take effect, in an order that explains them.
+        violated: All keys that aren't linearizable.
+    """
+
+    word: Word
+    code: str
+    facts: dict[str, Fact]
+    witness: list[int]
+    arrows: list[tuple[int, int]]
+    order: list[int]
+    violated: list[str]
+
+
+class Chart(Struct, frozen=True):
+    """A history as the page shows it.
+
+    Attributes:
+        lanes: The client of each timeline. A client has several if its operations overlap.
+        bars: Sorted by start, then as in the text.
+        omitted: How many operations have no bar.
+        is_drawable: Whether a drawing of the bars says everything that the history does, so people can edit it.
+    """
+
+    name: str
+    lanes: list[str]
+    bars: list[Bar]
+    omitted: int
+    is_drawable: bool
+    notes: list[str]
+    verdict: ChartVerdict
+
+
+class Unreadable(Struct, frozen=True):
+    """Why the history at a line wasn't checked. The sentence is ``check.refused.<code>`` in the catalog."""
+
+    line: int
+    code: str
+    facts: dict[str, Fact]
+
+
+def charts_of(text: str) -> tuple[list[Chart], list[Unreadable]]:
+    """Check the first HISTORIES_MAX histories in a text, in any format of ``quorumscope check``.
+
+    All of their keys share the search budget that the command has for each key.
+
+    Raises:
+        Refused: The text is a room's log that can't be replayed (bad_log), or that takes too long (too_long).
+    """
+    found = list(islice(_read(text.encode()), HISTORIES_MAX + 1))
+    if len(found) > HISTORIES_MAX:
+        found[-1] = found[-1][0], HistoryError("too_many", "", max=HISTORIES_MAX)
+    histories = [one for _, one in found if isinstance(one, History)]
+    keys = sum(len({op.key for op in history.operations}) for history in histories)
+    return (
+        [_chart(history, BUDGET // max(1, keys)) for history in histories],
+        [Unreadable(line, one.code, one.facts) for line, one in found if isinstance(one, HistoryError)],
+    )
+
+
+def _read(data: bytes) -> Iterator[Found]:
+    try:
+        if data.lstrip().startswith(LOG_START):
+            row, entries = read_log(io.BytesIO(data.strip()), "")
+            with blaming_lines(entries) as numbered:
+                run = Run(row)
+                batches = replay.run_of(row, numbered, run=run, work_max=WORK_MAX)
+                operations = from_changes(change for changes, _ in batches for change in changes)
+            yield 1, History("", operations, notes=["partly_replayed"] if run.stopped else [])
+        else:
+            yield from read_histories(io.BytesIO(data), "")
+    except LogFileError as error:
+        yield error.line, HistoryError("no_history", "", reason=error.reason)
+    except (RecursionError, ValueError):
+        # Python limits how deeply brackets nest, and how many digits a number has.
+        yield 1, HistoryError("unknown_format", "")
+
+
+def _chart(history: History, budget: int) -> Chart:
+    verdicts = verdicts_of(history, budget)
+    verdict = most_important(verdicts, history.operations)
+    witness = _visible(witness_of(history, verdict))
+    order = _visible(linearization(history.operations, budget) or []) if verdict.word == "ok" else []
+    failed = [op for op in history.failed if op in witness]
+    everything = _visible(history.operations) + failed
+    shown = everything if len(everything) <= BARS_MAX else order[:BARS_MAX] or _excerpt(everything, verdict, witness)
+    spans = _as_drawn(shown) or _stretched(shown)
+    lanes = _lanes(spans)
+    lane_of = {op: number for number, lane in enumerate(lanes) for op in lane}
+    index = {op: place for place, op in enumerate(sorted(shown, key=lambda op: op.start_us))}
+    witness = [op for op in witness if op in index]
+    omitted = len(everything) - len(shown)
+    fits = all((end or start + _width(op)) <= COLUMNS_MAX for op, (start, end) in spans.items())
+    return Chart(
+        # A drawing without a title is named after its line, which only helps on the command line.
+        name=re.sub(r"^line \d+$", "", " ".join(str(history.id).split())),
+        lanes=[lane[0].client for lane in lanes],
+        bars=[
+            Bar(
+                lane_of[op],
+                "failed" if op in failed else op.kind,
+                op.key,
+                _value(op),
+                _plain(op.expected),
+                *spans[op],
+                op.id,
+            )
+            for op in index
+        ],
+        omitted=omitted,
+        is_drawable=fits and not omitted and not history.failed and all(map(_is_drawable, history.operations)),
+        notes=history.notes,
+        verdict=ChartVerdict(
+            verdict.word,
+            verdict.code,
+            verdict.facts,
+            witness=[index[op] for op in witness],
+            arrows=[(index[earlier], index[later]) for earlier, later in _arrows(witness)],
+            order=[index[op] for op in order if op in index],
+            violated=sorted(key for key, one in verdicts.items() if one.word == "violated"),
+        ),
+    )
+
+
+def _visible(operations: Sequence[Operation]) -> list[Operation]:
+    """Leave out the writes that only say that a key begins empty."""
+    return [op for op in operations if op.id != INITIAL or op.value != ""]
+
+
+def _excerpt(operations: list[Operation], verdict: Verdict, witness: list[Operation]) -> list[Operation]:
+    """Return the witness, and the operations on its key that are closest to the offending one."""
+    if not witness:
+        return operations[:BARS_MAX]
+    offending = next(op for op in witness if op.id == verdict.witness[0])
+    proof = set(witness)
+    nearest = sorted(
+        (op for op in operations if op.key == offending.key),
+        key=lambda op: (op not in proof, abs(op.start_us - offending.start_us)),
+    )
+    return nearest[: min(BARS_MAX, len(proof) + CONTEXT)]
+
+
+def _arrows(witness: list[Operation]) -> list[tuple[Operation, Operation]]:
+    """If a witness is about two values, return the closest pair of operations that puts each before the other."""
+    if len({op.value for op in witness}) != 2 or any(op.kind not in ("read", "write") for op in witness):
+        return []
+    gaps_us = {
+        (earlier, later): later.start_us - earlier.end_us
+        for earlier, later in permutations(witness, 2)
+        if earlier.value != later.value and earlier.end_us is not None and earlier.end_us < later.start_us
+    }
+    return list({pair[0].value: pair for pair in sorted(gaps_us, key=gaps_us.__getitem__, reverse=True)}.values())
+
+
+# Layout
+
+
+def _as_drawn(operations: list[Operation]) -> dict[Operation, _Span] | None:
+    """Return the times as columns, without the margin for the clients' names, or None if they don't fit a drawing."""
+    names = max((len(f"{op.client}: ") for op in operations), default=0)
+    margin = min([names, *(op.start_us for op in operations)])
+    for op in operations:
+        least = op.start_us + _width(op)
+        if not _is_drawable(op) or not least <= (least if op.end_us is None else op.end_us) <= margin + COLUMNS_MAX:
+            return None
+    return {op: (op.start_us - margin, None if op.end_us is None else op.end_us - margin) for op in operations}
+
+
+def _stretched(operations: list[Operation]) -> dict[Operation, _Span]:
+    """Give each start and end its own column, with room for the labels. Operations that touch then overlap."""
+    events = [(op.start_us, False, op) for op in operations]
+    events += [(op.end_us, True, op) for op in operations if op.end_us is not None]
+    spans: dict[Operation, _Span] = {}
+    column = -1
+    for _, has_ended, op in sorted(events, key=lambda event: event[:2]):
+        column += 2
+        if has_ended:
+            start = spans[op][0]
+            # "read nothing" and "change 1 to 2" need more room than their values.
+            column = max(column, start + min(_width(op), 20) + (4 if op.expected is None and _value(op) else 10))
+            spans[op] = start, column
+        else:
+            spans[op] = column, None
+    return {op: spans[op] for op in sorted(operations, key=lambda op: (len(op.client), op.client))}
+
+
+def _lanes(spans: dict[Operation, _Span]) -> list[list[Operation]]:
+    """Put each operation into the first lane of its client that's free."""
+    clients: dict[str, list[list[Operation]]] = {op.client: [] for op in spans}
+    for op in sorted(spans, key=lambda op: op.start_us):
+        lanes = clients[op.client]
+        if free := next((lane for lane in lanes if lane[-1].end_us is not None and lane[-1].end_us < op.start_us), []):
+            free.append(op)
+        else:
+            lanes.append([op])
+    return [lane for lanes in clients.values() for lane in lanes]
+
+
+def _width(op: Operation) -> int:
+    """Return the fewest columns from start to end: 4 for ``|Wx1|``."""
+    return len(op.key) + len(_value(op)) + 2
+
+
+def _value(op: Operation) -> str:
+    return _plain(op.value) if op.shown is None else str(op.shown)
+
+
+def _plain(value: WriteId | None) -> str:
+    """Return a value for a label. Text only needs quotes if it isn't a short word."""
+    return value if isinstance(value, str) and re.fullmatch(r"|(?!\d+$)\w{1,20}", value) else str(quoted(value))
+
+
+def _is_drawable(op: Operation) -> bool:
+    is_plain = op.id != INITIAL and op.value != "" and (op.shown, op.expected, op.siblings) == (None, None, 1)
+    parts = f"{op.client} {op.kind} {op.key} {_value(op)}"
+    return is_plain and re.fullmatch(r"\w{1,20} (read|write) [a-z] \w*", parts, re.ASCII) is not None
