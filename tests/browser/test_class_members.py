@@ -25,7 +25,7 @@ def test_a_phone_shows_the_nodes_and_its_own_client_and_the_others_on_request(se
         )
         expect(page.locator("#stage g.client .name")).to_have_text(["A"])
         expect(page.locator("#stage > svg")).to_have_attribute("data-detail", "full")
-        page.get_by_role("button", name="Show all 12 clients").press("Enter")
+        page.get_by_role("button", name="All 12 clients").press("Enter")
         expect(page.locator("#stage g.client")).to_have_count(12)
         owner.do("pause")
         owner.do("read", client="K", key="x")

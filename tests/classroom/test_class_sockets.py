@@ -96,6 +96,7 @@ def test_thirty_students_in_two_groups_each_have_a_client(server: Server, person
     # A latecomer joins the smallest group. A removed student's client becomes free.
     freed = next(row for row in owner.rows if row["id"] == "m7")
     owner.does("remove", member="m7")
+    owner.does("waiting_room", on=False)
     late = person(one.join("Late"))
     late.takes_place()
     assert (late.own["group"], late.own["client"]) == (freed["group"], freed["client"])

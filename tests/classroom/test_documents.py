@@ -150,9 +150,10 @@ def test_the_report_counts_copied_commands_once(busy: Site) -> None:
     assert told["questions"][0]["counts"] == [1, 1]
     assert told["questions"][0]["right_share"] == 0.5
     rows = list(csv.DictReader(io.StringIO(busy.ask(f"/classes/{busy.id}/report.csv", busy.owner).text[1:])))
-    assert [(row["name"], row["answer"], row["right"], row["writes"]) for row in rows] == [
-        (NAME, VALUE, "yes", "2"),
-        ("Kim", "nothing", "no", "0"),
+    question = f"Q1: {told['questions'][0]['question']}"
+    assert [(row["name"], row[question], row["Q1 right"], row["writes"]) for row in rows] == [
+        (NAME, VALUE, "1", "2"),
+        ("Kim", "nothing", "0", "0"),
     ]
 
 

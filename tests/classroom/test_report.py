@@ -4,6 +4,7 @@ import csv
 import io
 
 import msgspec
+import pytest
 
 from engine.commands import Read, Write
 from webapp.classroom.events import (
@@ -21,6 +22,7 @@ from webapp.classroom.events import (
     QuestionAnswered,
     QuestionAsked,
     QuestionClosed,
+    SecondVoteStarted,
     StageChanged,
     StepChanged,
 )
@@ -135,28 +137,53 @@ def test_the_timeline_leaves_out_answers_and_private_messages() -> None:
     ]
 
 
-def test_the_table_has_a_row_for_each_member_and_question() -> None:
-    rows = table(told(*CLASS, QuestionAsked("l/s", ("a", "unsure"), "", "l", "s"), deeds=[("m1", "write", 3)]))
-    assert len(rows) == 6
-    first = {column: rows[0][column] for column in ("member", "name", "question", "answer", "right", "answered_at")}
-    assert first == {
-        "member": "m1",
-        "name": "Robin",
-        "question": "What will Robin read?",
-        "answer": "apple",
-        "right": "yes",
-        "answered_at": "2023-11-14T22:13:27+00:00",
-    }
-    assert [row["writes"] for row in rows] == ["3", "3", "0", "0", "0", "0"]
-    assert (rows[4]["answer"], rows[4]["right"]) == ("", "")
-    assert (rows[1]["lesson"], rows[1]["step"]) == ("l", "s")
+def two_votes(first: str, second: str) -> Report:
+    """Each digit is a student's choice, and 0 is right."""
+    votes = [
+        [QuestionAnswered("l/s", f"m{i}", int(choice), vote) for i, choice in enumerate(choices)]
+        for vote, choices in ((1, first), (2, second))
+    ]
+    joined = [MemberJoined(f"m{i}", f"Student {i}") for i in range(10)]
+    asked = QuestionAsked("l/s", ("a", "b", "c", "unsure"), "", "l", "s")
+    return told(CLASS[0], *joined, asked, *votes[0], SecondVoteStarted("l/s"), *votes[1], AnswerShown("l/s", 0))
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "expected"),
+    [
+        ("0001", "0000", (0.75, 1, "understood", None)),
+        ("0111111122", "0000000", (0.1, 0.7, "learned", 2)),
+        ("0000", "0133", (1, 0.25, "not_understood", 1)),
+        ("", "", (None, None, None, None)),
+    ],
+)
+def test_the_report_says_what_the_class_understood(first: str, second: str, expected: tuple[object, ...]) -> None:
+    [question] = two_votes(first, second).questions
+    assert (question.first_right_share, question.right_share, question.understanding, question.mistake) == expected
+
+
+def test_the_table_has_one_row_per_student_with_both_votes() -> None:
+    rows = table(two_votes("1", "02"))
+    assert len(rows) == 10
+    columns = ("name", "right", "Q1: What about s?", "Q1 right", "Q1 first vote", "Q1 first vote right")
+    assert [[row[column] for column in columns] for row in rows[:3]] == [
+        ["Student 0", "1", "An apple", "1", "b", "0"],
+        ["Student 1", "0", "c", "0", "", ""],
+        ["Student 2", "0", "", "", "", ""],
+    ]
+
+
+def test_numbers_stay_numbers_also_with_a_decimal_comma() -> None:
+    done = told(*CLASS[:2], QuestionAsked("q1", (), "How long?", kind="number"), QuestionAnswered("q1", "m1", "-2.5"))
+    assert "\r\nRobin,1,0,-2.5," in report_csv(done)
+    assert "\r\nRobin;1;0;-2,5;" in report_csv(done, "comma")
 
 
 def test_students_without_questions_are_in_the_table_with_their_progress() -> None:
     rows = table(told(CLASS[0], CLASS[1], CLASS[2], ProgressReported("m2", "one-leader", 0, 2, 5)))
     assert [row["name"] for row in rows] == ["Robin", "Kim"]
     assert [row["one-leader reached"] for row in rows] == ["", "3"]
-    assert rows[1]["one-leader finished"] == "no"
+    assert rows[1]["one-leader finished"] == "0"
 
 
 def test_the_table_contains_no_formulas_and_can_be_read_back() -> None:
@@ -164,11 +191,11 @@ def test_the_table_contains_no_formulas_and_can_be_read_back() -> None:
     [row] = table(
         told(CLASS[0], CLASS[1], QuestionAsked("q1", ("@SUM(A1)", "-1"), hostile), QuestionAnswered("q1", "m1", 0))
     )
-    assert row["question"] == f"'{hostile}"
-    assert row["answer"] == "'@SUM(A1)"
-    for cell in ("=1", "+1", "-1", "@a", "\ta", "＝1"):
+    assert row[f"Q1: '{hostile}"] == "'@SUM(A1)"
+    for cell in ("=1", "+1", "-1", "@a", "\ta", "＝1", "3/5", "007"):
         assert safe(cell) == f"'{cell}"
     assert safe("a=1") == "a=1"
+    assert safe("a;=1") == "a;'=1"
 
 
 def test_the_outline_has_the_key_moments_without_names() -> None:

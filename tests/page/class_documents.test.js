@@ -30,6 +30,7 @@ test("a report shows the answers, members, and events, and can be replayed witho
   assert.match(teacher.text("#report-facts"), /Members ?2/);
   assert.match(teacher.text(".report-question"), /100% of the answers are right/);
   assert.deepEqual(teacher.texts(".report-question .poll-text"), ["apple", "nothing"]);
+  assert.match(teacher.text("#report-findings"), /^Understood right away ?What will Robin read\? 1 of 1 got it right \(100%\): apple$/);
   teacher.one(".report-who").open = true;
   await until(() => teacher.all(".report-who tbody tr").length === 2);
   const cells = (/** @type {string} */ rows) => teacher.all(rows).map((row) => [...row.children].map(textOf));

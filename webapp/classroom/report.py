@@ -13,11 +13,18 @@ from webapp.classroom import events
 from webapp.classroom.events import Event, Phase, QuestionAsked, read_event
 from webapp.classroom.polls import Poll, PollSummary
 from webapp.classroom.state import Member, fold
+from webapp.lessons.experiment import UNSURE
 from webapp.store.class_store import ClassEntry, ClassRow
 from webapp.store.log_store import RoomRow
 
 # The version of the report format (docs/CLASSROOM.md).
 REPORT_VERSION = 1
+
+# In peer instruction, a teacher moves on if at least this share of the answers is right.
+UNDERSTOOD_SHARE = 0.7
+
+# ``learned``: the class got there only in the second vote.
+Understanding: TypeAlias = Literal["understood", "learned", "not_understood"]
 
 # Events for the timeline. Answers, progress, and places are in the tables instead, and messages to students are
 # private.
@@ -52,16 +59,29 @@ CommandCount: TypeAlias = tuple[str, str, int]
 
 
 class ReportedAnswer(Struct, frozen=True):
-    """A student's answer. ``right`` is None if the question has no correct choice."""
+    """A student's final answer.
+
+    Attributes:
+        right: None if the question has no correct choice.
+        first_choice: The answer in the first of two votes, if there is one.
+    """
 
     member: str
     choice: int
     right: bool | None
     at_ms: int
+    first_choice: int | None
 
 
 class ReportedQuestion(Struct, frozen=True):
-    """A question with its answers. ``right_share`` is the fraction of correct answers."""
+    """A question with its answers.
+
+    Attributes:
+        right_share: The fraction of correct final answers.
+        first_counts: The answers in the first of two votes, with their ``first_right_share``. None after one vote.
+        understanding: None without a correct choice, or without answers.
+        mistake: The most common wrong choice, if there is one. “Not sure” isn't a mistake.
+    """
 
     id: str
     lesson: str | None
@@ -74,6 +94,11 @@ class ReportedQuestion(Struct, frozen=True):
     right: int | None
     right_share: float | None
     answers: list[ReportedAnswer]
+    kind: events.QuestionKind
+    first_counts: list[int] | None
+    first_right_share: float | None
+    understanding: Understanding | None
+    mistake: int | None
 
 
 class ReportedLesson(Struct, frozen=True):
@@ -166,12 +191,20 @@ def _question(poll: Poll, when_ms: dict[str | tuple[str, str], int], texts: Less
     question, choices = question_texts(poll.asked, texts)
     tally = poll.tally(most=None)
     choices = choices or list(tally.choices)
+
+    def position(answer: events.Response) -> int:
+        return choices.index(answer) if isinstance(answer, str) else answer
+
+    first = {member: position(answer) for member, answer in poll.votes[0].items()} if len(poll.votes) > 1 else {}
+    share, first_share = _share(tally.counts, tally.right), _share(tally.first_counts, tally.right)
+    wrong = [i for i, count in enumerate(tally.counts) if count and i != tally.right and tally.choices[i] != UNSURE]
     answers = [
         ReportedAnswer(
             member,
-            choices.index(choice) if isinstance(choice, str) else choice,
+            position(choice),
             None if poll.right is None else choice == poll.right,
             when_ms[poll.id, member],
+            first.get(member),
         )
         for member, choice in poll.answers.items()
     ]
@@ -185,9 +218,24 @@ def _question(poll: Poll, when_ms: dict[str | tuple[str, str], int], texts: Less
         asked_ms=when_ms[poll.id],
         counts=tally.counts,
         right=tally.right,
-        right_share=None if tally.right is None or not answers else tally.counts[tally.right] / len(answers),
+        right_share=share,
         answers=answers,
+        kind=poll.asked.kind,
+        first_counts=tally.first_counts,
+        first_right_share=first_share,
+        understanding=None if share is None else _understanding(share, first_share),
+        mistake=None if share is None else max(wrong, key=lambda i: tally.counts[i], default=None),
     )
+
+
+def _share(counts: list[int] | None, right: int | None) -> float | None:
+    return counts[right] / sum(counts) if right is not None and counts and any(counts) else None
+
+
+def _understanding(share: float, first_share: float | None) -> Understanding:
+    if share < UNDERSTOOD_SHARE:
+        return "not_understood"
+    return "learned" if first_share is not None and first_share < UNDERSTOOD_SHARE else "understood"
 
 
 def question_texts(poll: QuestionAsked | PollSummary, texts: LessonTexts) -> tuple[str, list[str]]:

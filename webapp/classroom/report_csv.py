@@ -1,66 +1,70 @@
-"""The report as a CSV table for spreadsheets, with one row per student and question (RFC 4180, UTF-8)."""
+"""The report as a CSV table for spreadsheets, with one row per student (RFC 4180, UTF-8)."""
 
 import csv
 import io
-from datetime import UTC, datetime
+import re
+from collections.abc import Iterator
+from typing import Literal, TypeAlias
 
-from webapp.classroom.report import Report, ReportedAnswer, ReportedMember, ReportedQuestion
+from webapp.classroom.report import Report, ReportedAnswer, ReportedQuestion
 
 # Spreadsheets run cells that start with these as formulas.
-_FORMULAS = tuple("=+-@\t\r\n＝＋－＠")
+_FORMULA_START = re.compile(r'(^|[,;])(?="*[-=+@\t\r\n＝＋－＠])')
 
-_MEMBER = ("member", "name", "removed")
-_QUESTION = ("question_number", "question", "lesson", "step", "answer", "right", "answered_at")
+# Spreadsheets turn texts such as 3/5, 1-2, and 007 into dates or other numbers.
+_CONVERTED = re.compile(r"\d+([-/:]\d+)+|0\d+")
+
+# If numbers have a decimal comma, spreadsheets expect semicolons between the cells.
+DecimalMark: TypeAlias = Literal["point", "comma"]
+
+# A heading, and one cell per student.
+_Column: TypeAlias = tuple[str, list[str] | list[int] | list[int | None]]
 
 
-def report_csv(report: Report) -> str:
+def report_csv(report: Report, decimal: DecimalMark = "point") -> str:
     """Return the report as CSV. It starts with a byte order mark, so that spreadsheets read it as UTF-8."""
-    lessons = sorted({study.lesson for member in report.members for study in member.studies})
-    progress = [f"{lesson} {what}" for lesson in lessons for what in ("reached", "steps", "finished")]
     file = io.StringIO()
-    table = csv.writer(file)
-    table.writerow((*_MEMBER, *_QUESTION, "reads", "writes", "other_commands", *progress))
-    by_member = [{answer.member: answer for answer in question.answers} for question in report.questions]
-    for member in report.members:
-        far = [*_counts(member), *_progress(member, lessons)]
-        asked = [
-            _asked(number, question, answers.get(member.id))
-            for number, (question, answers) in enumerate(zip(report.questions, by_member, strict=True), start=1)
-        ]
-        # Include students who weren't asked anything.
-        for cells in asked or [[""] * len(_QUESTION)]:
-            row = [member.id, member.name, _yes(member.removed), *cells, *far]
-            table.writerow([safe(str(cell)) for cell in row])
+    columns = ([heading, *cells] for heading, cells in _columns(report, decimal))
+    csv.writer(file, delimiter=";" if decimal == "comma" else ",").writerows(zip(*columns, strict=True))
     return f"\ufeff{file.getvalue()}"
 
 
-def _asked(number: int, question: ReportedQuestion, answer: ReportedAnswer | None) -> list[object]:
-    head = [number, question.question, question.lesson or "", question.step or ""]
-    return [*head, *(["", "", ""] if answer is None else _answered(question, answer))]
+def _columns(report: Report, decimal: DecimalMark) -> Iterator[_Column]:
+    members = report.members
+    yield "name", [safe(member.name) for member in members]
+    yield "answered", [member.answered for member in members]
+    yield "right", [member.right for member in members]
+    for number, question in enumerate(report.questions, start=1):
+        by_member = {answer.member: answer for answer in question.answers}
+        answers = [by_member.get(member.id) for member in members]
+        yield from _question_columns(f"Q{number}", question, answers, decimal)
+    for lesson in sorted({study.lesson for member in members for study in member.studies}):
+        studies = [next((one for one in member.studies if one.lesson == lesson), None) for member in members]
+        for field in ("reached", "steps", "finished"):
+            yield f"{lesson} {field}", [int(getattr(study, field)) if study else None for study in studies]
+    yield "reads", [member.commands.get("read", 0) for member in members]
+    yield "writes", [member.commands.get("write", 0) for member in members]
+    yield "all commands", [sum(member.commands.values()) for member in members]
+    yield "removed", [int(member.removed) for member in members]
+    yield "member", [member.id for member in members]
 
 
-def _answered(question: ReportedQuestion, answer: ReportedAnswer) -> list[object]:
-    at = datetime.fromtimestamp(answer.at_ms / 1000, UTC).isoformat(timespec="seconds")
-    return [question.choices[answer.choice], "" if answer.right is None else _yes(answer.right), at]
-
-
-def _counts(member: ReportedMember) -> list[int]:
-    reads, writes = member.commands.get("read", 0), member.commands.get("write", 0)
-    return [reads, writes, sum(member.commands.values()) - reads - writes]
-
-
-def _progress(member: ReportedMember, lessons: list[str]) -> list[object]:
-    cells: list[object] = []
-    studies = {study.lesson: study for study in member.studies}
-    for lesson in lessons:
-        study = studies.get(lesson)
-        cells += ["", "", ""] if study is None else [study.reached, study.steps, _yes(study.finished)]
-    return cells
-
-
-def _yes(is_so: bool) -> str:
-    return "yes" if is_so else "no"
+def _question_columns(
+    label: str, question: ReportedQuestion, answers: list[ReportedAnswer | None], decimal: DecimalMark
+) -> Iterator[_Column]:
+    mark = "," if decimal == "comma" else "."
+    texts = [text.replace(".", mark) if question.kind == "number" else safe(text) for text in question.choices]
+    votes = [(f"{label}: {safe(question.question)}", label, [one.choice if one else None for one in answers])]
+    if question.first_counts is not None:
+        first = f"{label} first vote"
+        votes.append((first, first, [one.first_choice if one else None for one in answers]))
+    for heading, short, choices in votes:
+        yield heading, ["" if choice is None else texts[choice] for choice in choices]
+        if question.right is not None:
+            yield f"{short} right", [None if choice is None else int(choice == question.right) for choice in choices]
 
 
 def safe(cell: str) -> str:
-    return f"'{cell}" if cell.startswith(_FORMULAS) else cell
+    """Return a text that a spreadsheet neither runs nor converts, even if it splits cells at the other separator."""
+    escaped = _FORMULA_START.sub(r"\1'", cell)
+    return f"'{cell}" if _CONVERTED.fullmatch(cell) else escaped

@@ -16,12 +16,12 @@ from webapp.classroom.classes import Classes
 from webapp.classroom.personal_data import StudentData, erase_student
 from webapp.classroom.replay_timeline import KeyMoment, NameFilter, Outline, outline
 from webapp.classroom.report import QuestionTexts, Report, list_rooms, question_texts, read_log, report
-from webapp.classroom.report_csv import report_csv
+from webapp.classroom.report_csv import DecimalMark, report_csv
 from webapp.classroom.tokens import TOKEN_MAX, is_staff
 from webapp.http import responses
 from webapp.http.class_pages import refused
 from webapp.http.lesson_pages import lesson_told
-from webapp.http.request_context import access, body, site
+from webapp.http.request_context import access, arguments, body, site
 from webapp.http.room_pages import page, sandbox_boot
 from webapp.i18n.languages import spoken, translating
 from webapp.lessons.experiment import UNSURE
@@ -49,6 +49,10 @@ class StoredTokens(Struct, frozen=True, forbid_unknown_fields=True):
     """The access tokens that a browser has stored."""
 
     keys: Annotated[list[Token], Meta(max_length=TOKENS_MAX)]
+
+
+class CsvArguments(Struct, frozen=True, forbid_unknown_fields=True):
+    decimal: DecimalMark = "point"
 
 
 class_documents.register_error_handler(Refused, refused)
@@ -155,7 +159,8 @@ def report_json(class_id: str) -> Response:
 
 @class_documents.get("/classes/<class_id>/report.csv")
 def report_table(class_id: str) -> Response:
-    return _file(Response(report_csv(_report(class_id)), mimetype="text/csv"), class_id, "report.csv")
+    table = report_csv(_report(class_id), arguments(CsvArguments).decimal)
+    return _file(Response(table, mimetype="text/csv"), class_id, "report.csv")
 
 
 def _report(class_id: str) -> Report:

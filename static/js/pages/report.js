@@ -12,7 +12,11 @@
  * @property {number[]} counts
  * @property {number | null} right
  * @property {number | null} right_share
- * @property {{ member: string, choice: number, right: boolean | null, at_ms: number }[]} answers
+ * @property {number[] | null} first_counts
+ * @property {number | null} first_right_share
+ * @property {"understood" | "learned" | "not_understood" | null} understanding
+ * @property {number | null} mistake
+ * @property {{ member: string, choice: number, first_choice: number | null, right: boolean | null, at_ms: number }[]} answers
  *
  * @typedef {object} Member
  * @property {string} id
@@ -79,6 +83,7 @@ async function load() {
   tell(byId("report-class", HTMLElement), title);
   const { questions, members } = report;
   render(facts(report), byId("report-facts", HTMLElement));
+  render(findings(questions), byId("report-findings", HTMLElement));
   render(questions.length ? questions.map((question) => article(question, members)) : empty("report.no_questions"), byId("report-questions", HTMLElement));
   render(members.length ? memberTable(members) : empty("report.no_members"), byId("report-members", HTMLElement));
   render(eventsOf(report).map(({ at_ms, text }) => html`<li><span class="report-at">${after(at_ms - report.opened_ms)}</span><span>${text}</span></li>`), byId("report-timeline", HTMLElement));
@@ -101,6 +106,27 @@ function facts({ opened_ms, last_ms, members, questions, ended }) {
   ].map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`);
 }
 
+/** Say what the class understood and what it didn't, the hardest question first. @param {Question[]} questions */
+function findings(questions) {
+  const judged = questions.filter(({ understanding }) => understanding).sort((a, b) => (a.right_share ?? 0) - (b.right_share ?? 0));
+  if (!judged.length) return empty("report.no_findings");
+  return ["not_understood", "learned", "understood"].map((level) => {
+    const found = judged.filter(({ understanding }) => understanding === level);
+    return found.length ? html`<div class="report-finding" data-level=${level}><h3>${say(`report.level.${level}`)}</h3><ul>${found.map(finding)}</ul></div>` : nothing;
+  });
+}
+
+/** @param {Question} question */
+function finding({ question, choices, counts, answers, right, right_share, first_right_share, mistake }) {
+  const [percent = 0, before = 0] = [right_share, first_right_share].map((share) => Math.round(100 * (share ?? 0)));
+  const facts = { percent, before, count: counts[right ?? 0] ?? 0, of: answers.length, answer: choices[right ?? 0] ?? "" };
+  return html`<li>
+    <strong>${question}</strong>
+    <p>${say(first_right_share === null ? "report.one_vote" : "report.two_votes", facts)}</p>
+    ${mistake === null ? nothing : html`<p>${say("report.mistake", { answer: choices[mistake] ?? "" }, counts[mistake])}</p>`}
+  </li>`;
+}
+
 /** @param {Question} question @param {Member[]} members */
 function article(question, members) {
   const { answers, lesson, right, right_share, phase } = question;
@@ -117,16 +143,17 @@ function article(question, members) {
 }
 
 /** @param {Question} question @param {Member[]} members */
-function answerTable({ answers, choices, right, asked_ms, question }, members) {
+function answerTable({ answers, choices, right, asked_ms, question, first_counts }, members) {
   const isJudged = right !== null;
   const given = new Map(answers.map((answer) => [answer.member, answer]));
   const rows = members.map((member) => {
     const answer = given.get(member.id);
-    if (!answer) return [member.name, say("report.no_answer"), ...(isJudged ? [""] : []), ""];
+    const first = first_counts ? [choices[answer?.first_choice ?? -1] ?? say("report.no_answer")] : [];
+    if (!answer) return [member.name, ...first, say("report.no_answer"), ...(isJudged ? [""] : []), ""];
     const word = answer.right === null ? "unknown" : answer.right ? "right" : "wrong";
-    return [member.name, choices[answer.choice], ...(isJudged ? [say(`report.judged.${word}`)] : []), after(answer.at_ms - asked_ms)];
+    return [member.name, ...first, choices[answer.choice], ...(isJudged ? [say(`report.judged.${word}`)] : []), after(answer.at_ms - asked_ms)];
   });
-  const heads = [say("report.name"), say("report.answer"), ...(isJudged ? [say("report.judged")] : []), say("report.when_answered")];
+  const heads = [say("report.name"), ...(first_counts ? [say("report.first_vote")] : []), say("report.answer"), ...(isJudged ? [say("report.judged")] : []), say("report.when_answered")];
   return table(`${say("report.who")}: ${question}`, heads, rows);
 }
 
@@ -218,9 +245,11 @@ function sentence(event, name, questions) {
   }
 }
 
-for (const kind of ["csv", "json"]) {
+// The teacher's spreadsheet follows the computer's region, not the page's language.
+const decimal = (0.5).toLocaleString().includes(",") ? "comma" : "point";
+for (const [kind, query] of [["csv", `?decimal=${decimal}`], ["json", ""]]) {
   const button = byId(`report-${kind}`, HTMLButtonElement);
-  button.addEventListener("click", () => void saveFile(button, `classes/${id}/report.${kind}`, key, fileName(title, `report.${kind}`)));
+  button.addEventListener("click", () => void saveFile(button, `classes/${id}/report.${kind}${query}`, key, fileName(title, `report.${kind}`)));
 }
 
 const replay = byId("report-replay", HTMLButtonElement);
