@@ -14,6 +14,7 @@ from webapp.http.embed_pages import embed_pages
 from webapp.http.home_page import home_page
 from webapp.http.lesson_pages import lesson_pages
 from webapp.http.monitoring import count_refusals, operation
+from webapp.http.plan_pages import plan_pages
 from webapp.http.privacy_page import privacy_page
 from webapp.http.quiz_pages import review_pages
 from webapp.http.rate_limits import limit_requests
@@ -36,6 +37,7 @@ PAGES = (
     review_pages,
     privacy_page,
     class_pages,
+    plan_pages,
     class_documents,
     downloads,
     operation,

@@ -25,7 +25,7 @@
  * @property {LessonPlan} [lesson]
  * @property {string} [class_id]
  * @property {boolean} [audience] whether viewers of a class may connect to any worker
- * @property {Record<"title" | "name" | "question" | "choice" | "choices" | "comment" | "groups", number>} [limits]
+ * @property {Record<"title" | "name" | "question" | "choice" | "choices" | "answer" | "comment" | "groups", number>} [limits]
  *   the longest texts in a class, and the most choices and groups
  * @property {LessonTold[]} [lessons] lessons that a class can take
  *
@@ -42,6 +42,7 @@
  * @property {"claim" | "predict" | "do" | "number" | "change" | "why" | "keep" | "puzzle"} kind
  * @property {string[]} controls controls that the step introduces (`data-control`)
  * @property {string[]} tasks IDs of goals
+ * @property {string | null} [proof] the goal that settles a prediction
  * @property {string[]} proofs other goals that later steps rely on
  * @property {Record<string, RoomCommand[][]>} moves for each task, what each press of its button sends
  * @property {{ id: string, at_least: number, until: string | null }[]} near typical mistakes: measures that count them. Their

@@ -66,7 +66,7 @@ export class Connection {
     const { classroom } = where;
     if (classroom) {
       classroom.line = this;
-      for (const what of /** @type {const} */ (["class", "seat", "look", "roster", "out"])) this.socket.on(what, (/** @type {any} */ value) => classroom.take(what, value));
+      for (const what of /** @type {const} */ (["class", "seat", "look", "roster", "agenda", "out"])) this.socket.on(what, (/** @type {any} */ value) => classroom.take(what, value));
     }
     this.socket.on("error", (/** @type {Refusal} */ refusal) => this.listeners.onRefused(refusal));
   }
@@ -101,6 +101,7 @@ export class Connection {
   async sit(classroom) {
     const { room } = this;
     const answer = await this.ask("enter", { key: classroom.key }, SHUT);
+    if (answer?.accepted) classroom.take("entered", answer);
     if (SHUT.has(answer?.error?.code)) classroom.take("out", answer.error);
     // An update of the class may have led to another room before this answer.
     else if (answer && !answer.error && this.room && this.room === room) await this.join("join", { room: this.room }, ELSEWHERE);

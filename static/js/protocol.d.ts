@@ -470,7 +470,8 @@ export interface ClassView {
   readonly groups: number;
   readonly stage: string;
   readonly origin: string | null;
-  readonly board: "code" | "stage";
+  readonly board: "code" | "note" | "stage";
+  readonly item: ItemView | null;
   readonly slug: string | null;
   readonly step: string | null;
   readonly locked: boolean;
@@ -506,7 +507,7 @@ export interface PollView {
   readonly vote: number;
   readonly answers: number;
   readonly ends_ms: number | null;
-  readonly tally: Tally | null;
+  readonly tally: PollTally | null;
   readonly explanation: string;
 }
 
@@ -519,7 +520,7 @@ export interface PollView {
  * - `total` and `first_total`: The number of these answers, including those that are not in `choices`.
  * - `right`: The position of the right answer in `choices`, if there is one.
  */
-export interface Tally {
+export interface PollTally {
   readonly choices: readonly string[];
   readonly counts: number[];
   readonly total: number;
@@ -578,7 +579,7 @@ export interface TeacherView {
  */
 export interface Roster {
   readonly rows: RosterRow[];
-  readonly tally: Tally | null;
+  readonly tally: PollTally | null;
   readonly needs: StudentNeed[];
   readonly waiting: PendingJoin[];
 }
@@ -808,6 +809,39 @@ export interface PendingJoin {
   readonly number: number;
   readonly name: string;
   readonly member: string | null;
+}
+
+/**
+ * The current item of the plan, counted from 0.
+ *
+ * - `title`: Empty for a question, because it could give the answer away.
+ * - `room`: The class cluster that the `caption` is about.
+ * - `began_ms` and `since_ms`: When the first item and this one began, in ms since 1970.
+ */
+export interface ItemView {
+  readonly place: number;
+  readonly title: string;
+  readonly caption: string;
+  readonly room: string;
+  readonly began_ms: number;
+  readonly since_ms: number;
+}
+
+/**
+ * Event `agenda`: the plan of the class, if it has one. Only staff get it.
+ */
+export interface Agenda {
+  readonly items: AgendaItem[];
+}
+
+/**
+ * An item of the plan. `kind` is `note`, `cluster`, `lesson`, `question`, or `activity`.
+ */
+export interface AgendaItem {
+  readonly kind: string;
+  readonly title: string;
+  readonly notes: string;
+  readonly minutes: number;
 }
 
 /**
@@ -1274,11 +1308,11 @@ export interface ShareView {
 }
 
 /**
- * Choose what the projector shows: the join code or the class cluster.
+ * Choose what the projector shows: the join code, the class cluster, or the current note of the plan.
  */
 export interface SetBoard {
   readonly type: "show";
-  readonly board: "code" | "stage";
+  readonly board: "code" | "note" | "stage";
 }
 
 /**
@@ -1289,7 +1323,7 @@ export interface SetBoard {
  * - `second_vote`: Whether a discussion and a second vote are planned.
  * - `seconds`: The timer for each vote. A discussion gets twice as long.
  * - `predicts`: Whether the run shows the answer. Then the class cluster waits, and running it closes the question.
- * - `action`: What the teacher's page sends to the cluster to find out.
+ * - `action`: What `find_out` sends to the cluster.
  */
 export interface AskQuestion {
   readonly type: "ask";
@@ -1575,6 +1609,21 @@ export interface ChooseDesign {
 }
 
 /**
+ * Close the question, send its `action` to the class cluster, and run it. Repeating this changes nothing.
+ */
+export interface FindOut {
+  readonly type: "find_out";
+}
+
+/**
+ * Take the class to an item of its plan, counted from 0. Students go back to watching.
+ */
+export interface GoToItem {
+  readonly type: "item";
+  readonly place: number;
+}
+
+/**
  * Make new students wait until you admit them, or let them join directly.
  */
 export interface SetWaitingRoom {
@@ -1799,6 +1848,8 @@ export type ClassCommand =
   AnswerMessage |
   Attack |
   ChooseDesign |
+  FindOut |
+  GoToItem |
   SetWaitingRoom |
   Admit |
   ConfirmDevice;

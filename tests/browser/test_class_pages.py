@@ -45,12 +45,12 @@ def test_a_teacher_can_use_every_page_on_a_phone(server: Server, open_page: Open
         page.keyboard.press("Escape")
 
         page.locator("#poll-ask").press("Enter")
-        expect(page.locator("#poll-quick button").first).to_be_focused()
+        expect(page.locator("#poll-form [name=question]")).to_be_focused()
         check(page, "a new question")
-        page.keyboard.press("Enter")
+        page.locator("#poll-quick button").first.press("Enter")
         anna.until(lambda: anna.seen["poll"] is not None)
         anna.does("answer", poll=anna.seen["poll"]["id"], choice=0)
-        page.click("#poll-reveal")
+        page.get_by_role("button", name="Show results").click()
         expect(page.locator(".poll-number").first).to_contain_text("100%")
 
         page.click("#class-mode [data-mode=own_copy]")

@@ -166,7 +166,7 @@ def test_a_class_answers_a_question_of_a_lesson(server: Server, open_page: Open)
     choice(student, "new").check()
     expect(teacher.locator("#poll-asking")).to_contain_text("1 of 1 answered")
     teacher.click("#class-shows [data-board=stage]")
-    teacher.click("#poll-reveal")
+    teacher.click("#lecture-next")
     for page in (teacher, student, board):
         expect(page.locator(".poll-number:visible").first).to_be_visible()
     # No one can scroll a projector, so the question adapts to the space.
@@ -244,7 +244,8 @@ def test_a_class_takes_a_whole_lesson(
     story.at("count")
     assert anna.evaluate("quorumscope.classroom.seen.poll.phase") == "closed"
     expect(anna.locator("[data-number=replies]")).to_have_text("3")
-    story.press(teacher, "#poll-reveal")
+    expect(teacher.locator("#lecture-next")).to_contain_text("Show answer")
+    story.press(teacher, "#lecture-next")
     right = LESSON.experiment.steps[STEPS.index("guess")].right
     for page in (teacher, *story.pages, story.board):
         page.wait_for_function("() => quorumscope.classroom.seen.poll?.phase === 'revealed'", polling=50)

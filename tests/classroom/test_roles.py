@@ -60,6 +60,8 @@ CLASS_ASKS: dict[str, dict[str, Any]] = {
     "discuss": {},
     "vote_again": {},
     "results": {},
+    "find_out": {},
+    "item": {"place": 0},
     "close": {},
     "reveal": {},
     "put_away": {},

@@ -1,7 +1,7 @@
 /** Predictions in a class: the teacher asks, students answer, and the run shows who was right. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isInClass, newClass } from "./classes.js";
+import { does, isInClass, newClass } from "./classes.js";
 import { textOf, until } from "./page.js";
 
 /** @typedef {import("./page.js").Page} Page */
@@ -13,6 +13,7 @@ const anna = await week.student("Anna");
 const ben = await week.student("Ben");
 const { actions } = teacher.app;
 const copies = (/** @type {string} */ value) => until(() => teacher.scene.records.filter((/** @type {any} */ record) => record.value === value).length === 5);
+const next = (/** @type {string} */ label) => teacher.press("#lecture-next[aria-disabled=false]", label);
 const choose = (/** @type {Page} */ page, /** @type {number} */ choice) => page.press(`#poll-choices input[value='${choice}']`);
 
 /** Each choice's text, marks, and number of answers, after the reveal. @param {Page} page */
@@ -32,7 +33,7 @@ test("the suggested questions fit the run", async () => {
   assert.deepEqual(await offered(), [["No value", "It fails"], ["OK", "FAIL"], ["n1", "n2", "n3", "n4", "n5"], ["A", "B", "C", "D"]]);
   const crowded = await offeredFor(12);
   assert.deepEqual(crowded[0].choices, ["“v0”", "“v1”", "“v2”", "“v3”", "Another value", "It fails"]);
-  assert.ok(!crowded.some(({ question }) => question.includes("Which node")));
+  assert.equal(crowded[2].choices.length, 12);
 });
 
 /** The questions for a run in which each node has a different value. @param {number} count @returns {Promise<{ question: string, choices: string[] }[]>} */
@@ -46,7 +47,7 @@ async function offeredFor(count) {
   const asked = teacher.all("#poll-quick button").map((button) => ({ question: textOf(button.querySelector("strong")), choices: textOf(button.querySelector("span")).split(" · ") }));
   await teacher.press("#poll-dialog [data-close]");
   teacher.app.view = view;
-  assert.ok(asked.every(({ choices }) => choices.length <= boot.limits.choices));
+  assert.ok(asked.every(({ question, choices }) => question.includes("Which node") || choices.length <= boot.limits.choices));
   return asked;
 }
 
@@ -57,32 +58,29 @@ test("the class predicts a read, and the run settles it", async () => {
   await teacher.press("#poll-quick button", "What will the next read of x return?");
   await anna.says("#poll-said", "New question: What will the next read of x return?");
   assert.deepEqual(anna.texts("#poll-choices label"), ["“apple”", "It fails"]);
-  await teacher.says(".poll-count", "None of 2 answered yet");
+  await teacher.says("#poll-count", "None of 2 answered yet");
 
-  // Students can change their answer while the question is open, also without a connection.
+  // Students can change their answer while the question is open, also without a connection, and then reload.
   await choose(anna, 0);
   await anna.says("#poll-note", "Your answer is in. You can still change it.");
   await choose(ben, 0);
-  await teacher.says(".poll-count", "2 of 2 answered");
+  await teacher.says("#poll-count", "2 of 2 answered");
   ben.app.connection.socket.disconnect();
   await choose(ben, 1);
-  await ben.says("#poll-note", "Still sending your answer…");
-  ben.app.connection.socket.connect();
+  await ben.says("#poll-note", "Your answer is saved here");
+  await ben.goto(`class/${week.id}`, isInClass);
   await ben.says("#poll-note", "Your answer is in. You can still change it.");
-  await teacher.press("#poll-close");
-  await ben.says("#poll-note", "Answers are closed. Now see what happens.");
-  assert.ok(anna.all("#poll-choices input").every(({ disabled }) => disabled));
 
-  // Until the reveal, no page has the counts.
-  for (const page of [teacher, anna, ben]) {
-    await until(() => page.app.classroom.seen.poll.phase === "closed");
-    assert.equal(page.app.classroom.seen.poll.tally, null);
-    assert.deepEqual(page.all(".poll-number"), []);
-  }
-  await actions.read("B", "x");
-  await teacher.says("#poll-proposal", "The read of x: “apple”");
-  assert.equal(teacher.one("#poll-right").value, "0");
-  await teacher.press("#poll-reveal");
+  // Only the teacher has the counts before the results, and the right answer is another step.
+  await teacher.says(".poll-number", "1 · 50%");
+  for (const page of [anna, ben]) assert.deepEqual([page.app.classroom.seen.poll.tally, page.app.classroom.roster], [null, null]);
+  await next("Show results");
+  await anna.gone("#poll-choices input");
+  await next("Run it");
+  await ben.says("#poll-note", "Answers are closed. Now see what happens.");
+  await teacher.says("#poll-advice", "The read of x: “apple”");
+  assert.deepEqual(anna.texts(".poll-mark"), ["Your answer"]);
+  await next("Show answer");
   await anna.says("#poll-note", "You called it.");
   await ben.says("#poll-note", "Not this time.");
   assert.deepEqual(await results(teacher), [["“apple”", "Right", "1 · 50%"], ["It fails", "", "1 · 50%"]]);
@@ -93,41 +91,60 @@ test("the class predicts a read, and the run settles it", async () => {
   teacher.one("#poll-put-away").focus();
   await teacher.press("#poll-put-away");
   await until(() => !ben.all("#poll-answering").length);
-  assert.equal(teacher.document.activeElement.id, "poll-asking");
+  assert.equal(teacher.document.activeElement.id, "poll-ask");
 });
 
 test("the teacher asks their own question, and marks the right answer later", async () => {
   await teacher.press("#poll-ask");
-  await teacher.fill("#poll-question", "<img src=x> Why?");
-  for (let i = 0; i < 4; i++) await teacher.press("#poll-add");
-  const fields = () => teacher.all("#poll-rows input");
-  assert.equal(fields().length, 6);
-  assert.deepEqual(teacher.all("#poll-add"), []);
-  for (const number of [6, 5, 4]) teacher.one(`#poll-rows [aria-label='Remove choice ${number}']`).click();
-  assert.equal(fields().length, 3);
-  assert.equal(teacher.document.activeElement, fields()[2]);
-  const type = (/** @type {number} */ place, /** @type {string} */ text) => {
-    fields()[place].value = text;
-    fields()[place].dispatchEvent(new teacher.window.Event("input", { bubbles: true }));
-  };
-  type(0, "Yes");
-  type(1, "yes");
+  await teacher.fill("[name=question]", "<img src=x> Why?");
+  await teacher.fill("[name=choices]", "Yes\nyes");
   await teacher.press("#poll-form [type=submit]");
   await until(() => teacher.text("#poll-problem"));
   // Empty choices don't count.
-  type(1, "<b>No</b>");
+  await teacher.fill("[name=choices]", "Yes\n\n<b>No</b>\n");
   await teacher.press("#poll-form [type=submit]");
   await anna.says("#poll-asked-question", "<img src=x> Why?");
   assert.deepEqual(anna.texts("#poll-choices label"), ["Yes", "<b>No</b>"]);
   await choose(anna, 1);
-  await teacher.says(".poll-count", "1 of 3 answered");
-  await teacher.press("#poll-reveal");
+  await teacher.says("#poll-count", "1 of 3 answered");
+  await next("Show results");
+  await teacher.press("#lecture-other", "Show answer");
+  await teacher.says("#lecture-next", "Dismiss");
   await anna.says("#poll-note", "Here’s what the class answered.");
-  await teacher.fill("#poll-right", "0");
-  await teacher.press("#poll-mark");
+  await teacher.fill("#poll-judge select", "Yes");
   await anna.says("#poll-note", "Not this time.");
-  assert.deepEqual(teacher.all("#poll-mark"), []);
+  await next("Dismiss");
+});
+
+test("students vote twice on a number, and learn if an answer came too late", async () => {
+  const type = async (/** @type {Page} */ page, /** @type {string} */ text, /** @type {string} */ note) => {
+    await page.fill("#poll-typed", text);
+    await page.press(".poll-typed button");
+    await page.says("#poll-note", note);
+  };
+  await does(teacher, "ask", { question: "How many?", kind: "number", right: "3", second_vote: true });
+  await type(anna, "two", "Enter a number");
+  await type(anna, "2", "Your answer is in");
+  await type(ben, "3", "Your answer is in");
+  await teacher.says("#poll-advice", "50% are right so far. That’s worth a discussion.");
+  await next("End vote");
+  await anna.says(".poll-talk", "You chose “2”");
+  await next("Vote again");
+  await ben.says("#poll-picture", "Your first vote: 3");
+  await type(anna, "3.0", "Your answer is in");
+  ben.app.connection.socket.disconnect();
+  await type(ben, "4", "saved here");
+  await next("Compare votes");
+  await anna.says("#poll-answering-title", "Both votes");
+  ben.app.connection.socket.connect();
+  await ben.says("#poll-note", "it doesn’t count");
+  assert.deepEqual(ben.texts(".poll-number"), ["50% → 0%", "50% → 100%"]);
+
+  await does(teacher, "ask", { question: "Quick?", choices: ["Yes", "No"], seconds: 1 });
+  await anna.says("#poll-timer", "Time’s up");
+  assert.deepEqual(anna.all("#poll-choices input").map(({ disabled }) => disabled), [true, true]);
   await teacher.press("#poll-put-away");
+  await teacher.gone("#poll-asking");
 });
 
 test("a page that opened after the question suggests no answer", async () => {
@@ -140,23 +157,24 @@ test("a page that opened after the question suggests no answer", async () => {
   await until(() => teacher.app.classroom.seen.poll.phase === "open");
   await teacher.command({ type: "run" });
   await actions.write("A", "x", "pear");
-  await teacher.says("#poll-proposal", "The write of x: OK");
+  await teacher.says("#poll-advice", "The write of x: OK");
   const later = await week.teacher();
   await until(() => later.app.run.timeline.invoked.length);
-  assert.deepEqual([later.one("#poll-right").value, later.text("#poll-proposal")], ["", ""]);
+  assert.deepEqual([later.all("[data-judged=right]").length, later.text("#poll-advice")], [0, ""]);
   await teacher.press("#poll-put-away");
 });
 
 test("a lesson asks its own question (long)", async () => {
   void teacher.app.classroom.do({ type: "lesson", slug: "read-by-majority", step: "guess" });
   for (const page of [teacher, anna]) await until(() => page.window.location.pathname.endsWith("/lesson/read-by-majority") && isInClass(page));
-  await teacher.says(".poll-count", /^None of \d answered yet$/);
+  await teacher.says("#poll-count", /^None of \d answered yet$/);
   assert.deepEqual(anna.all("#poll-answers"), []);
   await anna.press("#prose [data-step=guess] input[value=old]");
   await anna.says("#poll-count", "One answer so far");
   // The page doesn't ask the teacher for the right answer.
-  assert.deepEqual(teacher.all("#poll-right"), []);
-  await teacher.press("#poll-reveal");
+  await next("Show results");
+  await teacher.press("#lecture-other", "Show answer");
+  assert.equal(teacher.all("#poll-judge select").length, 0);
   await anna.says("#poll-note", "Not this time.");
   assert.equal(anna.text("#poll-picture .poll-question"), "Which cake goes in the van?");
   assert.deepEqual(await results(anna), [

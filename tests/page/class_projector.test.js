@@ -73,10 +73,16 @@ test("the projector follows the teacher in every mode, and after a lost connecti
   await board.says("#board-mode", "Everyone has their own copy");
 });
 
+test("the projector says what the class is looking at, and why", async () => {
+  await board.says("#board-stage", "4 nodes. A write waits for w = 2 of n = 4 copies, a read for r = 2.");
+  await board.says("#board-stage", "With w + r = n, all replies to a read can come from nodes that");
+});
+
 test("a question appears next to the cluster, also a lesson's", async () => {
   const hostile = "<img src=x onerror=alert(1)>";
   await does(teacher, "ask", { question: hostile, choices: ["apple", "pear"] });
   await board.says("#board-poll", hostile);
+  assert.doesNotMatch(board.text("#board-stage"), /w \+ r = n/, "that would give the answer away");
   const ben = await week.member("Ben");
   await ben.does("answer", { poll: await until(() => teacher.app.classroom.seen.poll.id), choice: 0 });
   await board.says("#board-poll", "One answer");
@@ -85,7 +91,8 @@ test("a question appears next to the cluster, also a lesson's", async () => {
   await board.says(".poll-number", "100");
   await does(teacher, "mode", { mode: "follow" });
   void teacher.app.classroom.do({ type: "lesson", slug: "one-random-node", step: "guess" });
-  await board.says("#board-lesson", "One random node: Ben asks one random node. How often is it wrong?");
+  await board.says("#board-lesson", "One random node");
+  await board.says("#board-poll", "Ben asks one random node. How often is it wrong?");
   await board.says("#board-poll", "About 10. It takes bad timing.");
   await until(() => teacher.window.location.pathname.endsWith("/one-random-node") && isInClass(teacher));
 

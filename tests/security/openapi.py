@@ -11,7 +11,8 @@ from msgspec import Struct
 from webapp import __version__
 from webapp.api import quiz, runs
 from webapp.api.routing import NDJSON
-from webapp.http import class_api, class_pages
+from webapp.classroom.plan import ClassPlan
+from webapp.http import class_api, class_pages, plan_pages
 from webapp.rooms.figure import FigureRequest
 from webapp.wire.protocol import Error
 
@@ -60,6 +61,8 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("get", "/lessons/review/answer", _JSON, quiz.AnswerArguments),
     Endpoint("get", "/join/<code>/qr.svg", "image/svg+xml"),
     Endpoint("post", "/classes", _JSON, body=class_pages.StartClass),
+    Endpoint("post", "/plan/check", _JSON, body=ClassPlan),
+    Endpoint("post", "/plan/cluster", _JSON, body=plan_pages.ClusterSource),
     Endpoint("post", "/classes/find", _JSON, body=class_pages.FindClass),
     Endpoint("post", "/classes/<class_id>/members", _JSON, body=class_pages.JoinClass),
     Endpoint("post", "/classes/mine", _JSON, body=class_api.StoredTokens),

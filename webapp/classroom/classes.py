@@ -21,11 +21,13 @@ from webapp.classroom.events import Event
 from webapp.classroom.group_lessons import GroupLessons
 from webapp.classroom.handlers import Experiments
 from webapp.classroom.lecture import Lecture
+from webapp.classroom.plan import ClassPlan
 from webapp.classroom.state import ClassState
 from webapp.classroom.tokens import Access, Tokens, actor, check, is_staff
 from webapp.rooms.ids import new_id
 from webapp.rooms.registry import Rooms
 from webapp.rooms.room_start import RoomStart
+from webapp.rooms.sharing import Sharing
 from webapp.rooms.ticker import MARK_EVERY_S
 from webapp.store.class_store import ClassEntry, ClassRow, ClassStore, CodeTaken
 from webapp.store.log_store import SeqTaken, StoreFailed
@@ -85,13 +87,18 @@ class Classes:
         self._loaded: dict[str, Classroom] = {}
         self._next_check_s = 0.0
         self._assignment = Assignment(rooms, lambda class_id: self._own(class_id).state, self.record)
-        self.lecture = Lecture(rooms, lambda class_id: self._own(class_id).state, self.record)
+        self.lecture = Lecture(rooms, lambda class_id: self._own(class_id).state, self.record, experiments, opening)
         self._groups = GroupLessons(rooms, experiments, opening, lambda one: self._own(one).state, self.record)
 
     # Create and find
 
-    def create(self, title: str, scenario: str, near: str = "") -> tuple[ClassRow, str]:
-        """Create a class with a room as its class cluster. Returns it with its owner's access token. Raises Refused."""
+    def create(
+        self, title: str, scenario: str, near: str = "", source: str | None = None, plan: ClassPlan | None = None
+    ) -> tuple[ClassRow, str]:
+        """Create a class. Returns it with its owner's access token. Raises Refused.
+
+        Its cluster is a copy of the room ``source``, or else the ``scenario``. The ``plan`` must have been checked.
+        """
         title = line(title, "title", TITLE_MAX)
         class_id = new_id(near)
         while True:
@@ -100,8 +107,10 @@ class Classes:
                 store.create_class(row)
                 break
         try:
-            room = self._rooms.open(scenario, None, class_id)
-            self.record(class_id, "owner", [events.ClassOpened(title, room)])
+            copy = source and Sharing(self._rooms).bring(source, class_id)
+            room = copy or self._rooms.open(scenario, None, class_id)
+            planned = [events.PlanLoaded(msgspec.to_builtins(list(plan.items)))] if plan else []
+            self.record(class_id, "owner", [events.ClassOpened(title, room), *planned])
         except Refused:
             with suppress(Refused):
                 self.delete(class_id)
@@ -288,6 +297,10 @@ class Classes:
                 self._assignment.change_mode(access, command)
             case commands.AskQuestion():
                 self.lecture.ask(access, command)
+            case commands.FindOut():
+                self.lecture.find_out(access)
+            case commands.GoToItem(place):
+                self.lecture.go_to_item(access, place)
             case commands.SetStage(room):
                 self._set_stage(access, room)
             case commands.RequestPlace():

@@ -10,6 +10,7 @@ from webapp.classroom.activities.host import ActivityHost
 from webapp.classroom.commands import ShareView
 from webapp.classroom.events import CodeReplaced, Event, read_event
 from webapp.classroom.needs import Needs, StudentNeed
+from webapp.classroom.plan import agenda
 from webapp.classroom.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
 from webapp.classroom.state import ClassState
 from webapp.classroom.tokens import Access, is_staff
@@ -127,6 +128,8 @@ class Classroom:
         ]
         if self._teacher_view is not None:
             events.append(("look", self._teacher_view))
+        if is_staff(access) and self.state.plan:
+            events.append(("agenda", agenda(self.state.plan)))
         if is_staff(access):
             events.append(("roster", self._roster()))
         return events

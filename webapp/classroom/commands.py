@@ -15,6 +15,7 @@ QUESTION_MAX = 160
 CHOICE_MAX = 80
 CHOICES_MAX = 6
 ANSWER_MAX = 40
+ITEMS_MAX = 50
 COMMENT_MAX = 280
 
 # Each group has its own cluster.
@@ -87,7 +88,7 @@ class ShareView(_Command, frozen=True, tag="look"):
 
 
 class SetBoard(_Command, frozen=True, tag="show"):
-    """Choose what the projector shows: the join code or the class cluster."""
+    """Choose what the projector shows: the join code, the class cluster, or the current note of the plan."""
 
     board: Board
 
@@ -103,7 +104,7 @@ class AskQuestion(_Command, frozen=True, tag="ask"):
     - `second_vote`: Whether a discussion and a second vote are planned.
     - `seconds`: The timer for each vote. A discussion gets twice as long.
     - `predicts`: Whether the run shows the answer. Then the class cluster waits, and running it closes the question.
-    - `action`: What the teacher's page sends to the cluster to find out.
+    - `action`: What `find_out` sends to the cluster.
     """
 
     question: Annotated[str, Meta(max_length=4 * QUESTION_MAX)]
@@ -133,6 +134,10 @@ class CloseQuestion(_Command, frozen=True, tag="close"):
     """Stop accepting answers. If the question has paused the class cluster, it continues."""
 
 
+class FindOut(_Command, frozen=True, tag="find_out"):
+    """Close the question, send its `action` to the class cluster, and run it. Repeating this changes nothing."""
+
+
 class ShowAnswer(_Command, frozen=True, tag="reveal"):
     """Show everyone the results and the right answer. `right` replaces the prepared one, except in a lesson."""
 
@@ -144,6 +149,12 @@ PollCommand: TypeAlias = StartDiscussion | StartSecondVote | ShowVotes | CloseQu
 
 class HideQuestion(_Command, frozen=True, tag="put_away"):
     """Hide the question."""
+
+
+class GoToItem(_Command, frozen=True, tag="item"):
+    """Take the class to an item of its plan, counted from 0. Students go back to watching."""
+
+    place: Annotated[int, Meta(ge=0, lt=ITEMS_MAX)]
 
 
 class GoToStep(_Command, frozen=True, tag="lesson"):
@@ -290,7 +301,7 @@ ClassCommand: TypeAlias = (
     RenameClass | SetMode | SetStage | ShareView | SetBoard | AskQuestion | PollCommand | HideQuestion
     | GoToStep | LockClass | PauseStudents | RemoveMember | ReplaceCode | RenameMember | CallBackMember | SendComment
     | LowerHand | Invite | Revoke | EndClass | RequestPlace | AnswerQuestion | RaiseHand | ChangeName | ReportProgress
-    | ActivityCommand
+    | ActivityCommand | FindOut | GoToItem
     | SetWaitingRoom | Admit | ConfirmDevice
 )  # fmt: skip
 
@@ -302,6 +313,6 @@ def rooms_needed(command: ClassCommand) -> int:
     match command:
         case SetMode(mode, groups) if mode != "follow":
             return groups
-        case StartActivity() | ChooseReplay(int()):
+        case GoToItem() | StartActivity() | ChooseReplay(int()):
             return 1
     return 0

@@ -1,6 +1,6 @@
 """The events of a class. They make up its log, and ``state`` computes its state from them."""
 
-from typing import Literal, TypeAlias
+from typing import Any, Literal, TypeAlias
 
 import msgspec
 from msgspec import Struct
@@ -11,7 +11,7 @@ from webapp.classroom.activities.events import ActivityEvent
 
 Mode: TypeAlias = Literal["follow", "hands_on", "own_copy"]
 Hands: TypeAlias = Literal["clients", "nodes"]
-Board: TypeAlias = Literal["code", "stage"]
+Board: TypeAlias = Literal["code", "stage", "note"]
 Phase: TypeAlias = Literal["open", "discuss", "results", "closed", "revealed"]
 QuestionKind: TypeAlias = Literal["choice", "number", "text", "node"]
 # An answer: the position of a choice or node, or a number or text that someone typed.
@@ -113,6 +113,18 @@ class BoardChanged(_Event, frozen=True, tag="shown"):
     """The projector shows something else."""
 
     board: Board
+
+
+class PlanLoaded(_Event, frozen=True, tag="planned"):
+    """The class has a plan. Each item is a ``PlanItem`` as JSON."""
+
+    items: list[dict[str, Any]]
+
+
+class ItemStarted(_Event, frozen=True, tag="item"):
+    """The class has moved to an item of its plan, counted from 0."""
+
+    place: int
 
 
 class StepChanged(_Event, frozen=True, tag="studied"):
@@ -241,6 +253,7 @@ PollEvent: TypeAlias = (
 Event: TypeAlias = (
     ClassOpened | ClassRenamed | MemberJoined | MemberRenamed | MemberRemoved | HandChanged | ModeChanged | MemberPlaced
     | MemberCalledBack | StageChanged | BoardChanged | StepChanged | QuestionAsked | PollEvent
+    | PlanLoaded | ItemStarted
     | ProgressReported | CommentSent | ClassLocked | StudentsPaused | LinksRevoked
     | CodeReplaced | ClassEnded | DataErased | WaitingRoomChanged | GroupsMoved | ActivityEvent
 )  # fmt: skip

@@ -9,6 +9,7 @@ from webapp.classroom.activities import handlers as activities
 from webapp.classroom.activities.commands import ActivityCommand
 from webapp.classroom.commands import COMMENT_MAX, TITLE_MAX, ClassCommand
 from webapp.classroom.events import Event, QuestionAsked
+from webapp.classroom.plan import LessonItem
 from webapp.classroom.poll_handlers import advance, answer, asking, closing, hiding
 from webapp.classroom.state import ClassState, Member
 from webapp.classroom.tokens import Access
@@ -93,15 +94,19 @@ def _decide_for_student(
 
 def _go_to_step(state: ClassState, slug: str | None, step_id: str | None, experiments: Experiments) -> list[Event]:
     if slug is None:
-        return [] if state.slug is None else [*closing(state), events.StepChanged()]
+        return [] if state.slug is None else [*hiding(state), events.StepChanged()]
     experiment = experiments(slug)
     step = experiment.steps[0 if step_id is None else experiment.place(step_id)]
     moving: list[Event] = [] if (slug, step.id) == (state.slug, state.step) else [events.StepChanged(slug, step.id)]
     poll = f"{slug}/{step.id}"
     if step.kind == "predict" and state.mode != "own_copy" and poll not in state.polls:
         right = step.choices.index(step.right) if step.right in step.choices else None
-        return asking(state, QuestionAsked(poll, (*step.choices, UNSURE), "", slug, step.id, right=right), moving)
-    return [*closing(state), *moving] if moving else []
+        item = state.item and state.plan[state.item.place]
+        twice = isinstance(item, LessonItem) and item.second_vote
+        asked = QuestionAsked(poll, (*step.choices, UNSURE), "", slug, step.id, right=right, second_vote=twice)
+        return asking(state, asked, moving)
+    leaving = hiding if state.poll and state.poll.phase == "revealed" else closing
+    return [*leaving(state), *moving] if moving else []
 
 
 def _change_hand(member: Member, up: bool) -> list[Event]:

@@ -1,40 +1,117 @@
-"""Keep the class cluster in step with the class: it waits while students predict what it will do."""
+"""Keep the class cluster in step with the class: it follows the plan, and waits while students predict."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 
 import msgspec
+from msgspec import structs
 
 from engine.changes import NodeState
 from engine.commands import Deliver
 from engine.outcomes import Refused
-from webapp.classroom import poll_handlers
+from webapp.classroom import events, handlers, plan, poll_handlers
+from webapp.classroom.activities.commands import EndActivity, StartActivity
 from webapp.classroom.assignment import Record, StateOf
-from webapp.classroom.commands import AskQuestion
+from webapp.classroom.commands import AskQuestion, ClassCommand, GoToStep, HideQuestion, SetBoard
+from webapp.classroom.handlers import Experiments
+from webapp.classroom.preparation import PreparedLog
 from webapp.classroom.state import ClassState
 from webapp.classroom.tokens import Access, actor, check
 from webapp.rooms.commands import Pause, RoomCommand, RunClock, Step
 from webapp.rooms.registry import Rooms
+from webapp.rooms.room_start import RoomStart
 from webapp.rooms.run import Run
+from webapp.rooms.sharing import Sharing
 
 # The actor in a room's log that pauses and resumes it for a question.
 _QUESTION = "question"
 
 
 class Lecture:
-    """The commands that affect both the class and its cluster. They may load rooms, so call them without the lock."""
+    """The commands that affect both the class and its cluster. They may load rooms, so call them without the lock.
 
-    def __init__(self, rooms: Rooms, state_of: StateOf, record: Record) -> None:
+    Args:
+        opening: Returns the start of a lesson's step, like ``Library.opening``.
+    """
+
+    def __init__(
+        self,
+        rooms: Rooms,
+        state_of: StateOf,
+        record: Record,
+        experiments: Experiments,
+        opening: Callable[[str, str, bool], RoomStart],
+    ) -> None:
         self._rooms = rooms
         self._state_of = state_of
         self._record = record
+        self._experiments = experiments
+        self._opening = opening
+
+    def go_to_item(self, access: Access, place: int) -> None:
+        """End what the class is doing, and start an item of its plan. Raises Refused."""
+        class_id, who = access.class_id, actor(access)
+        state = self._state_of(class_id)
+        if place >= len(state.plan):
+            raise Refused("unknown_item", "place")
+        if state.item and state.item.place == place:
+            return
+        item = state.plan[place]
+        room, start = self._prepare(access, item)
+        with self._teaching(access) as state:
+
+            def do(command: ClassCommand) -> None:
+                self._record(class_id, who, handlers.decide(state, access, command, self._experiments))
+
+            for ending in (HideQuestion(), EndActivity(), GoToStep()):
+                do(ending)
+            started: list[events.Event] = [events.StageChanged(room)] if room else []
+            if state.mode != "follow":
+                started.append(events.ModeChanged("follow", room or state.stage, 0))
+            self._record(class_id, who, [*started, events.ItemStarted(place)])
+            do(SetBoard("note" if isinstance(item, plan.NoteItem) else "stage"))
+            if isinstance(start, GoToStep | StartActivity):
+                do(start)
+        if isinstance(start, AskQuestion):
+            self.ask(access, start)
+
+    def _prepare(self, access: Access, item: plan.PlanItem) -> tuple[str | None, ClassCommand | None]:
+        """Create an item's room, if it has one. Return it with the command that starts the item."""
+        if isinstance(item, plan.NoteItem):
+            return None, None
+        if isinstance(item, plan.ActivityItem):
+            return None, StartActivity(item.activity, item.variant)
+        if isinstance(item, plan.LessonItem):
+            first = self._experiments(item.slug).steps[0].id
+            return self._rooms.begin(self._opening(item.slug, first, False), access.class_id), GoToStep(item.slug)
+        ask = item.ask if isinstance(item, plan.QuestionItem) else None
+        if item.cluster is None:
+            return None, ask
+        log = PreparedLog(item.cluster)
+        room = Sharing(self._rooms).restore(log.row, log.entries, actor(access), access.class_id)
+        return room, ask and structs.replace(ask, action=log.action or ask.action)
 
     def ask(self, access: Access, command: AskQuestion) -> None:
         """Ask a question about the class cluster. Raises Refused."""
-        nodes = nodes_of(self._rooms.look_at(self._state_of(access.class_id).stage))
+        nodes = names_in(self._rooms.look_at(self._state_of(access.class_id).stage), NodeState)
         with self._teaching(access) as state:
             asked = poll_handlers.question(f"q{len(state.polls) + 1}", command, nodes)
             self._record(access.class_id, actor(access), poll_handlers.asking(state, asked))
+
+    def find_out(self, access: Access) -> None:
+        """Close the question, and let the class cluster answer it. Raises Refused."""
+        with self._teaching(access) as state:
+            poll, room = state.poll, state.stage
+            if poll is None or not poll.is_waiting:
+                return
+            self._close(access.class_id, actor(access))
+        try:
+            if poll.asked.action is not None:
+                self._rooms.submit(room, actor(access), poll.asked.action)
+        finally:
+            # If the client is busy, the class sees its current operation end.
+            if not self._rooms.look_at(room).pace.running:
+                self._rooms.submit(room, actor(access), RunClock())
 
     @contextmanager
     def _teaching(self, access: Access) -> Iterator[ClassState]:
@@ -83,6 +160,7 @@ class Lecture:
         return False
 
 
-def nodes_of(run: Run) -> tuple[str, ...]:
-    nodes = (change.id for change in run.present()[0] if isinstance(change.fields, NodeState))
-    return tuple(sorted(nodes, key=lambda node: (len(node), node)))
+def names_in(run: Run, kind: type) -> tuple[str, ...]:
+    """Return the IDs of a run's nodes or clients, with n2 before n10."""
+    names = (change.id for change in run.present()[0] if isinstance(change.fields, kind))
+    return tuple(sorted(names, key=lambda name: (len(name), name)))

@@ -24,7 +24,7 @@ EXPORT_VERSION = 1
 _VALUE_MAX = 64
 
 # The fields of events that contain what people typed.
-_TYPED = ("title", "question", "choices", "text", "explanation")
+_TYPED = ("title", "question", "choices", "text", "explanation", "items.title", "items.caption", "items.notes")
 
 
 class StudentData:

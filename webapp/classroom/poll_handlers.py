@@ -28,8 +28,8 @@ def question(poll_id: str, command: commands.AskQuestion, nodes: tuple[str, ...]
         if len({choice.casefold() for choice in choices}) < len(choices):
             raise Refused("same_choices", "choices")
     explanation = command.explanation and line(command.explanation, "explanation", COMMENT_MAX)
-    checked = {"question": text, "choices": choices, "explanation": explanation}
-    asked = QuestionAsked(poll_id, **structs.asdict(command) | checked)
+    checked = structs.replace(command, question=text, choices=choices, explanation=explanation)
+    asked = QuestionAsked(poll_id, **structs.asdict(checked))
     return asked if asked.right is None else structs.replace(asked, right=_response(asked, asked.right, "right"))
 
 

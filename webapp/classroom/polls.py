@@ -16,7 +16,7 @@ from webapp.classroom.events import Phase, QuestionAsked, QuestionKind, Response
 SHOWN_MAX = 8
 
 
-class Tally(Struct, frozen=True):
+class PollTally(Struct, frozen=True):
     """How many students gave each answer.
 
     - `choices`: The question's choices, or the most common of the answers that students typed.
@@ -35,7 +35,7 @@ class Tally(Struct, frozen=True):
 
 
 class PollSummary(Struct, frozen=True):
-    """A question and its results in a replay. See ``PollView`` and ``Tally``."""
+    """A question and its results in a replay. See ``PollView`` and ``PollTally``."""
 
     question: str
     choices: tuple[str, ...]
@@ -68,7 +68,7 @@ class PollView(Struct, frozen=True):
     vote: int
     answers: int
     ends_ms: int | None
-    tally: Tally | None
+    tally: PollTally | None
     explanation: str
 
 
@@ -132,7 +132,7 @@ class Poll(Struct):
             for vote in self.votes:
                 vote.pop(member, None)
 
-    def tally(self, *, prepared: bool = False, most: int | None = SHOWN_MAX) -> Tally:
+    def tally(self, *, prepared: bool = False, most: int | None = SHOWN_MAX) -> PollTally:
         """Count the answers.
 
         Args:
@@ -146,7 +146,7 @@ class Poll(Struct):
             common = [answer for answer, _ in (final | first).most_common(most)]
             listed = common if right is None or right in common else [*common, right]
             listed.sort(key=float if self.asked.kind == "number" else lambda answer: -final[answer])
-        return Tally(
+        return PollTally(
             choices=self.asked.choices or tuple(map(str, listed)),
             counts=[final[answer] for answer in listed],
             total=final.total(),

@@ -9,7 +9,8 @@ from webapp.classroom.activities.views import ActivityView, GroupView
 from webapp.classroom.commands import ShareView
 from webapp.classroom.events import Board, Hands, Mode, Response
 from webapp.classroom.needs import StudentNeed
-from webapp.classroom.polls import PollView, Tally
+from webapp.classroom.plan import ItemView
+from webapp.classroom.polls import PollTally, PollView
 from webapp.classroom.state import ClassState, Comment, Member
 from webapp.classroom.waiting_room import PendingJoin
 
@@ -33,6 +34,7 @@ class ClassView(Struct, frozen=True):
     stage: str
     origin: str | None
     board: Board
+    item: ItemView | None
     slug: str | None
     step: str | None
     locked: bool
@@ -113,7 +115,7 @@ class Roster(Struct, frozen=True):
     """
 
     rows: list[RosterRow]
-    tally: Tally | None
+    tally: PollTally | None
     needs: list[StudentNeed] = []
     waiting: list[PendingJoin] = []
 
@@ -137,6 +139,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, seconds_l
         stage=state.stage,
         origin=state.origin.room if state.origin else None,
         board=state.board,
+        item=state.item,
         slug=state.slug,
         step=state.step,
         locked=state.locked,

@@ -3,13 +3,14 @@
 from collections.abc import Iterable
 from itertools import dropwhile
 
-from msgspec import Struct
+from msgspec import Struct, convert
 
 from webapp.classroom import events
 from webapp.classroom.activities.activity import Activity
 from webapp.classroom.activities.events import ActivityEvent
 from webapp.classroom.activities.kinds import activity_after
 from webapp.classroom.events import Board, Event, Hands, LinkRole, Mode, ModeChanged, ProgressReported
+from webapp.classroom.plan import ItemView, PlanItem, QuestionItem
 from webapp.classroom.polls import Poll
 from webapp.text_validation import likeness
 
@@ -67,6 +68,8 @@ class ClassState:
         self.frozen = False
         self.ended = False
         self.members: dict[str, Member] = {}
+        self.plan: tuple[PlanItem, ...] = ()
+        self.item: ItemView | None = None
         self.polls: dict[str, Poll] = {}
         self.poll: Poll | None = None
         self.comments = 0
@@ -120,6 +123,8 @@ class ClassState:
                 self.board = board
             case events.StepChanged(slug, step):
                 self.slug, self.step = slug, step
+                if slug is not None:
+                    self.board = "stage"
             case events.ClassLocked(on):
                 self.locked = on
             case events.WaitingRoomChanged(on):
@@ -168,9 +173,19 @@ class ClassState:
                 for member in self.students if to is None else [self.members[to]]:
                     member.comment = comment
 
+            # The plan
+            case events.PlanLoaded(items):
+                self.plan = convert(items, tuple[PlanItem, ...])
+            case events.ItemStarted(place):
+                item, began_ms = self.plan[place], self.item.began_ms if self.item else wall_ms
+                title = "" if isinstance(item, QuestionItem) else item.title
+                self.item = ItemView(place, title, item.caption, self.stage, began_ms, wall_ms)
+
             # Questions
             case events.QuestionAsked(poll_id):
                 self.poll = self.polls[poll_id] = Poll(event, wall_ms)
+                if event.predicts:
+                    self.board = "stage"
             case _ if isinstance(event, events.PollEvent):
                 self.polls[event.poll].apply(event, wall_ms)
                 if isinstance(event, events.QuestionHidden):

@@ -3,6 +3,7 @@
 from flask import Blueprint, Response
 
 from engine.outcomes import Refused
+from webapp.classroom.plan import ClassPlan
 from webapp.classroom.tokens import Access
 from webapp.http import responses
 from webapp.http.account_pages import accounts, not_kept
@@ -38,7 +39,7 @@ def take_in(class_id: str) -> Response:
     return responses.json({"id": class_id})
 
 
-def start_class(title: str, scenario: str) -> tuple[ClassRow, str]:
+def start_class(title: str, scenario: str, source: str | None, plan: ClassPlan | None) -> tuple[ClassRow, str]:
     """Create a class, owned by the signed-in account if the site has accounts.
 
     Returns:
@@ -49,9 +50,9 @@ def start_class(title: str, scenario: str) -> tuple[ClassRow, str]:
     """
     classes, worker = site().classes, site().settings.worker
     if site().accounts is None:
-        return classes.create(title, scenario, worker)
+        return classes.create(title, scenario, worker, source, plan)
     row = must_be_signed_in()
-    made, key = classes.create(title, scenario, worker)
+    made, key = classes.create(title, scenario, worker, source, plan)
     try:
         accounts().hold(row, made.id)
     except Refused:

@@ -1,5 +1,6 @@
 """Pages for classes, and the HTTP requests to start and join one."""
 
+import json
 from io import BytesIO
 from typing import Annotated, Any, TypeAlias
 
@@ -12,6 +13,8 @@ from engine.outcomes import Refused
 from webapp.classroom import commands
 from webapp.classroom.codes import as_typed
 from webapp.classroom.commands import NAME_MAX, TITLE_MAX
+from webapp.classroom.plan import ClassPlan
+from webapp.classroom.preparation import checked
 from webapp.classroom.waiting_room import MustWait
 from webapp.http import responses
 from webapp.http.account_classes import start_class
@@ -21,20 +24,37 @@ from webapp.http.room_pages import page, sandbox_boot
 from webapp.http.room_pages import refused as refused_page
 from webapp.http.security import address
 from webapp.http.sessions import signed_in, with_account
+from webapp.paths import TEMPLATES
 
 class_pages = Blueprint("classes", __name__)
 
+EXAMPLE_PLAN = TEMPLATES / "class" / "example.plan.json"
+
 # Show at most this much of a code in the URL, which can contain anything.
 CODE_SHOWN_MAX = 12
+
+# The longest texts, and the most choices and groups, for the forms.
+LIMITS = {
+    "title": TITLE_MAX,
+    "name": NAME_MAX,
+    "question": commands.QUESTION_MAX,
+    "choice": commands.CHOICE_MAX,
+    "choices": commands.CHOICES_MAX,
+    "answer": commands.ANSWER_MAX,
+    "comment": commands.COMMENT_MAX,
+    "groups": commands.GROUPS_MAX,
+}
 
 Code: TypeAlias = Annotated[str, Meta(max_length=40)]
 
 
 class StartClass(Struct, frozen=True, forbid_unknown_fields=True):
-    """A request to start a class."""
+    """A request to start a class, with a ``scenario`` or a copy of a ``room``."""
 
     title: Annotated[str, Meta(max_length=4 * TITLE_MAX)]
     scenario: Annotated[str, Meta(max_length=64)] = next(iter(SCENARIOS))
+    room: commands.RoomId | None = None
+    plan: ClassPlan | None = None
 
 
 class FindClass(Struct, frozen=True, forbid_unknown_fields=True):
@@ -67,8 +87,9 @@ def waiting(wait: MustWait) -> tuple[Response, int]:
 
 @class_pages.get("/teach")
 def mine() -> str:
-    """List the classes and sandboxes that this browser knows."""
-    return page("teach.html", "js/pages/teach.js", with_account({"title_max": TITLE_MAX}))
+    """List the plans, classes, and sandboxes that this browser knows."""
+    example = json.loads(EXAMPLE_PLAN.read_bytes())
+    return page("teach.html", "js/pages/teach.js", with_account({"title_max": TITLE_MAX, "example": example}))
 
 
 @class_pages.get("/teach/<class_id>")
@@ -118,7 +139,7 @@ def create() -> Response:
     asked = body(StartClass)
     if asked.scenario not in SCENARIOS:
         raise Refused("unknown_scenario", "scenario")
-    row, token = start_class(asked.title, asked.scenario)
+    row, token = start_class(asked.title, asked.scenario, asked.room, asked.plan and checked_plan(asked.plan))
     told = {"class_id": row.id, "code": row.code, "key": token}
     account = signed_in()
     return responses.json(told if account is None else told | {"account": account.id})
@@ -143,6 +164,10 @@ def become_a_member(class_id: str) -> Response:
     return responses.json({"class_id": class_id, "key": token})
 
 
+def checked_plan(plan: ClassPlan) -> ClassPlan:
+    return checked(plan, lambda slug: site().lessons.get(slug).experiment)
+
+
 def _class(template: str, entry: str, class_id: str, slug: str | None) -> str:
     """Render a page of a class. Raises Refused: unknown_class or unknown_lesson."""
     site().classes.row(class_id)
@@ -150,15 +175,7 @@ def _class(template: str, entry: str, class_id: str, slug: str | None) -> str:
     boot = sandbox_boot(scenario=None) | {
         "class_id": class_id,
         "audience": site().relay is not None,
-        "limits": {
-            "title": TITLE_MAX,
-            "name": NAME_MAX,
-            "question": commands.QUESTION_MAX,
-            "choice": commands.CHOICE_MAX,
-            "choices": commands.CHOICES_MAX,
-            "comment": commands.COMMENT_MAX,
-            "groups": commands.GROUPS_MAX,
-        },
+        "limits": LIMITS,
         "lessons": [lesson_told(one) | {"first": one.experiment.steps[0].id} for one in site().lessons],
     }
     # Students get the feedback to a prediction when the class has moved on.

@@ -74,6 +74,9 @@ def lesson_boot(lesson: Lesson, *, feedback: bool = True) -> dict[str, Any]:
     """Return a lesson's data for the template, and for the page's script as ``boot``. See ``render``."""
     told = lesson_told(lesson)
     steps = [_step(lesson.experiment, place) for place in range(len(lesson.experiment.steps))]
+    if feedback:
+        # The name of this goal can give a prediction away.
+        steps = [each | {"proof": step.proof} for each, step in zip(steps, lesson.experiment.steps, strict=True)]
     return {
         "boot": {"lesson": {"slug": lesson.slug, "title": told["title"], "steps": steps}},
         "lesson": told,

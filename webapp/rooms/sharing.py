@@ -2,6 +2,7 @@
 
 from msgspec import Struct, structs
 
+from engine.outcomes import Refused
 from engine.units import Us
 from webapp.rooms.branches import detached
 from webapp.rooms.frames import Shared
@@ -68,9 +69,19 @@ class Sharing:
         self._rooms.create(row, original.entries, run, original.state)
         return row.id
 
+    def bring(self, room_id: str, class_id: str) -> str:
+        """Copy a sandbox into a class, with the same pace, and return the copy's ID. Raises Refused."""
+        row = self._rooms.row(room_id)
+        if row.class_id is not None:
+            raise Refused("not_in_class", "room")
+        return self.begin_with(self.original(room_id, row.clock_us, None, class_id))
+
     def unpack(self, packed: str, actor: str, class_id: str | None = None, *, near: str = "") -> str:
         """Create a paused room from the log in a link, and return its ID. Raises Refused."""
-        row, entries = unpack(packed)
+        return self.restore(*unpack(packed), actor, class_id, near=near)
+
+    def restore(self, row: RoomRow, entries: list[Entry], actor: str, class_id: str | None, *, near: str = "") -> str:
+        """Create a paused room from a log of unknown origin, and return its ID. Raises Refused."""
         row = structs.replace(row, class_id=class_id)
         run = replay_strictly(row, entries, self._rooms.yield_control)
         return self._create_paused(row, entries, run, actor, near)

@@ -23,7 +23,8 @@ from engine.values import Version
 from webapp.classroom.activities.views import ACTIVITY_VIEWS
 from webapp.classroom.commands import CLASS_COMMANDS
 from webapp.classroom.needs import StudentNeed
-from webapp.classroom.polls import PollView, Tally
+from webapp.classroom.plan import Agenda, AgendaItem, ItemView
+from webapp.classroom.polls import PollTally, PollView
 from webapp.classroom.projections import ClassView, LessonProgress, OwnView, Roster, RosterRow, TeacherView
 from webapp.classroom.state import Comment
 from webapp.classroom.waiting_room import PendingJoin
@@ -36,9 +37,9 @@ from webapp.wire.protocol import ANSWERS, REQUESTS, Again, HowFar
 
 Struct = type[msgspec.Struct]
 
-_CLASS: tuple[Struct, ...] = (ClassView, PollView, Tally, OwnView, Comment, TeacherView, Roster, RosterRow)
+_CLASS: tuple[Struct, ...] = (ClassView, PollView, PollTally, OwnView, Comment, TeacherView, Roster, RosterRow)
 _CLASS += ACTIVITY_VIEWS
-_CLASS += (LessonProgress, StudentNeed, PendingJoin)
+_CLASS += (LessonProgress, StudentNeed, PendingJoin, ItemView, Agenda, AgendaItem)
 _SHARED: tuple[Struct, ...] = (Version, Answer, Sibling, Pace, Stopped, MerkleLeaf, Inspection)
 _STRATEGIES: dict[tuple[str, ...], str] = {LEADERLESS: "no leader", WITH_LEADER: "a leader"}
 

@@ -51,6 +51,8 @@ _SERVER: dict[str, tuple[int, str]] = {
     "same_choices": (400, "Two of the choices are the same."),
     "few_choices": (400, "The question has fewer than two choices."),
     "not_a_number": (400, "The question needs a number as its answer."),
+    "unknown_item": (400, "The plan of the class has no such item."),
+    "large_cluster": (400, "The room's log is too long for a plan."),
     "no_poll": (400, "No question is open."),
     "poll_closed": (400, "The question no longer accepts answers."),
     "too_many_polls": (400, "The class has reached its limit of questions."),

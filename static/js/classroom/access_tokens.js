@@ -73,7 +73,7 @@ function write(all) {
 
 /**
  * Create a class and open it. If the user has to sign in, do that first, then return to this page.
- * @param {{ title: string, scenario?: string }} wanted
+ * @param {{ title: string, room?: string, plan?: object }} wanted
  * @returns {Promise<{ sentence?: string } | null>} why it failed; null: the page is leaving
  */
 export async function createClass(wanted) {

@@ -17,8 +17,8 @@ export async function startClass(app) {
   // A double click creates only one class.
   if (isStarting) return;
   isStarting = true;
-  const scenario = app.boot.scenarios.find(({ name }) => name === app.joined?.scenario)?.name;
-  const refusal = await createClass({ title: say("class_entry.named"), ...(scenario && { scenario }) });
+  const room = app.joined?.room;
+  const refusal = await createClass({ title: say("class_entry.named"), ...(room && { room }) });
   if (!refusal) return;
   isStarting = false;
   toast(refusal.sentence ?? say("join.no_answer"));

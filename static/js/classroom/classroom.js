@@ -3,10 +3,10 @@
  *
  * @import { App, Boot } from "../app.js"
  * @import { Connection } from "../connection.js"
- * @import { ClassCommand, ClassView, Error as Refusal, OwnView, Roster, TeacherView } from "../protocol.js"
+ * @import { AgendaItem, ClassCommand, ClassView, Error as Refusal, OwnView, Roster, TeacherView } from "../protocol.js"
  * @import { Held, Role } from "./access_tokens.js"
  *
- * @typedef {"class" | "seat" | "look" | "roster" | "out"} News
+ * @typedef {"class" | "seat" | "look" | "roster" | "agenda" | "entered" | "out"} News
  */
 import { keepLanguage } from "../lib/http.js";
 import { openPage } from "../page.js";
@@ -27,6 +27,7 @@ export function openClass(boot, roles) {
   const classroom = new Classroom(id, held.key, boot.audience === true && held.role === "viewer");
   rememberClass(classroom, held, brought !== null);
   const app = openPage(boot, { ...boot, room: null, classroom }, () => {});
+  classroom.clock = app.playhead.clock;
   return { app, classroom };
 }
 
@@ -75,7 +76,7 @@ export function isInOtherLesson({ boot }, { seen }) {
 }
 
 /** Errors in typed text. They appear only next to their field. */
-export const TYPED = new Set(["empty_text", "long_text", "hidden_text", "name_signs", "name_taken", "unknown_number", "same_choices"]);
+export const TYPED = new Set(["empty_text", "long_text", "hidden_text", "name_signs", "name_taken", "unknown_number", "same_choices", "few_choices", "not_a_number"]);
 
 /** The class, as the server last described it. Other parts listen for its changes. */
 export class Classroom {
@@ -100,6 +101,12 @@ export class Classroom {
     this.rows = [];
     /** @type {Roster | null} */
     this.roster = null;
+    /** The plan. Only staff get it. @type {AgendaItem[]} */
+    this.agenda = [];
+    /** The page's own clock, in ms. */
+    this.clock = () => 0;
+    /** How far the server's clock is ahead of it. @type {number | null} */
+    this.offset_ms = null;
     /** Why the page was removed from the class; null: it wasn't. @type {Refusal | null} */
     this.out = null;
     /** @type {{ kinds: News[], listener: (what: News) => void }[]} */
@@ -112,8 +119,15 @@ export class Classroom {
     else if (what === "seat") this.seat = value;
     else if (what === "look") this.look = value;
     else if (what === "roster") [this.roster, this.rows] = [value, value.rows];
+    else if (what === "agenda") this.agenda = value.items;
+    else if (what === "entered") this.offset_ms = value.now_ms - this.clock();
     else this.out = value;
     for (const { kinds, listener } of this.listeners) if (kinds.includes(what)) listener(what);
+  }
+
+  /** Return the server's time in ms since 1970, or 0 until the page has entered the class. */
+  now_ms() {
+    return this.offset_ms === null ? 0 : this.offset_ms + this.clock();
   }
 
   /** @param {News[]} kinds @param {(what: News) => void} listener */

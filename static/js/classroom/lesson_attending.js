@@ -6,6 +6,7 @@
  * @import { Known } from "../lesson/progress.js"
  * @import { Joined, OwnView, PollView } from "../protocol.js"
  * @import { Classroom } from "./classroom.js"
+ * @import { OwnAnswer } from "./own_answer.js"
  */
 import { Course } from "../lesson/course.js";
 import { Controls, Results, StepView } from "../lesson/experiment.js";
@@ -16,21 +17,22 @@ import { keep } from "../lib/storage.js";
 import { say } from "../lib/words.js";
 import { ClassCard } from "./lesson_card.js";
 import { fetchProse } from "./lesson_prose.js";
-import { OwnAnswer } from "./poll_answering.js";
+import { isOpen } from "./poll_steps.js";
 import { controlsFor } from "./student_room.js";
 
-/** @param {App} app @param {Classroom} classroom @returns {Part[]} */
-export function startAttendingLesson(app, classroom) {
+/** @param {App} app @param {Classroom} classroom @param {OwnAnswer} own @returns {Part[]} */
+export function startAttendingLesson(app, classroom, own) {
   const { lesson } = app.boot;
   if (!lesson) return [];
   app.introduced = new Set();
-  return [new AttendedLesson(app, classroom, lesson)];
+  return [new AttendedLesson(app, classroom, lesson, own)];
 }
 
 /** @implements {Part} */
 class AttendedLesson {
-  /** @param {App} app @param {Classroom} classroom @param {LessonPlan} lesson */
-  constructor(app, classroom, lesson) {
+  /** @param {App} app @param {Classroom} classroom @param {LessonPlan} lesson @param {OwnAnswer} own */
+  constructor(app, classroom, lesson, own) {
+    this.own = own;
     this.app = app;
     this.classroom = classroom;
     this.lesson = lesson;
@@ -57,7 +59,7 @@ class AttendedLesson {
     const { seen, seat } = this.classroom;
     // Another lesson needs another page.
     if (!seen || !seat || seen.slug !== this.lesson.slug) return;
-    const course = (this.course ??= new AttendedCourse(this.lesson, this.loadProgress(seat), this.classroom));
+    const course = (this.course ??= new AttendedCourse(this.lesson, this.loadProgress(seat), this.own));
     const before = course.place;
     const at = Math.max(0, course.steps.findIndex(({ id }) => id === seen.step));
     if (seat.mode !== "own_copy") {
@@ -143,13 +145,14 @@ class AttendedLesson {
 }
 
 class AttendedCourse extends Course {
-  /** @param {LessonPlan} lesson @param {Progress} progress @param {Classroom} classroom */
-  constructor(lesson, progress, classroom) {
+  /** @param {LessonPlan} lesson @param {Progress} progress @param {OwnAnswer} own */
+  constructor(lesson, progress, own) {
     super(lesson, progress);
-    this.classroom = classroom;
+    this.classroom = own.classroom;
     /** The class's step while everyone is together. @type {number | null} */
     this.together = null;
-    this.own = new OwnAnswer(classroom, () => this.tell());
+    this.own = own;
+    own.listeners.push(() => this.tell());
   }
 
   /** @override */
@@ -190,13 +193,13 @@ class AttendedCourse extends Course {
   answer(step) {
     const poll = this.poll(step);
     if (!poll) return super.answer(step);
-    const { choice } = this.own;
+    const choice = this.own.final;
     return choice === null ? null : (poll.choices[Number(choice)] ?? null);
   }
 
   /** @override @param {number} place */
   stands(place) {
-    return this.together === null ? super.stands(place) : this.poll(this.steps[place]?.id ?? "")?.phase !== "open";
+    return this.together === null ? super.stands(place) : !this.poll(this.steps[place]?.id ?? "") || !isOpen(this.classroom);
   }
 
   /** @override @param {LessonStep} step @param {string} choice @returns {"right" | "wrong" | ""} */
@@ -325,12 +328,12 @@ class AttendingCard extends ClassCard {
 
   /** Say what happened to the answer to the class's question about this step, if there is one. */
   predicted() {
-    const { attended, classroom } = this;
+    const { attended } = this;
     const poll = attended.poll(attended.step.id);
-    if (!poll) return "";
-    if (poll.phase !== "open") return say(classroom.seat?.answer === null ? "class_lesson.closed_without" : "class_lesson.closed");
-    if (attended.own.wanted) return say("class_lesson.sending");
-    return say(classroom.seat?.answer === null ? "class_lesson.choose" : "class_lesson.sent");
+    if (!poll || poll.phase === "discuss") return "";
+    if (poll.phase !== "open") return say(attended.own.final === null ? "class_lesson.closed_without" : "class_lesson.closed");
+    if (attended.own.unsent.length) return say("class_lesson.sending");
+    return say(attended.own.choice === null ? "class_lesson.choose" : "class_lesson.sent");
   }
 }
 

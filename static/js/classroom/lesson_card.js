@@ -24,12 +24,7 @@ export class ClassCard extends Card {
   /** @override The reader has already seen what's above it in the panel. */
   scroll() {
     if (getComputedStyle(this.panel).overflowY === "visible") this.card.scrollIntoView();
-    else this.panel.scrollTop += this.first.getBoundingClientRect().top - this.panel.getBoundingClientRect().top;
-  }
-
-  /** The part of a step that should be visible first. @returns {Element} */
-  get first() {
-    return this.card;
+    else this.panel.scrollTop += this.card.getBoundingClientRect().top - this.panel.getBoundingClientRect().top;
   }
 
   /** The class sets the address, not the other way around. */

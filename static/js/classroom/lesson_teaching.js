@@ -3,6 +3,7 @@
  *
  * @import { App, LessonPlan, LessonTold, Part } from "../app.js"
  * @import { Classroom } from "./classroom.js"
+ * @import { Move } from "./lecture.js"
  */
 import { html, render } from "lit";
 import { Course } from "../lesson/course.js";
@@ -16,19 +17,19 @@ import { turnToLessons } from "./classroom.js";
 import { ClassCard } from "./lesson_card.js";
 import { ProgressBoard } from "./progress_board.js";
 
-/** @param {App} app @param {Classroom} classroom @returns {Part[]} */
+/** @param {App} app @param {Classroom} classroom */
 export function startTeachingLesson(app, classroom) {
   const { lesson } = app.boot;
   new LessonChoice(app, classroom);
   new ProgressBoard(app, classroom);
   turnToLessons("teach", app, classroom);
-  if (!lesson) return [];
+  if (!lesson) return null;
   app.introduced = new Set();
-  return [new TaughtLesson(app, classroom, lesson)];
+  return new TaughtLesson(app, classroom, lesson);
 }
 
 /** @implements {Part} */
-class TaughtLesson {
+export class TaughtLesson {
   /** @param {App} app @param {Classroom} classroom @param {LessonPlan} lesson */
   constructor(app, classroom, lesson) {
     this.app = app;
@@ -39,6 +40,32 @@ class TaughtLesson {
     this.card = null;
     this.hasLooked = false;
     classroom.on(["class"], () => this.hear());
+  }
+
+  /** The step's next task, or the next step; undefined: this is the last one. @returns {Move | undefined} */
+  get next() {
+    const { card, course } = this;
+    if (!card || course.place === course.steps.length - 1) return undefined;
+    const { coach } = card;
+    // If students do the tasks, the teacher only moves on.
+    if (this.classroom.seen?.mode === "follow" && card.mayBegin) {
+      if (card.isWaiting) return { label: say("lesson.watch"), go: null };
+      if (!coach.button.hidden) return { label: coach.button.textContent ?? "", go: coach.offer === "wait" ? null : () => coach.press() };
+    }
+    return { label: say("lecture.next_step"), go: () => card.take(course.place + 1) };
+  }
+
+  /** @returns {Move | undefined} */
+  get back() {
+    const { card, course } = this;
+    return card && course.place > 0 ? { label: say("lesson.back"), go: () => card.take(course.place - 1) } : undefined;
+  }
+
+  /** Whether the class has seen how a prediction turns out. @param {string | null} step */
+  hasProved(step) {
+    const { card, course } = this;
+    const proof = course.steps.find(({ id }) => id === step)?.proof;
+    return course.step.id !== step && course.isDone && (!proof || card?.coach.isMet(proof) === true);
   }
 
   /** The server says where the class is, also for assistants. */
@@ -114,10 +141,9 @@ class TeachingCard extends ClassCard {
     return this.course.steps.length - 1;
   }
 
-  /** @override While the class answers a question, its card is above the prose. */
-  get first() {
-    const over = this.card.previousElementSibling;
-    return this.course.step.kind === "predict" && over?.checkVisibility() ? over : this.card;
+  /** @override The question and the notes are above the prose. */
+  scroll() {
+    this.panel.scrollTop = 0;
   }
 
   /** @override */
@@ -128,6 +154,8 @@ class TeachingCard extends ClassCard {
     this.follow();
     this.back.disabled = seen?.ended === true;
     this.next.disabled = seen?.ended === true;
+    // The large button below the page does the same.
+    for (const button of [this.next, this.coach.button]) button.classList.remove("primary");
     this.on.hidden = true;
     if (!this.mayBegin) this.help.row.hidden = true;
     const isAsked = seen?.poll?.slug === this.course.slug && seen.poll.step === step.id && seen.poll.phase === "open";

@@ -1,27 +1,43 @@
 /**
  * A student answers the teacher's question, and sees the results.
  *
- * @import { App } from "../app.js"
+ * @import { App, Part } from "../app.js"
  * @import { PollView } from "../protocol.js"
- * @import { Classroom, News } from "./classroom.js"
+ * @import { Classroom } from "./classroom.js"
+ * @import { OwnAnswer } from "./own_answer.js"
  * @import { PollTexts } from "./poll_results.js"
  */
-import { html, keyed, live, render } from "lit";
+import { html, keyed, live, nothing, render } from "lit";
 import { byId, tell } from "../lib/dom.js";
 import { say } from "../lib/words.js";
-import { answered, pollResults, pollTexts } from "./poll_results.js";
+import { answered, isTyped, letter, pollResults, pollTexts } from "./poll_results.js";
+import { headingOf, isOpen, markPicture, startTimer, stepOf } from "./poll_steps.js";
 
+/** @implements {Part} */
 export class PollAnswering {
-  /** @param {App} app @param {Classroom} classroom */
-  constructor(app, classroom) {
+  /** @param {App} app @param {Classroom} classroom @param {OwnAnswer} answer */
+  constructor(app, classroom, answer) {
     this.app = app;
     this.classroom = classroom;
+    this.answer = answer;
     this.card = byId("poll-answering", HTMLElement);
-    this.results = byId("poll-picture", HTMLElement);
-    this.answer = new OwnAnswer(classroom, () => this.show());
-    /** The question and phase that were announced last. */
+    /** The question and step that were announced last. */
     this.announced = "";
+    answer.listeners.push(() => this.show());
     classroom.on(["class", "seat"], () => this.show());
+    startTimer(classroom, () => answer.tell());
+    for (const type of ["click", "keydown"]) byId("stage", HTMLElement).addEventListener(type, (event) => this.pickNode(event), true);
+  }
+
+  /** While the question asks for a node, a tap on one answers it, and doesn't select it. @param {Event} event */
+  pickNode(event) {
+    const poll = this.classroom.seen?.poll;
+    if (poll?.kind !== "node" || !isOpen(this.classroom) || (event instanceof KeyboardEvent && !["Enter", " "].includes(event.key))) return;
+    const choice = poll.choices.indexOf(/** @type {Element} */ (event.target).closest("[data-node]")?.getAttribute("data-node") ?? "");
+    if (choice < 0) return;
+    event.stopPropagation();
+    event.preventDefault();
+    this.answer.choose(choice);
   }
 
   /** Return true if the student answers in the lesson's prose. @param {PollView} poll */
@@ -30,125 +46,78 @@ export class PollAnswering {
     return slug !== null && slug === this.app.boot.lesson?.slug && step === seen?.step && seat?.mode !== "own_copy";
   }
 
+  draw() {
+    markPicture(this.classroom.seen?.poll, this.answer.final);
+  }
+
   show() {
     const { seen, seat } = this.classroom;
     const poll = seen?.poll ?? null;
+    this.draw();
     // The page has no text for questions of a lesson that the class has left.
     this.card.hidden = poll === null || seat?.member == null || ![null, this.app.boot.lesson?.slug].includes(poll.slug);
-    if (!poll || !seat) return this.announce(null, null);
+    if (!poll || !seat) return;
     const texts = pollTexts(poll, document.getElementById("prose"));
-    const isRevealed = poll.phase === "revealed";
+    const textOf = (/** @type {number | string | null} */ given) => (typeof given === "number" ? texts.choices[given] : given) ?? "";
+    const own = textOf(this.answer.final);
+    const first = poll.vote > 1 ? textOf(seat.first_answer) : "";
     const isInProse = this.isInProse(poll);
+    const talk = html`<div class="poll-talk"><strong>${say("polls.talk")}</strong> ${own ? say("polls.talk.own", { answer: own }) : say("polls.talk.all")}</div>`;
+    const body = html`
+      ${poll.phase === "discuss" ? talk : nothing}
+      ${poll.tally ? pollResults({ ...poll, ...poll.tally }, texts, "", texts.choices.indexOf(own)) : isInProse ? nothing : keyed(`${poll.id} ${poll.vote}`, this.fields(poll, texts, first))}
+      ${first && !poll.tally && (isInProse || isTyped(poll)) ? html`<p class="soft">${say("polls.first_was", { answer: first })}</p>` : nothing}`;
+    render(body, byId("poll-picture", HTMLElement));
+    tell(byId("poll-answering-title", HTMLElement), headingOf(poll));
     tell(byId("poll-count", HTMLElement), answered(poll, seen?.here ?? 0));
-    byId("poll-answers", HTMLElement).hidden = isRevealed || isInProse;
-    this.results.hidden = !isRevealed;
-    if (isRevealed) render(pollResults({ ...poll, ...poll.tally }, texts, "", seat.answer), this.results);
-    this.showChoices(poll, texts);
-    // The note is next to the radio buttons in the prose.
-    const isElsewhere = isInProse && !isRevealed;
-    this.card.toggleAttribute("data-idle", isElsewhere);
-    tell(byId("poll-note", HTMLElement), isElsewhere ? "" : this.noteOn(poll, seat.answer));
+    // The prose has its own note.
+    const isElsewhere = isInProse && poll.phase === "open" && !this.answer.hasFailed;
+    tell(byId("poll-note", HTMLElement), isElsewhere ? "" : `${this.noteOn(poll, own, textOf(poll.tally?.right ?? null))} ${poll.explanation}`.trim());
     this.announce(poll, texts);
   }
 
-  /** @param {PollView} poll @param {PollTexts} texts */
-  showChoices({ id, phase }, { question, choices }) {
-    tell(byId("poll-asked-question", HTMLElement), question);
-    const field = (/** @type {string} */ text, /** @type {number} */ choice) => html`<label class="choice">
-      <input type="radio" name="poll-choice" value=${choice} .checked=${live(choice === this.answer.choice)} ?disabled=${phase !== "open"} @change=${() => this.answer.choose(choice)}><span>${text}</span>
+  /** @param {PollView} poll @param {PollTexts} texts @param {string} first the student's first vote, during the second */
+  fields(poll, { question, choices }, first) {
+    const { answer } = this;
+    const isClosed = !isOpen(this.classroom);
+    const choice = (/** @type {string} */ text, /** @type {number} */ place) => html`<label class="choice" data-letter=${poll.kind === "node" ? nothing : letter(place)}>
+      <input type="radio" name="poll-choice" value=${place} .checked=${live(place === answer.final)} ?disabled=${isClosed} @change=${() => answer.choose(place)}><span>${text}</span>
+      ${text === first ? html`<small>${say("polls.first")}</small>` : nothing}
     </label>`;
-    render(keyed(id, choices.map(field)), byId("poll-choices", HTMLElement));
+    const submit = (/** @type {Event} */ event) => {
+      event.preventDefault();
+      answer.choose(byId("poll-typed", HTMLInputElement).value);
+    };
+    const typed = html`<form class="poll-typed" @submit=${submit}>
+      <input id="poll-typed" required autocomplete="off" enterkeyhint="send" inputmode=${poll.kind === "number" ? "decimal" : "text"} maxlength=${this.app.boot.limits?.answer}
+        aria-labelledby="poll-asked-question" placeholder=${say(`polls.kind.${poll.kind}`)} value=${answer.final ?? ""} ?disabled=${isClosed}>
+      <button class="button primary" ?disabled=${isClosed}>${say("classroom.send")}</button>
+    </form>`;
+    return html`<fieldset class="poll-answers" id="poll-answers" data-kind=${poll.kind}>
+      <legend id="poll-asked-question">${question}</legend>
+      ${isTyped(poll) ? typed : html`<div class="choices" id="poll-choices">${choices.map(choice)}</div>`}
+    </fieldset>`;
   }
 
-  /** @param {PollView} poll @param {number | string | null} answer the one that the server has */
-  noteOn({ phase, tally }, answer) {
-    const right = tally?.right ?? null;
-    if (phase === "open") {
-      if (this.answer.wanted) return this.answer.hasFailed ? say("polls.note.waiting") : say("polls.note.sending");
-      return answer === null ? say("polls.note.choose") : say("polls.note.sent");
-    }
-    if (phase === "closed") return answer === null ? say("polls.note.missed") : say("polls.note.closed");
-    if (right === null || answer === null) return say("polls.note.shown");
-    return answer === right ? say("polls.note.right") : say("polls.note.wrong");
+  /** @param {PollView} poll @param {string} own the student's answer, or "" @param {string} right */
+  noteOn({ id, phase, kind }, own, right) {
+    const { unsent, hasFailed, refused } = this.answer;
+    if (unsent.length) return say(hasFailed ? "polls.note.waiting" : "polls.note.sending");
+    if (refused?.poll === id && phase !== "revealed") return refused.sentence;
+    if (isOpen(this.classroom)) return say(own ? "polls.note.sent" : kind === "node" ? "polls.note.node" : "polls.note.choose");
+    if (phase === "open") return say("polls.time_up");
+    if (phase === "discuss") return "";
+    if (phase === "closed") return say("polls.note.closed");
+    return say(!right || !own ? "polls.note.shown" : own === right ? "polls.note.right" : "polls.note.wrong");
   }
 
-  /** Announce a new question to screen readers. @param {PollView | null} poll @param {PollTexts | null} texts */
-  announce(poll, texts) {
-    const news = poll ? `${poll.id} ${poll.phase}` : "";
-    if (news === this.announced || !this.classroom.seen) return;
-    this.announced = news;
-    tell(byId("poll-said", HTMLElement), poll?.phase === "open" ? say("polls.said.new", { question: texts?.question ?? "" }) : "");
-  }
-}
-
-/** Delay before a retry if the connection is up but no answer came. */
-const AGAIN_MS = 3000;
-
-/** A student's answer. It's sent immediately, and again after a lost connection, until the server confirms it. */
-export class OwnAnswer {
-  /** @param {Classroom} classroom @param {() => void} onChange */
-  constructor(classroom, onChange) {
-    this.classroom = classroom;
-    this.onChange = onChange;
-    /**
-     * The student's choice until the server's update includes it; `taken`: the server has accepted it.
-     * @type {{ poll: string, choice: number, taken: boolean } | null}
-     */
-    this.wanted = null;
-    this.isSending = false;
-    this.isHeldUp = false;
-    this.hasFailed = false;
-    classroom.on(["class", "seat"], (what) => this.hear(what));
-  }
-
-  /** The current choice: the one being sent, or the one that the server has. */
-  get choice() {
-    return this.wanted?.choice ?? this.classroom.seat?.answer ?? null;
-  }
-
-  /** @param {number} choice an answer to the open question */
-  choose(choice) {
-    const { poll } = this.classroom.seen ?? {};
-    if (poll?.phase !== "open") return;
-    this.wanted = { poll: poll.id, choice, taken: false };
-    this.onChange();
-    void this.send();
-  }
-
-  /** @param {News} what */
-  hear(what) {
-    const { wanted } = this;
-    if (!wanted) return;
-    const { poll } = this.classroom.seen ?? {};
-    if (wanted.poll === poll?.id && poll.phase === "open" && !(what === "seat" && wanted.taken)) {
-      // Send it again after a lost connection, too.
-      void this.send();
-      return;
-    }
-    this.wanted = null;
-    this.onChange();
-  }
-
-  sendAgain() {
-    this.isHeldUp = false;
-    void this.send();
-  }
-
-  async send() {
-    const { wanted, classroom } = this;
-    if (this.isSending || this.isHeldUp || !wanted || wanted.taken) return;
-    this.isSending = true;
-    const answer = await classroom.do({ type: "answer", poll: wanted.poll, choice: wanted.choice });
-    this.isSending = false;
-    // If the server limits the rate, wait as long as it says, even if updates arrive in between.
-    const retry_s = answer?.error?.retry_s;
-    this.isHeldUp = Boolean(retry_s);
-    this.hasFailed = !answer || this.isHeldUp;
-    if (this.isHeldUp) setTimeout(() => this.sendAgain(), 1000 * retry_s);
-    else if (!answer) setTimeout(() => void this.send(), AGAIN_MS);
-    else if (this.wanted !== wanted) void this.send();
-    else if ("error" in answer || classroom.seat?.answer === wanted.choice) this.wanted = null;
-    else wanted.taken = true;
-    this.onChange();
+  /** Announce the steps in which students have something to do, and scroll to them. @param {PollView} poll @param {PollTexts} texts */
+  announce(poll, { question }) {
+    const step = stepOf(poll);
+    if (`${poll.id} ${step}` === this.announced) return;
+    this.announced = `${poll.id} ${step}`;
+    const said = poll.phase === "open" ? say(`polls.said.${step}`, { question }) : step === "discuss" ? say("polls.talk") : "";
+    tell(byId("poll-said", HTMLElement), said);
+    if (said) this.card.scrollIntoView({ block: "nearest" });
   }
 }

@@ -1,240 +1,146 @@
 /**
- * The teacher asks for predictions, collects the answers, and reveals them after the run has shown what happens.
+ * The teacher's card for the current question: its steps, the answers so far, some advice, and what comes next.
  *
  * @import { App, Part } from "../app.js"
- * @import { Error as Refusal, PollView } from "../protocol.js"
+ * @import { ClassCommand, PollView, PollTally } from "../protocol.js"
  * @import { Classroom } from "./classroom.js"
- * @import { Proposal, Question, Since } from "./poll_questions.js"
+ * @import { Move } from "./lecture.js"
+ * @import { Proposal, Since } from "./poll_questions.js"
  */
-import { html, render, repeat } from "lit";
-import { everyMsIn } from "../app.js";
-import { startDialog } from "../lib/dialogs.js";
-import { byId, options, tell } from "../lib/dom.js";
+import { html, nothing, render } from "lit";
+import { byId, tell } from "../lib/dom.js";
 import { say } from "../lib/words.js";
-import { TYPED } from "./classroom.js";
-import { proposal, quickQuestions } from "./poll_questions.js";
-import { answered, pollResults, pollTexts } from "./poll_results.js";
+import { proposal } from "./poll_questions.js";
+import { answered, isTyped, pollResults, pollTexts } from "./poll_results.js";
+import { startTimer, stepOf } from "./poll_steps.js";
+import { option, selectField, textField } from "./question_form.js";
 
-/** No choice is right, or the teacher hasn't marked one. */
-const NONE = "";
-const FEWEST_CHOICES = 2;
-
-/** @param {App} app @param {Classroom} classroom @returns {Part[]} */
-export function startAsking(app, classroom) {
-  new PollDialog(app, classroom);
-  return [new PollCard(app, classroom)];
-}
+/** A discussion helps most if the percentage of right answers is in this range. */
+const WORTH_TALKING = { from: 30, to: 70 };
 
 /** @implements {Part} */
-class PollCard {
+export class PollCard {
   /** @param {App} app @param {Classroom} classroom */
   constructor(app, classroom) {
     this.app = app;
     this.classroom = classroom;
     this.card = byId("poll-asking", HTMLElement);
-    this.judge = byId("poll-judge", HTMLElement);
-    this.right = byId("poll-right", HTMLSelectElement);
-    this.mark = byId("poll-mark", HTMLButtonElement);
-    this.close = byId("poll-close", HTMLButtonElement);
-    this.reveal = byId("poll-reveal", HTMLButtonElement);
-    this.dismiss = byId("poll-put-away", HTMLButtonElement);
-    this.ask = byId("poll-ask", HTMLButtonElement);
-    /** The question whose right choice the teacher has marked. Don't suggest another one. */
-    this.judged = "";
+    /** The answer that the teacher has marked as right. @type {string | null} */
+    this.marked = null;
     /**
      * When and in which room this page saw the question open. A page that was opened later doesn't know.
-     * @type {Since & { poll: string, room: string }}
+     * @type {Since & { room: string } | null}
      */
-    this.since = { poll: "", room: "", before: new Set(), at_us: 0 };
+    this.since = null;
     /** @type {Proposal | null} */
     this.proposed = null;
     /** The latest question; "": none; null: the class hasn't arrived yet. @type {string | null} */
     this.latest = null;
-    this.right.addEventListener("change", () => {
-      this.judged = this.poll?.id ?? "";
-      this.show();
+    byId("poll-put-away", HTMLElement).addEventListener("click", () => {
+      byId("poll-ask", HTMLElement).focus();
+      void classroom.do({ type: "put_away" });
     });
-    this.close.addEventListener("click", () => void classroom.do({ type: "close" }));
-    for (const button of [this.reveal, this.mark]) button.addEventListener("click", () => void classroom.do({ type: "reveal", right: this.chosen }));
-    this.dismiss.addEventListener("click", () => void classroom.do({ type: "put_away" }));
-    // The button that opened the dialog may be gone.
-    byId("poll-dialog", HTMLDialogElement).addEventListener("close", () => document.activeElement === document.body && this.card.focus());
+    startTimer(classroom);
     classroom.on(["class"], () => this.notice());
-    classroom.on(["class", "seat", "roster", "out"], () => this.show());
-    this.show();
-  }
-
-  get everyMs() {
-    return everyMsIn(this.card);
+    classroom.on(["class", "roster"], () => this.show());
   }
 
   get poll() {
     return this.classroom.seen?.poll ?? null;
   }
 
-  get chosen() {
-    return this.right.value === NONE ? null : Number(this.right.value);
+  /** The right answer, if the teacher or the run has overruled the prepared one. */
+  get overruled() {
+    return this.marked ?? this.poll?.choices[this.proposed?.choice ?? -1] ?? null;
   }
 
   /** Note when a question opens. If this is late, the run's answer may miss a few operations, but it's never wrong. */
   notice() {
-    const { app, poll } = this;
-    const isNew = this.latest !== null && poll !== null && poll.id !== this.latest;
+    const { app, poll, latest } = this;
     this.latest = poll?.id ?? "";
-    if (!isNew) return;
-    this.proposed = null;
-    this.since = { poll: poll.id, room: app.run.room, before: new Set(app.run.timeline.invoked), at_us: app.playhead.present() };
+    if (latest === null || latest === this.latest) return;
+    this.proposed = this.marked = null;
+    this.since = { room: app.run.room, before: new Set(app.run.timeline.invoked), at_us: app.playhead.present() };
+    byId("panel", HTMLElement).scrollTop = 0;
   }
 
   draw() {
     const { poll, since } = this;
-    if (!poll || poll.slug !== null || since.poll !== poll.id) return;
+    if (!poll || poll.slug !== null || poll.phase === "revealed") return;
     const { run } = this.app;
-    const proposed = run.room === since.room ? proposal(poll, run.timeline, since) : null;
+    const proposed = run.room === since?.room ? proposal(poll, run.timeline, since) : null;
     if (proposed?.sentence === this.proposed?.sentence) return;
     this.proposed = proposed;
     this.show();
   }
 
-  show() {
-    const { poll, classroom, close, reveal, dismiss, ask, mark } = this;
-    const focused = [close, reveal, dismiss, ask, mark].find((button) => button === document.activeElement);
-    const isOver = classroom.seen?.ended ?? false;
-    byId("poll-asked", HTMLElement).hidden = poll === null;
-    this.card.toggleAttribute("data-idle", poll === null);
-    this.card.hidden = poll === null && isOver;
-    tell(byId("poll-phase", HTMLElement), poll ? say(`polls.phase.${poll.phase}`) : "");
-    close.hidden = poll?.phase !== "open" || isOver;
-    reveal.hidden = !poll || poll.phase === "revealed" || isOver;
-    dismiss.hidden = !poll || poll.phase === "open" || isOver;
-    ask.hidden = (poll !== null && poll.phase !== "revealed") || isOver;
-    tell(ask, poll ? say("polls.start_next") : say("polls.start"));
-    if (poll) this.showPoll(poll, isOver);
-    // Hiding a button loses the focus. Don't move it to the next button, or a double press would trigger that one.
-    if (focused?.hidden) this.card.focus({ preventScroll: true });
+  /** Return what the teacher can do next, the usual step first; none: the question is over. @param {PollView} poll @returns {Move[]} */
+  moves(poll) {
+    const move = (/** @type {string} */ code, /** @type {ClassCommand} */ command) => ({ label: say(`polls.next.${code}`), go: () => this.classroom.do(command) });
+    const results = move("results", { type: "results" });
+    const skip = move("skip", { type: "results" });
+    const reveal = move("reveal", { type: "reveal", right: this.overruled || null });
+    const hasAnswer = poll.predicts || this.overruled || this.classroom.roster?.tally?.right != null;
+    const isPending = poll.action && this.app.run.timeline.operationsBy(Infinity, 1)[0]?.[1].outcome === "pending";
+    return {
+      vote: poll.second_vote ? [move("end", { type: "discuss" }), skip] : [results, move("discuss", { type: "discuss" })],
+      discuss: [move("again", { type: "vote_again" }), skip],
+      again: [move("compare", { type: "results" })],
+      results: poll.predicts ? [move("run", { type: "find_out" }), reveal] : hasAnswer ? [reveal] : [],
+      run: isPending ? [{ label: say("lesson.watch"), go: null }, reveal] : poll.tally ? [reveal] : [reveal, results],
+      answer: [],
+    }[stepOf(poll)];
   }
 
-  /** @param {PollView} poll @param {boolean} isOver */
-  showPoll(poll, isOver) {
-    const isOnStep = this.app.boot.lesson?.slug === poll.slug && this.classroom.seen?.step === poll.step;
-    // The lesson's prose already shows the question.
-    this.card.toggleAttribute("data-in-prose", isOnStep && poll.phase !== "revealed");
-    render(pollResults({ ...poll, ...poll.tally }, pollTexts(poll, document.getElementById("prose")), this.count(poll)), byId("poll-asked-picture", HTMLElement));
+  show() {
+    const { poll, classroom } = this;
+    this.card.hidden = poll === null || classroom.seen?.ended === true;
+    if (!poll) return;
+    const tally = classroom.roster?.tally ?? poll.tally;
+    const step = stepOf(poll);
+    const isTwice = poll.vote > 1 || step === "discuss" || (step === "vote" && poll.second_vote);
+    const steps = ["vote", ...(isTwice ? ["discuss", "again"] : []), "results", ...(poll.predicts ? ["run"] : []), "answer"];
+    const texts = pollTexts({ ...poll, tally }, document.getElementById("prose"));
+    const right = this.overruled ?? texts.choices[tally?.right ?? -1] ?? "";
+    const place = texts.choices.indexOf(right);
+    const judged = tally && { ...tally, right: place < 0 ? null : place };
+    // While a lesson runs, its text needs the space.
+    this.card.toggleAttribute("data-brief", poll.slug !== null && step === "run");
+    render(steps.map((one) => html`<li aria-current=${one === step ? "step" : nothing}>${say(`polls.step.${one}`)}</li>`), byId("poll-steps", HTMLElement));
+    const sees = say(`polls.sees.${step === "answer" ? "all" : poll.tally ? "results" : "question"}`);
+    render(pollResults({ ...poll, ...judged }, texts, sees), byId("poll-asked-picture", HTMLElement));
+    tell(byId("poll-count", HTMLElement), this.count(poll));
+    const { sentence = "", choice } = this.proposed ?? {};
+    tell(byId("poll-advice", HTMLElement), choice === null ? say("polls.settled_none", { sentence }) : sentence || (judged ? advice(judged, step) : ""));
     // A lesson knows its right answers.
-    this.judge.hidden = poll.slug !== null || isOver;
-    if (this.judge.hidden) return;
-    const proposed = this.since.poll === poll.id ? this.proposed : null;
-    options(this.right, [[NONE, say("polls.nobody_knows")], ...poll.choices.map((text, i) => /** @type {[string, string]} */ ([String(i), text]))]);
-    if (this.judged !== poll.id) this.right.value = String(proposed?.choice ?? poll.tally?.right ?? NONE);
-    this.mark.hidden = poll.phase !== "revealed" || this.chosen === poll.tally?.right;
-    const sentence = proposed?.sentence ?? "";
-    tell(byId("poll-proposal", HTMLElement), sentence && proposed?.choice === null ? say("polls.settled_none", { sentence }) : sentence);
+    render(poll.slug === null && !["open", "discuss"].includes(poll.phase) ? this.judge(poll, right) : nothing, byId("poll-judge", HTMLElement));
+  }
+
+  /** The field for the right answer. If the class already sees one, a change corrects it. @param {PollView} poll @param {string} right */
+  judge(poll, right) {
+    const mark = (/** @type {string} */ text) => {
+      this.marked = text;
+      this.show();
+    };
+    const options = [...(right ? [] : [option("", say("polls.nobody_knows"))]), ...poll.choices.map((one) => option(one))];
+    return html`<div @change=${() => poll.phase === "revealed" && this.classroom.do({ type: "reveal", right: this.marked || null })}>
+      ${isTyped(poll) ? textField("right", say("polls.which"), right, this.app.boot.limits?.answer, mark) : selectField("right", say("polls.which"), options, right, mark)}
+    </div>`;
   }
 
   /** Count the answers, out of the members who can still answer. @param {PollView} poll */
   count(poll) {
-    const { rows, seen } = this.classroom;
-    if (poll.phase !== "open" || !seen) return answered(poll, 0);
-    const able = rows.filter((row) => row.here || row.answered);
+    if (poll.phase !== "open") return answered(poll, 0);
+    const able = this.classroom.rows.filter((row) => row.here || row.answered);
     if (!able.length) return say("polls.nobody_here");
     return say("polls.answers_of", { of: able.length }, able.filter((row) => row.answered).length);
   }
 }
 
-/** The dialog for asking a question: one that fits the current run, with one click, or the teacher's own. */
-class PollDialog {
-  /** @param {App} app @param {Classroom} classroom */
-  constructor(app, classroom) {
-    this.app = app;
-    this.classroom = classroom;
-    this.limits = /** @type {NonNullable<App["boot"]["limits"]>} */ (app.boot.limits);
-    this.question = byId("poll-question", HTMLInputElement);
-    this.list = byId("poll-rows", HTMLElement);
-    this.add = byId("poll-add", HTMLButtonElement);
-    this.problem = byId("poll-problem", HTMLElement);
-    /** The fields for choices. Each one keeps its text when another is removed. @type {symbol[]} */
-    this.fields = [];
-    this.isAsking = false;
-    this.dialog = startDialog("poll-dialog", "poll-ask", () => this.open());
-    this.add.addEventListener("click", () => {
-      this.fields.push(Symbol("choice"));
-      this.drawFields();
-      this.inputs.at(-1)?.focus();
-    });
-    byId("poll-form", HTMLFormElement).addEventListener("submit", (event) => {
-      event.preventDefault();
-      void this.ask(this.typed());
-    });
-    this.empty();
-  }
-
-  open() {
-    tell(this.problem, "");
-    const { view } = this.app;
-    const list = byId("poll-quick", HTMLElement);
-    const offer = (/** @type {Question} */ question) => html`<li><button class="scenario-item" type="button" @click=${() => this.ask(question)}>
-      <strong>${question.question}</strong><span>${question.choices.join(" · ")}</span>
-    </button></li>`;
-    render(view ? quickQuestions(view, this.limits.choices).map(offer) : [], list);
-    // The first one is nearly always the right one.
-    list.querySelector("button")?.focus();
-  }
-
-  get inputs() {
-    return [...this.list.querySelectorAll("input")];
-  }
-
-  drawFields() {
-    const { fields, limits } = this;
-    const row = (/** @type {symbol} */ field, /** @type {number} */ i) => html`<li class="poll-row">
-      <input type="text" autocomplete="off" maxlength=${limits.choice} aria-label=${say("polls.choice", { number: i + 1 })}>
-      <button class="button quiet" type="button" ?hidden=${fields.length <= FEWEST_CHOICES} aria-label=${say("polls.remove_choice", { number: i + 1 })}
-        @click=${() => this.remove(field)}>${say("polls.remove")}</button>
-    </li>`;
-    render(repeat(fields, (field) => field, row), this.list);
-    this.add.hidden = fields.length >= limits.choices;
-  }
-
-  /** @param {symbol} field */
-  remove(field) {
-    const place = this.fields.indexOf(field);
-    this.fields.splice(place, 1);
-    this.drawFields();
-    this.inputs[Math.min(place, this.fields.length - 1)]?.focus();
-  }
-
-  empty() {
-    this.question.value = "";
-    this.fields = Array.from({ length: FEWEST_CHOICES }, () => Symbol("choice"));
-    this.drawFields();
-  }
-
-  /** Return the typed question, without empty choices. @returns {Question} */
-  typed() {
-    const typed = this.inputs.map((field) => field.value);
-    const filled = typed.filter((text) => text.trim());
-    return { question: this.question.value, choices: filled.length < FEWEST_CHOICES ? typed.slice(0, FEWEST_CHOICES) : filled };
-  }
-
-  /** A double click asks only once. @param {Question} question */
-  async ask(question) {
-    if (this.isAsking) return;
-    this.isAsking = true;
-    tell(this.problem, "");
-    const answer = await this.classroom.line?.ask("class", { command: { type: "ask", ...question } }, TYPED);
-    this.isAsking = false;
-    if (!answer) tell(this.problem, say("classroom.no_answer"));
-    else if ("error" in answer) this.refuse(answer.error);
-    else {
-      this.empty();
-      this.dialog.close();
-    }
-  }
-
-  /** @param {Refusal} refusal */
-  refuse({ sentence, field }) {
-    tell(this.problem, sentence);
-    if (field === "question") this.question.focus();
-    else if (field?.startsWith("choices")) (this.inputs.find((one) => !one.value.trim()) ?? this.inputs[0])?.focus();
-  }
+/** @param {PollTally} tally @param {string} step */
+function advice({ counts, total, first_counts, first_total, right }, step) {
+  if (right === null || !total) return "";
+  const percent = Math.round((100 * (counts[right] ?? 0)) / total);
+  if (first_counts) return say("polls.advice.change", { percent, before: Math.round((100 * (first_counts[right] ?? 0)) / (first_total || 1)) });
+  return step === "vote" ? say(`polls.advice.${percent < WORTH_TALKING.from ? "few" : percent > WORTH_TALKING.to ? "most" : "some"}`, { percent }) : "";
 }

@@ -5,9 +5,9 @@
  *
  * @import { View } from "../app.js"
  * @import { Timeline } from "../model/timeline.js"
- * @import { OperationState, PollView } from "../protocol.js"
+ * @import { AskQuestion, OperationState, PollView } from "../protocol.js"
  *
- * @typedef {{ question: string, choices: string[] }} Question
+ * @typedef {Omit<AskQuestion, "type">} Question
  * @typedef {{ choice: number | null, sentence: string }} Proposal the run's answer, and the choice that it matches;
  *   null: none
  * @typedef {{ before: Set<string>, at_us: number }} Since when the question was asked, and the operations that
@@ -26,12 +26,21 @@ export function quickQuestions({ scene }, most) {
   const { key, cluster } = scene;
   // An operation can end as UNKNOWN only if a node coordinates it.
   const unanswered = cluster.strategy === "client" ? [] : ["unknown"];
+  const read = /** @type {const} */ ({ type: "read", client: scene.clients.at(-1)?.id ?? "", key });
+  const write = /** @type {const} */ ({ type: "write", client: scene.clients[0]?.id ?? "", key, value: newValue(scene) });
   return [
-    { question: say("polls.ask.read", { key }), choices: [...found(scene, most - 1 - unanswered.length), ...["fail", ...unanswered].map((word) => say(`polls.read.${word}`))] },
-    { question: say("polls.ask.write", { key }), choices: ["ok", "fail", ...unanswered].map((word) => say(`polls.write.${word}`)) },
-    ...(scene.nodes.length > 1 && scene.nodes.length <= most ? [{ question: say("polls.ask.node", { key }), choices: scene.nodes.map(({ id }) => id) }] : []),
+    { question: say("polls.ask.read", { key }), action: read, choices: [...found(scene, most - 1 - unanswered.length), ...["fail", ...unanswered].map((word) => say(`polls.read.${word}`))] },
+    { question: say("polls.ask.write", { key }), action: write, choices: ["ok", "fail", ...unanswered].map((word) => say(`polls.write.${word}`)) },
+    ...(scene.nodes.length > 1 ? [{ question: say("polls.ask.node", { key }), action: write, kind: /** @type {const} */ ("node") }] : []),
     { question: say("polls.ask.letters"), choices: [...Array(LETTERS).keys()].map(letter) },
   ];
+}
+
+/** Return a value that no node has, so that the class can follow its write. @param {View["scene"]} scene */
+export function newValue({ records }) {
+  let value = say("polls.value");
+  for (let number = 2; records.some((record) => record.value === value); number++) value = `${say("polls.value")} ${number}`;
+  return value;
 }
 
 /**

@@ -1,5 +1,5 @@
 /**
- * A question as the class sees it: its choices and, after the reveal, the number of answers to each one.
+ * A question as the class sees it: its choices and, with the results, the number of answers in each vote.
  *
  * @import { PollView } from "../protocol.js"
  *
@@ -9,32 +9,52 @@ import { html, keyed, nothing } from "lit";
 import { share } from "../lib/templates.js";
 import { say } from "../lib/words.js";
 
+const NODES_LISTED = 6;
+
 /**
- * @param {{ id: string, phase: string, choices: readonly string[], counts?: number[] | null, right?: number | null, [more: string]: unknown }} poll
+ * @param {{ id: string, phase: string, counts?: number[] | null, first_counts?: number[] | null, total?: number, first_total?: number,
+ *   right?: number | null, kind?: string, [more: string]: unknown }} poll a question with the fields of its PollTally, if it has one
  * @param {PollTexts} texts
- * @param {string} count how many have answered, as text
- * @param {number | string | null} [own] the user's own choice
+ * @param {string} count a line below the question, such as how many have answered
+ * @param {number | null} [own] the user's own choice
  */
-export function pollResults({ id, phase, choices, counts, right = null }, texts, count, own = null) {
-  const all = counts?.reduce((sum, one) => sum + one, 0) ?? 0;
-  const choice = (/** @type {string} */ _, /** @type {number} */ i) => {
-    const percent = counts && all ? (100 * (counts[i] ?? 0)) / all : 0;
+export function pollResults({ id, phase, kind = "choice", counts, first_counts, total = sum(counts), first_total = sum(first_counts), right = null }, texts, count, own = null) {
+  const choice = (/** @type {string} */ text, /** @type {number} */ i) => {
+    const percent = Math.round((100 * (counts?.[i] ?? 0)) / (total || 1));
+    const before = Math.round((100 * (first_counts?.[i] ?? 0)) / (first_total || 1));
+    // In a large cluster, list only the nodes that matter.
+    if (kind === "node" && texts.choices.length > NODES_LISTED && !counts?.[i] && !first_counts?.[i] && i !== right) return nothing;
     const marks = [...(right === i ? [say("polls.right")] : []), ...(own === i ? [say("polls.yours")] : [])];
     return html`<li class="poll-choice" data-judged=${right === null ? "" : right === i ? "right" : "other"}>
-      <span class="poll-text">${texts.choices[i]}</span>
-      <span class="poll-marks">${marks.map((text) => html`<span class="poll-mark">${text}</span>`)}</span>
+      <span class="poll-label" data-letter=${kind === "choice" ? letter(i) : nothing}>
+        <span><span class="poll-text">${text}</span> <span class="poll-marks">${marks.map((mark) => html`<span class="poll-mark">${mark}</span>`)}</span></span>
+      </span>
       ${counts
-        ? html`<span class="poll-number">${say("polls.number", { count: counts[i] ?? 0, percent: Math.round(percent) })}</span>
+        ? html`<span class="poll-number">${first_counts ? say("polls.change", { before, percent }) : say("polls.number", { count: counts[i] ?? 0, percent })}</span>
+            ${first_counts ? html`<span class="poll-first" ${share(before)}></span>` : nothing}
             <span class="poll-track"><span class="poll-bar" ${share(percent)}></span></span>`
         : nothing}
     </li>`;
   };
+  const others = total - sum(counts);
   // The bars of a question grow only once.
   return html`<div class="poll-picture" data-phase=${phase}>
     <h3 class="poll-question">${texts.question}</h3>
-    <p class="poll-count">${count}</p>
-    ${keyed(id, html`<ol class="poll-choices">${choices.map(choice)}</ol>`)}
+    ${count ? html`<p class="poll-count">${count}</p>` : nothing}
+    ${keyed(id, html`<ol class="poll-choices">${texts.choices.map(choice)}</ol>`)}
+    ${others > 0 ? html`<p class="poll-legend">${say("polls.others", {}, others)}</p>` : nothing}
+    ${first_counts ? html`<p class="poll-legend"><span>${say("polls.before")}</span> <span>${say("polls.after")}</span></p>` : nothing}
   </div>`;
+}
+
+/** @param {number[] | null | undefined} counts */
+function sum(counts) {
+  return counts?.reduce((all, one) => all + one, 0) ?? 0;
+}
+
+/** Whether students type their answers. @param {PollView} poll */
+export function isTyped({ kind }) {
+  return kind === "number" || kind === "text";
 }
 
 /**
@@ -42,8 +62,8 @@ export function pollResults({ id, phase, choices, counts, right = null }, texts,
  * @param {PollView} poll
  * @param {number} here
  */
-export function answered({ answers, phase }, here) {
-  return phase === "open" ? say("polls.answers", { here }, answers) : say("polls.answers_in", {}, answers);
+export function answered({ answers, phase, tally }, here) {
+  return phase === "open" ? say("polls.answers", { here }, answers) : say("polls.answers_in", {}, tally?.total ?? answers);
 }
 
 /**
@@ -54,7 +74,7 @@ export function answered({ answers, phase }, here) {
  * @returns {PollTexts}
  */
 export function pollTexts(poll, prose) {
-  if (poll.slug === null) return { question: poll.question, choices: [...poll.choices] };
+  if (poll.slug === null) return { question: poll.question, choices: [...(isTyped(poll) ? (poll.tally ?? poll) : poll).choices] };
   const section = prose?.querySelector(`[data-step="${CSS.escape(poll.step ?? "")}"]`);
   const fields = /** @type {HTMLInputElement[]} */ ([...(section?.querySelectorAll("input[type=radio]") ?? [])]);
   const texts = new Map(fields.map((field) => [field.value, textOf(field.closest("label"))]));
@@ -71,7 +91,7 @@ export function letter(place) {
  * Return an element's text on one line, with the quotation marks that CSS adds to values.
  * @param {Element | null | undefined} element
  */
-function textOf(element) {
+export function textOf(element) {
   const copy = /** @type {Element | undefined} */ (element?.cloneNode(true));
   for (const value of copy?.querySelectorAll("q-value") ?? []) value.textContent = say("polls.read.value", { value: value.textContent ?? "" });
   return (copy?.textContent ?? "").trim().replace(/\s+/g, " ");

@@ -2,7 +2,7 @@
  * What the projector shows: the join code, or the class cluster at the moment and with the selection of the teacher. The
  * current question is next to it.
  *
- * @import { App, LessonTold, Part, View } from "../app.js"
+ * @import { App, Part, View } from "../app.js"
  * @import { SpaceTime } from "../panel/spacetime.js"
  * @import { ClassView } from "../protocol.js"
  * @import { Classroom } from "./classroom.js"
@@ -16,32 +16,16 @@ import { lineText } from "../model/descriptions.js";
 import { DETAILS } from "../panel/narration.js";
 import { titleOf, WORDS } from "../panel/verdict.js";
 import { forgetKey } from "./access_tokens.js";
-import { fetchProse } from "./lesson_prose.js";
-import { answered, pollResults, pollTexts } from "./poll_results.js";
+import { BoardText } from "./projector_text.js";
 import { Following } from "./shared_view.js";
-
-/**
- * No one can scroll a projector, so a long question gets smaller letters, then more room. Each pair is a share of the
- * usual font size and of the page's width.
- */
-const FITTING = /** @type {const} */ ([
-  [1, 0.36],
-  [0.85, 0.36],
-  [0.85, 0.5],
-  [0.7, 0.5],
-  [0.55, 0.5],
-]);
 
 /** @param {App} app @param {Classroom} classroom @returns {Part[]} */
 export function startBoard(app, classroom) {
   const code = new BoardCode();
   const stage = new BoardStage(app, classroom);
-  const lesson = new BoardLesson(app.boot.lessons ?? [], show);
-  const panel = byId("board-poll", HTMLElement);
-  new ResizeObserver(() => fit(panel)).observe(panel);
   classroom.on(["class"], show);
   classroom.on(["out"], leave);
-  return [stage, { draw: () => classroom.seen && lesson.show(classroom.seen, app) }];
+  return [stage, new BoardText(app, classroom)];
 
   function show() {
     const { seen } = classroom;
@@ -49,33 +33,13 @@ export function startBoard(app, classroom) {
     byId("board-main", HTMLElement).hidden = false;
     tell(byId("class-title", HTMLElement), seen.title);
     code.show(seen);
-    stage.section.hidden = seen.board === "code";
-    lesson.show(seen, app);
+    stage.section.hidden = seen.board !== "stage";
     showMode(seen);
-    ask(seen);
-  }
-
-  /** @param {ClassView} seen */
-  function ask({ poll, here }) {
-    panel.hidden = !poll;
-    if (!poll) return;
-    const texts = pollTexts(poll, poll.slug === null ? null : lesson.prose(poll.slug));
-    render(pollResults({ ...poll, ...poll.tally }, texts, answered(poll, here)), byId("board-poll-picture", HTMLElement));
-    fit(panel);
   }
 
   function leave() {
     forgetKey(classroom.id, classroom.key);
     showOut(classroom.out?.sentence ?? "", classroom.out?.code !== "unknown_class");
-  }
-}
-
-/** @param {HTMLElement} panel */
-function fit(panel) {
-  for (const [size, width] of FITTING) {
-    panel.style.setProperty("--fits", String(size));
-    panel.style.setProperty("--wide", String(width));
-    if (panel.scrollHeight <= panel.clientHeight) return;
   }
 }
 
@@ -121,52 +85,6 @@ class BoardCode {
     const picture = byId("code-qr", HTMLImageElement);
     const source = urlOf(`join/${encodeURIComponent(code)}/qr.svg`);
     if (picture.getAttribute("src") !== source) picture.src = source;
-  }
-}
-
-/**
- * The title, step, and questions of the class's lesson. The projector's page doesn't contain the lesson's prose, so fetch
- * it.
- */
-class BoardLesson {
-  /** @param {readonly LessonTold[]} lessons @param {() => void} onProse */
-  constructor(lessons, onProse) {
-    this.lessons = lessons;
-    this.onProse = onProse;
-    /** By slug; null: still loading. @type {Map<string, Document | null>} */
-    this.fetched = new Map();
-  }
-
-  /** @param {ClassView} seen @param {App} app */
-  show({ slug, step }, { run }) {
-    const lesson = this.lessons.find((one) => one.slug === slug);
-    const prose = slug === null ? null : this.prose(slug);
-    const section = prose?.querySelector(`[data-step="${CSS.escape(step ?? "")}"]`);
-    // The heading must not tell a result before the run does.
-    const isEarly = run.timeline.at("goal", section?.getAttribute("data-awaits") ?? "", Infinity)?.done_us === null;
-    const heading = isEarly ? "" : section?.querySelector("h2")?.textContent?.trim();
-    tell(byId("board-lesson", HTMLElement), !lesson ? "" : heading ? say("board.lesson", { lesson: lesson.title, step: heading }) : lesson.title);
-  }
-
-  /** Return a lesson's prose, if it's loaded. @param {string} slug */
-  prose(slug) {
-    const found = this.fetched.get(slug);
-    if (found === undefined) void this.fetch(slug);
-    return found ?? null;
-  }
-
-  /** @param {string} slug */
-  async fetch(slug) {
-    this.fetched.set(slug, null);
-    try {
-      const prose = await fetchProse(slug);
-      if (!prose) return;
-      this.fetched.set(slug, prose);
-      this.onProse();
-    } catch {
-      // Try again with the next update of the class.
-      this.fetched.delete(slug);
-    }
   }
 }
 
@@ -263,7 +181,7 @@ class BoardStage {
     const { timeline, at_us, scene } = view;
     const details = this.classroom.seen?.activity ? REPLAY_DETAILS : DETAILS;
     const latest = timeline.notesBy(at_us, HEARD).findLast(({ note }) => !details.has(note.code));
-    tell(byId("caption", HTMLElement), latest ? lineText(timeline, latest) : (this.app.joined?.title ?? ""));
+    tell(byId("caption", HTMLElement), latest ? lineText(timeline, latest) : "");
     this.verdict.hidden = !scene.verdict;
     if (scene.verdict) this.judge(scene.verdict.word, view);
     if (!this.frames.spacetime.hidden) this.diagram?.draw(view);

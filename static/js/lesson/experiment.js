@@ -105,8 +105,7 @@ export class Results {
     this.course = course;
     const prose = byId("prose", HTMLElement);
     this.tasks = new Map([.../** @type {NodeListOf<HTMLElement>} */ (prose.querySelectorAll("[data-task]"))].map((item) => [item.dataset.task ?? "", item]));
-    this.numbers = /** @type {HTMLElement[]} */ ([...prose.querySelectorAll("[data-number]")]);
-    this.tables = [...prose.querySelectorAll("table")];
+    this.prose = prose;
     this.room = "";
     /** @type {[timeline: Timeline | null, size: number, twin: number]} */
     this.last_drawn = [null, 0, 0];
@@ -117,14 +116,7 @@ export class Results {
     const now = /** @type {const} */ ([timeline, timeline.size, twin?.size ?? 0]);
     if (now.every((one, i) => one === this.last_drawn[i])) return;
     this.last_drawn = [...now];
-    for (const output of this.numbers) {
-      const run = output.dataset.side === "beside" ? twin : timeline;
-      const { number = "", after } = output.dataset;
-      // Before the counting starts, 0 would look like a result.
-      const isCounting = !after || run?.at("goal", after, Infinity)?.done_us != null;
-      tell(output, numberText((isCounting ? run?.at("measure", number, Infinity)?.value : null) ?? null));
-    }
-    for (const table of this.tables) sizeBars(table);
+    showNumbers(this.prose, this.app.run);
     this.tick(timeline, room);
   }
 
@@ -147,6 +139,18 @@ export class Results {
     const texts = news.map((task) => say("lesson.did", { task: this.tasks.get(task)?.querySelector(".text")?.textContent ?? "" }));
     byId("lesson-said", HTMLElement).textContent = [...texts, ...(course.isDone ? [say("lesson.did_all")] : [])].join(" ");
   }
+}
+
+/** Fill in the numbers that the run has measured. @param {HTMLElement} prose @param {App["run"]} run */
+export function showNumbers(prose, { timeline, twin }) {
+  for (const output of /** @type {NodeListOf<HTMLElement>} */ (prose.querySelectorAll("[data-number]"))) {
+    const run = output.dataset.side === "beside" ? twin : timeline;
+    const { number = "", after } = output.dataset;
+    // Before the counting starts, 0 would look like a result.
+    const isCounting = !after || run?.at("goal", after, Infinity)?.done_us != null;
+    tell(output, numberText((isCounting ? run?.at("measure", number, Infinity)?.value : null) ?? null));
+  }
+  for (const table of prose.querySelectorAll("table")) sizeBars(table);
 }
 
 /** Compare each number with the largest one in its column. @param {HTMLElement} table */

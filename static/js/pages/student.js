@@ -3,6 +3,7 @@ import { mountActivity } from "../classroom/activities/mount.js";
 import { openClass } from "../classroom/classroom.js";
 import { startAttendingLesson } from "../classroom/lesson_attending.js";
 import { PhoneStage } from "../classroom/phone_stage.js";
+import { OwnAnswer } from "../classroom/own_answer.js";
 import { PollAnswering } from "../classroom/poll_answering.js";
 import { AssignedRoom } from "../classroom/student_room.js";
 import { showNoAccess, startAttending } from "../classroom/student_status.js";
@@ -21,8 +22,8 @@ if (opened) {
   mountActivity(classroom, "phone");
   new AssignedRoom(app, classroom);
   const pageParts = [...parts(app).map((part) => (part instanceof Stages ? new PhoneStage(app, part) : part)), ...startAttending(app, classroom)];
-  new PollAnswering(app, classroom);
-  app.start([...pageParts, ...startAttendingLesson(app, classroom)]);
+  const answer = new OwnAnswer(classroom);
+  app.start([...pageParts, new PollAnswering(app, classroom, answer), ...startAttendingLesson(app, classroom, answer)]);
 } else {
   startThemes();
   showNoAccess(boot.class_id ?? "");

@@ -1,6 +1,7 @@
-/** The teacher's classes and rooms that this browser knows. */
+/** The teacher's plans, classes, and rooms that this browser knows. */
 import { AccountClasses, createClass, wantedBefore } from "../classroom/access_tokens.js";
 import { ClassList, drawRooms } from "../classroom/class_list.js";
+import { PlanList } from "../classroom/plans.js";
 import { byId, tell } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
 import { say } from "../lib/words.js";
@@ -9,6 +10,7 @@ const boot = startReadingPage();
 
 const account = new AccountClasses(boot.accounts);
 const list = new ClassList(account);
+const plans = new PlanList(boot.example, boot.title_max);
 const name = byId("teach-name", HTMLInputElement);
 const start = byId("teach-start", HTMLButtonElement);
 const wanted = wantedBefore();
@@ -31,6 +33,7 @@ byId("teach-new", HTMLFormElement).addEventListener("submit", async (event) => {
 for (const event of ["pageshow", "storage"]) {
   addEventListener(event, () => {
     void account.load().then(() => list.load());
+    plans.draw();
     drawRooms();
   });
 }

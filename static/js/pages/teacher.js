@@ -4,9 +4,9 @@ import { startControls } from "../classroom/class_controls.js";
 import { openClass } from "../classroom/classroom.js";
 import { Gallery } from "../classroom/gallery.js";
 import { Invitations, Projector } from "../classroom/invitations.js";
+import { Lecture } from "../classroom/lecture.js";
 import { startTeachingLesson } from "../classroom/lesson_teaching.js";
 import { Members } from "../classroom/members.js";
-import { startAsking } from "../classroom/poll_asking.js";
 import { Prompt } from "../classroom/prompt.js";
 import { TeacherView } from "../classroom/shared_view.js";
 import { Visiting } from "../classroom/student_clusters.js";
@@ -29,13 +29,14 @@ if (opened) {
   new Members(app, classroom, prompt, (member) => visiting.visitMember(member));
   new Invitations(classroom, prompt, new Projector(classroom));
   startActivities(classroom);
+  const lesson = startTeachingLesson(app, classroom);
   app.start([
     ...parts(app),
     ...(boot.lesson ? [] : [new Scenarios(app)]),
     view,
     new Gallery(app, classroom, visiting),
     visiting,
-    ...startAsking(app, classroom),
-    ...startTeachingLesson(app, classroom),
+    ...(lesson ? [lesson] : []),
+    new Lecture(app, classroom, lesson),
   ]);
 } else location.replace(keepLanguage("teach"));

@@ -125,7 +125,7 @@ function isCharacter(event) {
 }
 
 /** Return true if the focused element uses a key itself. @param {EventTarget | null} target @param {string} key */
-function usedBy(target, key) {
+export function usedBy(target, key) {
   if (!(target instanceof Element) || target.id === "scrub") return false;
   if (key === " ") return target.closest("button, summary, a, input, [role=button], [role=option], [role=tab]") !== null && !target.matches("input[type=range]");
   if (/^(Arrow|Home|End|Page)/.test(key) && target.closest("input, [role=radiogroup], [role=tablist], [role=tree], [role=grid]")) return true;

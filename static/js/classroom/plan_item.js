@@ -1,0 +1,154 @@
+/**
+ * The form for one item of a plan. It changes the item in place.
+ *
+ * @import { Boot, LessonTold } from "../app.js"
+ * @import { Command } from "../lesson/moves.js"
+ * @import { AskQuestion } from "../protocol.js"
+ * @import { Cluster, Item } from "./plans.js"
+ *
+ * @typedef {{ scenarios: Boot["scenarios"], lessons: LessonTold[], activities: Record<string, string[]>, limits: Record<string, number> }} Catalog
+ * @typedef {{ nodes: string[], clients: string[], operations: { at_us: number, command: Command }[], preview: string }} Described
+ */
+import { html, nothing } from "lit";
+import { labelOf } from "../lesson/moves.js";
+import { keepLanguage, send } from "../lib/http.js";
+import { keptRooms } from "../lib/storage.js";
+import { milliseconds, say } from "../lib/words.js";
+import { actionsOf, linesField, option, questionFields, secondVoteField, selectField, textField } from "./question_form.js";
+
+/** @param {Item["kind"]} kind @param {Catalog} catalog @returns {Item} */
+export function newItem(kind, { scenarios: [scenario], lessons: [lesson], activities }) {
+  const [activity = ""] = Object.keys(activities);
+  /** @type {Record<Item["kind"], Partial<Item>>} */
+  const fields = {
+    note: { title: say("plan.kind.note"), minutes: 2 },
+    cluster: { title: scenario?.title ?? "", cluster: { scenario: scenario?.name ?? "" } },
+    lesson: { title: lesson?.title ?? "", slug: lesson?.slug ?? "", minutes: 15 },
+    question: { ask: { type: "ask", question: "" } },
+    activity: { title: say(`activity.${activity}`), activity, minutes: 12 },
+  };
+  return { kind, minutes: 5, ...fields[kind] };
+}
+
+export class ItemForm {
+  /** @param {Item} item @param {Catalog} catalog @param {() => void} onChange */
+  constructor(item, catalog, onChange) {
+    this.item = item;
+    this.catalog = catalog;
+    this.onChange = onChange;
+    /** @type {Described | null} */
+    this.described = null;
+    /** The link that the teacher is pasting; null: the cluster comes from elsewhere. @type {string | null} */
+    this.link = null;
+    this.problem = "";
+    /** @type {object | null} */
+    this.requested = null;
+    if (item.cluster) void this.load(item.cluster);
+  }
+
+  /** @param {Partial<Item>} fields */
+  set(fields) {
+    Object.assign(this.item, fields);
+    this.onChange();
+  }
+
+  /** Use a cluster if the server can replay it. @param {Cluster & { room?: string } | null} source */
+  async load(source) {
+    this.requested = source;
+    const answer = source && (await send("plan/cluster", source));
+    if (source !== this.requested) return;
+    this.problem = answer && "error" in answer ? (answer.error?.sentence ?? say("teach.no_answer")) : "";
+    if (this.problem) return this.onChange();
+    this.described = answer;
+    this.link = null;
+    const { ask } = this.item;
+    // Another cluster may not have the node or the client that the question names.
+    if (ask && answer) {
+      const hasRight = ask.kind !== "node" || answer.nodes.includes(ask.right);
+      const hasClient = answer.clients.includes(ask.action?.client);
+      this.item.ask = { ...ask, ...(!hasRight && { right: null }), ...(ask.action && !hasClient && { action: null }) };
+    }
+    this.set({ cluster: answer?.cluster ?? null });
+  }
+
+  draw() {
+    const { item } = this;
+    const { limits } = this.catalog;
+    const minutes = (/** @type {any} */ { target }) => this.set({ minutes: Math.max(0, Math.min(600, Math.round(Number(target.value)))) });
+    return html`
+      ${item.kind === "lesson" ? this.lessonFields() : item.kind === "activity" ? this.activityFields() : item.kind === "note" ? nothing : this.clusterFields()}
+      ${item.ask ? this.askFields(item.ask) : textField("title", say("plan.item_title"), item.title, limits.question, (title) => this.set({ title }))}
+      ${item.kind === "activity" ? nothing : textField("caption", say(item.kind === "note" ? "plan.text" : "plan.caption"), item.caption, limits.comment, (caption) => this.set({ caption }))}
+      ${linesField("notes", say("plan.notes"), item.notes, limits.notes, (notes) => this.set({ notes }))}
+      <label class="form-field">${say("plan.duration")}<input name="minutes" type="number" min="0" max="600" value=${item.minutes ?? 0} @input=${minutes}></label>`;
+  }
+
+  /** @param {AskQuestion} ask */
+  askFields(ask) {
+    const { limits } = this.catalog;
+    const { nodes = [], clients = ["A", "B"] } = this.described ?? {};
+    const actions = this.item.cluster?.before == null ? actionsOf(clients, "x", say("polls.value")) : null;
+    return html`${questionFields(ask, { limits, nodes, actions }, (changed) => this.set({ ask: changed }))}
+      ${textField("explanation", say("plan.explanation"), ask.explanation, limits.comment, (explanation) => this.set({ ask: { ...ask, explanation } }))}`;
+  }
+
+  lessonFields() {
+    const { lessons } = this.catalog;
+    const options = lessons.map(({ slug, number, title }) => option(slug, `${number}. ${title}`));
+    return html`${selectField("slug", say("plan.kind.lesson"), options, this.item.slug ?? "", (slug) => this.set({ slug, title: lessons.find((one) => one.slug === slug)?.title ?? "" }))}
+      ${secondVoteField(this.item.second_vote, (second_vote) => this.set({ second_vote }))}`;
+  }
+
+  activityFields() {
+    const { activities } = this.catalog;
+    const { activity = "", variant } = this.item;
+    const variants = activities[activity] ?? [];
+    return html`<div class="form-row">
+      ${selectField("activity", say("plan.kind.activity"), Object.keys(activities).map((one) => option(one, say(`activity.${one}`))), activity, (one) => this.set({ activity: one, variant: null, title: say(`activity.${one}`) }))}
+      ${selectField("variant", say("plan.variant"), variants.map((one) => option(one, say(`activity.variant.${one}`))), variant ?? variants[0] ?? "", (one) => this.set({ variant: one }))}
+    </div>`;
+  }
+
+  clusterFields() {
+    const { item, described, link } = this;
+    const { cluster } = item;
+    const sources = [
+      ...(item.ask ? [option("same", say("plan.source.same"))] : []),
+      ...(cluster?.packed ? [option("packed", say("plan.source.packed"))] : []),
+      option("link", say("plan.source.link")),
+      ...keptRooms().map(({ id, title }) => option(`room ${id}`, say("plan.source.room", { title, id }))),
+      ...this.catalog.scenarios.map(({ name, title }) => option(`scenario ${name}`, title)),
+    ];
+    const source = link !== null ? "link" : !cluster ? "same" : cluster.packed ? "packed" : `scenario ${cluster.scenario}`;
+    const moments = (described?.operations ?? []).map(({ at_us, command }, place) => option(place, say("plan.before", { move: labelOf([command]), ms: milliseconds(at_us) })));
+    const whole = option(null, say(cluster?.packed ? "plan.at_end" : "plan.at_start"));
+    return html`<div class="form-row">
+        ${selectField("scenario", say("plan.kind.cluster"), sources, source, (chosen) => this.choose(chosen))}
+        ${item.ask && moments.length ? selectField("before", say("plan.moment"), [whole, ...moments], cluster?.before ?? null, (before) => this.load({ ...cluster, before })) : nothing}
+      </div>
+      ${link === null ? nothing : textField("link", say("plan.link"), link, undefined, (text) => this.paste(text))}
+      <p class="problem" role="alert" ?hidden=${!this.problem}>${this.problem}</p>
+      ${described ? html`<a class="plan-preview" target="_blank" href=${keepLanguage(`run#${described.preview}`)}>${say("plan.preview")}</a>` : nothing}`;
+  }
+
+  /** @param {string} chosen */
+  choose(chosen) {
+    const [kind = "", id] = chosen.split(" ");
+    const { item, catalog } = this;
+    const titleOf = (/** @type {string | undefined} */ name) => catalog.scenarios.find((one) => one.name === name)?.title;
+    this.link = kind === "link" ? "" : null;
+    if (item.title && item.title === titleOf(item.cluster?.scenario)) item.title = titleOf(id) ?? say("plan.kind.cluster");
+    if (id || kind === "same") void this.load(id ? { [kind]: id } : null);
+    else this.onChange();
+  }
+
+  /** @param {string} link the address of a sandbox, or a shared link */
+  paste(link) {
+    this.link = link;
+    const [, packed, room] = link.match(/#(?:run=)?([\w-]{20,})|\/(?:r|run)\/([\w-]+)/) ?? [];
+    this.problem = packed || room || !link ? "" : say("plan.bad_link");
+    if (packed) void this.load({ packed });
+    else if (room) void this.load({ room });
+    this.onChange();
+  }
+}

@@ -1,0 +1,133 @@
+/**
+ * The plans that this browser stores, and their list. For the format, see docs/CLASSROOM.md.
+ *
+ * @import { AskQuestion } from "../protocol.js"
+ *
+ * @typedef {{ scenario?: string, packed?: string, before?: number | null }} Cluster
+ * @typedef {object} Item
+ * @property {"note" | "cluster" | "lesson" | "question" | "activity"} kind
+ * @property {string} [title]
+ * @property {string} [caption]
+ * @property {string} [notes]
+ * @property {number} [minutes]
+ * @property {Cluster | null} [cluster]
+ * @property {AskQuestion} [ask]
+ * @property {string} [slug]
+ * @property {boolean} [second_vote]
+ * @property {string} [activity]
+ * @property {string | null} [variant]
+ * @typedef {{ quorumscope_plan: 1, title: string, items: Item[] }} Plan
+ */
+import { html } from "lit";
+import { byId, download, tell } from "../lib/dom.js";
+import { fetchAnswer, keepLanguage } from "../lib/http.js";
+import { keep, recall } from "../lib/storage.js";
+import { show } from "../lib/templates.js";
+import { say } from "../lib/words.js";
+import { createClass } from "./access_tokens.js";
+
+const NAME = "quorumscope.plans";
+
+/** Return all plans by ID. @returns {Map<string, Plan>} */
+export function storedPlans() {
+  try {
+    return new Map(JSON.parse(recall(NAME) ?? "[]").filter((/** @type {any} */ entry) => Array.isArray(entry?.[1]?.items)));
+  } catch {
+    return new Map();
+  }
+}
+
+/** Return false if the browser can't store it. @param {string} id @param {Plan | null} plan null: delete it */
+export function storePlan(id, plan) {
+  const all = storedPlans();
+  if (plan) all.set(id, plan);
+  else all.delete(id);
+  const text = JSON.stringify([...all]);
+  keep(NAME, text);
+  return recall(NAME) === text;
+}
+
+export function newPlanId() {
+  return crypto.getRandomValues(new Uint32Array(1)).join();
+}
+
+/** @param {Plan} plan */
+export function exportPlan(plan) {
+  download(new Blob([JSON.stringify(plan, null, 2)], { type: "application/json" }), `${plan.title}.plan.json`);
+}
+
+/** @param {Plan} plan */
+export function summaryOf({ items }) {
+  return say("plan.summary", { minutes: items.reduce((sum, { minutes = 0 }) => sum + minutes, 0) }, items.length);
+}
+
+/** Say what's wrong with a plan, and in which item and field. @param {{ sentence?: string, field?: string } | null} refusal */
+export function problemOf(refusal) {
+  const sentence = refusal?.sentence ?? say("teach.no_answer");
+  const [, place, field = ""] = refusal?.field?.match(/^items\[(\d+)\](?:\.ask)?\.?(\w*)/) ?? [];
+  return { place: Number(place), field, text: place ? say("plan.problem", { number: Number(place) + 1, sentence }) : sentence };
+}
+
+export class PlanList {
+  /** @param {Plan} example @param {number} title_max */
+  constructor(example, title_max) {
+    this.title_max = title_max;
+    this.problem = byId("plans-problem", HTMLElement);
+    /** Plans that were deleted on this page, and can be restored. @type {Map<string, Plan>} */
+    this.deleted = new Map();
+    this.isStarting = false;
+    const file = byId("plan-file", HTMLInputElement);
+    byId("plan-example", HTMLElement).addEventListener("click", () => this.open(example));
+    byId("plan-import", HTMLElement).addEventListener("click", () => file.click());
+    file.addEventListener("change", async () => {
+      const body = (await file.files?.[0]?.text()) ?? "";
+      file.value = "";
+      const answer = await fetchAnswer("plan/check", { method: "POST", headers: { "Content-Type": "application/json" }, body });
+      if ("error" in answer) tell(this.problem, say("plan.not_imported", { reason: problemOf(answer.error).text }));
+      else this.open(answer);
+    });
+    this.draw();
+  }
+
+  /** Add a plan, and open it in the editor. @param {Plan} plan */
+  open(plan) {
+    const id = newPlanId();
+    if (storePlan(id, plan)) location.assign(keepLanguage(`plan#${id}`));
+    else tell(this.problem, say("plan.not_saved"));
+  }
+
+  /** @param {Plan} plan */
+  async start(plan) {
+    if (this.isStarting) return;
+    this.isStarting = true;
+    const refusal = await createClass({ title: plan.title, plan });
+    this.isStarting = false;
+    if (refusal) tell(this.problem, problemOf(refusal).text);
+  }
+
+  /** Delete a plan, or restore it. @param {string} id @param {Plan} plan */
+  toggle(id, plan) {
+    if (!this.deleted.delete(id)) this.deleted.set(id, plan);
+    storePlan(id, this.deleted.has(id) ? null : plan);
+    this.draw();
+  }
+
+  draw() {
+    const button = (/** @type {string} */ code, /** @type {() => unknown} */ onClick, kind = "quiet") => html`<button class="button ${kind}" type="button" @click=${onClick}>${say(code)}</button>`;
+    const row = (/** @type {[string, Plan]} */ [id, plan]) =>
+      this.deleted.has(id)
+        ? html`<li class="row">${say("plan.deleted", { title: plan.title })} ${button("plan.undo", () => this.toggle(id, plan), "")}</li>`
+        : html`<li class="card">
+            <h3>${plan.title}</h3>
+            <p class="soft">${summaryOf(plan)}</p>
+            <div class="row" role="group" aria-label=${plan.title}>
+              ${button("plan.start", () => this.start(plan), "primary")}
+              <a class="button" href=${keepLanguage(`plan#${id}`)}>${say("plan.edit")}</a>
+              ${button("plan.duplicate", () => this.open({ ...plan, title: [...say("plan.copy", { title: plan.title })].slice(0, this.title_max).join("") }))}
+              ${button("plan.export", () => exportPlan(plan))} ${button("plan.delete", () => this.toggle(id, plan))}
+            </div>
+          </li>`;
+    const all = [...new Map([...storedPlans(), ...this.deleted])].sort(([, a], [, b]) => a.title.localeCompare(b.title, undefined, { numeric: true }));
+    show(all.map(row), byId("plans", HTMLElement));
+  }
+}

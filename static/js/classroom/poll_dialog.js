@@ -1,0 +1,84 @@
+/**
+ * The dialog for asking during class: the teacher's own question, or one that fits the current run, with one click.
+ *
+ * @import { App } from "../app.js"
+ * @import { AskQuestion } from "../protocol.js"
+ * @import { Classroom } from "./classroom.js"
+ * @import { Question } from "./poll_questions.js"
+ */
+import { html, keyed, render } from "lit";
+import { startDialog } from "../lib/dialogs.js";
+import { byId, tell } from "../lib/dom.js";
+import { say } from "../lib/words.js";
+import { TYPED } from "./classroom.js";
+import { newValue, quickQuestions } from "./poll_questions.js";
+import { actionsOf, questionFields } from "./question_form.js";
+
+export class PollDialog {
+  /** @param {App} app @param {Classroom} classroom */
+  constructor(app, classroom) {
+    this.app = app;
+    this.classroom = classroom;
+    this.form = byId("poll-form", HTMLFormElement);
+    this.problem = byId("poll-problem", HTMLElement);
+    /** @type {AskQuestion} */
+    this.draft = { type: "ask", question: "" };
+    this.asked = 0;
+    this.isAsking = false;
+    this.dialog = startDialog("poll-dialog", "poll-ask", () => {
+      this.edit(this.draft);
+      this.focus("question");
+    });
+    this.form.addEventListener("submit", (event) => {
+      event.preventDefault();
+      void this.ask(this.draft);
+    });
+    this.form.addEventListener("keydown", ({ key, ctrlKey, metaKey }) => key === "Enter" && (ctrlKey || metaKey) && this.ask(this.draft));
+  }
+
+  /** @param {AskQuestion} draft */
+  edit(draft) {
+    this.draft = draft;
+    tell(this.problem, "");
+    const { view, boot: { limits } } = this.app;
+    if (!view || !limits) return;
+    const { scene } = view;
+    const context = { limits, nodes: scene.nodes.map(({ id }) => id), actions: actionsOf(scene.clients.map(({ id }) => id), scene.key, newValue(scene)) };
+    render(keyed(this.asked, questionFields(draft, context, (changed) => this.edit(changed))), byId("poll-fields", HTMLElement));
+    const offer = (/** @type {Question} */ question) => html`<li><button class="scenario-item" type="button" @click=${() => this.ask({ ...this.blank, ...question })}>
+      <strong>${question.question}</strong><span>${(question.choices ?? context.nodes).join(" · ")}</span>
+    </button></li>`;
+    render(quickQuestions(view, limits.choices).map(offer), byId("poll-quick", HTMLElement));
+  }
+
+  /** The timer and the second vote carry over to the next question. @returns {AskQuestion} */
+  get blank() {
+    const { seconds = null, second_vote = false } = this.draft;
+    return { type: "ask", question: "", seconds, second_vote };
+  }
+
+  /** @param {string} name */
+  focus(name) {
+    /** @type {HTMLElement | null} */ (this.form.querySelector(`[name="${CSS.escape(name)}"]`))?.focus();
+  }
+
+  /** A double click asks only once. @param {AskQuestion} command */
+  async ask(command) {
+    if (this.isAsking) return;
+    this.isAsking = true;
+    const { playhead, actions, connection } = this.app;
+    // In the past, students could look ahead. A branch has no future yet.
+    if (!playhead.isLive && command.predicts !== false) await actions.fork();
+    const answer = await connection.ask("class", { command }, TYPED);
+    this.isAsking = false;
+    if (answer?.accepted) {
+      this.asked += 1;
+      this.draft = this.blank;
+      this.dialog.close();
+      byId("lecture-next", HTMLElement).focus();
+    } else {
+      tell(this.problem, answer?.error.sentence ?? say("classroom.no_answer"));
+      this.focus(answer?.error.field ?? "");
+    }
+  }
+}

@@ -1,0 +1,123 @@
+/**
+ * The words on the projector: what the class is looking at, and the question, the lesson's step, or the plan's note.
+ *
+ * @import { App, Part } from "../app.js"
+ * @import { ClassView, PollView } from "../protocol.js"
+ * @import { Classroom } from "./classroom.js"
+ */
+import { html, nothing, render } from "lit";
+import { showNumbers } from "../lesson/experiment.js";
+import { byId, tell } from "../lib/dom.js";
+import { say } from "../lib/words.js";
+import { fetchProse } from "./lesson_prose.js";
+import { answered, pollResults, pollTexts, textOf } from "./poll_results.js";
+import { headingOf, markPicture, startTimer } from "./poll_steps.js";
+
+/** No one can scroll a projector, so a long text gets smaller letters. These are shares of the usual size. */
+const FITTING = [1, 0.9, 0.8, 0.7, 0.6, 0.5, 0.4];
+
+/** @implements {Part} */
+export class BoardText {
+  /** @param {App} app @param {Classroom} classroom */
+  constructor(app, classroom) {
+    this.app = app;
+    this.classroom = classroom;
+    this.question = byId("board-poll", HTMLElement);
+    this.step = byId("board-step", HTMLElement);
+    /** The prose of lessons by slug; null: still loading. @type {Map<string, Document | null>} */
+    this.fetched = new Map();
+    /** The section of the prose that's on screen. @type {Element | null} */
+    this.section = null;
+    for (const panel of [this.question, this.step]) new ResizeObserver(() => fit(panel)).observe(panel);
+    startTimer(classroom);
+    classroom.on(["class"], () => this.show());
+  }
+
+  show() {
+    const { seen } = this.classroom;
+    if (!seen) return;
+    byId("board-note", HTMLElement).hidden = seen.board !== "note";
+    tell(byId("board-note-title", HTMLElement), seen.item?.title || seen.title);
+    tell(byId("board-note-text", HTMLElement), seen.item?.caption ?? "");
+    this.draw();
+    if (seen.poll) this.ask(seen.poll, seen.here);
+  }
+
+  draw() {
+    const { app } = this;
+    const { seen } = this.classroom;
+    if (!seen) return;
+    const { poll } = seen;
+    const lesson = app.boot.lessons?.find(({ slug }) => slug === seen.slug);
+    const found = this.prose(seen.slug)?.querySelector(`[data-step="${CSS.escape(seen.step ?? "")}"]`) ?? null;
+    // A step must not tell a result before the run does.
+    const section = app.run.timeline.at("goal", found?.getAttribute("data-awaits") ?? "", Infinity)?.done_us === null ? null : found;
+    tell(byId("board-lesson", HTMLElement), lesson?.title ?? "");
+    // The steps that answer a lesson's question take its place.
+    this.question.hidden = !poll || (poll.slug !== null && poll.phase === "closed" && poll.step !== seen.step && section !== null);
+    this.step.hidden = !section || !this.question.hidden || seen.board !== "stage" || seen.activity !== null;
+    if (section && section !== this.section) {
+      this.section = section;
+      this.step.replaceChildren(...section.cloneNode(true).childNodes);
+      // The controls are on the students' pages.
+      for (const control of this.step.querySelectorAll("input, button")) control.replaceWith(control.textContent ?? "");
+      fit(this.step);
+    }
+    showNumbers(this.step, app.run);
+    const story = poll?.slug && poll.step === seen.step ? [...(section?.querySelectorAll("p:not([hidden])") ?? [])].map(textOf).join(" ") : "";
+    const right = poll && pollTexts(poll, this.prose(poll.slug)).choices[poll.tally?.right ?? -1];
+    const context = byId("board-context", HTMLElement);
+    context.toggleAttribute("data-answer", Boolean(right));
+    tell(context, right ? poll.explanation || right : story || this.about(seen, lesson?.claim));
+    const { nodes = 0, n = 0, w = 0, r = 0, strategy, read_from } = app.view?.scene.cluster ?? {};
+    tell(byId("board-facts", HTMLElement), nodes ? say(`board.facts.${strategy === "leader" ? "leader" : "quorum"}`, { n, w, r: read_from === "one" ? 1 : r }, nodes) : "");
+    markPicture(poll);
+  }
+
+  /** Say why the class is looking at this cluster. @param {ClassView} seen @param {string} [lesson] what its lesson is about */
+  about({ item, stage, poll, activity }, lesson) {
+    const { joined, boot } = this.app;
+    const planned = item?.room === stage ? item : null;
+    if (activity) return "";
+    if (planned?.caption || lesson) return planned?.caption || (lesson ?? "");
+    // A scenario's claim would give the answer away.
+    if (poll) return poll.predicts && !["closed", "revealed"].includes(poll.phase) ? say("board.waits") : "";
+    return planned?.title || (boot.scenarios.find(({ name }) => name === joined?.scenario)?.claim ?? joined?.title ?? "");
+  }
+
+  /** @param {PollView} poll @param {number} here */
+  ask(poll, here) {
+    tell(byId("board-poll-title", HTMLElement), headingOf(poll));
+    const body = html`${pollResults({ ...poll, ...poll.tally }, pollTexts(poll, this.prose(poll.slug)), "")}
+      ${poll.phase === "open" && poll.kind !== "choice" ? html`<p>${say(`board.answer.${poll.kind}`)}</p>` : nothing}
+      ${poll.phase === "discuss" ? html`<p class="poll-talk"><strong>${say("polls.talk")}</strong> ${say("polls.talk.all")}</p>` : html`<p class="poll-count">${answered(poll, here)}</p>`}`;
+    render(body, byId("board-poll-picture", HTMLElement));
+    fit(this.question);
+  }
+
+  /** Return a lesson's prose, if it's loaded. The projector's page comes without it. @param {string | null} slug */
+  prose(slug) {
+    if (slug !== null && !this.fetched.has(slug)) void this.fetch(slug);
+    return this.fetched.get(slug ?? "") ?? null;
+  }
+
+  /** @param {string} slug */
+  async fetch(slug) {
+    this.fetched.set(slug, null);
+    try {
+      this.fetched.set(slug, await fetchProse(slug));
+      this.show();
+    } catch {
+      // Try again with the next update of the class.
+      this.fetched.delete(slug);
+    }
+  }
+}
+
+/** @param {HTMLElement} panel */
+function fit(panel) {
+  for (const size of FITTING) {
+    panel.style.setProperty("--fits", String(size));
+    if (panel.scrollHeight <= panel.clientHeight) return;
+  }
+}
