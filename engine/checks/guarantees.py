@@ -139,8 +139,12 @@ def survives(settings: ClusterState) -> Survives:
     writes = available - settings.w
     if settings.versions == "ask":
         writes = min(writes, available - settings.r)
-    # If a request goes to no more nodes than it needs, none of them can be down.
+    if settings.read_repair == "blocking" and settings.r < settings.n:
+        # A read may have to copy its value to n - r + 1 replicas, and it asks no fallbacks for that.
+        reads = min(reads, settings.r - 1)
+    # If a request goes to no more nodes than it needs, none of them can be down, unless others are asked next.
+    asks_others = settings.sloppy or settings.retries > 0
     return Survives(
-        reads if settings.sloppy or settings.read_from == "all" else 0,
-        writes if settings.sloppy or settings.write_to == "all" else 0,
+        reads if asks_others or settings.read_from == "all" else 0,
+        writes if asks_others or settings.write_to == "all" else 0,
     )

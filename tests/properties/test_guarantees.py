@@ -78,6 +78,11 @@ LEADERLESS = [
         ("client", "coordinator"), ("counter", "ask"), (False, True), ("all", "exact", "one"), ("all", "exact")
     )
 ]
+LEADERLESS += [
+    {"read_repair": "blocking", "r": 1},
+    {"read_from": "exact", "write_to": "exact", "retries": 1},
+    {"read_from": "one", "write_to": "exact", "retries": 1, "strategy": "coordinator"},
+]
 WITH_LEADER = [
     {"strategy": "leader", "follower_reads": follower_reads, "failover_us": failover_us}
     for follower_reads, failover_us in product((False, True), (0, 20_000))
@@ -87,13 +92,13 @@ WITH_LEADER = [
 @pytest.mark.parametrize("settings", [*LEADERLESS, *WITH_LEADER], ids=str)
 def test_reads_and_writes_survive_exactly_this_many_crashes(settings: dict[str, object]) -> None:
     for nodes, n, w, r in ((3, 3, 2, 2), (4, 3, 1, 2)):
-        quorum = {"n": nodes if settings["strategy"] == "leader" else n, "w": w, "r": r}
+        quorum = {"n": nodes if settings.get("strategy") == "leader" else n, "w": w, "r": r}
         scenario = Scenario(
             name="t",
             title="",
             claim="",
             nodes=nodes,
-            settings=Configure(**quorum, **settings, suspect_after_us=5_000, latency="EVEN"),
+            settings=Configure(**(quorum | settings), suspect_after_us=5_000, latency="EVEN"),
         )
         stated = survives(first_settings(scenario))
         for crashes, command in ((stated.reads, Read("A", "x")), (stated.writes, Write("A", "x", "pear"))):

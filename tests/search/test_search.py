@@ -15,9 +15,10 @@ from engine.search.trial import Trial
 from tests.search.cases import CLASSICS, space_for, unsafe
 from tests.search.delivery_orders import explore
 from webapp.cli import main
-from webapp.cli.find import log_of, parse_operations
+from webapp.cli.find import parse_operations
 from webapp.rooms import replay
 from webapp.rooms.link_codec import pack, replay_strictly, unpack
+from webapp.rooms.scenarios import log_of
 
 UNSAFE = dict(unsafe())
 QUICK = ("read_quorum", "one_value", "leader_reads", "leader_knows_all", "gossip", "ask_first", "r=1", "sloppy quorum")
@@ -33,7 +34,7 @@ def test_unsafe_settings_have_a_counterexample_whose_log_replays(name: str) -> N
     assert found is not None
     sim = Simulation(found.scenario, found.seed)
     sim.run_until(found.scenario.ends_us)
-    history = from_changes(replay.stream(*unpack(pack(*log_of(found)))))
+    history = from_changes(replay.stream(*unpack(pack(*log_of(found.scenario, found.seed)))))
     assert history == from_changes(sim.take_changes())
     verdicts = [
         linearizable(history),
@@ -62,7 +63,7 @@ def test_a_counterexample_has_the_fewest_faults(name: str) -> None:
 def test_delays_alone_make_a_read_stale() -> None:
     found = find(SearchSpace(settings=Configure(w=1, r=1), faults=("delay",))).counterexample
     assert [fault.kind for fault in found.faults] == ["delay"]
-    assert linearizable(from_changes(replay.stream(*log_of(found)))) == found.verdict
+    assert linearizable(from_changes(replay.stream(*log_of(found.scenario, found.seed)))) == found.verdict
 
 
 def test_the_search_tries_as_many_runs_as_there_are_sets_of_lost_messages() -> None:
@@ -124,7 +125,7 @@ def test_a_delayed_link_needs_fewer_faults_than_losing_every_retry() -> None:
     settings = Configure(versions="counter", retries=3)
     assert find(SearchSpace(settings=settings, operations=operations, faults=("loss",))).status == "none"
     found = find(SearchSpace(settings=settings, operations=operations, faults=("link_delay",))).counterexample
-    assert linearizable(from_changes(replay.stream(*log_of(found)))) == found.verdict
+    assert linearizable(from_changes(replay.stream(*log_of(found.scenario, found.seed)))) == found.verdict
 
 
 @pytest.mark.long

@@ -8,8 +8,8 @@ from typing import Any, Literal, TypeAlias
 import msgspec
 from msgspec import Struct
 
-from webapp import __version__
-from webapp.api import quiz, runs
+from webapp import __version__, jobs
+from webapp.api import guarantees, quiz, runs
 from webapp.api.routing import NDJSON
 from webapp.classroom.plan import ClassPlan
 from webapp.http import class_api, class_pages, plan_pages
@@ -56,6 +56,9 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("get", "/r/<room>/original.jsonl", NDJSON),
     Endpoint("get", "/r/<room>/operations.jsonl", NDJSON, runs.UntilArguments),
     Endpoint("get", "/r/<room>/inspect", _JSON, runs.InspectArguments),
+    Endpoint("get", "/guarantees", _JSON, guarantees.ClusterArguments),
+    Endpoint("get", "/guarantees/counterexample", NDJSON, guarantees.CounterexampleArguments),
+    Endpoint("post", "/search", NDJSON, body=jobs.FindCounterexample),
     Endpoint("get", "/staleness", NDJSON, runs.StalenessArguments),
     Endpoint("get", "/lessons/review/question", _JSON, quiz.QuestionArguments),
     Endpoint("get", "/lessons/review/answer", _JSON, quiz.AnswerArguments),

@@ -1,6 +1,6 @@
 """The table of HTTP endpoints that work both with and without a server. docs/HTTP.md describes them."""
 
-from webapp.api import linearizability, quiz, runs
+from webapp.api import guarantees, linearizability, quiz, runs
 from webapp.api.routing import Route
 
 ROUTES: tuple[Route, ...] = (
@@ -13,6 +13,9 @@ ROUTES: tuple[Route, ...] = (
     Route("GET", "/r/<room>/original.jsonl", runs.original_log_file),
     Route("GET", "/r/<room>/operations.jsonl", runs.operations_file, runs.UntilArguments),
     Route("GET", "/r/<room>/inspect", runs.inspect, runs.InspectArguments),
+    Route("GET", "/guarantees", guarantees.guarantees, guarantees.ClusterArguments),
+    Route("GET", "/guarantees/counterexample", guarantees.counterexample, guarantees.CounterexampleArguments),
+    Route("POST", "/search", guarantees.search),
     Route("GET", "/staleness", runs.staleness, runs.StalenessArguments),
     Route("GET", "/lessons/review/question", quiz.question, quiz.QuestionArguments),
     Route("GET", "/lessons/review/answer", quiz.answer, quiz.AnswerArguments),

@@ -8,7 +8,7 @@ import click
 import msgspec
 from msgspec import structs
 
-from engine import ENGINE_VERSION, Refused
+from engine import Refused
 from engine.changes import NoteState, OperationState
 from engine.checks.guarantees import GUARANTEES, NEEDS, Guarantee, missing, rules_for
 from engine.cluster.configuration import first_settings
@@ -24,9 +24,8 @@ from webapp.cli.table import run_table
 from webapp.i18n.catalog import narrate, sentence
 from webapp.rooms import replay
 from webapp.rooms.link_codec import pack
-from webapp.rooms.scenarios import text_of
+from webapp.rooms.scenarios import log_of
 from webapp.store.log_file import write_log
-from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 COUNT = click.IntRange(1, NODES_MAX)
 
@@ -103,7 +102,7 @@ def find(
     site = settings_or_fail().address
     result = _search(space, max_faults, max_runs)
     found = result.counterexample
-    link = f"{site}/run#{pack(*log_of(found))}" if found else None
+    link = f"{site}/run#{pack(*log_of(found.scenario, found.seed))}" if found else None
     if as_json:
         click.echo(msgspec.json.encode(structs.asdict(result) | {"link": link}))
     elif found:
@@ -114,7 +113,7 @@ def find(
         _print_search(space, result)
     if found and log:
         try:
-            log.write_bytes(b"".join(write_log(*log_of(found))))
+            log.write_bytes(b"".join(write_log(*log_of(found.scenario, found.seed))))
         except OSError as error:
             fail(f"Couldn't save the log: {error}")
     if exit_code:
@@ -132,16 +131,6 @@ def parse_operations(text: str) -> Program:
     return tuple(program)
 
 
-def log_of(found: Counterexample) -> tuple[RoomRow, list[Entry]]:
-    """Return a counterexample as a room's log."""
-    scenario = found.scenario
-    text = text_of(structs.replace(scenario, script=()))
-    return RoomRow(scenario.name, ENGINE_VERSION, text, found.seed, scenario.ends_us), [
-        Entry(seq, step.at_us, NOBODY, msgspec.json.encode(step.command).decode())
-        for seq, step in enumerate(scenario.script, start=1)
-    ]
-
-
 def _search(space: SearchSpace, faults_max: int, runs_max: int) -> SearchResult:
     try:
         with Progress("Searching", runs_max) as progress:
@@ -154,7 +143,7 @@ def _search(space: SearchSpace, faults_max: int, runs_max: int) -> SearchResult:
 
 def _print_run(found: Counterexample) -> None:
     operations: dict[str, OperationState] = {}
-    for change in replay.stream(*log_of(found)):
+    for change in replay.stream(*log_of(found.scenario, found.seed)):
         if isinstance(change.fields, NoteState):
             click.echo(f"{change.at_us / 1000:12.3f} ms  {narrate(change.fields.code, change.fields.facts)}")
         elif isinstance(change.fields, OperationState):

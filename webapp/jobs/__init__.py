@@ -4,14 +4,20 @@ These are the jobs. Each is sent to a process as one line of JSON.
 """
 
 from collections.abc import Generator
-from typing import TypeAlias
+from typing import Annotated, TypeAlias
 
 import msgspec
-from msgspec import Struct
+from msgspec import Meta, Struct
 
+from engine.changes import ClusterState
+from engine.checks.promises import PromiseName
 from engine.outcomes import Refused
+from engine.search import SearchSpace
 from webapp.rooms.figure import FigureRequest
 from webapp.store.log_store import Entry, RoomRow
+
+SEARCH_FAULTS_MAX = 10
+SEARCH_RUNS_MAX = 20_000
 
 
 class Failure(Struct, frozen=True):
@@ -102,6 +108,21 @@ class PredictStaleness(_Job, frozen=True):
     entries: list[Entry] = []
 
 
+class FindCounterexample(_Job, frozen=True, forbid_unknown_fields=True):
+    """Search for the run with the fewest faults that violates a guarantee."""
+
+    space: SearchSpace
+    faults_max: Annotated[int, Meta(ge=0, le=SEARCH_FAULTS_MAX)] = SEARCH_FAULTS_MAX
+    runs_max: Annotated[int, Meta(ge=1, le=SEARCH_RUNS_MAX)] = SEARCH_RUNS_MAX
+
+
+class BreakPromise(_Job, frozen=True):
+    """Show how a promise of the guarantees card fails with these settings, and how to fix it."""
+
+    promise: PromiseName
+    settings: ClusterState
+
+
 class HashPassword(_Job, frozen=True):
     """Hash a new password."""
 
@@ -123,6 +144,8 @@ Job: TypeAlias = (
     | CheckHistories
     | InspectNode
     | PredictStaleness
+    | FindCounterexample
+    | BreakPromise
     | HashPassword
     | CheckPassword
 )

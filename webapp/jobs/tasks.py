@@ -15,11 +15,13 @@ from engine.checks.staleness import read_staleness
 from engine.outcomes import Refused
 from engine.units import Us
 from webapp import jobs
+from webapp.jobs.searching import search_with_progress
 from webapp.rooms import replay
 from webapp.rooms.figure import figure_log
 from webapp.rooms.figure_options import parse_options
 from webapp.rooms.link_codec import blaming_lines, pack, unpack
 from webapp.rooms.run import WORK_MAX, Run
+from webapp.rooms.scenarios import log_of
 from webapp.store.log_store import Entry, RoomRow
 
 # The map shows its values as colors, so it needs fewer trials.
@@ -106,6 +108,27 @@ def _check_histories(job: jobs.CheckHistories, _emit: Emit) -> Answer:
 def _inspect_node(job: jobs.InspectNode, _emit: Emit) -> Answer:
     run = replay.replay(job.row, job.entries, job.seq)
     return {"inspection": run.first.simulation.inspect(job.node)}
+
+
+@run_job.register
+def _find_counterexample(job: jobs.FindCounterexample, emit: Emit) -> Answer:
+    result = search_with_progress(job.space, emit, job.faults_max, job.runs_max)
+    answer: Answer = {"status": result.status, "runs": result.runs, "depth": result.depth}
+    if found := result.counterexample:
+        answer |= {
+            "faults": found.faults,
+            "verdict": found.verdict,
+            "packed": pack(*log_of(found.scenario, found.seed)),
+        }
+    return answer
+
+
+@run_job.register
+def _break_promise(job: jobs.BreakPromise, emit: Emit) -> Answer:
+    # Without a server, every import delays the first picture.
+    from webapp.jobs.counterexamples import break_promise
+
+    return break_promise(job.promise, job.settings, emit)
 
 
 @run_job.register

@@ -10,6 +10,7 @@ from engine.commands import Configure
 from engine.goals import problems
 from engine.outcomes import Refused, invalid
 from engine.settings import named
+from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 # Limits for scenarios in JSON, because they may come from unknown users. The first one is in bytes.
 TEXT_MAX = 50_000
@@ -81,6 +82,15 @@ def text_of(scenario: Scenario) -> str:
     text = msgspec.json.encode(scenario).decode()
     scenario_of(text)
     return text
+
+
+def log_of(scenario: Scenario, seed: int) -> tuple[RoomRow, list[Entry]]:
+    """Return a scenario's run as a room's log: the script becomes its entries."""
+    text = text_of(structs.replace(scenario, script=()))
+    return RoomRow(scenario.name, ENGINE_VERSION, text, seed, scenario.ends_us), [
+        Entry(seq, step.at_us, NOBODY, msgspec.json.encode(step.command).decode())
+        for seq, step in enumerate(scenario.script, start=1)
+    ]
 
 
 def _wrong(reason: str, field: str | None = None) -> Refused:

@@ -1,0 +1,151 @@
+"""Operations and faults that can run with any settings. A log can't, because it names messages by their IDs."""
+
+from collections.abc import Iterable
+from typing import TypeAlias
+
+from msgspec import Struct, structs
+
+from engine.changes import Change, MessageState, OperationState
+from engine.commands import Command, Drop, Hold, Read, Release, Write
+from engine.outcomes import Refused
+from engine.scenario import Scenario, Scripted
+from engine.simulation import Simulation
+from engine.units import MS, Us
+
+# With very short gossip intervals, even a few operations cause too many changes to show.
+CHANGES_MAX = 100_000
+
+
+class Intercept(Struct, frozen=True):
+    """From now on, hold, drop, or release the messages of this type to this target. No ``operation`` means any."""
+
+    action: type[Hold | Drop | Release]
+    type: str
+    target: str
+    operation: str | None = None
+
+
+class Gap(Struct, frozen=True):
+    """Wait until this long after the last command."""
+
+    us: Us
+
+
+class Overlapping(Struct, frozen=True):
+    """Start an operation, but don't wait for its outcome."""
+
+    operation: Write | Read
+
+
+PlanStep: TypeAlias = Command | Intercept | Gap | Overlapping
+
+
+class PlannedRun:
+    """The finished run of a plan. Raises Refused("too_long") after CHANGES_MAX changes.
+
+    Attributes:
+        scenario: The cluster, with the script that replays this run.
+        changes: Everything that happened.
+        operations: The last state of each operation, by ID.
+    """
+
+    def __init__(self, cluster: Scenario, seed: int, plan: Iterable[PlanStep]) -> None:
+        self.simulation = Simulation(structs.replace(cluster, script=()), seed)
+        self.changes: list[Change] = []
+        self.operations: dict[str, OperationState] = {}
+        self._script: list[Scripted] = []
+        self._intercepts: dict[tuple[str, str, str | None], Intercept] = {}
+        # The messages to intercept, each with the moment when it's halfway, where viewers can see it.
+        self._caught: dict[str, tuple[Us, Intercept]] = {}
+        self._held: dict[Intercept, list[str]] = {}
+        self._last_command_us = 0
+        self._wait_until(MS)
+        for step in plan:
+            self._take(step)
+        self._wait_until(self.simulation.now_us + MS)
+        self.scenario = structs.replace(cluster, script=tuple(self._script), ends_us=self.simulation.now_us)
+
+    def _take(self, step: PlanStep) -> None:
+        match step:
+            case Gap(us):
+                self._wait_until(self._last_command_us + us)
+            case Intercept() if step.action is Release:
+                self._intercepts.pop((step.type, step.target, step.operation), None)
+                for message in self._held.pop(structs.replace(step, action=Hold), ()):
+                    self._apply(Release(message))
+            case Intercept():
+                self._intercepts[step.type, step.target, step.operation] = step
+            case Write() | Read():
+                self._take(Overlapping(step))
+                while next(reversed(self.operations.values())).outcome == "pending":
+                    self._wait_until(self.simulation.next_event_us or 0)
+                self._wait_until(self.simulation.now_us + MS)
+            case _:
+                self._last_command_us = self.simulation.now_us
+                self._apply(step.operation if isinstance(step, Overlapping) else step)
+
+    def _apply(self, command: Command) -> None:
+        self.simulation.apply(command)
+        self._script.append(Scripted(self.simulation.now_us, command))
+        self._observe()
+
+    def _wait_until(self, until_us: Us) -> None:
+        simulation = self.simulation
+        while simulation.now_us < until_us:
+            halfway_us = [at_us for at_us, _ in self._caught.values()]
+            simulation.run_until(min(until_us, simulation.next_event_us or until_us, *halfway_us))
+            self._observe()
+            for message, (at_us, intercept) in list(self._caught.items()):
+                if at_us <= simulation.now_us:
+                    del self._caught[message]
+                    self._held.setdefault(intercept, []).append(message)
+                    self._apply(intercept.action(message))
+
+    def _observe(self) -> None:
+        self.simulation.run_until(self.simulation.now_us)
+        for change in self.simulation.take_changes():
+            self.changes.append(change)
+            state = change.fields
+            if isinstance(state, OperationState):
+                self.operations[change.id] = state
+            elif isinstance(state, MessageState) and state.fate == "in_flight":
+                for operation in (None, state.operation):
+                    if intercept := self._intercepts.get((state.type, state.target, operation)):
+                        self._caught[change.id] = (change.at_us + state.due_us) // 2, intercept
+        if len(self.changes) > CHANGES_MAX:
+            raise Refused("too_long", max=CHANGES_MAX)
+
+
+def replayed(scenario: Scenario, seed: int) -> list[Change]:
+    """Return the changes of a run whose script is applied like a room's log: after the events of each moment."""
+    simulation = Simulation(structs.replace(scenario, script=()), seed)
+    for step in scenario.script:
+        simulation.run_until(step.at_us)
+        simulation.apply(step.command)
+    simulation.run_until(scenario.ends_us)
+    return simulation.take_changes()
+
+
+def plan_of(scenario: Scenario, seed: int) -> list[PlanStep]:
+    """Return the operations and faults of a scripted run, so that they can run again with other settings."""
+    changes = replayed(scenario, seed)
+    messages = {change.id: change.fields for change in changes if isinstance(change.fields, MessageState)}
+    operations = [*{one.id: one.fields for one in changes if isinstance(one.fields, OperationState)}.values()]
+    plan: list[PlanStep] = []
+    last_us, last_place = 0, 0
+    for step in scenario.script:
+        command = step.command
+        if isinstance(command, Hold | Drop | Release):
+            message = messages[command.message]
+            intercept = Intercept(type(command), message.type, message.target, message.operation)
+            plan.insert(len(plan) if isinstance(command, Release) else last_place, intercept)
+            continue
+        plan.append(Gap(step.at_us - last_us))
+        last_us, last_place = step.at_us, len(plan)
+        if isinstance(command, Write | Read):
+            responded_us = operations.pop(0).responded_us
+            overlaps = operations and (responded_us is None or responded_us > operations[0].invoked_us)
+            plan.append(Overlapping(command) if overlaps else command)
+        else:
+            plan.append(command)
+    return [*plan, Gap(scenario.ends_us - last_us)]

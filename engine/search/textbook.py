@@ -1,0 +1,149 @@
+"""The textbook ways to break a promise, scaled to any cluster.
+
+A search takes exponentially longer with each fault, and a stale read takes r of them. These plans take one run each.
+A plan is only a guess: it counts if its run breaks the promise.
+"""
+
+from collections.abc import Iterable, Iterator
+
+from msgspec import structs
+
+from engine.changes import ClusterState, Fact, HintState, MessageState, RecordState, StaleReadState
+from engine.checks.promises import PromiseName, replies
+from engine.checks.stale_reads import LiveStaleReads
+from engine.cluster.configuration import first_settings
+from engine.commands import Crash, Drop, Heal, Hold, Partition, Read, Skew, Wipe, Write
+from engine.scenario import Scenario
+from engine.search.fault_plan import Gap, Intercept, Overlapping, PlannedRun, PlanStep
+from engine.units import MS, SECOND
+
+# Elections, and requests that go to random replicas, need a lucky seed. Stop trying after this many changes.
+EFFORT_MAX = 150_000
+
+_OLD, _NEW, _READ = Write("A", "x", "apple"), Write("A", "x", "pear"), Read("B", "x")
+_CARRY_WRITES = ("put_request", "repair_request", "handoff", "gossip_delta", "gossip_push", "append")
+# Long enough for a write to reach the replicas, also through a coordinator.
+_STORED = Gap(7 * MS)
+
+
+def textbook_run(name: PromiseName, cluster: Scenario) -> PlannedRun | None:
+    """Return a run that breaks a promise, or None. The cluster needs clients A and B, and EVEN latency."""
+    settings = first_settings(cluster)
+    seed = effort = 0
+    while effort < EFFORT_MAX:
+        seed += 1
+        rehearsal = PlannedRun(cluster, seed, [_OLD, _NEW, *[_READ] * (2 if name == "monotonic" else 1)])
+        effort += len(rehearsal.changes)
+        plans = (
+            _with_leader(name, settings) if settings.strategy == "leader" else _leaderless(name, settings, rehearsal)
+        )
+        for plan in plans:
+            run = PlannedRun(cluster, seed, plan)
+            effort += len(run.changes)
+            if breach(name, run) is not None:
+                return run
+    return None
+
+
+def breach(name: PromiseName, run: PlannedRun) -> dict[str, Fact] | None:
+    """Return the ``client`` and the ``value`` that a run lets down in the end, or None if it keeps the promise."""
+    *earlier, (last_id, last) = run.operations.items()
+    if name == "available":
+        has_broken = last.outcome != "ok" and earlier[0][1].outcome == "ok"
+        return {"client": last.client} if has_broken else None
+    watched = LiveStaleReads().watch(run.changes)
+    stale = next((one.fields for one in watched if one.id == last_id and isinstance(one.fields, StaleReadState)), None)
+    if name == "durable":
+        stored = [one.fields for one in run.simulation.snapshot() if isinstance(one.fields, RecordState | HintState)]
+        kept = {one.write for state in stored for one in (state, *getattr(state, "siblings", ()))}
+        write = [state for state in run.operations.values() if state.type == "write"][-1]
+        is_lost = write.write not in kept or (stale is not None and stale.reason == "outranked")
+        return {"client": write.client, "value": write.value or ""} if write.outcome == "ok" and is_lost else None
+    if stale is None:
+        return None
+    was_read = any(state.type == "read" and state.write == stale.write for _, state in earlier)
+    has_broken = was_read if name == "monotonic" else stale.reason != "inversion"
+    return {"client": last.client, "value": stale.value} if has_broken else None
+
+
+def _nodes(settings: ClusterState) -> list[str]:
+    return [f"n{place + 1}" for place in range(settings.nodes)]
+
+
+def _keep_behind(nodes: Iterable[str], action: type[Hold | Drop] = Hold) -> list[Intercept]:
+    return [Intercept(action, kind, node) for node in nodes for kind in _CARRY_WRITES]
+
+
+def _delay(kind: str, operation: str, nodes: Iterable[str]) -> list[Intercept]:
+    return [Intercept(Hold, kind, node, operation) for node in nodes]
+
+
+def _asked(run: PlannedRun, kind: str, operation: str) -> list[str]:
+    """Return the nodes that got these requests. They answer in the same order."""
+    sent = (change.fields for change in run.changes if isinstance(change.fields, MessageState))
+    return [*dict.fromkeys(one.target for one in sent if (one.type, one.operation) == (kind, operation))]
+
+
+def _leaderless(name: PromiseName, settings: ClusterState, rehearsal: PlannedRun) -> Iterator[list[PlanStep]]:
+    def others(nodes: list[str]) -> list[str]:
+        return [node for node in _nodes(settings) if node not in nodes]
+
+    replicas = list(rehearsal.simulation.replicas_of("x"))
+    written = _asked(rehearsal, "put_request", "op2") or replicas
+    heard = (_asked(rehearsal, "get_request", [*rehearsal.operations][-1]) or replicas)[: replies(settings)]
+    if name == "available":
+        yield [_OLD, Crash(written[0]), Gap(MS), _NEW]
+        yield [_OLD, Crash(heard[0]), Gap(MS), _READ]
+        # A blocking read repair has to wait for the node.
+        yield [_OLD, Crash(replicas[-1]), Gap(MS), _NEW, _READ]
+    elif name == "monotonic":
+        partial = [Overlapping(_NEW), _STORED]
+        detour = _delay("get_request", "op3", heard[:1] if settings.read_from == "all" else ())
+        yield [_OLD, *_keep_behind(heard), *partial, *detour, _READ, _READ]
+        if settings.sloppy:
+            behind = replicas[settings.n - len(heard) + 1 :] + others(replicas)
+            yield [_OLD, *_keep_behind(behind), *partial, _READ, *_delay("get_request", "op4", others(behind)), _READ]
+    elif name == "durable" and settings.w == 1:
+        yield [_OLD, *_keep_behind(others(written[:1]), Drop), _NEW, Wipe(written[0])]
+    else:
+        if name == "fresh":
+            yield [_OLD, *_keep_behind(heard), _NEW, _READ]
+        # The later write gets a lower version. B goes first, because it wins if two counters are equal.
+        first = structs.replace(_OLD, client="B")
+        read = structs.replace(_READ, r=settings.n if name == "durable" else None)
+        if settings.versions == "clock" and settings.strategy == "client":
+            yield [Skew("B", 10 * SECOND), Gap(MS), first, _NEW, read]
+        elif settings.versions == "clock":
+            yield [Skew("n1", 10 * SECOND), Gap(MS), structs.replace(first, via="n1"), _NEW, read]
+        else:
+            informed = _asked(PlannedRun(rehearsal.scenario, rehearsal.simulation.seed, [first]), "put_request", "op1")
+            informed = informed[: settings.w]
+            delays = [
+                structs.replace(one, operation="op1") if one.type == "put_request" else one
+                for one in _keep_behind(others(informed))
+                if one.type != "repair_request"
+            ]
+            delays += _delay("get_request" if settings.versions == "ask" else "put_request", "op2", informed)
+            yield [*delays, first, _NEW, read]
+
+
+def _with_leader(name: PromiseName, settings: ClusterState) -> Iterator[list[PlanStep]]:
+    def split(size: int) -> Partition:
+        return Partition((tuple(nodes[:size]), tuple(nodes[size:])))
+
+    nodes = _nodes(settings)
+    old, ask_first = structs.replace(_OLD, via="n1"), structs.replace(_READ, via="n1")
+    write_last, ask_last = structs.replace(_NEW, via=nodes[-1]), structs.replace(_READ, via=nodes[-1])
+    election = Gap(MS + 3 * settings.failover_us)
+    if name == "available":
+        yield [old, Crash(nodes[-1] if settings.w == settings.n else "n1"), election, Gap(SECOND // 5), _NEW]
+    elif name == "durable" and settings.w == 1:
+        yield [old, *_keep_behind(nodes[1:], Drop), _NEW, Wipe("n1")]
+    elif name == "durable":
+        yield [old, split(settings.w), Gap(MS), _NEW, election, Heal(), election, _READ]
+    elif settings.follower_reads:
+        seen = [_NEW] if name == "fresh" else [Overlapping(_NEW), _STORED, ask_first]
+        yield [old, *_keep_behind(nodes[-1:]), *seen, ask_last]
+    else:
+        seen = [write_last] if name == "fresh" else [Overlapping(write_last), _STORED, ask_last]
+        yield [old, split(1), election, *seen, ask_first]

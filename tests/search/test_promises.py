@@ -1,0 +1,131 @@
+"""The guarantees card is true: each ✗ has a run that breaks the promise, and nothing breaks a ✓."""
+
+import random
+from typing import Any
+
+import pytest
+
+from engine import Scenario
+from engine.changes import ClusterState
+from engine.checks.guarantees import RULES
+from engine.checks.promises import WAIVERS, cheapest_fix, lacks, promises
+from engine.cluster.configuration import first_settings
+from engine.commands import Configure
+from engine.search import find
+from engine.search.fault_plan import PlannedRun, plan_of
+from engine.search.textbook import breach
+from tests.properties import guarantees
+from webapp.i18n.catalog import catalogue, sentence
+from webapp.jobs.counterexamples import break_promise, space_of
+from webapp.rooms.walkthrough import Walkthrough
+
+
+def cluster(nodes: int = 3, **settings: Any) -> ClusterState:
+    return first_settings(Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(**settings)))
+
+
+def random_cluster(seed: int) -> ClusterState:
+    pick = random.Random(seed).choice
+    n, strategy = pick((1, 2, 3, 3, 4, 5)), pick(("client", "client", "coordinator", "leader"))
+    return cluster(
+        n if strategy == "leader" else n + pick((0, 0, 1, 2)),
+        strategy=strategy,
+        n=n,
+        w=pick(range(n)) + 1,
+        r=pick(range(n)) + 1,
+        write_to=pick(("all", "all", "exact")),
+        read_from=pick(("all", "all", "exact", "one")),
+        follower_reads=pick((False, True)),
+        versions=pick(("counter", "ask", "clock", "vector")),
+        read_repair=pick(("off", "async", "blocking")),
+        sloppy=pick((False, False, True)),
+        gossip_every_us=pick((0, 0, 20_000)),
+        failover_us=pick((0, 50_000)),
+        retries=pick((0, 0, 1)),
+    )
+
+
+def seeds(short: int, long: int) -> list[Any]:
+    return [*range(short), *(pytest.param(seed, marks=pytest.mark.long) for seed in range(short, long))]
+
+
+def told(run: Walkthrough) -> list[str]:
+    return [
+        " ".join(
+            sentence(one.code, {"nodes": ", ".join(one.nodes), "reason": "…"} | one.facts) for one in step.sentences
+        )
+        for step in run.steps
+    ]
+
+
+@pytest.mark.parametrize("seed", seeds(12, 400))
+def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int) -> None:
+    settings = random_cluster(seed)
+    for name, promise in promises(settings).items():
+        assert {f"guarantees.{promise.holds}.{name}", f"guarantees.why.{promise.reason}"} <= catalogue().keys()
+        if promise.holds == "no":
+            answer = break_promise(name, settings, print)
+            assert answer["broken"] and told(answer["broken"]), promise
+            assert settings.nodes < 3 or told(answer["fix"]["run"])[-1].startswith("Same "), promise
+
+
+@pytest.mark.parametrize("seed", seeds(3, 100))
+def test_the_search_breaks_no_check_mark(seed: int) -> None:
+    settings = random_cluster(seed)
+    for name, promise in promises(settings).items():
+        if promise.holds == "yes" and name != "available":
+            assert find(space_of(name, settings), runs_max=300).counterexample is None, promise
+
+
+@pytest.mark.parametrize("tries", [5, pytest.param(300, marks=pytest.mark.long)])
+def test_random_runs_keep_a_guarantee_without_a_waived_need(tries: int) -> None:
+    waived = [
+        (rule, seed, need)
+        for rule in RULES
+        if rule.guarantee in WAIVERS
+        for need in rule.needs
+        if need != "one_value"  # These checks can't judge siblings.
+        for seed in range(tries)
+        if not lacks(rule.guarantee, first_settings(guarantees.scenario(rule, random.Random(seed), need)))
+    ]
+    assert waived
+    assert [case for case in waived if guarantees.violates(*case)] == []
+
+
+def test_a_stale_read_is_told_step_by_step_and_then_fixed() -> None:
+    answer = break_promise("fresh", cluster(w=1, r=1), print)
+    assert told(answer["broken"]) == [
+        "A writes apple. n1 acknowledges apple. That’s enough: A sees OK.",
+        "A writes pear. The message to n1 is delayed (put_request).",
+        "n2 acknowledges pear. That’s enough: A sees OK.",
+        "B reads. The reply from n1 decides: B gets apple.",
+        "That read is stale: pear was already OK when B asked.",
+    ]
+    assert (answer["fix"]["settings"], answer["fix"]["price"]) == ({"w": 2, "r": 2}, ())
+    assert told(answer["fix"]["run"])[1:4] == [
+        "A writes pear. The message to n1 is delayed (put_request).",
+        "n2, n3 acknowledge pear. That’s enough: A sees OK.",
+        "B reads. The replies from n1, n2 decide: B gets pear.",
+    ]
+
+
+def test_the_largest_cluster_needs_no_search() -> None:
+    answer = break_promise("monotonic", cluster(50), lambda progress: pytest.fail(str(progress)))
+    assert answer["fix"]["settings"] == {"read_repair": "blocking"}
+
+
+def test_the_search_takes_over_if_no_textbook_run_works() -> None:
+    # Operations time out before a silent replica is replaced, so it takes a crash to get a fallback.
+    answer = break_promise("fresh", cluster(2, n=1, sloppy=True, suspect_after_us=900_000), print)
+    assert "crashed" in told(answer["broken"])[0]
+    assert told(answer["fix"]["run"])[-1].startswith("Same faults")
+
+
+def test_the_plan_of_a_found_run_breaks_the_promise_again() -> None:
+    found = find(space_of("monotonic", cluster())).counterexample
+    assert breach("monotonic", PlannedRun(found.scenario, found.seed, plan_of(found.scenario, found.seed)))
+
+
+def test_a_fix_names_its_price() -> None:
+    fix = cheapest_fix("available", cluster(strategy="leader"))
+    assert (fix.settings, [row.name for row in fix.price]) == ({"failover_us": 50_000}, ["fresh", "monotonic"])

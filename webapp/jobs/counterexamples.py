@@ -1,0 +1,62 @@
+"""The card's "Show me": a run that breaks a promise, and the same faults again with the cheapest fix."""
+
+from collections.abc import Callable
+from typing import Any
+
+from msgspec import structs
+
+from engine import Scenario
+from engine.changes import ClusterState
+from engine.checks.guarantees import Guarantee
+from engine.checks.promises import PromiseName, cheapest_fix, lacks
+from engine.commands import Configure, Read, Write
+from engine.search import SearchSpace
+from engine.search.fault_plan import PlannedRun, plan_of
+from engine.search.space import Program
+from engine.search.textbook import breach, textbook_run
+from webapp.jobs.searching import search_with_progress
+from webapp.rooms.walkthrough import Sentence, walkthrough
+
+_WRITE, _READ = Write("A", "x", "pear"), Read("B", "x")
+
+
+def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
+    """Return where to search for a run that breaks a promise. The search has no check for availability."""
+    goals: dict[PromiseName, tuple[Guarantee, Program]] = {"monotonic": ("monotonic_reads", (_WRITE, _READ, _READ))}
+    if not lacks("no_lost_writes", settings) or lacks("read_your_writes", settings):
+        goals["fresh"] = "linearizability", (_WRITE, _READ)
+    guarantee, operations = goals.get(name, ("no_lost_writes", ()))
+    # Any latency allows the same orders of messages, and an even one is the easiest to follow.
+    fields: dict[str, Any] = {field: getattr(settings, field) for field in Configure.__struct_fields__}
+    even = structs.replace(Configure(**fields), latency="EVEN")
+    return SearchSpace(nodes=settings.nodes, settings=even, guarantee=guarantee, operations=operations)
+
+
+def break_promise(name: PromiseName, settings: ClusterState, emit: Callable[[dict[str, Any]], None]) -> dict[str, Any]:
+    """Try the textbook runs, and then search. docs/HTTP.md describes the answer. Raises Refused("too_long")."""
+    space = space_of(name, settings)
+    if run := textbook_run(name, space.scenario((_WRITE, _READ))):
+        scenario, seed = run.scenario, run.simulation.seed
+        conclusion = Sentence(f"guarantees.broken.{name}", breach(name, run) or {})
+    elif name == "available":
+        return {"broken": None, "runs": 0}
+    else:
+        result = search_with_progress(space, emit)
+        if (found := result.counterexample) is None:
+            return {"broken": None, "runs": result.runs}
+        scenario, seed = found.scenario, found.seed
+        conclusion = Sentence(f"check.{found.verdict.code}", found.verdict.facts)
+    return {"broken": walkthrough(scenario, seed, conclusion), "fix": _fixed(name, settings, scenario, seed)}
+
+
+def _fixed(name: PromiseName, settings: ClusterState, broken: Scenario, seed: int) -> dict[str, Any] | None:
+    fix = cheapest_fix(name, settings)
+    if fix is None:
+        return None
+    cluster = structs.replace(broken, settings=structs.replace(broken.settings, **fix.settings))
+    run = PlannedRun(cluster, seed, plan_of(broken, seed))
+    if breach(name, run) is not None:
+        return None  # For example, the timeout is too short for the fix.
+    has_failed = any(operation.outcome in ("fail", "unknown") for operation in run.operations.values())
+    conclusion = Sentence(f"guarantees.fixed.{'by_failing' if has_failed else name}")
+    return structs.asdict(fix) | {"run": walkthrough(run.scenario, seed, conclusion)}

@@ -1,0 +1,127 @@
+"""Tell a short run step by step. Every sentence comes from the run's changes, whatever has caused them."""
+
+from collections.abc import Iterable, Iterator
+from itertools import groupby
+
+from msgspec import Struct
+
+from engine import Scenario
+from engine.changes import Change, CoordinationState, Fact, MessageState, NoteState, OperationState
+from engine.units import Us
+from webapp.rooms import replay
+from webapp.rooms.link_codec import pack
+from webapp.rooms.scenarios import log_of
+
+_MESSAGE_FAULTS = ("held", "dropped", "released")
+# These notes are told as they are.
+_TURNING_POINTS = frozenset(
+    {"node_down", "node_up", "node_frozen", "node_thawed", "node_slow", "disk_lost", "disk_wiped", "skewed"}
+    | {"partitioned", "healed", "link_cut", "link_whole", "leads", "write_lost", "handed_over"}
+)
+
+
+class Sentence(Struct, frozen=True):
+    """A code of the word catalog, with its facts. ``nodes`` fills in {nodes}, as a list in the reader's language."""
+
+    code: str
+    facts: dict[str, Fact] = {}
+    nodes: tuple[str, ...] = ()
+
+
+class WalkthroughStep(Struct, frozen=True):
+    """What happens up to a moment. The picture marks the quorum of ``operation``."""
+
+    until_us: Us
+    sentences: tuple[Sentence, ...]
+    operation: str | None = None
+
+
+class Walkthrough(Struct, frozen=True):
+    """A run as a packed log (None if it's too long), and its steps."""
+
+    packed: str | None
+    steps: tuple[WalkthroughStep, ...]
+
+
+def walkthrough(scenario: Scenario, seed: int, *conclusion: Sentence) -> Walkthrough:
+    """Tell the run of a scenario's script. Each fault and each outcome ends a step, and the conclusion is the last."""
+    log = log_of(scenario, seed)
+    narrator = _Narrator()
+    for at_us, changes in groupby(replay.stream(*log), key=lambda change: change.at_us):
+        narrator.tell(at_us, list(changes))
+    steps = narrator.steps
+    if conclusion:
+        steps.append(WalkthroughStep(scenario.ends_us, conclusion, steps[-1].operation if steps else None))
+    return Walkthrough(pack(*log), tuple(steps))
+
+
+class _Narrator:
+    def __init__(self) -> None:
+        self.steps: list[WalkthroughStep] = []
+        self._begun: list[Sentence] = []
+        self._outcomes: dict[str, str] = {}
+        self._coordinations: dict[str, CoordinationState] = {}
+        self._operation_of: dict[Fact, str | None] = {}
+        self._told: set[tuple[Fact | None, ...]] = set()
+
+    def tell(self, at_us: Us, changes: list[Change]) -> None:
+        """Tell one moment."""
+        notes = [change.fields for change in changes if isinstance(change.fields, NoteState)]
+        events = [Sentence(f"note.{note.code}", note.facts) for note in notes if note.code in _TURNING_POINTS]
+        ended = None
+        for change in changes:
+            match state := change.fields:
+                case MessageState():
+                    self._operation_of[change.id] = state.operation
+                case CoordinationState():
+                    known = self._coordinations.get(state.operation)
+                    if known is None or known.outcome == "pending":
+                        self._coordinations[state.operation] = state
+                case OperationState() if self._outcomes.get(change.id) != state.outcome:
+                    self._outcomes[change.id] = state.outcome
+                    if state.outcome == "pending":
+                        self._begun.append(_beginning(state))
+                    else:
+                        ended = change.id
+                        events.append(_outcome(state, self._coordinations.get(change.id, state)))
+        events += self._in_groups(notes)
+        if events:
+            self.steps.append(WalkthroughStep(at_us, (*self._begun, *events), ended))
+            self._begun = []
+
+    def _in_groups(self, notes: Iterable[NoteState]) -> Iterator[Sentence]:
+        """Yield one sentence for all nodes that the same thing happens to. Skip messages that are only sent again."""
+        groups: dict[tuple[str, Fact], list[str]] = {}
+        for note in notes:
+            facts = note.facts
+            if note.code in _MESSAGE_FAULTS:
+                fault = note.code, facts["type"], facts["target"], self._operation_of[facts["message"]]
+                if fault not in self._told:
+                    self._told.add(fault)
+                    groups.setdefault((note.code, facts["type"]), []).append(str(facts["target"]))
+            elif note.code in ("stands_in", "asked_instead"):
+                groups.setdefault(("fallback", ""), []).append(str(facts["node"]))
+        for (code, kind), nodes in groups.items():
+            yield Sentence(f"walkthrough.{code}", {"type": kind, "count": len(nodes)}, tuple(nodes))
+
+
+def _beginning(operation: OperationState) -> Sentence:
+    facts: dict[str, Fact] = {"client": operation.client, "value": operation.value or "", "via": operation.via or ""}
+    return Sentence(f"walkthrough.{operation.type}{'_via' if operation.via else ''}", facts)
+
+
+def _outcome(operation: OperationState, fan_out: OperationState | CoordinationState) -> Sentence:
+    """Tell how an operation ends. ``fan_out`` has the answers that counted."""
+    value = " + ".join(sibling.value for sibling in operation.siblings) or operation.value or ""
+    facts: dict[str, Fact] = {"client": operation.client, "value": value}
+    if operation.outcome != "ok":
+        return Sentence(f"walkthrough.{operation.outcome}", facts | {"code": operation.code})
+    if operation.type == "write":
+        code = "acknowledged"
+        nodes = [answer.node for answer in fan_out.answers if answer.says == "ack" and answer.round == fan_out.round]
+    elif fan_out.round > 1:
+        code, nodes = "repaired", [answer.node for answer in fan_out.answers if answer.says == "ack"]
+    else:
+        code = "answered" if value else "empty"
+        nodes = [answer.node for answer in fan_out.answers if answer.says == "value"]
+    return Sentence(f"walkthrough.{code}", facts | {"count": len(nodes)}, tuple(nodes))
