@@ -22,7 +22,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help run test test-fast test-long test-lessons check lint types imports chromium format protocol translations services audit lock wheel image release pictures bench bench-search bench-browser bench-lessons bench-class bench-taps bench-slices bench-idle bench-drags load soak faults fuzz clean
+.PHONY: help run test test-fast test-long test-lessons check lint types imports chromium format protocol translations services audit lock wheel image release pictures bench bench-search bench-search-class bench-browser bench-lessons bench-class bench-taps bench-slices bench-idle bench-drags load soak faults fuzz clean
 
 help:
 	@echo "make run           set up what's missing, and serve on 127.0.0.1:8000 (change it with HOST and PORT)"
@@ -40,6 +40,7 @@ help:
 	@echo "make lock          update the versions and hashes of the packages in a release"
 	@echo "make bench         print the figures that the docs quote"
 	@echo "make bench-search  print which counterexamples the search finds, and how fast"
+	@echo "make bench-search-class check that a class of 60 doesn't notice a search"
 	@echo "make bench-browser print the figures that need a browser"
 	@echo "make bench-lessons print how late changes arrive if a hundred people take lessons"
 	@echo "make bench-class   print how late changes arrive in two classes, and how long a question takes"
@@ -131,6 +132,9 @@ bench: $(TEST_READY)
 
 bench-search: $(TEST_READY)
 	$(BIN)/python -m tests.bench.search
+
+bench-search-class: $(TEST_READY)
+	$(BIN)/python -m tests.bench.search_in_class
 
 bench-browser: chromium
 	$(BIN)/python -m tests.bench.browser

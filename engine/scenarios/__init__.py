@@ -12,6 +12,7 @@ SCENARIOS: dict[str, Scenario] = {
     for scenario in (
         FIVE_MASTERS,
         # Quorum overlap
+        quorums.SMALLEST_QUORUMS,
         quorums.JUST_MISSES,
         quorums.OVERLAP,
         quorums.ONE_RANDOM_NODE,

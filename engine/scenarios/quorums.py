@@ -16,6 +16,15 @@ FIVE_MASTERS = Scenario(
     ),
 )
 
+SMALLEST_QUORUMS = Scenario(
+    name="smallest-quorums",
+    title="What can go wrong?",
+    claim="With w = r = 1, one node is enough for any operation, so a read can miss a write.",
+    text="Click “Show me” next to a ✗ to watch it happen. Then move the sliders, and see which promises you can keep.",
+    nodes=3,
+    settings=Configure(w=1, r=1),
+)
+
 # Messages from client A to n3 and n4, and from client B to n1 and n2, take 5 ms. All others take 1 ms.
 _FAR_APART = timed(
     (0, Link("A", "n3", reorder=1.0)),

@@ -61,7 +61,7 @@ def breach(name: PromiseName, run: PlannedRun) -> dict[str, Fact] | None:
         return {"client": write.client, "value": write.value or ""} if write.outcome == "ok" and is_lost else None
     if stale is None:
         return None
-    was_read = any(state.type == "read" and state.write == stale.write for _, state in earlier)
+    was_read = any((state.type, state.outcome, state.write) == ("read", "ok", stale.write) for _, state in earlier)
     has_broken = was_read if name == "monotonic" else stale.reason != "inversion"
     return {"client": last.client, "value": stale.value} if has_broken else None
 

@@ -141,6 +141,8 @@ export class App {
      * @type {Set<string> | null}
      */
     this.introduced = null;
+    /** Whether the lesson asks something that the page must not give away. */
+    this.hasOpenQuestion = false;
     /** The values that the lesson's step asks for. @type {readonly Suggestion[]} */
     this.suggestions = [];
     /** @type {Classroom | null} */

@@ -6,6 +6,8 @@ import msgspec
 import pytest
 
 from engine import SCENARIOS
+from engine.checks.promises import promises
+from engine.cluster.configuration import first_settings
 from engine.units import MS
 from engine.values import Version
 from tests.golden.run import Run
@@ -27,6 +29,11 @@ def test_five_masters(run: Run) -> None:
 
 
 # Overlapping quorums
+
+
+def test_smallest_quorums(run: Run) -> None:
+    rows = promises(first_settings(run.scenario))
+    assert (rows["available"].count, rows["fresh"].holds) == (2, "no")
 
 
 def test_just_misses(run: Run) -> None:

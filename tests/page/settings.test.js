@@ -12,7 +12,7 @@ test("n, w, and r say what they guarantee, and can be reset", async () => {
   await page.says("#overlap", "3 + 3 > 5");
   await page.gone("#quorum-was");
   await page.fill("#set-r", "2");
-  await page.says("#overlap", /3 \+ 2 ≤ 5.*can miss/);
+  await page.says("#guarantees", /3 \+ 2 ≤ 5.*can miss/);
   await page.fill("#set-n", "2");
   await page.says("#caption", "Now n = 2, w = 2, and r = 2, so w + r = 4.");
   await page.fill("#set-w", "4");
@@ -26,12 +26,14 @@ test("n, w, and r say what they guarantee, and can be reset", async () => {
 test("the guarantee depends on other settings", async () => {
   await page.press("#more-settings > summary");
   await setting("sloppy", true);
-  await page.says("#overlap", "on fallback nodes that the read doesn’t ask");
+  await page.command({ type: "configure", write_to: "exact" });
+  await page.says("#guarantees", "Reads might be stale Fallback nodes count, too.");
+  await page.command({ type: "configure", write_to: "all" });
   await setting("sloppy", false);
   await setting("read_from", "one");
   await page.says("#overlap", "3 + 1 ≤ 5");
   await setting("strategy", "leader");
-  await page.says("#overlap", "The leader puts all writes in order");
+  await page.says("#guarantees", "The same leader handles every operation");
   await page.gone("#set-r, #setting-sloppy");
   page.one("#setting-follower_reads");
   await setting("strategy", "client");

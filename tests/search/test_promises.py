@@ -92,20 +92,20 @@ def test_random_runs_keep_a_guarantee_without_a_waived_need(tries: int) -> None:
     assert [case for case in waived if guarantees.violates(*case)] == []
 
 
-def test_a_stale_read_is_told_step_by_step_and_then_fixed() -> None:
+def test_a_stale_read_is_narrated_step_by_step_and_then_fixed() -> None:
     answer = break_promise("fresh", cluster(w=1, r=1), print)
     assert told(answer["broken"]) == [
-        "A writes apple. n1 acknowledges apple. That’s enough: A sees OK.",
-        "A writes pear. The message to n1 is delayed (put_request).",
-        "n2 acknowledges pear. That’s enough: A sees OK.",
-        "B reads. The reply from n1 decides: B gets apple.",
+        "A writes apple. n2 acknowledges apple. That’s enough: A sees OK.",
+        "A writes pear. The message to n2 is delayed (put_request).",
+        "n1 acknowledges pear. That’s enough: A sees OK.",
+        "B reads. B takes the reply from n2: apple.",
         "That read is stale: pear was already OK when B asked.",
     ]
     assert (answer["fix"]["settings"], answer["fix"]["price"]) == ({"w": 2, "r": 2}, ())
     assert told(answer["fix"]["run"])[1:4] == [
-        "A writes pear. The message to n1 is delayed (put_request).",
-        "n2, n3 acknowledge pear. That’s enough: A sees OK.",
-        "B reads. The replies from n1, n2 decide: B gets pear.",
+        "A writes pear. The message to n2 is delayed (put_request).",
+        "n1, n3 acknowledge pear. That’s enough: A sees OK.",
+        "B reads. n2, n1 reply first, and B gets pear.",
     ]
 
 

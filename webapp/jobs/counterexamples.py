@@ -8,7 +8,7 @@ from msgspec import structs
 from engine import Scenario
 from engine.changes import ClusterState
 from engine.checks.guarantees import Guarantee
-from engine.checks.promises import PromiseName, cheapest_fix, lacks
+from engine.checks.promises import PromiseName, cheapest_fix, lacks, promises
 from engine.commands import Configure, Read, Write
 from engine.search import SearchSpace
 from engine.search.fault_plan import PlannedRun, plan_of
@@ -35,7 +35,7 @@ def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
 def break_promise(name: PromiseName, settings: ClusterState, emit: Callable[[dict[str, Any]], None]) -> dict[str, Any]:
     """Try the textbook runs, and then search. docs/HTTP.md describes the answer. Raises Refused("too_long")."""
     space = space_of(name, settings)
-    if run := textbook_run(name, space.scenario((_WRITE, _READ))):
+    if promises(settings)[name].holds == "no" and (run := textbook_run(name, space.scenario((_WRITE, _READ)))):
         scenario, seed = run.scenario, run.simulation.seed
         conclusion = Sentence(f"guarantees.broken.{name}", breach(name, run) or {})
     elif name == "available":

@@ -46,7 +46,9 @@ export class Controls {
     const { app } = this;
     const { steps, place, reached, step } = this.course;
     const limit = this.limit();
-    const shown = `${place} ${reached} ${limit ? [...limit].join() : ""}`;
+    const isAsked = (step.kind === "puzzle" || step.kind === "keep") && !this.course.isDone;
+    app.hasOpenQuestion = isAsked || steps.slice(reached).some(({ kind }) => kind === "predict");
+    const shown = `${place} ${reached} ${isAsked} ${limit ? [...limit].join() : ""}`;
     if (shown === this.last_shown) return;
     this.last_shown = shown;
     const introduced = controlsOf(steps.slice(0, reached + 1), limit);

@@ -14,6 +14,7 @@
  * @property {readonly Answer[]} answers
  * @property {string} outcome as seen by `by`
  * @property {number} ended_us when `by` knew the outcome; Infinity: pending
+ * @property {number} timely how many answers it had by then. More may have arrived in the same moment
  *
  * @typedef {[id: string, state: OperationState]} Entry
  *
@@ -53,9 +54,16 @@ const OFFERED = 12;
 export function asking(timeline, id, state, at_us) {
   const name = `${id}@${state.via}`;
   const coordination = state.via ? timeline.at("coordination", name, at_us) : null;
-  if (!state.via || !coordination) return { ...state, by: null, ended_us: state.responded_us ?? Infinity };
-  const ended = timeline.versions("coordination", name).find(({ fields }) => fields && fields.outcome !== "pending");
-  return { ...coordination, by: state.via, ended_us: ended && ended.at_us <= at_us ? ended.at_us : Infinity };
+  const versions = coordination ? timeline.versions("coordination", name) : timeline.versions("operation", id);
+  const ended = versions.find(({ fields }) => fields && fields.outcome !== "pending");
+  const timely = ended?.fields?.answers.length ?? Infinity;
+  if (!state.via || !coordination) return { ...state, by: null, timely, ended_us: state.responded_us ?? Infinity };
+  return { ...coordination, by: state.via, timely, ended_us: ended && ended.at_us <= at_us ? ended.at_us : Infinity };
+}
+
+/** Return true if an answer arrived after the outcome. @param {Asking} asked @param {Asking["answers"][number]} answer */
+function isLate({ answers, timely, ended_us }, answer) {
+  return answer.at_us > ended_us || answers.indexOf(answer) >= timely;
 }
 
 /**
@@ -204,7 +212,7 @@ function shows(read, write, id, held) {
 /** @param {Asking} asked @param {"write" | "read"} type @param {string} node @returns {Column["ack"]} */
 function said(asked, type, node) {
   const answer = counted(asked, type).find((one) => one.node === node);
-  if (answer) return answer.at_us <= asked.ended_us ? "counted" : "late";
+  if (answer) return isLate(asked, answer) ? "late" : "counted";
   return asked.answers.some((one) => one.node === node && (one.says === "refused" || one.says === "stale")) ? "refused" : null;
 }
 
@@ -228,12 +236,12 @@ export function partsIn(timeline, id, at_us) {
   const asked = asking(timeline, id, operation, at_us);
   const winner = winnerOf(operation, asked);
   // A write that first looks for the newest version waits for replies, like a read.
-  const yes = new Map(counted(asked, asked.round === 0 ? "read" : operation.type).map(({ node, at_us: answered_us }) => [node, answered_us]));
+  const yes = new Map(counted(asked, asked.round === 0 ? "read" : operation.type).map((answer) => [answer.node, answer]));
   const no = new Set(asked.answers.filter(({ says }) => says === "refused" || says === "stale").map(({ node }) => node));
   /** @param {string} node @returns {Part} */
   const part = (node) => {
-    const answered_us = yes.get(node);
-    if (answered_us !== undefined) return answered_us <= asked.ended_us ? "yes" : "late";
+    const answer = yes.get(node);
+    if (answer) return isLate(asked, answer) ? "late" : "yes";
     return no.has(node) ? "no" : "asked";
   };
   return new Map([...new Set([...asked.asked, ...yes.keys()])].map((node) => [node, { part: part(node), wins: node === winner && stillHas(timeline, node, operation, at_us) }]));

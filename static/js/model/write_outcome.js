@@ -34,7 +34,7 @@ export function explainWrite(timeline, id, write, at_us) {
 function obstacles(timeline, write, quorum) {
   const ended_us = write.responded_us ?? Infinity;
   // If the client heard nothing, the trouble is between it and the nodes that it asked.
-  const asked = write.outcome === "unknown" ? { ...write, by: null, ended_us } : quorum;
+  const asked = write.outcome === "unknown" ? { ...write, by: null, timely: Infinity, ended_us } : quorum;
   const at_us = Math.min(asked.ended_us, ended_us);
   const sender = asked.by ?? write.client;
   const obstacle = (/** @type {string} */ node) => {

@@ -1,14 +1,12 @@
 /**
- * The most important settings: n, w, and r with their guarantee, and gossip.
+ * The most important settings: n, w, and r with their guarantees, and gossip.
  *
  * @import { App, Part, View } from "../app.js"
  * @import { ClusterState } from "../protocol.js"
  *
  * @typedef {Record<"n" | "w" | "r", number>} Quorum
  */
-import { html } from "lit";
 import { byId, tell } from "../lib/dom.js";
-import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
 
 /** The interval of automatic gossip. It's long enough to follow at normal speed. */
@@ -29,6 +27,10 @@ export class SettingsControls {
     this.first = { n: 0, w: 0, r: 0 };
     /** @type {ClusterState | null} */
     this.cluster = null;
+    /** @type {Promise<import("./guarantees.js").GuaranteesCard> | null} */
+    this.card = null;
+    // The address changes before the card has loaded.
+    this.isLinked = location.hash === "#guarantees";
     /** Whether the user is moving a slider. Frames don't change it. */
     this.isHeld = false;
     /** How many requests are waiting for an answer. Until then, the sliders keep their new values. */
@@ -94,23 +96,9 @@ export class SettingsControls {
       if (slider.value !== value) slider.value = value;
       tell(byId(`show-${name}`, HTMLElement), value);
     }
-    const { condition, code, holds } = guarantee(quorum, this.cluster);
-    const overlap = byId("overlap", HTMLElement);
-    overlap.classList.toggle("holds", holds);
-    show(html`<strong>${condition}</strong> ${say(code)}`, overlap);
+    const { cluster } = this;
+    if (!cluster || this.app.introduced?.has("quorum") === false) return;
+    this.card ??= import("./guarantees.js").then(({ GuaranteesCard }) => new GuaranteesCard(this.app, this.isLinked));
+    void this.card.then((card) => card.update({ ...cluster, ...quorum }));
   }
-}
-
-/** Return what the settings guarantee for a read that starts after a write is OK. @param {Quorum} quorum @param {ClusterState | null} cluster */
-function guarantee({ n, w, r }, cluster) {
-  if (cluster?.strategy === "leader") {
-    return { condition: `w = ${w}, n = ${n}`, code: cluster.follower_reads ? "quorum.followers" : "quorum.leader", holds: !cluster.follower_reads };
-  }
-  const asked = cluster?.read_from === "one" ? 1 : r;
-  const overlaps = w + asked > n;
-  const sign = overlaps ? ">" : "≤";
-  const condition = `w + r ${sign} n · ${w} + ${asked} ${sign} ${n}`;
-  if (overlaps && cluster?.sloppy) return { condition, code: "quorum.sloppy", holds: false };
-  if (asked < r) return { condition, code: "quorum.one", holds: overlaps };
-  return { condition, code: overlaps ? "quorum.overlap" : "quorum.no_overlap", holds: overlaps };
 }

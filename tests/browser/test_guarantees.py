@@ -1,0 +1,44 @@
+"""The way to a counterexample, and its layout (tests/page/guarantees.test.js tests what the card says)."""
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from tests.browser.axe import SIZES, check_fits
+from tests.browser.conftest import Open
+from tests.server import Server
+
+pytestmark = pytest.mark.browser
+
+
+@pytest.mark.parametrize(
+    ("width", "scheme"), [SIZES[0], *(pytest.param(*size, marks=pytest.mark.long) for size in SIZES[1:])]
+)
+def test_two_clicks_lead_from_home_to_a_stale_read(server: Server, open_page: Open, width: int, scheme: str) -> None:
+    page = open_page(server.address, {"width": width, "height": 800}, scheme, ready=Page.wait_for_load_state)
+    page.get_by_role("link", name="What can go wrong?").click()
+    show_me = page.locator("[data-promise=fresh]").get_by_role("button", name="Show me")
+    expect(show_me).to_be_in_viewport(ratio=1)
+    show_me.click()
+    dialog = page.get_by_role("dialog", name="Reads can be stale n = 3, w = 1, r = 1")
+    # Jobs only get idle CPU time.
+    expect(dialog.get_by_role("status")).to_contain_text("A writes apple", timeout=60_000)
+    expect(dialog.locator("g.node")).to_have_count(3)
+    for _ in range(4):
+        page.keyboard.press("ArrowRight")
+    expect(dialog.locator(".stale-tag")).to_be_in_viewport()
+    expect(dialog.get_by_role("button", name="Fix it")).to_be_in_viewport()
+    check_fits(page, width)
+    page.keyboard.press("Escape")
+    expect(show_me).to_be_focused()
+
+
+@pytest.mark.long
+def test_a_search_shows_its_progress_and_can_be_canceled(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox)
+    page.evaluate("quorumscope.actions.configure({ n: 4, w: 4, r: 4, sloppy: true })")
+    row = page.locator("[data-promise=fresh]")
+    row.get_by_role("button", name="Search").click()
+    expect(row).to_contain_text("Runs so far", timeout=60_000)
+    with page.expect_event("requestfailed"):
+        row.get_by_role("button", name="Cancel").click()
+    expect(row).to_contain_text("Fallback nodes count")

@@ -1,0 +1,59 @@
+/** The guarantees card, and its counterexamples. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { newClass } from "./classes.js";
+import { openPage, until } from "./page.js";
+
+const page = await openPage("scenario/smallest-quorums");
+const FRESH = "[data-promise=fresh]";
+const CAPTION = "#counterexample .caption";
+
+test("Show me plays a stale read, then the same faults with a fix that the room can take over", async () => {
+  await page.press(`${FRESH} button`, "Show me");
+  await page.press(".walkthrough-next");
+  await page.says(CAPTION, "A writes pear. The message to n2 is delayed (write request).");
+  await page.press(".walkthrough-dots :last-child");
+  await page.says(CAPTION, "That read is stale");
+  // All replies arrive in the same moment, but only the first one counts.
+  await until(() => page.all("#counterexample .quorum-mark").map(({ dataset }) => dataset.part).sort().join() === "late,read,wrote");
+  const room = await openPage(page.one(".walkthrough-ending a").href);
+  assert.equal(room.scene.cluster.w, 1);
+  await until(() => room.app.timeline.at("stale_read", "op3", Infinity));
+  await page.press(".walkthrough-ending button", "Fix it: w = 2, r = 2");
+  await page.press(".walkthrough-dots :last-child");
+  await page.says(CAPTION, "Same faults, but now the read isn’t stale.");
+  assert.equal(page.scene.cluster.w, 1);
+  await page.press(".walkthrough-ending button", "Use these settings");
+  await page.says(FRESH, "Reads see the latest write A read and a write share at least 1 node.");
+  assert.equal(page.all("#overlap .both").length, 1);
+});
+
+test("the card follows a slider before it's released", async () => {
+  const slider = page.one("#set-w");
+  slider.value = "3";
+  slider.dispatchEvent(new page.window.Event("input"));
+  await page.says("[data-promise=available]", "Writes can’t spare a node.");
+  assert.equal(page.scene.cluster.w, 2);
+});
+
+test("a lesson withholds the card during its puzzle", async () => {
+  const { steps } = (await openPage("lessons/tune-w-r-n")).app.boot.lesson;
+  const progress = { step: steps.at(-2).id, reached: steps.length - 1, room: null, answers: {}, hints: {}, done: [], finished: false };
+  const lesson = await openPage("lessons/tune-w-r-n", { saved: { "quorumscope.progress": JSON.stringify({ version: 1, lessons: { "tune-w-r-n": progress } }) } });
+  await lesson.says(FRESH, "Reads");
+  await lesson.press("#lesson-next");
+  await lesson.says("#guarantees", "hidden for now");
+  await lesson.gone(FRESH);
+});
+
+test("a class withholds the card until the answers are revealed", async () => {
+  const week = await newClass();
+  const { classroom } = (await week.teacher()).app;
+  await classroom.do({ type: "mode", mode: "own_copy" });
+  const anna = await week.student("Anna");
+  await anna.says(FRESH, "Reads see");
+  await classroom.do({ type: "ask", question: "Can a read be stale?", choices: ["Yes", "No"] });
+  await anna.says("#guarantees", "hidden for now");
+  await classroom.do({ type: "reveal" });
+  await anna.says(FRESH, "Reads see");
+});
