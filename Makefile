@@ -8,6 +8,7 @@ PYTHON ?= $(shell /usr/bin/python3 -c 'import ensurepip, sys; sys.exit(sys.versi
 BIN := .venv/bin
 RUN_READY := .venv/run.stamp
 TEST_READY := .venv/test.stamp
+SITE_READY := .venv/site.stamp
 NODE_READY := node_modules/.package-lock.json
 PIP_INSTALL := $(BIN)/python -m pip install --quiet --disable-pip-version-check
 # Workers that run out of tests take some from the others. Until then, each runs whole files, which share a server.
@@ -15,6 +16,7 @@ PYTEST := $(BIN)/python -m pytest --numprocesses auto --dist worksteal
 # Builds the container image. podman works, too.
 ENGINE ?= docker
 LOCK := $(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-header --no-annotate
+SITE_TESTS := branches contents embed first_minute inspector lesson_page lessons page panel present review share spacetime stage staleness story time
 SET_UP_FILES := pyproject.toml hatch_build.py package-lock.json static/vendor/.stamp
 
 # The tests start hundreds of processes. If Python may not store compiled files, each one has to compile everything.
@@ -23,25 +25,29 @@ unexport PYTHONDONTWRITEBYTECODE
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
 .PHONY: help run test test-fast test-long test-lessons check lint types imports chromium format protocol translations services audit lock wheel image release pictures bench bench-search bench-search-class bench-browser bench-lessons bench-class bench-taps bench-slices bench-idle bench-drags load soak faults fuzz clean
+.PHONY: site site-zip test-site bench-site
 
 help:
 	@echo "make run           set up what's missing, and serve on 127.0.0.1:8000 (change it with HOST and PORT)"
+	@echo "make site          build a site that needs no server into dist/site"
 	@echo "make test          run all checks, then the tests; installs a Chromium, PostgreSQL, Redis, and Caddy if necessary"
 	@echo "make test-fast     run ruff, and the tests of the engine, rooms, lessons, and classes that need no server or browser"
 	@echo "make test-long     run the tests that take long, and look for new failures with random examples"
 	@echo "make test-lessons  take every lesson in a browser, and save its decisive moment in dist/lessons"
+	@echo "make test-site     run the browser tests for a single learner against a site without a server"
 	@echo "make audit         check the installed packages for known vulnerabilities"
 	@echo "make check         run only the checks: make lint, make types, and make imports"
 	@echo "make format        format the Python code"
 	@echo "make protocol      update the files that are generated from the protocol's types"
 	@echo "make translations  update the template for translators, and check all translations"
 	@echo "make pictures      update the screenshots in the docs"
-	@echo "make release       build a wheel, and a container image if an engine is running (make wheel, make image)"
+	@echo "make release       build a wheel, the site as a ZIP file, and a container image if an engine is running"
 	@echo "make lock          update the versions and hashes of the packages in a release"
 	@echo "make bench         print the figures that the docs quote"
 	@echo "make bench-search  print which counterexamples the search finds, and how fast"
 	@echo "make bench-search-class check that a class of 60 doesn't notice a search"
 	@echo "make bench-browser print the figures that need a browser"
+	@echo "make bench-site    print how fast a site without a server starts on a slow device"
 	@echo "make bench-lessons print how late changes arrive if a hundred people take lessons"
 	@echo "make bench-class   print how late changes arrive in two classes, and how long a question takes"
 	@echo "make bench-taps    check how soon 150 students see the result of a tap in Be the node"
@@ -57,6 +63,9 @@ help:
 run: $(RUN_READY)
 	@exec $(BIN)/quorumscope serve
 
+site: $(SITE_READY)
+	$(BIN)/quorumscope build-site dist/site
+
 # Each worker needs the compiled tests. So compile them once, while the checks run. The audit mostly waits for answers.
 test: chromium services $(NODE_READY)
 	@$(BIN)/python -m pytest --collect-only --quiet > /dev/null & $(MAKE) audit & audit=$$!; \
@@ -71,6 +80,9 @@ test-long: chromium services $(NODE_READY)
 
 test-lessons: chromium
 	TEST_LESSON_PICTURES=dist/lessons $(PYTEST) -m "" tests/browser/test_lessons.py
+
+test-site: chromium site
+	TEST_SITE=dist/site $(PYTEST) -m "" $(addprefix tests/browser/test_,$(addsuffix .py,$(SITE_TESTS)))
 
 check: lint types imports
 
@@ -110,7 +122,7 @@ lock: $(TEST_READY)
 	$(LOCK) pyproject.toml --extra all --output-file requirements/site.txt
 	$(LOCK) --group build --output-file requirements/build.txt
 
-release: wheel
+release: wheel site-zip
 	@if $(ENGINE) info > /dev/null 2>&1; then $(MAKE) image; \
 	  else echo "There is no container image, because '$(ENGINE) info' finds no running engine."; fi
 
@@ -119,6 +131,11 @@ wheel: $(TEST_READY)
 	@test -z "$$(git status --porcelain)" || { echo 'Commit your changes before you build a release.' >&2; exit 1; }
 	SOURCE_DATE_EPOCH=$$(git log -1 --format=%ct) $(BIN)/uv build --wheel --out-dir dist \
 	  --build-constraints requirements/build.txt --require-hashes
+
+# The lessons and translations of a site on this computer aren't part of a release.
+site-zip: $(SITE_READY)
+	env -u QUORUMSCOPE_LESSONS -u QUORUMSCOPE_TRANSLATIONS -u QUORUMSCOPE_CONTACT QUORUMSCOPE_SETTINGS=/dev/null \
+	  $(BIN)/quorumscope build-site dist/quorumscope-$$($(BIN)/quorumscope --version | sed 's/.* //')-site.zip
 
 image:
 	$(ENGINE) build --file docs/recipes/Dockerfile --tag quorumscope .
@@ -138,6 +155,9 @@ bench-search-class: $(TEST_READY)
 
 bench-browser: chromium
 	$(BIN)/python -m tests.bench.browser
+
+bench-site: chromium site
+	$(BIN)/python -m tests.bench.static_site dist/site
 
 bench-lessons: $(TEST_READY)
 	$(BIN)/python -m tests.bench.learners
@@ -182,10 +202,15 @@ $(RUN_READY): $(SET_UP_FILES) $(BIN)/python
 	@$(PIP_INSTALL) --editable .
 	@touch $@
 
+$(SITE_READY): $(SET_UP_FILES) $(BIN)/python
+	@echo 'Installing Quorumscope and Node.js into .venv ...'
+	@$(PIP_INSTALL) --editable '.[build-site]'
+	@touch $(RUN_READY) $@
+
 $(TEST_READY): $(SET_UP_FILES) $(BIN)/python
 	@echo 'Installing Quorumscope and its test tools into .venv ...'
 	@$(PIP_INSTALL) --editable '.[test]'
-	@touch $(RUN_READY) $@
+	@touch $(RUN_READY) $(SITE_READY) $@
 
 # The test tools from npm, which writes this file last.
 $(NODE_READY): package.json package-lock.json | $(TEST_READY)

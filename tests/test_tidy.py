@@ -81,6 +81,7 @@ def _layer(script: Path) -> int:
     """Return a script's place in the layers, from the helpers at the bottom to the pages at the top."""
     layers = (
         {"lib"},
+        {"local"},
         {"model"},
         {"draw"},
         {"app.js", "actions.js", "connection.js"},

@@ -5,6 +5,7 @@
  * @import { Again, Branches, Error as Refusal, Frame, Joined, RoomCommand } from "./protocol.js"
  */
 import { io } from "socket.io-client";
+import { engine } from "./lib/http.js";
 import { urlOf } from "./lib/urls.js";
 
 const ANSWER_MS = 8000;
@@ -47,7 +48,13 @@ export class Connection {
     this.isResyncing = false;
     const { pathname } = new URL(urlOf("socket.io/"));
     // Socket.IO randomizes the delay, so that not all clients reconnect at the same time.
-    this.socket = io({ path: pathname, query: this.route(), transports: ["websocket", "polling"], reconnectionDelay: 400, reconnectionDelayMax: 1600 });
+    /** @type {ReturnType<typeof io>} */
+    this.socket = /** @type {any} */ (engine?.socket()) ?? io({ path: pathname, query: this.route(), transports: ["websocket", "polling"], reconnectionDelay: 400, reconnectionDelayMax: 1600 });
+    this.listen();
+  }
+
+  /** Listen to a new socket. */
+  listen() {
     this.socket.on("connect", () => void this.enter());
     this.socket.on("disconnect", (reason) => {
       this.listeners.onLost();
@@ -63,7 +70,7 @@ export class Connection {
     this.socket.on("frame", (/** @type {Frame} */ frame) => this.receive(frame));
     this.socket.on("how_far", () => this.socket.emit("seen", { epoch: this.epoch, number: this.number }));
     this.socket.on("branches", (/** @type {Branches} */ branches) => this.listeners.onBranches(branches));
-    const { classroom } = where;
+    const { classroom } = this.where;
     if (classroom) {
       classroom.line = this;
       for (const what of /** @type {const} */ (["class", "seat", "look", "roster", "agenda", "out"])) this.socket.on(what, (/** @type {any} */ value) => classroom.take(what, value));

@@ -10,7 +10,7 @@ from tests.accounts.conftest import MakeSite
 from tests.accounts.people import PASSWORD, Person
 from webapp.accounts.accounts import DAY_MS, Accounts, send_out
 from webapp.accounts.login_throttle import LoginThrottle, Visitor
-from webapp.jobs.tasks import HASHER
+from webapp.jobs.password_tasks import HASHER
 from webapp.text_validation import likeness
 
 

@@ -1,5 +1,6 @@
 """A real server and a real Chromium for every browser test."""
 
+import os
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -9,6 +10,7 @@ from playwright.sync_api import Browser, BrowserContext, ConsoleMessage, Page, e
 from tests.browser.strain import strain
 from tests.browser.waiting import look_without_eval
 from tests.server import UNLIMITED, Server
+from tests.static_host import StaticHost
 
 DESKTOP = {"width": 1280, "height": 800}
 TABLET = {"width": 820, "height": 1180}
@@ -27,7 +29,13 @@ mistakes: list[str] = []
 
 
 @pytest.fixture(scope="package")
-def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
+def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server | StaticHost]:
+    """A server, or the site without a server in the folder that TEST_SITE names."""
+    if folder := os.environ.get("TEST_SITE"):
+        # Otherwise, each test's new profile would download the whole site.
+        with StaticHost(Path(folder), missing=("service-worker.js",)) as host:
+            yield host
+        return
     # Tests click faster than people.
     with Server(tmp_path_factory.mktemp("data"), **UNLIMITED) as server:
         yield server

@@ -24,16 +24,16 @@ def branch(page: Page, room: str) -> Locator:
 
 
 def room(page: Page) -> str:
-    return address_of(page).rsplit("/", 1)[-1]
+    return page.evaluate("quorumscope.joined.room")
 
 
 def forked(page: Page) -> str:
     """Write in the past, and return the original room."""
-    original = address_of(page)
+    address, original = address_of(page), room(page)
     act(page, "B", "write", "pear")
-    gone_from(page, original)
+    gone_from(page, address)
     expect(page.locator("#branch-count")).to_have_text("2")
-    return original.rsplit("/", 1)[-1]
+    return original
 
 
 @pytest.mark.long

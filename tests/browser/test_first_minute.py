@@ -39,7 +39,7 @@ class Hand:
 
 
 def is_alive(page: Page) -> None:
-    page.wait_for_selector("g.message")
+    page.wait_for_selector("#stage > svg g.message")
 
 
 @pytest.mark.parametrize(

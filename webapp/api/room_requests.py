@@ -9,6 +9,7 @@ from webapp.i18n.catalog import Language
 from webapp.rooms.bakery import BAKERY
 from webapp.rooms.branches import BranchTrees, Tell
 from webapp.rooms.frames import Accepted, Branches, Digest, Frame, Joined, Shared
+from webapp.rooms.link_codec import LINK_MAX
 from webapp.rooms.registry import Rooms
 from webapp.rooms.room_start import RoomStart
 from webapp.rooms.sharing import Sharing
@@ -67,6 +68,7 @@ class RoomRequests(Generic[V]):
         watch: Moves a viewer to a room. The last argument says whether the room is new.
         subscriber: Returns a function that sends a viewer a keyframe of a room.
         tell: Sends a branch tree to the viewers of its rooms.
+        link_max: If a packed run has more characters, it is shared as a recording.
     """
 
     def __init__(
@@ -76,13 +78,14 @@ class RoomRequests(Generic[V]):
         watch: Callable[[V, str, bool], Joined],
         subscriber: Callable[[V, str], Callable[[Frame], None]],
         tell: Tell,
+        link_max: int = LINK_MAX,
     ) -> None:
         self._rooms = rooms
         self._lesson_opening = lesson_opening
         self._watch = watch
         self._subscriber = subscriber
         self._branch_trees = BranchTrees(rooms, tell)
-        self._sharing = Sharing(rooms)
+        self._sharing = Sharing(rooms, link_max)
 
     def answer(self, viewer: V, request: Struct) -> RoomAnswer:
         """Answer a request that the viewer is allowed to make. Raises Refused."""

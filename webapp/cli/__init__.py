@@ -16,6 +16,7 @@ from webapp.cli.console import fail
 # library before other modules create locks.
 COMMANDS = {
     "serve": "webapp.cli.serve:serve",
+    "build-site": "webapp.cli.build_site:build_site",
     "doctor": "webapp.cli.doctor:doctor",
     "run": "webapp.cli.run:run",
     "scenarios": "webapp.cli.run:scenarios",

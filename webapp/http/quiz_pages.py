@@ -4,13 +4,13 @@ import secrets
 import time
 from typing import Annotated
 
-from flask import Blueprint, Response, make_response
+from flask import Blueprint, Response, make_response, request
 from msgspec import Meta, Struct
 
 from webapp.api.quiz import Seed
 from webapp.http.lesson_pages import lesson_told
 from webapp.http.request_context import arguments, site
-from webapp.http.room_pages import page
+from webapp.http.room_pages import SERVERLESS, page
 from webapp.lessons.quiz.quiz import LEVELS, MAKERS, QUESTIONS, SEED_MAX
 
 review_pages = Blueprint("review", __name__)
@@ -35,6 +35,9 @@ def review() -> Response:
         "levels": [level.name for level in LEVELS for _ in range(level.questions)],
         "lessons": [lesson_told(lesson) for lesson in site().lessons if lesson.slug in MAKERS],
     }
+    if SERVERLESS in request.environ:
+        # The browser sets these. Otherwise, each build would look like a new version.
+        del quiz["next_seed"], quiz["wall_ms"]
     response = make_response(page("review.html", "js/pages/review.js", {"review": quiz}))
     response.headers["Cache-Control"] = "no-store"
     return response

@@ -2,7 +2,7 @@
 
 from typing import Annotated, Any, get_args, get_type_hints
 
-from flask import Blueprint, redirect, render_template, url_for
+from flask import Blueprint, redirect, render_template, request, url_for
 from msgspec import Meta, Struct
 from msgspec import inspect as shapes
 from werkzeug.exceptions import HTTPException
@@ -26,6 +26,11 @@ pages = Blueprint("pages", __name__)
 
 # The run is in the URL after the ``#``, so the server never gets it.
 PACKED = "packed"
+
+# While ``webapp.static_site`` renders a page, the WSGI environment has what the templates need under this name.
+SERVERLESS = "quorumscope.serverless"
+# Scripts never need these on a server.
+_UNUSED_WORDS = ("local.", "privacy.")
 
 
 class NewRoom(Struct, frozen=True, forbid_unknown_fields=True):
@@ -123,14 +128,19 @@ def _told(scenario: Scenario) -> dict[str, Any]:
 
 def page(template: str, entry: str, boot: dict[str, Any], **more: Any) -> str:
     """Render a page with the initial data for its scripts. Browsers load all ``modules`` in parallel."""
-    words = spoken().words
+    words, serverless = spoken().words, request.environ.get(SERVERLESS)
     boot |= {
         "speed": {"min": SPEED_MIN, "max": SPEED_MAX, "default": SPEED_DEFAULT},
-        "words": words,
+        # Without a server, all pages share one script that has the words.
+        "words": {}
+        if serverless
+        else {code: text for code, text in words.items() if not code.startswith(_UNUSED_WORDS)},
         "version": __version__,
     }
     modules = assets.modules(entry)
-    return render_template(template, boot=boot, words=words, version=__version__, modules=modules, **more)
+    return render_template(
+        template, boot=boot, words=words, version=__version__, modules=modules, serverless=serverless, **more
+    )
 
 
 def settings() -> list[dict[str, Any]]:

@@ -1,18 +1,18 @@
-"""Run the jobs in the child process."""
+"""Run the jobs in a child process, or in a browser's worker."""
 
+import traceback
 from bisect import bisect_left, insort
 from collections.abc import Callable, Iterable
 from functools import singledispatch
 from typing import Any, TypeAlias
 
-from argon2 import PasswordHasher
-from argon2.exceptions import InvalidHashError, VerificationError
+import msgspec
 
 from engine.changes import Change, ClusterState
 from engine.checks import from_changes
 from engine.checks.history import to_json
 from engine.checks.staleness import read_staleness
-from engine.outcomes import Refused
+from engine.outcomes import Refused, invalid
 from engine.units import Us
 from webapp import jobs
 from webapp.jobs.searching import search_with_progress
@@ -29,12 +29,23 @@ MAP_TRIALS_MAX = 50_000
 # The most trials times replicas without numpy. In a browser, the cluster waits while they run.
 PLAIN_SAMPLES_MAX = 60_000
 
-# The least that OWASP recommends for Argon2id. More would make everyone wait on a small server:
-# https://cheatsheetseries.owasp.org/cheatsheets/Password_Storage_Cheat_Sheet.html
-HASHER = PasswordHasher(time_cost=2, memory_cost=19 * 1024, parallelism=1)
-
 Answer: TypeAlias = dict[str, Any]
 Emit: TypeAlias = Callable[[Answer], None]
+
+
+def last_line(line: bytes, emit: Emit) -> Answer:
+    """Run a job from its JSON, and return the last line of its output."""
+    try:
+        return {"done": True} | run_job(msgspec.json.decode(line, type=jobs.Job), emit)
+    except Refused as error:
+        refused = error
+    except msgspec.ValidationError as error:
+        # The job or a command in its log is invalid.
+        refused = invalid(error)
+    except Exception:
+        traceback.print_exc()
+        refused = Refused("internal")
+    return {"error": jobs.Failure(refused.code, refused.facts, refused.field)}
 
 
 @singledispatch
@@ -192,19 +203,3 @@ def _measured(changes: Iterable[Change]) -> list[Answer]:
             since_us = start_us[read.read] - before[count - 1]
             measured.append({"since_us": since_us, "fresh": read.versions == 0, "read": read.read})
     return measured
-
-
-@run_job.register
-def _hash_password(job: jobs.HashPassword, _emit: Emit) -> Answer:
-    return {"hashed": HASHER.hash(job.password)}
-
-
-@run_job.register
-def _check_password(job: jobs.CheckPassword, _emit: Emit) -> Answer:
-    try:
-        # Hashing takes as long as comparing, so the timing doesn't reveal whether the account exists.
-        fits = HASHER.verify(job.hashed, job.password) if job.hashed else HASHER.hash(job.password) == ""
-    except (VerificationError, InvalidHashError):
-        fits = False
-    anew = HASHER.hash(job.password) if fits and job.hashed and HASHER.check_needs_rehash(job.hashed) else None
-    return {"fits": fits, "anew": anew}

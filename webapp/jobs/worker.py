@@ -9,13 +9,11 @@ import queue
 import signal
 import sys
 import threading
-import traceback
 
 import msgspec
 
-from engine.outcomes import Refused, invalid
-from webapp.jobs import Failure, Job
-from webapp.jobs.tasks import Answer, Emit, run_job
+import webapp.jobs.password_tasks  # noqa: F401 (it registers its jobs)
+from webapp.jobs.tasks import Answer, last_line
 
 # A lower priority than the server's, because frames are more urgent.
 _NICENESS = 10
@@ -40,7 +38,7 @@ def main() -> None:
             os._exit(0)
 
     while True:
-        emit(_last(_jobs.get(), emit))
+        emit(last_line(_jobs.get(), emit))
 
 
 def _listen() -> None:
@@ -48,21 +46,6 @@ def _listen() -> None:
     for line in sys.stdin.buffer:
         _jobs.put(line)
     os._exit(0)
-
-
-def _last(line: bytes, emit: Emit) -> Answer:
-    """Run a job, and return the last line of its output."""
-    try:
-        return {"done": True} | run_job(msgspec.json.decode(line, type=Job), emit)
-    except Refused as error:
-        refused = error
-    except msgspec.ValidationError as error:
-        # The job or a command in its log is invalid.
-        refused = invalid(error)
-    except Exception:
-        traceback.print_exc()
-        refused = Refused("internal")
-    return {"error": Failure(refused.code, refused.facts, refused.field)}
 
 
 if __name__ == "__main__":

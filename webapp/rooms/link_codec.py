@@ -21,6 +21,8 @@ from webapp.text_validation import each_text, mark_hidden
 
 # Packed logs up to this length fit into a link. Some browsers and chat apps truncate longer ones.
 LINK_MAX = 6_000
+# Longer ones are still accepted up to this length.
+PACKED_MAX = 10 * LINK_MAX
 
 # Limit for an unpacked log, because a short link can contain a very long one.
 UNPACKED_BYTES_MAX = 1_000_000

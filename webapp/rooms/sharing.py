@@ -28,7 +28,8 @@ class Original(Struct, frozen=True):
 
 
 class Sharing:
-    def __init__(self, rooms: Rooms) -> None:
+    def __init__(self, rooms: Rooms, link_max: int = LINK_MAX) -> None:
+        self._link_max = link_max
         self._rooms = rooms
 
     def share(self, room_id: str, at_us: Us | None) -> Shared:
@@ -36,7 +37,7 @@ class Sharing:
         row, entries, run = self._replay(room_id, at_us)
         packed = pack(row, entries) if run.work <= PACKED_WORK_MAX else None
         stored = None
-        if packed is None or len(packed) > LINK_MAX:
+        if packed is None or len(packed) > self._link_max:
             packed, stored = None, new_id(room_id)
             self.seal(stored, row, entries)
         return Shared(packed, stored, run.digest(), row.clock_us, len(entries))

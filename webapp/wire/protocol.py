@@ -12,13 +12,13 @@ from msgspec import Meta, Struct
 
 from engine.outcomes import Refused, invalid
 from engine.units import Us
+from webapp.classroom.codes import TOKEN_MAX
 from webapp.classroom.commands import ClassCommand, RoomId
 from webapp.classroom.projections import Role
-from webapp.classroom.tokens import TOKEN_MAX
 from webapp.i18n.catalog import ENGLISH, Language, sentence
 from webapp.rooms.commands import RoomCommand
 from webapp.rooms.frames import Accepted, Branches, Digest, Frame, Joined, Shared
-from webapp.rooms.link_codec import LINK_MAX
+from webapp.rooms.link_codec import PACKED_MAX
 from webapp.text_validation import clean, each_text
 
 Moment: TypeAlias = Annotated[Us, Meta(ge=0, le=2**53 - 1)]
@@ -113,7 +113,7 @@ class Copy(_Request, frozen=True):
 class Unpack(_Request, frozen=True):
     """Event `unpack`: create a room from a packed log. You join it, paused."""
 
-    packed: Annotated[str, Meta(min_length=1, max_length=10 * LINK_MAX)]
+    packed: Annotated[str, Meta(min_length=1, max_length=PACKED_MAX)]
 
 
 class OpenLesson(_Request, frozen=True):

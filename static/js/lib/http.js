@@ -12,8 +12,17 @@ export function useKey(mine) {
   key = mine;
 }
 
+/** If set, it answers instead of the server. @type {import("../local/engine.js").LocalEngine | null} */
+export let engine = null;
+
+/** @param {typeof engine} local */
+export function useEngine(local) {
+  engine = local;
+}
+
 /** @param {string} path @param {RequestInit} [request] */
 export function fetchFrom(path, request) {
+  if (engine) return engine.fetch(path, request);
   return fetch(withLanguage(path, document.documentElement.lang), key === null ? request : { ...request, headers: { ...request?.headers, Authorization: `Bearer ${key}` } });
 }
 

@@ -3,9 +3,15 @@
  * files by their path from there, without a slash at the start: "join", `r/${room}`.
  */
 
+/** A site without a server replaces these. */
+export const addresses = {
+  url: (/** @type {string} */ path) => `${location.origin}${root()}${path}`,
+  current: () => location.pathname.slice(root().length),
+};
+
 /** Return a full URL. @param {string} path */
 export function urlOf(path) {
-  return `${location.origin}${root()}${path}`;
+  return addresses.url(path);
 }
 
 /** Return a URL as people type it, without its scheme. @param {string} path */
@@ -15,7 +21,7 @@ export function shortUrl(path) {
 
 /** Return the path of this page. */
 export function currentPath() {
-  return location.pathname.slice(root().length);
+  return addresses.current();
 }
 
 /** Return the site's own path, with a slash at both ends. */

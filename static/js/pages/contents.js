@@ -7,14 +7,17 @@ import { nextLesson } from "../lesson/next_lesson.js";
 import { Progress, ProgressError } from "../lesson/progress.js";
 import { forgetReviews, reviewsKept, takeReviews } from "../lesson/quiz_record.js";
 import { startDialog } from "../lib/dialogs.js";
-import { byId, copy, download, tell } from "../lib/dom.js";
+import { byId, copy, download, make, tell } from "../lib/dom.js";
+import { engine } from "../lib/http.js";
+import { keptRooms } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { say } from "../lib/words.js";
 
 const FILE = "quorumscope-progress.json";
-/** Far more than a complete progress file needs. */
-const BYTES_MAX = 1_000_000;
+/** Far more than a complete progress file needs. Without a server, the file also has all rooms. */
+const BYTES_MAX = engine ? 200_000_000 : 1_000_000;
+const backup = () => import("../local/backup.js");
 
 /** @type {{ lessons: Lesson[] }} */
 const { lessons } = startReadingPage();
@@ -31,6 +34,14 @@ function draw() {
     tell(/** @type {HTMLElement} */ (row.querySelector(".lesson-said")), say(`contents.state.${state}`, { step, steps }));
   }
   if (lessons.length) drawNext();
+  document.getElementById("sandboxes")?.replaceChildren(...keptRooms().map(sandboxItem));
+}
+
+/** @param {{ id: string, title: string }} room */
+function sandboxItem({ id, title }) {
+  const item = make("li");
+  item.append(Object.assign(make("a", "", title), { href: urlOf(`r/${id}`) }));
+  return item;
 }
 
 function drawNext() {
@@ -59,10 +70,11 @@ function report(text, isProblem = false) {
   draw();
 }
 
-function exportProgress() {
-  const all = { ...progress.all(), review: reviewsKept() };
+async function exportProgress() {
+  const rooms = engine ? await (await backup()).exportRooms().catch(() => null) : {};
+  const all = { ...progress.all(), ...rooms, review: reviewsKept() };
   download(new Blob([`${JSON.stringify(all, null, 2)}\n`], { type: "application/json" }), FILE);
-  report(say("contents.exported", { file: FILE }));
+  report(say(rooms ? "contents.exported" : "local.no_database", { file: FILE }), !rooms);
 }
 
 /** @param {File} file */
@@ -70,8 +82,8 @@ async function importProgress(file) {
   if (file.size > BYTES_MAX) return report(say("contents.too_large"), true);
   const reached = () => new Map([...progress.lessons].map(([slug, { reached, finished }]) => [slug, finished ? Infinity : reached]));
   const before = reached();
+  const text = await file.text();
   try {
-    const text = await file.text();
     progress.take(text);
     takeReviews(JSON.parse(text).review);
   } catch (error) {
@@ -79,7 +91,9 @@ async function importProgress(file) {
     return report(say(error.code), true);
   }
   const further = [...reached()].filter(([slug, place]) => place > (before.get(slug) ?? -1)).length;
-  return report(say("contents.taken", {}, further));
+  const runs = engine ? await (await backup()).importRooms(JSON.parse(text)).catch(() => undefined) : 0;
+  if (typeof runs !== "number") return report(say(runs === null ? "local.damaged" : "local.no_database"), true);
+  return report(`${say("contents.taken", {}, further)}${runs ? ` ${say("local.imported", {}, runs)}` : ""}`);
 }
 
 function resetProgress() {

@@ -30,9 +30,9 @@ addEventListener("popstate", () => {
 
 app.start([...parts(app), new Scenarios(app)]);
 const classEntry = () => import("../classroom/class_entry.js");
-byId("class-start", HTMLButtonElement).addEventListener("click", () => void classEntry().then(({ startClass }) => startClass(app)));
+document.getElementById("class-start")?.addEventListener("click", () => void classEntry().then(({ startClass }) => startClass(app)));
 if (recall(WANTED, true) !== null) void classEntry().then(({ goOn }) => goOn());
-byId("class-join", HTMLFormElement).addEventListener("submit", (event) => {
+document.getElementById("class-join")?.addEventListener("submit", (event) => {
   event.preventDefault();
   void classEntry().then(({ joinClass }) => joinClass());
 });

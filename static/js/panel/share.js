@@ -6,6 +6,7 @@
  * @import { Shared } from "../protocol.js"
  */
 import { byId, copy, download, tell, toast } from "../lib/dom.js";
+import { engine } from "../lib/http.js";
 import { urlOf } from "../lib/urls.js";
 import { milliseconds, say } from "../lib/words.js";
 
@@ -59,7 +60,7 @@ export class Share {
   /** Update the links and the embed code. */
   show() {
     const { shared } = this;
-    tell(byId("share-run-hint", HTMLElement), say("share.run_hint", { ms: milliseconds(this.at_us) }));
+    tell(byId("share-run-hint", HTMLElement), say(engine && shared?.run ? "local.too_long" : "share.run_hint", { ms: milliseconds(this.at_us) }));
     tell(byId("share-digest", HTMLElement), shared?.digest ?? "…");
     field("share-run").value = shared ? urlOf(shared.packed ? `run#${shared.packed}` : `run/${shared.run}`) : "";
     field("share-embed").value = shared

@@ -1,0 +1,58 @@
+/**
+ * The rooms and recordings in this browser, as a part of the file with a learner's progress.
+ *
+ * @typedef {{ row: { id: string, root?: string | null }, entries: unknown[] }} SavedRoom Python checks the rest
+ */
+import { keepRoom, keptRooms } from "../lib/storage.js";
+import { resultOf, transaction } from "./database.js";
+
+const ID = /^[\w-]{1,32}$/;
+
+/** Return all rooms, and the list of sandboxes. */
+export async function exportRooms() {
+  const records = await transaction((store) => resultOf(store.getAll()));
+  return { rooms: records.map(({ json }) => JSON.parse(json)), sandboxes: keptRooms() };
+}
+
+/**
+ * Add the rooms of a file. If a room was continued in both places, the file's run becomes another sandbox.
+ * @param {any} file what `exportRooms` returned
+ * @returns {Promise<number | null>} how many rooms are new or longer; null: the file is invalid, and nothing has changed
+ */
+export async function importRooms({ rooms = [], sandboxes = [] }) {
+  if (!Array.isArray(rooms) || !rooms.every(isRoom) || !Array.isArray(sandboxes)) return null;
+  /** The ID of each added room, by its ID in the file. @type {Map<string, string>} */
+  const added = new Map();
+  await transaction(async (store) => {
+    for (const room of /** @type {SavedRoom[]} */ (rooms)) {
+      const { id } = room.row;
+      for (let copy = 2; ; copy += 1) {
+        const stored = await resultOf(store.get(room.row.id));
+        const here = stored && JSON.parse(stored.json);
+        if (here && continues(here, room)) break;
+        if (!here || continues(room, here)) {
+          store.put({ id: room.row.id, tree: room.row.root ?? room.row.id, json: JSON.stringify(room) });
+          added.set(id, room.row.id);
+          break;
+        }
+        room.row.id = `${id.slice(0, 24)}-${copy}`;
+      }
+    }
+  });
+  for (const sandbox of sandboxes.toReversed()) {
+    const id = added.get(sandbox?.id);
+    if (id) keepRoom({ id, title: String(sandbox.title) });
+  }
+  return added.size;
+}
+
+/** Whether a room's log begins with all of another one's. @param {SavedRoom} room @param {SavedRoom} earlier */
+function continues(room, earlier) {
+  return JSON.stringify(room.entries.slice(0, earlier.entries.length)) === JSON.stringify(earlier.entries);
+}
+
+/** @param {any} room */
+function isRoom(room) {
+  const { id, root } = room?.row ?? {};
+  return [id, root ?? id].every((one) => typeof one === "string" && ID.test(one)) && Array.isArray(room.entries);
+}

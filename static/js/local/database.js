@@ -1,0 +1,45 @@
+/**
+ * Rooms and recordings in the browser's database.
+ *
+ * @typedef {{ id: string, tree: string, json: string }} RoomRecord `tree` is the root of the room's branch tree, and
+ *   `json` is a SavedRoom (webapp/browser/memory_logs.py)
+ */
+const ROOMS = "rooms";
+
+/** @type {Promise<IDBDatabase> | undefined} */
+let opened;
+
+function open() {
+  const request = indexedDB.open("quorumscope", 1);
+  request.onupgradeneeded = () => request.result.createObjectStore(ROOMS, { keyPath: "id" }).createIndex("tree", "tree");
+  return resultOf(request);
+}
+
+/**
+ * Do some work while no other tab can use the rooms, and wait until it's saved.
+ * @template T
+ * @param {(store: IDBObjectStore) => Promise<T>} work it may only wait for the store
+ */
+export async function transaction(work) {
+  const database = await (opened ??= open());
+  // Don't block a newer version in another tab.
+  database.onversionchange = () => database.close();
+  const begun = database.transaction(ROOMS, "readwrite");
+  const saved = new Promise((resolve, reject) => Object.assign(begun, { oncomplete: resolve, onabort: () => reject(begun.error) }));
+  return (await Promise.all([work(begun.objectStore(ROOMS)), saved]))[0];
+}
+
+/** Return all rooms in the branch trees of some rooms. @param {IDBObjectStore} store @param {string[]} ids @returns {Promise<RoomRecord[]>} */
+export async function treesOf(store, ids) {
+  const rooms = await Promise.all(ids.map((id) => resultOf(store.get(id))));
+  const trees = new Set(rooms.flatMap((room) => room?.tree ?? []));
+  return (await Promise.all([...trees].map((tree) => resultOf(store.index("tree").getAll(tree))))).flat();
+}
+
+/** @template T @param {IDBRequest<T>} request @returns {Promise<T>} */
+export function resultOf(request) {
+  return new Promise((resolve, reject) => {
+    request.onsuccess = () => resolve(request.result);
+    request.onerror = () => reject(request.error);
+  });
+}

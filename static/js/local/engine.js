@@ -1,0 +1,200 @@
+/**
+ * The engine in this browser. It answers a page's connections and requests like a server. One worker has all rooms, and
+ * others run long jobs, so that the rooms don't wait.
+ *
+ * @import { Call, Report } from "./worker.js"
+ */
+/** Each worker takes about 100 MB. */
+const JOB_WORKERS = 2;
+/** Only ending its worker stops a job. A new one takes about this long to start, so give the job that time to finish. */
+const CANCEL_MS = 1000;
+
+/** It sends the event `unsaved` if rooms can't be stored. */
+export class LocalEngine extends EventTarget {
+  /**
+   * Nothing is loaded until the first socket or request, or until `start`.
+   * @param {string | URL} runtime the folder from webapp/static_site/runtime.py, with a slash at the end
+   * @param {{ persist?: boolean }} [options] persist: keep rooms in the browser's database
+   */
+  constructor(runtime, { persist = false } = {}) {
+    super();
+    this.runtime = new URL(runtime, location.href).href;
+    this.persist = persist;
+    this.language = document.documentElement.lang;
+    /** @type {PythonWorker | null} */
+    this.rooms = null;
+    /** The connected viewers by their number. @type {Map<number, LocalSocket>} */
+    this.sockets = new Map();
+    this.viewers = 0;
+    /** The free places for jobs; null: its worker hasn't started. @type {(PythonWorker | null)[]} */
+    this.free = Array(JOB_WORKERS).fill(null);
+    /** Jobs that wait for a place. @type {((value?: unknown) => void)[]} */
+    this.queue = [];
+  }
+
+  /** Start the worker for the rooms, if it isn't running, and return it. Its `ready` fails if Python can't start. */
+  start() {
+    if (this.rooms && !this.rooms.hasEnded) return this.rooms;
+    this.rooms = new PythonWorker(this.runtime, this.persist, ({ viewer, event = "", json = "" }) => {
+      if (viewer) this.sockets.get(viewer)?.receive(event, JSON.parse(json));
+      else this.dispatchEvent(new Event(event));
+    });
+    return this.rooms;
+  }
+
+  /** Connect another viewer. */
+  socket() {
+    return new LocalSocket(this);
+  }
+
+  /** Add a room from elsewhere, so that viewers can join it. @param {object} room a SavedRoom (webapp/browser/memory_logs.py) */
+  restore(room) {
+    return this.start().call(["restore", JSON.stringify(room)]);
+  }
+
+  /**
+   * Like the browser's `fetch`, for the endpoints in webapp/api. Aborting it, or canceling the body, stops the job.
+   * @param {string} path without a slash at the start, such as "r/ID/history"
+   * @param {RequestInit} [request]
+   * @returns {Promise<Response>}
+   */
+  async fetch(path, { method = "GET", body, signal } = {}) {
+    const bytes = new Uint8Array(await new Response(body).arrayBuffer());
+    signal?.throwIfAborted();
+    const room = path.match(/^r\/([\w-]+)/)?.[1] ?? new URLSearchParams(path.split("?")[1]).get("room");
+    const stop = new AbortController();
+    /** @type {ReadableStreamDefaultController<Uint8Array>} */
+    let parts;
+    const stream = new ReadableStream({ start: (controller) => void (parts = controller), cancel: () => stop.abort() });
+    return new Promise((resolve, reject) => {
+      /** @type {Response | undefined} */
+      let response;
+      const onPart = (/** @type {Report} */ { status, text }) => {
+        resolve((response ??= new Response(stream, { status })));
+        if (!stop.signal.aborted) parts.enqueue(new TextEncoder().encode(text));
+      };
+      const fail = (/** @type {unknown} */ reason) => {
+        reject(reason);
+        parts.error(reason);
+        stop.abort();
+      };
+      signal?.addEventListener("abort", () => fail(signal.reason));
+      this.start()
+        .call(["fetch", room, this.language, method, path, bytes], onPart)
+        .then((job) => job && this.runJob(["stream", this.language, job], onPart, stop.signal))
+        .then(() => stop.signal.aborted || parts.close(), fail);
+    });
+  }
+
+  /** @param {Call} call @param {(part: Report) => void} onPart @param {AbortSignal} signal */
+  async runJob(call, onPart, signal) {
+    while (this.free.length === 0) await new Promise((wake) => this.queue.push(wake));
+    if (signal.aborted) return;
+    const worker = this.free.pop() ?? new PythonWorker(this.runtime, false);
+    let isRunning = true;
+    try {
+      await worker.ready;
+      signal.addEventListener("abort", () => setTimeout(() => isRunning && worker.end("canceled"), CANCEL_MS));
+      if (!signal.aborted) await worker.call(call, onPart);
+    } finally {
+      isRunning = false;
+      if (worker.hasEnded) this.free.unshift(null);
+      else this.free.push(worker);
+      for (const wake of this.queue.splice(0)) wake();
+    }
+  }
+}
+
+/** A viewer. It has the parts of Socket.IO's socket that connection.js uses. */
+class LocalSocket {
+  connected = false;
+  active = false;
+  number = 0;
+  io = { opts: {} };
+  /** @type {Map<string, (value: any) => void>} */
+  listeners = new Map();
+
+  /** @param {LocalEngine} engine */
+  constructor(engine) {
+    this.engine = engine;
+    this.connect();
+  }
+
+  connect() {
+    this.active = true;
+    const open = () => {
+      if (!this.active || this.connected) return;
+      this.connected = true;
+      this.number = ++this.engine.viewers;
+      this.engine.sockets.set(this.number, this);
+      this.receive("connect");
+    };
+    this.engine.start().ready.then(open, (error) => this.receive("connect_error", error));
+  }
+
+  /** Leave the room. Its clock stops if it has no other viewers. */
+  disconnect() {
+    this.active = this.connected = false;
+    if (!this.engine.sockets.delete(this.number)) return;
+    void this.engine.start().call(["disconnect", this.number]);
+    this.receive("disconnect", "io client disconnect");
+  }
+
+  /** Set the only listener of an event. @param {string} event @param {(value: any) => void} listener */
+  on(event, listener) {
+    this.listeners.set(event, listener);
+  }
+
+  off() {
+    this.listeners.clear();
+  }
+
+  /** @param {string} event @param {unknown} [value] */
+  receive(event, value) {
+    this.listeners.get(event)?.(value);
+  }
+
+  /** No answer gets lost, so there's no time limit. */
+  timeout() {
+    return this;
+  }
+
+  /** @param {string} event @param {Record<string, any>} request */
+  async emitWithAck(event, request) {
+    return JSON.parse(await this.engine.start().call(["ask", request.room, this.number, this.engine.language, event, JSON.stringify(request)]));
+  }
+}
+
+/** A worker with Python in it. It answers calls in order. */
+class PythonWorker {
+  hasEnded = false;
+  /** @type {{ resolve: (result: any) => void, reject: (error: Error) => void, onPart?: (part: Report) => void }[]} */
+  calls = [];
+
+  /** @param {string} runtime @param {boolean} persist @param {(event: Report) => void} [onEvent] */
+  constructor(runtime, persist, onEvent) {
+    this.worker = new Worker(new URL("worker.js", import.meta.url), { type: "module" });
+    this.worker.onerror = ({ message }) => this.end(message);
+    this.worker.onmessage = (/** @type {MessageEvent<Report>} */ { data }) => {
+      if (data.event) onEvent?.(data);
+      else if (data.status) this.calls[0]?.onPart?.(data);
+      else if (data.error) this.calls.shift()?.reject(new Error(data.error));
+      else this.calls.shift()?.resolve(data.result);
+    };
+    this.ready = this.call(["start", runtime, persist]);
+    this.ready.catch(({ message }) => this.end(message));
+  }
+
+  /** @param {Call} call @param {(part: Report) => void} [onPart] @returns {Promise<any>} */
+  call(call, onPart) {
+    this.worker.postMessage(call);
+    return new Promise((resolve, reject) => this.calls.push({ resolve, reject, onPart }));
+  }
+
+  /** @param {string} reason */
+  end(reason) {
+    this.hasEnded = true;
+    this.worker.terminate();
+    for (const { reject } of this.calls.splice(0)) reject(new Error(reason));
+  }
+}

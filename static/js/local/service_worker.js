@@ -1,0 +1,73 @@
+/**
+ * Keep a site without a server in the browser, so that it works offline. The build puts `site` in front of this script.
+ *
+ * A new version takes over once it's complete. Tabs that are already open still need the scripts of their own version, so
+ * older caches stay until these tabs are gone.
+ */
+const worker = /** @type {any} */ (self);
+/** `folders` have a hash of their content in their name. @type {{ version: string, folders: string[], paths: string[] }} */
+const { version, folders, paths } = worker.site;
+/** @type {string} */
+const scope = worker.registration.scope;
+const PREFIX = `quorumscope ${scope} `;
+const CACHE = PREFIX + version;
+/** The caches and tabs that existed when this version took over. */
+const HANDOVER = `${scope}handover`;
+const VERSIONED = /^(static|python)\/[0-9a-f]{12}\//;
+/** Leave some connections for the page. */
+const DOWNLOADS = 3;
+
+worker.oninstall = (/** @type {any} */ event) => event.waitUntil(install());
+worker.onactivate = (/** @type {any} */ event) => event.waitUntil(takeOver());
+worker.onfetch = (/** @type {any} */ event) => {
+  const { request } = event;
+  if (request.method !== "GET" || !request.url.startsWith(scope)) return;
+  const path = request.url.slice(scope.length).replace(/(index\.html)?([?#].*)?$/, "");
+  const answerFrom = (/** @type {string=} */ cacheName) => event.respondWith(caches.match(scope + path, { cacheName, ignoreVary: true }).then((found) => found ?? fetch(request)));
+  if (VERSIONED.test(path)) answerFrom(undefined);
+  else if (paths.includes(path)) answerFrom(CACHE);
+  else if (paths.includes(`${path}/`)) event.respondWith(Response.redirect(`${scope}${path}/${new URL(request.url).search}`));
+  if (request.mode === "navigate") event.waitUntil(deleteOlder());
+};
+
+/** Download all files. After a failure, the next visit continues with those that are missing. */
+async function install() {
+  const cache = await caches.open(CACHE);
+  const left = [...paths];
+  const work = async () => {
+    for (let path = left.pop(); path !== undefined; path = left.pop()) {
+      if (!(await cache.match(scope + path))) await cache.put(scope + path, await load(path));
+    }
+  };
+  await Promise.all(Array.from({ length: DOWNLOADS }, work));
+  await worker.skipWaiting();
+}
+
+/** @param {string} path */
+async function load(path) {
+  const url = scope + path;
+  const response = VERSIONED.test(path) ? ((await caches.match(url)) ?? (await fetch(url, { cache: "force-cache" }))) : await fetch(url, { cache: "reload" });
+  // During an upload, the host may still have pages of another version.
+  const page = path.includes(".") ? null : await response.clone().text();
+  if (!response.ok || response.redirected || folders.some((folder) => page?.includes(folder) === false)) throw new Error(`${url} is missing or out of date`);
+  return response;
+}
+
+async function takeOver() {
+  await worker.clients.claim();
+  const older = (await caches.keys()).filter((name) => name.startsWith(PREFIX) && name !== CACHE);
+  await (await caches.open(CACHE)).put(HANDOVER, Response.json({ older, tabs: await openTabs() }));
+}
+
+async function deleteOlder() {
+  const handover = await (await caches.match(HANDOVER, { cacheName: CACHE }))?.json();
+  // The version that's being installed may be an older one again.
+  if (!handover || worker.registration.installing || (await openTabs()).some((tab) => handover.tabs.includes(tab))) return;
+  await Promise.all(handover.older.map((/** @type {string} */ name) => caches.delete(name)));
+  await (await caches.open(CACHE)).delete(HANDOVER);
+}
+
+/** @returns {Promise<string[]>} */
+async function openTabs() {
+  return (await worker.clients.matchAll()).map((/** @type {{ id: string }} */ { id }) => id);
+}

@@ -1,0 +1,145 @@
+/**
+ * A worker that runs webapp/browser in Pyodide, for engine.js.
+ *
+ * Several tabs may show the same room, each with its own worker. So a request reads the room's log, runs, and saves the
+ * log in one transaction, and the other tabs then replay it.
+ *
+ * @typedef {[name: keyof typeof CALLS, ...values: unknown[]]} Call
+ *
+ * @typedef {object} Report an event, a part of a response, or the end of a call
+ * @property {string} [event]
+ * @property {number} [viewer]
+ * @property {string} [json]
+ * @property {number} [status]
+ * @property {string} [text]
+ * @property {unknown} [result]
+ * @property {string} [error]
+ */
+import { transaction, treesOf } from "./database.js";
+
+const TICK_MS = 30;
+/** How often to save the clocks. Commands are saved before they're answered. */
+const SAVE_MS = 1000;
+
+/** @type {any} */
+let python;
+/** The BrowserHost. @type {any} */
+let host;
+/** Notifies the other tabs of changes; null: rooms are only in memory. @type {BroadcastChannel | null} */
+let tabs = null;
+/** The stored form of each room that Python already has. @type {Map<string, string>} */
+const known = new Map();
+/** @type {Promise<unknown>} */
+let last = Promise.resolve();
+
+const respond = (/** @type {number} */ status, /** @type {string} */ text) => postMessage({ status, text });
+const fetching = () => python.pyimport("webapp.browser.fetching");
+
+const CALLS = {
+  /** @param {string} runtime @param {boolean} persist */
+  async start(runtime, persist) {
+    python = await loadPython(runtime);
+    const archives = python.pyimport("webapp.browser.archives").Archives((/** @type {string} */ name) => python.FS.writeFile(name, download(runtime + name)));
+    const emit = (/** @type {number} */ viewer, /** @type {string} */ event, /** @type {string} */ json) => postMessage({ viewer, event, json });
+    // Importing makes no garbage, so searching for it would only delay the start.
+    const gc = python.pyimport("gc");
+    gc.disable();
+    host = python.pyimport("webapp.browser.host").BrowserHost(archives.read, emit);
+    gc.freeze();
+    gc.enable();
+    const { tick } = host;
+    setInterval(() => tick(), TICK_MS);
+    if (!persist) return;
+    const synchronize = () => inTurn(() => withRooms(null));
+    tabs = Object.assign(new BroadcastChannel("quorumscope.rooms"), { onmessage: synchronize });
+    setInterval(synchronize, SAVE_MS);
+  },
+
+  /** @param {unknown} room @param {unknown[]} request */
+  async ask(room, ...request) {
+    const answer = await withRooms(room, () => host.ask(...request));
+    tabs?.postMessage(null);
+    return answer;
+  },
+
+  /** @param {unknown} room @param {string} language @param {string} method @param {string} path @param {Uint8Array} body */
+  async fetch(room, language, method, path, body) {
+    if (room) await withRooms(room);
+    return fetching().fetch(host, language, method, path, python.toPy(body), respond);
+  },
+
+  stream: (/** @type {string} */ language, /** @type {string} */ job) => fetching().stream(host, language, job, respond),
+  restore: (/** @type {string} */ json) => host.restore(json),
+  disconnect: (/** @type {number} */ viewer) => host.disconnect(viewer),
+};
+
+onmessage = (/** @type {MessageEvent<Call>} */ { data: [name, ...values] }) =>
+  inTurn(async () => {
+    try {
+      postMessage({ result: await /** @type {Function} */ (CALLS[name])(...values) });
+    } catch (error) {
+      console.error(error);
+      postMessage({ error: String(error) });
+    }
+  });
+
+/** @param {() => Promise<unknown>} work */
+function inTurn(work) {
+  last = last.then(work, work);
+}
+
+/** @param {string} runtime */
+async function loadPython(runtime) {
+  const emscripten = import(`${runtime}pyodide.asm.js`);
+  const { loadPyodide } = await import(`${runtime}pyodide.js`);
+  return new Promise((resolve, reject) => {
+    // If its WebAssembly is missing or forbidden, Pyodide only logs a warning, and waits forever.
+    const { instantiateStreaming } = WebAssembly;
+    WebAssembly.instantiateStreaming = (source, imports) => {
+      const instance = instantiateStreaming(source, imports);
+      instance.catch(reject);
+      return instance;
+    };
+    const createPyodideModule = async (/** @type {object} */ settings) => (await emscripten).default(settings);
+    loadPyodide({ indexURL: runtime, stdLibURL: `${runtime}start.zip`, createPyodideModule }).then(resolve, reject);
+  });
+}
+
+/** Return a file. This blocks, because Python's `import` can't wait for a promise. @param {string} url */
+function download(url) {
+  const request = new XMLHttpRequest();
+  request.open("GET", url, false);
+  request.responseType = "arraybuffer";
+  request.send();
+  if (request.status !== 200) throw new Error(`${url}: ${request.status}`);
+  return new Uint8Array(request.response);
+}
+
+/**
+ * Load what's new in the database, do some work, and save what has changed. If the database fails, continue without it.
+ * @param {unknown} room a room that the work needs, in addition to those in use
+ * @param {() => string} [work]
+ */
+async function withRooms(room, work) {
+  if (!tabs) return work?.();
+  /** @type {string | undefined} */
+  let answer;
+  try {
+    await transaction(async (store) => {
+      for (const { id, json } of await treesOf(store, [...JSON.parse(host.in_use()), String(room)])) {
+        if (known.get(id) !== json) host.restore(json);
+        known.set(id, json);
+      }
+      answer = work?.();
+      for (const record of JSON.parse(host.unsaved())) {
+        store.put(record);
+        known.set(record.id, record.json);
+      }
+    });
+  } catch (error) {
+    if (error instanceof python.ffi.PythonError) throw error;
+    tabs = null;
+    postMessage({ event: "unsaved" });
+  }
+  return answer ?? work?.();
+}

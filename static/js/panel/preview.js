@@ -1,0 +1,52 @@
+/**
+ * A recorded run that plays on the stage while the engine starts in the browser. It has its own timeline, so nothing else
+ * on the page takes it for the learner's run.
+ *
+ * @import { Boot } from "../app.js"
+ * @import { LocalEngine } from "../local/engine.js"
+ */
+import { App } from "../app.js";
+import { Stage } from "../draw/stage.js";
+import { byId, make, tell } from "../lib/dom.js";
+import { showLink } from "../lib/theme.js";
+import { say } from "../lib/words.js";
+import { Playhead } from "../model/playhead.js";
+import { Selection } from "../model/selection.js";
+
+/** Starting Python needs the processor more than this picture does. */
+const FRAME_MS = 50;
+
+/** Play until the page shows its room, or can't. @param {Boot & { lesson?: { slug: string } }} boot @param {LocalEngine} engine */
+export async function showPreview(boot, engine) {
+  const link = byId("link", HTMLElement);
+  const isStarting = () => link.dataset.state === "connecting";
+  engine.start().ready.catch(() => {
+    showLink("none");
+    tell(byId("caption", HTMLElement), say("local.failed"));
+  });
+  const cluster = boot.lesson ? `lesson-${boot.lesson.slug}` : boot.scenario;
+  const recording = cluster && (await fetch(new URL(`../../previews/${cluster}.json`, import.meta.url)).then((answer) => answer.json()).catch(() => null));
+  if (!recording || !isStarting()) return;
+
+  const box = make("div", "preview");
+  const picture = Object.assign(make("div", "stage"), { inert: true });
+  box.append(picture, make("p", "", say("local.preview")));
+  byId("stage", HTMLElement).append(box);
+  const playhead = new Playhead();
+  playhead.take(recording);
+  playhead.seek(0);
+  const app = new App({ boot, playhead, selection: new Selection(), connection: null, actions: null });
+  app.run.timeline.take(recording.changes);
+  app.add(new Stage(picture, null));
+  const draw = () => {
+    if (playhead.isLive) playhead.seek(0);
+    if (!playhead.isMoving && !app.calm.matches) playhead.play();
+    app.draw();
+  };
+  draw();
+  const timer = setInterval(draw, FRAME_MS);
+  new MutationObserver(() => {
+    clearInterval(timer);
+    box.remove();
+  }).observe(link, { attributeFilter: ["data-state"] });
+}

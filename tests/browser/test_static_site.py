@@ -1,0 +1,274 @@
+"""A site without a server, below a path and with a strict policy. ``make test-site`` runs more tests against it."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from engine import ENGINE_VERSION, SCENARIOS
+from tests import pseudo
+from tests.browser.axe import check_accessible
+from tests.browser.conftest import Open, address_of, faster, live, watch
+from tests.browser.gestures import Mouse
+from tests.browser.learner import Learner
+from tests.browser.test_share import open_dialog, take
+from tests.browser.test_story import act, card
+from tests.server import CONSOLE
+from tests.static_host import StaticHost, gzipped
+from webapp.lessons.library import built_in
+from webapp.rooms.replay import replay
+from webapp.rooms.scenarios import text_of
+from webapp.static_site import build, read_files
+from webapp.static_site.pages import POLICY
+from webapp.store.log_store import RoomRow
+
+pytestmark = pytest.mark.browser
+
+FIRST_CLICK_BYTES_MAX = 6_000_000
+
+
+@pytest.fixture(scope="module")
+def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A site in English and the test language."""
+    folder, translations = tmp_path_factory.mktemp("site"), tmp_path_factory.mktemp("translations")
+    pseudo.write_translation(translations)
+    settings = os.environ | {"QUORUMSCOPE_TRANSLATIONS": str(translations)}
+    subprocess.run([CONSOLE, "build-site", folder], env=settings, check=True)
+    return folder
+
+
+@pytest.fixture
+def host(folder: Path) -> Iterator[StaticHost]:
+    """A host from which pages load only what they need."""
+    with StaticHost(folder, missing=("service-worker.js",)) as host:
+        yield host
+
+
+def loaded(page: Page) -> None:
+    page.wait_for_function("window.quorumscopeEngine")
+
+
+def open_tab(page: Page, address: str) -> Page:
+    tab = page.context.new_page()
+    watch(tab)
+    tab.goto(address)
+    live(tab)
+    return tab
+
+
+def write(page: Page, value: str, operation: str) -> None:
+    faster(page)
+    act(page, "A", "write", value)
+    expect(card(page, operation)).to_have_attribute("data-outcome", "ok")
+
+
+def fetch_lines(page: Page, path: str, body: object = None) -> list[dict]:
+    request = {} if body is None else {"method": "POST", "body": json.dumps(body)}
+    text = page.evaluate("async (call) => (await quorumscopeEngine.fetch(...call)).text()", [path, request])
+    return [json.loads(line) for line in text.splitlines()]
+
+
+def test_the_folder_has_what_its_pages_link_to_and_nothing_that_needs_a_server(folder: Path) -> None:
+    pages = list(folder.rglob("index.html"))
+    assert len(pages) > 200
+    links = {os.path.normpath(f"{page.parent}/{link}") for page in pages for link in _links(page)}
+    assert [link for link in links if not Path(link).exists()] == []
+    assert not {"join", "teach", "account", "classes"} & {path.name for path in folder.iterdir()}
+    licenses = (folder / "LICENSES.txt").read_text()
+    assert all(name in licenses for name in ("The Quorumscope authors", "Pyodide", "msgspec", "lit-html", "Beazley"))
+    assert POLICY in " ".join((Path(__file__).parents[2] / "docs" / "STATIC_SITE.md").read_text().split())
+
+
+def _links(page: Path) -> list[str]:
+    return re.findall(r' (?:href|src)="(?!https:)([^"?#]+)', page.read_text())
+
+
+def test_all_scenarios_and_lessons_have_the_same_digests_as_in_cpython(host: StaticHost, open_page: Open) -> None:
+    page = open_page(f"{host.address}glossary/", ready=loaded)
+    last_line = "async (path) => (await (await quorumscopeEngine.fetch(path)).text()).trim().split('\\n').at(-1)"
+    for name, scenario in SCENARIOS.items():
+        run = replay(RoomRow(name, ENGINE_VERSION, name, 1, scenario.ends_us), [])
+        assert json.loads(page.evaluate(last_line, f"scenarios/{name}/history"))["digest"] == run.digest(), name
+    # Open a step as the page does. Then run all of its script in a copy, instead of waiting for the clock.
+    play = """async ([slug, step, clock_us]) => {
+      const socket = (window.socket ??= quorumscopeEngine.socket());
+      await quorumscopeEngine.start().ready;
+      const { room } = await socket.emitWithAck("lesson", { slug, step, show: true });
+      const log = await (await quorumscopeEngine.fetch(`r/${room}/log.jsonl`)).text();
+      const row = { ...JSON.parse(log.split("\\n")[0]), id: `${room}-end`, clock_us };
+      const entries = [{ seq: 1, at_us: 0, actor: "test", command: '{"type":"pause"}' }];
+      await quorumscopeEngine.restore({ row, entries });
+      await socket.emitWithAck("join", { room: row.id });
+      return (await socket.emitWithAck("digest", {})).digest;
+    }"""
+    for lesson in built_in():
+        # The story's last step includes all earlier ones. The puzzle has its own cluster.
+        for step in lesson.experiment.steps[-2:]:
+            start = lesson.opening(step.id, show=True)
+            row = RoomRow("lesson", ENGINE_VERSION, text_of(start.scenario), start.seed, start.scenario.ends_us)
+            assert page.evaluate(play, [lesson.slug, step.id, row.clock_us]) == replay(row, []).digest(), lesson.slug
+
+
+def test_after_one_small_visit_everything_works_offline(folder: Path, open_page: Open) -> None:
+    with StaticHost(folder, missing=("service-worker.js",)) as host:
+        page = open_page(host.sandbox)
+        write(page, "apple", "op1")
+        size = sum(len(gzipped(file)) for file in host.sent)
+        print(f"Before the first click: {size:,} bytes, gzipped")
+        assert size <= FIRST_CLICK_BYTES_MAX
+        room, host.missing = address_of(page), ()
+        page.get_by_role("link", name="Lessons").click()
+        page.wait_for_function("navigator.serviceWorker.controller", timeout=120_000)
+    page.context.new_cdp_session(page).send("Network.clearBrowserCache")
+    page.context.set_offline(True)
+
+    page.reload()
+    page.click("#sandboxes a")
+    live(page)
+    assert address_of(page) == room
+    write(page, "pear", "op2")
+    open_dialog(page)
+    copy = open_tab(page, page.input_value("#share-run"))
+    assert address_of(copy) != room
+    open_dialog(copy)
+    expect(copy.locator("#share-digest")).to_have_text(page.inner_text("#share-digest"))
+    page.close()
+    # This needs another worker, and modules that rooms don't.
+    assert fetch_lines(copy, "staleness?trials=100")[-1] == {"done": True}
+    copy.close()
+
+    learner = Learner(page.context, host, built_in().get("five-masters"), Mouse)
+    learner.go_on()
+    learner.do()
+    assert learner.known["done"]
+
+
+@pytest.mark.long
+def test_two_tabs_share_a_room_and_a_file_takes_it_to_another_browser(host: StaticHost, open_page: Open) -> None:
+    first = open_page(host.sandbox)
+    write(first, "apple", "op1")
+    room = address_of(first)
+    second = open_tab(first, room)
+    read = "quorumscope.actions.read('B', 'x').then(({ seq }) => seq)"
+    for tab in (first, second):
+        tab.evaluate(f"void (window.reads = Promise.all(Array.from({{ length: 20 }}, () => {read})))")
+    assert len({seq for tab in (first, second) for seq in tab.evaluate("reads")} - {None}) == 40
+    write(second, "pear", "op42")
+    expect(card(first, "op42")).to_contain_text("pear")
+
+    other = open_page(room, ready=lambda page: expect(page.locator("#caption")).to_contain_text("in this browser"))
+    first.goto(f"{host.address}lessons/")
+
+    def carry_over() -> None:
+        other.goto(f"{host.address}lessons/")
+        other.set_input_files("#progress-file", take(first, "#progress-export").path())
+        expect(other.locator("#progress-said")).to_contain_text("Imported one run.")
+
+    carry_over()
+    check_accessible(other)
+    other.click("#sandboxes a")
+    live(other)
+    write(other, "fig", "op43")
+    write(second, "plum", "op43")
+    carry_over()
+    damaged = b'{"version": 1, "lessons": {}, "rooms": [{"row": {"id": 7}}]}'
+    other.set_input_files("#progress-file", {"name": "a.json", "mimeType": "application/json", "buffer": damaged})
+    expect(other.locator("#progress-problem")).to_contain_text("damaged")
+    for link, value in zip(other.locator("#sandboxes a").all(), ("plum", "fig"), strict=True):
+        expect(card(open_tab(other, link.get_attribute("href")), "op43")).to_contain_text(value)
+
+
+@pytest.mark.long
+def test_a_new_version_does_not_break_an_open_tab(folder: Path, tmp_path: Path, open_page: Open) -> None:
+    site = shutil.copytree(folder, tmp_path / "site")
+    old, python = (f"{name}/{next((site / name).iterdir()).name}/" for name in ("static", "python"))
+    new = f"static/{'0' * 12}/"
+    files = {
+        name.replace(old, new): text.replace(old.encode(), new.encode()) for name, text in read_files(site).items()
+    }
+    del files[build.INVENTORY]
+    with StaticHost(site) as host:
+        page = open_page(host.sandbox)
+        page.wait_for_function("navigator.serviceWorker.controller", timeout=120_000)
+        devtools = page.context.new_cdp_session(page)
+        assert devtools.send("Page.getAppManifest")["errors"] == []
+        build.save_site(site, files | build.service_worker(files, (new, python)))
+        assert not (site / old).exists()
+        host.sent.clear()
+        page.evaluate("""async () => {
+          await (await navigator.serviceWorker.ready).update();
+          await new Promise((done) => (navigator.serviceWorker.oncontrollerchange = done));
+        }""")
+        assert not [file for file in host.sent if python in str(file)], "an unchanged runtime isn't loaded again"
+        devtools.send("Network.clearBrowserCache")
+        tab = open_tab(page, host.sandbox)
+        assert new in tab.content()
+        # The old tab loads this dialog's script only now.
+        open_dialog(page)
+        page.close()
+        tab.reload()
+        tab.wait_for_function("async () => (await caches.keys()).length === 1")
+
+
+@pytest.mark.long
+def test_a_recording_plays_until_python_starts_or_fails(host: StaticHost, open_page: Open) -> None:
+    page = open_page(f"{host.address}glossary/", ready=loaded)
+    held = []
+    page.context.route("**/*.wasm", lambda route: held.append(route))
+    page.goto(host.sandbox)
+    expect(page.locator(".preview")).to_contain_text("✓ OK")
+    expect(page.locator("#gossip")).to_be_disabled()
+    check_accessible(page)
+    held.pop().abort()
+    expect(page.locator("#caption")).to_contain_text("Couldn’t start the cluster.")
+    expect(page.locator(".preview")).to_have_count(0)
+
+
+@pytest.mark.long
+def test_it_works_in_a_frame_on_another_site(host: StaticHost, open_page: Open, tmp_path: Path) -> None:
+    course = tmp_path / "course.html"
+    course.write_text(f'<iframe src="{host.sandbox}" width="1200" height="750"></iframe>')
+    write(open_page(course.as_uri(), ready=lambda _: None).frame_locator("iframe"), "apple", "op1")
+
+
+@pytest.mark.long
+def test_it_warns_and_continues_without_a_database(host: StaticHost, open_page: Open) -> None:
+    page = open_page(f"{host.address}glossary/", ready=loaded)
+    # This version can't open the database of a later one.
+    page.evaluate("new Promise((done) => (indexedDB.open('quorumscope', 99).onsuccess = () => done()))")
+    page.goto(host.sandbox)
+    expect(page.locator("#toasts")).to_contain_text("can’t save your cluster")
+    write(page, "apple", "op1")
+
+
+@pytest.mark.long
+def test_another_language_keeps_the_room_and_is_remembered(host: StaticHost, open_page: Open) -> None:
+    page = open_page(f"{host.address}scenario/partition/?seed=5")
+    room = page.evaluate("quorumscope.joined.room")
+    page.click("#more > summary")
+    page.click(f"[hreflang={pseudo.TAG}]")
+    page.wait_for_url(f"**/{pseudo.TAG}/r/*")
+    live(page)
+    joined = page.evaluate("quorumscope.joined")
+    assert (joined["room"], joined["seed"], joined["title"]) == (room, 5, pseudo.pseudo(SCENARIOS["partition"].title))
+    assert page.evaluate("quorumscope.actions.crash('n99')")["error"]["sentence"].startswith("⟦")
+    page.goto(f"{host.address}lessons/", wait_until="commit")
+    expect(page.locator("h1")).to_have_text(pseudo.pseudo("Lessons"))
+
+
+@pytest.mark.long
+def test_long_jobs_do_not_hold_up_the_room_and_can_be_canceled(host: StaticHost, open_page: Open) -> None:
+    page = open_page(host.sandbox)
+    job = "quorumscopeEngine.fetch('staleness?n=9&trials=1000000')"
+    page.evaluate(f"async () => void (window.jobs = await Promise.all([{job}, {job}]))")
+    write(page, "apple", "op1")
+    with page.workers[-1].expect_event("close"):
+        page.evaluate("jobs.forEach(({ body }) => body.cancel())")
+    assert fetch_lines(page, "staleness?trials=100")[-1] == {"done": True}
+    assert fetch_lines(page, "staleness?r=99")[0]["error"]["field"] == "r"

@@ -1,0 +1,95 @@
+"""A ``LogStore`` in memory. The worker copies its rooms to and from the browser's database."""
+
+import time
+from collections.abc import Callable, Iterable, Mapping
+
+from msgspec import Struct, field, structs
+
+from engine.units import Us
+from webapp.store.log_store import Entry, OriginalLog, RoomRow, SeqTaken, Stopped
+
+
+class SavedRoom(Struct):
+    """A room as it is in the browser's database and in exported files. New fields need defaults."""
+
+    row: RoomRow
+    entries: list[Entry]
+    originals: list[OriginalLog] = []
+    created_s: float = field(default_factory=time.time)
+
+
+class MemoryLogStore:
+    """The rooms that this worker has used. It owns them all. ``changed`` has the IDs of those that need saving."""
+
+    owner = "browser"
+
+    def __init__(self) -> None:
+        self.saved: dict[str, SavedRoom] = {}
+        self.changed: set[str] = set()
+
+    def _change(self, room_id: str, **row: object) -> SavedRoom:
+        saved = self.saved[room_id]
+        saved.row = structs.replace(saved.row, **row)
+        self.changed.add(room_id)
+        return saved
+
+    def create(
+        self, room: RoomRow, entries: Iterable[Entry] = (), *, take: bool = False, original: OriginalLog | None = None
+    ) -> None:
+        self.saved[room.id] = SavedRoom(room, list(entries), [original] if original else [])
+        self.changed.add(room.id)
+
+    def append(self, room_id: str, entry: Entry) -> None:
+        if entry.seq != len(self.saved[room_id].entries) + 1:
+            raise SeqTaken
+        self._change(room_id, clock_us=entry.at_us).entries.append(entry)
+
+    def replace_log(self, room_id: str, entries: Iterable[Entry], clock_us: Us, original: OriginalLog) -> None:
+        saved = self._change(room_id, clock_us=clock_us)
+        saved.entries = list(entries)
+        saved.originals.append(original)
+
+    def rename(self, room_id: str, name: str) -> None:
+        self._change(room_id, name=name)
+
+    def mark_clocks(self, clocks: Mapping[str, Us]) -> None:
+        for room_id, clock_us in clocks.items():
+            if clock_us > self.saved[room_id].row.clock_us:
+                self._change(room_id, clock_us=clock_us)
+
+    def room(self, room_id: str) -> RoomRow | None:
+        return self.saved[room_id].row if room_id in self.saved else None
+
+    def entries(self, room_id: str) -> list[Entry]:
+        return list(self.saved[room_id].entries)
+
+    def branch_tree(self, root: str) -> list[tuple[RoomRow, int]]:
+        rooms = sorted(self.saved.values(), key=lambda saved: saved.created_s)
+        return [(saved.row, len(saved.entries)) for saved in rooms if saved.row.tree_id == root]
+
+    def stopped(self, room_id: str) -> Stopped | None:
+        return next((original.stopped for original in reversed(self.saved[room_id].originals)), None)
+
+    def originals(self, room_id: str) -> bytes:
+        return b"".join(original.file for original in self.saved[room_id].originals)
+
+    def claim(self, name: str) -> bool:
+        return name in self.saved
+
+    def lost(self, names: Iterable[str]) -> set[str]:
+        return set()
+
+    # There are no other owners, no snapshots, and no operator who erases data.
+
+    def owner_of(self, name: str) -> None: ...
+    def release(self, names: Iterable[str]) -> None: ...
+    def keep_snapshot(self, room_id: str, clock_us: Us, made_by: str, state: bytes) -> None: ...
+    def snapshot(self, room_id: str, made_by: str) -> None: ...
+    def check(self) -> None: ...
+    def close(self) -> None: ...
+
+    def rewrite(self, room_id: str, change: Callable[[Entry], Entry], rename: Callable[[str], str]) -> None:
+        raise NotImplementedError
+
+    def delete_rooms(self, room_ids: Iterable[str]) -> None:
+        raise NotImplementedError

@@ -1,0 +1,102 @@
+"""Put the parts of a site together, and save it."""
+
+import re
+import tempfile
+from contextlib import closing, suppress
+from importlib import metadata
+from pathlib import Path
+
+import msgspec
+
+from webapp.app import create_app
+from webapp.http.static_files import assets
+from webapp.i18n.catalog import Language
+from webapp.paths import STATIC
+from webapp.settings import ServerSettings
+from webapp.static_site import CannotBuild, Files, below, content_hash, read_files, write_files
+from webapp.static_site.pages import MANIFEST, language_folder, render_pages
+from webapp.static_site.previews import record_previews
+from webapp.static_site.runtime import LICENSES, build_runtime
+
+# The files of a build. The next one replaces only these.
+INVENTORY = "quorumscope-files.txt"
+
+
+def build_site(settings: ServerSettings) -> Files:
+    """Return all files of a site. Of the settings, only the lessons, the translations, and the contact count.
+
+    Raises CannotBuild, BrokenLesson, or BadTranslation.
+    """
+    own = {name: getattr(settings, name) for name in ("lessons", "translations", "contact")}
+    with tempfile.TemporaryDirectory(prefix="quorumscope-site-") as data:
+        app, site = create_app(ServerSettings(data_dir=Path(data), requests="", **own), "threading")
+        with closing(site):
+            languages = list(app.extensions["languages"])
+            python = build_runtime(site.lessons, languages)
+            static = _static_files(languages) | record_previews(site.lessons)
+            # Each version has its own folders, so a page never gets the files of another one.
+            folders = f"static/{content_hash(static)}/", f"python/{content_hash(python)}/"
+            files = below(folders[0], static) | below(folders[1], python)
+            for language in languages:
+                files |= render_pages(app, language, [lesson.slug for lesson in site.lessons], *folders)
+                files[language_folder(language) + MANIFEST] = _manifest(language, folders[0])
+    ours = metadata.distribution("quorumscope").read_text("licenses/LICENSE")
+    files[LICENSES] = f"--- Quorumscope\n\n{ours}\n".encode() + python[LICENSES] + static[f"vendor/{LICENSES}"]
+    return files | service_worker(files, folders)
+
+
+def _static_files(languages: list[Language]) -> Files:
+    """Return the scripts and styles, and for each language, the script that starts its pages."""
+    files = {name: content for name, content in read_files(STATIC).items() if not name.endswith((".d.ts", ".stamp"))}
+    # An import map is an inline script, which a strict Content Security Policy forbids.
+    libraries = re.compile(rf'(from |import\()"({"|".join(map(re.escape, assets.libraries()))})"'.encode())
+    for name in [name for name in files if name.startswith("js/")]:
+        files[name] = libraries.sub(rb'\1"%bvendor/\2.js"' % (b"../" * name.count("/")), files[name])
+    codes = msgspec.json.encode([language.code for language in languages])
+    for language in languages:
+        script = b'import { start } from "../js/pages/serverless.js";\nstart(%b, %b);\n'
+        files[f"start/{language.code}.js"] = script % (codes, msgspec.json.encode(language.words))
+    return files
+
+
+def _manifest(language: Language, static: str) -> bytes:
+    """Return what a browser needs to install the site as an app."""
+    top = "../" if language_folder(language) else "./"
+    return msgspec.json.encode(
+        {
+            "name": language.words["app.name"],
+            "description": language.words["app.tagline"],
+            "lang": language.code,
+            "dir": language.direction,
+            "start_url": "./",
+            "scope": top,
+            "display": "standalone",
+            "icons": [{"src": f"{top}{static}icon.svg", "sizes": "any", "type": "image/svg+xml"}],
+        }
+    )
+
+
+def service_worker(files: Files, folders: tuple[str, str]) -> Files:
+    """Return the script that stores these files for offline use. ``folders`` are those with a version in their name."""
+    paths = [name.removesuffix("index.html") for name in sorted(files)]
+    site = msgspec.json.encode({"version": content_hash(files), "folders": folders, "paths": paths})
+    return {"service-worker.js": b"self.site = %b;\n" % site + (STATIC / "js/local/service_worker.js").read_bytes()}
+
+
+def check_folder(folder: Path) -> None:
+    """Raise CannotBuild if saving a site there could overwrite someone's files."""
+    if folder.exists() and not (folder / INVENTORY).is_file() and (folder.is_file() or any(folder.glob("[!.]*"))):
+        raise CannotBuild(f"{folder} isn't empty. Choose a new folder, or one that has a site from this command.")
+
+
+def save_site(folder: Path, files: Files) -> None:
+    """Save a site, and delete what's left of the previous one. Other files in the folder stay."""
+    previous = read_files(folder, INVENTORY).get(INVENTORY, b"").decode().splitlines()
+    write_files(folder, {INVENTORY: "\n".join(sorted(files)).encode()} | files)
+    for file in [folder / name for name in previous if name not in files]:
+        if file.resolve().is_relative_to(folder.resolve()):
+            file.unlink(missing_ok=True)
+            with suppress(OSError):
+                # This ends at the first folder that isn't empty.
+                for parent in file.parents:
+                    parent.rmdir()

@@ -1,0 +1,49 @@
+"""A script for Pyodide, because compiled code only fits the Python that made it.
+
+It uses a room once. Then it compiles the modules that were imported into ``start``, and our others into ``more``.
+"""
+
+import json
+import marshal
+import sys
+from importlib.util import MAGIC_NUMBER
+from pathlib import Path
+
+from webapp.browser.fetching import fetch
+from webapp.browser.host import BrowserHost
+
+
+def use_a_room() -> None:
+    host = BrowserHost(lambda name: Path("data", name).read_bytes(), lambda *_: None)
+    room = json.loads(host.ask(1, "en", "open", '{"scenario": "bakery"}'))["room"]
+    host.ask(1, "en", "command", '{"command": {"type": "write", "client": "Ada", "key": "x", "value": "plum"}}')
+    host.tick()
+    host.ask(1, "en", "share", "{}")
+    host.restore(json.loads(host.unsaved())[0]["json"])
+    for path in (f"r/{room}/history", f"r/{room}/inspect?node=n1", "lessons/review/question?seed=1&number=1"):
+        fetch(host, "en", "GET", path, b"", lambda *_: None)
+
+
+def save(folder: str, name: str, source: bytes) -> None:
+    file = Path(folder, f"{name}c")
+    file.parent.mkdir(parents=True, exist_ok=True)
+    # The header's other fields describe a source file, and the archives have none.
+    file.write_bytes(MAGIC_NUMBER + bytes(12) + marshal.dumps(compile(source, name, "exec", optimize=2)))
+
+
+def main() -> None:
+    use_a_room()
+    __import__("webapp.browser.archives")
+    for spec in [getattr(module, "__spec__", None) for module in list(sys.modules.values())]:
+        if spec and str(spec.origin).endswith(".py"):
+            name = spec.name.replace(".", "/") + ("/__init__.py" if spec.submodule_search_locations else ".py")
+            save("start", name, spec.loader.get_data(spec.origin))  # type: ignore[union-attr]
+    for package in ("engine", "webapp"):
+        for file in Path("source", package).rglob("*.py"):
+            name = file.relative_to("source").as_posix()
+            if not Path("start", f"{name}c").exists():
+                save("more", name, file.read_bytes())
+
+
+if __name__ == "__main__":
+    main()
