@@ -18,7 +18,7 @@ async function start(title) {
   await board.says("#activity", title);
 }
 
-const next = (/** @type {string} */ label) => teacher.press("#activity-next", label);
+const next = (/** @type {string} */ label) => teacher.press("#lecture-next[aria-disabled=false]", label);
 const tap = (/** @type {string} */ label) => mia.press("#activity button", label);
 
 test("a node that lies meets the consequence one message later", async () => {

@@ -33,7 +33,7 @@ export function phone(activity, own, send) {
   );
   return html`<div class="node-game ${message?.type === "read" ? "who-1" : "who-0"}">
     ${seats(own)}
-    <p class="node-tally">${play.operation ? tally(play.operation) : say("activity.group", { group: own.group })}</p>
+    <p class="node-tally"><span class="soft">${say("activity.group", { group: own.group })}</span> ${play.operation ? tally(play.operation) : nothing}</p>
     <div class="node-inbox" role="status">${isCurrent ? inbox(activity, own) : nothing}</div>
     <p class="node-self"><span>${words("you_are", { node: play.node })}</span> ${versioned(play.record)}</p>
     <div class="node-replies">${keyed(step, replies)}</div>

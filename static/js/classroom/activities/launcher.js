@@ -19,15 +19,17 @@ const ACTIVITIES = [
 /** @param {Classroom} classroom */
 export function startActivities(classroom) {
   const root = byId("activity-start", HTMLElement);
-  const rows = ACTIVITIES.map(([kind, variants]) => {
-    const title = say(`activity.${kind}`);
-    const start = () => classroom.do({ type: "activity_start", kind, variant: variants[byId(`variant-${kind}`, HTMLSelectElement).selectedIndex] ?? null });
-    return html`<button class="button" type="button" title=${say(`activity.about.${kind}`)} @click=${start}>${title}</button>
-      <select id="variant-${kind}" aria-label=${say("activity.variant_of", { title })}>
-        ${variants.map((variant) => html`<option value=${variant}>${say(`activity.variant.${variant}`)}</option>`)}
-      </select>`;
-  });
-  render(html`<h2>${say("activity.start")}</h2><div class="activity-launcher">${rows}</div>`, root);
+  const button = (/** @type {string} */ text, /** @type {ActivityView["kind"]} */ kind, /** @type {ActivityView["variant"] | null} */ variant) =>
+    html`<button class="button small" type="button" title=${say(`activity.about.${kind}`)} @click=${() => classroom.do({ type: "activity_start", kind, variant })}>${text}</button>`;
+  const variants = ACTIVITIES.map(
+    ([kind, all]) => html`<fieldset class="row"><legend>${say(`activity.${kind}`)}</legend>${all.map((variant) => button(say(`activity.variant.${variant}`), kind, variant))}</fieldset>`,
+  );
+  render(
+    html`<h2>${say("activity.start")}</h2>
+      <p class="row">${ACTIVITIES.map(([kind]) => button(say(`activity.${kind}`), kind, null))}</p>
+      <details class="more"><summary>${say("activity.variants")}</summary>${variants}</details>`,
+    root,
+  );
   classroom.on(["class"], () => (root.hidden = Boolean(classroom.seen?.ended || classroom.seen?.activity)));
   mountActivity(classroom, "teacher");
 }

@@ -49,7 +49,6 @@ export function teacher(activity, classroom) {
     <div role="status">${outcome(activity.replay === null ? words : { title: replayTitle(activity), text: "" })}</div>
     ${activity.replay === null ? details : nothing}${groupTiles(activity, isOver ? replay : null)}
     <p class="row">
-      ${document.getElementById("lecture-next") ? nothing : html`<button class="button primary" id="activity-next" type="button" @click=${() => classroom.do({ type: "activity_next" })}>${say(`activity.next.${activity.next}`)}</button>`}
       ${isOver ? html`<span class="soft">${say("activity.replay_hint")}</span>${button(say(`activity.reference.${activity.kind}`), () => replay(0))}` : nothing}
       ${activity.replay === null ? nothing : button(say("activity.next.results"), () => replay(null))}
       ${activity.next === "end" ? nothing : button(say("activity.next.end"), () => classroom.do({ type: "activity_end" }))}
