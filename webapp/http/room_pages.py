@@ -31,6 +31,8 @@ PACKED = "packed"
 SERVERLESS = "quorumscope.serverless"
 # Scripts never need these on a server.
 _UNUSED_WORDS = ("local.", "privacy.")
+# Leaving these out of the sandbox keeps a first visit small.
+_CLASS_WORDS = ("activity.",)
 
 
 class NewRoom(Struct, frozen=True, forbid_unknown_fields=True):
@@ -129,12 +131,11 @@ def _told(scenario: Scenario) -> dict[str, Any]:
 def page(template: str, entry: str, boot: dict[str, Any], **more: Any) -> str:
     """Render a page with the initial data for its scripts. Browsers load all ``modules`` in parallel."""
     words, serverless = spoken().words, request.environ.get(SERVERLESS)
+    unused = _UNUSED_WORDS + (_CLASS_WORDS if template == "sandbox.html" else ())
     boot |= {
         "speed": {"min": SPEED_MIN, "max": SPEED_MAX, "default": SPEED_DEFAULT},
         # Without a server, all pages share one script that has the words.
-        "words": {}
-        if serverless
-        else {code: text for code, text in words.items() if not code.startswith(_UNUSED_WORDS)},
+        "words": {} if serverless else {code: text for code, text in words.items() if not code.startswith(unused)},
         "version": __version__,
     }
     modules = assets.modules(entry)
