@@ -180,6 +180,8 @@ def test_in_an_address(server: Server, page: Page) -> None:
     for path in (
         f"run#{said}",
         f"embed#{said}",
+        f"embed#scenario=overlap&goal=stale_read&task={said}",
+        f"embed#{said}=1",
         f"embed?view={said}",
         f"lessons/one-leader#{said}",
         f"lessons/review#{said}",

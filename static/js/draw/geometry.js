@@ -202,6 +202,7 @@ function columnsBeside(width, height, centre, ring, node, nodeCount, count) {
   const full = pitch >= 116;
   const client = full ? 26 : clamp(pitch / 2 - 4, 9, 22);
   const gap = onRing(centre, Math.min(ring * 1.4, width / 2 - 120), gapBeside(nodeCount));
+  gap.y = Math.min(gap.y, height - client - METER);
   const isFree = [0, 1].every((step) => {
     const { x, y } = onRing(centre, ring, (Math.floor(nodeCount / 4) + step) / nodeCount);
     const isBesideLabel = Math.abs(x - gap.x) > client + LETTERS.x || Math.abs(y + node + LETTERS.below - gap.y) > client + LETTERS.y;
@@ -209,7 +210,7 @@ function columnsBeside(width, height, centre, ring, node, nodeCount, count) {
   });
   // A single row can be close to a wide enough gap in the ring. A column needs more distance.
   const clear = Math.min(width / 2 + ring + node + client + 20, width - client - 76);
-  const isInGap = rows < 2 && nodeCount > 1 && isFree && ring * 0.4 > client + 8 && gap.y + client + METER <= height;
+  const isInGap = rows < 2 && nodeCount > 1 && isFree && ring * 0.4 > client + 8;
   const x = isInGap ? gap.x : clear;
   const below = full ? METER : 0;
   // Farther away, place a single row halfway down to the gap. At a node's height, that node would hide the others.
