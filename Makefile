@@ -24,7 +24,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help run test test-fast test-long test-lessons check lint types imports chromium format protocol translations services audit lock wheel image release pictures bench bench-search bench-search-class bench-browser bench-lessons bench-class bench-taps bench-slices bench-idle bench-drags load soak faults fuzz clean
+.PHONY: help run test test-fast test-long test-lessons check lint types imports chromium format protocol translations services audit lock wheel image release pictures bench bench-search bench-search-class bench-browser bench-lessons bench-class bench-taps bench-scrolling bench-slices bench-idle bench-drags load soak faults fuzz clean
 .PHONY: site site-zip test-site bench-site
 
 help:
@@ -51,6 +51,7 @@ help:
 	@echo "make bench-lessons print how late changes arrive if a hundred people take lessons"
 	@echo "make bench-class   print how late changes arrive in two classes, and how long a question takes"
 	@echo "make bench-taps    check how soon 150 students see the result of a tap in Be the node"
+	@echo "make bench-scrolling check that a page with five embedded clusters scrolls smoothly"
 	@echo "make bench-slices  print how long each kind of work delays the stream"
 	@echo "make bench-idle    check that a class doesn't notice 5,000 idle connections from one address"
 	@echo "make bench-drags   print how long 30 students wait for verdicts on the history page"
@@ -167,6 +168,9 @@ bench-class: $(TEST_READY)
 
 bench-taps: $(TEST_READY)
 	$(BIN)/python -m tests.bench.activities
+
+bench-scrolling: chromium
+	$(BIN)/python -m tests.bench.scrolling
 
 bench-slices: $(TEST_READY)
 	$(BIN)/python -m tests.bench.slices

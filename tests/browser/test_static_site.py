@@ -15,6 +15,7 @@ from engine import ENGINE_VERSION, SCENARIOS
 from tests import pseudo
 from tests.browser.axe import check_accessible
 from tests.browser.conftest import Open, address_of, faster, live, watch
+from tests.browser.course_page import FIVE_CLUSTERS, TEXT, course_page, scroll_to
 from tests.browser.gestures import Mouse
 from tests.browser.learner import Learner
 from tests.browser.test_share import open_dialog, take
@@ -272,3 +273,29 @@ def test_long_jobs_do_not_hold_up_the_room_and_can_be_canceled(host: StaticHost,
         page.evaluate("jobs.forEach(({ body }) => body.cancel())")
     assert fetch_lines(page, "staleness?trials=100")[-1] == {"done": True}
     assert fetch_lines(page, "staleness?r=99")[0]["error"]["field"] == "r"
+
+
+def test_five_clusters_in_another_sites_page_use_one_engine(host: StaticHost, open_page: Open) -> None:
+    with course_page(host.address, TEXT + FIVE_CLUSTERS) as address:
+        page = open_page(address, ready=lambda _: None)
+    assert [file.name for file in host.sent] == ["quorum-scope.js"]
+    for place in range(5):
+        expect(scroll_to(page, place).locator("g.node").first).to_be_visible()
+    assert len(page.workers) == 1
+
+
+@pytest.mark.long
+def test_a_cluster_continues_if_the_one_with_the_engine_is_removed(host: StaticHost, open_page: Open) -> None:
+    lender = f'<iframe src="{host.address}embed#scenario=overlap" sandbox="allow-scripts allow-same-origin"></iframe>'
+    task = '<quorum-scope scenario="overlap" controls="crash open" task="Go." goal="node status=down"></quorum-scope>'
+    with course_page(host.address, lender + TEXT + task) as address:
+        page = open_page(address, ready=lambda page: page.frame_locator("iframe").locator("#again:enabled").wait_for())
+    player = scroll_to(page, 0)
+    (worker,) = page.workers
+    # Keep the worker busy, so that the command is still waiting when its frame goes away.
+    worker.evaluate("void setTimeout(() => { for (;;); })")
+    player.get_by_role("button", name="Crash").click()
+    page.evaluate("document.querySelector('iframe').remove()")
+    expect(player.locator("#task")).to_have_text("Go. (done)")
+    page.goto(player.locator("#open").get_attribute("href"))
+    page.wait_for_function("window.quorumscope?.view?.scene.nodes[0].state.status === 'down'")

@@ -75,7 +75,7 @@ def _handle(call: _Call, method: str, path: str, query: dict[str, str]) -> objec
 
 
 def _is_short(host: BrowserHost, job: jobs.Job) -> bool:
-    is_replay = isinstance(job, jobs.StreamHistory | jobs.StreamPackedHistory)
+    is_replay = isinstance(job, jobs.StreamHistory | jobs.StreamPackedHistory | jobs.StreamFigure)
     return is_replay and all(room.run.work <= SHORT_WORK_MAX for room in host.rooms.loaded)
 
 

@@ -26,7 +26,7 @@ from webapp.store.log_store import Entry, RoomRow
 
 # The map shows its values as colors, so it needs fewer trials.
 MAP_TRIALS_MAX = 50_000
-# The most trials times replicas without numpy. In a browser, the cluster waits while they run.
+# The most trials times replicas without numpy. That takes a browser a few seconds.
 PLAIN_SAMPLES_MAX = 60_000
 
 Answer: TypeAlias = dict[str, Any]

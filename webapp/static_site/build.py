@@ -40,6 +40,7 @@ def build_site(settings: ServerSettings) -> Files:
             for language in languages:
                 files |= render_pages(app, language, [lesson.slug for lesson in site.lessons], *folders)
                 files[language_folder(language) + MANIFEST] = _manifest(language, folders[0])
+                files[f"{language_folder(language)}embed/quorum-scope.js"] = static["js/embed/element.js"]
     ours = metadata.distribution("quorumscope").read_text("licenses/LICENSE")
     files[LICENSES] = f"--- Quorumscope\n\n{ours}\n".encode() + python[LICENSES] + static[f"vendor/{LICENSES}"]
     return files | service_worker(files, folders)

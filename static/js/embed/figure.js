@@ -22,6 +22,7 @@
  * @property {string} copy the path of a sandbox with this run
  */
 import { history } from "../model/history.js";
+import { withSharedEngine } from "./shared_engine.js";
 
 /** Return the options in the page's address. Its fragment has more of them, or a packed run. @param {Source} source @returns {Record<string, string>} */
 export function givenOptions({ scenario }) {
@@ -34,7 +35,7 @@ export function givenOptions({ scenario }) {
 /** Load the run. Throws an error whose `cause` is the refusal, if there is one. @param {Source} source @param {Move[]} moves @returns {Promise<Figure>} */
 export async function loadFigure(source, moves) {
   const request = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ options: givenOptions(source), moves }) };
-  const found = await (source.room ? history(`r/${source.room}/history`) : history("figure", request));
+  const found = await withSharedEngine(() => (source.room ? history(`r/${source.room}/history`) : history("figure", request)));
   if (!found) throw new Error("the run was cut short");
   const { at_us, scenario, seed, packed, options = source.embed } = /** @type {Ending & { packed?: string | null, options?: Options }} */ (found.ending);
   const to_us = moves.length || options.to === null ? at_us : Math.min(at_us, options.to * 1000);

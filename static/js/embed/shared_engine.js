@@ -1,0 +1,38 @@
+/**
+ * Without a server, the first player on a page lends its engine to the others. Frames of the same origin can reach each
+ * other, even if the page around them has another one.
+ *
+ * @import { LocalEngine } from "../local/engine.js"
+ * @typedef {Window & { lentEngine?: LocalEngine }} Lender
+ */
+import { engine, useEngine } from "../lib/http.js";
+
+const own = engine;
+addEventListener("pagehide", () => delete (/** @type {Lender} */ (window).lentEngine));
+
+/**
+ * Run a request with the shared engine. If the page removes the lender before it answers, repeat the request.
+ * @template T @param {() => Promise<T>} request @returns {Promise<T>}
+ */
+export function withSharedEngine(request) {
+  if (!own) return request();
+  /** @type {Lender} */
+  const lender = Array.from({ length: parent.length }, (_, place) => parent[place]).find(canLend) ?? window;
+  useEngine((lender.lentEngine ??= own));
+  if (lender === window) return request();
+  return new Promise((resolve, reject) => {
+    const answered = new AbortController();
+    lender.addEventListener("pagehide", () => resolve(withSharedEngine(request)), { once: true, signal: answered.signal });
+    void request().then(resolve, reject).finally(() => answered.abort());
+  });
+}
+
+/** @param {Lender | undefined} frame */
+function canLend(frame) {
+  try {
+    return frame?.lentEngine?.runtime === own?.runtime && frame?.lentEngine?.language === own?.language;
+  } catch {
+    // It's a frame from another origin.
+    return false;
+  }
+}
