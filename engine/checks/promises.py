@@ -1,4 +1,4 @@
-"""What one cluster promises: the four rows of the guarantees card, and the cheapest change that keeps a promise.
+"""What one cluster promises: the four rows of the guarantees card, and the changes that keep a promise.
 
 The table of guarantees covers whole families of clusters. A particular cluster can do without some of its needs: if a
 read waits for all n replicas, it needs no read repair. ``WAIVERS`` has these cases.
@@ -134,8 +134,8 @@ class Fix(Struct, frozen=True):
     price: tuple[Promise, ...]
 
 
-def cheapest_fix(name: PromiseName, settings: ClusterState) -> Fix | None:
-    """Return the smallest change that keeps a promise and breaks the fewest others, or None if it takes more nodes."""
+def fixes(name: PromiseName, settings: ClusterState) -> list[Fix]:
+    """Return changes that keep a promise. Those that break the fewest others come first, and of these the smallest."""
     before = promises(settings)
     ranked: list[tuple[tuple[int, ...], Fix]] = []
     for change in _changes(settings):
@@ -145,7 +145,7 @@ def cheapest_fix(name: PromiseName, settings: ClusterState) -> Fix | None:
             price = tuple(row for row in after.values() if row.holds != "yes" and before[row.name].holds == "yes")
             distance = (changed.w - settings.w) ** 2 + (changed.r - settings.r) ** 2
             ranked.append(((len(price), len(change.keys() - {"w", "r"}), distance), Fix(change, price)))
-    return min(ranked, key=lambda pair: pair[0])[1] if ranked else None
+    return [fix for _, fix in sorted(ranked, key=lambda pair: pair[0])]
 
 
 def _changes(settings: ClusterState) -> Iterator[dict[str, Any]]:

@@ -112,9 +112,9 @@ def _leaderless(name: PromiseName, settings: ClusterState, rehearsal: PlannedRun
         first = structs.replace(_OLD, client="B")
         read = structs.replace(_READ, r=settings.n if name == "durable" else None)
         if settings.versions == "clock" and settings.strategy == "client":
-            yield [Skew("B", 10 * SECOND), Gap(MS), first, _NEW, read]
+            yield [Skew("B", 50 * MS), Gap(MS), first, _NEW, read]
         elif settings.versions == "clock":
-            yield [Skew("n1", 10 * SECOND), Gap(MS), structs.replace(first, via="n1"), _NEW, read]
+            yield [Skew("n1", 50 * MS), Gap(MS), structs.replace(first, via="n1"), _NEW, read]
         else:
             informed = _asked(PlannedRun(rehearsal.scenario, rehearsal.simulation.seed, [first]), "put_request", "op1")
             informed = informed[: settings.w]

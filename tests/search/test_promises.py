@@ -4,11 +4,12 @@ import random
 from typing import Any
 
 import pytest
+from msgspec import structs
 
 from engine import Scenario
 from engine.changes import ClusterState
-from engine.checks.guarantees import RULES
-from engine.checks.promises import WAIVERS, cheapest_fix, lacks, promises
+from engine.checks.guarantees import KEPT_DISKS, RULES
+from engine.checks.promises import WAIVERS, fixes, lacks, promises
 from engine.cluster.configuration import first_settings
 from engine.commands import Configure
 from engine.search import find
@@ -80,7 +81,7 @@ def test_the_search_breaks_no_check_mark(seed: int) -> None:
 @pytest.mark.parametrize("tries", [5, pytest.param(300, marks=pytest.mark.long)])
 def test_random_runs_keep_a_guarantee_without_a_waived_need(tries: int) -> None:
     waived = [
-        (rule, seed, need)
+        (structs.replace(rule, faults=KEPT_DISKS), seed, need)  # The card says that it assumes this.
         for rule in RULES
         if rule.guarantee in WAIVERS
         for need in rule.needs
@@ -109,6 +110,12 @@ def test_a_stale_read_is_narrated_step_by_step_and_then_fixed() -> None:
     ]
 
 
+def test_a_lost_write_is_explained_and_gets_no_ok_after_the_fix() -> None:
+    answer = break_promise("durable", cluster(5, w=2, r=2), print)
+    assert told(answer["broken"])[-2].endswith("The later pear loses, because it got a lower version.")
+    assert "A sees FAIL: …." in told(answer["fix"]["run"])
+
+
 def test_the_largest_cluster_needs_no_search() -> None:
     answer = break_promise("monotonic", cluster(50), lambda progress: pytest.fail(str(progress)))
     assert answer["fix"]["settings"] == {"read_repair": "blocking"}
@@ -127,5 +134,5 @@ def test_the_plan_of_a_found_run_breaks_the_promise_again() -> None:
 
 
 def test_a_fix_names_its_price() -> None:
-    fix = cheapest_fix("available", cluster(strategy="leader"))
+    fix, *_ = fixes("available", cluster(strategy="leader"))
     assert (fix.settings, [row.name for row in fix.price]) == ({"failover_us": 50_000}, ["fresh", "monotonic"])

@@ -28,6 +28,12 @@ class Failed(Struct, frozen=True):
     error: Error
 
 
+class ShortSearch(jobs.FindCounterexample, frozen=True, kw_only=True, tag="FindCounterexample"):
+    """A search that doesn't keep a test waiting."""
+
+    runs_max: Literal[1, 5]
+
+
 class Endpoint(Struct, frozen=True):
     """An endpoint.
 
@@ -58,7 +64,7 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("get", "/r/<room>/inspect", _JSON, runs.InspectArguments),
     Endpoint("get", "/guarantees", _JSON, guarantees.ClusterArguments),
     Endpoint("get", "/guarantees/counterexample", NDJSON, guarantees.CounterexampleArguments),
-    Endpoint("post", "/search", NDJSON, body=jobs.FindCounterexample),
+    Endpoint("post", "/search", NDJSON, body=ShortSearch),
     Endpoint("get", "/staleness", NDJSON, runs.StalenessArguments),
     Endpoint("get", "/lessons/review/question", _JSON, quiz.QuestionArguments),
     Endpoint("get", "/lessons/review/answer", _JSON, quiz.AnswerArguments),

@@ -8,7 +8,7 @@ from msgspec import structs
 from engine import Scenario
 from engine.changes import ClusterState
 from engine.checks.guarantees import Guarantee
-from engine.checks.promises import PromiseName, cheapest_fix, lacks, promises
+from engine.checks.promises import PromiseName, fixes, lacks, promises
 from engine.commands import Configure, Read, Write
 from engine.search import SearchSpace
 from engine.search.fault_plan import PlannedRun, plan_of
@@ -16,6 +16,8 @@ from engine.search.space import Program
 from engine.search.textbook import breach, textbook_run
 from webapp.jobs.searching import search_with_progress
 from webapp.rooms.walkthrough import Sentence, walkthrough
+
+FIXES_TRIED = 40
 
 _WRITE, _READ = Write("A", "x", "pear"), Read("B", "x")
 
@@ -50,13 +52,20 @@ def break_promise(name: PromiseName, settings: ClusterState, emit: Callable[[dic
 
 
 def _fixed(name: PromiseName, settings: ClusterState, broken: Scenario, seed: int) -> dict[str, Any] | None:
-    fix = cheapest_fix(name, settings)
-    if fix is None:
-        return None
-    cluster = structs.replace(broken, settings=structs.replace(broken.settings, **fix.settings))
-    run = PlannedRun(cluster, seed, plan_of(broken, seed))
-    if breach(name, run) is not None:
-        return None  # For example, the timeout is too short for the fix.
-    has_failed = any(operation.outcome in ("fail", "unknown") for operation in run.operations.values())
-    conclusion = Sentence(f"guarantees.fixed.{'by_failing' if has_failed else name}")
-    return structs.asdict(fix) | {"run": walkthrough(run.scenario, seed, conclusion)}
+    """Return the cheapest fix whose run shows that it helps."""
+    plan = plan_of(broken, seed)
+    for fix in fixes(name, settings)[:FIXES_TRIED]:
+        cluster = structs.replace(broken, settings=structs.replace(broken.settings, **fix.settings))
+        run = PlannedRun(cluster, seed, plan)
+        if breach(name, run) is None and not _revives_a_failed_write(run):
+            has_failed = any(operation.outcome in ("fail", "unknown") for operation in run.operations.values())
+            conclusion = Sentence(f"guarantees.fixed.{'by_failing' if has_failed else name}")
+            return structs.asdict(fix) | {"run": walkthrough(run.scenario, seed, conclusion)}
+    return None
+
+
+def _revives_a_failed_write(run: PlannedRun) -> bool:
+    """Return True if the first write fails, but wins in the end. That's allowed, but looks just like the problem."""
+    first, *later = run.operations.values()
+    was_replaced = any(operation.type == "write" and operation.outcome == "ok" for operation in later)
+    return first.outcome != "ok" and was_replaced and later[-1].write == first.write

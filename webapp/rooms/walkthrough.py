@@ -6,14 +6,14 @@ from itertools import groupby
 from msgspec import Struct
 
 from engine import Scenario
-from engine.changes import Change, CoordinationState, Fact, MessageState, NoteState, OperationState
+from engine.changes import Change, CoordinationState, Fact, MessageState, NoteState, OperationState, StaleReadState
 from engine.units import Us
 from webapp.rooms import replay
 from webapp.rooms.link_codec import pack
 from webapp.rooms.scenarios import log_of
 
 _MESSAGE_FAULTS = ("held", "dropped", "released")
-# These notes are told as they are.
+# These notes keep their own sentences.
 _TURNING_POINTS = frozenset(
     {"node_down", "node_up", "node_frozen", "node_thawed", "node_slow", "disk_lost", "disk_wiped", "skewed"}
     | {"partitioned", "healed", "link_cut", "link_whole", "leads", "write_lost", "handed_over"}
@@ -73,6 +73,8 @@ class _Narrator:
             match state := change.fields:
                 case MessageState():
                     self._operation_of[change.id] = state.operation
+                case StaleReadState(reason="outranked"):
+                    events.append(Sentence("walkthrough.outranked", {"value": state.value}))
                 case CoordinationState():
                     known = self._coordinations.get(state.operation)
                     if known is None or known.outcome == "pending":
