@@ -186,7 +186,11 @@ class Soak:
                     await self._ask(line, "open", scenario="five-masters")
                 await self._ask(line, "class", command={"type": "put_away"})
                 choices = ["the old value", "the new value"]
-                await self._ask(line, "class", command={"type": "ask", "question": "Which one?", "choices": choices})
+                await self._ask(
+                    line,
+                    "class",
+                    command={"type": "ask", "question": "Which one?", "choices": choices, "predicts": False},
+                )
                 ends_s = time.monotonic() + MODE_EVERY_S
                 while time.monotonic() < ends_s:
                     await self._operate(line, "A")

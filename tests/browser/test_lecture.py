@@ -72,7 +72,13 @@ def test_one_key_leads_through_the_example(server: Server, open_page: Open, chec
     check(anna)
     press(teacher, "Compare votes", "Run it", "Show answer")
     expect(board.locator("[data-answer=right]")).to_have_attribute("data-client", "B")
+    board.wait_for_function("!quorumscope.playhead.pace.running")
+    expect(anna.locator("#poll-note")).to_be_in_viewport()
     check(teacher, board, anna)
+    teacher.click("#agenda-items >> text=Be the node")
+    press(teacher, "Send next message")
+    expect(anna.locator("#activity")).to_be_visible()
+    check(teacher, board)
     teacher.set_viewport_size(PHONE)
     check(teacher)
 

@@ -73,7 +73,9 @@ class Lecture:
             if isinstance(start, GoToStep | StartActivity):
                 do(start)
         if isinstance(start, AskQuestion):
-            self.ask(access, start)
+            # Without its own cluster, a question may name a node that doesn't exist now. Ask it anyway.
+            is_gone = start.kind == "node" and start.right not in names_in(self._rooms.look_at(state.stage), NodeState)
+            self.ask(access, structs.replace(start, right=None) if is_gone else start)
 
     def _prepare(self, access: Access, item: plan.PlanItem) -> tuple[str | None, ClassCommand | None]:
         """Create an item's room, if it has one. Return it with the command that starts the item."""

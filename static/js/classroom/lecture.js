@@ -115,6 +115,7 @@ export class Lecture {
   }
 
   move() {
+    this.poll.move();
     const { moves, buttons } = this;
     tell(byId("lecture-label", HTMLElement), moves.next?.label ?? say("lecture.idle"));
     tell(buttons.other, moves.other?.label ?? "");

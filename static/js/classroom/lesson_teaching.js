@@ -50,7 +50,7 @@ export class TaughtLesson {
     // If students do the tasks, the teacher only moves on.
     if (this.classroom.seen?.mode === "follow" && card.mayBegin) {
       if (card.isWaiting) return { label: say("lesson.watch"), go: null };
-      if (!coach.button.hidden) return { label: coach.button.textContent ?? "", go: coach.offer === "wait" ? null : () => coach.press() };
+      if (!coach.button.hidden) return { label: coach.button.textContent ?? "", go: coach.button.getAttribute("aria-disabled") === "true" ? null : () => coach.press() };
     }
     return { label: say("lecture.next_step"), go: () => card.take(course.place + 1) };
   }
@@ -154,8 +154,6 @@ class TeachingCard extends ClassCard {
     this.follow();
     this.back.disabled = seen?.ended === true;
     this.next.disabled = seen?.ended === true;
-    // The large button below the page does the same.
-    for (const button of [this.next, this.coach.button]) button.classList.remove("primary");
     this.on.hidden = true;
     if (!this.mayBegin) this.help.row.hidden = true;
     const isAsked = seen?.poll?.slug === this.course.slug && seen.poll.step === step.id && seen.poll.phase === "open";

@@ -56,6 +56,7 @@ export class PollAnswering {
     this.draw();
     // The page has no text for questions of a lesson that the class has left.
     this.card.hidden = poll === null || seat?.member == null || ![null, this.app.boot.lesson?.slug].includes(poll.slug);
+    document.body.classList.toggle("votes", !this.card.hidden && seat?.mode === "follow");
     if (!poll || !seat) return;
     const texts = pollTexts(poll, document.getElementById("prose"));
     const textOf = (/** @type {number | string | null} */ given) => (typeof given === "number" ? texts.choices[given] : given) ?? "";
@@ -63,7 +64,9 @@ export class PollAnswering {
     const first = poll.vote > 1 ? textOf(seat.first_answer) : "";
     const isInProse = this.isInProse(poll);
     const talk = html`<div class="poll-talk"><strong>${say("polls.talk")}</strong> ${own ? say("polls.talk.own", { answer: own }) : say("polls.talk.all")}</div>`;
+    const caption = poll.phase === "open" && seen?.item?.room === seen?.stage && seen?.item?.caption;
     const body = html`
+      ${caption ? html`<p class="soft">${caption}</p>` : nothing}
       ${poll.phase === "discuss" ? talk : nothing}
       ${poll.tally ? pollResults({ ...poll, ...poll.tally }, texts, "", texts.choices.indexOf(own)) : isInProse ? nothing : keyed(`${poll.id} ${poll.vote}`, this.fields(poll, texts, first))}
       ${first && !poll.tally && (isInProse || isTyped(poll)) ? html`<p class="soft">${say("polls.first_was", { answer: first })}</p>` : nothing}`;
@@ -111,13 +114,13 @@ export class PollAnswering {
     return say(!right || !own ? "polls.note.shown" : own === right ? "polls.note.right" : "polls.note.wrong");
   }
 
-  /** Announce the steps in which students have something to do, and scroll to them. @param {PollView} poll @param {PollTexts} texts */
+  /** Announce the steps in which students have something to do, and bring the card into view. @param {PollView} poll @param {PollTexts} texts */
   announce(poll, { question }) {
     const step = stepOf(poll);
     if (`${poll.id} ${step}` === this.announced) return;
     this.announced = `${poll.id} ${step}`;
     const said = poll.phase === "open" ? say(`polls.said.${step}`, { question }) : step === "discuss" ? say("polls.talk") : "";
     tell(byId("poll-said", HTMLElement), said);
-    if (said) this.card.scrollIntoView({ block: "nearest" });
+    if (step !== "run") this.card.scrollIntoView({ block: "nearest" });
   }
 }

@@ -36,6 +36,8 @@ export class PollCard {
     this.proposed = null;
     /** The latest question; "": none; null: the class hasn't arrived yet. @type {string | null} */
     this.latest = null;
+    /** Whether the operation that answers the question is in progress. */
+    this.isPending = false;
     byId("poll-put-away", HTMLElement).addEventListener("click", () => {
       byId("poll-ask", HTMLElement).focus();
       void classroom.do({ type: "put_away" });
@@ -64,6 +66,15 @@ export class PollCard {
     byId("panel", HTMLElement).scrollTop = 0;
   }
 
+  /** Pause a prepared cluster when its operation ends, so that the picture still shows why. */
+  move() {
+    const { app, poll, isPending: wasPending } = this;
+    const isRunning = poll?.phase === "closed" && poll.action !== null;
+    this.isPending = isRunning && app.run.timeline.operationsBy(Infinity, 1)[0]?.[1].outcome === "pending";
+    const isPrepared = this.classroom.seen?.item?.room === app.run.room && !app.boot.lesson;
+    if (isRunning && wasPending && !this.isPending && isPrepared) void app.connection.ask("command", { command: { type: "pause" } }, new Set(["already_paused"]));
+  }
+
   draw() {
     const { poll, since } = this;
     if (!poll || poll.slug !== null || poll.phase === "revealed") return;
@@ -81,13 +92,12 @@ export class PollCard {
     const skip = move("skip", { type: "results" });
     const reveal = move("reveal", { type: "reveal", right: this.overruled || null });
     const hasAnswer = poll.predicts || this.overruled || this.classroom.roster?.tally?.right != null;
-    const isPending = poll.action && this.app.run.timeline.operationsBy(Infinity, 1)[0]?.[1].outcome === "pending";
     return {
       vote: poll.second_vote ? [move("end", { type: "discuss" }), skip] : [results, move("discuss", { type: "discuss" })],
       discuss: [move("again", { type: "vote_again" }), skip],
       again: [move("compare", { type: "results" })],
       results: poll.predicts ? [move("run", { type: "find_out" }), reveal] : hasAnswer ? [reveal] : [],
-      run: isPending ? [{ label: say("lesson.watch"), go: null }, reveal] : poll.tally ? [reveal] : [reveal, results],
+      run: this.isPending ? [{ label: say("lesson.watch"), go: null }, reveal] : poll.tally ? [reveal] : [reveal, results],
       answer: [],
     }[stepOf(poll)];
   }

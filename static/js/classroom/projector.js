@@ -127,7 +127,7 @@ const HEARD = 40;
 /** An activity holds messages only to put its answers in order. */
 const REPLAY_DETAILS = new Set([...DETAILS, "held", "released", "duplicated"]);
 /** Draw at this size in pixels, then scale up. The clients are next to the ring or, in a narrow frame, below it. */
-const DRAWN = { width: 630, narrow: 440, height: 370 };
+const DRAWN = { width: 630, square: 560, narrow: 440, height: 370 };
 const LARGEST = 4;
 
 /** The projector shows what the teacher looks at, in every mode. */
@@ -228,7 +228,7 @@ class BoardStage {
 function enlarge(frame) {
   new ResizeObserver(([entry]) => {
     const { width = 0, height = 0 } = entry?.contentRect ?? {};
-    const drawn = width < DRAWN.width ? DRAWN.narrow : DRAWN.width;
+    const drawn = width < DRAWN.width ? DRAWN.narrow : width < 1.5 * height ? DRAWN.square : DRAWN.width;
     const times = Math.min(LARGEST, Math.max(1, Math.min(width / drawn, height / DRAWN.height)));
     frame.style.setProperty("--times", times.toFixed(3));
   }).observe(frame);

@@ -64,6 +64,7 @@ export class BoardText {
       fit(this.step);
     }
     showNumbers(this.step, app.run);
+    for (const task of this.step.querySelectorAll("[data-task]")) task.classList.toggle("met", app.run.timeline.at("goal", task.getAttribute("data-task") ?? "", Infinity)?.done_us != null);
     const story = poll?.slug && poll.step === seen.step ? [...(section?.querySelectorAll("p:not([hidden])") ?? [])].map(textOf).join(" ") : "";
     const right = poll && pollTexts(poll, this.prose(poll.slug)).choices[poll.tally?.right ?? -1];
     const context = byId("board-context", HTMLElement);
