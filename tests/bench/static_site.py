@@ -1,7 +1,7 @@
 """Print how fast a site without a server starts on a slow device: ``make bench-site``.
 
-The host compresses, and sends 20 Mbit/s. DevTools can't slow down a worker, so all of the browser's processes are stopped
-for three quarters of the time instead.
+The host compresses, and sends 20 Mbit/s. DevTools can't slow down a worker, so all of the browser's processes are
+stopped for three quarters of the time instead.
 """
 
 import argparse

@@ -17,8 +17,8 @@ from hypothesis import strategies as st
 from tests.clients import Client, Raw, lasting
 from tests.fixtures import entries, told_log
 from tests.server import UNLIMITED, Server
+from webapp.wire.class_protocol import REQUESTS
 from webapp.wire.error_codes import ALL_REFUSALS
-from webapp.wire.protocol import REQUESTS
 
 # test_limited.py tests the rate limits. Here, each message should fail for its content.
 SETTINGS = UNLIMITED

@@ -6,18 +6,17 @@ import msgspec
 from msgspec import Struct
 
 from engine.outcomes import Refused
-from webapp.i18n.catalog import ENGLISH, Language, catalogue
+from webapp.i18n.catalog import ENGLISH, Language
 from webapp.rooms.room_start import RoomStart
 
 CONTENTS = "contents.json"
 
 
 class Contents(Struct, frozen=True):
-    """The slugs of all lessons, the codes of all translations, and the English sentences."""
+    """The slugs of all lessons, and the codes of all translations."""
 
     lessons: list[str]
     languages: list[str]
-    words: dict[str, str]
 
 
 class Phrasebook(Struct, frozen=True):
@@ -49,8 +48,6 @@ class PreparedContent:
         self._read = read
         self._contents = msgspec.json.decode(read(CONTENTS), type=Contents)
         self._languages: dict[str, Language] = {}
-        # A browser has no folder of sentences, so the catalog is empty until now.
-        catalogue().update(self._contents.words)
 
     def opening(self, slug: str, step: str, show: bool) -> RoomStart:
         """Return a room for a step of a lesson. Raises Refused: unknown_lesson or unknown_step."""

@@ -17,10 +17,10 @@ from webapp.rooms.frames import Branches, Frame, Joined
 from webapp.rooms.link_codec import PACKED_MAX
 from webapp.rooms.registry import Rooms
 from webapp.rooms.ticker import RoomTicker
-from webapp.wire.protocol import REQUESTS, parse, rejected
+from webapp.wire.protocol import ROOM_REQUESTS, parse, rejected
 
-# There are no classes, and no viewer falls behind.
-_EVENTS = [event for event in REQUESTS if event not in ("enter", "class", "seen")]
+# No viewer falls behind here.
+_EVENTS = [event for event in ROOM_REQUESTS if event != "seen"]
 
 _log = logging.getLogger(__name__)
 
@@ -68,7 +68,7 @@ class BrowserHost:
         try:
             if event not in _EVENTS:
                 raise Refused("unknown_event", events=", ".join(_EVENTS))
-            return _json(self._requests.answer(viewer, parse(REQUESTS[event], (msgspec.json.decode(request),))))
+            return _json(self._requests.answer(viewer, parse(ROOM_REQUESTS[event], (msgspec.json.decode(request),))))
         except Refused as refused:
             return _json(rejected(refused, viewer.language))
         except Exception:

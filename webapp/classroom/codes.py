@@ -6,9 +6,6 @@ import secrets
 LETTERS = "CDFGHJKMNPQRTVWXY34679"
 LENGTH = 6
 
-# Limit for the length of the access token that a code leads to. The protocol needs it without the signing library.
-TOKEN_MAX = 200
-
 
 def new_code() -> str:
     return "".join(secrets.choice(LETTERS) for _ in range(LENGTH))

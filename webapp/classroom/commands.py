@@ -8,6 +8,7 @@ from engine.commands import Read, Write
 from engine.units import Us
 from webapp.classroom.activities.commands import ActivityCommand, ChooseReplay, StartActivity
 from webapp.classroom.events import Board, Hands, LinkRole, Mode, QuestionKind
+from webapp.rooms.commands import RoomId
 
 TITLE_MAX = 60
 NAME_MAX = 24
@@ -26,7 +27,6 @@ WAITING_MAX = 300
 
 RequestNumber: TypeAlias = Annotated[int, Meta(ge=0, le=999)]
 MemberId: TypeAlias = Annotated[str, Meta(max_length=16, pattern=r"^m[0-9]+\Z")]
-RoomId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=32, pattern=r"^[A-Za-z0-9_-]+\Z")]
 PollId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=120)]
 Slug: TypeAlias = Annotated[str, Meta(max_length=64, pattern=r"^[a-z][a-z0-9-]*\Z")]
 Place: TypeAlias = Annotated[int, Meta(ge=0, le=100)]

@@ -8,10 +8,11 @@ from itsdangerous import BadData, URLSafeSerializer
 from msgspec import Struct
 
 from engine.outcomes import Refused
-from webapp.classroom.codes import TOKEN_MAX
 from webapp.classroom.events import LinkRole
 from webapp.classroom.projections import Role
 from webapp.classroom.state import ClassState
+
+TOKEN_MAX = 200
 
 _LINKS: dict[str, LinkRole] = {"o": "owner", "a": "assistant", "v": "viewer"}
 

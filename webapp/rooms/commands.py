@@ -10,6 +10,7 @@ SPEED_MIN = 0.0001
 SPEED_MAX = 1.0
 SPEED_DEFAULT = 0.001
 
+RoomId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=32, pattern=r"^[A-Za-z0-9_-]+\Z")]
 Speed: TypeAlias = Annotated[
     float,
     Meta(ge=SPEED_MIN, le=SPEED_MAX, description="Virtual seconds in a second of wall time: 0.001 shows 1 ms in 1 s."),

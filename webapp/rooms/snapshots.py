@@ -38,8 +38,7 @@ def _made_by() -> str:
     """Return a hash of the code, because a snapshot fits only the code that made it."""
     code = hashlib.sha256(f"{sys.version_info[:2]} {msgspec.__version__}".encode())
     files = [*Path(engine.__file__).parent.rglob("*.py"), *(Path(str(module.__file__)) for module in _MODULES)]
-    # In a browser, the code is in an archive, and no snapshots are kept.
-    for file in sorted(filter(Path.is_file, files)):
+    for file in sorted(files):
         code.update(file.read_bytes())
     return code.hexdigest()
 

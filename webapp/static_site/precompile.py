@@ -14,7 +14,7 @@ from webapp.browser.host import BrowserHost
 
 
 def use_a_room() -> None:
-    host = BrowserHost(lambda name: Path("data", name).read_bytes(), lambda *_: None)
+    host = BrowserHost(lambda name: Path("source", name).read_bytes(), lambda *_: None)
     room = json.loads(host.ask(1, "en", "open", '{"scenario": "bakery"}'))["room"]
     host.ask(1, "en", "command", '{"command": {"type": "write", "client": "Ada", "key": "x", "value": "plum"}}')
     host.tick()

@@ -8,7 +8,8 @@ from webapp.classroom.classes import Classes
 from webapp.classroom.permissions import Situation, why_not
 from webapp.rooms.registry import Rooms
 from webapp.stream.viewer import Viewer
-from webapp.wire.protocol import Copy, Do, Enter, InClass, Join, Peek
+from webapp.wire.class_protocol import Enter, InClass
+from webapp.wire.protocol import Copy, Do, Join, Peek
 
 
 class Permission:

@@ -30,22 +30,9 @@ from webapp.stream.authorization import Permission
 from webapp.stream.broadcast import BACKLOG_BYTES, Broadcaster
 from webapp.stream.relay.relay import Receiver
 from webapp.stream.viewer import Viewer
+from webapp.wire.class_protocol import REQUESTS, Enter, Entered, InClass
 from webapp.wire.codec import Json
-from webapp.wire.protocol import (
-    REQUESTS,
-    Again,
-    Do,
-    Done,
-    Enter,
-    Entered,
-    InClass,
-    Join,
-    Rejected,
-    Resync,
-    Seen,
-    parse,
-    rejected,
-)
+from webapp.wire.protocol import Again, Do, Done, Join, Rejected, Resync, Seen, parse, rejected
 
 Answer: TypeAlias = RoomAnswer | Entered | Done
 

@@ -32,8 +32,9 @@ from webapp.rooms.clock import Pace
 from webapp.rooms.commands import ROOM_COMMANDS
 from webapp.rooms.frames import Branch, Frame
 from webapp.store.log_store import Stopped
+from webapp.wire.class_protocol import ANSWERS, REQUESTS
 from webapp.wire.error_codes import ALL_REFUSALS
-from webapp.wire.protocol import ANSWERS, REQUESTS, Again, HowFar
+from webapp.wire.protocol import Again, HowFar
 
 Struct = type[msgspec.Struct]
 

@@ -4,7 +4,6 @@ A request is a Socket.IO event with one object. Its acknowledgment is an answer 
 Changes in a room are only sent as frames. docs/PROTOCOL.md and the browser's types are generated from this file.
 """
 
-import time
 from typing import Annotated, Any, TypeAlias, TypeVar
 
 import msgspec
@@ -12,12 +11,9 @@ from msgspec import Meta, Struct
 
 from engine.outcomes import Refused, invalid
 from engine.units import Us
-from webapp.classroom.codes import TOKEN_MAX
-from webapp.classroom.commands import ClassCommand, RoomId
-from webapp.classroom.projections import Role
 from webapp.i18n.catalog import ENGLISH, Language, sentence
-from webapp.rooms.commands import RoomCommand
-from webapp.rooms.frames import Accepted, Branches, Digest, Frame, Joined, Shared
+from webapp.rooms.commands import RoomCommand, RoomId
+from webapp.rooms.frames import Frame
 from webapp.rooms.link_codec import PACKED_MAX
 from webapp.text_validation import clean, each_text
 
@@ -25,11 +21,11 @@ Moment: TypeAlias = Annotated[Us, Meta(ge=0, le=2**53 - 1)]
 Name: TypeAlias = Annotated[str, Meta(min_length=1, max_length=40, pattern=r"\S")]
 
 
-class _Request(Struct, frozen=True, forbid_unknown_fields=True):
+class SocketRequest(Struct, frozen=True, forbid_unknown_fields=True):
     pass
 
 
-class Open(_Request, frozen=True):
+class Open(SocketRequest, frozen=True):
     """Event `open`: create a room and join it. Without a `seed`, the server picks a random one.
 
     The scenario `bakery` is the cluster on the home page. It always has the same seed.
@@ -39,23 +35,23 @@ class Open(_Request, frozen=True):
     seed: Annotated[int, Meta(ge=0, le=2**53 - 1)] | None = None
 
 
-class Join(_Request, frozen=True):
+class Join(SocketRequest, frozen=True):
     """Event `join`: watch a room, starting with its current state. This leaves the previous room."""
 
     room: RoomId
 
 
-class Do(_Request, frozen=True):
+class Do(SocketRequest, frozen=True):
     """Event `command`: send a command to the current room."""
 
     command: RoomCommand
 
 
-class Resync(_Request, frozen=True):
+class Resync(SocketRequest, frozen=True):
     """Event `resync`: get the room's full state again, because you missed a frame."""
 
 
-class Seen(_Request, frozen=True):
+class Seen(SocketRequest, frozen=True):
     """Event `seen`: report the latest frame that you have read, in reply to `how_far`.
 
     If you do not reply, the server stops sending frames after a while. Once you have reported the last frame it sent,
@@ -66,7 +62,7 @@ class Seen(_Request, frozen=True):
     number: Annotated[int, Meta(ge=0, le=2**53 - 1)]
 
 
-class Fork(_Request, frozen=True):
+class Fork(SocketRequest, frozen=True):
     """Event `fork`: create a branch of the current room, and join it.
 
     - `at_us`: Where the branch starts. It cannot be later than now.
@@ -80,43 +76,43 @@ class Fork(_Request, frozen=True):
     name: Name | None = None
 
 
-class ListBranches(_Request, frozen=True):
+class ListBranches(SocketRequest, frozen=True):
     """Event `branches`: list all branches of the current room's tree."""
 
 
-class Rename(_Request, frozen=True):
+class Rename(SocketRequest, frozen=True):
     """Event `rename`: name a room in the current room's branch tree."""
 
     room: RoomId
     name: Name
 
 
-class Peek(_Request, frozen=True):
+class Peek(SocketRequest, frozen=True):
     """Event `peek`: get the full state of a room or recording without joining it."""
 
     room: RoomId
 
 
-class Share(_Request, frozen=True):
+class Share(SocketRequest, frozen=True):
     """Event `share`: share a recording of the current room, up to `at_us` or until now."""
 
     at_us: Moment | None = None
 
 
-class Copy(_Request, frozen=True):
+class Copy(SocketRequest, frozen=True):
     """Event `copy`: create a room from another room or a recording, up to `at_us` or until now. You join it, paused."""
 
     room: RoomId
     at_us: Moment | None = None
 
 
-class Unpack(_Request, frozen=True):
+class Unpack(SocketRequest, frozen=True):
     """Event `unpack`: create a room from a packed log. You join it, paused."""
 
     packed: Annotated[str, Meta(min_length=1, max_length=PACKED_MAX)]
 
 
-class OpenLesson(_Request, frozen=True):
+class OpenLesson(SocketRequest, frozen=True):
     """Event `lesson`: create a room for a step of a lesson, and join it.
 
     All earlier steps have already happened, and the clock is running. With `show`, the step's tasks are then done
@@ -128,23 +124,11 @@ class OpenLesson(_Request, frozen=True):
     show: bool = False
 
 
-class Enter(_Request, frozen=True):
-    """Event `enter`: enter a class with an access token."""
-
-    key: Annotated[str, Meta(min_length=1, max_length=TOKEN_MAX)]
-
-
-class InClass(_Request, frozen=True):
-    """Event `class`: send a command to the current class."""
-
-    command: ClassCommand
-
-
-class Fingerprint(_Request, frozen=True):
+class Fingerprint(SocketRequest, frozen=True):
     """Event `digest`: get the digest of the current room's run so far."""
 
 
-REQUESTS: dict[str, type[_Request]] = {
+ROOM_REQUESTS: dict[str, type[SocketRequest]] = {
     "open": Open,
     "join": Join,
     "command": Do,
@@ -159,8 +143,6 @@ REQUESTS: dict[str, type[_Request]] = {
     "unpack": Unpack,
     "lesson": OpenLesson,
     "digest": Fingerprint,
-    "enter": Enter,
-    "class": InClass,
 }
 
 
@@ -208,18 +190,6 @@ class Peeked(Struct, frozen=True):
     accepted: bool = True
 
 
-class Entered(Struct, frozen=True):
-    """The answer to `enter`. The class then sends the events `class`, `seat`, `look`, and, for staff, `roster`.
-
-    `now_ms` is the server's time in ms since 1970, so that timers do not depend on the clock of a phone.
-    """
-
-    class_id: str
-    role: Role
-    now_ms: int = msgspec.field(default_factory=lambda: time.time_ns() // 1_000_000)
-    accepted: bool = True
-
-
 class Done(Struct, frozen=True):
     """The answer to `class`. If you requested an access token, it is in `key`."""
 
@@ -227,20 +197,7 @@ class Done(Struct, frozen=True):
     accepted: bool = True
 
 
-ANSWERS: tuple[type[Struct], ...] = (
-    Joined,
-    Accepted,
-    Branches,
-    Peeked,
-    Shared,
-    Digest,
-    Entered,
-    Done,
-    Rejected,
-    Error,
-)
-
-R = TypeVar("R", bound=_Request)
+R = TypeVar("R", bound=SocketRequest)
 
 
 def parse(request: type[R], args: tuple[Any, ...]) -> R:

@@ -16,6 +16,7 @@
  * @property {string} [error]
  */
 import { transaction, treesOf } from "./database.js";
+import { startPython } from "./python.js";
 
 const TICK_MS = 30;
 /** How often to save the clocks. Commands are saved before they're answered. */
@@ -38,13 +39,12 @@ const fetching = () => python.pyimport("webapp.browser.fetching");
 const CALLS = {
   /** @param {string} runtime @param {boolean} persist */
   async start(runtime, persist) {
-    python = await loadPython(runtime);
-    const archives = python.pyimport("webapp.browser.archives").Archives((/** @type {string} */ name) => python.FS.writeFile(name, download(runtime + name)));
+    const started = await startPython(runtime);
+    python = started.python;
     const emit = (/** @type {number} */ viewer, /** @type {string} */ event, /** @type {string} */ json) => postMessage({ viewer, event, json });
-    // Importing makes no garbage, so searching for it would only delay the start.
+    host = python.pyimport("webapp.browser.host").BrowserHost(started.read, emit);
+    // The runtime starts without garbage collection, because importing makes no garbage.
     const gc = python.pyimport("gc");
-    gc.disable();
-    host = python.pyimport("webapp.browser.host").BrowserHost(archives.read, emit);
     gc.freeze();
     gc.enable();
     const { tick } = host;
@@ -86,33 +86,6 @@ onmessage = (/** @type {MessageEvent<Call>} */ { data: [name, ...values] }) =>
 /** @param {() => Promise<unknown>} work */
 function inTurn(work) {
   last = last.then(work, work);
-}
-
-/** @param {string} runtime */
-async function loadPython(runtime) {
-  const emscripten = import(`${runtime}pyodide.asm.js`);
-  const { loadPyodide } = await import(`${runtime}pyodide.js`);
-  return new Promise((resolve, reject) => {
-    // If its WebAssembly is missing or forbidden, Pyodide only logs a warning, and waits forever.
-    const { instantiateStreaming } = WebAssembly;
-    WebAssembly.instantiateStreaming = (source, imports) => {
-      const instance = instantiateStreaming(source, imports);
-      instance.catch(reject);
-      return instance;
-    };
-    const createPyodideModule = async (/** @type {object} */ settings) => (await emscripten).default(settings);
-    loadPyodide({ indexURL: runtime, stdLibURL: `${runtime}start.zip`, createPyodideModule }).then(resolve, reject);
-  });
-}
-
-/** Return a file. This blocks, because Python's `import` can't wait for a promise. @param {string} url */
-function download(url) {
-  const request = new XMLHttpRequest();
-  request.open("GET", url, false);
-  request.responseType = "arraybuffer";
-  request.send();
-  if (request.status !== 200) throw new Error(`${url}: ${request.status}`);
-  return new Uint8Array(request.response);
 }
 
 /**

@@ -14,7 +14,7 @@ import { Playhead } from "../model/playhead.js";
 import { Selection } from "../model/selection.js";
 
 /** Starting Python needs the processor more than this picture does. */
-const FRAME_MS = 50;
+const FRAME_MS = 80;
 
 /** Play until the page shows its room, or can't. @param {Boot & { lesson?: { slug: string } }} boot @param {LocalEngine} engine */
 export async function showPreview(boot, engine) {

@@ -22,7 +22,8 @@ from webapp.rooms.scenarios import scenario_of
 from webapp.stream.broadcast import BACKLOG_BYTES, EncodedEvent
 from webapp.stream.relay.messages import RelayRefusal, RelayRequest, RelayUpdate
 from webapp.stream.viewer import Viewer
-from webapp.wire.protocol import Entered, Join, Resync
+from webapp.wire.class_protocol import Entered
+from webapp.wire.protocol import Join, Resync
 
 if TYPE_CHECKING:
     # It needs Redis, which is optional.
