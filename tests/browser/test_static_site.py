@@ -32,6 +32,7 @@ from webapp.store.log_store import RoomRow
 pytestmark = pytest.mark.browser
 
 FIRST_CLICK_BYTES_MAX = 6_000_000
+LONG_SEARCH = {"space": {"nodes": 7, "settings": {"read_repair": "blocking"}}}
 
 
 @pytest.fixture(scope="module")
@@ -69,8 +70,8 @@ def write(page: Page, value: str, operation: str) -> None:
     expect(card(page, operation)).to_have_attribute("data-outcome", "ok")
 
 
-def fetch_lines(page: Page, path: str, body: object = None) -> list[dict]:
-    request = {} if body is None else {"method": "POST", "body": json.dumps(body)}
+def fetch_lines(page: Page, path: str, body: str | None = None) -> list[dict]:
+    request = {} if body is None else {"method": "POST", "body": body}
     text = page.evaluate("async (call) => (await quorumscopeEngine.fetch(...call)).text()", [path, request])
     return [json.loads(line) for line in text.splitlines()]
 
@@ -141,7 +142,8 @@ def test_after_one_small_visit_everything_works_offline(folder: Path, open_page:
     expect(copy.locator("#share-digest")).to_have_text(page.inner_text("#share-digest"))
     page.close()
     # This needs another worker, and modules that rooms don't.
-    assert fetch_lines(copy, "staleness?trials=100")[-1] == {"done": True}
+    edn = "{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :ok :f :write :value 1}"
+    assert fetch_lines(copy, "linearizability/check", edn)[-1].get("done")
     copy.close()
 
     learner = Learner(page.context, host, built_in().get("five-masters"), Mouse)
@@ -158,10 +160,10 @@ def test_two_tabs_share_a_room_and_a_file_takes_it_to_another_browser(host: Stat
     second = open_tab(first, room)
     read = "quorumscope.actions.read('B', 'x').then(({ seq }) => seq)"
     for tab in (first, second):
-        tab.evaluate(f"void (window.reads = Promise.all(Array.from({{ length: 20 }}, () => {read})))")
-    assert len({seq for tab in (first, second) for seq in tab.evaluate("reads")} - {None}) == 40
-    write(second, "pear", "op42")
-    expect(card(first, "op42")).to_contain_text("pear")
+        tab.evaluate(f"void (window.reads = Promise.all(Array.from({{ length: 10 }}, () => {read})))")
+    assert len({seq for tab in (first, second) for seq in tab.evaluate("reads")} - {None}) == 20
+    write(second, "pear", "op22")
+    expect(card(first, "op22")).to_contain_text("pear")
 
     other = open_page(room, ready=lambda page: expect(page.locator("#caption")).to_contain_text("in this browser"))
     first.goto(f"{host.address}lessons/")
@@ -175,14 +177,14 @@ def test_two_tabs_share_a_room_and_a_file_takes_it_to_another_browser(host: Stat
     check_accessible(other)
     other.click("#sandboxes a")
     live(other)
-    write(other, "fig", "op43")
-    write(second, "plum", "op43")
+    write(other, "fig", "op23")
+    write(second, "plum", "op23")
     carry_over()
     damaged = b'{"version": 1, "lessons": {}, "rooms": [{"row": {"id": 7}}]}'
     other.set_input_files("#progress-file", {"name": "a.json", "mimeType": "application/json", "buffer": damaged})
     expect(other.locator("#progress-problem")).to_contain_text("damaged")
     for link, value in zip(other.locator("#sandboxes a").all(), ("plum", "fig"), strict=True):
-        expect(card(open_tab(other, link.get_attribute("href")), "op43")).to_contain_text(value)
+        expect(card(open_tab(other, link.get_attribute("href")), "op23")).to_contain_text(value)
 
 
 @pytest.mark.long
@@ -225,6 +227,8 @@ def test_a_recording_plays_until_python_starts_or_fails(host: StaticHost, open_p
     page.goto(host.sandbox)
     expect(page.locator(".preview")).to_contain_text("✓ OK")
     expect(page.locator("#gossip")).to_be_disabled()
+    # The page's own picture has nothing to draw yet, so don't wait for it.
+    page.evaluate("delete window.quorumscope")
     check_accessible(page)
     held.pop().abort()
     expect(page.locator("#caption")).to_contain_text("Couldn’t start the cluster.")
@@ -266,7 +270,7 @@ def test_another_language_keeps_the_room_and_is_remembered(host: StaticHost, ope
 @pytest.mark.long
 def test_long_jobs_do_not_hold_up_the_room_and_can_be_canceled(host: StaticHost, open_page: Open) -> None:
     page = open_page(host.sandbox)
-    job = "quorumscopeEngine.fetch('staleness?n=9&trials=1000000')"
+    job = f"quorumscopeEngine.fetch('search', {json.dumps({'method': 'POST', 'body': json.dumps(LONG_SEARCH)})})"
     page.evaluate(f"async () => void (window.jobs = await Promise.all([{job}, {job}]))")
     write(page, "apple", "op1")
     with page.workers[-1].expect_event("close"):

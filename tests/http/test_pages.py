@@ -174,6 +174,12 @@ def test_a_first_visit_is_small_and_loads_all_modules_in_parallel(server: Server
     assert total <= FIRST_LOAD_BYTES_MAX, f"{total} bytes in {len(seen) + 1} answers"
 
 
+def test_a_page_has_the_words_of_its_lazy_parts_but_not_those_of_other_pages(server: Server) -> None:
+    words = boot(fetch(server, "/sandbox").text)["words"]
+    assert {"older.download", "note.setting"} <= words.keys()
+    assert not {"review.today", "privacy.title", "bakery.crash"} & words.keys()
+
+
 def test_versioned_files_are_cached_forever_and_others_are_not(server: Server) -> None:
     (path,) = re.findall(r'href="(/static/[^"]+/css/tokens.css)"', fetch(server, "/").text)
     kept = fetch(server, path)

@@ -29,10 +29,6 @@ PACKED = "packed"
 
 # While ``webapp.static_site`` renders a page, the WSGI environment has what the templates need under this name.
 SERVERLESS = "quorumscope.serverless"
-# Scripts never need these on a server.
-_UNUSED_WORDS = ("local.", "privacy.")
-# Leaving these out of the sandbox keeps a first visit small.
-_CLASS_WORDS = ("activity.",)
 
 
 class NewRoom(Struct, frozen=True, forbid_unknown_fields=True):
@@ -131,11 +127,11 @@ def _told(scenario: Scenario) -> dict[str, Any]:
 def page(template: str, entry: str, boot: dict[str, Any], **more: Any) -> str:
     """Render a page with the initial data for its scripts. Browsers load all ``modules`` in parallel."""
     words, serverless = spoken().words, request.environ.get(SERVERLESS)
-    unused = _UNUSED_WORDS + (_CLASS_WORDS if template == "sandbox.html" else ())
+    # Without a server, all pages share one script that has the words.
+    topics = () if serverless else assets.topics(entry)
     boot |= {
         "speed": {"min": SPEED_MIN, "max": SPEED_MAX, "default": SPEED_DEFAULT},
-        # Without a server, all pages share one script that has the words.
-        "words": {} if serverless else {code: text for code, text in words.items() if not code.startswith(unused)},
+        "words": {code: text for code, text in words.items() if code.partition(".")[0] in topics},
         "version": __version__,
     }
     modules = assets.modules(entry)

@@ -19,6 +19,10 @@ from webapp.paths import STATIC
 
 # Matches the imports of a module. Those in comments don't match, because they don't start a line.
 _IMPORT = re.compile(r"""^(?:import(?:[\s\w*{},$]+from)?|export[\s\w*{},$]+from)\s*["']([^"']+)["']""", re.M)
+# Also matches modules that are loaded on demand, but not types: ``import("./app.js").Boot``.
+_ANY_IMPORT = re.compile(rf"""{_IMPORT.pattern}|\bimport\("([^"]+)"\)(?!\.[A-Z])""", re.M)
+# Matches the first part of a text's code: "share.copy", or `note.${code}`.
+_TOPIC = re.compile(r"""["`](\w+)\.""")
 
 PREFIX = "/static/"
 
@@ -47,6 +51,7 @@ class Assets:
         self._seen: tuple[tuple[str, int, int], ...] = ()
         self._version = ""
         self._modules: dict[str, list[str]] = {}
+        self._topics: dict[str, set[str]] = {}
 
     def version(self) -> str:
         """Return a hash of all files."""
@@ -57,8 +62,16 @@ class Assets:
         """Return the paths of a module and everything it imports, directly or indirectly."""
         self._look()
         if entry not in self._modules:
-            self._modules[entry] = self._imported(entry)
+            self._modules[entry] = self._imported(entry, _IMPORT)
         return self._modules[entry]
+
+    def topics(self, entry: str) -> set[str]:
+        """Return the first parts of the text codes that a module names, or any module that it may ever load."""
+        self._look()
+        if entry not in self._topics:
+            texts = [(self._folder / name).read_text(encoding="utf-8") for name in self._imported(entry, _ANY_IMPORT)]
+            self._topics[entry] = {topic for text in texts for topic in _TOPIC.findall(text)}
+        return self._topics[entry]
 
     def libraries(self) -> dict[str, str]:
         """Return the installed libraries in ``vendor`` by their import names."""
@@ -81,9 +94,9 @@ class Assets:
             content = hashlib.sha256()
             for name, _, _ in seen:
                 content.update(name.encode() + b"\0" + (self._folder / name).read_bytes() + b"\0")
-            self._seen, self._version, self._modules = seen, content.hexdigest()[:12], {}
+            self._seen, self._version, self._modules, self._topics = seen, content.hexdigest()[:12], {}, {}
 
-    def _imported(self, entry: str) -> list[str]:
+    def _imported(self, entry: str, imports: re.Pattern[str]) -> list[str]:
         found: list[str] = []
         left, libraries = [entry], self.libraries()
         while left:
@@ -92,7 +105,7 @@ class Assets:
             if name in found or not file.is_file():
                 continue
             found.append(name)
-            for target in _IMPORT.findall(file.read_text(encoding="utf-8")):
+            for target in map("".join, imports.findall(file.read_text(encoding="utf-8"))):
                 if target.startswith("."):
                     left.append(os.path.normpath(Path(name).parent / target))
                 elif target in libraries:
