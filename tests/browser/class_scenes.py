@@ -25,6 +25,8 @@ RUN = [
 
 # Replace random and server-specific texts with fixed ones, and ignore later updates of the class.
 SAME = """(qr) => {
+  quorumscope.classroom.now_ms = () => 0;
+  document.getElementById("lecture-clock")?.replaceChildren("10:32 AM");
   quorumscope.classroom.take = () => {};
   const same = (selector, text) => {
     for (const element of document.querySelectorAll(selector)) if (element.textContent) element.textContent = text;

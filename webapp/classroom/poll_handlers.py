@@ -18,7 +18,7 @@ _NUMBER = re.compile(r"[-+]?(\d{1,12}|\d{0,12}[.,]\d{1,12})")
 
 
 def question(poll_id: str, command: commands.AskQuestion, nodes: tuple[str, ...] = ()) -> QuestionAsked:
-    """Check a question that the teacher wrote. ``nodes`` are those of the cluster that it's about."""
+    """Check a question that the teacher wrote. ``nodes`` are the choices if it asks for a node."""
     text = line(command.question, "question", QUESTION_MAX)
     choices = nodes if command.kind == "node" else ()
     if command.kind == "choice":

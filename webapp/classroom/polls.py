@@ -50,7 +50,7 @@ class PollView(Struct, frozen=True):
 
     - `slug` and `step`: The lesson that the question is from, if any. Its text is in the lesson, and `choices` has
       their IDs.
-    - `vote` and `answers`: The latest vote (1 or 2), and how many students have answered in it.
+    - `vote` and `answers`: The latest vote (1 or 2), and its number of answers.
     - `ends_ms`: When the timer runs out, in ms since 1970.
     - `tally`: Null until the results are shown. Its `right` and the `explanation` follow when the answer is shown.
     """

@@ -1,5 +1,5 @@
 /**
- * The fields of a question, in class and in a plan. Render them with `keyed`, because text fields keep what was typed.
+ * The fields of a question, in class and in a plan. Render them with `keyed`, because text fields keep their text.
  *
  * @import { AskQuestion } from "../protocol.js"
  * @typedef {{ limits: Record<string, number>, nodes: readonly string[], actions: NonNullable<AskQuestion["action"]>[] | null }} Context
