@@ -18,7 +18,7 @@ def test_the_python_examples_work() -> None:
 
 
 def test_the_readme_lists_every_command() -> None:
-    named = set(re.findall(r"^ {4}quorumscope (\w+)", (ROOT / "README.md").read_text(), re.M))
+    named = set(re.findall(r"^ {4}quorumscope ([\w-]+)", (ROOT / "README.md").read_text(), re.M))
     assert named == set(COMMANDS) - {"serve"}
 
 
