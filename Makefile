@@ -74,7 +74,7 @@ test: chromium services $(NODE_READY)
 	$(PYTEST)
 
 test-fast: lint
-	$(PYTEST) -m 'not long and not server' $(addprefix tests/,classroom lessons rooms checks engine golden properties search stats test_docs.py test_tidy.py)
+	$(PYTEST) -m 'not long and not server' $(addprefix tests/,challenges classroom lessons rooms checks engine golden properties search stats test_docs.py test_tidy.py)
 
 test-long: chromium services $(NODE_READY)
 	$(PYTEST) -m 'long or hypothesis' --hypothesis-profile long -o faulthandler_timeout=3600

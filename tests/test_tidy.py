@@ -86,6 +86,7 @@ def _layer(script: Path) -> int:
         {"draw"},
         {"app.js", "actions.js", "connection.js"},
         {"linearizability", "panel"},
+        {"challenge"},
         {"page.js", "parts.js"},
         {"embed", "lesson"},
         {"classroom"},

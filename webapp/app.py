@@ -8,6 +8,7 @@ from flask_socketio import SocketIO
 from webapp.http.account_classes import account_classes
 from webapp.http.account_pages import account_pages, password_pages
 from webapp.http.api import downloads
+from webapp.http.challenge_page import challenge_page
 from webapp.http.class_api import class_documents
 from webapp.http.class_pages import class_pages
 from webapp.http.embed_pages import embed_pages
@@ -35,6 +36,7 @@ PAGES = (
     embed_pages,
     lesson_pages,
     review_pages,
+    challenge_page,
     privacy_page,
     class_pages,
     plan_pages,

@@ -33,6 +33,10 @@ export function parts(app) {
   onFirst(byId("more-settings", HTMLElement), "toggle", () => import("./panel/more_settings.js").then(({ MoreSettings }) => app.add(new MoreSettings(app))));
   onFirst(byId("open-tables", HTMLElement), "click", () => import("./panel/tables.js").then(({ Tables }) => app.add(new Tables(app))));
   onFirst(document, "menu", () => import("./panel/menu.js").then(({ Menu }) => void new Menu(app)));
+  document.getElementById("make-challenge")?.addEventListener("click", async () => {
+    const { makerLink } = await import("./challenge/links.js");
+    if (app.view) location.assign(makerLink(app.view.scene.cluster));
+  });
   new Views(app);
   const narration = new Narration(app);
   const lab = byId("panel-lab", HTMLElement);

@@ -45,7 +45,7 @@ test("the story waits for a slow visitor, and survives a lost connection (long)"
 test("learners continue the lesson that they worked on last", async () => {
   const page = await openPage("", { saved: { "quorumscope.rooms": JSON.stringify([{ id: "mine", title: "Mine" }]) } });
   const links = (/** @type {string} */ selector) => page.all(selector).map(({ href }) => href.replace(SERVER, ""));
-  assert.deepEqual(links("nav a"), ["lessons", "scenario/smallest-quorums#guarantees", "sandbox", "linearizability", "teach"]);
+  assert.deepEqual(links("nav a"), ["lessons", "scenario/smallest-quorums#guarantees", "sandbox", "challenges", "linearizability", "teach"]);
   assert.deepEqual(links("#resume a"), ["r/mine"]);
   const progress = new Progress(page.localStorage);
   for (const slug of ["sleeping-node", "five-masters", "sleeping-node", "no-longer-there"]) progress.change(slug, () => ({ step: "start" }));

@@ -65,6 +65,8 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("get", "/guarantees", _JSON, guarantees.ClusterArguments),
     Endpoint("get", "/guarantees/counterexample", NDJSON, guarantees.CounterexampleArguments),
     Endpoint("post", "/search", NDJSON, body=ShortSearch),
+    Endpoint("post", "/challenges/attack", NDJSON, body=jobs.PlayAttack),
+    Endpoint("post", "/challenges/design", NDJSON, body=jobs.AssessDesign),
     Endpoint("get", "/staleness", NDJSON, runs.StalenessArguments),
     Endpoint("get", "/lessons/review/question", _JSON, quiz.QuestionArguments),
     Endpoint("get", "/lessons/review/answer", _JSON, quiz.AnswerArguments),

@@ -1,6 +1,6 @@
 """The table of HTTP endpoints that work both with and without a server. docs/HTTP.md describes them."""
 
-from webapp.api import guarantees, linearizability, quiz, runs
+from webapp.api import challenges, guarantees, linearizability, quiz, runs
 from webapp.api.routing import Route
 
 ROUTES: tuple[Route, ...] = (
@@ -16,6 +16,8 @@ ROUTES: tuple[Route, ...] = (
     Route("GET", "/guarantees", guarantees.guarantees, guarantees.ClusterArguments),
     Route("GET", "/guarantees/counterexample", guarantees.counterexample, guarantees.CounterexampleArguments),
     Route("POST", "/search", guarantees.search),
+    Route("POST", "/challenges/attack", challenges.attack),
+    Route("POST", "/challenges/design", challenges.design),
     Route("GET", "/staleness", runs.staleness, runs.StalenessArguments),
     Route("GET", "/lessons/review/question", quiz.question, quiz.QuestionArguments),
     Route("GET", "/lessons/review/answer", quiz.answer, quiz.AnswerArguments),

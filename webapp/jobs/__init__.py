@@ -12,7 +12,7 @@ from msgspec import Meta, Struct
 from engine.changes import ClusterState
 from engine.checks.promises import PromiseName
 from engine.outcomes import Refused
-from engine.search import SearchSpace
+from engine.search import InjectedFault, SearchSpace
 from webapp.rooms.figure import FigureRequest
 from webapp.store.log_store import Entry, RoomRow
 
@@ -123,6 +123,20 @@ class BreakPromise(_Job, frozen=True):
     settings: ClusterState
 
 
+class PlayAttack(_Job, frozen=True, forbid_unknown_fields=True):
+    """Judge an attempt at a "Break it" challenge."""
+
+    space: SearchSpace
+    faults: Annotated[tuple[InjectedFault, ...], Meta(max_length=SEARCH_FAULTS_MAX)]
+
+
+class AssessDesign(_Job, frozen=True, forbid_unknown_fields=True):
+    """Judge an attempt at the "Build it" challenge with this slug."""
+
+    challenge: str
+    design: dict[str, bool | int | str]
+
+
 class HashPassword(_Job, frozen=True):
     """Hash a new password."""
 
@@ -146,6 +160,8 @@ Job: TypeAlias = (
     | PredictStaleness
     | FindCounterexample
     | BreakPromise
+    | PlayAttack
+    | AssessDesign
     | HashPassword
     | CheckPassword
 )

@@ -143,6 +143,24 @@ def _break_promise(job: jobs.BreakPromise, emit: Emit) -> Answer:
 
 
 @run_job.register
+def _play_attack(job: jobs.PlayAttack, _emit: Emit) -> Answer:
+    from webapp.challenges.breaking import attack
+
+    return msgspec.structs.asdict(attack(job.space, job.faults))
+
+
+@run_job.register
+def _assess_design(job: jobs.AssessDesign, _emit: Emit) -> Answer:
+    from webapp.challenges.building import assess
+    from webapp.challenges.catalog import BUILD
+
+    challenges = {one.slug: one for one in BUILD}
+    if job.challenge not in challenges:
+        raise Refused("invalid", "challenge", reason=f"Expected one of {', '.join(challenges)}")
+    return msgspec.structs.asdict(assess(challenges[job.challenge], job.design))
+
+
+@run_job.register
 def _predict_staleness(job: jobs.PredictStaleness, emit: Emit) -> Answer:
     # Importing numpy takes longer than most jobs, so only this one does it.
     from engine.stats import HAS_NUMPY, cells, checked, staleness

@@ -9,19 +9,14 @@
  * @typedef {{ packed: string, steps: Step[] }} Walkthrough
  */
 import { html, nothing } from "lit";
-import { Stage } from "../draw/stage.js";
+import { Playback } from "../draw/playback.js";
 import { make } from "../lib/dom.js";
 import { keepLanguage } from "../lib/http.js";
 import { loadStyles } from "../lib/styles.js";
 import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
 import { history } from "../model/history.js";
-import { sceneAt } from "../model/scene.js";
-import { Selection } from "../model/selection.js";
 
-/** Viewing time from one event to the next, whether a message travels or a timeout passes. */
-const HOP_MS = 500;
-const STEP_MAX_MS = 2500;
 /** Longer lists of nodes are only counted. */
 const NAMED_MAX = 5;
 
@@ -34,14 +29,10 @@ export class WalkthroughPlayer {
     this.box = make("div", "stage");
     // The sentences say everything that the picture shows.
     this.box.inert = true;
-    this.stage = new Stage(this.box, null);
+    this.playback = new Playback(this.box, null);
     /** @type {(Walkthrough & { timeline: Timeline, ending: unknown }) | null} */
     this.run = null;
     this.place = 0;
-    /** Draws the next frame of the current step. @type {FrameRequestCallback | null} */
-    this.animation = null;
-    this.redraw = () => {};
-    new ResizeObserver(() => this.box.clientWidth && this.redraw()).observe(this.box);
     root.addEventListener("keydown", (event) => {
       const by = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
       if (!by || event.altKey || event.metaKey) return;
@@ -68,7 +59,8 @@ export class WalkthroughPlayer {
 
   /** Stop playing, and show nothing. */
   stop() {
-    this.run = this.animation = this.loading = null;
+    this.run = this.loading = null;
+    this.playback.stop();
     show(nothing, this.root);
   }
 
@@ -94,47 +86,17 @@ export class WalkthroughPlayer {
         </div>`,
       this.root,
     );
-    this.animate(timeline, steps[place - 1]?.until_us ?? 0, step);
-  }
-
-  /** @param {Timeline} timeline @param {number} from_us @param {Step} step */
-  animate(timeline, from_us, { until_us, operation }) {
-    /** @type {number[]} */
-    const moments = [];
-    // Skip the wait for the first event if nothing moves.
-    const moves = timeline.inFlight(from_us).some(([, { fate }]) => fate === "in_flight");
-    for (let at_us = moves ? from_us : timeline.momentAfter(from_us); at_us != null && at_us < until_us; at_us = timeline.momentAfter(at_us)) moments.push(at_us);
-    const hop_ms = Math.min(HOP_MS, STEP_MAX_MS / moments.length);
-    const selection = new Selection();
-    /** @type {number | undefined} */
-    let start_ms;
-    const next = (/** @type {number} */ now_ms) => {
-      if (this.animation !== next) return;
-      start_ms ??= now_ms;
-      const hops = this.stage.calm.matches ? moments.length : (now_ms - start_ms) / hop_ms;
-      const [before_us = until_us, after_us = until_us] = moments.slice(Math.floor(hops));
-      const at_us = before_us + (after_us - before_us) * (hops % 1);
-      const isMoving = at_us < until_us;
-      if (isMoving) requestAnimationFrame(next);
-      else if (operation) selection.select("operation", operation);
-      const scene = sceneAt(timeline, at_us, "x");
-      if (!scene) return;
-      const shown = { scene, timeline, at_us, isMoving, selection };
-      this.redraw = () => {
-        this.stage.draw(shown);
-        this.stage.move(shown, until_us - from_us);
-      };
-      this.redraw();
-    };
-    this.animation = next;
-    requestAnimationFrame(next);
+    this.playback.play(timeline, steps[place - 1]?.until_us ?? 0, step.until_us, step);
   }
 }
 
-/** @param {Sentence} sentence */
-function sentenceText({ code, facts, nodes }) {
+/**
+ * The server picks the code: "walkthrough.*", "note.*", or "check.*". Naming them here makes it send these words, too.
+ * @param {Sentence} sentence
+ */
+export function sentenceText({ code, facts, nodes }) {
   const sorted = [...nodes].sort(new Intl.Collator("en", { numeric: true }).compare);
   const named = nodes.length > NAMED_MAX ? say("walkthrough.nodes", {}, nodes.length) : new Intl.ListFormat(document.documentElement.lang).format(sorted);
   const count = facts.count ?? facts.records;
-  return say(code, { ...facts, nodes: named, type: say(`message.${facts.type}`), reason: say(`reason.${facts.code}`) }, typeof count === "number" ? count : undefined);
+  return say(code, { nodes: named, ...facts, type: say(`message.${facts.type}`), reason: say(`reason.${facts.code}`) }, typeof count === "number" ? count : undefined);
 }

@@ -1,0 +1,52 @@
+/**
+ * Links to challenges. Everything is in the fragment, so the server stores nothing:
+ *
+ *     #play=SLUG         a built-in challenge
+ *     #custom=DATA       a teacher's challenge
+ *     …&solution=DATA    either one, with someone's faults or settings
+ *     #make=DATA         the form that makes a challenge from this cluster
+ *
+ * DATA is JSON in Base64, so that a link doesn't give its solution away at a glance.
+ *
+ * @import { Challenge, Solution } from "./model.js"
+ */
+import { keepLanguage } from "../lib/http.js";
+
+export const listLink = () => keepLanguage("challenges#");
+
+/** @param {Challenge} challenge @param {Solution} [solution] */
+export function challengeLink(challenge, solution) {
+  const which = challenge.slug ? `play=${challenge.slug}` : `custom=${encode(challenge)}`;
+  return keepLanguage(`challenges#${which}${solution ? `&solution=${encode(solution)}` : ""}`);
+}
+
+/** @param {object} cluster its settings, and `nodes` */
+export function makerLink(cluster) {
+  return keepLanguage(`challenges#make=${encode(cluster)}`);
+}
+
+/**
+ * Read this page's link. Throws if it's damaged, or names no known challenge. The server checks the rest.
+ * @param {Challenge[]} builtIn
+ * @returns {{ challenge?: Challenge, solution?: Solution, cluster?: Record<string, any> }}
+ */
+export function readLink(builtIn) {
+  const { play, custom, solution, make } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  if (make) return { cluster: decode(make) };
+  if (!play && !custom) return {};
+  const challenge = custom ? { ...decode(custom), kind: "break", slug: "" } : builtIn.find(({ slug }) => slug === play);
+  if (!challenge) throw new Error(`unknown challenge: ${play}`);
+  return { challenge, solution: solution && decode(solution) };
+}
+
+/** @param {object} value */
+function encode(value) {
+  const bytes = new TextEncoder().encode(JSON.stringify(value));
+  return encodeURIComponent(btoa(String.fromCharCode(...bytes)).replaceAll("=", ""));
+}
+
+/** @param {string} text */
+function decode(text) {
+  const bytes = Uint8Array.from(atob(text), (byte) => byte.charCodeAt(0));
+  return JSON.parse(new TextDecoder().decode(bytes));
+}

@@ -1,0 +1,103 @@
+/**
+ * The form that makes a challenge from a cluster. It gives out a link only if the search finds a solution.
+ *
+ * @import { BreakChallenge, Operation } from "./model.js"
+ */
+import { html, nothing } from "lit";
+import { show } from "../lib/templates.js";
+import { say } from "../lib/words.js";
+import { lines } from "../model/history.js";
+import { backLink, clusterChips, linkField, stepText } from "./labels.js";
+import { challengeLink } from "./links.js";
+import { judge } from "./model.js";
+
+const FAULTS = ["delay", "loss", "crash", "partition", "reroute", "skew", "wipe"];
+const FAULTS_MAX = 6;
+/** Each step writes its own value, so that a read shows which write it saw. */
+const VALUES = ["pear", "plum", "fig", "lime"];
+const ACTIONS = ["A write", "A read", "B write", "B read"];
+/** For each guarantee, steps that can violate it. @type {Record<string, string[]>} */
+const SUGGESTED = {
+  linearizability: ["A write", "B read", "B read"],
+  monotonic_reads: ["A write", "B read", "B read"],
+  read_your_writes: ["A write", "A read"],
+  no_lost_writes: ["B write", "A write"],
+  convergence: ["A write"],
+};
+
+export class ChallengeMaker {
+  /** @param {HTMLElement} root @param {Record<string, any>} cluster its settings, and `nodes` */
+  constructor(root, cluster) {
+    this.root = root;
+    this.cluster = cluster;
+    /** Counts the edits and searches. A search stops when it's out of date. */
+    this.revision = 0;
+    this.draw();
+    this.suggest("linearizability");
+  }
+
+  /** @param {string} guarantee */
+  suggest(guarantee) {
+    const fields = this.root.querySelectorAll(/** @type {"select"} */ ("[name=step]"));
+    for (const [turn, field] of fields.entries()) field.value = SUGGESTED[guarantee]?.[turn] ?? "";
+  }
+
+  /** @param {HTMLFormElement} form */
+  async create(form) {
+    const revision = (this.revision += 1);
+    const data = new FormData(form);
+    // Without a latency profile, every message takes 1 ms, so messages travel in waves that are easy to pick from.
+    const { nodes, kind: _kind, overlap: _overlap, latency: _latency, ...settings } = this.cluster;
+    const operations = data.getAll("step").flatMap((action, turn) => (action ? [operationOf(String(action), turn)] : []));
+    const space = { nodes, settings, operations, guarantee: String(data.get("guarantee")), faults: data.getAll("fault").map(String) };
+    /** @type {BreakChallenge} */
+    const challenge = { kind: "break", slug: "", title: String(data.get("title")), story: String(data.get("story")), space, best: [] };
+    this.draw(say("challenges.make.searching", { runs: 0 }));
+    if ((await judge(challenge, [])).won) return this.draw(say("challenges.make.trivial"));
+    for await (const line of lines("search", { method: "POST", body: JSON.stringify({ space, faults_max: FAULTS_MAX }) })) {
+      if (line.error) throw new Error(line.error.sentence);
+      // Make sure that the solution's run isn't too long to play.
+      const par = line.faults && (await judge(challenge, line.faults)).score;
+      if (revision !== this.revision || !this.root.isConnected) return;
+      this.draw(say(`challenges.make.${line.status ?? "searching"}`, { ...line, par }), par && challengeLink({ ...challenge, best: line.faults }));
+    }
+  }
+
+  draw(status = "", link = "") {
+    const submit = (/** @type {SubmitEvent} */ event) => {
+      event.preventDefault();
+      this.create(/** @type {HTMLFormElement} */ (event.target)).catch((error) => this.draw(error.message));
+    };
+    const edit = () => {
+      this.revision += 1;
+      this.draw();
+    };
+    const step = (/** @type {string} */ _, /** @type {number} */ turn) => html`<select name="step" aria-label=${say("challenges.make.step", { step: turn + 1 })} ?required=${turn === 0}>
+      <option value="">${say("challenges.make.no_step")}</option>
+      ${ACTIONS.map((action) => html`<option value=${action}>${stepText(operationOf(action, turn))}</option>`)}
+    </select>`;
+    show(html`<form class="reading challenge-maker" @submit=${submit} @input=${edit}>
+      <div>${backLink()}<h1 tabindex="-1">${say("challenges.make.title")}</h1></div>
+      <fieldset><legend>${say("challenges.make.cluster")}</legend>${clusterChips(this.cluster)}<p class="soft">${say("challenges.make.about")}</p></fieldset>
+      <label>${say("challenges.make.name")} <input name="title" required maxlength="60"></label>
+      <label>${say("challenges.make.story")} <input name="story" maxlength="200"></label>
+      <label>${say("challenges.make.guarantee")}
+        <select name="guarantee" @change=${(/** @type {{ target: HTMLSelectElement }} */ { target }) => this.suggest(target.value)}>
+          ${Object.keys(SUGGESTED).map((name) => html`<option value=${name}>${say(`challenges.goal.${name}`)}</option>`)}
+        </select>
+      </label>
+      <fieldset class="row"><legend>${say("challenges.make.steps")}</legend>${VALUES.map(step)}</fieldset>
+      <fieldset class="row"><legend>${say("challenges.make.faults")}</legend>
+        ${FAULTS.map((kind) => html`<label class="button with-icon"><input type="checkbox" name="fault" value=${kind} ?checked=${kind === "loss"}> ${say(`challenges.fault.${kind}`)}</label>`)}
+      </fieldset>
+      <p class="row"><button class="button primary" type="submit">${say("challenges.make.submit")}</button> <span role="status">${status}</span></p>
+      ${link ? html`${linkField(say("challenges.make.link"), link)}<p><a class="button" href=${link}>${say("challenges.play")}</a></p>` : nothing}
+    </form>`, this.root);
+  }
+}
+
+/** @param {string} action one of ACTIONS @param {number} turn @returns {Operation} */
+function operationOf(action, turn) {
+  const [client = "", type = ""] = action.split(" ");
+  return { type, client, key: "x", ...(type === "write" && { value: VALUES[turn] }) };
+}

@@ -1,0 +1,63 @@
+"""Challenges with a mouse and a keyboard. tests/page/challenges.test.js has the rest."""
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from tests.browser.axe import check_accessible
+from tests.browser.conftest import DESKTOP, PHONE, Open
+from tests.server import Server
+
+pytestmark = pytest.mark.browser
+
+
+def has_heading(page: Page) -> None:
+    expect(page.locator("h1")).to_be_focused()
+
+
+def check_page(page: Page) -> None:
+    check_accessible(page)
+    assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+
+
+def test_a_click_on_a_message_delays_it(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}challenges#play=slow_mail", DESKTOP, "light", has_heading)
+    page.click(".message[data-target=n2]")
+    expect(page.locator(".message.held")).to_have_count(1)
+    page.get_by_role("button", name="Continue").click()
+    expect(page.locator(".challenge-result")).to_contain_text("Solved at par")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("viewport", "scheme"), [(DESKTOP, "light"), (PHONE, "dark")], ids=["desktop", "phone"])
+def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict, scheme: str) -> None:
+    page = open_page(f"{server.address}challenges", viewport, scheme, has_heading)
+    check_page(page)
+    page.get_by_role("link", name="Play", exact=True).press("Enter")
+    option = page.get_by_role("group", name="Delay until the end").get_by_role("button", name="n2")
+    option.press("Space")
+    expect(option).to_have_attribute("aria-pressed", "true")
+    expect(option).to_be_focused()
+    check_page(page)
+    page.get_by_role("button", name="Continue").press("Enter")
+    expect(page.locator(".challenge-result")).to_be_focused()
+    check_page(page)
+    page.get_by_role("button", name="Compare with the best").press("Enter")
+    expect(page.locator(".walkthrough g.node")).to_have_count(3)
+    check_page(page)
+
+    page.go_back()
+    page.get_by_role("link", name="One spare").press("Enter")
+    page.locator("[name=nodes]:checked").press("ArrowRight")
+    expect(page.locator(".challenge-budget")).to_contain_text("4 coins")
+    check_page(page)
+    page.get_by_role("button", name="Test cluster").press("Enter")
+    expect(page.locator(".walkthrough g.node")).to_have_count(2)
+    expect(page.locator(".challenge-result")).to_be_focused()
+    check_page(page)
+
+    page.go_back()
+    page.get_by_role("link", name="Make a challenge").press("Enter")
+    page.get_by_label("Title").fill("Homework")
+    page.keyboard.press("Enter")
+    expect(page.get_by_label("Link to the challenge")).to_be_visible()
+    check_page(page)

@@ -1,0 +1,168 @@
+"""Every challenge can be solved, its par is true, and a wrong attempt learns why it didn't work."""
+
+from collections.abc import Iterable, Iterator
+from itertools import product
+
+import pytest
+from msgspec import structs
+
+from engine.changes import Change
+from engine.commands import Configure, Read, Write
+from engine.outcomes import Refused
+from engine.search import InjectedFault, SearchSpace, find
+from engine.search.trial import Trial
+from webapp.challenges.breaking import BreakChallenge, attack
+from webapp.challenges.building import BuildChallenge, Design, Safety, assess
+from webapp.challenges.catalog import BREAK, BUILD
+from webapp.i18n.catalog import catalogue, sentence
+from webapp.rooms import replay
+from webapp.rooms.link_codec import unpack
+from webapp.rooms.walkthrough import Sentence
+
+SPACES = {one.slug: one.space for one in BREAK}
+each_break = pytest.mark.parametrize("challenge", BREAK, ids=lambda one: one.slug)
+each_build = pytest.mark.parametrize("challenge", BUILD, ids=lambda one: one.slug)
+
+
+def sample_of(challenges: tuple, count: int) -> pytest.MarkDecorator:
+    """Test the first few challenges always, and the others with the long tests."""
+    cases = [
+        pytest.param(one, id=one.slug, marks=[pytest.mark.long] * (i >= count)) for i, one in enumerate(challenges)
+    ]
+    return pytest.mark.parametrize("challenge", cases)
+
+
+def text(feedback: Sentence) -> str:
+    return sentence(feedback.code, {"nodes": " and ".join(feedback.nodes)} | feedback.facts)
+
+
+def effects(changes: Iterable[Change]) -> list[Change]:
+    return [one for one in changes if one.kind in ("operation", "record")]
+
+
+def faults(*moves: str) -> list[InjectedFault]:
+    return [InjectedFault(kind, target, int(turn)) for kind, target, turn in map(str.split, moves)]
+
+
+def designs(challenge: BuildChallenge) -> Iterator[Design]:
+    """Yield everything that the learner can choose."""
+    for values in product(*(dict(prices) for prices in challenge.prices.values())):
+        design = dict(zip(challenge.prices, values, strict=True))
+        if "nodes" not in design or max(design["w"], design.get("r", 1)) <= design["nodes"]:
+            yield design
+
+
+def test_each_challenge_has_its_texts() -> None:
+    wanted = {f"challenge.{one.slug}.{part}" for one in BREAK + BUILD for part in ("title", "goal", "hint", "takeaway")}
+    assert {code for code in catalogue() if code.startswith("challenge.")} == wanted
+    names = {need.name for one in BUILD for need in one.requirements if isinstance(need, Safety)}
+    assert {f"challenges.requirement.{name}" for name in names} <= catalogue().keys()
+
+
+@each_break
+def test_the_search_confirms_the_par_with_moves_that_the_learner_has(challenge: BreakChallenge) -> None:
+    found = find(challenge.space, len(challenge.best)).counterexample
+    assert len(found.faults) == len(challenge.best)
+    assert attack(challenge.space, found.faults).won
+
+
+@sample_of(BREAK, 10)
+def test_no_moves_of_the_learner_beat_the_par(challenge: BreakChallenge) -> None:
+    """Walk through the game itself, without the search. The first attempt is to do nothing."""
+    attempts: list[tuple[InjectedFault, ...]] = [()]
+    for moves in attempts:
+        result = attack(challenge.space, moves)
+        assert not result.won, moves
+        assert text(result.feedback)
+        assert effects(result.changes) == effects(
+            Trial(challenge.space, challenge.space.operations, moves).take_changes()
+        )
+        if len(moves) + 1 < len(challenge.best):
+            options = [one for point in result.points for one in point.options]
+            attempts += [(*moves, one) for one in options[options.index(moves[-1]) + 1 if moves else 0 :]]
+
+
+@each_break
+def test_the_best_attack_wins_and_its_log_replays_the_same_run(challenge: BreakChallenge) -> None:
+    result = attack(challenge.space, challenge.best[::-1])
+    assert result.won
+    assert text(result.feedback)
+    replayed = replay.stream(*unpack(result.walkthrough.packed))
+    searched = Trial(challenge.space, challenge.space.operations, challenge.best).take_changes()
+    assert effects(replayed) == effects(searched) == effects(result.changes)
+
+
+@pytest.mark.parametrize(
+    ("slug", "moves", "says"),
+    [
+        ("two_against_four", ["crash n1 0"], "B got pear from n2."),
+        ("two_against_four", ["crash n1 1"], "B got pear from n2 and n4."),
+        ("two_against_four", ["crash n1 0", "crash n2 0", "crash n3 0"], "A never got an OK for pear"),
+        ("two_against_four", ["crash n1 1", "crash n2 1", "crash n3 1"], "B’s last read didn’t succeed"),
+        ("own_post", [], "A got pear from n3."),
+        ("beyond_repair", ["loss m1 0"], "Read repair brought n2 up to date"),
+        ("now_you_see_it", ["crash n1 0", "crash n2 0"], "it had never read pear before"),
+    ],
+)
+def test_a_wrong_attack_learns_what_stood_in_its_way(slug: str, moves: list[str], says: str) -> None:
+    result = attack(SPACES[slug], faults(*moves))
+    assert not result.won
+    assert says in text(result.feedback)
+
+
+@pytest.mark.parametrize("moves", [["crash n1 0"], ["delay m99 1"], ["delay m1 0"], ["delay m1 1", "delay m1 2"]])
+def test_moves_outside_of_the_search_space_are_refused(moves: list[str]) -> None:
+    with pytest.raises(Refused) as refused:
+        attack(SPACES["slow_mail"], faults(*moves))
+    assert refused.value.field == "faults"
+
+
+@pytest.mark.parametrize(
+    "change",
+    [{"operations": ()}, {"operations": (Read("A", "x"),) * 7}, {"settings": Configure(gossip_every_us=1)}],
+)
+def test_a_challenge_that_is_empty_or_too_large_is_refused(change: dict) -> None:
+    with pytest.raises(Refused):
+        attack(structs.replace(SPACES["slow_mail"], **change), ())
+
+
+@pytest.mark.parametrize("strategy", ["client", "coordinator", "leader"])
+def test_the_learner_can_repeat_what_the_search_finds_in_any_cluster(strategy: str) -> None:
+    settings = Configure(strategy=strategy, w=1, r=1, follower_reads=True, gossip_every_us=50_000)
+    space = SearchSpace(settings=settings, operations=(Write("A", "x", "a"), Read("B", "x")), faults=("loss", "wipe"))
+    assert attack(space, find(space).counterexample.faults).won
+
+
+@each_build
+def test_the_best_design_wins_and_the_first_one_does_not(challenge: BuildChallenge) -> None:
+    best = assess(challenge, challenge.best)
+    assert best.won
+    changes = replay.stream(*unpack(best.walkthrough.packed))
+    assert {one.id: one.fields.outcome for one in changes if one.kind == "operation"}.popitem()[1] == "ok"
+    assert not assess(challenge, next(designs(challenge))).won
+
+
+@sample_of(BUILD, 2)
+def test_each_cheaper_design_fails_and_each_winner_is_safe_in_all_runs(challenge: BuildChallenge) -> None:
+    for design in designs(challenge):
+        result = assess(challenge, design)
+        assert text(result.feedback)
+        assert not result.won or result.score >= challenge.price(challenge.best), design
+        for need in challenge.requirements[: result.met]:
+            if isinstance(need, Safety):
+                # The table of guarantees doesn't count disks.
+                assert design["w"] > 2 if need.name == "two_disks" else need.is_proven(challenge.cluster(design)), (
+                    design
+                )
+
+
+def test_a_wrong_design_learns_which_requirement_failed_and_how() -> None:
+    fragile, stale = (assess(BUILD[0], {"nodes": 3, "w": 1, "r": r}) for r in (3, 2))
+    assert (fragile.met, text(fragile.feedback)) == (1, "With n1 down, the read didn’t succeed.")
+    assert (stale.met, stale.feedback.code) == (2, "check.read_your_writes_initial")
+
+
+@pytest.mark.parametrize("change", [{"w": 9}, {"w": True}, {"w": 4}, {"sloppy": True}])
+def test_a_design_that_is_not_offered_is_refused(change: Design) -> None:
+    with pytest.raises(Refused):
+        assess(BUILD[0], {**BUILD[0].best, **change})

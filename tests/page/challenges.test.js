@@ -1,0 +1,101 @@
+/** Challenges: playing both kinds, sharing a solution, and making one from a sandbox. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { openPage, SERVER, until } from "./page.js";
+
+/** @typedef {import("./page.js").Page} Page */
+
+const RESULT = ".challenge-result";
+const OPTION = ".challenge-options button";
+
+/** @param {string} path @param {Page} [profile] */
+async function open(path, profile) {
+  const page = await openPage(path, { profile, isReady: (one) => one.all("h1").length });
+  page.browser.settings.device.prefersReducedMotion = "reduce";
+  return page;
+}
+
+/** @param {Page} page @param {string[]} targets */
+async function attempt(page, ...targets) {
+  for (const target of targets) await page.press(OPTION, target);
+  await page.press("button", "Run to the end");
+}
+
+test("a learner fails, learns why, wins, compares, and shares", async () => {
+  const page = await open("challenges#play=two_against_four");
+  await attempt(page, "n1");
+  await page.says(RESULT, "The cluster held B got pear from n2.");
+  await page.press("button", "Try again");
+  for (const node of ["n1", "n3", "n2", "n3"]) await page.press(OPTION, node);
+  await page.press("button", "Continue");
+  await page.says(".caption", "Next: B reads");
+  await attempt(page, "n4");
+  await page.says(RESULT, "Solved, 1 over par");
+  await page.press("button", "Compare with the best");
+  await page.says(".challenge-solutions", /Your solution 3 faults.*Crash n4 during step 2.*Best solution 2 faults/);
+  await page.says(".walkthrough .caption", "n1");
+
+  const friend = await open(page.one("#challenge-link").value);
+  await friend.says(".challenge-solutions", "Shared solution 3 faults");
+  assert.equal(friend.localStorage.length, 0);
+  await (await open("challenges", page)).says("[data-challenge=two_against_four]", "yours 3, par 2");
+});
+
+test("faults run out, and going back returns them", async () => {
+  const page = await open("challenges#play=two_against_four");
+  for (const node of ["n1", "n2", "n3"]) await page.press(OPTION, node);
+  await page.press("button", "Continue");
+  await page.says(".caption", "Next: B reads");
+  for (const node of ["n1", "n2"]) await page.press(OPTION, node);
+  await page.says(".toast", "used all your faults");
+  await page.press("button", "Back");
+  await page.says(".challenge-budget", "1 fault left");
+  assert.deepEqual(page.texts(`${OPTION}[aria-pressed=true]`), ["n1", "n2", "n3"]);
+});
+
+test("a design is attacked until it holds", async () => {
+  const page = await open("challenges#play=front_page");
+  await page.press("[name=w][value='4']");
+  await page.press("button", "Test cluster");
+  await page.says("[data-state=failed]", "A read never misses");
+  await page.says(".walkthrough .caption", "A writes");
+  await page.press("button", "Try again");
+  await page.press("[name=r][value='2']");
+  await page.says(".challenge-budget", "10 coins");
+  await page.press("button", "Test cluster");
+  await page.says(RESULT, "Solved at par");
+});
+
+test("a failed design names the replicas that differ", async () => {
+  const page = await open("challenges#play=night_shift");
+  await page.press("button", "Test cluster");
+  await page.says(RESULT, /have no data: n\d\. The newest version is on n\d/);
+});
+
+test("a teacher makes a challenge from a sandbox, and a student solves it", async () => {
+  const page = await openPage();
+  await page.command({ type: "configure", w: 2, r: 1 });
+  await until(() => page.scene.cluster.r === 1);
+  page.document.getElementById("make-challenge").click();
+  await page.says(".cluster-chips", "w = 2");
+  await page.fill("[name=title]", "<b>Größe</b>");
+  await page.press("[value=loss]");
+  await page.press("button", "Create link");
+  await page.says("[role=status]", "There’s no solution");
+  await page.press("[value=crash]");
+  await page.press("button", "Create link");
+  await page.says("[role=status]", "the par is 1");
+
+  const student = await open(page.one("#challenge-link").value);
+  assert.equal(student.text("h1"), "<b>Größe</b>");
+  await attempt(student, "n2");
+  await student.says(RESULT, "Solved at par");
+});
+
+test("a damaged link leads to the list", async () => {
+  for (const fragment of ["play=unknown", "custom=e30", "play=slow_mail&solution=WzFd"]) {
+    const page = await open(`challenges#${fragment}`);
+    await page.says(".problem", "Couldn’t open");
+    assert.equal(page.one(".challenge-next a").href, `${SERVER}challenges#play=slow_mail`);
+  }
+});

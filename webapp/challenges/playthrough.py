@@ -1,0 +1,69 @@
+"""One run of a search space, with what the challenges need to know about it."""
+
+from msgspec import structs
+
+from engine.changes import CoordinationState, MessageState, OperationState
+from engine.commands import Drop, Hold, Release
+from engine.outcomes import Refused
+from engine.scenario import Scenario, Scripted
+from engine.search import InjectedFault, SearchSpace
+from engine.search.trial import Trial
+from webapp.rooms.walkthrough import Sentence, Walkthrough, walkthrough
+
+CHANGES_MAX = 20_000
+# In a challenge, every message takes 1 ms.
+HALFWAY_US = 500
+
+
+class Playthrough:
+    """The run of a search space's ``operations`` with some faults. Raises Refused if it has too many changes.
+
+    Attributes:
+        operations: The last state of each operation by ID, in order. A check may add a final read.
+        messages: The first state of each message, by ID.
+    """
+
+    def __init__(self, space: SearchSpace, faults: tuple[InjectedFault, ...]) -> None:
+        self.faults = faults
+        self.trial = Trial(space, space.operations, faults)
+        self._changes = self.trial.take_changes()
+        if len(self._changes) > CHANGES_MAX:
+            raise Refused("too_long", max=CHANGES_MAX)
+        self.operations = {one.id: one.fields for one in self._changes if isinstance(one.fields, OperationState)}
+        self.messages = {one.id: one.fields for one in reversed(self._changes) if isinstance(one.fields, MessageState)}
+
+    def start_us(self, turn: int) -> int:
+        """Return when an operation starts, or the end of the run if there is none."""
+        operations = list(self.operations.values())
+        return operations[turn].invoked_us if turn < len(operations) else self.trial.now_us
+
+    def sources(self, read: str) -> tuple[str, ...]:
+        """Return the nodes whose replies gave a successful read its value. Late replies don't count."""
+        states = [one.fields for one in self._changes if one.id.partition("@")[0] == read]
+        first = next(
+            one for one in states if isinstance(one, OperationState | CoordinationState) and one.outcome == "ok"
+        )
+        result = self.operations[read]
+        nodes = tuple(one.node for one in first.answers if one.says == "value" and one.value == result.value)
+        return nodes or (result.via or "",)
+
+    @property
+    def scenario(self) -> Scenario:
+        """The scenario that shows this run."""
+        trial = self.trial
+        return halfway(structs.replace(trial.scenario, script=tuple(trial.script), ends_us=trial.now_us))
+
+    def walkthrough(self, conclusion: Sentence) -> Walkthrough:
+        return walkthrough(self.scenario, self.trial.seed, conclusion)
+
+
+def halfway(scenario: Scenario) -> Scenario:
+    """Stop messages in the middle of their path, where learners can see them, and not as they're sent.
+
+    Releases move by the same time, so every message still arrives when it did.
+    """
+    script = [
+        Scripted(step.at_us + HALFWAY_US, step.command) if isinstance(step.command, Drop | Hold | Release) else step
+        for step in scenario.script
+    ]
+    return structs.replace(scenario, script=tuple(sorted(script, key=lambda step: step.at_us)))
