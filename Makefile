@@ -16,7 +16,7 @@ PYTEST := $(BIN)/python -m pytest --numprocesses auto --dist worksteal
 # Builds the container image. podman works, too.
 ENGINE ?= docker
 LOCK := $(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-header --no-annotate
-SITE_TESTS := branches contents embed first_minute guarantees inspector lesson_page lessons linearizability page panel present review share spacetime stage staleness story time
+SITE_TESTS := branches challenges contents embed first_minute guarantees inspector lesson_page lessons linearizability page panel present review share spacetime stage staleness story time
 SET_UP_FILES := pyproject.toml hatch_build.py package-lock.json static/vendor/.stamp
 
 # The tests start hundreds of processes. If Python may not store compiled files, each one has to compile everything.

@@ -63,19 +63,19 @@ window.drawsLessOften = true;"""
 
 
 def watch(page: Page) -> None:
-    """Fail the test if the page has an error or violates its security policy.
+    """Fail the test if the page has an error, lacks a text, or violates its security policy.
 
     The test fails only at its end. Otherwise Playwright would lose its browser.
     """
     page.on("pageerror", lambda error: mistakes.append(f"{page.url}: {error.stack or error}"))
-    page.on("console", lambda said: mistakes.append(f"{page.url}: {said.text}") if _is_stopped(said) else None)
+    page.on("console", lambda said: mistakes.append(f"{page.url}: {said.text}") if _is_mistake(said) else None)
     # This includes the windows that the page opens.
     page.context.add_init_script(_FEWER_FRAMES)
     strain(page)
 
 
-def _is_stopped(said: ConsoleMessage) -> bool:
-    return said.type == "error" and "Content Security Policy" in said.text
+def _is_mistake(said: ConsoleMessage) -> bool:
+    return said.type == "error" and ("Content Security Policy" in said.text or "Missing text" in said.text)
 
 
 @pytest.fixture

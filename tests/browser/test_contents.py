@@ -5,6 +5,7 @@ import re
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from threading import Thread
+from urllib.parse import urljoin
 
 import pytest
 from playwright.sync_api import Browser, expect
@@ -49,7 +50,8 @@ def test_it_fits_and_is_accessible(server: Server, open_page: Open, path: str, v
 def test_the_list_works_without_scripts(server: Server, browser: Browser) -> None:
     page = browser.new_page(java_script_enabled=False)
     page.goto(f"{server.address}lessons")
-    expect(page.get_by_role("link", name="Five nodes, no leader")).to_have_attribute("href", "/lessons/five-masters")
+    link = page.get_by_role("link", name="Five nodes, no leader").get_attribute("href")
+    assert urljoin(page.url, link).removesuffix("/") == f"{server.address}lessons/five-masters"
     expect(page.locator("#progress, [data-send]:visible")).to_be_hidden()
     page.goto(f"{server.address}glossary")
     expect(page.locator("#quorum dd")).to_contain_text("The number of answers that an operation needs")

@@ -51,9 +51,11 @@ def test_with_a_mouse_the_verdict_changes_during_the_drag(server: Server, open_p
     page.mouse.up()
     expect(page.locator(".history-order li")).to_have_text(["A: write 1", "B: read 1", "A: write 2"])
     page.keyboard.press("2")
-    expect(page.locator("#answer")).to_contain_text("The server didn’t answer.")
-    page.context.set_offline(False)
-    page.get_by_role("button", name="Try again").click()
+    # A site without a server needs no connection.
+    if isinstance(server, Server):
+        expect(page.locator("#answer")).to_contain_text("The server didn’t answer.")
+        page.context.set_offline(False)
+        page.get_by_role("button", name="Try again").click()
     says(page, "ok")
     page.dblclick("#undo")
     expect(page.locator("#history-text")).to_have_value(STALE)

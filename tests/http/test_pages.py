@@ -180,6 +180,13 @@ def test_a_page_has_the_words_of_its_lazy_parts_but_not_those_of_other_pages(ser
     assert not {"review.today", "privacy.title", "bakery.crash"} & words.keys()
 
 
+def test_pages_have_the_words_of_all_sentences_that_the_server_picks(server: Server) -> None:
+    python = "".join(file.read_text() for file in (Path(__file__).parents[2] / "webapp").rglob("*.py"))
+    picked = set(re.findall(r'\bSentence\(\s*f?"(\w+)\.', python))
+    assert "check" in picked
+    assert picked <= {code.partition(".")[0] for code in boot(fetch(server, "/glossary").text)["words"]}
+
+
 def test_versioned_files_are_cached_forever_and_others_are_not(server: Server) -> None:
     (path,) = re.findall(r'href="(/static/[^"]+/css/tokens.css)"', fetch(server, "/").text)
     kept = fetch(server, path)

@@ -30,6 +30,9 @@ PACKED = "packed"
 # While ``webapp.static_site`` renders a page, the WSGI environment has what the templates need under this name.
 SERVERLESS = "quorumscope.serverless"
 
+# The server sends whole codes with these first parts, so a page may need them even if no script names them.
+SERVER_TOPICS = {"challenges", "check", "guarantees", "note", "walkthrough"}
+
 
 class NewRoom(Struct, frozen=True, forbid_unknown_fields=True):
     """URL parameters for a new room."""
@@ -128,7 +131,7 @@ def page(template: str, entry: str, boot: dict[str, Any], **more: Any) -> str:
     """Render a page with the initial data for its scripts. Browsers load all ``modules`` in parallel."""
     words, serverless = spoken().words, request.environ.get(SERVERLESS)
     # Without a server, all pages share one script that has the words.
-    topics = () if serverless else assets.topics(entry)
+    topics = () if serverless else assets.topics(entry) | SERVER_TOPICS
     boot |= {
         "speed": {"min": SPEED_MIN, "max": SPEED_MAX, "default": SPEED_DEFAULT},
         "words": {code: text for code, text in words.items() if code.partition(".")[0] in topics},

@@ -31,8 +31,7 @@ _SERVER_ONLY = tuple(
 # They read Jepsen's histories. They're pure Python, so the installed ones work.
 _LIBRARIES = ("edn_format", "ply", "pyRFC3339", "pytz")
 
-# Pyodide sets up an event loop and a package installer, which nothing here needs. Without them, a quarter fewer modules
-# are loaded.
+# Pyodide sets up an event loop and a package installer, which nothing here needs. Python starts faster without them.
 _SHORTCUTS = {
     "asyncio/__init__.py": b"pass",
     "pyodide/__init__.py": b"pass",

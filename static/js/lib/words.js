@@ -1,12 +1,15 @@
 /** The browser's message catalog. The server sends codes and numbers, and this turns them into text. */
 /** @type {Record<string, string>} */
 let catalogue = {};
+/** The first parts of the codes. A page only gets those that it needs. @type {Set<string | undefined>} */
+let topics = new Set();
 let plurals = new Intl.PluralRules("en");
 const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
 
 /** @param {Record<string, string>} words @param {string} [language] default: the page's language */
 export function useWords(words, language = document.documentElement.lang) {
   catalogue = words;
+  topics = new Set(Object.keys(words).map((code) => code.split(".")[0]));
   plurals = new Intl.PluralRules(language);
 }
 
@@ -27,6 +30,7 @@ export function say(code, facts = {}, count) {
 
 /** @param {string} code @param {string | number | undefined} count */
 function formed(code, count) {
+  if (!(code in catalogue || topics.has(code.split(".")[0]))) console.error(new Error(`Missing text: ${code}`));
   const usual = catalogue[code] ?? code;
   if (typeof count !== "number") return usual;
   const special = count === 0 ? catalogue[`${code}.zero`] : undefined;

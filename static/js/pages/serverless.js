@@ -26,7 +26,9 @@ export function start(languages, words) {
   engine.addEventListener("unsaved", () => document.getElementById("toasts") && toast(say("local.unsaved")));
   if (document.getElementById("link")) {
     engine.start();
-    void import("../panel/preview.js").then(({ showPreview }) => showPreview(boot, engine));
+    const preview = import("../panel/preview.js");
+    // By then, the page's own script has run.
+    addEventListener("DOMContentLoaded", () => void preview.then(({ showPreview }) => showPreview(boot, engine)));
   }
   // Visitors of another site's page haven't asked for all of this one.
   if (parent === window) addEventListener("load", () => void keepOffline(engine, root));

@@ -19,25 +19,26 @@ const FRAME_MS = 80;
 /** Play until the page shows its room, or can't. @param {Boot & { lesson?: { slug: string } }} boot @param {LocalEngine} engine */
 export async function showPreview(boot, engine) {
   const link = byId("link", HTMLElement);
+  const caption = byId("caption", HTMLElement);
   const isStarting = () => link.dataset.state === "connecting";
   engine.start().ready.catch(() => {
     showLink("none");
-    tell(byId("caption", HTMLElement), say("local.failed"));
+    tell(caption, say("local.failed"));
   });
   const cluster = boot.lesson ? `lesson-${boot.lesson.slug}` : boot.scenario;
   const recording = cluster && (await fetch(new URL(`../../previews/${cluster}.json`, import.meta.url)).then((answer) => answer.json()).catch(() => null));
   if (!recording || !isStarting()) return;
 
-  const box = make("div", "preview");
-  const picture = Object.assign(make("div", "stage"), { inert: true });
-  box.append(picture, make("p", "", say("local.preview")));
+  const usual = caption.textContent;
+  tell(caption, say("local.preview"));
+  const box = Object.assign(make("div", "preview"), { inert: true });
   byId("stage", HTMLElement).append(box);
   const playhead = new Playhead();
   playhead.take(recording);
   playhead.seek(0);
   const app = new App({ boot, playhead, selection: new Selection(), connection: null, actions: null });
   app.run.timeline.take(recording.changes);
-  app.add(new Stage(picture, null));
+  app.add(new Stage(box, null));
   const draw = () => {
     if (playhead.isLive) playhead.seek(0);
     if (!playhead.isMoving && !app.calm.matches) playhead.play();
@@ -48,5 +49,6 @@ export async function showPreview(boot, engine) {
   new MutationObserver(() => {
     clearInterval(timer);
     box.remove();
+    if (caption.textContent === say("local.preview")) tell(caption, usual);
   }).observe(link, { attributeFilter: ["data-state"] });
 }

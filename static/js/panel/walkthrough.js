@@ -90,10 +90,7 @@ export class WalkthroughPlayer {
   }
 }
 
-/**
- * The server picks the code: "walkthrough.*", "note.*", or "check.*". Naming them here makes it send these words, too.
- * @param {Sentence} sentence
- */
+/** @param {Sentence} sentence */
 export function sentenceText({ code, facts, nodes }) {
   const sorted = [...nodes].sort(new Intl.Collator("en", { numeric: true }).compare);
   const named = nodes.length > NAMED_MAX ? say("walkthrough.nodes", {}, nodes.length) : new Intl.ListFormat(document.documentElement.lang).format(sorted);
