@@ -1322,7 +1322,7 @@ export interface SetBoard {
  * - `right` and `explanation`: The right answer, as in `answer`, and why. Students get them with `reveal`.
  * - `second_vote`: Whether a discussion and a second vote are planned.
  * - `seconds`: The timer for each vote. A discussion gets twice as long.
- * - `predicts`: Whether the run shows the answer. Then the class cluster waits, and running it closes the question.
+ * - `predicts`: Whether the run shows the answer. Then all clusters wait, and running one closes the question.
  * - `action`: What `find_out` sends to the cluster.
  */
 export interface AskQuestion {
@@ -1490,7 +1490,10 @@ export interface RequestPlace {
 }
 
 /**
- * Answer the question. Your latest answer in each `vote` counts, until the class sees the results or the run.
+ * Answer the question. Your latest answer in each `vote` counts.
+ *
+ * Once a vote or its timer has ended, answers cannot change. A missing one is accepted until the class sees the
+ * results or the run.
  *
  * `choice` is the position of a choice or node, counted from 0, or the answer as text.
  */
@@ -1570,7 +1573,7 @@ export interface EndActivity {
 }
 
 /**
- * Move to another group in Break it or Design it.
+ * Move to another group in Break it or Design it. Once you have made a move there, you have to stay.
  */
 export interface JoinGroup {
   readonly type: "activity_group";

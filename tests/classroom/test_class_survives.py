@@ -128,6 +128,36 @@ def test_after_a_kill_everyone_is_where_they_were(server: Server) -> None:
         assert answer.error["code"] == "removed"
 
 
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("kind", "variant", "command", "moves"),
+    [
+        ("be_the_node", "relaxed", "answer", [{"step": 1, "reply": "skip_write"}, {"step": 1, "reply": "silent"}]),
+        ("break_it", None, "attack", [{"turn": 0, "move": "crash", "node": "n2"}, {"turn": 1, "move": "write"}]),
+        ("design_it", None, "design", [{"w": 2}, {"r": 1}]),
+    ],
+)
+def test_an_activity_continues_after_a_kill(
+    server: Server, kind: str, variant: str | None, command: str, moves: list[dict[str, Any]]
+) -> None:
+    one = new_class(server)
+    keys = [one.join(name) for name in ("Anna", "Ben")]
+    with Person(server, one.key) as owner, Person(server, keys[0]) as anna, Person(server, keys[1]) as ben:
+        owner.does("activity_start", kind=kind, variant=variant)
+        anna.until(lambda: anna.own["activity"] is not None)
+        if kind == "be_the_node":
+            owner.does("activity_next")
+        anna.does(f"activity_{command}", **moves[0])
+        with Person(server, keys[1]) as tab:
+            before = tab.own
+            server.kill()
+    server.start()
+    with Person(server, keys[1]) as ben:
+        assert ben.own == before
+        ben.does(f"activity_{command}", **moves[1])
+        ben.until(lambda: ben.own != before)
+
+
 def test_a_database_of_schema_2_gets_classes(tmp_path: Path) -> None:
     db = sqlite3.connect(tmp_path / "rooms.sqlite3")
     db.executescript((SAMPLES / "schema_2.sql").read_text())

@@ -23,6 +23,7 @@ def allow(state: ClassState, rooms: Rooms, access: Access, action: str, room: st
         is_mine=client is not None and member is not None and client == member.client,
         frozen=state.frozen,
         ended=state.ended,
+        is_predicting=state.is_predicting,
     )
     if (reason := why_not(access.role, action, now)) != YES:
         raise Refused(reason)

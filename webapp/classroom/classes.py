@@ -307,7 +307,8 @@ class Classes:
                 self._assignment.place(access)
             case _:
                 with self._rooms.lock:
-                    caused = handlers.decide(self._own(class_id).state, access, command, self._experiments)
+                    state = self._own(class_id).state
+                    caused = handlers.decide(state, access, command, self._experiments, self._wall_ms())
                     self.record(class_id, actor(access), caused)
         return None
 

@@ -50,7 +50,7 @@ class GroupLessons:
             rooms = new
         # The run would give away the answer to the prediction.
         waits = experiment.steps[place].kind == "predict" or experiment.is_stopped(place)
-        if experiment.steps[place].tasks or experiment.awaited(place) or not waits:
+        if not state.is_predicting and (experiment.steps[place].tasks or experiment.awaited(place) or not waits):
             for room in rooms:
                 if not self._rooms.look_at(room).pace.running:
                     self._rooms.submit(room, "class", RunClock())

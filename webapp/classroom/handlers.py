@@ -20,13 +20,18 @@ from webapp.text_validation import line
 Experiments: TypeAlias = Callable[[str], Experiment]
 
 
-def decide(state: ClassState, access: Access, command: ClassCommand, experiments: Experiments) -> list[Event]:
-    """Return the events that a command causes, or none if nothing would change. Raises Refused."""
+def decide(
+    state: ClassState, access: Access, command: ClassCommand, experiments: Experiments, wall_ms: int = 0
+) -> list[Event]:
+    """Return the events that a command causes, or none if nothing would change. Raises Refused.
+
+    ``wall_ms`` is when the command arrived, in ms since 1970. Only answers depend on it.
+    """
     if isinstance(command, ActivityCommand):
         return activities.decide(state, access.member, command)
     if access.member is None:
         return _decide_for_staff(state, command, experiments)
-    return _decide_for_student(state, _member(state, access.member), command, experiments)
+    return _decide_for_student(state, _member(state, access.member), command, experiments, wall_ms)
 
 
 def _decide_for_staff(state: ClassState, command: ClassCommand, experiments: Experiments) -> list[Event]:
@@ -74,11 +79,11 @@ def _decide_for_staff(state: ClassState, command: ClassCommand, experiments: Exp
 
 
 def _decide_for_student(
-    state: ClassState, member: Member, command: ClassCommand, experiments: Experiments
+    state: ClassState, member: Member, command: ClassCommand, experiments: Experiments, wall_ms: int
 ) -> list[Event]:
     match command:
         case commands.AnswerQuestion():
-            return answer(state, member.id, command)
+            return answer(state, member.id, command, wall_ms)
         case commands.RaiseHand(up):
             return _change_hand(member, up)
         case commands.ChangeName(typed):

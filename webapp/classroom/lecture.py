@@ -1,4 +1,4 @@
-"""Keep the class cluster in step with the class: it follows the plan, and waits while students predict."""
+"""Keep the clusters in step with their class: they follow the plan, and wait while students predict."""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
@@ -7,7 +7,7 @@ import msgspec
 from msgspec import structs
 
 from engine.changes import NodeState
-from engine.commands import Deliver
+from engine.commands import Deliver, Mishandle
 from engine.outcomes import Refused
 from webapp.classroom import events, handlers, plan, poll_handlers
 from webapp.classroom.activities.commands import EndActivity, StartActivity
@@ -110,6 +110,9 @@ class Lecture:
         try:
             if poll.asked.action is not None:
                 self._rooms.submit(room, actor(access), poll.asked.action)
+        except Refused:
+            self._resume(access.class_id, state.rooms_in_use)
+            raise
         finally:
             # If the client is busy, the class sees its current operation end.
             if not self._rooms.look_at(room).pace.running:
@@ -127,32 +130,48 @@ class Lecture:
 
     @contextmanager
     def pacing(self, class_id: str) -> Iterator[None]:
-        """Pause the class cluster if the code inside starts a prediction, and resume it if that ends one."""
-        before = self._waiting_room(class_id)
+        """Pause the class's clusters if the code inside starts a prediction, and resume them if it ends one."""
+        before = self._waiting_rooms(class_id)
         yield
-        after = self._waiting_room(class_id)
-        if after is not None and after != before and self._rooms.look_at(after).pace.running:
-            try:
-                self._rooms.submit(after, _QUESTION, Pause())
-            except Refused:
-                self._close(class_id, "owner")
-                raise
-        elif after is None and before == self._state_of(class_id).stage and self._was_running(before):
-            with suppress(Refused):  # The teacher can still start it.
-                self._rooms.submit(before, _QUESTION, RunClock())
+        after = self._waiting_rooms(class_id)
+        self._resume(class_id, before - after)
+        self._pause(class_id, after - before)
 
     def notice(self, access: Access | None, room: str, command: RoomCommand) -> None:
         """End the vote if a command that a room has accepted lets the run continue. Raises Refused."""
-        if access and isinstance(command, RunClock | Step | Deliver) and room == self._waiting_room(access.class_id):
+        continues = isinstance(command, RunClock | Step | Deliver | Mishandle)
+        if access and continues and room in (waiting := self._waiting_rooms(access.class_id)):
             self._close(access.class_id, actor(access))
+            self._resume(access.class_id, waiting - {room})
+
+    def _pause(self, class_id: str, rooms: set[str]) -> None:
+        stage = self._state_of(class_id).stage
+        for room in sorted(rooms, key=lambda each: each != stage):
+            try:
+                if self._rooms.look_at(room).pace.running and self._state_of(class_id).is_predicting:
+                    self._rooms.submit(room, _QUESTION, Pause())
+            except Refused:
+                # A student who has filled their copy's log must not be able to stop the question.
+                if room == stage:
+                    self._close(class_id, "owner")
+                    raise
+            self._rooms.yield_control()
+
+    def _resume(self, class_id: str, rooms: set[str]) -> None:
+        state = self._state_of(class_id)
+        for room in rooms and rooms & state.rooms_in_use:
+            with suppress(Refused):  # People can still start it themselves.
+                if not state.is_predicting and self._was_running(room):
+                    self._rooms.submit(room, _QUESTION, RunClock())
+            self._rooms.yield_control()
 
     def _close(self, class_id: str, who: str) -> None:
         with self._rooms.lock:
             self._record(class_id, who, poll_handlers.closing(self._state_of(class_id)))
 
-    def _waiting_room(self, class_id: str) -> str | None:
+    def _waiting_rooms(self, class_id: str) -> set[str]:
         state = self._state_of(class_id)
-        return state.stage if state.poll and state.poll.asked.predicts and state.poll.is_waiting else None
+        return state.rooms_in_use if state.is_predicting else set()
 
     def _was_running(self, room: str) -> bool:
         """Return whether a question paused the room, and not the teacher or a lesson."""

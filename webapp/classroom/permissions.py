@@ -30,6 +30,7 @@ class Situation(Struct, frozen=True):
     is_mine: bool = False
     frozen: bool = False
     ended: bool = False
+    is_predicting: bool = False
 
 
 YES = ""
@@ -59,7 +60,8 @@ def _in_own_room(now: Situation) -> str:
 
 
 def _paused(now: Situation) -> str:
-    return "class_ended" if now.ended else "class_frozen" if now.frozen else YES
+    is_held = now.is_predicting and now.mode != "follow"
+    return _until_the_end(now) or ("class_frozen" if now.frozen else "predict_first" if is_held else YES)
 
 
 def _enter(now: Situation) -> str:

@@ -3,6 +3,7 @@
 After that, the student has a number instead of a name. Results that the class has seen don't change.
 """
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
@@ -10,10 +11,12 @@ import msgspec
 from msgspec import structs
 
 from engine.outcomes import Refused
-from webapp.classroom import events
+from webapp.classroom import commands, events
+from webapp.classroom.activities.events import ActivityEvent
 from webapp.classroom.events import Event
-from webapp.classroom.replay_timeline import NOBODY, NameFilter
+from webapp.classroom.replay_timeline import NOBODY, VALUE_MAX, NameFilter
 from webapp.classroom.report import ClassLog, read_log
+from webapp.classroom.state import fold
 from webapp.store.class_store import ClassEntry, ClassStore
 from webapp.store.log_store import Entry, LogStore
 from webapp.text_validation import each_text
@@ -21,10 +24,16 @@ from webapp.text_validation import each_text
 # The version of the export format (docs/CLASSROOM.md).
 EXPORT_VERSION = 1
 
-_VALUE_MAX = 64
+_NUMBER = re.compile(r"[-+.,\d]+(e[-+]\d+)?")
 
-# The fields of events that contain what people typed.
-_TYPED = ("title", "question", "choices", "text", "explanation", "items.title", "items.caption", "items.notes")
+# The fields that contain what people typed, at any depth of an event. Some must still fit into a command afterward.
+_TYPED: dict[str, int | None] = {
+    **dict.fromkeys(("title", "text", "caption", "notes")),
+    **dict.fromkeys(("choices", "choice", "right"), commands.CHOICE_MAX),
+    "question": commands.QUESTION_MAX,
+    "explanation": commands.COMMENT_MAX,
+    "value": VALUE_MAX,
+}
 
 
 class StudentData:
@@ -38,7 +47,7 @@ class StudentData:
             raise Refused("unknown_member", "member")
         self._names = NameFilter(named)
         self._number = f"student-{member.removeprefix('m')}"
-        self._numeric = {one.poll for _, one in log if isinstance(one, events.QuestionAsked) and one.kind == "number"}
+        self._polls = fold(event for _, event in log).polls
         self.is_removed = any(isinstance(event, events.MemberRemoved) for _, event in self._own)
         # The class may still need a copy that the teacher has shown to everyone.
         shared = {entry.room for entry, _ in log}
@@ -50,12 +59,14 @@ class StudentData:
 
     def export(self, class_id: str, logs: Iterable[tuple[str, list[Entry]]]) -> dict[str, Any]:
         """Return the student's events, and their commands from the logs of the class's rooms."""
-        own = ((room, [_line(entry, "command") for entry in log if entry.actor == self.member]) for room, log in logs)
+        own = (
+            (room, [log_line(entry, "command") for entry in log if entry.actor == self.member]) for room, log in logs
+        )
         return {
             "quorumscope_student": EXPORT_VERSION,
             "class": class_id,
             "member": self.member,
-            "log": [_line(entry, "event") for entry, _ in self._own],
+            "log": [log_line(entry, "event") for entry, _ in self._own],
             "rooms": [{"id": room, "log": log} for room, log in own if log],
         }
 
@@ -64,18 +75,23 @@ class StudentData:
         return [structs.replace(entry, event=_json(self._erased(event))) for entry, event in log]
 
     def _erased(self, event: Event) -> Event:
-        if isinstance(event, events.MemberRemoved):
+        if isinstance(event, events.MemberRemoved | ActivityEvent):
             return event
-        if _is_about(event, self.member) and not isinstance(event, events.QuestionAnswered):
+        if isinstance(event, events.QuestionAnswered):
+            if event.member == self.member and self._polls[event.poll].is_personal(event.choice):
+                return structs.replace(event, choice=self._number)
+        elif _is_about(event, self.member):
             return events.MemberJoined(self.member, self._number) if isinstance(event, events.MemberJoined) else _ERASED
         if isinstance(event, events.MemberJoined | events.MemberRenamed) or getattr(event, "slug", None) is not None:
             return event
+        return msgspec.convert(each_text(msgspec.to_builtins(event), self._erased_from_field), Event)
+
+    def _erased_from_field(self, text: str, path: str) -> str:
+        field = path.rpartition(".")[2]
         # A name can be a number, but answers that are numbers must stay numbers.
-        typed = _TYPED if getattr(event, "poll", None) in self._numeric else (*_TYPED, "choice", "right")
-        clean = each_text(
-            msgspec.to_builtins(event), lambda text, field: self.erased_from_text(text) if field in typed else text
-        )
-        return msgspec.convert(clean, Event)
+        if field not in _TYPED or (field in ("choice", "right") and _NUMBER.fullmatch(text)):
+            return text
+        return self.erased_from_text(text)[: _TYPED[field]]
 
     def erased_from_text(self, text: str) -> str:
         return self._names.replace(text)
@@ -84,7 +100,7 @@ class StudentData:
         """Return the entry of a room's log without the student's data. The run continues in the same way."""
         is_own, command = entry.actor == self.member, msgspec.json.decode(entry.command)
         if command.get("type") == "write":
-            value = self._number if is_own else self.erased_from_text(command["value"])[:_VALUE_MAX]
+            value = self._number if is_own else self.erased_from_text(command["value"])[:VALUE_MAX]
             if value != command["value"]:
                 entry = structs.replace(entry, command=_json(command | {"value": value}))
         return structs.replace(entry, actor=NOBODY) if is_own else entry
@@ -129,6 +145,6 @@ def _json(value: Any) -> str:
     return msgspec.json.encode(value).decode()
 
 
-def _line(entry: ClassEntry | Entry, json: str) -> dict[str, Any]:
+def log_line(entry: ClassEntry | Entry, json: str) -> dict[str, Any]:
     """Return a log entry as an object. Its field ``json`` already contains JSON."""
     return structs.asdict(entry) | {json: msgspec.Raw(getattr(entry, json).encode())}

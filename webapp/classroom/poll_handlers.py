@@ -73,15 +73,18 @@ def advance(state: ClassState, command: commands.PollCommand) -> list[Event]:
     return []
 
 
-def answer(state: ClassState, member: str, command: commands.AnswerQuestion) -> list[Event]:
-    """Accept an answer. It may be for a vote that has just ended, because the student was offline."""
+def answer(state: ClassState, member: str, command: commands.AnswerQuestion, wall_ms: int) -> list[Event]:
+    """Accept an answer. After its vote, only a missing one counts, because the student may have been offline."""
     poll = state.polls.get(command.poll)
-    if poll is None or not poll.is_voting or command.vote > len(poll.votes):
+    if poll is None or command.vote > len(poll.votes):
         raise Refused("poll_closed", "poll")
-    given = _response(poll.asked, command.choice, "choice")
+    given, known = _response(poll.asked, command.choice, "choice"), poll.votes[command.vote - 1].get(member)
     # Students resend an answer if they don't know whether it arrived.
-    is_known = poll.votes[command.vote - 1].get(member) == given
-    return [] if is_known else [events.QuestionAnswered(poll.id, member, given, command.vote)]
+    if given == known:
+        return []
+    if not (poll.is_voting if known is None else poll.is_open(command.vote, wall_ms)):
+        raise Refused("poll_closed", "poll")
+    return [events.QuestionAnswered(poll.id, member, given, command.vote)]
 
 
 def _response(asked: QuestionAsked, given: Response, field: str) -> Response:

@@ -15,6 +15,9 @@ from webapp.classroom.events import Phase, QuestionAsked, QuestionKind, Response
 # How many different typed answers fit on a projector.
 SHOWN_MAX = 8
 
+# How long an answer from the timer's last moment may take to arrive.
+GRACE_MS = 2_000
+
 
 class PollTally(Struct, frozen=True):
     """How many students gave each answer.
@@ -108,6 +111,23 @@ class Poll(Struct):
         """Whether the run is still to come."""
         return self.is_voting or self.phase == "results"
 
+    @property
+    def ends_ms(self) -> int | None:
+        """When the timer runs out, in ms since 1970. Talking takes longer than voting."""
+        seconds = (self.asked.seconds or 0) * {"open": 1, "discuss": 2}.get(self.phase, 0)
+        return self.since_ms + 1000 * seconds if seconds else None
+
+    def is_open(self, vote: int, wall_ms: int) -> bool:
+        """Return whether students can still change their answers in a vote."""
+        has_time = self.ends_ms is None or wall_ms <= self.ends_ms + GRACE_MS
+        return self.phase == "open" and vote == len(self.votes) and has_time
+
+    def is_personal(self, answer: Response) -> bool:
+        """Return whether an answer could identify its author: it's free text that no one else gave, and isn't right."""
+        if self.asked.kind != "text" or answer in (self.right, self.asked.right):
+            return False
+        return len({member for vote in self.votes for member, given in vote.items() if given == answer}) < 2
+
     def apply(self, event: events.PollEvent, wall_ms: int) -> None:
         match event:
             case events.QuestionAnswered(_, member, answer, vote):
@@ -158,8 +178,6 @@ class Poll(Struct):
     def view(self) -> PollView:
         """Return what the whole class may see."""
         asked = self.asked
-        # Talking takes longer than voting.
-        seconds = (asked.seconds or 0) * {"open": 1, "discuss": 2}.get(self.phase, 0)
         return PollView(
             id=self.id,
             question=asked.question,
@@ -173,7 +191,7 @@ class Poll(Struct):
             action=asked.action,
             vote=len(self.votes),
             answers=len(self.votes[-1]),
-            ends_ms=self.since_ms + 1000 * seconds if seconds else None,
+            ends_ms=self.ends_ms,
             tally=self.tally() if self.is_shown else None,
             # The explanation is about the prepared answer, and the run may have shown another one.
             explanation=asked.explanation if self.phase == "revealed" and asked.right in (None, self.right) else "",

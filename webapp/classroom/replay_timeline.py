@@ -16,7 +16,7 @@ from webapp.classroom.state import ClassState, fold
 from webapp.rooms.commands import RoomCommand
 from webapp.store.log_store import NOBODY, Entry
 
-_VALUE_MAX = 64
+VALUE_MAX = 64
 
 _commands: msgspec.json.Decoder[RoomCommand] = msgspec.json.Decoder(RoomCommand)
 
@@ -87,7 +87,7 @@ def _summary(poll: Poll, names: "NameFilter") -> PollSummary:
     asked, tally = poll.asked, poll.tally()
     choices, counts = (tally.choices, tally.counts) if poll.is_shown else (asked.choices, None)
     if not asked.slug:
-        choices = tuple(names.replace(choice) for choice in choices)
+        choices = tuple("…" if poll.is_personal(choice) else names.replace(choice) for choice in choices)
     return PollSummary(names.replace(asked.question), choices, asked.slug, asked.step, counts, tally.right)
 
 
@@ -121,5 +121,5 @@ class NameFilter:
         text = entry.command
         command = _commands.decode(text)
         if isinstance(command, Write) and (value := self.replace(command.value)) != command.value:
-            text = msgspec.json.encode(structs.replace(command, value=value[:_VALUE_MAX])).decode()
+            text = msgspec.json.encode(structs.replace(command, value=value[:VALUE_MAX])).decode()
         return Entry(entry.seq, entry.at_us, NOBODY, text)

@@ -168,6 +168,11 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
     commands: defaultdict[str, dict[str, int]] = defaultdict(dict)
     for actor, kind, count in counts:
         commands[actor][kind] = count
+    questions = [_question(poll, when_ms, texts) for poll in state.polls.values()]
+    answers: defaultdict[str, list[ReportedAnswer]] = defaultdict(list)
+    for question in questions:
+        for answer in question.answers:
+            answers[answer.member].append(answer)
     return Report(
         quorumscope_report=REPORT_VERSION,
         id=row.id,
@@ -175,9 +180,9 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
         opened_ms=log[0][0].wall_ms if log else 0,
         last_ms=log[-1][0].wall_ms if log else 0,
         ended=state.ended,
-        questions=[_question(poll, when_ms, texts) for poll in state.polls.values()],
+        questions=questions,
         members=[
-            _member(member, state.polls.values(), when_ms[member.id], commands[member.id], texts)
+            _member(member, answers[member.id], when_ms[member.id], commands[member.id], texts)
             for member in state.members.values()
         ],
         staff={role: commands[role] for role in ("owner", "assistant") if role in commands},
@@ -191,9 +196,10 @@ def _question(poll: Poll, when_ms: dict[str | tuple[str, str], int], texts: Less
     question, choices = question_texts(poll.asked, texts)
     tally = poll.tally(most=None)
     choices = choices or list(tally.choices)
+    places = {choice: place for place, choice in enumerate(choices)}
 
     def position(answer: events.Response) -> int:
-        return choices.index(answer) if isinstance(answer, str) else answer
+        return places[answer] if isinstance(answer, str) else answer
 
     first = {member: position(answer) for member, answer in poll.votes[0].items()} if len(poll.votes) > 1 else {}
     share, first_share = _share(tally.counts, tally.right), _share(tally.first_counts, tally.right)
@@ -247,17 +253,16 @@ def question_texts(poll: QuestionAsked | PollSummary, texts: LessonTexts) -> tup
 
 
 def _member(
-    member: Member, polls: Iterable[Poll], joined_ms: int, commands: dict[str, int], texts: LessonTexts
+    member: Member, answered: list[ReportedAnswer], joined_ms: int, commands: dict[str, int], texts: LessonTexts
 ) -> ReportedMember:
-    answered = [poll for poll in polls if member.id in poll.answers]
     return ReportedMember(
         id=member.id,
         name=member.name,
         joined_ms=joined_ms,
         removed=member.removed,
         answered=len(answered),
-        judged=sum(poll.right is not None for poll in answered),
-        right=sum(poll.answers[member.id] == poll.right for poll in answered),
+        judged=sum(answer.right is not None for answer in answered),
+        right=sum(answer.right is True for answer in answered),
         studies=[
             # Steps count from 0 in the code, but from 1 for people.
             ReportedLesson(one.slug, texts(one.slug, None).title, one.reached + 1, one.steps, one.finished)

@@ -81,6 +81,16 @@ class ClassState:
         """The students who haven't been removed, in the order in which they joined."""
         return [member for member in self.members.values() if not member.removed]
 
+    @property
+    def is_predicting(self) -> bool:
+        """Whether the clusters wait, because running them would answer the current question."""
+        return self.poll is not None and self.poll.asked.predicts and self.poll.is_waiting
+
+    @property
+    def rooms_in_use(self) -> set[str]:
+        """The class cluster, and the rooms where students work."""
+        return {self.stage, *self.group_rooms, *filter(None, map(self.room_of, self.students))}
+
     def mode_of(self, member: Member) -> Mode:
         """Return the mode that applies to a student."""
         return "follow" if member.called_back and self.mode == "own_copy" else self.mode

@@ -14,6 +14,9 @@ from webapp.classroom.commands import WAITING_MAX
 # A request expires if it isn't repeated for this long. Browsers in the background repeat it about once a minute.
 EXPIRES_AFTER_S = 120.0
 
+# With many requests for one student's name, a mistyped number would let in a stranger. The latest ones stay.
+DEVICES_MAX = 3
+
 _NUMBERS = frozenset(range(100, 1000))
 
 
@@ -65,8 +68,7 @@ class WaitingRoom:
         entry = self._entries.get(ticket)
         if entry is None or (entry.request.name, entry.request.member) != (name, member):
             self.leave(ticket)
-            if len(self._entries) >= WAITING_MAX:
-                raise Refused("waiting_room_full")
+            self._make_room(member)
             number = secrets.choice(list(_NUMBERS - {other.request.number for other in self._entries.values()}))
             ticket = secrets.token_urlsafe(16)
             entry = self._entries[ticket] = _Entry(PendingJoin(number, name, member))
@@ -76,6 +78,17 @@ class WaitingRoom:
         self.leave(ticket)
         if not entry.is_admitted:
             raise Refused("not_admitted")
+
+    def _make_room(self, member: str | None) -> None:
+        entries = self._entries.items()
+        rivals = [key for key, entry in entries if member and entry.request.member == member and not entry.is_admitted]
+        if len(rivals) >= DEVICES_MAX:
+            self.leave(rivals[0])
+        if len(entries) >= WAITING_MAX:
+            declined = next((key for key, entry in entries if entry.is_admitted is False), None)
+            if declined is None:
+                raise Refused("waiting_room_full")
+            self.leave(declined)
 
     def answer(self, numbers: Collection[int], admit: bool) -> None:
         """Admit or decline requests. Ignore those that have expired."""

@@ -13,7 +13,7 @@ from msgspec import Meta, Struct, structs
 
 from engine.outcomes import Refused
 from webapp.classroom.classes import Classes
-from webapp.classroom.personal_data import StudentData, erase_student
+from webapp.classroom.personal_data import StudentData, erase_student, log_line
 from webapp.classroom.replay_timeline import KeyMoment, NameFilter, Outline, outline
 from webapp.classroom.report import QuestionTexts, Report, list_rooms, question_texts, read_log, report
 from webapp.classroom.report_csv import DecimalMark, report_csv
@@ -31,8 +31,7 @@ from webapp.rooms.branches import detached
 from webapp.rooms.ids import new_id
 from webapp.rooms.registry import Rooms
 from webapp.rooms.sharing import Sharing
-from webapp.store.class_store import ClassEntry
-from webapp.store.log_store import Entry, RoomRow
+from webapp.store.log_store import RoomRow
 from webapp.wire.protocol import rejected
 
 class_documents = Blueprint("class_documents", __name__)
@@ -198,8 +197,8 @@ def export(class_id: str) -> Response:
         head = {
             "quorumscope_class": EXPORT_VERSION,
             "class": site().classes.row(class_id),
-            "log": [_line(entry, "event") for entry in store.class_entries(class_id)],
-            "replays": [{"id": run_id, "outline": _raw(text)} for run_id, text in store.class_runs(class_id)],
+            "log": [log_line(entry, "event") for entry in store.class_entries(class_id)],
+            "replays": [{"id": run_id, "outline": msgspec.Raw(text)} for run_id, text in store.class_runs(class_id)],
         }
         exported = _exported(head, site().rooms, store.class_rooms(class_id))
     return _file(Response(exported, mimetype="application/json"), class_id, "class.json")
@@ -208,22 +207,13 @@ def export(class_id: str) -> Response:
 def _exported(head: dict[str, Any], logs: Rooms, rows: list[tuple[RoomRow, str, int]]) -> Iterator[bytes]:
     yield msgspec.json.encode(head)[:-1] + b',"rooms":['
     for place, (row, made_at, _) in enumerate(rows):
-        log = [_line(entry, "command") for entry in logs.log(row.id)[1]]
+        log = [log_line(entry, "command") for entry in logs.log(row.id)[1]]
         exported = structs.asdict(row) | {"created_at": made_at, "log": log}
         if original := logs.originals(row.id):
             exported["original_log"] = original.decode()
         yield (b",\n" if place else b"\n") + msgspec.json.encode(exported)
         logs.yield_control()
     yield b"]}\n"
-
-
-def _line(entry: ClassEntry | Entry, json: str) -> dict[str, Any]:
-    """Return a log entry as an object. Its field ``json`` already contains JSON."""
-    return structs.asdict(entry) | {json: _raw(getattr(entry, json))}
-
-
-def _raw(json: str) -> msgspec.Raw:
-    return msgspec.Raw(json.encode())
 
 
 @class_documents.delete("/classes/<class_id>")

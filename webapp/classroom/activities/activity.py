@@ -52,6 +52,8 @@ class Activity(ABC):
         self.is_replay_due = False
         self.replayed: events.ReplayStarted | None = None
         self._members = members
+        # For each student who has changed groups, whether they have to stay now.
+        self._must_stay: dict[str, bool] = {}
 
     # The rules of each activity
 
@@ -110,13 +112,14 @@ class Activity(ABC):
                 if self.replayed is not None and previous == self.replayed.room:
                     previous = self.replayed.previous
                 self.replayed, self.is_replay_due = events.ReplayStarted(room, previous), False
+            case events.GroupKept(member):
+                self._must_stay[member] = True
             case GroupJoined(member, group, seat):
                 if (left := self.seats.get(member)) is not None:
                     del self.groups[left.group][left.seat]
+                    self._must_stay[member] = False
                 self.seats[member] = event
-                # Numbers have no gaps, even if the data of a group's only student was erased.
-                self.groups |= {number: {} for number in range(len(self.groups) + 1, group + 1)}
-                self.groups[group][seat] = member
+                self.groups.setdefault(group, {})[seat] = member
 
     # Groups
 
@@ -144,11 +147,14 @@ class Activity(ABC):
         if seat is None or self.is_over:
             raise Refused("not_now")
         if not isinstance(command, JoinGroup) or self.phase != "play":
-            return self._move(seat, command)
+            kept = [events.GroupKept(member)] if self._must_stay.get(member) is False else []
+            return [*self._move(seat, command), *kept]
         if command.group not in self.groups:
             raise Refused("unknown_group", "group")
         if command.group == seat.group:
             return []
+        if self._must_stay.get(member):
+            raise Refused("group_is_final", "group")
         if len(team := self.team(command.group)) >= GROUP_SIZE_MAX:
             raise Refused("no_free_seat", "group", max=GROUP_SIZE_MAX)
         return [GroupJoined(member, command.group, _free_seat(team))]

@@ -52,7 +52,7 @@ class EndActivity(_Command, frozen=True, tag="activity_end"):
 
 
 class JoinGroup(_Command, frozen=True, tag="activity_group"):
-    """Move to another group in Break it or Design it."""
+    """Move to another group in Break it or Design it. Once you have made a move there, you have to stay."""
 
     group: _Number
 

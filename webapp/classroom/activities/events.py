@@ -1,6 +1,6 @@
 """The events of an activity, in the log of its class. Groups count from 1.
 
-Moves name no student, so a run stays the same if a student's data is erased. The log entry's actor says who moved.
+They contain nothing that students typed, so they stay if a student's data is erased. An entry's actor says who moved.
 """
 
 from typing import Literal, TypeAlias
@@ -65,6 +65,12 @@ class GroupJoined(_Event, frozen=True, tag="group_joined"):
     seat: int
 
 
+class GroupKept(_Event, frozen=True, tag="group_kept"):
+    """A student has made a move in a group that they chose, and has to stay. So spoiling a rival's game doesn't pay."""
+
+    member: str
+
+
 class MessageAnswered(_Event, frozen=True, tag="message_answered"):
     """A node has handled the current message. If ``reply`` is None, the algorithm did it."""
 
@@ -104,5 +110,5 @@ class ReplayStarted(_Event, frozen=True, tag="replay_started"):
 
 ActivityEvent: TypeAlias = (
     ActivityStarted | ActivityAdvanced | ActivityEnded | GroupJoined | MessageAnswered | AttackMade | DesignChosen
-    | DesignTested | ReplayChosen | ReplayStarted
+    | GroupKept | DesignTested | ReplayChosen | ReplayStarted
 )  # fmt: skip
