@@ -6,7 +6,7 @@ read waits for all n replicas, it needs no read repair. ``WAIVERS`` has these ca
 
 from collections.abc import Callable, Iterator
 from itertools import product
-from typing import Any, Literal, TypeAlias, get_args
+from typing import Any, Literal, TypeAlias
 
 from msgspec import Struct, structs
 
@@ -15,7 +15,6 @@ from engine.checks.guarantees import RULES, Guarantee, missing, survives
 from engine.settings import majority
 
 PromiseName: TypeAlias = Literal["available", "fresh", "monotonic", "durable"]
-PROMISE_NAMES: tuple[PromiseName, ...] = get_args(PromiseName)
 
 
 class Promise(Struct, frozen=True):

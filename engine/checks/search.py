@@ -75,7 +75,7 @@ def search_order(history: Sequence[Operation], budget: int = BUDGET) -> list[Ope
     """Return the operations of one key in an order that explains them, or None if ``budget`` steps don't find one."""
     operations, start = _relevant(history)
     try:
-        offending, trail = _sweep(operations, start, _Budget(budget))
+        offending, trail = _sweep(operations, start, _Budget(budget), records=True)
     except _Spent:
         return None
     if offending is not None:
@@ -111,11 +111,16 @@ def _says_nothing(operation: Operation) -> bool:
 
 
 def _sweep(
-    operations: Sequence[Operation], start: WriteId | None, budget: _Budget, optional: frozenset[str] = frozenset()
+    operations: Sequence[Operation],
+    start: WriteId | None,
+    budget: _Budget,
+    optional: frozenset[str] = frozenset(),
+    *,
+    records: bool = False,
 ) -> tuple[Operation | None, _Trail]:
     """Return the first operation whose response no order explains, or else None and the writes of an order that works.
 
-    The writes in ``optional`` may not have happened.
+    The writes in ``optional`` may not have happened. Only with ``records`` is there an order, which costs memory.
     """
     step, state = _model(operations, start)
     events = [(operation.start_us, 0, place) for place, operation in enumerate(operations)]
@@ -169,10 +174,12 @@ def _sweep(
                 if is_optional:
                     explained[configuration] = trail
         left = list(seen)
+        # With very many pending operations, a configuration is larger, and a step checks more reads.
+        cost = len(active) * max(1, len(active) // 64, len(passive) // 8)
         while left:
-            budget.spend(len(active))
+            budget.spend(cost)
             state, must, may = configuration = left.pop()
-            trail = seen[configuration]
+            trail = seen[configuration] if records else None
             for other, its_bit in active.items():
                 if (must | may) & its_bit or first.get(other, 0) & ~may:
                     continue
@@ -184,10 +191,10 @@ def _sweep(
                     now = settle(after, must if is_free else must | its_bit)
                     then = may | its_bit if is_free else may
                     if (now | then) & bit:
-                        explained[after, now & ~bit, then & ~bit] = write, at_us, trail
-                    elif (after, now, then) not in seen:
-                        seen[after, now, then] = write, at_us, trail
-                        left.append((after, now, then))
+                        explained[after, now & ~bit, then & ~bit] = (write, at_us, trail) if records else None
+                    elif (reached := (after, now, then)) not in seen:
+                        seen[reached] = (write, at_us, trail) if records else None
+                        left.append(reached)
         if not explained:
             return operation, None
         configurations = _fewest(explained)
@@ -243,7 +250,7 @@ def _witness(
         """Return what ``given`` still lacks to be a proof."""
         if has_grown and is_proof(given):
             return []
-        if len(among) < 2:
+        if len(among) < 2 or budget.left < 0:
             return among
         late, early = among[: len(among) // 2], among[len(among) // 2 :]
         from_early = fewest(given + late, early, True)

@@ -11,7 +11,7 @@ from collections.abc import Hashable, Iterator
 from typing import Literal, TypeAlias
 
 import msgspec
-from msgspec import Struct, structs
+from msgspec import Struct
 
 from engine.checks import Verdict
 from engine.outcomes import Refused, invalid
@@ -69,9 +69,8 @@ def search(
             yield SearchResult("out_of_runs", runs, depth)
             return
         runs += 1
-        if not trial.is_repeat and (trial.verdict.word == "violated" or trial.verdict.code == "siblings"):
-            scenario = structs.replace(trial.scenario, script=tuple(trial.script), ends_us=trial.now_us)
-            yield SearchResult("found", runs, depth, Counterexample(scenario, space.seed, faults, trial.verdict))
+        if trial.is_violation:
+            yield SearchResult("found", runs, depth, Counterexample(trial.recording, space.seed, faults, trial.verdict))
             return
         yield SearchResult("searching", runs, depth)
     yield SearchResult("none", runs, faults_max)

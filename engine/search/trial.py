@@ -25,7 +25,8 @@ from engine.commands import (
     Write,
 )
 from engine.kernel.network import Envelope
-from engine.scenario import Scripted
+from engine.outcomes import Refused
+from engine.scenario import Scenario, Scripted
 from engine.search.space import FaultKind, InjectedFault, Program, SearchSpace
 from engine.search.state import fingerprint
 from engine.simulation import Simulation
@@ -38,6 +39,8 @@ QUIET_US = SECOND // 10
 ELECTION_TIMEOUTS = 3
 # How many gossip rounds or failover timeouts replicas get to converge, for each node of the cluster.
 ROUNDS_PER_NODE = 20
+# Limit for the events and changes of one run, because a search can only stop between runs.
+TRIAL_WORK_MAX = 200_000
 
 
 class Trial(Simulation):
@@ -55,7 +58,12 @@ class Trial(Simulation):
     def __init__(
         self, space: SearchSpace, program: Program, faults: tuple[InjectedFault, ...], seen: set[Hashable] | None = None
     ) -> None:
-        """Play the program. After the last fault, add each state between two operations to ``seen``."""
+        """Play the program. After the last fault, add each state between two operations to ``seen``.
+
+        Raises:
+            Refused: The cluster or an operation is invalid, or the run needs more than TRIAL_WORK_MAX.
+        """
+        self._work_left = TRIAL_WORK_MAX
         super().__init__(space.scenario(program), space.seed)
         self._space, self._program, self._faults = space, program, faults
         self._by_message = {fault.target: fault for fault in faults if fault.is_of_message}
@@ -91,6 +99,22 @@ class Trial(Simulation):
         self._stalled.clear()
         self._prepare(len(program))
         self.verdict = self._judge()
+
+    @property
+    def is_violation(self) -> bool:
+        """Whether the run breaks the guarantee. A read that returns siblings counts."""
+        return not self.is_repeat and (self.verdict.word == "violated" or self.verdict.code == "siblings")
+
+    @property
+    def recording(self) -> Scenario:
+        """The scenario that replays this run."""
+        return structs.replace(self.scenario, script=tuple(self.script), ends_us=self.now_us)
+
+    def _happen(self, event: object) -> None:
+        self._work_left -= 1
+        if self._work_left < len(self._journal.lines):
+            raise Refused("invalid", "settings", reason="Expected fewer nodes, longer intervals, or shorter timeouts")
+        super()._happen(event)
 
     def _state(self, turn: int) -> Hashable:
         """Return everything that the rest of the run and its verdict depend on."""

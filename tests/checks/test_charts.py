@@ -8,6 +8,7 @@ from hypothesis import strategies as st
 
 from engine import ENGINE_VERSION, SCENARIOS
 from engine.checks import Operation, from_changes, to_json
+from engine.checks.search import search
 from tests.bench.histories import DATA
 from tests.checks.brute import explained, is_linearization
 from webapp.histories.charts import BARS_MAX, CONTEXT, HISTORIES_MAX, Chart, charts_of
@@ -98,3 +99,10 @@ def test_a_log_is_replayed() -> None:
 def test_problems_are_reported_and_the_rest_is_checked(text: str, checked: int, code: str) -> None:
     charts, (problem,) = charts_of(text)
     assert (len(charts), problem.code) == (checked, code)
+
+
+def test_the_budget_also_limits_a_search_with_thousands_of_pending_operations() -> None:
+    # This takes few steps, but each of them checks all reads.
+    history = [Operation(f"w{n}", "A", "write", "x", 1, 0, 5) for n in range(8)]
+    history += [Operation(f"r{n}", "B", "read", "x", 2, 0, 9) for n in range(2_000)]
+    assert search(history, 20_000).code == "undecided"

@@ -5,12 +5,9 @@ from msgspec import structs
 from engine.changes import ClusterState
 from engine.checks.promises import PromiseName, promises, replies
 from engine.cluster.configuration import check_settings
-from engine.outcomes import Refused
 from engine.settings import Count, Settings
 from webapp import jobs
-from webapp.api.routing import ApiCall, Arguments, JobStream, parse_json
-
-SEARCH_BYTES_MAX = 4_000
+from webapp.api.routing import ApiCall, Arguments, JobStream, posted_job
 
 
 class ClusterArguments(Settings, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -37,9 +34,7 @@ def counterexample(_call: ApiCall, asked: CounterexampleArguments) -> JobStream:
 
 def search(call: ApiCall, _asked: Arguments) -> JobStream:
     """Stream the search that the request body describes."""
-    too_long = Refused("invalid", reason=f"Expected at most {SEARCH_BYTES_MAX} bytes")
-    job = parse_json(call.body(SEARCH_BYTES_MAX, too_long), jobs.FindCounterexample)
-    return JobStream(lambda: job)
+    return posted_job(call, jobs.FindCounterexample)
 
 
 def _checked(asked: ClusterArguments) -> ClusterState:

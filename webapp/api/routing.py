@@ -16,6 +16,8 @@ from webapp.wire.protocol import rejected
 
 NDJSON = "application/x-ndjson"
 
+JOB_BYTES_MAX = 4_000
+
 A = TypeVar("A", bound=Struct)
 
 
@@ -93,6 +95,13 @@ def parse_json(content: bytes, form: type[A]) -> A:
         raise invalid(error) from None
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
         raise Refused("invalid", reason=str(error)) from None
+
+
+def posted_job(call: ApiCall, form: type[Job]) -> JobStream:
+    """Stream the job that the request body describes. Raises Refused("invalid")."""
+    too_long = Refused("invalid", reason=f"Expected at most {JOB_BYTES_MAX} bytes")
+    job = parse_json(call.body(JOB_BYTES_MAX, too_long), form)
+    return JobStream(lambda: job)
 
 
 def error_body(refused: Refused, language: Language) -> bytes:

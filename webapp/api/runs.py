@@ -4,7 +4,6 @@ from typing import Annotated
 
 from msgspec import Meta
 
-from engine import ENGINE_VERSION, SCENARIOS
 from engine.outcomes import Refused
 from engine.simulation import SEED_MAX
 from engine.units import SECOND, Us
@@ -12,8 +11,8 @@ from webapp import jobs
 from webapp.api.routing import ApiCall, Arguments, Attachment, JobStream, parse_json
 from webapp.rooms.figure import FigureRequest
 from webapp.rooms.run import WORK_MAX
+from webapp.rooms.scenarios import row_of
 from webapp.store.log_file import write_log
-from webapp.store.log_store import RoomRow
 from webapp.wire.protocol import Moment
 
 # Without new commands, a run has nothing new to show after this time.
@@ -64,10 +63,7 @@ def room_history(call: ApiCall, asked: HistoryArguments, room: str) -> JobStream
 
 def scenario_history(_call: ApiCall, asked: ScenarioArguments, name: str) -> JobStream:
     """Stream a scenario's run without creating a room. By default, it ends with the scenario."""
-    if name not in SCENARIOS:
-        raise Refused("unknown_scenario", "scenario")
-    until_us = SCENARIOS[name].ends_us if asked.until is None else asked.until
-    row = RoomRow(name, ENGINE_VERSION, name, asked.seed, until_us)
+    row = row_of(name, asked.seed, asked.until)
     return JobStream(lambda: jobs.StreamHistory(row, []))
 
 

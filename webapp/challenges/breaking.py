@@ -5,19 +5,16 @@ from collections.abc import Sequence
 from msgspec import Struct
 
 from engine.changes import Change
-from engine.cluster.configuration import first_settings
 from engine.outcomes import Refused
 from engine.search import InjectedFault, SearchSpace
 from engine.search.space import LASTING_DELAYS
-from engine.units import SECOND, Us
+from engine.units import Us
 from webapp.challenges.playthrough import HALFWAY_US, Playthrough
 from webapp.rooms import replay
 from webapp.rooms.scenarios import log_of
 from webapp.rooms.walkthrough import Sentence, Walkthrough
 
 OPERATIONS_MAX = 6
-# How often a timer may fire during the longest wait. A run can't be interrupted, so this keeps it short.
-ROUNDS_MAX = 1_000
 
 
 class BreakChallenge(Struct, frozen=True, tag_field="kind", tag="break"):
@@ -61,8 +58,7 @@ def attack(space: SearchSpace, faults: Sequence[InjectedFault]) -> AttackResult:
     run, points = _play(space, faults)
     if len(run.faults) < len(faults):
         raise Refused("invalid", "faults", reason="Expected only faults that this run offers, at most one per message")
-    verdict = run.trial.verdict
-    won = verdict.word == "violated" or verdict.code == "siblings"
+    verdict, won = run.trial.verdict, run.trial.is_violation
     if not won:
         feedback = _why_it_held(space, run)
     else:
@@ -80,12 +76,6 @@ def _check_playable(space: SearchSpace) -> None:
         raise Refused("invalid", "space.operations", reason=f"Expected 1 to {OPERATIONS_MAX} operations")
     if space.settings.latency or set(space.faults) & set(LASTING_DELAYS):
         raise Refused("invalid", "space", reason="Expected no latency profile, and no delays of whole links or nodes")
-    settings = first_settings(space.scenario(space.operations))
-    timers = {name: getattr(settings, name) for name in ("gossip_every_us", "failover_us", "handoff_every_us")}
-    longest_us = max(SECOND, settings.timeout_us * (settings.retries + 1), settings.suspect_after_us, *timers.values())
-    for name, period_us in timers.items():
-        if 0 < period_us < longest_us // ROUNDS_MAX:
-            raise Refused("invalid", f"space.settings.{name}", reason=f"Expected at least {longest_us // ROUNDS_MAX}")
 
 
 def _play(space: SearchSpace, wanted: Sequence[InjectedFault]) -> tuple[Playthrough, list[ChoicePoint]]:

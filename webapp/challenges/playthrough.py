@@ -50,8 +50,7 @@ class Playthrough:
     @property
     def scenario(self) -> Scenario:
         """The scenario that shows this run."""
-        trial = self.trial
-        return halfway(structs.replace(trial.scenario, script=tuple(trial.script), ends_us=trial.now_us))
+        return halfway(self.trial.recording)
 
     def walkthrough(self, conclusion: Sentence) -> Walkthrough:
         return walkthrough(self.scenario, self.trial.seed, conclusion)

@@ -3,7 +3,7 @@
 import msgspec
 from msgspec import structs
 
-from engine import ENGINE_VERSION, SCENARIOS, Scripted
+from engine import Scripted
 from engine.commands import Read, Write
 from engine.outcomes import Refused
 from webapp.classroom import plan, poll_handlers
@@ -13,8 +13,8 @@ from webapp.classroom.handlers import Experiments
 from webapp.classroom.plan import NOTES_MAX, ClassPlan, PlanItem, PreparedCluster
 from webapp.rooms.commands import RoomCommand
 from webapp.rooms.link_codec import blaming_lines, unpack
-from webapp.rooms.scenarios import scenario_of, text_of
-from webapp.store.log_store import Entry, RoomRow
+from webapp.rooms.scenarios import row_of, scenario_of, text_of
+from webapp.store.log_store import Entry
 from webapp.text_validation import clean, each_text, line
 
 # A scenario in a plan must run the same way in every class.
@@ -65,10 +65,8 @@ class PreparedLog:
     """
 
     def __init__(self, cluster: PreparedCluster) -> None:
-        if not cluster.packed and cluster.scenario not in SCENARIOS:
-            raise Refused("unknown_scenario", "scenario")
-        built_in: tuple[RoomRow, list[Entry]] = RoomRow("plan", ENGINE_VERSION, cluster.scenario, _SEED), []
-        self.row, self.entries = unpack(cluster.packed) if cluster.packed else built_in
+        self.entries: list[Entry]
+        self.row, self.entries = unpack(cluster.packed) if cluster.packed else (row_of(cluster.scenario, _SEED, 0), [])
         scenario = scenario_of(self.row.scenario, self.row.engine_version)
         steps: list[tuple[Scripted | Entry, RoomCommand]] = [(one, one.command) for one in scenario.script]
         with blaming_lines(self.entries) as entries:

@@ -10,7 +10,7 @@ from typing import Any
 import click
 import msgspec
 
-from engine import ENGINE_VERSION, SCENARIOS
+from engine import SCENARIOS
 from engine.changes import Change, GoalState, MeasureState, NoteState, OperationState, StaleReadState, VerdictState
 from engine.checks import from_changes
 from engine.commands import Configure
@@ -21,6 +21,7 @@ from webapp.cli.table import run_table
 from webapp.i18n.catalog import narrate, rounded, sentence
 from webapp.rooms import replay
 from webapp.rooms.run import Run
+from webapp.rooms.scenarios import row_of
 from webapp.store.log_file import LogFileError, read_log
 from webapp.store.log_store import Entry, RoomRow
 
@@ -130,8 +131,8 @@ def _export(form: str, changes: Iterable[Change]) -> None:
 
 
 def _source(what: str, seed: int | None) -> tuple[RoomRow, list[Entry]]:
-    if scenario := SCENARIOS.get(what):
-        return RoomRow(what, ENGINE_VERSION, what, 1 if seed is None else seed, scenario.ends_us), []
+    if what in SCENARIOS:
+        return row_of(what, 1 if seed is None else seed), []
     if not Path(what).is_file():
         fail(f"{what!r} is neither a scenario (`quorumscope scenarios` lists them) nor a file")
     if seed is not None:

@@ -43,10 +43,12 @@ for _tag in ("jepsen.history.Op", "error", "object"):
 
 def read_edn(text: str, name: str) -> History:
     """Read a vector, a list, or a sequence of events. Raises HistoryError."""
+    # Half of a surrogate pair can't be encoded, so keep these escapes as they're written.
+    text = re.sub(r"\\\\|\\(?=(?:u|U0000)[dD][89a-fA-F])", r"\\\\", text)
     try:
         # Otherwise, the library saves its parser's tables next to its code, which may be read-only.
         forms: Sequence[Any] = edn_format.loads_all(text.replace("\r", ""), write_ply_tables=False)
-    except (edn_format.EDNDecodeError, NotImplementedError, ValueError, ArithmeticError) as error:
+    except Exception as error:  # The library passes the values of tags to other parsers without checking them.
         raise HistoryError("no_history", "", reason=_reason(error, text)) from None
     events = forms[0] if len(forms) == 1 and isinstance(forms[0], Sequence) else forms
     if not all(isinstance(event, Mapping) for event in events):

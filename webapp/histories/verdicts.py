@@ -21,5 +21,5 @@ def _blame(history: History, verdict: Verdict) -> Verdict:
 
 def witness_of(history: History, verdict: Verdict) -> list[Operation]:
     """Return the operations that prove a verdict."""
-    operations = (*history.operations, *history.failed)
-    return [op for op in operations if op.id in verdict.witness and op.key == verdict.facts["key"]]
+    operations, witness = (*history.operations, *history.failed), set(verdict.witness)
+    return [op for op in operations if op.id in witness and op.key == verdict.facts["key"]]

@@ -6,18 +6,13 @@ from typing import Any
 
 from msgspec import structs
 
-from engine.cluster.configuration import first_settings
-from engine.outcomes import Refused
 from engine.search import SearchResult, SearchSpace, search
-from engine.units import SECOND
 from webapp.jobs import SEARCH_FAULTS_MAX, SEARCH_RUNS_MAX
 
 # A class often shares one address, and its other jobs wait during a search.
 SEARCH_S_MAX = 10.0
 # The server only notices that a client has canceled when it sends the next line.
 PROGRESS_EVERY_S = 0.25
-# The time limit is checked between runs, so a single run has to be short.
-TIMERS_MAX = 50_000
 
 
 def search_with_progress(
@@ -32,8 +27,6 @@ def search_with_progress(
     Raises:
         Refused: The search space is invalid, or its runs would be too long.
     """
-    if _timers_per_run(space) > TIMERS_MAX:
-        raise Refused("invalid", "settings", reason="Expected longer intervals or shorter timeouts")
     start_s = reported_s = time.monotonic()
     results = search(space, faults_max, runs_max)
     while (result := next(results)).status == "searching":
@@ -44,13 +37,3 @@ def search_with_progress(
             reported_s = now_s
             emit({"runs": result.runs, "depth": result.depth})
     return result
-
-
-def _timers_per_run(space: SearchSpace) -> int:
-    """Estimate how often nodes gossip, send heartbeats, or deliver hints if every operation times out."""
-    program = max(space.programs, key=len)
-    settings = first_settings(space.scenario(program))
-    periods_us = settings.gossip_every_us, settings.failover_us, settings.handoff_every_us * settings.sloppy
-    turn_us = SECOND // 4 + settings.timeout_us * (settings.retries + 1) + 3 * max(periods_us)
-    run_us = (len(program) + 1) * turn_us + space.nodes * settings.suspect_after_us * settings.sloppy
-    return space.nodes * settings.gossip_fanout * sum(run_us // period_us for period_us in periods_us if period_us)

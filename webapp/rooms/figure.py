@@ -2,21 +2,20 @@
 
 from typing import Annotated
 
-import msgspec
 from msgspec import Meta, Struct, structs
 
-from engine import ENGINE_VERSION, SCENARIOS, Scripted
+from engine import Scripted
 from engine.changes import ClusterState, GoalState, HintState, MessageState, OperationState
 from engine.outcomes import Refused
 from engine.settings import named
 from engine.units import MS, Us
 from webapp.i18n.catalog import sentence
 from webapp.rooms.figure_options import TASK, FigureOptions, parse_goals, parse_settings
-from webapp.rooms.link_codec import blaming_lines, unpack
+from webapp.rooms.link_codec import replay_strictly, unpack
 from webapp.rooms.replay import replay
 from webapp.rooms.run import WORK_MAX, Run
-from webapp.rooms.scenarios import scenario_of, text_of
-from webapp.store.log_store import NOBODY, Entry, RoomRow
+from webapp.rooms.scenarios import entries_of, row_of, scenario_of, text_of
+from webapp.store.log_store import Entry, RoomRow
 
 MOVES_MAX = 200
 # A cluster with a workload never settles, so it stops after this many moments.
@@ -46,12 +45,8 @@ def figure_log(options: FigureOptions, moves: tuple[Scripted, ...] = ()) -> tupl
     if times != sorted(times):
         raise Refused("invalid", "moves", reason="must be in the order of their times")
     entries = [entry for entry in entries if entry.at_us <= times[0]]
-    with blaming_lines(entries) as numbered:
-        run = replay(row, numbered, until_us=times[0], work_max=WORK_MAX)
-    added = [
-        Entry(seq, move.at_us, NOBODY, msgspec.json.encode(move.command).decode())
-        for seq, move in enumerate(moves, run.seq + 1)
-    ]
+    run = replay_strictly(row, entries, until_us=times[0])
+    added = entries_of(moves, run.seq + 1)
     entries = entries[: run.seq] + added
     replay(row, added, run=run, work_max=WORK_MAX)
     _settle(row, run, times[-1])
@@ -64,8 +59,7 @@ def _authors_log(options: FigureOptions) -> tuple[RoomRow, list[Entry]]:
         # Authors may paste the whole link.
         row, entries = unpack(options.run.strip().rpartition("#")[2])
     elif options.scenario and not options.run:
-        name = options.scenario
-        row = RoomRow(name, ENGINE_VERSION, name, options.seed, SCENARIOS[name].ends_us)
+        row = row_of(options.scenario, options.seed)
     else:
         raise Refused("invalid", "scenario", reason="choose either a scenario or a run")
     end_us = max([row.clock_us, *(entry.at_us for entry in entries)])
@@ -94,8 +88,7 @@ def _check_start(row: RoomRow, entries: list[Entry], options: FigureOptions) -> 
             raise Refused("invalid", f"settings.{refused.field}", reason=reason) from None
     if options.goal:
         start_us = min(row.clock_us, round(options.from_ms * MS))
-        with blaming_lines(entries) as numbered:
-            present, _ = replay(row, numbered, until_us=start_us, work_max=WORK_MAX).present()
+        present, _ = replay_strictly(row, entries, until_us=start_us).present()
         goals = {change.id: change.fields for change in present if isinstance(change.fields, GoalState)}
         if goals[TASK].done_us is not None:
             raise Refused("invalid", "goal", reason="it’s already met at the start")

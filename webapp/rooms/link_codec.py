@@ -11,6 +11,7 @@ import msgspec
 from msgspec import structs
 
 from engine.outcomes import Refused
+from engine.units import Us
 from webapp.i18n.catalog import sentence
 from webapp.rooms.commands import RoomCommand
 from webapp.rooms.replay import replay
@@ -74,14 +75,16 @@ def _plain(text: str, kind: Any) -> str:
     return msgspec.json.encode(each_text(value, lambda typed, _: mark_hidden(typed))).decode()
 
 
-def replay_strictly(room: RoomRow, entries: list[Entry], yield_control: Callable[[], None]) -> Run:
+def replay_strictly(
+    room: RoomRow, entries: list[Entry], yield_control: Callable[[], None] = lambda: None, until_us: Us | None = None
+) -> Run:
     """Replay an unpacked log.
 
     Raises:
         Refused: bad_log with the line, too_long, other_engine, or unknown_scenario.
     """
     with blaming_lines(entries) as numbered:
-        return replay(room, numbered, yield_control=yield_control, work_max=WORK_MAX)
+        return replay(room, numbered, until_us=until_us, yield_control=yield_control, work_max=WORK_MAX)
 
 
 @contextmanager

@@ -1,5 +1,6 @@
 """The scenario of a room, as it's stored: the name of a built-in one, or the JSON of any other."""
 
+from collections.abc import Iterable
 from typing import Annotated, TypeAlias
 
 import msgspec
@@ -10,6 +11,7 @@ from engine.commands import Configure
 from engine.goals import problems
 from engine.outcomes import Refused, invalid
 from engine.settings import named
+from engine.units import Us
 from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 # Limits for scenarios in JSON, because they may come from unknown users. The first one is in bytes.
@@ -84,13 +86,25 @@ def text_of(scenario: Scenario) -> str:
     return text
 
 
+def row_of(name: str, seed: int, until_us: Us | None = None) -> RoomRow:
+    """Return a built-in scenario's run, by default to its end. It needs no log. Raises Refused("unknown_scenario")."""
+    if name not in SCENARIOS:
+        raise Refused("unknown_scenario", "scenario")
+    return RoomRow(name, ENGINE_VERSION, name, seed, SCENARIOS[name].ends_us if until_us is None else until_us)
+
+
+def entries_of(script: Iterable[Scripted], first_seq: int = 1) -> list[Entry]:
+    """Return the steps of a script as entries of a log."""
+    return [
+        Entry(seq, step.at_us, NOBODY, msgspec.json.encode(step.command).decode())
+        for seq, step in enumerate(script, first_seq)
+    ]
+
+
 def log_of(scenario: Scenario, seed: int) -> tuple[RoomRow, list[Entry]]:
     """Return a scenario's run as a room's log: the script becomes its entries."""
     text = text_of(structs.replace(scenario, script=()))
-    return RoomRow(scenario.name, ENGINE_VERSION, text, seed, scenario.ends_us), [
-        Entry(seq, step.at_us, NOBODY, msgspec.json.encode(step.command).decode())
-        for seq, step in enumerate(scenario.script, start=1)
-    ]
+    return RoomRow(scenario.name, ENGINE_VERSION, text, seed, scenario.ends_us), entries_of(scenario.script)
 
 
 def _wrong(reason: str, field: str | None = None) -> Refused:
