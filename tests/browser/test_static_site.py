@@ -173,7 +173,10 @@ def test_two_tabs_share_a_room_and_a_file_takes_it_to_another_browser(host: Stat
         other.set_input_files("#progress-file", take(first, "#progress-export").path())
         expect(other.locator("#progress-said")).to_contain_text("Imported one run.")
 
+    score = "localStorage['quorumscope.challenge.old-order']"
+    first.evaluate(f"{score} = 2")
     carry_over()
+    assert other.evaluate(score) == "2"
     check_accessible(other)
     other.click("#sandboxes a")
     live(other)

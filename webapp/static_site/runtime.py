@@ -112,7 +112,7 @@ def _words(language: Language) -> dict[str, str]:
 
 
 def _compiled(pyodide: Files, libraries: Files, data: Files) -> tuple[Files, Files]:
-    """Return the modules that rooms need, and the rest of our own."""
+    """Return the modules that rooms need, and our other ones."""
     ours = read_files(_HERE.parents[1], "engine/**/*.py") | read_files(_HERE.parents[1], "webapp/**/*.py")
     source = libraries | {name: text for name, text in ours.items() if not name.startswith(_SERVER_ONLY)}
     scripts = read_files(_HERE, "precompile.py") | {"run.mjs": _RUN_IN_PYODIDE.encode()}

@@ -23,6 +23,7 @@
 import { send } from "../lib/http.js";
 import { keep, recall } from "../lib/storage.js";
 import { say } from "../lib/words.js";
+import { SCORE } from "./scores.js";
 
 /**
  * Run an attempt, and return its result. Throws an error with a sentence for the learner.
@@ -56,12 +57,12 @@ export function parOf(challenge) {
 
 /** Return the learner's lowest score, or Infinity if it's unsolved. @param {Challenge} challenge */
 export function scoreOf({ slug }) {
-  return Number(recall(`quorumscope.challenge.${slug}`)) || Infinity;
+  return Number(recall(SCORE + slug)) || Infinity;
 }
 
 /** @param {Challenge} challenge @param {number} score */
 export function saveScore(challenge, score) {
-  if (challenge.slug && score < scoreOf(challenge)) keep(`quorumscope.challenge.${challenge.slug}`, String(score));
+  if (challenge.slug && score < scoreOf(challenge)) keep(SCORE + challenge.slug, String(score));
 }
 
 /** Suggest the next unsolved challenge, or else one that's over par. @param {Challenge[]} all @param {Challenge} [current] */

@@ -1,7 +1,7 @@
 /**
  * Keep a site without a server in the browser, so that it works offline. The build puts `site` in front of this script.
  *
- * A new version takes over once it's complete. Tabs that are already open still need the scripts of their own version, so
+ * A new version takes over once it's complete. Tabs that are already open still need their version's scripts, so
  * older caches stay until these tabs are gone.
  */
 const worker = /** @type {any} */ (self);

@@ -3,6 +3,7 @@
  *
  * @typedef {{ slug: string, number: number, title: string, minutes: number, steps: number }} Lesson
  */
+import { exportScores, importScores } from "../challenge/scores.js";
 import { nextLesson } from "../lesson/next_lesson.js";
 import { Progress, ProgressError } from "../lesson/progress.js";
 import { forgetReviews, reviewsKept, takeReviews } from "../lesson/quiz_record.js";
@@ -72,7 +73,7 @@ function report(text, isProblem = false) {
 
 async function exportProgress() {
   const rooms = engine ? await (await backup()).exportRooms().catch(() => null) : {};
-  const all = { ...progress.all(), ...rooms, review: reviewsKept() };
+  const all = { ...progress.all(), ...rooms, review: reviewsKept(), challenges: exportScores() };
   download(new Blob([`${JSON.stringify(all, null, 2)}\n`], { type: "application/json" }), FILE);
   report(say(rooms ? "contents.exported" : "local.no_database", { file: FILE }), !rooms);
 }
@@ -85,7 +86,9 @@ async function importProgress(file) {
   const text = await file.text();
   try {
     progress.take(text);
-    takeReviews(JSON.parse(text).review);
+    const { review, challenges } = JSON.parse(text);
+    takeReviews(review);
+    importScores(challenges);
   } catch (error) {
     if (!(error instanceof ProgressError)) throw error;
     return report(say(error.code), true);
