@@ -144,7 +144,7 @@ class Learner:
         """Check that only this step is shown, with its controls, and that the focus is at its start."""
         expect(self.page.locator(".step:visible")).to_have_attribute("data-step", self.step.id)
         expect(self.page.locator("#lesson-count")).to_have_text(f"{self.place + 1} of {len(self.steps)}")
-        assert address_of(self.page).endswith(f"/lessons/{self.lesson.slug}#{self.step.id}")
+        assert address_of(self.page).replace("/#", "#").endswith(f"/lessons/{self.lesson.slug}#{self.step.id}")
         if self.place:
             expect(self.section.locator("h2")).to_be_focused()
         names = {name for step in self.steps[: self.place + 1] for name in step.controls}
