@@ -161,11 +161,12 @@ def _imported(*folders: str) -> set[str]:
     return found - sys.stdlib_module_names - {"engine", "webapp", "tests"}
 
 
-def _declared() -> tuple[list[Requirement], list[Requirement], list[Requirement]]:
+def _declared(without: str = "") -> tuple[list[Requirement], list[Requirement], list[Requirement]]:
     """Return the requirements of the site with all extras, of the tests, and of the build."""
     given = tomllib.loads((ROOT / "pyproject.toml").read_text())
     extras = given["project"]["optional-dependencies"]
     tests = extras.pop("test")
+    extras.pop(without, None)
     site = sum(extras.values(), given["project"]["dependencies"])
     return tuple([*map(Requirement, texts)] for texts in (site, tests, given["dependency-groups"]["build"]))
 
@@ -180,8 +181,8 @@ def test_every_imported_package_is_declared() -> None:
 
 
 def test_the_locks_match_what_is_declared() -> None:
-    """``make lock`` updates them."""
-    site, _, build = _declared()
+    """``make lock`` updates them. A server doesn't install the tools that build a static site."""
+    site, _, build = _declared(without="build-site")
     for file, texts in ("site", site), ("build", build):
         lock = (ROOT / "requirements" / f"{file}.txt").read_text()
         locked = dict(re.findall(r"^([\w.-]+)==(\S+)", lock, re.M))
