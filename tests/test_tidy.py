@@ -85,7 +85,7 @@ def _layer(script: Path) -> int:
         {"model"},
         {"draw"},
         {"app.js", "actions.js", "connection.js"},
-        {"linearizability", "panel"},
+        {"failover", "linearizability", "panel"},
         {"challenge"},
         {"page.js", "parts.js"},
         {"embed", "lesson"},

@@ -12,6 +12,7 @@ from webapp.http.challenge_page import challenge_page
 from webapp.http.class_api import class_documents
 from webapp.http.class_pages import class_pages
 from webapp.http.embed_pages import embed_pages
+from webapp.http.failover import failover
 from webapp.http.home_page import home_page
 from webapp.http.lesson_pages import lesson_pages
 from webapp.http.monitoring import count_refusals, operation
@@ -42,6 +43,7 @@ PAGES = (
     plan_pages,
     class_documents,
     downloads,
+    failover,
     operation,
 )
 

@@ -140,6 +140,7 @@ class ServerSettings(Struct, frozen=True):
     worker: Annotated[str, Setting("QUORUMSCOPE_WORKER", _matching(r"[A-Za-z0-9]", "one letter or digit"))] = ""
     lessons: Annotated[Path | None, Setting("QUORUMSCOPE_LESSONS", _FOLDER)] = None
     translations: Annotated[Path | None, Setting("QUORUMSCOPE_TRANSLATIONS", _TRANSLATIONS)] = None
+    runtime: Annotated[Path | None, Setting("QUORUMSCOPE_RUNTIME", Path)] = None
     sleep_after_s: Annotated[int, Setting("QUORUMSCOPE_SLEEP_AFTER", _integer(1, 86_400))] = 60
     keep_rooms_days: Annotated[int, Setting("QUORUMSCOPE_KEEP_ROOMS", _DAYS)] = 180
     # A school year, and a bit more.

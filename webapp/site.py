@@ -24,6 +24,7 @@ from webapp.rooms.registry import Rooms
 from webapp.rooms.room_start import RoomStart
 from webapp.rooms.ticker import RoomTicker
 from webapp.rooms.yielding import TimeSlice
+from webapp.runtime_folder import runtime_folder
 from webapp.settings import ServerSettings
 from webapp.store.account_store import AccountStore
 from webapp.store.opening import open_database
@@ -55,6 +56,7 @@ class Site:
         self.socketio = socketio
         self.metrics = Metrics()
         self.lessons = _lessons(settings)
+        self.runtime = runtime_folder(settings)
 
         # What's stored.
         monitor = StoreMonitor(self.metrics)

@@ -11,6 +11,7 @@ import tempfile
 import time
 from pathlib import Path
 
+import psutil
 from msgspec import Struct
 
 from tests.bench.crowd import Crowd, Line, act
@@ -34,6 +35,7 @@ class Learnt(Struct):
     waited_ms: list[float]
     frames: int
     rooms: int
+    bytes: int = 0
 
 
 async def learn(crowd: Crowd, lesson: Lesson, first: int, until_s: float) -> Learnt:
@@ -53,7 +55,7 @@ async def learn(crowd: Crowd, lesson: Lesson, first: int, until_s: float) -> Lea
         learnt.waited_ms += await _write_and_read(crowd, line, experiment.scenario.clients[0], until_s)
         learnt.late_ms += crowd.rooms.pop(room).late_ms()
         learnt.rooms += 1
-    learnt.frames = line.frames
+    learnt.frames, learnt.bytes = line.frames, line.bytes
     line.drop()
     return learnt
 
@@ -105,6 +107,7 @@ async def measure(server: Server, lessons: list[Lesson], seconds: float) -> None
         await asyncio.sleep(5 * number / len(lessons))
         return await learn(crowd, lessons[number], number, until_s)
 
+    before_mb = psutil.Process(server.pid).memory_info().rss / 1e6
     async with spending(server.pid) as spent:
         learners = await asyncio.gather(*(come(number) for number in range(len(lessons))))
     watching.cancel()
@@ -115,6 +118,11 @@ async def measure(server: Server, lessons: list[Lesson], seconds: float) -> None
     print(f"{len(learners)} learners, each in a lesson of their own; {rooms} rooms, {seconds:.0f} s; {cores()}")
     print(f"{frames} frames; changes are late by {percentiles(late_ms)}; answers take {percentiles(waited_ms)}")
     print(f"server: {spent.server:.0f} % of one core; the crowd: {spent.crowd:.0f} %, late by {percentiles(lags.ms)}")
+    count, kilobytes = len(learners), sum(learner.bytes for learner in learners) / 1000
+    print(
+        f"each learner: {spent.server / count:.2f} % of one core, {(spent.server_mb - before_mb) / count:.1f} MB of"
+        f" memory, {kilobytes / count * 60 / spent.seconds:.0f} kB a minute"
+    )
 
 
 if __name__ == "__main__":

@@ -44,10 +44,11 @@ class MemoryLogStore:
             raise SeqTaken
         self._change(room_id, clock_us=entry.at_us).entries.append(entry)
 
-    def replace_log(self, room_id: str, entries: Iterable[Entry], clock_us: Us, original: OriginalLog) -> None:
+    def replace_log(self, room_id: str, entries: Iterable[Entry], clock_us: Us, original: OriginalLog | None) -> None:
         saved = self._change(room_id, clock_us=clock_us)
         saved.entries = list(entries)
-        saved.originals.append(original)
+        if original:
+            saved.originals.append(original)
 
     def rename(self, room_id: str, name: str) -> None:
         self._change(room_id, name=name)

@@ -114,6 +114,7 @@ TABLE: dict[str, Rules] = {
     "history": _LOOKING,
     "resync": _LOOKING,
     "branches": _LOOKING,
+    "mirror": _LOOKING,
     "digest": _LOOKING,
     "share": _rules(YES, YES, _enter, "viewers_look"),
     "open": _MAKING,

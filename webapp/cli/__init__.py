@@ -17,6 +17,7 @@ from webapp.cli.console import fail
 COMMANDS = {
     "serve": "webapp.cli.serve:serve",
     "build-site": "webapp.cli.build_site:build_site",
+    "build-runtime": "webapp.cli.build_runtime:build_runtime",
     "doctor": "webapp.cli.doctor:doctor",
     "run": "webapp.cli.run:run",
     "scenarios": "webapp.cli.run:scenarios",

@@ -15,6 +15,7 @@ from sqlalchemy import select
 from webapp.cli.doctor_requests import WITHIN_S, check_server, check_site
 from webapp.cli.findings import Finding, ok, problem, unknown
 from webapp.monitoring.diagnosis import SECRET
+from webapp.runtime_folder import runtime_folder
 from webapp.settings import SETTINGS, ServerSettings, SettingError, read_settings, settings_file
 from webapp.store.database import Database, sqlite_url
 from webapp.store.log_store import StoreFailed
@@ -77,6 +78,11 @@ def _contradictions(settings: ServerSettings) -> Iterator[Finding]:
         yield problem(
             f"QUORUMSCOPE_ACCOUNTS is {settings.accounts}, but the site has no https address, so others can read"
             " passwords and cookies. Set QUORUMSCOPE_SITE to an address that starts with https://."
+        )
+    if (runtime := runtime_folder(settings)) and not runtime.is_dir():
+        yield problem(
+            "QUORUMSCOPE_RUNTIME has nothing for this version, so sandboxes stop if a connection drops."
+            " Run: quorumscope build-runtime"
         )
     if (settings.worker or settings.redis_url) and not settings.database_url:
         yield problem(

@@ -38,6 +38,9 @@ _PAGE = {
 }
 # Other responses can't load anything, even if a browser can be tricked into showing them as a page.
 _NO_PAGE = {"default-src": "'none'", "form-action": "'none'", "base-uri": "'none'"}
+# A worker follows the policy of its own script. So only Python's worker can run WebAssembly, and no page can.
+_WORKER_SCRIPT = "/js/local/worker.js"
+_WORKER = _NO_PAGE | {"script-src": "'self' 'wasm-unsafe-eval'", "connect-src": "'self'"}
 
 _HEADERS = {
     "X-Content-Type-Options": "nosniff",
@@ -141,6 +144,8 @@ def address(endpoint: str, **values: Any) -> str:
 
 def _policy(is_page: bool, embedded: bool) -> str:
     policy = _PAGE | {"script-src": " ".join(["'self'", *g.get("inline_scripts", [])])} if is_page else _NO_PAGE
+    if not is_page and request.path.endswith(_WORKER_SCRIPT):
+        policy = _WORKER
     if not embedded:
         # Embedded pages have no such rule. Even "*" would exclude slides that are opened from a disk.
         policy = policy | {"frame-ancestors": "'none'"}

@@ -26,7 +26,7 @@ _TOPIC = re.compile(r"""["`](\w+)\.""")
 
 PREFIX = "/static/"
 
-_FOREVER = f"public, max-age={365 * 24 * 3600}, immutable"
+FOREVER = f"public, max-age={365 * 24 * 3600}, immutable"
 
 # Streams of lines aren't compressed, because each line must be sent immediately (see webapp.http.responses).
 _COMPRESSED = ("text/html", "text/css", "text/javascript", "application/json", "image/svg+xml", "text/plain")
@@ -75,14 +75,13 @@ class Assets:
 
     def libraries(self) -> dict[str, str]:
         """Return the installed libraries in ``vendor`` by their import names."""
-        self._look()
-        files = (name for name, _, _ in self._seen if name.startswith("vendor/") and name.endswith(".js"))
+        files = (name for name in self.names() if name.startswith("vendor/") and name.endswith(".js"))
         return {name.removeprefix("vendor/").removesuffix(".js"): name for name in files}
 
-    def has(self, name: str) -> bool:
-        """Return True if the folder contains a file with exactly this path."""
+    def names(self) -> list[str]:
+        """Return the paths of all files."""
         self._look()
-        return any(name == seen for seen, _, _ in self._seen)
+        return [name for name, _, _ in self._seen]
 
     def _look(self) -> None:
         now_s = time.monotonic()
@@ -144,7 +143,7 @@ def serve_assets(app: Flask) -> None:
         # Read the whole file, so that it can be compressed and cached.
         response.direct_passthrough = False
         response.make_sequence()
-        response.headers["Cache-Control"] = _FOREVER if version == _version() else "no-cache"
+        response.headers["Cache-Control"] = FOREVER if version == _version() else "no-cache"
         return response
 
     app.add_url_rule(f"{PREFIX}<version>/<path:filename>", endpoint="static", view_func=static)
@@ -196,5 +195,5 @@ class StaticCache:
         if version != self._version:
             self._version, self._cached = version, {}
         # Cache only the normal form of a path, because there are countless ways to write it.
-        if self._assets.has(name) and (encodings in self._cached or len(self._cached) < ENCODINGS_MAX):
+        if name in self._assets.names() and (encodings in self._cached or len(self._cached) < ENCODINGS_MAX):
             self._cached.setdefault(encodings, {})[path] = answer

@@ -18,7 +18,7 @@ from engine.units import Us
 from webapp.rooms.commands import SPEED_DEFAULT, Compare, Pause, RoomCommand, SetSpeed
 from webapp.rooms.frames import Accepted, Digest, Frame, Joined
 from webapp.rooms.ids import new_id
-from webapp.rooms.replay import original_log, replay
+from webapp.rooms.replay import never_yield, original_log, replay
 from webapp.rooms.room import Room
 from webapp.rooms.room_start import RoomStart
 from webapp.rooms.run import Run, beside
@@ -28,10 +28,6 @@ from webapp.store.log_store import Entry, LogStore, OriginalLog, RoomRow, SeqTak
 
 # Limit for the rooms in a branch tree. All of it is sent whenever one of its rooms is created or renamed.
 BRANCHES_MAX = 100
-
-
-def _continue() -> None:
-    """Do nothing, because no one else is waiting."""
 
 
 class Rooms:
@@ -54,8 +50,8 @@ class Rooms:
         store: LogStore,
         publish: Callable[[Frame], None],
         clock: Callable[[], float],
-        yield_control: Callable[[], None] = _continue,
-        yield_now: Callable[[], None] = _continue,
+        yield_control: Callable[[], None] = never_yield,
+        yield_now: Callable[[], None] = never_yield,
     ) -> None:
         self.store = store
         self.yield_control = yield_control
@@ -65,7 +61,6 @@ class Rooms:
         self.yield_now = yield_now
         self._publish = publish
         self._rooms: dict[str, Room] = {}
-        # A lock for each room that is being loaded, as long as someone needs it.
         self._loading: WeakValueDictionary[str, threading.Lock] = WeakValueDictionary()
         self._marked: dict[str, int] = {}
 
@@ -193,12 +188,16 @@ class Rooms:
     def loaded(self) -> list[Room]:
         return list(self._rooms.values())
 
+    def loading(self, room_id: str) -> threading.Lock:
+        """Return the lock that is held while a room loads. It exists as long as someone needs it."""
+        return self._loading.setdefault(room_id, threading.Lock())
+
     def load(self, room_id: str) -> None:
         """Load a room, once for everyone who needs it. Raises Refused.
 
         Never call this under the lock. Other rooms need it while this one loads, and so does the thread that loads it.
         """
-        with self._loading.setdefault(room_id, threading.Lock()):
+        with self.loading(room_id):
             if room_id not in self._rooms:
                 room = self._take(room_id)
                 with self.lock:
@@ -231,7 +230,7 @@ class Rooms:
 
     def _reload(self, room_id: str) -> None:
         """Reload a room after another process has added to its log, and show the new state to all viewers."""
-        loading = self._loading.setdefault(room_id, threading.Lock())
+        loading = self.loading(room_id)
         if not loading.acquire(blocking=False):
             return  # Another thread is already doing that.
         try:

@@ -22,7 +22,7 @@ BATCH = 500
 Batch = tuple[list[Change], list[Change] | None]
 
 
-def _continue() -> None:
+def never_yield() -> None:
     """Do nothing, because no one else is waiting."""
 
 
@@ -31,7 +31,7 @@ def replay(
     entries: Iterable[Entry],
     seq: int | None = None,
     until_us: Us | None = None,
-    yield_control: Callable[[], None] = _continue,
+    yield_control: Callable[[], None] = never_yield,
     work_max: int | None = None,
     run: Run | None = None,
 ) -> Run:
