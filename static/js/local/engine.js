@@ -111,8 +111,8 @@ class LocalSocket {
   active = false;
   number = 0;
   io = { opts: {} };
-  /** @type {Map<string, (value: any) => void>} */
-  listeners = new Map();
+  /** @type {{ event: string, listener: (value: any) => void }[]} */
+  listeners = [];
 
   /** @param {LocalEngine} engine */
   constructor(engine) {
@@ -140,18 +140,19 @@ class LocalSocket {
     this.receive("disconnect", "io client disconnect");
   }
 
-  /** Set the only listener of an event. @param {string} event @param {(value: any) => void} listener */
+  /** @param {string} event @param {(value: any) => void} listener */
   on(event, listener) {
-    this.listeners.set(event, listener);
+    this.listeners.push({ event, listener });
   }
 
-  off() {
-    this.listeners.clear();
+  /** Remove a listener, or all of them. @param {string} [event] @param {(value: any) => void} [listener] */
+  off(event, listener) {
+    this.listeners = this.listeners.filter((one) => event && (one.event !== event || one.listener !== listener));
   }
 
   /** @param {string} event @param {unknown} [value] */
   receive(event, value) {
-    this.listeners.get(event)?.(value);
+    for (const one of this.listeners) if (one.event === event) one.listener(value);
   }
 
   /** No answer gets lost, so there's no time limit. */
