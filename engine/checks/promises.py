@@ -89,7 +89,9 @@ def _available(settings: ClusterState) -> Promise:
 def _fresh(settings: ClusterState) -> Promise:
     unseen = _risks("read_your_writes", settings, settings.w + replies(settings) <= settings.nodes)
     reason = "shared" if settings.strategy != "leader" else "everywhere" if settings.w == settings.n else "one_leader"
-    return _row("fresh", unseen + _risks_of_loss(settings), reason, max(0, settings.w + replies(settings) - settings.n))
+    # A read that finds the highest version has done its part. If a later write got a lower one, that write is lost.
+    caveats = [f"shared_but_{risk}" for risk, _ in _risks_of_loss(settings) if risk in ("clocks", "outranked")]
+    return _row("fresh", unseen, [*caveats, reason][0], max(0, settings.w + replies(settings) - settings.n))
 
 
 def _monotonic(settings: ClusterState) -> Promise:
@@ -99,7 +101,7 @@ def _monotonic(settings: ClusterState) -> Promise:
 
 def _durable(settings: ClusterState) -> Promise:
     alone = [("one_copy", True)] if settings.w == 1 else []
-    return _row("durable", alone + _risks_of_loss(settings), "copies", settings.w)
+    return _row("durable", _risks_of_loss(settings) + alone, "copies", settings.w)
 
 
 def _risks(guarantee: Guarantee, settings: ClusterState, has_enough_fallbacks: bool) -> list[tuple[str, bool]]:

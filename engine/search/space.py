@@ -10,6 +10,7 @@ from engine.cluster.configuration import first_settings
 from engine.commands import Configure, Count, Read, Write
 from engine.kernel.network import Envelope
 from engine.scenario import Scenario
+from engine.values import Value
 
 FaultKind: TypeAlias = Literal[
     "loss", "delay", "link_delay", "node_delay", "crash", "partition", "reroute", "skew", "wipe"
@@ -61,12 +62,15 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
 
     Messages take 1 ms, unless the settings name a latency profile. ``seed`` decides everything that the cluster picks
     at random, such as coordinators and gossip peers. The search does not vary it.
+
+    With an ``old_value``, the first client writes it before any fault. Otherwise, a stale read may find nothing.
     """
 
     nodes: Count = 3
     settings: Configure = Configure()
     guarantee: Guarantee = "linearizability"
     operations: Program = ()
+    old_value: Value | None = None
     faults: tuple[FaultKind, ...] = tuple(kind for kind in FAULT_KINDS if kind != "wipe")
     seed: int = 1
 

@@ -1,7 +1,7 @@
 """The textbook ways to break a promise, scaled to any cluster.
 
 A search takes exponentially longer with each fault, and a stale read takes r of them. These plans take one run each.
-A plan is only a guess: it counts if its run breaks the promise.
+A plan is only a guess: it counts if its run breaks the promise, and it keeps only the faults that it needs for that.
 """
 
 from collections.abc import Iterable, Iterator
@@ -9,16 +9,17 @@ from collections.abc import Iterable, Iterator
 from msgspec import structs
 
 from engine.changes import ClusterState, Fact, HintState, MessageState, RecordState, StaleReadState
-from engine.checks.promises import PromiseName, replies
+from engine.checks.promises import PromiseName, promises, replies
 from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster.configuration import first_settings
 from engine.commands import Crash, Drop, Heal, Hold, Partition, Read, Skew, Wipe, Write
 from engine.scenario import Scenario
-from engine.search.fault_plan import Gap, Intercept, Overlapping, PlannedRun, PlanStep
+from engine.search.fault_plan import Gap, Intercept, Overlapping, PlannedRun, PlanStep, plan_of
 from engine.units import MS, SECOND
 
 # Elections, and requests that go to random replicas, need a lucky seed. Stop trying after this many changes.
 EFFORT_MAX = 150_000
+SHRINK_EFFORT_MAX = 30_000
 
 _OLD, _NEW, _READ = Write("A", "x", "apple"), Write("A", "x", "pear"), Read("B", "x")
 _CARRY_WRITES = ("put_request", "repair_request", "handoff", "gossip_delta", "gossip_push", "append")
@@ -37,12 +38,32 @@ def textbook_run(name: PromiseName, cluster: Scenario) -> PlannedRun | None:
         plans = (
             _with_leader(name, settings) if settings.strategy == "leader" else _leaderless(name, settings, rehearsal)
         )
-        for plan in plans:
-            run = PlannedRun(cluster, seed, plan)
-            effort += len(run.changes)
-            if breach(name, run) is not None:
-                return run
+        runs = [PlannedRun(cluster, seed, plan) for plan in plans]
+        effort += sum(len(run.changes) for run in runs)
+        if broken := [_shrunk(name, run) for run in runs if breach(name, run) is not None]:
+            return min(broken, key=lambda run: len(faults_in(plan_of(run.scenario, seed))))
     return None
+
+
+def _shrunk(name: PromiseName, run: PlannedRun) -> PlannedRun:
+    """Leave out one fault after another, until the run needs all that are left or the effort is used up."""
+    plan, effort = plan_of(run.scenario, run.simulation.seed), 0
+    untried, needed = faults_in(plan), []
+    while untried and effort < SHRINK_EFFORT_MAX:
+        fault = untried.pop()
+        shorter = [step for step in plan if step != fault]
+        attempt = PlannedRun(run.scenario, run.simulation.seed, shorter)
+        effort += len(attempt.changes)
+        if breach(name, attempt) is None:
+            needed.append(fault)
+        else:
+            run, plan, untried, needed = attempt, shorter, needed + untried, []
+    return run
+
+
+def faults_in(plan: Iterable[PlanStep]) -> list[PlanStep]:
+    """Return the faults of a plan. Stopping a message each time it's sent again is one fault."""
+    return [step for step in dict.fromkeys(plan) if isinstance(step, Intercept | Crash | Partition | Skew | Wipe)]
 
 
 def breach(name: PromiseName, run: PlannedRun) -> dict[str, Fact] | None:
@@ -100,24 +121,32 @@ def _leaderless(name: PromiseName, settings: ClusterState, rehearsal: PlannedRun
         partial = [Overlapping(_NEW), _STORED]
         detour = _delay("get_request", "op3", heard[:1] if settings.read_from == "all" else ())
         yield [_OLD, *_keep_behind(heard), *partial, *detour, _READ, _READ]
+        if settings.write_to == "exact":
+            yield [_OLD, _NEW, _READ, *_delay("get_request", "op4", written), _READ]
+        if settings.strategy == "coordinator" and (rest := others(heard)):
+            write = Overlapping(structs.replace(_NEW, via=rest[0]))
+            reads = [structs.replace(_READ, via=side[0]) for side in (rest, heard)]
+            yield [_OLD, Partition((tuple(heard), tuple(rest))), Gap(MS), write, _STORED, *reads]
         if settings.sloppy:
             behind = replicas[settings.n - len(heard) + 1 :] + others(replicas)
             yield [_OLD, *_keep_behind(behind), *partial, _READ, *_delay("get_request", "op4", others(behind)), _READ]
-    elif name == "durable" and settings.w == 1:
+    elif promises(settings)[name].reason == "one_copy":
         yield [_OLD, *_keep_behind(others(written[:1]), Drop), _NEW, Wipe(written[0])]
+    elif name == "fresh":
+        yield [_OLD, *_keep_behind(heard), _NEW, _READ]
     else:
-        if name == "fresh":
-            yield [_OLD, *_keep_behind(heard), _NEW, _READ]
         # The later write gets a lower version. B goes first, because it wins if two counters are equal.
         first = structs.replace(_OLD, client="B")
-        read = structs.replace(_READ, r=settings.n if name == "durable" else None)
+        read = structs.replace(_READ, r=settings.n)
         if settings.versions == "clock" and settings.strategy == "client":
             yield [Skew("B", 50 * MS), Gap(MS), first, _NEW, read]
         elif settings.versions == "clock":
             yield [Skew("n1", 50 * MS), Gap(MS), structs.replace(first, via="n1"), _NEW, read]
         else:
-            informed = _asked(PlannedRun(rehearsal.scenario, rehearsal.simulation.seed, [first]), "put_request", "op1")
-            informed = informed[: settings.w]
+            both = PlannedRun(rehearsal.scenario, rehearsal.simulation.seed, [first, _NEW])
+            consulted = _asked(both, "get_request", "op2")[: settings.r]
+            yield [*_delay("put_request", "op1", consulted), first, _NEW, read]
+            informed = _asked(both, "put_request", "op1")[: settings.w]
             delays = [
                 structs.replace(one, operation="op1") if one.type == "put_request" else one
                 for one in _keep_behind(others(informed))
@@ -137,8 +166,8 @@ def _with_leader(name: PromiseName, settings: ClusterState) -> Iterator[list[Pla
     election = Gap(MS + 3 * settings.failover_us)
     if name == "available":
         yield [old, Crash(nodes[-1] if settings.w == settings.n else "n1"), election, Gap(SECOND // 5), _NEW]
-    elif name == "durable" and settings.w == 1:
-        yield [old, *_keep_behind(nodes[1:], Drop), _NEW, Wipe("n1")]
+    elif promises(settings)[name].reason == "one_copy":
+        yield [old, split(1), Gap(MS), _NEW, Wipe("n1")]
     elif name == "durable":
         yield [old, split(settings.w), Gap(MS), _NEW, election, Heal(), election, _READ]
     elif settings.follower_reads:

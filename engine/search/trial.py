@@ -78,6 +78,8 @@ class Trial(Simulation):
         self.later_turns: list[int] = []
         self.earlier = 0
         self.is_repeat = False
+        if space.old_value is not None:
+            self._complete(Write(program[0].client, program[0].key, space.old_value))
         for turn, operation in enumerate(program):
             if turn == last_turn:
                 self.earlier = len(self.further)
@@ -128,6 +130,12 @@ class Trial(Simulation):
         check(command, self._cluster)
         self._carry_out(command)
         self.script.append(Scripted(self.now_us, command))
+
+    def _complete(self, operation: Write | Read) -> None:
+        """Run an operation to its outcome, without faults."""
+        self._do(operation)
+        while self._cluster.clients[operation.client].pending:
+            self.step()
 
     def _wait(self, us: Us) -> None:
         until_us = self.now_us + us
@@ -239,9 +247,7 @@ class Trial(Simulation):
         if settings.follower_reads:
             self._do(Configure(follower_reads=False))
         start_us = self.now_us
-        self._do(Read(first.client, first.key, r=None if has_leader else settings.n))
-        while self._cluster.clients[first.client].pending:
-            self.step()
+        self._complete(Read(first.client, first.key, r=None if has_leader else settings.n))
         reads = [operation for operation in self._history() if operation.start_us == start_us]
         return linearizable(writes + reads) if reads else durable(writes, self.snapshot())
 

@@ -33,7 +33,7 @@ def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict,
     page = open_page(f"{server.address}challenges", viewport, scheme, has_heading)
     check_page(page)
     page.get_by_role("link", name="Play", exact=True).press("Enter")
-    option = page.get_by_role("group", name="Delay until the end").get_by_role("button", name="n2")
+    option = page.get_by_role("group", name="Delay a message").get_by_role("button", name="n2")
     option.press("Space")
     expect(option).to_have_attribute("aria-pressed", "true")
     expect(option).to_be_focused()

@@ -87,6 +87,7 @@ def test_the_best_attack_wins_and_its_log_replays_the_same_run(challenge: BreakC
     result = attack(challenge.space, challenge.best[::-1])
     assert result.won
     assert text(result.feedback)
+    assert not result.feedback.code.endswith("_initial"), "a stale read should return an old value"
     replayed = replay.stream(*unpack(result.walkthrough.packed))
     searched = Trial(challenge.space, challenge.space.operations, challenge.best).take_changes()
     assert effects(replayed) == effects(searched) == effects(result.changes)
@@ -100,7 +101,7 @@ def test_the_best_attack_wins_and_its_log_replays_the_same_run(challenge: BreakC
         ("two_against_four", ["crash n1 0", "crash n2 0", "crash n3 0"], "A never got an OK for pear"),
         ("two_against_four", ["crash n1 1", "crash n2 1", "crash n3 1"], "B’s last read didn’t succeed"),
         ("own_post", [], "A got pear from n3."),
-        ("beyond_repair", ["loss m1 0"], "Read repair brought n2 up to date"),
+        ("beyond_repair", ["loss m7 0"], "Read repair brought n2 up to date"),
         ("now_you_see_it", ["crash n1 0", "crash n2 0"], "it had never read pear before"),
     ],
 )
@@ -110,7 +111,7 @@ def test_a_wrong_attack_learns_what_stood_in_its_way(slug: str, moves: list[str]
     assert says in text(result.feedback)
 
 
-@pytest.mark.parametrize("moves", [["crash n1 0"], ["delay m99 1"], ["delay m1 0"], ["delay m1 1", "delay m1 2"]])
+@pytest.mark.parametrize("moves", [["crash n1 0"], ["delay m99 1"], ["delay m7 0"], ["delay m7 1", "delay m7 2"]])
 def test_moves_outside_of_the_search_space_are_refused(moves: list[str]) -> None:
     with pytest.raises(Refused) as refused:
         attack(SPACES["slow_mail"], faults(*moves))
@@ -159,7 +160,7 @@ def test_each_cheaper_design_fails_and_each_winner_is_safe_in_all_runs(challenge
 def test_a_wrong_design_learns_which_requirement_failed_and_how() -> None:
     fragile, stale = (assess(BUILD[0], {"nodes": 3, "w": 1, "r": r}) for r in (3, 2))
     assert (fragile.met, text(fragile.feedback)) == (1, "With n1 down, the read didn’t succeed.")
-    assert (stale.met, stale.feedback.code) == (2, "check.read_your_writes_initial")
+    assert (stale.met, stale.feedback.code) == (2, "check.read_your_writes")
 
 
 @pytest.mark.parametrize("change", [{"w": 9}, {"w": True}, {"w": 4}, {"sloppy": True}])

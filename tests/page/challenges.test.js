@@ -33,7 +33,7 @@ test("a learner fails, learns why, wins, compares, and shares", async () => {
   await page.says(RESULT, "Solved, 1 over par");
   await page.press("button", "Compare with the best");
   await page.says(".challenge-solutions", /Your solution 3 faults.*Crash n4 during step 2.*Best solution 2 faults/);
-  await page.says(".walkthrough .caption", "n1");
+  await page.says(".walkthrough .caption", "A writes apple");
 
   const friend = await open(page.one("#challenge-link").value);
   await friend.says(".challenge-solutions", "Shared solution 3 faults");
@@ -89,7 +89,7 @@ test("a teacher makes a challenge from a sandbox, and a student solves it", asyn
   const student = await open(page.one("#challenge-link").value);
   assert.equal(student.text("h1"), "<b>Größe</b>");
   await attempt(student, "n2");
-  await student.says(RESULT, "Solved at par");
+  await student.says(RESULT, "Solved at par B read apple");
 });
 
 test("a damaged link leads to the list", async () => {

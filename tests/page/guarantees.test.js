@@ -24,7 +24,7 @@ test("Show me plays a stale read, then the same faults with a fix that the room 
   await page.says(CAPTION, "Same faults, but now the read isn’t stale.");
   assert.equal(page.scene.cluster.w, 1);
   await page.press(".walkthrough-ending button", "Use these settings");
-  await page.says(FRESH, "Reads see the latest write A read and a write share at least 1 node.");
+  await page.says(FRESH, "Reads see the newest version A read and a write share at least 1 node.");
   assert.equal(page.all("#overlap .both").length, 1);
 });
 

@@ -1,6 +1,8 @@
 """The guarantees card is true: each ✗ has a run that breaks the promise, and nothing breaks a ✓."""
 
 import random
+from collections.abc import Iterator
+from itertools import product
 from typing import Any
 
 import pytest
@@ -9,12 +11,13 @@ from msgspec import structs
 from engine import Scenario
 from engine.changes import ClusterState
 from engine.checks.guarantees import KEPT_DISKS, RULES
-from engine.checks.promises import WAIVERS, fixes, lacks, promises
+from engine.checks.promises import WAIVERS, PromiseName, fixes, lacks, promises
 from engine.cluster.configuration import first_settings
-from engine.commands import Configure
+from engine.commands import Configure, Read, Write
 from engine.search import find
 from engine.search.fault_plan import PlannedRun, plan_of
-from engine.search.textbook import breach
+from engine.search.space import FAULT_KINDS
+from engine.search.textbook import breach, faults_in, textbook_run
 from tests.properties import guarantees
 from webapp.i18n.catalog import catalogue, sentence
 from webapp.jobs.counterexamples import break_promise, space_of
@@ -93,6 +96,58 @@ def test_random_runs_keep_a_guarantee_without_a_waived_need(tries: int) -> None:
     assert [case for case in waived if guarantees.violates(*case)] == []
 
 
+def textbook_runs(settings: ClusterState) -> Iterator[tuple[PromiseName, PlannedRun]]:
+    for name, promise in promises(settings).items():
+        scenario = space_of(name, settings).scenario((Read("A", "x"), Read("B", "x")))
+        if promise.holds == "no" and name != "available":
+            run = textbook_run(name, scenario)
+            assert run, promise
+            yield name, run
+
+
+@pytest.mark.parametrize("seed", seeds(6, 100))
+def test_a_textbook_run_needs_each_of_its_faults(seed: int) -> None:
+    for name, run in textbook_runs(random_cluster(seed)):
+        plan = plan_of(run.scenario, run.simulation.seed)
+        for fault in faults_in(plan):
+            shorter = PlannedRun(run.scenario, run.simulation.seed, [step for step in plan if step != fault])
+            assert breach(name, shorter) is None, (name, fault)
+
+
+VARIANTS = (
+    {"nodes": 2},
+    {"nodes": 4},
+    {"versions": "counter"},
+    {"versions": "clock"},
+    {"read_repair": "async"},
+    {"read_from": "one"},
+    {"write_to": "exact"},
+    {"strategy": "coordinator"},
+    {"strategy": "leader", "follower_reads": True},
+)
+
+
+@pytest.mark.parametrize("variant", [{}, *(pytest.param(one, marks=pytest.mark.long) for one in VARIANTS)], ids=str)
+def test_the_search_finds_no_run_with_fewer_faults_than_the_textbook(variant: dict[str, Any]) -> None:
+    for w, r in product(range(1, variant.get("nodes", 3) + 1), repeat=2):
+        settings = cluster(w=w, r=r, **variant)
+        for name, run in textbook_runs(settings):
+            seed = run.simulation.seed
+            # The same operations, so that the cluster makes the same random choices.
+            space = structs.replace(space_of(name, settings), seed=seed, old_value=None if name == "durable" else "fig")
+            if promises(settings)[name].reason == "one_copy":
+                space = structs.replace(space, operations=(Write("A", "x", "pear"),), faults=FAULT_KINDS)
+            fewer = len(faults_in(plan_of(run.scenario, seed))) - 1
+            assert find(space, fewer).status == "none", (name, w, r)
+
+
+@pytest.mark.parametrize(("versions", "risk"), [("clock", "clocks"), ("counter", "outranked")])
+def test_with_overlapping_quorums_misordered_versions_count_as_lost_writes(versions: str, risk: str) -> None:
+    rows = promises(cluster(5, w=2, r=4, versions=versions))
+    assert (rows["fresh"].holds, rows["fresh"].reason) == ("yes", f"shared_but_{risk}")
+    assert (rows["durable"].holds, rows["durable"].reason) == ("no", risk)
+
+
 def test_a_stale_read_is_narrated_step_by_step_and_then_fixed() -> None:
     answer = break_promise("fresh", cluster(w=1, r=1), print)
     assert told(answer["broken"]) == [
@@ -110,10 +165,19 @@ def test_a_stale_read_is_narrated_step_by_step_and_then_fixed() -> None:
     ]
 
 
-def test_a_lost_write_is_explained_and_gets_no_ok_after_the_fix() -> None:
+def test_a_lost_write_is_explained_and_survives_the_fix() -> None:
     answer = break_promise("durable", cluster(5, w=2, r=2), print)
     assert told(answer["broken"])[-2].endswith("The later pear loses, because it got a lower version.")
-    assert "A sees FAIL: …." in told(answer["fix"]["run"])
+    assert told(answer["fix"]["run"])[-1] == "Same faults, but now the write survives."
+
+
+def test_a_write_with_one_copy_gets_no_ok_after_the_fix() -> None:
+    assert "A sees FAIL: …." in told(break_promise("durable", cluster(w=1, r=3), print)["fix"]["run"])
+
+
+def test_a_wiped_leader_is_not_said_to_be_back_with_its_data() -> None:
+    answer = break_promise("durable", cluster(strategy="leader", w=1), print)
+    assert told(answer["broken"])[-2] == "n1 crashed and lost everything on its disk."
 
 
 def test_the_largest_cluster_needs_no_search() -> None:

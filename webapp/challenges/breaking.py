@@ -9,7 +9,7 @@ from engine.outcomes import Refused
 from engine.search import InjectedFault, SearchSpace
 from engine.search.space import LASTING_DELAYS
 from engine.units import Us
-from webapp.challenges.playthrough import HALFWAY_US, Playthrough
+from webapp.challenges.playthrough import HALFWAY_US, Playthrough, violation
 from webapp.rooms import replay
 from webapp.rooms.scenarios import log_of
 from webapp.rooms.walkthrough import Sentence, Walkthrough
@@ -58,13 +58,8 @@ def attack(space: SearchSpace, faults: Sequence[InjectedFault]) -> AttackResult:
     run, points = _play(space, faults)
     if len(run.faults) < len(faults):
         raise Refused("invalid", "faults", reason="Expected only faults that this run offers, at most one per message")
-    verdict, won = run.trial.verdict, run.trial.is_violation
-    if not won:
-        feedback = _why_it_held(space, run)
-    else:
-        feedback = Sentence(
-            "challenges.siblings" if verdict.code == "siblings" else f"check.{verdict.code}", verdict.facts
-        )
+    won = run.trial.is_violation
+    feedback = violation(run.trial.verdict) if won else _why_it_held(space, run)
     changes = list(replay.stream(*log_of(run.scenario, space.seed)))
     answered_us = max(one.responded_us or 0 for one in run.operations.values())
     ends_us = run.trial.now_us if space.looks_at_disks else max([answered_us, *(one.at_us for one in points)])

@@ -13,7 +13,7 @@ from engine.outcomes import Refused
 from engine.search import InjectedFault, SearchSpace, find
 from engine.search.space import FaultKind, Program
 from engine.values import OperationKind
-from webapp.challenges.playthrough import Playthrough, halfway
+from webapp.challenges.playthrough import Playthrough, halfway, old_value, violation
 from webapp.rooms.walkthrough import Sentence, Walkthrough, walkthrough
 
 SettingValue: TypeAlias = bool | int | str
@@ -60,12 +60,16 @@ class Safety(Struct, frozen=True, tag_field="kind", tag="safety"):
 
     def refute(self, cluster: SearchSpace) -> Walkthrough | None:
         """Return a run that violates the guarantee, with the fewest faults."""
-        space = structs.replace(cluster, guarantee=self.guarantee, faults=self.faults, operations=self.operations)
+        space = structs.replace(
+            cluster,
+            guarantee=self.guarantee,
+            faults=self.faults,
+            operations=self.operations,
+            old_value=old_value(self.operations),
+        )
         if self.is_proven(cluster) or (found := find(space, self.faults_max).counterexample) is None:
             return None
-        return walkthrough(
-            halfway(found.scenario), found.seed, Sentence(f"check.{found.verdict.code}", found.verdict.facts)
-        )
+        return walkthrough(halfway(found.scenario), found.seed, violation(found.verdict))
 
 
 class BuildChallenge(Struct, frozen=True, tag_field="kind", tag="build"):

@@ -12,6 +12,7 @@ from engine.search.space import FaultKind, Program
 from engine.units import MS
 from webapp.challenges.breaking import BreakChallenge
 from webapp.challenges.building import Availability, BuildChallenge, Safety
+from webapp.challenges.playthrough import old_value
 
 _ADA_WRITES, _BEN_WRITES = Write("A", "x", "pear"), Write("B", "x", "plum")
 _ADA_READS, _BEN_READS = Read("A", "x"), Read("B", "x")
@@ -27,7 +28,12 @@ def _space(
     # Asking for the version first would add a round of messages to each write, and nothing to these puzzles.
     settings.setdefault("versions", "counter")
     return SearchSpace(
-        nodes=nodes, settings=Configure(**settings), guarantee=guarantee, operations=operations, faults=faults
+        nodes=nodes,
+        settings=Configure(**settings),
+        guarantee=guarantee,
+        operations=operations,
+        old_value=old_value(operations),
+        faults=faults,
     )
 
 
@@ -36,7 +42,7 @@ def _each(kind: FaultKind, targets: str, turn: int) -> tuple[InjectedFault, ...]
 
 
 BREAK = (
-    BreakChallenge("slow_mail", _space(_ONE_READ, "delay", w=1, r=1), _each("delay", "m1", 2)),
+    BreakChallenge("slow_mail", _space(_ONE_READ, "delay", w=1, r=1), _each("delay", "m7", 2)),
     BreakChallenge("two_against_four", _space(_ONE_READ, "crash", nodes=4, w=2, r=2), _each("crash", "n1 n2", 0)),
     BreakChallenge(
         "wrong_clock",
@@ -46,13 +52,13 @@ BREAK = (
     BreakChallenge(
         "own_post",
         _space(_OWN_READ, "delay", guarantee="read_your_writes", strategy="leader", follower_reads=True),
-        _each("delay", "m3", 2),
+        _each("delay", "m9", 2),
     ),
-    BreakChallenge("amnesia", _space(_ONE_READ, "wipe", nodes=5, write_to="exact"), _each("wipe", "n2 n4", 0)),
+    BreakChallenge("amnesia", _space(_ONE_READ, "wipe", nodes=5, write_to="exact"), _each("wipe", "n4", 0)),
     BreakChallenge(
         "beyond_repair",
         _space(_ONE_READ, "loss", guarantee="convergence", read_repair="async"),
-        _each("loss", "m1", 0) + _each("loss", "m12", 1),
+        _each("loss", "m7", 0) + _each("loss", "m18", 1),
     ),
     BreakChallenge(
         "two_captains",
@@ -67,7 +73,7 @@ BREAK = (
         _space(
             _TWO_READS, "delay", "reroute", guarantee="monotonic_reads", strategy="leader", w=1, follower_reads=True
         ),
-        (InjectedFault("delay", "m3", 3), InjectedFault("reroute", "n1", 1)),
+        (InjectedFault("delay", "m9", 3), InjectedFault("reroute", "n1", 1)),
     ),
     BreakChallenge(
         "double_vision",
@@ -95,7 +101,7 @@ BREAK = (
     BreakChallenge(
         "perfect_crime",
         _space(_TWO_READS, "loss", guarantee="monotonic_reads", read_repair="async"),
-        _each("loss", "m1 m2", 0) + _each("loss", "m5 m10", 1),
+        _each("loss", "m7 m8", 0) + _each("loss", "m11 m16", 1),
     ),
 )
 

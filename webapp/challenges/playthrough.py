@@ -3,10 +3,12 @@
 from msgspec import structs
 
 from engine.changes import CoordinationState, MessageState, OperationState
-from engine.commands import Drop, Hold, Release
+from engine.checks import Verdict
+from engine.commands import Drop, Hold, Release, Write
 from engine.outcomes import Refused
 from engine.scenario import Scenario, Scripted
 from engine.search import InjectedFault, SearchSpace
+from engine.search.space import Program
 from engine.search.trial import Trial
 from webapp.rooms.walkthrough import Sentence, Walkthrough, walkthrough
 
@@ -19,7 +21,7 @@ class Playthrough:
     """The run of a search space's ``operations`` with some faults. Raises Refused if it has too many changes.
 
     Attributes:
-        operations: The last state of each operation by ID, in order. A check may add a final read.
+        operations: The last state of each of those operations by ID, in order. A check may add a final read.
         messages: The first state of each message, by ID.
     """
 
@@ -30,6 +32,8 @@ class Playthrough:
         if len(self._changes) > CHANGES_MAX:
             raise Refused("too_long", max=CHANGES_MAX)
         self.operations = {one.id: one.fields for one in self._changes if isinstance(one.fields, OperationState)}
+        if space.old_value is not None:
+            del self.operations[next(iter(self.operations))]
         self.messages = {one.id: one.fields for one in reversed(self._changes) if isinstance(one.fields, MessageState)}
 
     def start_us(self, turn: int) -> int:
@@ -54,6 +58,17 @@ class Playthrough:
 
     def walkthrough(self, conclusion: Sentence) -> Walkthrough:
         return walkthrough(self.scenario, self.trial.seed, conclusion)
+
+
+def old_value(operations: Program) -> str | None:
+    """Return a value for stale reads to find. With two writes, they can find the first one."""
+    return "apple" if sum(isinstance(one, Write) for one in operations) == 1 else None
+
+
+def violation(verdict: Verdict) -> Sentence:
+    """Say what went wrong. Operations take turns here, so a stale read needs no proof of their order."""
+    own = {"siblings": "challenges.siblings", "stale_read": "challenges.stale", "lost_write": "challenges.stale"}
+    return Sentence(own.get(verdict.code, f"check.{verdict.code}"), verdict.facts)
 
 
 def halfway(scenario: Scenario) -> Scenario:

@@ -8,7 +8,7 @@ from msgspec import structs
 from engine import Scenario
 from engine.changes import ClusterState
 from engine.checks.guarantees import Guarantee
-from engine.checks.promises import PromiseName, fixes, lacks, promises
+from engine.checks.promises import PromiseName, fixes, promises
 from engine.commands import Configure, Read, Write
 from engine.search import SearchSpace
 from engine.search.fault_plan import PlannedRun, plan_of
@@ -24,9 +24,10 @@ _WRITE, _READ = Write("A", "x", "pear"), Read("B", "x")
 
 def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
     """Return where to search for a run that breaks a promise. The search has no check for availability."""
-    goals: dict[PromiseName, tuple[Guarantee, Program]] = {"monotonic": ("monotonic_reads", (_WRITE, _READ, _READ))}
-    if not lacks("no_lost_writes", settings) or lacks("read_your_writes", settings):
-        goals["fresh"] = "linearizability", (_WRITE, _READ)
+    goals: dict[PromiseName, tuple[Guarantee, Program]] = {
+        "fresh": ("linearizability", (_WRITE, _READ)),
+        "monotonic": ("monotonic_reads", (_WRITE, _READ, _READ)),
+    }
     guarantee, operations = goals.get(name, ("no_lost_writes", ()))
     # Any latency allows the same orders of messages, and an even one is the easiest to follow.
     fields: dict[str, Any] = {field: getattr(settings, field) for field in Configure.__struct_fields__}

@@ -67,6 +67,9 @@ class _Narrator:
     def tell(self, at_us: Us, changes: list[Change]) -> None:
         """Tell one moment."""
         notes = [change.fields for change in changes if isinstance(change.fields, NoteState)]
+        # A wipe can restart its node, but not "with the data on its disk".
+        wiped = {note.facts["node"] for note in notes if note.code == "disk_lost"}
+        notes = [note for note in notes if note.code != "node_up" or note.facts["node"] not in wiped]
         events = [Sentence(f"note.{note.code}", note.facts) for note in notes if note.code in _TURNING_POINTS]
         ended = None
         for change in changes:

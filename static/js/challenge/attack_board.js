@@ -31,13 +31,19 @@ export class AttackBoard {
     this.result = null;
     this.timeline = new Timeline();
     this.box = make("div", "stage");
-    const ignore = () => {};
-    this.playback = new Playback(this.box, { onSelect: (_, id) => game.act(() => this.cycle(id)), onNothing: ignore, onMenu: ignore, onStroke: ignore, onResize: ignore });
+    this.playback = new Playback(this.box, { onSelect: (_, id) => game.act(() => this.cycle(id)) });
   }
 
   /** The choice point on screen; undefined: they're all in the past. */
   get point() {
     return this.result?.points[this.picks.length - 1];
+  }
+
+  /** Its faults. A choice of how long to delay a message only confuses, unless the best solution needs it. */
+  get options() {
+    const all = this.point?.options ?? [];
+    const has = (/** @type {Fault[]} */ faults, /** @type {string} */ variant) => faults.some((fault) => this.variant(fault) === variant);
+    return has(all, "delay_end") && !has(this.challenge.best, "delay") ? all.filter((fault) => this.variant(fault) !== "delay") : all;
   }
 
   get at_us() {
@@ -70,12 +76,12 @@ export class AttackBoard {
 
   /** @param {Fault} option */
   async toggle(option) {
-    if (this.point?.options.some((one) => isSame(one, option))) await this.replace((fault) => excludes(option, fault), this.isPicked(option) ? undefined : option);
+    if (this.options.some((one) => isSame(one, option))) await this.replace((fault) => excludes(option, fault), this.isPicked(option) ? undefined : option);
   }
 
   /** Give a node, client, or message its next fault, or none after the last. The longest delay is first. @param {string} target */
   async cycle(target) {
-    const options = (this.point?.options ?? []).filter((option) => option.target === target).reverse();
+    const options = this.options.filter((option) => option.target === target).reverse();
     const next = options[options.findLastIndex((option) => this.isPicked(option)) + 1];
     if (options.length) await this.replace((fault) => fault.target === target || (next !== undefined && excludes(next, fault)), next);
   }
@@ -107,7 +113,8 @@ export class AttackBoard {
   }
 
   picture() {
-    const steps = this.point || this.game.shown?.result.won === false ? this.result?.walkthrough.steps.slice(0, -1) : [];
+    // Before the first step, there's only the write of the old value to report.
+    const steps = this.point?.turn || this.game.shown?.result.won === false ? this.result?.walkthrough.steps.slice(0, -1) : [];
     const outcome = steps?.findLast(({ until_us, operation }) => operation && until_us <= this.at_us);
     return html`<p class="caption" role="status" tabindex="-1">${this.question()} <span class="soft">${outcome?.sentences.map(sentenceText).join(" ")}</span></p>${this.box}`;
   }
@@ -121,8 +128,7 @@ export class AttackBoard {
   }
 
   controls() {
-    const { game, result, budget } = this;
-    const options = this.point?.options ?? [];
+    const { game, result, budget, options } = this;
     const labelOf = (/** @type {Fault} */ option) => say(`challenges.option.${this.variant(option)}`, factsOf(option, result));
     const button = (/** @type {Fault} */ option) =>
       html`<button class="button" type="button" aria-pressed=${this.isPicked(option)} @click=${() => game.act(() => this.toggle(option))}>${factsOf(option, result).target}</button>`;
@@ -132,7 +138,7 @@ export class AttackBoard {
     return html`<div class="challenge-options">${[...new Set(options.map(labelOf))].map(group)}</div>
       <p class="row challenge-budget">${pips(budget, used, this.challenge.best.length)} <span class="soft" role="status">${say("challenges.left", {}, budget - used)}</span></p>
       <p class="row">
-        <button class="button quiet" type="button" aria-disabled=${!this.point || this.picks.length === 1} @click=${() => game.act(() => this.back())}>${say("challenges.back")}</button>
+        <button class="button" type="button" aria-disabled=${!this.point || this.picks.length === 1} @click=${() => game.act(() => this.back())}>${say("challenges.back")}</button>
         ${game.button("challenges.finish", () => this.advance(true), "quiet")}
         ${game.button("challenges.continue", () => this.advance(false), "primary")}
       </p>`;

@@ -108,7 +108,7 @@ export class Game {
     const { challenge, board, shown } = this;
     show(html`<div class="challenge">
       <div class="card challenge-brief">
-        <p class="card-head">${backLink()} <strong>${say("challenges.par", { par: parOf(challenge) })}</strong></p>
+        <p class="card-head">${backLink()} <strong>${say("challenges.par_of", { score: say(`challenges.score.${challenge.kind}`, {}, parOf(challenge)) })}</strong></p>
         <h1 tabindex="-1">${textOf(challenge, "title")}</h1>
         <p class="challenge-goal">${textOf(challenge, "goal")}</p>
         ${board.rules()}

@@ -10,6 +10,7 @@
  *
  * @import { Challenge, Solution } from "./model.js"
  */
+import { fromBase64, toBase64 } from "../lib/base64.js";
 import { keepLanguage } from "../lib/http.js";
 
 export const listLink = () => keepLanguage("challenges#");
@@ -42,11 +43,10 @@ export function readLink(builtIn) {
 /** @param {object} value */
 function encode(value) {
   const bytes = new TextEncoder().encode(JSON.stringify(value));
-  return encodeURIComponent(btoa(String.fromCharCode(...bytes)).replaceAll("=", ""));
+  return encodeURIComponent(toBase64(bytes));
 }
 
 /** @param {string} text */
 function decode(text) {
-  const bytes = Uint8Array.from(atob(text), (byte) => byte.charCodeAt(0));
-  return JSON.parse(new TextDecoder().decode(bytes));
+  return JSON.parse(new TextDecoder().decode(fromBase64(text)));
 }

@@ -15,6 +15,7 @@ const FAULTS = ["delay", "loss", "crash", "partition", "reroute", "skew", "wipe"
 const FAULTS_MAX = 6;
 /** Each step writes its own value, so that a read shows which write it saw. */
 const VALUES = ["pear", "plum", "fig", "lime"];
+const OLD_VALUE = "apple";
 const ACTIONS = ["A write", "A read", "B write", "B read"];
 /** For each guarantee, steps that can violate it. @type {Record<string, string[]>} */
 const SUGGESTED = {
@@ -49,7 +50,7 @@ export class ChallengeMaker {
     // Without a latency profile, every message takes 1 ms, so messages travel in waves that are easy to pick from.
     const { nodes, kind: _kind, overlap: _overlap, latency: _latency, ...settings } = this.cluster;
     const operations = data.getAll("step").flatMap((action, turn) => (action ? [operationOf(String(action), turn)] : []));
-    const space = { nodes, settings, operations, guarantee: String(data.get("guarantee")), faults: data.getAll("fault").map(String) };
+    const space = { nodes, settings, operations, old_value: OLD_VALUE, guarantee: String(data.get("guarantee")), faults: data.getAll("fault").map(String) };
     /** @type {BreakChallenge} */
     const challenge = { kind: "break", slug: "", title: String(data.get("title")), story: String(data.get("story")), space, best: [] };
     this.draw(say("challenges.make.searching", { runs: 0 }));

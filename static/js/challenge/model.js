@@ -6,7 +6,7 @@
  *
  * @typedef {{ kind: string, target: string, turn: number }} Fault
  * @typedef {{ type: string, client: string, key: string, value?: string }} Operation
- * @typedef {{ nodes: number, settings: object, guarantee: string, operations: Operation[], faults: string[] }} Space
+ * @typedef {{ nodes: number, settings: object, guarantee: string, operations: Operation[], old_value?: string | null, faults: string[] }} Space
  * @typedef {Record<string, boolean | number | string>} Design
  * @typedef {{ kind: "availability", operation: string, crashes: number } | { kind: "safety", name: string }} Requirement
  *

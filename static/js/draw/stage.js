@@ -21,13 +21,13 @@
  * @typedef {Map<string, Place>} Places by the name of the node or client
  *
  * @typedef {object} Handlers what happens on input
- * @property {(kind: Kind, id: string) => void} onSelect a thing was clicked, or selected with the keyboard
- * @property {() => void} onNothing a click outside of everything
- * @property {(kind: Kind, id: string, at: Point) => void} onMenu the user opens a thing's menu, at a point of the
+ * @property {(kind: Kind, id: string) => void} [onSelect] a thing was clicked, or selected with the keyboard
+ * @property {() => void} [onNothing] a click outside of everything
+ * @property {(kind: Kind, id: string, at: Point) => void} [onMenu] the user opens a thing's menu, at a point of the
  *   window
- * @property {(groups: [string[], string[]]) => void} onStroke the user drew a line across the ring, with these groups
- *   on its sides
- * @property {() => void} onResize
+ * @property {(groups: [string[], string[]]) => void} [onStroke] the user drew a line across the ring, with these groups
+ *   on its sides; missing: there are no lines
+ * @property {() => void} [onResize]
  * @property {(operation: string) => void} [onWhy] the user asks why a read was stale; missing: the page can't explain it
  */
 import { select } from "d3-selection";
@@ -92,7 +92,7 @@ export class Stage {
       if (width === this.size.width && height === this.size.height) return;
       this.size = { width, height };
       this.roster = "";
-      handlers?.onResize();
+      handlers?.onResize?.();
     }).observe(box);
   }
 

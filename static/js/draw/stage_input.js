@@ -84,13 +84,13 @@ export class StageInput {
     }
     const thing = this.thingAt(event);
     if (thing) this.choose(thing);
-    else this.handlers.onNothing();
+    else this.handlers.onNothing?.();
   }
 
   /** @param {Thing} thing */
   choose({ kind, id }) {
     if (kind === "operation" && this.handlers.onWhy) this.handlers.onWhy(id);
-    else this.handlers.onSelect(kind, id);
+    else this.handlers.onSelect?.(kind, id);
   }
 
   /** @param {MouseEvent} event */
@@ -99,7 +99,7 @@ export class StageInput {
     if (!thing) return;
     event.preventDefault();
     if (this.isAsked) this.isAsked = false;
-    else this.handlers.onMenu(thing.kind, thing.id, { x: event.clientX, y: event.clientY });
+    else this.handlers.onMenu?.(thing.kind, thing.id, { x: event.clientX, y: event.clientY });
     this.cancel();
   }
 
@@ -120,7 +120,7 @@ export class StageInput {
       event.preventDefault();
       this.isAsked = true;
       const { left, top, width, height } = element.getBoundingClientRect();
-      this.handlers.onMenu(thing.kind, thing.id, { x: left + width / 2, y: top + height / 2 });
+      this.handlers.onMenu?.(thing.kind, thing.id, { x: left + width / 2, y: top + height / 2 });
     } else if ((event.key === "ArrowDown" || event.key === "ArrowUp") && !event.shiftKey) {
       event.preventDefault();
       this.step(element, thing, event.key === "ArrowDown" ? 1 : -1);
@@ -149,14 +149,14 @@ export class StageInput {
     const thing = this.thingAt(event);
     const from = this.point(event);
     if (!thing) {
-      this.stroke = { pointer: event.pointerId, points: [from], line: null };
+      if (this.handlers.onStroke) this.stroke = { pointer: event.pointerId, points: [from], line: null };
     } else if (event.pointerType === "touch") {
       const at = { x: event.clientX, y: event.clientY };
       const timer = setTimeout(() => {
         this.press = null;
         this.isSpent = true;
         this.isAsked = true;
-        this.handlers.onMenu(thing.kind, thing.id, at);
+        this.handlers.onMenu?.(thing.kind, thing.id, at);
       }, LONG_PRESS_MS);
       this.press = { timer, from };
     }
@@ -188,7 +188,7 @@ export class StageInput {
     const sides = stroke.line ? sidesOf(stroke.points, this.stage.places) : null;
     this.isSpent = stroke.line !== null;
     this.cancel();
-    if (sides) this.handlers.onStroke(sides);
+    if (sides) this.handlers.onStroke?.(sides);
   }
 
   cancel() {

@@ -18,8 +18,7 @@ export class Thumbnail {
     this.box.setAttribute("aria-hidden", "true");
     /** @type {View | null} */
     this.view = null;
-    const nothing = () => undefined;
-    this.stage = new Stage(this.box, { onSelect: nothing, onNothing: nothing, onMenu: nothing, onStroke: nothing, onResize: () => this.draw() }, { isSmall: true });
+    this.stage = new Stage(this.box, { onResize: () => this.draw() }, { isSmall: true });
   }
 
   /** @param {Frame} frame a keyframe */

@@ -4,7 +4,7 @@
  * @import { Timeline } from "../model/timeline.js"
  * @typedef {import("../protocol.js").RoomCommand & Record<string, any>} Command
  */
-import { say } from "../lib/words.js";
+import { listed, say } from "../lib/words.js";
 import { nameOf, valueText } from "../panel/setting_fields.js";
 
 /** The server leaves out fields that have these values. The page's controls send them. @type {Record<string, unknown>} */
@@ -16,7 +16,7 @@ const STATUS = { crash: "down", restart: "up", freeze: "frozen", thaw: "up" };
 /** Return the label of a move, such as “Crash n2 and n3”. @param {Command[]} move */
 export function labelOf(move) {
   const [first] = move;
-  if (first && move.every(({ type, node }) => node && type === first.type)) return label({ ...first, node: listOf(move.map(({ node }) => node)) });
+  if (first && move.every(({ type, node }) => node && type === first.type)) return label({ ...first, node: listed(move.map(({ node }) => node)) });
   return move.map(label).join(" + ");
 }
 
@@ -40,11 +40,6 @@ function variantOf(type, { disk, node, rate, cut, loss, skew_us, key = "x" }) {
 function settingLabel(name, value) {
   const text = valueText({ name }, value);
   return name.length === 1 ? say("move.quorum", { name, value: text }) : say("move.configure", { name: nameOf(name), value: text });
-}
-
-/** @param {string[]} names */
-function listOf(names) {
-  return new Intl.ListFormat(document.documentElement.lang).format(names);
 }
 
 /** Whether a command does what's wanted. Settings may be changed one by one. @param {Command} command @param {Command} wanted */

@@ -68,3 +68,6 @@ function show(name, value) {
 
 /** Keep Hebrew or Arabic text from changing the order of the words and numbers around it. @param {string} text */
 export const isolated = (text) => (RIGHT_TO_LEFT.test(text) && !text.startsWith("\u2068") ? `\u2068${text}\u2069` : text);
+
+/** Join names, as in "a, b, and c". @param {readonly string[]} names */
+export const listed = (names) => new Intl.ListFormat(document.documentElement.lang).format(names.map(isolated));

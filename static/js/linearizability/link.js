@@ -3,6 +3,7 @@
  *
  * @typedef {{ text: string | null, number: number, guessFirst: boolean }} Link number: the index of the history on screen
  */
+import { fromBase64, toBase64 } from "../lib/base64.js";
 
 // The same limit as in webapp/api/linearizability.py.
 export const BYTES_MAX = 1_000_000;
@@ -18,8 +19,7 @@ export async function writeLink({ text, number, guessFirst }) {
     fields.set("text", text);
   } else {
     const packed = await new Response(new Blob([text]).stream().pipeThrough(new CompressionStream("gzip"))).arrayBuffer();
-    const base64 = btoa(Array.from(new Uint8Array(packed), (byte) => String.fromCharCode(byte)).join(""));
-    fields.set("gzip", base64);
+    fields.set("gzip", toBase64(new Uint8Array(packed)));
   }
   return fields.toString();
 }
@@ -28,7 +28,7 @@ export async function writeLink({ text, number, guessFirst }) {
 export async function readLink(fragment) {
   const fields = new URLSearchParams(fragment);
   const base64 = fields.get("gzip");
-  const text = base64 ? await readFile(new Blob([Uint8Array.from(atob(base64), (character) => character.charCodeAt(0))])) : fields.get("text");
+  const text = base64 ? await readFile(new Blob([fromBase64(base64)])) : fields.get("text");
   return { text, number: Number(fields.get("number") ?? 1) - 1, guessFirst: fields.get("guess") === "1" };
 }
 

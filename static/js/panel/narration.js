@@ -44,7 +44,7 @@ export class Narration {
     this.list = byId("log-lines", HTMLOListElement);
     this.caption = byId("caption", HTMLElement);
     /** The caption before anything has happened. */
-    this.start = this.caption.textContent ?? "";
+    this.start = location.hash === "#guarantees" ? say("guarantees.start") : (this.caption.textContent ?? "");
     /** The stale read that the caption is about. */
     this.stale = "";
     this.why = make("button", "why-button");

@@ -14,7 +14,7 @@ import { make } from "../lib/dom.js";
 import { keepLanguage } from "../lib/http.js";
 import { loadStyles } from "../lib/styles.js";
 import { show } from "../lib/templates.js";
-import { say } from "../lib/words.js";
+import { listed, say } from "../lib/words.js";
 import { history } from "../model/history.js";
 
 /** Longer lists of nodes are only counted. */
@@ -93,7 +93,7 @@ export class WalkthroughPlayer {
 /** @param {Sentence} sentence */
 export function sentenceText({ code, facts, nodes }) {
   const sorted = [...nodes].sort(new Intl.Collator("en", { numeric: true }).compare);
-  const named = nodes.length > NAMED_MAX ? say("walkthrough.nodes", {}, nodes.length) : new Intl.ListFormat(document.documentElement.lang).format(sorted);
+  const named = nodes.length > NAMED_MAX ? say("walkthrough.nodes", {}, nodes.length) : listed(sorted);
   const count = facts.count ?? facts.records;
   return say(code, { nodes: named, ...facts, type: say(`message.${facts.type}`), reason: say(`reason.${facts.code}`) }, typeof count === "number" ? count : undefined);
 }

@@ -8,8 +8,8 @@
  */
 import { html, keyed, nothing } from "lit";
 import { share } from "../../lib/templates.js";
-import { say } from "../../lib/words.js";
-import { listed, outcome, versioned } from "./pieces.js";
+import { listed, say } from "../../lib/words.js";
+import { outcome, versioned } from "./pieces.js";
 
 /** @param {string} code @param {Record<string, string | number>} [facts] @param {number} [count] */
 const words = (code, facts, count) => say(`activity.node.${code}`, facts, count);

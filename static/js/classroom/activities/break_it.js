@@ -7,8 +7,8 @@
  * @typedef {GroupView & { play: BreakItGroup }} Own
  */
 import { html, nothing } from "lit";
-import { say } from "../../lib/words.js";
-import { listed, outcome, team, versioned } from "./pieces.js";
+import { listed, say } from "../../lib/words.js";
+import { outcome, team, versioned } from "./pieces.js";
 
 const FAULTS = /** @type {const} */ (["crash", "cut_writer", "cut_reader"]);
 

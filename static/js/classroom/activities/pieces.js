@@ -7,10 +7,7 @@
  * @typedef {{ title: string, text: string, details?: unknown }} Overview what the teacher and the projector show
  */
 import { html, live, nothing } from "lit";
-import { isolated, say } from "../../lib/words.js";
-
-/** Join names as the page's language does: “Tom, Lea, and you”. @param {readonly string[]} names */
-export const listed = (names) => new Intl.ListFormat(document.documentElement.lang).format(names.map(isolated));
+import { listed, say } from "../../lib/words.js";
 
 /** @param {Versioned} record */
 export const versioned = ({ value, version }) => html`<b>${value}</b> <code>v${version}</code>`;
