@@ -24,6 +24,17 @@ test("an impatient visitor gets the surprise, its reason, and another round", as
   assert.equal(page.localStorage.length, 0);
 });
 
+test("the story can be paused, and the visitor's next move resumes it", async () => {
+  const page = await openPage("");
+  await page.press("#bakery-pause", "Pause");
+  await page.reads("#bakery-pause", "Resume");
+  assert.equal(page.app.playhead.isMoving, false);
+  await page.command(FAST);
+  await page.press(NEXT, "Crash a node");
+  await page.reads(NEXT, "Restart n2");
+  await page.reads("#bakery-pause", "Pause");
+});
+
 test("the story waits for a slow visitor, and survives a lost connection (long)", async () => {
   const page = await openPage("");
   await page.command(FAST);

@@ -38,13 +38,9 @@ export class Bakery {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
-    const ignore = () => {};
     this.stage = new Stage(byId("stage", HTMLElement), {
       onSelect: (kind, id) => kind === "node" && this.toggle(id),
       onResize: () => app.redraw(),
-      onNothing: ignore,
-      onMenu: ignore,
-      onStroke: ignore,
     });
     /** @type {Beat | null} */
     this.beat = null;
@@ -59,6 +55,8 @@ export class Bakery {
     this.button = byId("bakery-next", HTMLButtonElement);
     // A double click on “Why?” must not skip the answer.
     this.button.addEventListener("click", ({ detail }) => detail < 2 && this.onPress?.());
+    this.pause = byId("bakery-pause", HTMLButtonElement);
+    this.pause.addEventListener("click", () => void app.connection.command({ type: app.playhead.isMoving ? "pause" : "run" }));
   }
 
   /** Crash or restart a node, if the story is waiting for that. @param {string} node */
@@ -66,6 +64,7 @@ export class Bakery {
     // A quick visitor clicks before the first frame is drawn.
     if (!this.beat || this.beat.name === "ordering") this.requested ??= { type: "crash", node, disk: "kept" };
     if (this.beat?.name === "saved" && node === this.beat.node) this.requested = { type: "restart", node };
+    if (this.beat && this.requested && !this.app.playhead.isMoving) void this.app.connection.command({ type: "run" });
     this.app.redraw();
   }
 
@@ -91,6 +90,8 @@ export class Bakery {
     else this.button.setAttribute("aria-disabled", "true");
     this.button.classList.toggle("primary", Boolean(onPress) && name !== "explained");
     byId("bakery-lesson", HTMLElement).hidden = name !== "explained";
+    tell(this.pause, say(this.app.playhead.isMoving ? "bakery.pause" : "bakery.resume"));
+    this.pause.hidden = name === "stale" || name === "explained";
   }
 
   /** Return what the visitor can do now. @param {Beat} beat @param {View} view @returns {[label: string, onPress: () => void] | null} */
@@ -110,7 +111,7 @@ export class Bakery {
     const command = this.due(view.scene);
     const state = stateOf(view.scene);
     const isConnected = !this.button.disabled && app.joined?.room === app.run.room;
-    if (!command || state === this.sentIn || !isConnected) return;
+    if (!command || state === this.sentIn || !isConnected || !app.playhead.isMoving) return;
     // The picture is a little behind the room, where the command may already have run.
     if (state !== stateOf(sceneAt(app.run.timeline, Infinity, app.key) ?? view.scene)) return;
     this.sentIn = state;
