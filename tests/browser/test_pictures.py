@@ -153,11 +153,27 @@ def surprised(page: Page) -> None:
     expect(page.locator("#caption")).to_have_text("Cleo ordered plum. She gets pear.")
 
 
+def refuted(page: Page) -> None:
+    """The last step of the card's stale read."""
+    page.evaluate("quorumscope.playhead.seek(0)")
+    page.click("[data-promise=fresh] button")
+    page.get_by_role("button", name="Step 5 of 5").click()
+    expect(page.locator("#counterexample .stage")).to_contain_text("★")
+
+
+def delayed(page: Page) -> None:
+    page.get_by_role("button", name="A → n2").click()
+    expect(page.locator(".message.held")).to_have_count(1)
+
+
 # Other pages: the address, what to wait for, and what to do there.
 PAGES: dict[str, tuple[str, str, State]] = {
     "home": ("", "g.node", surprised),
     "lessons": ("lessons", "#progress:not([hidden])", nothing),
     "lesson": ("lessons/five-masters", "g.node", shown),
+    "show-me": ("scenario/smallest-quorums#guarantees", "[data-promise]", refuted),
+    "challenge": ("challenges#play=slow_mail", "g.node", delayed),
+    "history": ("linearizability", "text=No order works", nothing),
     "review": ("lessons/review?seed=5", "input[type=radio]", nothing),
 }
 

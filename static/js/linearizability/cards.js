@@ -61,7 +61,8 @@ export function tools(editor) {
     <div role="group" aria-label=${say("history.operation")}>${["write", "read"].map((one) => choice(say(`history.make.${one}`), one === kind, { kind: one }))}</div>
     <div role="group" aria-label=${say("history.value")}>${values.map((one) => choice(valueName(one), one === value, { value: one }, lookOf({ kind: one === value ? "write" : "read", value: one })))}</div>
     <label class="check"><input type="checkbox" .checked=${live(end === null)} @change=${() => editor.change({ end: end === null ? start + NEW_WIDTH : null })}>${say("history.unanswered")}</label>
-    ${button(say("history.delete"), () => editor.edit(selected, null), "quiet")}`;
+    ${button(say("history.delete"), () => editor.edit(selected, null), "quiet")}
+    ${editor.grip && !editor.isAsking ? html`<p class="soft">${say("history.strip")}</p>` : nothing}`;
 }
 
 /** Return sentences about a history that can't be edited. @param {Editor} editor */
