@@ -25,7 +25,7 @@ unexport PYTHONDONTWRITEBYTECODE
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
 .PHONY: help run test test-fast test-long test-lessons check lint types imports chromium format protocol translations services audit lock wheel image release pictures bench bench-search bench-search-class bench-browser bench-lessons bench-class bench-taps bench-scrolling bench-slices bench-idle bench-drags load soak faults fuzz clean
-.PHONY: site site-zip test-site bench-site bench-failover
+.PHONY: test-lecture site site-zip test-site bench-site bench-failover
 
 help:
 	@echo "make run           set up what's missing, and serve on 127.0.0.1:8000 (change it with HOST and PORT)"
@@ -34,6 +34,7 @@ help:
 	@echo "make test-fast     run ruff, and the tests of the engine, rooms, lessons, and classes that need no server or browser"
 	@echo "make test-long     run the tests that take long, and look for new failures with random examples"
 	@echo "make test-lessons  take every lesson in a browser, and save its decisive moment in dist/lessons"
+	@echo "make test-lecture  hold a lecture with 30 students in a browser, and save each step in dist/lecture"
 	@echo "make test-site     run the browser tests for a single learner against a site without a server"
 	@echo "make audit         check the installed packages for known vulnerabilities"
 	@echo "make check         run only the checks: make lint, make types, and make imports"
@@ -86,6 +87,10 @@ test-long: chromium services $(NODE_READY)
 
 test-lessons: chromium
 	TEST_LESSON_PICTURES=dist/lessons $(PYTEST) -m "" tests/browser/test_lessons.py
+
+test-lecture: chromium
+	rm -rf dist/lecture
+	TEST_LECTURE_PICTURES=dist/lecture $(BIN)/python -m pytest -m "" -o faulthandler_timeout=3600 tests/browser/test_lecture.py -k whole_lecture
 
 test-site: chromium site
 	TEST_SITE=dist/site $(PYTEST) -m "" $(addprefix tests/browser/test_,$(addsuffix .py,$(SITE_TESTS)))

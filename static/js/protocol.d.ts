@@ -557,6 +557,7 @@ export interface PollView {
  * - `first_counts`: The answers in the first vote, or null if there was no second one.
  * - `total` and `first_total`: The number of these answers, including those that are not in `choices`.
  * - `right`: The position of the right answer in `choices`, if there is one.
+ * - `hidden`: The number of students whose answers the teacher has hidden. They still count in the totals.
  */
 export interface PollTally {
   readonly choices: readonly string[];
@@ -565,6 +566,7 @@ export interface PollTally {
   readonly first_counts: number[] | null;
   readonly first_total: number;
   readonly right: number | null;
+  readonly hidden: number;
 }
 
 /**
@@ -826,15 +828,18 @@ export interface LessonProgress {
 }
 
 /**
- * Why a student needs attention. Only students who take a lesson solo can be stuck or behind.
+ * Why a student needs attention.
  *
  * - `amount`: For `hand`, how many minutes it has been up. For `stuck`, the minutes since the student last reached a
  *   new step. For `behind`, the number of steps behind the median of the class. For `offline`, 0.
+ * - `cause`: Why a student is stuck or behind, or null in a solo lesson. For `questions`, `amount` counts wrong or
+ *   skipped ones in a row. For `activity`, it counts the minutes since their group's last move.
  */
 export interface StudentNeed {
   readonly member: string;
   readonly kind: "behind" | "hand" | "offline" | "stuck";
   readonly amount: number;
+  readonly cause: "activity" | "questions" | null;
 }
 
 /**
@@ -1389,6 +1394,14 @@ export interface AskQuestion {
 }
 
 /**
+ * Keep a typed answer out of the results, and whatever else its authors type. Null shows all answers again.
+ */
+export interface HideAnswer {
+  readonly type: "hide_answer";
+  readonly choice?: number | string | null;
+}
+
+/**
  * End the first vote, and let students talk to their neighbors.
  */
 export interface StartDiscussion {
@@ -1876,6 +1889,7 @@ export type ClassCommand =
   ShareView |
   SetBoard |
   AskQuestion |
+  HideAnswer |
   StartDiscussion |
   StartSecondVote |
   ShowVotes |

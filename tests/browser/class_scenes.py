@@ -147,3 +147,23 @@ def projector(week: Class, owner: Person, students: list[Person], open_as: Calla
     page = _on_stage(open_as(f"class/{week.id}/board", f"viewer={key}"))
     expect(page.locator("#board-poll-picture")).to_contain_text("67")
     return page
+
+
+def second_vote(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
+    """The projector compares two votes, before the run."""
+    _ask(owner, students)
+    owner.does("vote_again")
+    students[2].does("answer", poll=owner.seen["poll"]["id"], choice=1, vote=2)
+    owner.does("results")
+    page = _on_stage(open_as(f"class/{week.id}/board", f"viewer={owner.does('invite', link='viewer')['key']}"))
+    expect(page.locator("#board-poll-picture")).to_contain_text("83")
+    return page
+
+
+def be_the_node(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
+    """A student has to answer the first write."""
+    page = _on_stage(open_as(f"class/{week.id}", f"student={week.join('Gwen')}"))
+    owner.does("activity_start", kind="be_the_node", variant="relaxed")
+    owner.does("activity_next")
+    expect(page.locator(".node-replies button")).to_have_count(3)
+    return page

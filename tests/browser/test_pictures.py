@@ -184,6 +184,8 @@ CLASSES: dict[str, class_scenes.Scene] = {
     "class-wall": class_scenes.wall,
     "class-code": class_scenes.code,
     "class-projector": class_scenes.projector,
+    "class-second-vote": class_scenes.second_vote,
+    "class-be-the-node": class_scenes.be_the_node,
 }
 
 ALL = (*STATES, *PAGES, *CLASSES)

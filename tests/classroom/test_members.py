@@ -8,6 +8,7 @@ import pytest
 from engine.outcomes import Refused
 from tests.classroom.test_state import LESSONS, School
 from webapp.classroom import commands as c
+from webapp.classroom.activities.commands import Attack, StartActivity
 from webapp.classroom.needs import StudentNeed
 from webapp.classroom.projections import Roster
 from webapp.classroom.waiting_room import EXPIRES_AFTER_S, MustWait
@@ -104,6 +105,30 @@ def test_the_teacher_sees_who_is_behind_stuck_offline_or_has_a_hand_up(lab: Lab)
     for on in (True, False):
         lab.teach(c.PauseStudents(on))
         assert lab.roster_after(600 if on else 1).needs == [StudentNeed("m3", "hand", 11), StudentNeed("m1", "offline")]
+
+
+def test_wrong_and_skipped_questions_show_who_needs_help(lab: Lab) -> None:
+    anna, ben, cleo = lab.students
+    stuck, behind = StudentNeed("m2", "stuck", 3, "questions"), StudentNeed("m3", "behind", 2, "questions")
+    question = c.AskQuestion(question="Which?", choices=("old", "new"), right=1)
+    for poll, needs in (("q1", []), ("q2", [behind]), ("q3", [stuck, behind])):
+        lab.teach(question)
+        lab.classes.do(anna, c.AnswerQuestion(poll, 1))
+        lab.classes.do(ben, c.AnswerQuestion(poll, 0))
+        lab.teach(c.ShowAnswer())
+        assert lab.roster_after(1).needs == needs
+    lab.classes.arrive(lab.classes.access(lab.classes.join(lab.code, "Latecomer")[1]), "late")
+    lab.teach(question)
+    lab.classes.do(cleo, c.AnswerQuestion("q4", 0))
+    assert lab.roster_after(1).needs == [stuck]
+
+
+def test_a_group_is_stuck_until_one_of_its_students_moves(lab: Lab) -> None:
+    lab.teach(StartActivity("break_it"))
+    assert lab.roster_after(1).needs == []
+    assert lab.roster_after(181).needs == [StudentNeed(one, "stuck", 3, "activity") for one in ("m1", "m2", "m3")]
+    lab.classes.do(lab.students[0], Attack(0, "read"))
+    assert lab.roster_after(1).needs == []
 
 
 def test_groups_stay_together_and_get_the_cluster_of_the_puzzle(lab: Lab) -> None:

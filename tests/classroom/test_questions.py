@@ -138,3 +138,17 @@ def test_30_of_150_students_lose_their_connection(server: Server, person: Callab
     log = json.loads(call(server, "GET", f"classes/{week.id}/export", key=week.key).content)["log"]
     answered = [entry["actor"] for entry in log if entry["event"]["type"] == "answered"]
     assert len(answered) == len(set(answered)) == 150
+
+
+def test_a_hidden_answer_never_reaches_the_class(people: list[Person]) -> None:
+    owner, anna, ben = people
+    owner.does("ask", question="Why?", kind="text", predicts=False)
+    anna.does("answer", poll="q1", choice="Overlap")
+    ben.does("answer", poll="q1", choice="Rude")
+    owner.does("hide_answer", choice="rude")
+    ben.does("answer", poll="q1", choice="Ruder")
+    owner.does("results")
+    tally = poll_in("results", anna)["tally"]
+    assert (tally["choices"], tally["total"]) == (["overlap"], 2)
+    owner.does("hide_answer")
+    anna.until(lambda: anna.seen["poll"]["tally"]["choices"] == ["overlap", "ruder"])

@@ -59,6 +59,7 @@ CLASS_ASKS: dict[str, dict[str, Any]] = {
     "ask": {"question": "Which?", "choices": ["a", "A"]},
     "discuss": {},
     "vote_again": {},
+    "hide_answer": {},
     "results": {},
     "find_out": {},
     "item": {"place": 0},

@@ -14,7 +14,8 @@ const others = [await week.member("Tom"), await week.member("Lea")];
 /** @param {string} title */
 async function start(title) {
   await does(teacher, "activity_end");
-  await teacher.press("#activity-start button", title);
+  await teacher.press("#activity-choose");
+  await teacher.press(`#activity-start [name=${title.toLowerCase().replaceAll(" ", "_")}] .primary`);
   await board.says("#activity", title);
 }
 
@@ -25,7 +26,8 @@ test("a node that lies meets the consequence one message later", async () => {
   await start("Be the node");
   await mia.says("#activity", "You are n1");
   assert.deepEqual(mia.texts(".node-seats span"), ["You", "Tom", "Lea", "Algorithm", "Algorithm"]);
-  await next("Send next message");
+  await next("Send first message");
+  await teacher.says("#lecture-next[aria-disabled=true]", "Students are answering");
   await tap("Say OK, but keep apple");
   await mia.says(".node-inbox", "She thinks you have pear, but you still have apple.");
   assert.match(mia.text(".node-tally"), /needs 2 more/);
@@ -70,6 +72,13 @@ test("a group shares its design, and sees which need it missed", async () => {
   await mia.says("#activity", "Your customer isn’t happy.");
   await board.says(".design-table", "w = 1, r = 2");
   assert.equal(board.texts(".design-table [data-bad]")[0], "2 ✗");
+});
+
+test("the report has each group's results", async () => {
+  const report = await openPage(`teach/${week.id}/report`, { profile: teacher, isReady: (page) => page.all("#report-activities article").length });
+  assert.deepEqual(report.texts("#report-activities tbody th"), ["Group 1", "Group 1 (winner)", "Group 1"]);
+  const results = ["Stale read", "Broke it", "Customer unhappy w = 1, r = 2, read repair: Off"];
+  assert.deepEqual(report.texts("#report-activities td"), results.flatMap((result) => [result, "Mia, Tom, Lea"]));
 });
 
 test("a class that is in a lesson sees the replay, then gets its cluster back (long)", async () => {

@@ -28,7 +28,7 @@ test("a plan is saved while you edit it, and its copy leads through a class", as
   assert.equal(page.text("#lecture-pace"), "On time");
   page.app.classroom.offset_ms += 5.5 * 60_000;
   await page.says("#lecture-pace", "3 min behind");
-  for (const label of ["Next: Five equal nodes", "Run it"]) {
+  for (const label of ["Next: Five equal nodes", "Let time run"]) {
     await page.says("#lecture-next", label);
     page.key("PageDown");
   }

@@ -144,7 +144,13 @@ class ShowAnswer(_Command, frozen=True, tag="reveal"):
     right: Choice | None = None
 
 
-PollCommand: TypeAlias = StartDiscussion | StartSecondVote | ShowVotes | CloseQuestion | ShowAnswer
+class HideAnswer(_Command, frozen=True, tag="hide_answer"):
+    """Keep a typed answer out of the results, and whatever else its authors type. Null shows all answers again."""
+
+    choice: Choice | None = None
+
+
+PollCommand: TypeAlias = HideAnswer | StartDiscussion | StartSecondVote | ShowVotes | CloseQuestion | ShowAnswer
 
 
 class HideQuestion(_Command, frozen=True, tag="put_away"):

@@ -167,6 +167,13 @@ class VotesShown(_Event, frozen=True, tag="counted"):
     poll: str
 
 
+class AuthorsHidden(_Event, frozen=True, tag="authors_hidden"):
+    """From now on, these are the students whose typed answers aren't listed in the results."""
+
+    poll: str
+    members: tuple[str, ...]
+
+
 class QuestionClosed(_Event, frozen=True, tag="closed"):
     """The question accepts no more answers, and the cluster may run."""
 
@@ -247,7 +254,7 @@ class DataErased(_Event, frozen=True, tag="erased"):
 
 PollEvent: TypeAlias = (
     QuestionAnswered | DiscussionStarted | SecondVoteStarted | VotesShown | QuestionClosed | AnswerShown
-    | QuestionHidden
+    | AuthorsHidden | QuestionHidden
 )  # fmt: skip
 
 Event: TypeAlias = (

@@ -6,7 +6,9 @@ from typing import Literal, TypeAlias, get_args
 from msgspec import Struct
 
 from webapp.classroom import events
+from webapp.classroom.activities.events import ActivityEnded, AttackMade, GroupJoined
 from webapp.classroom.events import Event
+from webapp.classroom.polls import Poll
 from webapp.classroom.state import ClassState, Member
 
 MINUTE_MS = 60_000
@@ -15,20 +17,27 @@ MINUTE_MS = 60_000
 STUCK_AFTER_MINUTES = 3
 BEHIND_BY_STEPS = 3
 
+WRONG_IN_A_ROW = 3
+SKIPPED_IN_A_ROW = 2
+
 # The most urgent first.
 NeedKind: TypeAlias = Literal["hand", "stuck", "behind", "offline"]
+Cause: TypeAlias = Literal["questions", "activity"]
 
 
 class StudentNeed(Struct, frozen=True):
-    """Why a student needs attention. Only students who take a lesson solo can be stuck or behind.
+    """Why a student needs attention.
 
     - `amount`: For `hand`, how many minutes it has been up. For `stuck`, the minutes since the student last reached a
       new step. For `behind`, the number of steps behind the median of the class. For `offline`, 0.
+    - `cause`: Why a student is stuck or behind, or null in a solo lesson. For `questions`, `amount` counts wrong or
+      skipped ones in a row. For `activity`, it counts the minutes since their group's last move.
     """
 
     member: str
     kind: NeedKind
     amount: int = 0
+    cause: Cause | None = None
 
 
 class Needs:
@@ -36,6 +45,8 @@ class Needs:
 
     def __init__(self) -> None:
         self._hand_ms: dict[str, int] = {}
+        self._joined_ms: dict[str, int] = {}
+        self._moved_ms: dict[int, int] = {}
         self._advanced_ms: dict[str, int] = {}
         self._reached: dict[str, tuple[str, int]] = {}
         # Time doesn't count while students can't work.
@@ -45,11 +56,15 @@ class Needs:
         match event:
             case events.HandChanged(member):
                 self._hand_ms[member] = wall_ms
-            case events.MemberJoined(member) | events.MemberCalledBack(member):
+            case events.MemberJoined(member):
+                self._joined_ms[member] = self._advanced_ms[member] = wall_ms
+            case AttackMade(group) | GroupJoined(group=group):
+                self._moved_ms[group] = wall_ms
+            case events.MemberCalledBack(member):
                 self._advanced_ms[member] = wall_ms
             case events.ProgressReported(member, slug, reached=reached) if self._reached.get(member) != (slug, reached):
                 self._reached[member], self._advanced_ms[member] = (slug, reached), wall_ms
-            case events.ModeChanged() | events.StudentsPaused() | events.StepChanged():
+            case events.ModeChanged() | events.StudentsPaused() | events.StepChanged() | ActivityEnded():
                 self._resumed_ms = wall_ms
 
     def find(self, state: ClassState, here: set[str], now_ms: int) -> list[StudentNeed]:
@@ -59,22 +74,39 @@ class Needs:
         solo = [one for one in state.students if one.id in here and state.mode_of(one) == "own_copy"]
         progress = {one.id: one.lessons[state.slug] for one in solo if state.slug and state.slug in one.lessons}
         median = median_low([one.reached for one in progress.values()] or [0])
+        activity = state.activity
+        shown = [poll for poll in state.polls.values() if poll.is_shown][-WRONG_IN_A_ROW:]
+
+        def stuck(member: Member, since_ms: int, cause: Cause | None = None) -> StudentNeed | None:
+            minutes = 0 if state.frozen else (now_ms - max(since_ms, self._resumed_ms)) // MINUTE_MS
+            return StudentNeed(member.id, "stuck", minutes, cause) if minutes >= STUCK_AFTER_MINUTES else None
 
         def need_of(member: Member) -> StudentNeed | None:
             if member.hand is not None:
                 return StudentNeed(member.id, "hand", (now_ms - self._hand_ms[member.id]) // MINUTE_MS)
             if member.id not in here:
                 return StudentNeed(member.id, "offline")
-            if (own := progress.get(member.id)) is None or own.finished:
+            if activity is not None:
+                seat = activity.seats.get(member.id)
+                if seat is None or activity.phase != "play" or activity.status(seat.group) != "pending":
+                    return None
+                return stuck(member, self._moved_ms.get(seat.group, 0), "activity")
+            if (own := progress.get(member.id)) is None:
+                return _need_in_questions(member.id, shown, state.poll, self._joined_ms[member.id])
+            if own.finished:
                 return None
-            minutes = (now_ms - max(self._advanced_ms[member.id], self._resumed_ms)) // MINUTE_MS
-            if minutes >= STUCK_AFTER_MINUTES and not state.frozen:
-                return StudentNeed(member.id, "stuck", minutes)
-            return (
-                StudentNeed(member.id, "behind", median - own.reached)
-                if median - own.reached >= BEHIND_BY_STEPS
-                else None
-            )
+            behind = StudentNeed(member.id, "behind", median - own.reached)
+            return stuck(member, self._advanced_ms[member.id]) or (behind if behind.amount >= BEHIND_BY_STEPS else None)
 
         found = filter(None, map(need_of, sorted(state.students, key=lambda member: member.hand or 0)))
         return sorted(found, key=lambda need: (get_args(NeedKind).index(need.kind), -need.amount))
+
+
+def _need_in_questions(member: str, shown: list[Poll], current: Poll | None, joined_ms: int) -> StudentNeed | None:
+    """Check a student's answers to the latest questions whose results the class has seen."""
+    answers = [(poll, poll.votes[-1].get(member, poll.votes[0].get(member))) for poll in shown]
+    if sum(poll.right is not None and given not in (None, poll.right) for poll, given in answers) == WRONG_IN_A_ROW:
+        return StudentNeed(member, "stuck", WRONG_IN_A_ROW, "questions")
+    skipped = sum(given is None and poll.since_ms >= joined_ms for poll, given in answers[-SKIPPED_IN_A_ROW:])
+    is_back = current is not None and any(member in vote for vote in current.votes)
+    return StudentNeed(member, "behind", skipped, "questions") if skipped == SKIPPED_IN_A_ROW and not is_back else None

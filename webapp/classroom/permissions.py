@@ -130,7 +130,7 @@ TABLE: dict[str, Rules] = {
     **_each("command", "run pause step set_speed", _ARRANGING),
     # The class
     **_each("class", "title mode stage look show lesson lock new_code freeze", _TEACHING),
-    **_each("class", "item ask discuss vote_again results find_out close reveal put_away", _TEACHING),
+    **_each("class", "item ask discuss vote_again hide_answer results find_out close reveal put_away", _TEACHING),
     **_each("class", "remove rename call_back comment lower_hand waiting_room admit", _TEACHING),
     **_each("class", "invite revoke end", _OWNER),
     **_each("class", "take_place answer hand name progress confirm_device", _MEMBER),

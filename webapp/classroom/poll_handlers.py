@@ -50,7 +50,7 @@ def hiding(state: ClassState) -> list[Event]:
 
 
 def advance(state: ClassState, command: commands.PollCommand) -> list[Event]:
-    """Take the current question to another phase. Repeating a command changes nothing."""
+    """Change what the class sees of the current question. Repeating a command changes nothing."""
     poll = state.poll
     if poll is None:
         raise Refused("no_poll")
@@ -63,6 +63,10 @@ def advance(state: ClassState, command: commands.PollCommand) -> list[Event]:
             return [events.SecondVoteStarted(poll.id)]
         case commands.ShowVotes() if not poll.is_shown:
             return [events.VotesShown(poll.id)]
+        case commands.HideAnswer(choice):
+            authors = {member for vote in poll.votes for member, given in vote.items() if given == choice}
+            if (hidden := frozenset[str]() if choice is None else poll.hidden | authors) != poll.hidden:
+                return [events.AuthorsHidden(poll.id, tuple(sorted(hidden)))]
         case commands.CloseQuestion():
             return closing(state)
         case commands.ShowAnswer(given):

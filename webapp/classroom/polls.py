@@ -27,6 +27,7 @@ class PollTally(Struct, frozen=True):
     - `first_counts`: The answers in the first vote, or null if there was no second one.
     - `total` and `first_total`: The number of these answers, including those that are not in `choices`.
     - `right`: The position of the right answer in `choices`, if there is one.
+    - `hidden`: The number of students whose answers the teacher has hidden. They still count in the totals.
     """
 
     choices: tuple[str, ...]
@@ -35,6 +36,7 @@ class PollTally(Struct, frozen=True):
     first_counts: list[int] | None
     first_total: int
     right: int | None
+    hidden: int
 
 
 class PollSummary(Struct, frozen=True):
@@ -83,6 +85,7 @@ class Poll(Struct):
         votes: The answers by student, for each of one or two votes.
         is_shown: Whether the class has seen the results.
         right: The right answer, once the class has seen it. The one that the teacher prepared is in ``asked``.
+        hidden: The students whose typed answers the class doesn't see.
     """
 
     asked: QuestionAsked
@@ -91,6 +94,7 @@ class Poll(Struct):
     votes: list[dict[str, Response]] = field(default_factory=lambda: [{}])
     is_shown: bool = False
     right: Response | None = None
+    hidden: frozenset[str] = frozenset()
 
     @property
     def id(self) -> str:
@@ -137,6 +141,8 @@ class Poll(Struct):
             case events.SecondVoteStarted():
                 self.phase, self.since_ms = "open", wall_ms
                 self.votes.append({})
+            case events.AuthorsHidden(_, members):
+                self.hidden = frozenset(members)
             case events.VotesShown():
                 self.is_shown = True
                 if self.is_voting:
@@ -157,13 +163,14 @@ class Poll(Struct):
 
         Args:
             prepared: Mark the prepared right answer until one is revealed. That's only for staff.
-            most: The limit for different typed answers, or None for all. The right one is always included.
+            most: The limit for different typed answers, in addition to the right one. None: all, even hidden ones.
         """
         right = self.asked.right if prepared and self.phase != "revealed" else self.right
         final, first = Counter(self.answers.values()), Counter(self.votes[0].values())
         listed: list[Response] = list(range(len(self.asked.choices)))
         if not listed:
-            common = [answer for answer, _ in (final | first).most_common(most)]
+            visible = {answer for vote in self.votes for member, answer in vote.items() if member not in self.hidden}
+            common = [answer for answer, _ in (final | first).most_common() if most is None or answer in visible][:most]
             listed = common if right is None or right in common else [*common, right]
             listed.sort(key=float if self.asked.kind == "number" else lambda answer: -final[answer])
         return PollTally(
@@ -173,6 +180,7 @@ class Poll(Struct):
             first_counts=[first[answer] for answer in listed] if len(self.votes) > 1 else None,
             first_total=first.total(),
             right=None if right is None else listed.index(right),
+            hidden=len(self.hidden),
         )
 
     def view(self) -> PollView:

@@ -10,6 +10,8 @@ from typing import Literal, TypeAlias
 from msgspec import Struct
 
 from webapp.classroom import events
+from webapp.classroom.activities.events import ActivityStarted
+from webapp.classroom.activities.report import ReportedActivity, reported_activities
 from webapp.classroom.events import Event, Phase, QuestionAsked, read_event
 from webapp.classroom.polls import Poll, PollSummary
 from webapp.classroom.state import Member, fold
@@ -32,7 +34,7 @@ _ON_TIMELINE = (
     events.ClassOpened, events.ClassRenamed, events.MemberJoined, events.MemberRenamed, events.MemberRemoved,
     events.ModeChanged, events.MemberCalledBack, events.StageChanged, events.StepChanged, events.QuestionAsked,
     events.QuestionClosed, events.AnswerShown, events.ClassLocked, events.StudentsPaused, events.CodeReplaced,
-    events.ClassEnded,
+    events.ClassEnded, ActivityStarted,
 )  # fmt: skip
 
 # A class's log, with the events parsed.
@@ -151,6 +153,7 @@ class Report(Struct, frozen=True):
     ended: bool
     questions: list[ReportedQuestion]
     members: list[ReportedMember]
+    activities: list[ReportedActivity]
     staff: dict[str, dict[str, int]]
     timeline: list[TimelineEvent]
 
@@ -185,6 +188,7 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
             _member(member, answers[member.id], when_ms[member.id], commands[member.id], texts)
             for member in state.members.values()
         ],
+        activities=list(reported_activities(event for _, event in log)),
         staff={role: commands[role] for role in ("owner", "assistant") if role in commands},
         timeline=[
             TimelineEvent(entry.wall_ms, entry.actor, event) for entry, event in log if isinstance(event, _ON_TIMELINE)

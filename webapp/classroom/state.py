@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from itertools import dropwhile
 
-from msgspec import Struct, convert
+from msgspec import Struct, convert, structs
 
 from webapp.classroom import events
 from webapp.classroom.activities.activity import Activity
@@ -200,6 +200,9 @@ class ClassState:
                 self.polls[event.poll].apply(event, wall_ms)
                 if isinstance(event, events.QuestionHidden):
                     self.poll = None
+                elif isinstance(event, events.AnswerShown) and self.item and not self.item.title:
+                    # A question's caption describes the cluster before its run.
+                    self.item = structs.replace(self.item, caption="")
 
     def _remove(self, members: Iterable[Member]) -> None:
         for member in members:

@@ -33,6 +33,8 @@ class _Page:
         experiment = self._lesson.experiment
         if awaited := experiment.awaited(experiment.place(step.id)):
             section.set("data-awaits", awaited)
+        if step.kind == "puzzle":
+            section.set("data-goals", " ".join(goal.id for goal in step.tasks))
         for heading in section.iter("h2"):
             heading.attrib.update({"id": f"{name}-title", "tabindex": "-1"})
         for kind in CONDITIONAL:

@@ -90,12 +90,16 @@ export class Lecture {
       if (moves.length) return moves;
       if (!step && kind !== "question") return [this.command(say("polls.put_away"), { type: "put_away" })];
     }
-    if (activity && (activity.next !== "end" || kind !== "activity")) return [this.command(say(`activity.next.${activity.next}`), { type: "activity_next" })];
+    if (activity && (activity.next !== "end" || kind !== "activity")) {
+      const advance = this.command(say(`activity.next.${activity.phase === "intro" ? "first" : activity.next}`), { type: "activity_next" });
+      return activity.seconds_left === null ? [advance] : [{ label: say("activity.answering"), go: null }, advance];
+    }
     if (lesson?.next) return [lesson.next];
     const end = item && classroom.seat?.role === "owner" ? { label: say("classroom.end"), go: () => byId("class-end", HTMLElement).click() } : undefined;
     const onward = this.toItem((item?.place ?? -1) + 1) ?? end;
+    if (lesson?.puzzle) return [lesson.puzzle, onward];
     const isPaused = kind === "cluster" && app.run.room === stage && !app.playhead.pace.running;
-    return isPaused ? [{ label: say("polls.next.run"), go: () => app.connection.command({ type: "run" }) }, onward] : [onward];
+    return isPaused ? [{ label: say("lecture.run"), go: () => app.connection.command({ type: "run" }) }, onward] : [onward];
   }
 
   /** @param {number} place */

@@ -55,6 +55,16 @@ export class TaughtLesson {
     return { label: say("lecture.next_step"), go: () => card.take(course.place + 1) };
   }
 
+  /** Students try an unsolved puzzle, and then watch its solution. @returns {Move | undefined} */
+  get puzzle() {
+    const { card, course, classroom } = this;
+    if (!card?.mayBegin || course.step.kind !== "puzzle" || course.isDone) return undefined;
+    const { coach } = card;
+    if (coach.beginning || coach.isShowing) return { label: say("lesson.watch"), go: null };
+    if (classroom.seen?.mode === "follow") return { label: say("lecture.try_puzzle"), go: () => classroom.do({ type: "mode", mode: "own_copy", fresh: true }) };
+    return { label: say("lecture.solve_puzzle"), go: () => classroom.do({ type: "mode", mode: "follow" }).then(() => coach.begin(true)) };
+  }
+
   /** @returns {Move | undefined} */
   get back() {
     const { card, course } = this;

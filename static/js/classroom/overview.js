@@ -27,9 +27,9 @@ export class Overview {
     const { seen, rows, roster } = this.classroom;
     const { needs = [], waiting = [] } = roster ?? {};
     this.box.hidden = !seen || seen.ended || rows.length + waiting.length === 0;
-    const isAsking = Boolean(seen?.poll);
-    const isFilled = (/** @type {RosterRow} */ row) => (isAsking ? row.answered : row.here);
-    tell(byId("overview-sum", HTMLElement), say(isAsking ? "overview.answered" : "overview.here", { some: rows.filter(isFilled).length, of: rows.length }));
+    const counted = seen?.poll ? "answered" : seen?.mode === "own_copy" && seen.slug && !seen.activity ? "finished" : "here";
+    const isFilled = (/** @type {RosterRow} */ row) => row[counted] && (counted !== "finished" || row.slug === seen?.slug);
+    tell(byId("overview-sum", HTMLElement), say(`overview.${counted}`, { some: rows.filter(isFilled).length, of: rows.length }));
     tell(byId("overview-said", HTMLElement), waiting.length ? say("overview.waiting", {}, waiting.length) : "");
     const kinds = new Map(needs.map(({ member, kind }) => [member, kind]));
     const members = new Map(rows.map((row) => [row.id, row]));
@@ -70,8 +70,8 @@ export class Overview {
   }
 
   /** @param {StudentNeed} need @param {RosterRow} row */
-  need({ member, kind, amount }, { name, reached, answered }) {
-    const why = kind === "offline" && answered ? say("overview.answer_counts") : say(`overview.need.${kind}`, { step: reached + 1 }, amount);
+  need({ member, kind, amount, cause }, { name, reached, answered }) {
+    const why = kind === "offline" && answered ? say("overview.answer_counts") : say(`overview.need.${kind}${cause ? `.${cause}` : ""}`, { step: reached + 1 }, amount);
     return html`<li data-need=${kind}>
       <button class="overview-who" type="button" aria-haspopup="dialog" @click=${() => this.open(member)}><strong>${name}</strong> <span class="soft">${why}</span></button>
       ${kind === "hand" ? action(say("members.lower"), name, () => void this.classroom.do({ type: "lower_hand", member })) : nothing}

@@ -25,7 +25,7 @@ export function newItem(kind, { scenarios: [scenario], lessons: [lesson], activi
     cluster: { title: scenario?.title ?? "", cluster: { scenario: scenario?.name ?? "" } },
     lesson: { title: lesson?.title ?? "", slug: lesson?.slug ?? "", minutes: 15 },
     question: { ask: { type: "ask", question: "" } },
-    activity: { title: say(`activity.${activity}`), activity, minutes: 12 },
+    activity: { title: say(`activity.${activity}`), activity, minutes: 10 },
   };
   return { kind, minutes: 5, ...fields[kind] };
 }
@@ -106,7 +106,8 @@ export class ItemForm {
     return html`<div class="form-row">
       ${selectField("activity", say("plan.kind.activity"), Object.keys(activities).map((one) => option(one, say(`activity.${one}`))), activity, (one) => this.set({ activity: one, variant: null, title: say(`activity.${one}`) }))}
       ${selectField("variant", say("plan.variant"), variants.map((one) => option(one, say(`activity.variant.${one}`))), variant ?? variants[0] ?? "", (one) => this.set({ variant: one }))}
-    </div>`;
+    </div>
+    <p>${say(`activity.about.${activity}`)}</p>`;
   }
 
   clusterFields() {
@@ -116,7 +117,7 @@ export class ItemForm {
       ...(item.ask ? [option("same", say("plan.source.same"))] : []),
       ...(cluster?.packed ? [option("packed", say("plan.source.packed"))] : []),
       option("link", say("plan.source.link")),
-      ...keptRooms().map(({ id, title }) => option(`room ${id}`, say("plan.source.room", { title, id }))),
+      ...keptRooms().map(({ id, title }, place) => option(`room ${id}`, say(place ? "plan.source.room" : "plan.source.latest", { title, id }))),
       ...this.catalog.scenarios.map(({ name, title }) => option(`scenario ${name}`, title)),
     ];
     const source = link !== null ? "link" : !cluster ? "same" : cluster.packed ? "packed" : `scenario ${cluster.scenario}`;
@@ -124,7 +125,7 @@ export class ItemForm {
     const whole = option(null, say(cluster?.packed ? "plan.at_end" : "plan.at_start"));
     return html`<div class="form-row">
         ${selectField("scenario", say("plan.kind.cluster"), sources, source, (chosen) => this.choose(chosen))}
-        ${item.ask && moments.length ? selectField("before", say("plan.moment"), [whole, ...moments], cluster?.before ?? null, (before) => this.load({ ...cluster, before })) : nothing}
+        ${(item.ask || cluster?.packed) && moments.length ? selectField("before", say(item.ask ? "plan.moment" : "plan.starting_point"), [whole, ...moments], cluster?.before ?? null, (before) => this.load({ ...cluster, before })) : nothing}
       </div>
       ${link === null ? nothing : textField("link", say("plan.link"), link, undefined, (text) => this.paste(text))}
       <p class="problem" role="alert" ?hidden=${!this.problem}>${this.problem}</p>
@@ -137,7 +138,7 @@ export class ItemForm {
     const { item, catalog } = this;
     const titleOf = (/** @type {string | undefined} */ name) => catalog.scenarios.find((one) => one.name === name)?.title;
     this.link = kind === "link" ? "" : null;
-    if (item.title && item.title === titleOf(item.cluster?.scenario)) item.title = titleOf(id) ?? say("plan.kind.cluster");
+    if (item.title && item.title === titleOf(item.cluster?.scenario)) item.title = titleOf(id) ?? keptRooms().find((room) => room.id === id)?.title ?? say("plan.kind.cluster");
     if (id || kind === "same") void this.load(id ? { [kind]: id } : null);
     else this.onChange();
   }

@@ -103,14 +103,15 @@ export class PollAnswering {
   }
 
   /** @param {PollView} poll @param {string} own the student's answer, or "" @param {string} right */
-  noteOn({ id, phase, kind }, own, right) {
+  noteOn({ id, phase, kind, predicts, tally }, own, right) {
     const { unsent, hasFailed, refused } = this.answer;
     if (unsent.length) return say(hasFailed ? "polls.note.waiting" : "polls.note.sending");
     if (refused?.poll === id && phase !== "revealed") return refused.sentence;
     if (isOpen(this.classroom)) return say(own ? "polls.note.sent" : kind === "node" ? "polls.note.node" : "polls.note.choose");
     if (phase === "open") return say("polls.time_up");
     if (phase === "discuss") return "";
-    if (phase === "closed") return say("polls.note.closed");
+    if (phase === "closed" && predicts) return say("polls.note.closed");
+    if (!tally) return say("polls.note.review");
     return say(!right || !own ? "polls.note.shown" : own === right ? "polls.note.right" : "polls.note.wrong");
   }
 

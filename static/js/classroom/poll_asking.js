@@ -89,13 +89,15 @@ export class PollCard {
   moves(poll) {
     const move = (/** @type {string} */ code, /** @type {ClassCommand} */ command) => ({ label: say(`polls.next.${code}`), go: () => this.classroom.do(command) });
     const results = move("results", { type: "results" });
-    const skip = move("skip", { type: "results" });
+    const review = hasReview(poll) ? move("review", { type: "close" }) : null;
+    const skip = review ?? move("skip", { type: "results" });
     const reveal = move("reveal", { type: "reveal", right: this.overruled || null });
     const hasAnswer = poll.predicts || this.overruled || this.classroom.roster?.tally?.right != null;
     return {
-      vote: poll.second_vote ? [move("end", { type: "discuss" }), skip] : [results, move("discuss", { type: "discuss" })],
+      vote: poll.second_vote ? [move("end", { type: "discuss" }), skip] : [review ?? results, move("discuss", { type: "discuss" })],
       discuss: [move("again", { type: "vote_again" }), skip],
-      again: [move("compare", { type: "results" })],
+      again: [review ?? move("compare", { type: "results" })],
+      review: [results],
       results: poll.predicts ? [move("run", { type: "find_out" }), reveal] : hasAnswer ? [reveal] : [],
       run: this.isPending ? [{ label: say("lesson.watch"), go: null }, reveal] : poll.tally ? [reveal] : [reveal, results],
       answer: [],
@@ -109,7 +111,7 @@ export class PollCard {
     const tally = classroom.roster?.tally ?? poll.tally;
     const step = stepOf(poll);
     const isTwice = poll.vote > 1 || step === "discuss" || (step === "vote" && poll.second_vote);
-    const steps = ["vote", ...(isTwice ? ["discuss", "again"] : []), "results", ...(poll.predicts ? ["run"] : []), "answer"];
+    const steps = ["vote", ...(isTwice ? ["discuss", "again"] : []), ...(hasReview(poll) ? ["review"] : []), "results", ...(poll.predicts ? ["run"] : []), "answer"];
     const texts = pollTexts({ ...poll, tally }, document.getElementById("prose"));
     const right = this.overruled ?? texts.choices[tally?.right ?? -1] ?? "";
     const place = texts.choices.indexOf(right);
@@ -118,12 +120,23 @@ export class PollCard {
     this.card.toggleAttribute("data-brief", poll.slug !== null && step === "run");
     render(steps.map((one) => html`<li aria-current=${one === step ? "step" : nothing}>${say(`polls.step.${one}`)}</li>`), byId("poll-steps", HTMLElement));
     const sees = say(`polls.sees.${step === "answer" ? "all" : poll.tally ? "results" : "question"}`);
-    render(pollResults({ ...poll, ...judged }, texts, sees), byId("poll-asked-picture", HTMLElement));
+    const hide = (/** @type {string} */ choice) => html`<button class="button quiet small" type="button" aria-label="${say("polls.hide")}: ${choice}" @click=${() => this.hide(choice)}>${say("polls.hide")}</button>`;
+    const unhide = tally?.hidden ? html`<button class="button quiet small" type="button" @click=${() => this.hide(null)}>${say("polls.unhide", {}, tally.hidden)}</button>` : nothing;
+    render([pollResults({ ...poll, ...judged }, texts, sees, null, poll.kind === "text" ? hide : undefined), unhide], byId("poll-asked-picture", HTMLElement));
     tell(byId("poll-count", HTMLElement), this.count(poll));
     const { sentence = "", choice } = this.proposed ?? {};
-    tell(byId("poll-advice", HTMLElement), choice === null ? say("polls.settled_none", { sentence }) : sentence || (judged ? advice(judged, step) : ""));
+    // The first few answers say little about the class.
+    const isEarly = poll.phase === "open" && 2 * poll.answers < (classroom.seen?.here ?? 0);
+    tell(byId("poll-advice", HTMLElement), choice === null ? say("polls.settled_none", { sentence }) : sentence || (judged && !isEarly ? advice(judged, step) : ""));
     // A lesson knows its right answers.
     render(poll.slug === null && !["open", "discuss"].includes(poll.phase) ? this.judge(poll, right) : nothing, byId("poll-judge", HTMLElement));
+  }
+
+  /** @param {string | null} choice null: show all answers again */
+  hide(choice) {
+    // The button is about to disappear, or to belong to another answer.
+    byId("lecture-next", HTMLElement).focus();
+    void this.classroom.do({ type: "hide_answer", choice });
   }
 
   /** The field for the right answer. If the class already sees one, a change corrects it. @param {PollView} poll @param {string} right */
@@ -145,6 +158,11 @@ export class PollCard {
     if (!able.length) return say("polls.nobody_here");
     return say("polls.answers_of", { of: able.length }, able.filter((row) => row.answered).length);
   }
+}
+
+/** Whether the teacher reads the final answers before the class does. Closing a prediction would start its run. @param {PollView} poll */
+function hasReview({ kind, predicts }) {
+  return kind === "text" && !predicts;
 }
 
 /** @param {PollTally} tally @param {string} step */

@@ -17,8 +17,9 @@ const NODES_LISTED = 6;
  * @param {PollTexts} texts
  * @param {string} count a line below the question, such as how many have answered
  * @param {number | null} [own] the user's own choice
+ * @param {(text: string) => unknown} [action] a button for each answer that isn't the right one
  */
-export function pollResults({ id, phase, kind = "choice", counts, first_counts, total = sum(counts), first_total = sum(first_counts), right = null }, texts, count, own = null) {
+export function pollResults({ id, phase, kind = "choice", counts, first_counts, total = sum(counts), first_total = sum(first_counts), right = null }, texts, count, own = null, action) {
   const choice = (/** @type {string} */ text, /** @type {number} */ i) => {
     const percent = Math.round((100 * (counts?.[i] ?? 0)) / (total || 1));
     const before = Math.round((100 * (first_counts?.[i] ?? 0)) / (first_total || 1));
@@ -28,6 +29,7 @@ export function pollResults({ id, phase, kind = "choice", counts, first_counts, 
     return html`<li class="poll-choice" data-judged=${right === null ? "" : right === i ? "right" : "other"}>
       <span class="poll-label" data-letter=${kind === "choice" ? letter(i) : nothing}>
         <span><span class="poll-text">${text}</span> <span class="poll-marks">${marks.map((mark) => html`<span class="poll-mark">${mark}</span>`)}</span></span>
+        ${i === right ? nothing : action?.(text)}
       </span>
       ${counts
         ? html`<span class="poll-number">${first_counts ? say("polls.change", { before, percent }) : say("polls.number", { count: counts[i] ?? 0, percent })}</span>

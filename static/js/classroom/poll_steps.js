@@ -10,7 +10,8 @@ import { say } from "../lib/words.js";
 const STEPS = /** @type {const} */ ({ open: "vote", discuss: "discuss", results: "results", closed: "run", revealed: "answer" });
 
 /** @param {PollView} poll */
-export function stepOf({ phase, vote }) {
+export function stepOf({ phase, vote, predicts, tally }) {
+  if (phase === "closed" && !predicts) return tally ? "results" : "review";
   return phase === "open" && vote > 1 ? "again" : STEPS[phase];
 }
 

@@ -13,7 +13,7 @@ import { byId, tell } from "../lib/dom.js";
 import { shortUrl, urlOf } from "../lib/urls.js";
 import { milliseconds, say } from "../lib/words.js";
 import { lineText } from "../model/descriptions.js";
-import { DETAILS } from "../panel/narration.js";
+import { headline, importantLines } from "../panel/narration.js";
 import { titleOf, WORDS } from "../panel/verdict.js";
 import { forgetKey } from "./access_tokens.js";
 import { BoardText } from "./projector_text.js";
@@ -122,12 +122,8 @@ async function toggle() {
   else await document.documentElement.requestFullscreen?.().catch(() => undefined);
 }
 
-/** How many of the latest messages to search for an important one. */
-const HEARD = 40;
-/** An activity holds messages only to put its answers in order. */
-const REPLAY_DETAILS = new Set([...DETAILS, "held", "released", "duplicated"]);
 /** Draw at this size in pixels, then scale up. The clients are next to the ring or, in a narrow frame, below it. */
-const DRAWN = { width: 630, square: 560, narrow: 440, height: 370 };
+const DRAWN = { width: 630, narrow: 440, height: 370 };
 const LARGEST = 4;
 
 /** The projector shows what the teacher looks at, in every mode. */
@@ -178,11 +174,11 @@ class BoardStage {
 
   /** @param {View} view */
   draw(view) {
-    const { timeline, at_us, scene } = view;
-    const details = this.classroom.seen?.activity ? REPLAY_DETAILS : DETAILS;
-    const latest = timeline.notesBy(at_us, HEARD).findLast(({ note }) => !details.has(note.code));
+    const { timeline, scene } = view;
+    const latest = headline(timeline, importantLines(view, this.app));
     tell(byId("caption", HTMLElement), latest ? lineText(timeline, latest) : "");
-    this.verdict.hidden = !scene.verdict;
+    // A lesson tells its own results, and a verdict on its whole run would seem to contradict them.
+    this.verdict.hidden = !scene.verdict || Boolean(this.classroom.seen?.slug);
     if (scene.verdict) this.judge(scene.verdict.word, view);
     if (!this.frames.spacetime.hidden) this.diagram?.draw(view);
   }
@@ -228,7 +224,7 @@ class BoardStage {
 function enlarge(frame) {
   new ResizeObserver(([entry]) => {
     const { width = 0, height = 0 } = entry?.contentRect ?? {};
-    const drawn = width < DRAWN.width ? DRAWN.narrow : width < 1.5 * height ? DRAWN.square : DRAWN.width;
+    const drawn = width < DRAWN.width ? DRAWN.narrow : DRAWN.width;
     const times = Math.min(LARGEST, Math.max(1, Math.min(width / drawn, height / DRAWN.height)));
     frame.style.setProperty("--times", times.toFixed(3));
   }).observe(frame);

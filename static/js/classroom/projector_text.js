@@ -64,7 +64,14 @@ export class BoardText {
       fit(this.step);
     }
     showNumbers(this.step, app.run);
-    for (const task of this.step.querySelectorAll("[data-task]")) task.classList.toggle("met", app.run.timeline.at("goal", task.getAttribute("data-task") ?? "", Infinity)?.done_us != null);
+    const isMet = (/** @type {string | null} */ goal) => app.run.timeline.at("goal", goal ?? "", Infinity)?.done_us != null;
+    for (const task of this.step.querySelectorAll("[data-task]")) task.classList.toggle("met", isMet(task.getAttribute("data-task")));
+    const solution = this.step.querySelector(".won");
+    const isSolved = section?.getAttribute("data-goals")?.split(" ").every(isMet) ?? false;
+    if (solution?.hasAttribute("hidden") === isSolved) {
+      solution.toggleAttribute("hidden");
+      fit(this.step);
+    }
     const story = poll?.slug && poll.step === seen.step ? [...(section?.querySelectorAll("p:not([hidden])") ?? [])].map(textOf).join(" ") : "";
     const right = poll && pollTexts(poll, this.prose(poll.slug)).choices[poll.tally?.right ?? -1];
     const context = byId("board-context", HTMLElement);

@@ -121,8 +121,9 @@ export class Visiting {
   show() {
     const { seen } = this.classroom;
     const { owners, isOnStage } = this;
+    const isReturning = !isOnStage && this.app.connection.room === seen?.stage;
     // For the class cluster, show the bar only if it's a student's.
-    this.bar.hidden = !seen || this.room === "" || (isOnStage && (!owners || seen.origin === seen.stage));
+    this.bar.hidden = !seen || this.room === "" || isReturning || (isOnStage && (!owners || seen.origin === seen.stage));
     if (this.bar.hidden || !seen) return;
     tell(this.where, sentence(owners, isOnStage));
     const [row] = owners?.rows ?? [];

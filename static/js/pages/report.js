@@ -28,6 +28,12 @@
  * @property {{ lesson: string, title: string, reached: number, steps: number, finished: boolean }[]} studies
  * @property {Record<string, number>} commands
  *
+ * @typedef {object} Activity (webapp/classroom/activities/report.py)
+ * @property {string} kind
+ * @property {string} variant
+ * @property {{ members: string[], status: string, design: import("../protocol.js").Design | null }[]} groups
+ * @property {number | null} winner
+ *
  * @typedef {object} Report
  * @property {string} title
  * @property {number} opened_ms
@@ -35,6 +41,7 @@
  * @property {boolean} ended
  * @property {Question[]} questions
  * @property {Member[]} members
+ * @property {Activity[]} activities
  * @property {{ at_ms: number, by: string, event: any }[]} timeline events as in the class log
  *   (webapp/classroom/events.py)
  *
@@ -49,7 +56,7 @@ import { byId, copy, tell, toast } from "../lib/dom.js";
 import { keepLanguage } from "../lib/http.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
-import { say } from "../lib/words.js";
+import { isolated, say } from "../lib/words.js";
 
 /** How many names to list when several students join in a row. */
 const NAMES_MAX = 12;
@@ -81,10 +88,11 @@ async function load() {
   title = report.title;
   document.title = `${say("report.title")}: ${title} · ${say("app.name")}`;
   tell(byId("report-class", HTMLElement), title);
-  const { questions, members } = report;
+  const { questions, members, activities } = report;
   render(facts(report), byId("report-facts", HTMLElement));
   render(findings(questions), byId("report-findings", HTMLElement));
   render(questions.length ? questions.map((question) => article(question, members)) : empty("report.no_questions"), byId("report-questions", HTMLElement));
+  render(activities.length ? activities.map((activity) => activityResults(activity, members)) : empty("report.no_activities"), byId("report-activities", HTMLElement));
   render(members.length ? memberTable(members) : empty("report.no_members"), byId("report-members", HTMLElement));
   render(eventsOf(report).map(({ at_ms, text }) => html`<li><span class="report-at">${after(at_ms - report.opened_ms)}</span><span>${text}</span></li>`), byId("report-timeline", HTMLElement));
   byId("report", HTMLElement).hidden = false;
@@ -155,6 +163,18 @@ function answerTable({ answers, choices, right, asked_ms, question, first_counts
   });
   const heads = [say("report.name"), ...(first_counts ? [say("report.first_vote")] : []), say("report.answer"), ...(isJudged ? [say("report.judged")] : []), say("report.when_answered")];
   return table(`${say("report.who")}: ${question}`, heads, rows);
+}
+
+/** @param {Activity} activity @param {Member[]} members */
+function activityResults({ kind, variant, groups, winner }, members) {
+  const names = new Map(members.map(({ id, name }) => [id, isolated(name)]));
+  const title = `${say(`activity.${kind}`)} · ${say(`activity.variant.${variant}`)}`;
+  const rows = groups.map(({ members: team, status, design }, place) => [
+    say(place + 1 === winner ? "report.winner" : "activity.group", { group: place + 1 }),
+    html`${say(`activity.status.${kind}.${status}`)} ${design ? html`<p class="soft">${say("report.design", { ...design, read_repair: say(`activity.design.${design.read_repair}`) })}</p>` : nothing}`,
+    team.map((member) => names.get(member)).join(", "),
+  ]);
+  return html`<article class="report-question"><h3 class="poll-question">${title}</h3>${table(title, [say("report.group"), say("report.result"), say("report.members")], rows)}</article>`;
 }
 
 /** @param {Member[]} members */
@@ -237,6 +257,8 @@ function sentence(event, name, questions) {
       return slug ? say("report.event.studied", { title: lesson?.title ?? slug, heading: lesson?.steps[step] ?? step }) : say("report.event.studied_no_more");
     case "asked":
       return say("report.event.asked", { question: questions.get(event.poll) ?? "" });
+    case "activity_started":
+      return say("report.event.activity", { title: say(`activity.${event.kind}`) });
     case "locked":
     case "frozen":
       return say(`report.event.${type}.${on ? "on" : "off"}`);

@@ -19,14 +19,17 @@ const PAUSE_MS = 1500;
  * Details between an operation's start and its outcome. They're smaller in the list, and not in the caption or
  * announcements.
  */
-export const DETAILS = new Set([
+const DETAILS = new Set([
   "ack", "late_ack", "stale", "reply", "reply_empty", "reply_siblings", "late_reply", "refused", "repaired", "requests", "coordinator_answers",
   "gossip_asks", "gossip_refused", "gossip_same",
 ]);
+/** An activity holds messages only to put its answers in order. */
+const REPLAY_DETAILS = new Set([...DETAILS, "held", "released", "duplicated"].filter((code) => code !== "stale"));
 
-/** Return the latest messages, without details. @param {View} view */
-export function importantLines({ timeline, at_us }) {
-  return timeline.notesBy(at_us, SHOWN).filter(({ note }) => !DETAILS.has(note.code));
+/** Return the latest messages, without details. @param {View} view @param {App} [app] */
+export function importantLines({ timeline, at_us }, app) {
+  const details = app?.classroom?.seen?.activity ? REPLAY_DETAILS : DETAILS;
+  return timeline.notesBy(at_us, SHOWN).filter(({ note }) => !details.has(note.code));
 }
 
 /** Return the message for the caption. @param {Timeline} timeline @param {Line[]} important */
@@ -61,7 +64,7 @@ export class Narration {
   /** @param {View} view */
   draw(view) {
     const { timeline, isMoving } = view;
-    const important = importantLines(view);
+    const important = importantLines(view, this.app);
     const line = headline(timeline, important);
     this.stale = line && !isRushing(view) ? staleReadIn(timeline, line) : "";
     const text = line ? lineText(timeline, line) : this.start;

@@ -8,9 +8,9 @@ from typing import ClassVar, Protocol
 from engine.outcomes import Refused
 from webapp.classroom.activities import events
 from webapp.classroom.activities.commands import JoinGroup, PlayerCommand
-from webapp.classroom.activities.events import ActivityEvent, GroupJoined, Kind, Variant
+from webapp.classroom.activities.events import ActivityEvent, GroupJoined, Kind, Status, Variant
 from webapp.classroom.activities.group_run import GroupRun
-from webapp.classroom.activities.views import ActivityView, GroupView, Next, Phase, Play, Status, Summary
+from webapp.classroom.activities.views import ActivityView, GroupView, Next, Phase, Play, Summary
 from webapp.rooms.commands import SPEED_DEFAULT
 
 GROUP_SIZE = 5
@@ -50,6 +50,7 @@ class Activity(ABC):
         self.groups: dict[int, dict[int, str]] = {}
         self.replay: int | None = None
         self.is_replay_due = False
+        self._is_scored = False
         self.replayed: events.ReplayStarted | None = None
         self._members = members
         # For each student who has changed groups, whether they have to stay now.
@@ -66,7 +67,8 @@ class Activity(ABC):
         """Return the run of a group so far, or the REFERENCE run."""
 
     @abstractmethod
-    def _status(self, group: int) -> Status: ...
+    def status(self, group: int) -> Status:
+        """Return how a group is doing."""
 
     @abstractmethod
     def _summary(self) -> Summary: ...
@@ -102,10 +104,18 @@ class Activity(ABC):
     def is_over(self) -> bool:
         return self.phase in ("results", "replay")
 
+    def scoring(self) -> list[ActivityEvent]:
+        """Return the event with the final results, if it's still missing. Call this when nothing else is due."""
+        if self._is_scored or not self.is_over:
+            return []
+        return [events.ActivityScored(tuple(map(self.status, self.groups)), self.featured or None)]
+
     def apply(self, event: ActivityEvent) -> None:
         match event:
             case events.ActivityAdvanced():
                 self.step += 1
+            case events.ActivityScored():
+                self._is_scored = True
             case events.ReplayChosen(group):
                 self.replay, self.is_replay_due = group, group is not None
             case events.ReplayStarted(room, previous):
@@ -168,7 +178,7 @@ class Activity(ABC):
             step=self.step,
             phase=self.phase,
             next=self.next,
-            groups=tuple(self._status(group) for group in self.groups),
+            groups=tuple(self.status(group) for group in self.groups),
             replay=self.replay,
             seconds_left=seconds_left,
             summary=self._summary(),

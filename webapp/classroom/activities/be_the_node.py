@@ -9,9 +9,9 @@ from engine.outcomes import Refused
 from engine.units import MS
 from webapp.classroom.activities.activity import GROUP_SIZE, Activity, Player
 from webapp.classroom.activities.commands import AnswerMessage, PlayerCommand
-from webapp.classroom.activities.events import ActivityEvent, GroupJoined, MessageAnswered, Reply, Variant
+from webapp.classroom.activities.events import ActivityEvent, GroupJoined, MessageAnswered, Reply, Status, Variant
 from webapp.classroom.activities.group_run import VALUES, GroupRun
-from webapp.classroom.activities.views import BeTheNodeGroup, BeTheNodeSummary, IncomingMessage, Status, Versioned
+from webapp.classroom.activities.views import BeTheNodeGroup, BeTheNodeSummary, IncomingMessage, Versioned
 
 NODES = tuple(f"n{seat + 1}" for seat in range(GROUP_SIZE))
 
@@ -148,7 +148,7 @@ class BeTheNode(Activity):
                 answers += [MessageAnswered(group, node) for node in waiting]
         return answers
 
-    def _status(self, group: int) -> Status:
+    def status(self, group: int) -> Status:
         run = self.run(group)
         if self.is_over:
             has_failed = any(operation.outcome != "ok" for operation in run.operations.values())

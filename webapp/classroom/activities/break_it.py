@@ -11,9 +11,9 @@ from engine.outcomes import Refused
 from engine.units import MS
 from webapp.classroom.activities.activity import REFERENCE, Activity, Player
 from webapp.classroom.activities.commands import Attack, PlayerCommand
-from webapp.classroom.activities.events import ActivityEvent, AttackMade, GroupJoined, Move, Variant
+from webapp.classroom.activities.events import ActivityEvent, AttackMade, GroupJoined, Move, Status, Variant
 from webapp.classroom.activities.group_run import READER, WRITER, GroupRun
-from webapp.classroom.activities.views import BreakItGroup, BreakItSummary, Status
+from webapp.classroom.activities.views import BreakItGroup, BreakItSummary
 
 # Limit for the moves of one attempt, which keeps its replay short.
 MOVES_MAX = 20
@@ -145,7 +145,7 @@ class BreakIt(Activity):
     def featured(self) -> int:
         return next(iter(self._finishers), REFERENCE)
 
-    def _status(self, group: int) -> Status:
+    def status(self, group: int) -> Status:
         return "stale" if self.run(group).stale_reads else "pending"
 
     def _summary(self) -> BreakItSummary:

@@ -18,10 +18,11 @@ from webapp.classroom.activities.events import (
     DesignScore,
     DesignTested,
     GroupJoined,
+    Status,
     Variant,
 )
 from webapp.classroom.activities.group_run import GroupRun
-from webapp.classroom.activities.views import DesignItGroup, DesignItSummary, DesignResult, Status
+from webapp.classroom.activities.views import DesignItGroup, DesignItSummary, DesignResult
 
 
 class _Customer(Struct, frozen=True):
@@ -158,7 +159,7 @@ class DesignIt(Activity):
     def featured(self) -> int:
         return next((group for result in self._results() if not result.missed for group in result.groups), REFERENCE)
 
-    def _status(self, group: int) -> Status:
+    def status(self, group: int) -> Status:
         if not self.is_over:
             return "ok" if group in self._designs else "pending"
         score = self._scores.get(self._design(group))

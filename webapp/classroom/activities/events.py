@@ -8,12 +8,14 @@ from typing import Literal, TypeAlias
 from msgspec import Struct
 
 from engine.commands import Mistake
+from engine.outcomes import Word
 from engine.settings import ReadRepair
 from engine.units import Us
 
 Kind: TypeAlias = Literal["be_the_node", "break_it", "design_it"]
 Variant: TypeAlias = Literal["quick", "relaxed", "small_quorums", "majorities", "bank", "shop", "game"]
 Reply: TypeAlias = Literal["correct", "silent", Mistake]
+Status: TypeAlias = Literal[Word, "stale", "overwritten"]
 Move: TypeAlias = Literal["write", "read", "crash", "cut_writer", "cut_reader", "start_over"]
 
 
@@ -95,6 +97,13 @@ class DesignTested(_Event, frozen=True, tag="design_tested"):
     score: DesignScore
 
 
+class ActivityScored(_Event, frozen=True, tag="activity_scored"):
+    """How each group did, so that a report doesn't have to run their clusters again."""
+
+    groups: tuple[Status, ...]
+    winner: int | None = None
+
+
 class ReplayChosen(_Event, frozen=True, tag="replay_chosen"):
     """The teacher wants to show a group's run, the reference run (0), or the results again (None)."""
 
@@ -110,5 +119,5 @@ class ReplayStarted(_Event, frozen=True, tag="replay_started"):
 
 ActivityEvent: TypeAlias = (
     ActivityStarted | ActivityAdvanced | ActivityEnded | GroupJoined | MessageAnswered | AttackMade | DesignChosen
-    | GroupKept | DesignTested | ReplayChosen | ReplayStarted
+    | GroupKept | DesignTested | ReplayChosen | ReplayStarted | ActivityScored
 )  # fmt: skip

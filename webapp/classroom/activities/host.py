@@ -52,7 +52,7 @@ class ActivityHost:
         if newcomers and not activity.is_over:
             return list(activity.seating(newcomers))
         awaited = {member for member in activity.seats if wall_s - self._seen_s.get(member, self._loaded_s) < GRACE_S}
-        return list(activity.due(() if self.seconds_left == 0 else awaited))
+        return list(activity.due(() if self.seconds_left == 0 else awaited) or activity.scoring())
 
     def _room(self, activity: Activity, group: int, open_room: Callable[[RoomStart], str]) -> str:
         if (activity, group) not in self._unrecorded:

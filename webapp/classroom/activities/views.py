@@ -4,12 +4,10 @@ from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
-from engine.outcomes import Word
-from webapp.classroom.activities.events import Design, DesignScore, Kind, Move, Reply, Variant
+from webapp.classroom.activities.events import Design, DesignScore, Kind, Move, Reply, Status, Variant
 
 Phase: TypeAlias = Literal["intro", "message", "play", "results", "replay"]
 Next: TypeAlias = Literal[Phase, "end"]
-Status: TypeAlias = Literal[Word, "stale", "overwritten"]
 
 
 class Versioned(Struct, frozen=True):

@@ -1,10 +1,11 @@
 /**
- * The teacher's buttons that start an activity.
+ * The teacher's dialog that starts an activity.
  *
  * @import { ActivityView } from "../../protocol.js"
  * @import { Classroom } from "../classroom.js"
  */
 import { html, render } from "lit";
+import { startDialog } from "../../lib/dialogs.js";
 import { byId } from "../../lib/dom.js";
 import { say } from "../../lib/words.js";
 import { mountActivity } from "./mount.js";
@@ -18,18 +19,15 @@ const ACTIVITIES = [
 
 /** @param {Classroom} classroom */
 export function startActivities(classroom) {
-  const root = byId("activity-start", HTMLElement);
-  const button = (/** @type {string} */ text, /** @type {ActivityView["kind"]} */ kind, /** @type {ActivityView["variant"] | null} */ variant) =>
-    html`<button class="button small" type="button" title=${say(`activity.about.${kind}`)} @click=${() => classroom.do({ type: "activity_start", kind, variant })}>${text}</button>`;
-  const variants = ACTIVITIES.map(
-    ([kind, all]) => html`<fieldset class="row"><legend>${say(`activity.${kind}`)}</legend>${all.map((variant) => button(say(`activity.variant.${variant}`), kind, variant))}</fieldset>`,
-  );
-  render(
-    html`<h2>${say("activity.start")}</h2>
-      <p class="row">${ACTIVITIES.map(([kind]) => button(say(`activity.${kind}`), kind, null))}</p>
-      <details class="more"><summary>${say("activity.variants")}</summary>${variants}</details>`,
-    root,
-  );
-  classroom.on(["class"], () => (root.hidden = Boolean(classroom.seen?.ended || classroom.seen?.activity)));
+  const choices = ACTIVITIES.map(([kind, variants]) => html`<fieldset name=${kind}>
+    <legend>${say(`activity.${kind}`)}</legend>
+    <p>${say(`activity.about.${kind}`)}</p>
+    <p class="row">${variants.map(
+      (variant, place) => html`<button class="button ${place ? "" : "primary"}" type="button" data-close @click=${() => classroom.do({ type: "activity_start", kind, variant })}>${say(`activity.variant.${variant}`)}</button>`,
+    )}</p>
+  </fieldset>`);
+  render(choices, byId("activity-start", HTMLElement));
+  // Otherwise, Space would open the dialog again.
+  startDialog("activity-dialog", "activity-choose").addEventListener("close", () => byId("lecture-next", HTMLElement).focus());
   mountActivity(classroom, "teacher");
 }

@@ -23,7 +23,8 @@ export function mountActivity(classroom, screen) {
     const isNew = root.hidden && activity !== null;
     if (root.hidden) seenComment = classroom.seat?.comment?.number;
     root.hidden = !activity;
-    document.body.dataset.activity = !activity || classroom.seen?.poll ? "" : activity.replay === null ? "play" : "replay";
+    const isReplay = classroom.seen?.activity?.replay != null;
+    document.body.dataset.activity = classroom.seen?.poll ? "" : isReplay ? "replay" : activity ? "play" : "";
     show(activity && screens ? screens[screen](activity, classroom, seenComment) : nothing, root);
     if (isNew && screen === "phone") root.focus();
   });

@@ -26,6 +26,8 @@ export function team({ groups, phase }, own, send) {
   </div>`;
 }
 
+/** With more groups, tiles only have room for a number. */
+const WIDE_TILES_MAX = 12;
 const SIGNS = { pending: "…", ok: "✓", fail: "✗", unknown: "?", stale: "!", overwritten: "!" };
 
 /**
@@ -36,9 +38,10 @@ const SIGNS = { pending: "…", ok: "✓", fail: "✗", unknown: "?", stale: "!"
 export function groupTiles({ kind, phase, groups }, onReplay) {
   if (!groups.length) return html`<p>${say("activity.no_groups")}</p>`;
   const meaning = (/** @type {string} */ status) => say(`activity.status.${kind === "design_it" && phase === "play" ? "choosing" : kind}.${status}`);
+  const isFew = groups.length <= WIDE_TILES_MAX;
   const tiles = groups.map((status, place) => {
     const facts = { group: place + 1, status: meaning(status) };
-    const face = `${facts.group} ${SIGNS[status]}`;
+    const face = `${isFew ? say("activity.group", facts) : facts.group} ${SIGNS[status]}`;
     return onReplay
       ? html`<button type="button" data-status=${status} aria-label=${say("activity.replay_tile", facts)} @click=${() => onReplay(facts.group)}>${face}</button>`
       : html`<span role="img" data-status=${status} aria-label=${say("activity.tile", facts)}>${face}</span>`;
@@ -47,5 +50,5 @@ export function groupTiles({ kind, phase, groups }, onReplay) {
     const count = groups.filter((each) => each === status).length;
     return count ? html`<li><span data-status=${status} aria-hidden="true">${sign}</span> ${say("activity.legend", { status: meaning(status) }, count)}</li>` : nothing;
   });
-  return html`<ul class="activity-legend">${legend}</ul><div class="activity-tiles">${tiles}</div>`;
+  return html`<ul class="activity-legend">${legend}</ul><div class="activity-tiles" ?data-few=${isFew}>${tiles}</div>`;
 }

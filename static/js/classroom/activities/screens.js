@@ -34,7 +34,7 @@ export function phone(activity, classroom, seenComment) {
 /** @param {ActivityView} activity */
 export function projector(activity) {
   const { details, ...words } = VIEWS[activity.kind].overview(activity);
-  if (activity.replay !== null) return html`<h2>${replayTitle(activity)}</h2>`;
+  if (activity.replay !== null) return html`<h2>${replayTitle(activity)}</h2>${activity.kind === "be_the_node" ? html`<p>${say("activity.node.replay")}</p>` : nothing}`;
   const hasTable = activity.summary.kind === "design_it" && activity.summary.results;
   return html`${heading(activity)}${outcome(words)}${details}${hasTable ? nothing : groupTiles(activity, null)}`;
 }
@@ -45,13 +45,14 @@ export function teacher(activity, classroom) {
   const isOver = activity.phase === "results" || activity.phase === "replay";
   const replay = (/** @type {number | null} */ group) => classroom.do({ type: "activity_replay", group });
   const button = (/** @type {string} */ text, /** @type {() => unknown} */ onClick) => html`<button class="button small" type="button" @click=${onClick}>${text}</button>`;
-  return html`${heading(activity)}
+  // Outside of a replay, the page's main heading is hidden with the cluster.
+  return html`${activity.replay === null ? html`<h1 class="unseen">${say("plan.kind.activity")}</h1>` : nothing}${heading(activity)}
     <div role="status">${outcome(activity.replay === null ? words : { title: replayTitle(activity), text: "" })}</div>
     ${activity.replay === null ? details : nothing}${groupTiles(activity, isOver ? replay : null)}
     <p class="row">
       ${isOver ? html`<span class="soft">${say("activity.replay_hint")}</span>${button(say(`activity.reference.${activity.kind}`), () => replay(0))}` : nothing}
       ${activity.replay === null ? nothing : button(say("activity.next.results"), () => replay(null))}
-      ${activity.next === "end" ? nothing : button(say("activity.next.end"), () => classroom.do({ type: "activity_end" }))}
+      ${button(say("activity.next.end"), () => classroom.do({ type: "activity_end" }))}
     </p>`;
 }
 
