@@ -102,7 +102,12 @@ class Election(Role):
         if granted:
             storage.vote = request.ballot
             self.out.note("votes", node=self.host.id, candidate=source, term=request.ballot[0])
-            if self.host.leadership.role != "leader":
+            # Refuse older leaders from now on. The candidate may win without the entries that they still add.
+            undecided = (request.ballot[0], "")
+            if self.host.leadership.role == "leader":
+                self.host.leadership.adopt(undecided)
+            else:
+                storage.ballot = undecided
                 self.wait_for_leader()
         elif request.ballot[0] > self.term:
             # Deny the vote but adopt the term, so that the next candidate uses a later one.

@@ -102,12 +102,13 @@ class Leadership(Role):
         self.host.election.wait_for_leader()
 
     def adopt(self, ballot: Ballot) -> None:
-        """Follow the leader of a newer ballot."""
+        """Follow the leader of a newer ballot. During an election, it names no leader."""
         led = self.role == "leader"
         self.host.storage.ballot = ballot
-        self._follow(ballot[1])
+        self._follow(ballot[1] or None)
         if led:
-            self.out.note("steps_down", node=self.host.id, leader=ballot[1], term=ballot[0])
+            if self.leader:
+                self.out.note("steps_down", node=self.host.id, leader=ballot[1], term=ballot[0])
             waiting, self._waiting = self._waiting, {}
             for operation in waiting.values():
                 self._conclude(operation, "leader_changed")

@@ -22,6 +22,7 @@ SCRIPT_MAX = 500
 # the old ones. If you increase ENGINE_VERSION, add a row here.
 OLDER_DEFAULTS = {
     2: Configure(versions="counter"),
+    3: Configure(),
 }
 
 _Words: TypeAlias = Annotated[str, Meta(max_length=2_000)]
