@@ -39,6 +39,8 @@ const fetching = () => python.pyimport("webapp.browser.fetching");
 const CALLS = {
   /** @param {string} runtime @param {boolean} persist */
   async start(runtime, persist) {
+    // Creating the database takes a while, so begin now. `withRooms` reports a failure.
+    if (persist) transaction(async () => {}).catch(() => {});
     const started = await startPython(runtime);
     python = started.python;
     const emit = (/** @type {number} */ viewer, /** @type {string} */ event, /** @type {string} */ json) => postMessage({ viewer, event, json });

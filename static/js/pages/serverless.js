@@ -7,6 +7,9 @@ import { folderAddresses, readQuery, switchesLanguage } from "../local/addresses
 import { saveDownload } from "../local/downloads.js";
 import { LocalEngine } from "../local/engine.js";
 
+/** After Python has started, leave the processor to the page for this long. */
+const FIRST_CLICK_MS = 2000;
+
 /** @param {string[]} languages the codes of all languages @param {Record<string, string>} words */
 export function start(languages, words) {
   const { site = "", top = "", python = "" } = document.documentElement.dataset;
@@ -43,7 +46,7 @@ function parentEngine() {
 /** Download the rest of the site, once the page has what it needs. @param {LocalEngine} engine @param {URL} root */
 async function keepOffline(engine, root) {
   try {
-    await engine.rooms?.ready;
+    if (engine.rooms) await engine.rooms.ready.then(() => new Promise((resolve) => setTimeout(resolve, FIRST_CLICK_MS)));
     await navigator.serviceWorker.register(new URL("service-worker.js", root));
   } catch {
     // Browsers only allow this with HTTPS or on localhost. The site still works online.
