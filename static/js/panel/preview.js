@@ -13,8 +13,8 @@ import { say } from "../lib/words.js";
 import { Playhead } from "../model/playhead.js";
 import { Selection } from "../model/selection.js";
 
-/** Starting Python needs the processor more than this picture does. */
-const FRAME_MS = 80;
+/** Starting Python needs the processor more than this picture does, so a slow device gets fewer frames. */
+const FRAME_MS = { min: 80, max: 200, perDrawingMs: 20 };
 
 /** Play until the page shows its room, or can't. @param {Boot & { lesson?: { slug: string } }} boot @param {LocalEngine} engine */
 export async function showPreview(boot, engine) {
@@ -39,15 +39,17 @@ export async function showPreview(boot, engine) {
   const app = new App({ boot, playhead, selection: new Selection(), connection: null, actions: null });
   app.run.timeline.take(recording.changes);
   app.add(new Stage(box, null));
+  let timer = 0;
   const draw = () => {
+    const began_ms = performance.now();
     if (playhead.isLive) playhead.seek(0);
     if (!playhead.isMoving && !app.calm.matches) playhead.play();
     app.draw();
+    timer = setTimeout(draw, Math.min(FRAME_MS.max, FRAME_MS.min + FRAME_MS.perDrawingMs * (performance.now() - began_ms)));
   };
   draw();
-  const timer = setInterval(draw, FRAME_MS);
   new MutationObserver(() => {
-    clearInterval(timer);
+    clearTimeout(timer);
     box.remove();
     if (caption.textContent === say("local.preview")) tell(caption, usual);
   }).observe(link, { attributeFilter: ["data-state"] });
