@@ -19,7 +19,7 @@ from tests.fixtures import entries, told_log
 from tests.server import CONSOLE, UNLIMITED, Server
 from webapp.lessons.library import built_in
 
-pytestmark = [pytest.mark.browser, pytest.mark.long]
+pytestmark = pytest.mark.browser
 
 SOCKET = "quorumscope.connection.socket"
 
@@ -98,6 +98,7 @@ def test_a_sandbox_continues_after_sigkill_and_returns(server: Server, open_page
     assert digest(page) == offline
 
 
+@pytest.mark.long
 def test_commands_count_once_if_they_or_their_answers_are_delayed(server: Server, open_page: Open) -> None:
     with Cable(server) as cable:
         page = open_page(cable.sandbox)
@@ -120,6 +121,7 @@ def test_commands_count_once_if_they_or_their_answers_are_delayed(server: Server
         assert page.evaluate("[noticed, location.href]") == [[], address]
 
 
+@pytest.mark.long
 def test_a_short_drop_repeats_nothing(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
     stand_by(page)
@@ -130,6 +132,7 @@ def test_a_short_drop_repeats_nothing(server: Server, open_page: Open) -> None:
     assert page.evaluate("noticed") == []
 
 
+@pytest.mark.long
 def test_the_browser_continues_until_the_server_has_the_log(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
     stand_by(page)
@@ -148,6 +151,7 @@ def test_the_browser_continues_until_the_server_has_the_log(server: Server, open
 
 
 @pytest.mark.parametrize("in_branch", [False, True])
+@pytest.mark.long
 def test_leaving_the_page_offline_loses_nothing(server: Server, open_page: Open, in_branch: bool) -> None:
     page = open_page(server.sandbox)
     stand_by(page)
@@ -175,6 +179,7 @@ def test_leaving_the_page_offline_loses_nothing(server: Server, open_page: Open,
     assert page.evaluate("localStorage.getItem('quorumscope.unsent')") is None
 
 
+@pytest.mark.long
 def test_a_run_becomes_a_branch_if_a_friend_has_continued_the_room(server: Server, open_page: Open) -> None:
     with Cable(server) as cable:
         page = open_page(cable.sandbox)
@@ -190,6 +195,7 @@ def test_a_run_becomes_a_branch_if_a_friend_has_continued_the_room(server: Serve
         assert written(server, page) == ["apple", "pear"]
 
 
+@pytest.mark.long
 def test_a_whole_lesson_works_offline(server: Server, browser: Browser, contexts: list[BrowserContext]) -> None:
     contexts.append(browser.new_context(viewport=DESKTOP, reduced_motion="reduce"))
     learner = Learner(contexts[0], server, built_in().get("two-writers"), Mouse)
@@ -215,6 +221,7 @@ def test_a_whole_lesson_works_offline(server: Server, browser: Browser, contexts
 
 
 @pytest.mark.parametrize("reason", ["second viewer", "empty cache", "data saver"])
+@pytest.mark.long
 def test_other_pages_wait_for_the_server(server: Server, open_page: Open, reason: str) -> None:
     page = open_page(server.sandbox)
     tools = page.context.new_cdp_session(page)

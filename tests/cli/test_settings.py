@@ -73,7 +73,13 @@ WRONG_SECRETS: list[tuple[str, str]] = [
 ]
 
 # ServerSettings that accept any text.
-ANYTHING = {"HOST", "QUORUMSCOPE_DATA", "QUORUMSCOPE_OIDC_CLIENT_ID", "QUORUMSCOPE_OIDC_CLIENT_SECRET"}
+ANYTHING = {
+    "HOST",
+    "QUORUMSCOPE_DATA",
+    "QUORUMSCOPE_OIDC_CLIENT_ID",
+    "QUORUMSCOPE_OIDC_CLIENT_SECRET",
+    "QUORUMSCOPE_RUNTIME",
+}
 
 
 @pytest.mark.parametrize(("variable", "value", "says"), WRONG)

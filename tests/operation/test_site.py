@@ -118,7 +118,7 @@ def _act(server: Server, taught: Class) -> list[str]:
         room = str(teacher.seen["stage"])
         teacher.join(room)
         student.join(room)
-        teacher.does("ask", question=QUESTION, choices=["ja", "nee"])
+        teacher.does("ask", question=QUESTION, choices=["ja", "nee"], predicts=False)
         assert teacher.command("write", client="A", key="x", value=VALUE)["accepted"]
         assert code_of(student.command("write", client="A", key="x", value=VALUE)) == "look_only"
         teacher.mode("own_copy")

@@ -21,6 +21,7 @@ test("a stale read is explained by its quorums", async () => {
   const page = await ended("just-misses");
   await page.press("#operations [data-operation=op3] .what");
   await page.says("#why p", "The read missed this write");
+  await until(() => page.all("#operations [aria-pressed=true]").length);
   assert.equal(page.one("#operations [aria-pressed=true]"), page.one("[data-operation=op3] .what"));
   await page.says("#why p", "No node is in both");
   assert.equal(page.all("#why .both-word").length, 0);

@@ -84,7 +84,7 @@ def read_until_a_search_is_slow(line: dict[str, Any]) -> None:
         raise Refused("busy")
 
 
-SAMPLES = [(search, 12), (attack, 4), (figure, 20), (history, 50)]
+SAMPLES = [(search, 12), (attack, 12), (figure, 20), (history, 50)]
 LONG = [(search, 100), (promise, 25), (attack, 50), (design, 50), (figure, 300), (history, 1_000)]
 
 

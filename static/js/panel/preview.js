@@ -41,11 +41,11 @@ export async function showPreview(boot, engine) {
   app.add(new Stage(box, null));
   let timer = 0;
   const draw = () => {
-    const began_ms = performance.now();
+    const began_ms = playhead.wall_ms();
     if (playhead.isLive) playhead.seek(0);
     if (!playhead.isMoving && !app.calm.matches) playhead.play();
     app.draw();
-    timer = setTimeout(draw, Math.min(FRAME_MS.max, FRAME_MS.min + FRAME_MS.perDrawingMs * (performance.now() - began_ms)));
+    timer = setTimeout(draw, Math.min(FRAME_MS.max, FRAME_MS.min + FRAME_MS.perDrawingMs * (playhead.wall_ms() - began_ms)));
   };
   draw();
   new MutationObserver(() => {
