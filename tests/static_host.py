@@ -13,6 +13,14 @@ from webapp.static_site.pages import POLICY
 PATH = "/courses/quorumscope/"
 _CHUNK = 16_384
 
+# A script that waits until the browser has stored the whole site. The snapshot comes last.
+UNTIL_STORED = """async () => {
+  const snapshots = await caches.open("quorumscope.snapshot");
+  for (let tries = 1200; !(await snapshots.keys()).length; await new Promise((done) => setTimeout(done, 100))) {
+    if (!tries--) throw new Error("the site wasn't stored");
+  }
+}"""
+
 
 @functools.cache
 def gzipped(file: Path) -> bytes:

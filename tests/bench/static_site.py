@@ -20,7 +20,7 @@ import psutil
 from playwright.sync_api import BrowserType, sync_playwright
 
 from tests.browser.chromium import FLAGS, find
-from tests.static_host import StaticHost, gzipped
+from tests.static_host import UNTIL_STORED, StaticHost, gzipped
 
 RECORDING_S_MAX = 3
 CLICK_S_MAX = {"empty": 10, "full": 8}
@@ -77,7 +77,7 @@ def visit(chromium: BrowserType, profile: str, address: str, factor: float) -> l
         with slowed(group, factor):
             page.goto(address, wait_until="commit")
             times = page.evaluate("times")
-        page.evaluate("navigator.serviceWorker.ready.then(() => {})")
+        page.evaluate(UNTIL_STORED)
         return times
 
 

@@ -39,6 +39,7 @@ def test_a_search_shows_its_progress_and_can_be_canceled(server: Server, open_pa
     row = page.locator("[data-promise=fresh]")
     row.get_by_role("button", name="Search").click()
     expect(row).to_contain_text("Runs so far", timeout=60_000)
-    with page.expect_event("requestfailed"):
+    # Without a server, the search has its own worker.
+    with page.expect_event("requestfailed") if isinstance(server, Server) else page.workers[-1].expect_event("close"):
         row.get_by_role("button", name="Cancel").click()
     expect(row).to_contain_text("Fallback nodes count")

@@ -21,7 +21,7 @@ from tests.browser.learner import Learner
 from tests.browser.test_share import open_dialog, take
 from tests.browser.test_story import act, card
 from tests.server import CONSOLE
-from tests.static_host import StaticHost, gzipped
+from tests.static_host import UNTIL_STORED, StaticHost, gzipped
 from webapp.lessons.library import built_in
 from webapp.rooms.replay import replay
 from webapp.rooms.scenarios import text_of
@@ -32,6 +32,7 @@ from webapp.store.log_store import RoomRow
 pytestmark = pytest.mark.browser
 
 FIRST_CLICK_BYTES_MAX = 6_000_000
+SNAPSHOTS = "caches.open('quorumscope.snapshot').then((cache) => cache.keys())"
 LONG_SEARCH = {"space": {"nodes": 7, "settings": {"read_repair": "blocking"}}}
 
 
@@ -91,8 +92,13 @@ def _links(page: Path) -> list[str]:
     return re.findall(r' (?:href|src)="(?!https:)([^"?#]+)', page.read_text())
 
 
-def test_all_scenarios_and_lessons_have_the_same_digests_as_in_cpython(host: StaticHost, open_page: Open) -> None:
+@pytest.mark.parametrize("snapshot", [True, pytest.param(False, marks=pytest.mark.long)])
+def test_all_scenarios_and_lessons_have_the_digests_of_cpython(
+    host: StaticHost, open_page: Open, snapshot: bool
+) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
+    if snapshot:
+        page.evaluate("quorumscopeEngine.prepareSnapshot()")
     last_line = "async (path) => (await (await quorumscopeEngine.fetch(path)).text()).trim().split('\\n').at(-1)"
     for name, scenario in SCENARIOS.items():
         run = replay(RoomRow(name, ENGINE_VERSION, name, 1, scenario.ends_us), [])
@@ -115,6 +121,26 @@ def test_all_scenarios_and_lessons_have_the_same_digests_as_in_cpython(host: Sta
             start = lesson.opening(step.id, show=True)
             row = RoomRow("lesson", ENGINE_VERSION, text_of(start.scenario), start.seed, start.scenario.ends_us)
             assert page.evaluate(play, [lesson.slug, step.id, row.clock_us]) == replay(row, []).digest(), lesson.slug
+    assert page.evaluate(f"{SNAPSHOTS}.then((keys) => keys.length)") == snapshot, "one that fails is deleted"
+
+
+@pytest.mark.long
+def test_a_damaged_snapshot_is_deleted_and_python_starts_without_it(host: StaticHost, open_page: Open) -> None:
+    page = open_page(f"{host.address}glossary/", ready=loaded)
+    page.evaluate("quorumscopeEngine.prepareSnapshot()")
+    rooms = {address_of(open_tab(page, host.sandbox)) for _ in range(2)}
+    assert len(rooms) == 2, "a snapshot doesn't repeat random IDs"
+    page.evaluate("""async () => {
+      const cache = await caches.open("quorumscope.snapshot");
+      const [key] = await cache.keys();
+      const stored = await cache.match(key);
+      await cache.put(key, new Response((await stored.blob()).slice(0, 1_000_000), stored));
+    }""")
+    tab = page.context.new_page()
+    tab.goto(host.sandbox)
+    live(tab)
+    write(tab, "apple", "op1")
+    assert page.evaluate(SNAPSHOTS) == []
 
 
 def test_after_one_small_visit_everything_works_offline(folder: Path, open_page: Open) -> None:
@@ -126,7 +152,7 @@ def test_after_one_small_visit_everything_works_offline(folder: Path, open_page:
         assert size <= FIRST_CLICK_BYTES_MAX
         room, host.missing = address_of(page), ()
         page.get_by_role("link", name="Lessons").click()
-        page.wait_for_function("navigator.serviceWorker.controller", timeout=120_000)
+        page.evaluate(UNTIL_STORED)
     page.context.new_cdp_session(page).send("Network.clearBrowserCache")
     page.context.set_offline(True)
 
@@ -219,14 +245,15 @@ def test_a_new_version_does_not_break_an_open_tab(folder: Path, tmp_path: Path, 
         open_dialog(page)
         page.close()
         tab.reload()
-        tab.wait_for_function("async () => (await caches.keys()).length === 1")
+        tab.wait_for_function("async () => (await caches.keys()).filter((name) => name.includes('/')).length === 1")
 
 
 @pytest.mark.long
-def test_a_recording_plays_until_python_starts_or_fails(host: StaticHost, open_page: Open) -> None:
+@pytest.mark.parametrize("file", ["pyodide.wasm", "msgspec.wasm", "start.bin"])
+def test_a_recording_plays_until_python_starts_or_fails(host: StaticHost, open_page: Open, file: str) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
     held = []
-    page.context.route("**/*.wasm", lambda route: held.append(route))
+    page.context.route(f"**/{file}", lambda route: held.append(route))
     page.goto(host.sandbox)
     expect(page.locator(".preview")).to_contain_text("✓ OK")
     expect(page.locator("#gossip")).to_be_disabled()

@@ -1,6 +1,5 @@
 """Put the parts of a site together, and save it."""
 
-import re
 import tempfile
 from contextlib import closing, suppress
 from importlib import metadata
@@ -9,7 +8,6 @@ from pathlib import Path
 import msgspec
 
 from webapp.app import create_app
-from webapp.http.static_files import assets
 from webapp.i18n.catalog import Language
 from webapp.paths import STATIC
 from webapp.settings import ServerSettings
@@ -17,9 +15,12 @@ from webapp.static_site import CannotBuild, Files, below, content_hash, read_fil
 from webapp.static_site.pages import MANIFEST, language_folder, render_pages
 from webapp.static_site.previews import record_previews
 from webapp.static_site.runtime import LICENSES, build_runtime
+from webapp.static_site.scripts import bundle_scripts
 
 # The files of a build. The next one replaces only these.
 INVENTORY = "quorumscope-files.txt"
+
+_ELEMENT = STATIC / "js/embed/element.js"
 
 
 def build_site(settings: ServerSettings) -> Files:
@@ -40,24 +41,20 @@ def build_site(settings: ServerSettings) -> Files:
             for language in languages:
                 files |= render_pages(app, language, [lesson.slug for lesson in site.lessons], *folders)
                 files[language_folder(language) + MANIFEST] = _manifest(language, folders[0])
-                files[f"{language_folder(language)}embed/quorum-scope.js"] = static["js/embed/element.js"]
+                files[f"{language_folder(language)}embed/quorum-scope.js"] = _ELEMENT.read_bytes()
     ours = metadata.distribution("quorumscope").read_text("licenses/LICENSE")
     files[LICENSES] = f"--- Quorumscope\n\n{ours}\n".encode() + python[LICENSES] + static[f"vendor/{LICENSES}"]
     return files | service_worker(files, folders)
 
 
 def _static_files(languages: list[Language]) -> Files:
-    """Return the scripts and styles, and for each language, the script that starts its pages."""
-    files = {name: content for name, content in read_files(STATIC).items() if not name.endswith((".d.ts", ".stamp"))}
-    # An import map is an inline script, which a strict Content Security Policy forbids.
-    libraries = re.compile(rf'(from |import\()"({"|".join(map(re.escape, assets.libraries()))})"'.encode())
-    for name in [name for name in files if name.startswith("js/")]:
-        files[name] = libraries.sub(rb'\1"%bvendor/\2.js"' % (b"../" * name.count("/")), files[name])
-    codes = msgspec.json.encode([language.code for language in languages])
+    """Return the scripts, the styles, and each language's texts."""
+    sources = read_files(STATIC)
+    files = {name: content for name, content in sources.items() if not name.endswith((".js", ".json", ".ts", ".stamp"))}
     for language in languages:
-        script = b'import { start } from "../js/pages/serverless.js";\nstart(%b, %b);\n'
-        files[f"start/{language.code}.js"] = script % (codes, msgspec.json.encode(language.words))
-    return files
+        site = {"languages": [one.code for one in languages], "words": language.words}
+        files[f"words/{language.code}.js"] = b"window.quorumscopeSite = %b;\n" % msgspec.json.encode(site)
+    return files | bundle_scripts(sources)
 
 
 def _manifest(language: Language, static: str) -> bytes:

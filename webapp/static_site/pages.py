@@ -6,7 +6,6 @@ from collections.abc import Iterable
 from flask import Flask
 
 from engine import SCENARIOS
-from webapp.http import static_files
 from webapp.http.room_pages import SERVERLESS
 from webapp.i18n.catalog import ENGLISH, LANG, Language
 from webapp.static_site import CannotBuild, Files
@@ -55,18 +54,11 @@ def render_pages(app: Flask, language: Language, slugs: Iterable[str], assets: s
         return top + home + _as_folder(target)
 
     files: Files = {}
-    modules = static_files.assets.modules("js/pages/serverless.js")
     # The list grows while links are found.
     for path in paths:
         folder = home + _as_folder(path)
         top = "../" * folder.count("/") or "./"
-        serverless = {
-            "top": top,
-            "python": top + runtime,
-            "manifest": top + home + MANIFEST,
-            "policy": POLICY,
-            "modules": modules,
-        }
+        serverless = {"top": top, "python": top + runtime, "manifest": top + home + MANIFEST, "policy": POLICY}
         page = client.get(
             f"/{path}?{LANG}={language.code}",
             f"http://localhost{_ROOT}",

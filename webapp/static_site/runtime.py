@@ -60,8 +60,7 @@ https://github.com/emscripten-core/emscripten/blob/main/LICENSE)."""
 
 def build_runtime(lessons: Library, languages: Iterable[Language]) -> Files:
     """Return the folder that ``LocalEngine`` in static/js/local/engine.js needs. Raises CannotBuild."""
-    with tarfile.open(downloads.pyodide()) as package:
-        pyodide = {Path(one.name).name: file.read() for one in package if (file := package.extractfile(one))}
+    pyodide = downloads.pyodide()
     libraries = _unzipped(downloads.msgspec_wheel().read_bytes()) | _installed()
     data, translations = prepare_content(lessons, languages)
     stdlib = _unzipped(pyodide[_STDLIB]) | _SHORTCUTS
@@ -71,13 +70,17 @@ def build_runtime(lessons: Library, languages: Iterable[Language]) -> Files:
         name: text for name, text in sources.items() if name.endswith((".py", "METADATA")) and f"{name}c" not in start
     }
     modules = [name.rpartition(".py")[0].removesuffix("/__init__").replace("/", ".") for name in sorted(more)]
-    start |= {name: content for name, content in libraries.items() if name.endswith(".so")}
+    (extension,) = [content for name, content in libraries.items() if name.endswith(".so")]
+    # python.js loads the WebAssembly itself, but Python and Pyodide still look for their files. They get empty ones.
+    start["msgspec/_core.so"] = b""
     lock = msgspec.json.decode(pyodide["pyodide-lock.json"]) | {"packages": {}}
     return translations | {
         # Not all hosts know that .mjs is JavaScript.
         "pyodide.js": pyodide["pyodide.mjs"],
         "pyodide.asm.js": pyodide["pyodide.asm.mjs"],
-        "pyodide.asm.wasm": pyodide["pyodide.asm.wasm"],
+        "pyodide.asm.wasm": b"",
+        "pyodide.wasm": pyodide["pyodide.asm.wasm"],
+        "msgspec.wasm": extension,
         "pyodide-lock.json": msgspec.json.encode(lock),
         # Browsers unpack gzip much faster than Pyodide imports from a ZIP file. Hosts leave a .bin file as it is.
         "start.bin": _tar_gz(start | data | {INDEX: "\n".join(modules).encode()}),

@@ -4,6 +4,8 @@
  *
  * @import { Call, Report } from "./worker.js"
  */
+import { findSnapshot } from "./snapshot.js";
+
 /** Each worker takes about 100 MB. */
 const JOB_WORKERS = 2;
 /** Only ending its worker stops a job. A new one takes about this long to start, so give the job that time to finish. */
@@ -35,11 +37,19 @@ export class LocalEngine extends EventTarget {
   /** Start the worker for the rooms, if it isn't running, and return it. Its `ready` fails if Python can't start. */
   start() {
     if (this.rooms && !this.rooms.hasEnded) return this.rooms;
-    this.rooms = new PythonWorker(this.runtime, this.persist, ({ viewer, event = "", json = "" }) => {
+    this.rooms = new PythonWorker(["start", this.runtime, this.persist], ({ viewer, event = "", json = "" }) => {
       if (viewer) this.sockets.get(viewer)?.receive(event, JSON.parse(json));
       else this.dispatchEvent(new Event(event));
     });
     return this.rooms;
+  }
+
+  /** Make later starts faster. The first time, this takes another worker for a few seconds. */
+  async prepareSnapshot() {
+    if (await findSnapshot(this.runtime)) return;
+    const worker = new PythonWorker(["snapshot", this.runtime]);
+    await worker.ready;
+    worker.end("done");
   }
 
   /** Connect another viewer. */
@@ -90,7 +100,7 @@ export class LocalEngine extends EventTarget {
   async runJob(call, onPart, signal) {
     while (this.free.length === 0) await new Promise((wake) => this.queue.push(wake));
     if (signal.aborted) return;
-    const worker = this.free.pop() ?? new PythonWorker(this.runtime, false);
+    const worker = this.free.pop() ?? new PythonWorker(["start", this.runtime, false]);
     let isRunning = true;
     try {
       await worker.ready;
@@ -172,9 +182,10 @@ class PythonWorker {
   /** @type {{ resolve: (result: any) => void, reject: (error: Error) => void, onPart?: (part: Report) => void }[]} */
   calls = [];
 
-  /** @param {string} runtime @param {boolean} persist @param {(event: Report) => void} [onEvent] */
-  constructor(runtime, persist, onEvent) {
-    this.worker = new Worker(new URL("worker.js", import.meta.url), { type: "module" });
+  /** @param {Call} first @param {(event: Report) => void} [onEvent] */
+  constructor(first, onEvent) {
+    // This path also works from a bundle in pages/.
+    this.worker = new Worker(new URL("../local/worker.js", import.meta.url), { type: "module" });
     this.worker.onerror = ({ message }) => this.end(message);
     this.worker.onmessage = (/** @type {MessageEvent<Report>} */ { data }) => {
       if (data.event) onEvent?.(data);
@@ -182,7 +193,7 @@ class PythonWorker {
       else if (data.error) this.calls.shift()?.reject(new Error(data.error));
       else this.calls.shift()?.resolve(data.result);
     };
-    this.ready = this.call(["start", runtime, persist]);
+    this.ready = this.call(first);
     this.ready.catch(({ message }) => this.end(message));
   }
 

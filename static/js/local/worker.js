@@ -16,7 +16,7 @@
  * @property {string} [error]
  */
 import { transaction, treesOf } from "./database.js";
-import { startPython } from "./python.js";
+import { startPython, takeSnapshot } from "./python.js";
 
 const TICK_MS = 30;
 /** How often to save the clocks. Commands are saved before they're answered. */
@@ -70,6 +70,7 @@ const CALLS = {
     return fetching().fetch(host, language, method, path, python.toPy(body), respond);
   },
 
+  snapshot: takeSnapshot,
   stream: (/** @type {string} */ language, /** @type {string} */ job) => fetching().stream(host, language, job, respond),
   restore: (/** @type {string} */ json) => host.restore(json),
   disconnect: (/** @type {number} */ viewer) => host.disconnect(viewer),

@@ -10,8 +10,10 @@ import { LocalEngine } from "../local/engine.js";
 /** After Python has started, leave the processor to the page for this long. */
 const FIRST_CLICK_MS = 2000;
 
-/** @param {string[]} languages the codes of all languages @param {Record<string, string>} words */
-export function start(languages, words) {
+start(/** @type {any} */ (window).quorumscopeSite);
+
+/** @param {{ languages: string[], words: Record<string, string> }} site the codes of all languages, and this one's texts */
+function start({ languages, words }) {
   const { site = "", top = "", python = "" } = document.documentElement.dataset;
   const [home, root] = [new URL(site, location.href), new URL(top, location.href)];
   Object.assign(addresses, folderAddresses(home));
@@ -48,6 +50,8 @@ async function keepOffline(engine, root) {
   try {
     if (engine.rooms) await engine.rooms.ready.then(() => new Promise((resolve) => setTimeout(resolve, FIRST_CLICK_MS)));
     await navigator.serviceWorker.register(new URL("service-worker.js", root));
+    await navigator.serviceWorker.ready;
+    await engine.prepareSnapshot();
   } catch {
     // Browsers only allow this with HTTPS or on localhost. The site still works online.
   }
