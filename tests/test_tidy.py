@@ -95,6 +95,12 @@ def _layer(script: Path) -> int:
     return next(place for place, names in enumerate(layers) if script.relative_to(JS).parts[0] in names)
 
 
+def test_styles_avoid_what_webkit_ignores() -> None:
+    ignored = r"text-decoration: [\w-]+ [^;]+;|(?<!-webkit-user-select: none;) user-select:"
+    styles = (ROOT / "static" / "css").glob("*.css")
+    assert [(path.name, hit) for path in styles for hit in re.findall(ignored, path.read_text())] == []
+
+
 def test_the_site_works_below_a_path() -> None:
     """Let ``url_for`` build URLs in Python and templates, and static/js/lib/urls.js in scripts."""
     pages, styles = (ROOT / "templates").rglob("*.html"), (ROOT / "static" / "css").glob("*.css")

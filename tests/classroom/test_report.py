@@ -7,6 +7,7 @@ import msgspec
 import pytest
 
 from engine.commands import Read, Write
+from webapp.classroom.activities.events import ActivityScored, ActivityStarted, GroupJoined
 from webapp.classroom.events import (
     AnswerShown,
     ClassEnded,
@@ -171,6 +172,16 @@ def test_the_table_has_one_row_per_student_with_both_votes() -> None:
         ["Student 1", "0", "c", "0", "", ""],
         ["Student 2", "0", "", "", "", ""],
     ]
+
+
+def test_the_table_has_each_students_group_and_its_result() -> None:
+    played = (ActivityStarted("break_it", "majorities"), GroupJoined("m1", 2, 0), GroupJoined("m2", 1, 0))
+    rows = table(told(*CLASS, *played, ActivityScored(("pending", "stale"), 2)))
+    assert {row["name"]: (row["A1: break_it group"], row["A1 result"]) for row in rows} == {
+        "Robin": ("2", "broke it"),
+        "Kim": ("1", "not broken"),
+        "Sascha": ("", ""),
+    }
 
 
 def test_numbers_stay_numbers_also_with_a_decimal_comma() -> None:

@@ -14,8 +14,8 @@ const others = [await week.member("Tom"), await week.member("Lea")];
 /** @param {string} title */
 async function start(title) {
   await does(teacher, "activity_end");
-  await teacher.press("#activity-choose");
-  await teacher.press(`#activity-start [name=${title.toLowerCase().replaceAll(" ", "_")}] .primary`);
+  await teacher.press("#activity-shortcuts button", title);
+  await until(() => teacher.all("#activity-shortcuts button").length === 0);
   await board.says("#activity", title);
 }
 
@@ -79,6 +79,12 @@ test("the report has each group's results", async () => {
   assert.deepEqual(report.texts("#report-activities tbody th"), ["Group 1", "Group 1 (winner)", "Group 1"]);
   const results = ["Stale read", "Broke it", "Customer unhappy w = 1, r = 2, read repair: Off"];
   assert.deepEqual(report.texts("#report-activities td"), results.flatMap((result) => [result, "Mia, Tom, Lea"]));
+});
+
+test("the dialog starts another variant", async () => {
+  await teacher.press("#activity-choose");
+  await teacher.press("#activity-start [name=design_it] button:last-of-type");
+  await until(() => board.app.classroom.seen.activity?.variant === "game");
 });
 
 test("a class that is in a lesson sees the replay, then gets its cluster back (long)", async () => {

@@ -17,6 +17,13 @@ _CONVERTED = re.compile(r"\d+([-/:]\d+)+|0\d+")
 # If numbers have a decimal comma, spreadsheets expect semicolons between the cells.
 DecimalMark: TypeAlias = Literal["point", "comma"]
 
+# A stale read is a mistake in one activity, and the goal of another.
+_RESULTS = {
+    "be_the_node": {"stale": "stale read", "fail": "too few answers"},
+    "break_it": {"stale": "broke it", "pending": "not broken"},
+    "design_it": {"ok": "customer happy", "fail": "customer unhappy"},
+}
+
 # A heading, and one cell per student.
 _Column: TypeAlias = tuple[str, list[str] | list[int] | list[int | None]]
 
@@ -42,6 +49,15 @@ def _columns(report: Report, decimal: DecimalMark) -> Iterator[_Column]:
         studies = [next((one for one in member.studies if one.lesson == lesson), None) for member in members]
         for field in ("reached", "steps", "finished"):
             yield f"{lesson} {field}", [int(getattr(study, field)) if study else None for study in studies]
+    for number, activity in enumerate(report.activities, start=1):
+        places = {member: place for place, group in enumerate(activity.groups, start=1) for member in group.members}
+        groups = [places.get(member.id) for member in members]
+        results = {
+            place: _RESULTS[activity.kind].get(group.status, group.status)
+            for place, group in enumerate(activity.groups, start=1)
+        }
+        yield f"A{number}: {activity.kind} group", groups
+        yield f"A{number} result", [results[group] if group else "" for group in groups]
     yield "reads", [member.commands.get("read", 0) for member in members]
     yield "writes", [member.commands.get("write", 0) for member in members]
     yield "all commands", [sum(member.commands.values()) for member in members]

@@ -1,5 +1,5 @@
 /**
- * The teacher's dialog that starts an activity.
+ * The teacher's buttons that start an activity, and the dialog with all variants.
  *
  * @import { ActivityView } from "../../protocol.js"
  * @import { Classroom } from "../classroom.js"
@@ -27,7 +27,15 @@ export function startActivities(classroom) {
     )}</p>
   </fieldset>`);
   render(choices, byId("activity-start", HTMLElement));
-  // Otherwise, Space would open the dialog again.
-  startDialog("activity-dialog", "activity-choose").addEventListener("close", () => byId("lecture-next", HTMLElement).focus());
+  // Otherwise, Space would press the same button again.
+  const focusNext = () => byId("lecture-next", HTMLElement).focus();
+  startDialog("activity-dialog", "activity-choose").addEventListener("close", focusNext);
+
+  const shortcuts = byId("activity-shortcuts", HTMLElement);
+  const buttons = ACTIVITIES.map(([kind]) => html`<button class="button small" type="button" title=${say(`activity.about.${kind}`)}
+    @click=${() => classroom.do({ type: "activity_start", kind }).then(focusNext)}>${say(`activity.${kind}`)}</button>`);
+  render(buttons, shortcuts);
+  // One slip of a finger must not end a vote or another activity.
+  classroom.on(["class"], () => (shortcuts.hidden = Boolean(classroom.seen?.activity || classroom.seen?.poll)));
   mountActivity(classroom, "teacher");
 }
