@@ -117,6 +117,8 @@ def branched(page: Page) -> None:
 def verdict(page: Page) -> None:
     page.click("#verdict")
     expect(page.locator("#verdict-why")).to_be_visible()
+    # If the badge is still moving, Playwright scrolls before it tries the click again.
+    page.evaluate("scrollTo(0, 0)")
 
 
 STATES: dict[str, tuple[str, list, float, State]] = {
