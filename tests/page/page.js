@@ -257,6 +257,9 @@ function isShown(element) {
 /** What happy-dom doesn't have. @param {any} window */
 function fillGaps(window) {
   drawLessOften(window, FRAME_MS, (draw) => draw(window.performance.now()));
+  // A browser stops a page's scripts when you leave it. happy-dom lets them run on, so their document has to stay intact.
+  const { document } = window;
+  document[PropertySymbol.destroy] = () => void (document[PropertySymbol.appendChild] = () => {});
   window.HTMLElement.prototype.hidePopover = () => {};
   // Without style sheets, this is the same, but a hundred times as fast.
   window.getComputedStyle = (/** @type {HTMLElement} */ { style }) => {
