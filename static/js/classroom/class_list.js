@@ -11,13 +11,13 @@
  * @property {string} title
  * @property {string | null} code
  * @property {boolean} ended
- * @property {number} here
- * @property {number} members
+ * @property {number} here how many students are online
+ * @property {number} members how many have joined
  * @property {number} opened_ms
  * @property {number} last_ms
  * @property {number | null} kept_until_ms when the server deletes the class if no one uses it until then
- * @property {number} rooms
- * @property {number} runs
+ * @property {number} rooms how many clusters it has
+ * @property {number} runs how many recordings were shared
  *
  * @typedef {object} ClassRoom a room of a class (webapp/classroom/report.py)
  * @property {string} id

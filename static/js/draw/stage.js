@@ -1,7 +1,7 @@
 /**
  * The stage: the cluster as a ring of nodes with its clients, in an SVG that fills its box.
  *
- * To add something to the stage, write a function like `drawNodes`, and list it in MARKS. It gets its own layer, and
+ * To add something to the stage, write a function like `drawRing`, and list it in MARKS. It gets its own layer, and
  * a picture of everything that it may depend on. What to show is up to the scene (model/scene.js).
  *
  * @import { View } from "../app.js"

@@ -1,8 +1,9 @@
 /**
  * What the user can do with each thing. The inspector, the context menu, and the keyboard all offer these actions.
  *
- * To add one, add it to its thing's list, and its label to the words (`action.CODE`). If it has a key, list that in
- * keys.js. An action that isn't possible right now says why. Actions that a thing never has aren't listed.
+ * To add one, add it to its thing's list, and its label to words/en/inspector.json (`action.CODE`). If it has a key,
+ * list that in keys.js. `powerFor` decides who sees it in a class. An action that isn't possible right now says why.
+ * Actions that a thing never has aren't listed.
  *
  * @import { App, Power, View } from "../app.js"
  * @import { Scene } from "../model/scene.js"
