@@ -1683,10 +1683,13 @@ export interface FindOut {
 
 /**
  * Take the class to an item of its plan, counted from 0. Students go back to watching.
+ *
+ * If the class is already there, nothing happens, unless `again` asks to start the item over.
  */
 export interface GoToItem {
   readonly type: "item";
   readonly place: number;
+  readonly again?: boolean;
 }
 
 /**

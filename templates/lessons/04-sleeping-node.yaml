@@ -110,7 +110,7 @@ steps:
 
   - id: price
     kind: number
-    select: reader
+    select: repaired
     numbers:
       - {id: fixes, kind: message, where: {type: repair_request}, after: awake-again, until: repaired, what: count, is: 1}
       - {id: current-now, kind: record, where: {value: cherry}, together: true, until: repaired, what: count, is: 5}

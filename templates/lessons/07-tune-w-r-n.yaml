@@ -40,6 +40,8 @@ steps:
     tasks:
       - {id: over, kind: cluster, where: {n: 3, w: 2, r: 2}, after: reads}
       - {id: more-reads, kind: operation, where: {type: read, outcome: ok}, after: over, at_least: 100}
+    proofs:
+      - {id: shared, kind: operation, where: {type: read, outcome: ok, saw: ok}, after: over, at_least: 20}
     numbers:
       - {id: old-2, kind: operation, where: {type: read, stale: {min: 1}}, after: over, until: more-reads, what: count, is: 0}
       - {id: write-2, kind: operation, where: {type: write, outcome: ok}, after: over, until: more-reads, what: mean, of: took_ms}
@@ -56,7 +58,7 @@ steps:
 
   - id: crossed
     kind: number
-    select: more-reads
+    select: shared
 
   - id: other
     kind: change
@@ -66,6 +68,7 @@ steps:
     proofs:
       # Until then, a node may have missed a write that needed only two acknowledgments.
       - {id: settled, kind: operation, where: {type: write, outcome: ok, needed: 3}, after: all-copies}
+      - {id: shared-again, kind: operation, where: {type: read, outcome: ok, saw: ok}, after: settled, at_least: 20}
     numbers:
       - {id: old-3, kind: operation, where: {type: read, stale: {min: 1}}, after: settled, until: last-reads, what: count, is: 0}
       - {id: write-3, kind: operation, where: {type: write, outcome: ok}, after: settled, until: last-reads, what: mean, of: took_ms}
@@ -84,7 +87,7 @@ steps:
 
   - id: why
     kind: why
-    select: more-reads
+    select: shared-again
 
   - id: puzzle
     kind: puzzle

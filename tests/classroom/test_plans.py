@@ -81,6 +81,10 @@ def test_a_question_stops_a_sandbox_before_its_read(
     owner.does("find_out")
     assert owner.resync()["pace"]["running"]
     assert [(one["type"], one["client"]) for one in owner.operations()] == [("read", "B")]
+    owner.does("item", place=0, again=True)
+    anna.until(lambda: (anna.seen["poll"] or {}).get("id") == "q2")
+    owner.join(anna.seen["stage"])
+    assert (down(owner), owner.operations()) == (["n2"], [])
 
 
 def test_the_example_runs_and_its_answers_come_true(server: Server, person: Callable[..., Person]) -> None:

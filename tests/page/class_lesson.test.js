@@ -79,7 +79,8 @@ test("students take a lesson at their own pace", async () => {
   await teacher.press("#class-take-lesson");
   await teacher.press(`#take-lesson-list [data-slug=${LESSON}]`);
   for (const page of [teacher, anna, ben]) await arrives(page);
-  assert.equal(new Set([teacher, anna, ben].map(({ app }) => app.run.room)).size, 3);
+  await until(() => new Set([teacher, anna, ben].map(({ app }) => app.run.room)).size === 3);
+  for (const page of [anna, ben]) await arrives(page);
 
   await isAt(ben, "claim");
   await ben.press("#lesson-next");
@@ -125,6 +126,24 @@ test("students take a lesson at their own pace", async () => {
   await does(teacher, "call_back", { member, on: false });
   await isAt(ben, "puzzle");
   await ben.says(".solved", "Solved!");
+});
+
+test("watching the teacher's solution doesn't finish the lesson", async () => {
+  await does(teacher, "mode", { mode: "follow" });
+  teacher.one("[data-dot=puzzle]").click();
+  await isAt(anna, "puzzle");
+  await teacher.press("#lecture-next", "Let students try");
+  await anna.press(".options [aria-label='Write “nut” as A']");
+  await anna.says(".slots", "nut");
+  await teacher.press("#lecture-next", "Show solution");
+  await anna.says(".solved", "Solved!");
+  assert.deepEqual(anna.texts(".slot"), []);
+  // The server answers in order, so it has any report of hers now.
+  await does(anna, "hand", { up: true });
+  await until(() => teacher.app.classroom.rows.some(({ hand }) => hand != null));
+  assert.equal(teacher.app.classroom.rows.filter(({ finished }) => finished).map(({ name }) => name).join(), "Ben");
+  await does(teacher, "mode", { mode: "own_copy" });
+  await teacher.says("#progress-said", "1 of 2 has finished.");
 });
 
 test("the progress summary is accurate", () => {

@@ -119,6 +119,18 @@ async function reconnect({ app }, meanwhile = async () => {}) {
 /** @param {Page} page @param {string} goal */
 const isMet = (page, goal) => page.app.run.timeline.at("goal", goal, Infinity).done_us !== null;
 
+test("after a workload, the picture shows the read that the text is about", async () => {
+  const page = await openAt("count", 3, "tune-w-r-n");
+  await page.says("#caption", "Stale read");
+  const { playhead, selection, timeline } = page.app;
+  assert.equal(playhead.now(), timeline.at("operation", selection.thing.id, Infinity).responded_us);
+  await page.gone(".time[data-in]");
+  await page.press("#lesson-next");
+  await until(() => playhead.isLive && page.all("#stage .message").length);
+  // Clock times would make the dots so wide that they cover each other.
+  assert.deepEqual(page.all("#stage .message rect"), []);
+});
+
 test("jumping over a prediction's result doesn't leave time stopped", async () => {
   const page = await openAt("guess", 8);
   await begin(page, "[data-dot=change]");

@@ -299,8 +299,8 @@ class Classes:
                 self.lecture.ask(access, command)
             case commands.FindOut():
                 self.lecture.find_out(access)
-            case commands.GoToItem(place):
-                self.lecture.go_to_item(access, place)
+            case commands.GoToItem(place, again):
+                self.lecture.go_to_item(access, place, again)
             case commands.SetStage(room):
                 self._set_stage(access, room)
             case commands.RequestPlace():

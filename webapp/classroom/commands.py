@@ -158,9 +158,13 @@ class HideQuestion(_Command, frozen=True, tag="put_away"):
 
 
 class GoToItem(_Command, frozen=True, tag="item"):
-    """Take the class to an item of its plan, counted from 0. Students go back to watching."""
+    """Take the class to an item of its plan, counted from 0. Students go back to watching.
+
+    If the class is already there, nothing happens, unless ``again`` asks to start the item over.
+    """
 
     place: Annotated[int, Meta(ge=0, lt=ITEMS_MAX)]
+    again: bool = False
 
 
 class GoToStep(_Command, frozen=True, tag="lesson"):

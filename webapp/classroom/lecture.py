@@ -48,13 +48,13 @@ class Lecture:
         self._experiments = experiments
         self._opening = opening
 
-    def go_to_item(self, access: Access, place: int) -> None:
+    def go_to_item(self, access: Access, place: int, again: bool) -> None:
         """End what the class is doing, and start an item of its plan. Raises Refused."""
         class_id, who = access.class_id, actor(access)
         state = self._state_of(class_id)
         if place >= len(state.plan):
             raise Refused("unknown_item", "place")
-        if state.item and state.item.place == place:
+        if state.item and state.item.place == place and not again:
             return
         item = state.plan[place]
         room, start = self._prepare(access, item)

@@ -105,9 +105,11 @@ export class Gallery {
 
   /** @param {Tile} tile */
   tile({ cluster, picture }) {
-    const { id, room, group, hand, rows, isHere, isOnStage } = cluster;
+    const { id, room, group, hand, rows, isHere, isOnStage, study } = cluster;
     const [row] = rows;
-    const verdict = picture?.view?.scene.verdict;
+    const found = picture?.view?.scene.verdict;
+    // In a lesson, a check mark would look like a solved task.
+    const verdict = study && found?.word === "ok" ? null : found;
     const classes = ["tile", ...(isHere ? [] : ["away"]), ...(hand === null ? [] : ["raised"]), ...(isOnStage ? ["staged"] : [])];
     return html`<li class=${classes.join(" ")} data-tile=${id}>
       <button class="tile-open" type="button" @click=${() => this.visiting.visit(room, true)}>
@@ -115,7 +117,7 @@ export class Gallery {
         <span class="tile-head">
           <span class="tile-name">${group === null ? row?.name : say("wall.group", { number: group })}</span>
           <span class="tile-hand" ?hidden=${hand === null}><span class="unseen">${say("wall.hand")}</span></span>
-          ${verdict && picture.view ? html`<span class="tile-verdict" data-word=${verdict.word}><span aria-hidden="true">${WORDS[verdict.word].sign}</span><span>${titleOf(verdict.word, picture.view)}</span></span>` : nothing}
+          ${verdict && picture?.view ? html`<span class="tile-verdict" data-word=${verdict.word}><span aria-hidden="true">${WORDS[verdict.word].sign}</span><span>${titleOf(verdict.word, picture.view)}</span></span>` : nothing}
         </span>
         <span class="tile-state">${states(cluster).join(" · ")}</span>
       </button>

@@ -98,7 +98,9 @@ export class Lecture {
     const end = item && classroom.seat?.role === "owner" ? { label: say("classroom.end"), go: () => byId("class-end", HTMLElement).click() } : undefined;
     const onward = this.toItem((item?.place ?? -1) + 1) ?? end;
     if (lesson?.puzzle) return [lesson.puzzle, onward];
-    const isPaused = kind === "cluster" && app.run.room === stage && !app.playhead.pace.running;
+    const { playhead } = app;
+    if (activity?.replay != null && playhead.pace.running && playhead.limit_us !== Infinity) return [{ label: say("lesson.watch"), go: null }, onward];
+    const isPaused = kind === "cluster" && app.run.room === stage && !playhead.pace.running;
     return isPaused ? [{ label: say("lecture.run"), go: () => app.connection.command({ type: "run" }) }, onward] : [onward];
   }
 
@@ -138,7 +140,8 @@ export class Lecture {
     byId("lecture-bar", HTMLElement).hidden = seen?.ended === true;
     byId("agenda", HTMLElement).hidden = !agenda.length || seen?.ended === true;
     const row = (/** @type {AgendaItem} */ { kind, title, minutes }, /** @type {number} */ place) => html`<li>
-      <button type="button" title=${title} aria-current=${place === current ? "step" : nothing} @click=${this.toItem(place)?.go}>
+      <button type="button" title=${title} aria-current=${place === current ? "step" : nothing}
+        @click=${(/** @type {MouseEvent} */ { detail }) => detail < 2 && this.classroom.do({ type: "item", place, again: place === current })}>
         <strong>${title}</strong> <span>${place < current ? "✓" : minutes ? say("plan.minutes", { minutes }) : say(`plan.kind.${kind}`)}</span>
       </button>
     </li>`;

@@ -160,6 +160,11 @@ class AttendedCourse extends Course {
     return this.together ?? super.reached;
   }
 
+  /** @override */
+  get isWatching() {
+    return this.classroom.seat?.mode === "follow";
+  }
+
   /** Whether the student is looking at an earlier step than the class. */
   get isBehind() {
     return this.together !== null && this.place < this.together;
@@ -321,7 +326,7 @@ class AttendingCard extends ClassCard {
     if (this.help.hint.hidden) this.help.row.hidden = true;
     // Keep this in view, however long the question is.
     tell(byId("lesson-with", HTMLElement), this.predicted() || (isHere && !isLast ? say("class_lesson.with") : ""));
-    const isWatched = this.classroom.seat?.mode === "follow" && step.tasks.length > 0 && isHere;
+    const isWatched = this.course.isWatching && step.tasks.length > 0 && isHere;
     const isPast = step.kind === "predict" && !this.attended.poll(step.id) && isDone;
     this.noteWith(isPast ? say("lesson.chosen") : isWatched && !isDone ? say("class_lesson.watch") : "");
   }
@@ -339,13 +344,9 @@ class AttendingCard extends ClassCard {
 
 /** Following students see the teacher's picture, not the step's own. */
 class AttendingView extends StepView {
-  get follows() {
-    return this.app.classroom?.seat?.mode === "follow";
-  }
-
   /** @override */
   show() {
-    if (!this.follows) return super.show();
+    if (!this.course.isWatching) return super.show();
     this.place = this.course.place;
     this.wanted = null;
   }

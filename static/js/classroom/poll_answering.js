@@ -103,10 +103,11 @@ export class PollAnswering {
   }
 
   /** @param {PollView} poll @param {string} own the student's answer, or "" @param {string} right */
-  noteOn({ id, phase, kind, predicts, tally }, own, right) {
+  noteOn({ id, phase, kind, predicts, tally, vote }, own, right) {
     const { unsent, hasFailed, refused } = this.answer;
     if (unsent.length) return say(hasFailed ? "polls.note.waiting" : "polls.note.sending");
     if (refused?.poll === id && phase !== "revealed") return refused.sentence;
+    if (isOpen(this.classroom) && !own && vote > 1 && this.classroom.seat?.first_answer != null) return say("polls.note.again");
     if (isOpen(this.classroom)) return say(own ? "polls.note.sent" : kind === "node" ? "polls.note.node" : "polls.note.choose");
     if (phase === "open") return say("polls.time_up");
     if (phase === "discuss") return "";
@@ -122,6 +123,8 @@ export class PollAnswering {
     this.announced = `${poll.id} ${step}`;
     const said = poll.phase === "open" ? say(`polls.said.${step}`, { question }) : step === "discuss" ? say("polls.talk") : "";
     tell(byId("poll-said", HTMLElement), said);
+    // On a phone, the details of a node would cover the choices.
+    if (said && !this.app.selection.thing?.isOffered) this.app.selection.clear();
     if (step !== "run") this.card.scrollIntoView({ block: "nearest" });
   }
 }

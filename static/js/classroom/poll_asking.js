@@ -127,7 +127,8 @@ export class PollCard {
     const { sentence = "", choice } = this.proposed ?? {};
     // The first few answers say little about the class.
     const isEarly = poll.phase === "open" && 2 * poll.answers < (classroom.seen?.here ?? 0);
-    tell(byId("poll-advice", HTMLElement), choice === null ? say("polls.settled_none", { sentence }) : sentence || (judged && !isEarly ? advice(judged, step) : ""));
+    const remark = choice === null ? say("polls.settled_none", { sentence }) : sentence || (judged && !isEarly ? advice(judged, step) : "");
+    tell(byId("poll-advice", HTMLElement), `${remark} ${poll.explanation}`.trim());
     // A lesson knows its right answers.
     render(poll.slug === null && !["open", "discuss"].includes(poll.phase) ? this.judge(poll, right) : nothing, byId("poll-judge", HTMLElement));
   }

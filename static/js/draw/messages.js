@@ -53,6 +53,8 @@ export class Messages {
     this.round = 0;
     this.radius = 0;
     this.isMoving = true;
+    /** In a workload, wide dots would cover each other, so they leave out long versions. */
+    this.hasWorkload = false;
     /** @type {string | null} */
     this.selected = null;
     /** The only dot in the tab order while time is paused. @type {Dot | null} */
@@ -60,11 +62,13 @@ export class Messages {
   }
 
   /** Move all dots to where they are now. @param {Picture} picture */
-  move({ timeline, at_us, places, layout }) {
+  move({ scene, timeline, at_us, places, layout }) {
     const isLaidOut = places === this.places;
     this.places = places;
-    if (layout.dot !== this.radius) for (const dot of this.dots.values()) this.erase(dot);
+    const hasWorkload = scene.workload !== null;
+    if (layout.dot !== this.radius || hasWorkload !== this.hasWorkload) for (const dot of this.dots.values()) this.erase(dot);
     this.radius = layout.dot;
+    this.hasWorkload = hasWorkload;
     this.round += 1;
     const flights = timeline.flightsBetween(at_us, at_us);
     this.isCrowded = this.isMoving && flights.length > (this.isCrowded ? DOTS_MAX - LEEWAY : DOTS_MAX);
@@ -130,11 +134,11 @@ export class Messages {
     const { type, source, target, role } = state;
     const dot = mark("g", { class: `message ${role} ${family}`, "data-message": id, "data-type": type, "data-source": source, "data-target": target });
     const path = mark("line", { class: `path ${family}` });
-    dot.append(shapeOf(state, this.radius, this.isSmall ? 0 : pillWidth(state)));
-    if (!this.isSmall) {
-      dot.append(mark("text", { dy: "0.35em" }, contents(state)));
-      set(dot, { role: "button", tabindex: -1 });
-    }
+    const width = pillWidth(state);
+    const isBlank = this.isSmall || (this.hasWorkload && width > 0);
+    dot.append(shapeOf(state, this.radius, isBlank ? 0 : width));
+    if (!isBlank) dot.append(mark("text", { dy: "0.35em" }, contents(state)));
+    if (!this.isSmall) set(dot, { role: "button", tabindex: -1 });
     message.drawn = { dot, path, place: "" };
     trace(message, path);
     this.describe(message);

@@ -12,8 +12,11 @@ import { changed } from "./svg.js";
 
 /** Labels next to the ring, so that color isn't the only sign. @type {Record<Part, string>} */
 const TAGS = { asked: "…", yes: "✓", late: "", no: "×", wrote: "W", read: "R", both: "W + R" };
-/** Where a tag may be on the right of a node, the best place first. Hints have their badge at the first one. */
-const TURNS = [0.13, 0.25, 0.33];
+/**
+ * Where a tag may be, the best place first: on the outer side of a node, or on the inner one if the stage ends there.
+ * Hints have their badge at the first one.
+ */
+const TURNS = [0.13, 0.25, 0.33, -0.2];
 
 /** @type {Mark} */
 export function drawQuorum(layer, picture) {
@@ -63,8 +66,9 @@ export function drawQuorum(layer, picture) {
 function tagSpot({ layout, places }, { place: { point, radius, inward }, hasHints }, half) {
   const spots = TURNS.slice(hasHints && inward < 0 ? 1 : 0).map((turn) => {
     const edge = onRing(point, radius + 11, -inward * turn);
-    const x = Math.max(half + 2, Math.min(layout.width - half - 2, edge.x - inward * (half - 3)));
-    const gaps = [...places.values()].map((one) => (one.point === point ? 0 : Math.max(Math.abs(one.point.x - x) - half, Math.abs(one.point.y + 9 - edge.y) - 18) - one.radius));
+    const wanted = edge.x - inward * Math.sign(turn) * (half - 3);
+    const x = Math.max(half + 2, Math.min(layout.width - half - 2, wanted));
+    const gaps = [...places.values()].map((one) => (one.point === point ? -Math.abs(x - wanted) : Math.max(Math.abs(one.point.x - x) - half, Math.abs(one.point.y + 9 - edge.y) - 18) - one.radius));
     return { x: x - point.x, y: edge.y - point.y, room: Math.min(...gaps) };
   });
   return spots.reduce((best, spot) => (spot.room > best.room ? spot : best));

@@ -320,7 +320,8 @@ export class Coach {
     const { step } = course;
     const isPuzzle = step.kind === "puzzle";
     const mayAct = this.leads() && app.held === null;
-    if (isPuzzle) this.puzzle.show(this.isShowing ? step.solution : this.sent.map(({ command }) => command), mayAct && !this.beginning && !this.isCounting, this.hasWorkload ? !mistake : this.isInFlight);
+    const used = course.isWatching ? [] : this.isShowing ? step.solution : this.sent.map(({ command }) => command);
+    if (isPuzzle) this.puzzle.show(used, mayAct && !this.beginning && !this.isCounting, this.hasWorkload ? !mistake : this.isInFlight);
     const isOffered = mayAct && course.hasButtons && !course.isDone && step.tasks.length > 0 && (!isPuzzle || this.sent.length >= step.actions);
     if (!isOffered && document.activeElement === button) byId(isPuzzle ? "lesson-on" : "lesson-next", HTMLElement).focus({ preventScroll: true });
     button.hidden = !isOffered;

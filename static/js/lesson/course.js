@@ -50,6 +50,11 @@ export class Course {
     return this.step.awaits !== null && !this.met.has(this.step.awaits);
   }
 
+  /** Whether someone else does the tasks. Then a solved puzzle doesn't finish the lesson. */
+  get isWatching() {
+    return false;
+  }
+
   /** Whether the step has nothing left to do. */
   get isDone() {
     const { kind, id, tasks } = this.step;
@@ -121,7 +126,7 @@ export class Course {
     if (met.size === this.met.size && [...met].every((task) => this.met.has(task))) return;
     this.met = met;
     const known = this.known.done;
-    const isSolved = this.step.kind === "puzzle" && this.isDone;
+    const isSolved = this.step.kind === "puzzle" && this.isDone && !this.isWatching;
     if (isSolved || [...met].some((task) => !known.includes(task))) this.keep(({ done, finished }) => ({ done: [...new Set([...done, ...met])], finished: finished || isSolved }));
     else this.tell();
   }

@@ -73,9 +73,10 @@ export class Controls {
     app.redraw();
   }
 
-  /** After pausing or going into the past, the learner needs the time controls to return. @param {View} view */
-  move({ isLive, isMoving }) {
-    const isIn = this.app.introduced?.has("time") === true || !isLive || !(isMoving || this.course.holdsTime);
+  /** After pausing or going into the past, the learner needs the time controls to return, unless the lesson did it. @param {View} view */
+  move({ isLive, isMoving, at_us, timeline, selection: { thing } }) {
+    const isHeld = isLive ? isMoving || this.course.holdsTime : thing?.isOffered && at_us === endOf(timeline, thing);
+    const isIn = this.app.introduced?.has("time") === true || !isHeld;
     if (this.time.hasAttribute("data-in") !== isIn) this.time.toggleAttribute("data-in", isIn);
   }
 }
@@ -171,7 +172,8 @@ function numberText(value) {
 }
 
 /**
- * Show the view that a step needs, and select what the step is about.
+ * Show the view that a step needs, and select what the step is about. If a workload has overwritten that since, go back
+ * to its moment.
  * @implements {Part}
  */
 export class StepView {
@@ -184,6 +186,7 @@ export class StepView {
     this.wanted = null;
     /** The room in which it was selected. */
     this.room = "";
+    this.hasGoneBack = false;
     course.onChange(() => this.show());
     this.show();
   }
@@ -193,8 +196,10 @@ export class StepView {
     if (place === this.place) return;
     this.place = place;
     document.dispatchEvent(new CustomEvent("view", { detail: step.view }));
-    const { selection } = this.app;
+    const { selection, playhead } = this.app;
     selection.clear();
+    if (this.hasGoneBack) playhead.goLive();
+    this.hasGoneBack = false;
     this.wanted = step.select;
     this.room = "";
   }
@@ -206,9 +211,18 @@ export class StepView {
     const thing = by == null ? null : thingOf(timeline, by);
     if (!thing) return;
     this.room = room;
-    const { selection } = this.app;
+    const { selection, playhead } = this.app;
     if (!selection.is(thing.kind, thing.id)) selection.change({ ...thing, isOffered: true });
+    const ended_us = endOf(timeline, thing);
+    if (ended_us === null || !timeline.at("workload", "workload", ended_us) || this.course.step.tasks.length > 0) return;
+    this.hasGoneBack = true;
+    playhead.seek(ended_us);
   }
+}
+
+/** Return when an operation ended; null: it hasn't, or the thing isn't an operation. @param {Timeline} timeline @param {Thing} thing */
+function endOf(timeline, { id }) {
+  return timeline.at("operation", id, Infinity)?.responded_us ?? null;
 }
 
 /**

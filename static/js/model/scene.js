@@ -87,10 +87,13 @@ function staleInWorkload(timeline, at_us) {
   /** @type {Map<string, string>} */
   const found = new Map();
   if (!timeline.at("workload", "workload", at_us)) return found;
-  const since_us = Math.max(timeline.changedAt("workload", "workload", at_us), timeline.changedAt("cluster", "cluster", at_us));
-  for (const [id, { reason }] of timeline.all("stale_read", at_us)) {
+  const configured_us = timeline.changedAt("cluster", "cluster", at_us);
+  const since_us = Math.max(timeline.changedAt("workload", "workload", at_us), configured_us);
+  for (const [id, { reason, write }] of timeline.all("stale_read", at_us)) {
     const read = timeline.at("operation", id, at_us);
-    if (read && reason !== "inversion" && read.invoked_us >= since_us) found.set(read.client, id);
+    // Missing a write that had the old w says nothing about the new settings.
+    const began_us = timeline.at("operation", write, at_us)?.invoked_us ?? read?.invoked_us ?? 0;
+    if (read && reason !== "inversion" && read.invoked_us >= since_us && began_us >= configured_us) found.set(read.client, id);
   }
   return found;
 }

@@ -6,7 +6,7 @@
  * @import { VerdictState } from "../protocol.js"
  */
 import { html, nothing, render } from "lit";
-import { byId } from "../lib/dom.js";
+import { byId, tell } from "../lib/dom.js";
 import { showTab } from "../lib/tabs.js";
 import { milliseconds, say } from "../lib/words.js";
 import { what } from "../model/descriptions.js";
@@ -68,10 +68,9 @@ export class Verdict {
     const { room } = this.app.run;
     const isNew = word === "violated" && this.live.room === room && this.live.word !== "violated";
     this.live = { room, word };
-    if (word !== "violated") this.chip.classList.remove("new");
-    if (!isNew) return;
-    this.chip.classList.add("new");
-    byId("verdict-said", HTMLElement).textContent = text;
+    if (word === "violated" && !isNew) return;
+    this.chip.classList.toggle("new", isNew);
+    tell(byId("verdict-said", HTMLElement), isNew ? text : "");
   }
 
   /** Go to the moment at which the violating operation ended. @param {string} id */

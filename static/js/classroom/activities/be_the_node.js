@@ -18,6 +18,7 @@ const words = (code, facts, count) => say(`activity.node.${code}`, facts, count)
 export function overview({ phase, groups, summary: { message, seconds } }) {
   if (phase === "intro") return { title: words("intro"), text: words("rules", { seconds }) };
   if (!message) return { title: words("results", {}, groups.filter((status) => status === "stale").length), text: words("takeaway") };
+  if (message.type === "read" && !groups.includes("pending")) return { title: words("read_over", {}, groups.filter((status) => status === "ok").length), text: words("about.read") };
   const text = message.lost.length ? words("about.lost", { nodes: listed(message.lost) }) : words(`about.${message.type}`);
   return { title: words(`title.${message.type}`, { ...message.record }), text };
 }
