@@ -68,6 +68,7 @@ steps:
     proofs:
       # Until then, a node may have missed a write that needed only two acknowledgments.
       - {id: settled, kind: operation, where: {type: write, outcome: ok, needed: 3}, after: all-copies}
+      - {id: slow-write, kind: operation, where: {type: write, outcome: ok}, after: settled, at_least: 3}
       - {id: shared-again, kind: operation, where: {type: read, outcome: ok, saw: ok}, after: settled, at_least: 20}
     numbers:
       - {id: old-3, kind: operation, where: {type: read, stale: {min: 1}}, after: settled, until: last-reads, what: count, is: 0}
@@ -83,7 +84,7 @@ steps:
 
   - id: price
     kind: number
-    select: settled
+    select: slow-write
 
   - id: why
     kind: why

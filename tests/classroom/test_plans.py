@@ -104,6 +104,25 @@ def test_the_example_runs_and_its_answers_come_true(server: Server, person: Call
             assert item["ask"]["right"].lower().startswith(owner.operations()[before]["value"])
 
 
+def test_a_lesson_that_starts_over_asks_again_and_the_report_has_only_finished_votes(
+    server: Server, person: Callable[..., Person]
+) -> None:
+    week = start(server, plan=plan_of({"kind": "lesson", "title": "Quorums", "slug": "tune-w-r-n"}))
+    owner, anna = person(week.key), person(week.join("Anna"))
+    asked: list[str] = []
+    for choice in range(3):
+        owner.does("item", place=0, again=True)
+        owner.does("lesson", slug="tune-w-r-n", step="guess")
+        anna.until(lambda: anna.seen["poll"] and anna.seen["poll"]["id"] not in asked)
+        asked.append(anna.seen["poll"]["id"])
+        anna.does("answer", poll=asked[-1], choice=choice)
+        if choice:
+            owner.does("reveal")
+    report = json.loads(call(server, "GET", f"classes/{week.id}/report.json", key=week.key).content)
+    assert [one["counts"] for one in report["questions"]] == [[0, 1, 0, 0], [0, 0, 1, 0]]
+    assert {one["event"].get("poll") for one in report["timeline"]} == {None, *asked[1:]}
+
+
 @pytest.mark.parametrize(
     ("item", "code", "field"),
     [

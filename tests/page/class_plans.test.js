@@ -33,6 +33,6 @@ test("a plan is saved while you edit it, and its copy leads through a class", as
     page.key("PageDown");
   }
   await page.says("#lecture-next", "End class");
-  await page.press("#agenda-items [aria-current]");
+  await page.press("#agenda-again");
   await page.says("#lecture-next", "Let time run");
 });

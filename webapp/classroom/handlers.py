@@ -103,8 +103,11 @@ def _go_to_step(state: ClassState, slug: str | None, step_id: str | None, experi
     experiment = experiments(slug)
     step = experiment.steps[0 if step_id is None else experiment.place(step_id)]
     moving: list[Event] = [] if (slug, step.id) == (state.slug, state.step) else [events.StepChanged(slug, step.id)]
-    poll = f"{slug}/{step.id}"
-    if step.kind == "predict" and state.mode != "own_copy" and poll not in state.polls:
+    was_asked = any((one.asked.slug, one.asked.step) == (slug, step.id) for one in state.item_polls)
+    if step.kind == "predict" and state.mode != "own_copy" and not was_asked:
+        poll = f"{slug}/{step.id}"
+        if poll in state.polls:
+            poll = f"q{len(state.polls) + 1}"
         right = step.choices.index(step.right) if step.right in step.choices else None
         item = state.item and state.plan[state.item.place]
         twice = isinstance(item, LessonItem) and item.second_vote

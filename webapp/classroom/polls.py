@@ -86,6 +86,7 @@ class Poll(Struct):
         is_shown: Whether the class has seen the results.
         right: The right answer, once the class has seen it. The one that the teacher prepared is in ``asked``.
         hidden: The students whose typed answers the class doesn't see.
+        is_abandoned: Whether the teacher started its item over before showing the results. The report leaves it out.
     """
 
     asked: QuestionAsked
@@ -95,6 +96,7 @@ class Poll(Struct):
     is_shown: bool = False
     right: Response | None = None
     hidden: frozenset[str] = frozenset()
+    is_abandoned: bool = False
 
     @property
     def id(self) -> str:

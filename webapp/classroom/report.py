@@ -171,7 +171,8 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
     commands: defaultdict[str, dict[str, int]] = defaultdict(dict)
     for actor, kind, count in counts:
         commands[actor][kind] = count
-    questions = [_question(poll, when_ms, texts) for poll in state.polls.values()]
+    abandoned = {poll.id for poll in state.polls.values() if poll.is_abandoned}
+    questions = [_question(poll, when_ms, texts) for poll in state.polls.values() if poll.id not in abandoned]
     answers: defaultdict[str, list[ReportedAnswer]] = defaultdict(list)
     for question in questions:
         for answer in question.answers:
@@ -191,7 +192,9 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
         activities=list(reported_activities(event for _, event in log)),
         staff={role: commands[role] for role in ("owner", "assistant") if role in commands},
         timeline=[
-            TimelineEvent(entry.wall_ms, entry.actor, event) for entry, event in log if isinstance(event, _ON_TIMELINE)
+            TimelineEvent(entry.wall_ms, entry.actor, event)
+            for entry, event in log
+            if isinstance(event, _ON_TIMELINE) and getattr(event, "poll", None) not in abandoned
         ],
     )
 

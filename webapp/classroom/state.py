@@ -71,6 +71,8 @@ class ClassState:
         self.plan: tuple[PlanItem, ...] = ()
         self.item: ItemView | None = None
         self.polls: dict[str, Poll] = {}
+        # Those that were asked since the plan's current item began.
+        self.item_polls: list[Poll] = []
         self.poll: Poll | None = None
         self.comments = 0
         self.activity: Activity | None = None
@@ -187,6 +189,9 @@ class ClassState:
             case events.PlanLoaded(items):
                 self.plan = convert(items, tuple[PlanItem, ...])
             case events.ItemStarted(place):
+                for poll in self.item_polls if self.item and self.item.place == place else ():
+                    poll.is_abandoned = not poll.is_shown
+                self.item_polls = []
                 item, began_ms = self.plan[place], self.item.began_ms if self.item else wall_ms
                 title = "" if isinstance(item, QuestionItem) else item.title
                 self.item = ItemView(place, title, item.caption, self.stage, began_ms, wall_ms)
@@ -194,6 +199,7 @@ class ClassState:
             # Questions
             case events.QuestionAsked(poll_id):
                 self.poll = self.polls[poll_id] = Poll(event, wall_ms)
+                self.item_polls.append(self.poll)
                 if event.predicts:
                     self.board = "stage"
             case _ if isinstance(event, events.PollEvent):

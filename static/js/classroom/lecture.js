@@ -39,6 +39,7 @@ export class Lecture {
     /** The button that has the focus only because it was clicked. Space must not press it again. @type {Element | null} */
     this.clicked = null;
     for (const name of /** @type {const} */ (["back", "next", "other"])) this.buttons[name].addEventListener("click", ({ detail }) => void (detail > 1 || this.press(name)));
+    byId("agenda-again", HTMLElement).addEventListener("click", ({ detail }) => void (detail > 1 || classroom.do({ type: "item", place: classroom.seen?.item?.place ?? 0, again: true })));
     addEventListener("pointerdown", ({ target }) => (this.clicked = target instanceof Element ? target.closest("button") : null), true);
     document.addEventListener("keydown", (event) => this.key(event), true);
     classroom.on(["class", "agenda", "entered"], () => this.show());
@@ -139,9 +140,9 @@ export class Lecture {
     const current = seen?.item?.place ?? -1;
     byId("lecture-bar", HTMLElement).hidden = seen?.ended === true;
     byId("agenda", HTMLElement).hidden = !agenda.length || seen?.ended === true;
+    byId("agenda-again", HTMLElement).hidden = current < 0;
     const row = (/** @type {AgendaItem} */ { kind, title, minutes }, /** @type {number} */ place) => html`<li>
-      <button type="button" title=${title} aria-current=${place === current ? "step" : nothing}
-        @click=${(/** @type {MouseEvent} */ { detail }) => detail < 2 && this.classroom.do({ type: "item", place, again: place === current })}>
+      <button type="button" title=${title} aria-current=${place === current ? "step" : nothing} @click=${this.toItem(place)?.go}>
         <strong>${title}</strong> <span>${place < current ? "✓" : minutes ? say("plan.minutes", { minutes }) : say(`plan.kind.${kind}`)}</span>
       </button>
     </li>`;

@@ -101,6 +101,7 @@ function stateOf(seen, seat, isExploring) {
     return ["client", title, say(seen.hands === "nodes" ? "student.client_breaks" : "student.client_hint", { client })];
   }
   if (isExploring) return ["wanders", say("student.wander"), say("student.wander_hint")];
+  if (seen.board === "note" && seen.item) return ["note", seen.item.title, seen.item.caption];
   return seat.called_back ? ["called", say("student.called"), say("student.called_hint")] : ["follows", say("student.follow"), say("student.follow_hint")];
 }
 

@@ -17,11 +17,13 @@ const TAGS = { asked: "…", yes: "✓", late: "", no: "×", wrote: "W", read: "
  * Hints have their badge at the first one.
  */
 const TURNS = [0.13, 0.25, 0.33, -0.2];
+/** On a narrower stage, such as half of a phone, tags would cover each other. */
+const WIDTH_MIN = 280;
 
 /** @type {Mark} */
 export function drawQuorum(layer, picture) {
   const { scene, timeline, at_us, selection: { thing }, places, layout } = picture;
-  const withTag = layout.detail === "full";
+  const withTag = layout.detail === "full" && layout.width >= WIDTH_MIN;
   const parts = thing?.kind === "operation" ? partsIn(timeline, thing.id, at_us) : new Map();
   const marks = [...parts].flatMap(([node, { part, wins }]) => {
     const place = places.get(node);

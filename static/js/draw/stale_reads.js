@@ -60,7 +60,7 @@ function tag(picture, client, label, isNow) {
   const { canExplain, layout } = picture;
   const lines = [label, ...(canExplain ? [say("why.title")] : [])];
   const size = layout.narrow || !isNow ? 12 : 16;
-  const half = { x: Math.max(...lines.map(({ length }) => length)) * size * 0.3 + 6, y: lines.length * size * 0.6 + 5 };
+  const half = { x: Math.max(...lines.map(({ length }) => length)) * size * 0.33 + 6, y: lines.length * size * 0.6 + 5 };
   const { x, y } = freeSpot(picture, client, half);
   const group = mark("g", { class: `stale-tag${isNow ? "" : " earlier"}`, transform: `translate(${x} ${y})`, "font-size": size });
   if (canExplain) set(group, { role: "button", tabindex: 0 });

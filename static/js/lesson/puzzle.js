@@ -56,7 +56,7 @@ export class Puzzle {
     const isNews = isDone && this.ending.some(({ hidden }) => hidden);
     for (const text of this.ending) text.hidden = !isDone;
     if (!isNews) return;
-    byId("lesson-said", HTMLElement).textContent = [say("puzzle.solved"), ...this.ending.map(({ textContent }) => textContent)].join(" ");
+    byId("lesson-said", HTMLElement).textContent = [this.title, ...this.ending.map(({ textContent }) => textContent)].join(" ");
     this.ending.at(-1)?.scrollIntoView({ block: "nearest" });
   }
 
@@ -74,9 +74,13 @@ export class Puzzle {
     return shared ? html`<div class="option-row"><span>${shared}</span>${commands.map(option)}</div>` : commands.map(option);
   }
 
+  get title() {
+    return say(this.course.isWatching ? "puzzle.shown" : "puzzle.solved");
+  }
+
   celebration() {
     const finished = [...this.course.progress.lessons.values()].filter((lesson) => lesson.finished).length;
     const count = this.app.classroom ? nothing : html`<span class="soft">${say("puzzle.finished", {}, finished)}</span>`;
-    return html`<p class="solved"><span class="medal" aria-hidden="true">✓</span><strong>${say("puzzle.solved")}</strong> ${count}</p>`;
+    return html`<p class="solved"><span class="medal" aria-hidden="true">✓</span><strong>${this.title}</strong> ${count}</p>`;
   }
 }

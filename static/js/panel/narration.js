@@ -67,7 +67,9 @@ export class Narration {
     const important = importantLines(view, this.app);
     const line = headline(timeline, important);
     this.stale = line && !isRushing(view) ? staleReadIn(timeline, line) : "";
-    const text = line ? lineText(timeline, line) : this.start;
+    const sentence = line && lineText(timeline, line);
+    // The caption spans both clusters of a comparison.
+    const text = sentence && view.other ? say("stage.in_first", { sentence }) : (sentence ?? this.start);
     if (this.caption.firstChild?.textContent !== text || this.why.isConnected !== Boolean(this.stale)) {
       this.caption.replaceChildren(text, ...(this.stale ? [" ", this.why] : []));
     }
