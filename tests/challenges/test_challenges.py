@@ -100,6 +100,7 @@ def test_the_best_attack_wins_and_its_log_replays_the_same_run(challenge: BreakC
         ("two_against_four", ["crash n1 1"], "B got pear from n2 and n4."),
         ("two_against_four", ["crash n1 0", "crash n2 0", "crash n3 0"], "A never got an OK for pear"),
         ("two_against_four", ["crash n1 1", "crash n2 1", "crash n3 1"], "B’s last read didn’t succeed"),
+        ("two_captains", ["partition n1 0"], "A never got an OK for pear. Such a write may still take effect"),
         ("own_post", [], "A got pear from n3."),
         ("beyond_repair", ["loss m7 0"], "Read repair brought n2 up to date"),
         ("now_you_see_it", ["crash n1 0", "crash n2 0"], "it had never read pear before"),

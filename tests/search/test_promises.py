@@ -167,6 +167,7 @@ def test_a_stale_read_is_narrated_step_by_step_and_then_fixed() -> None:
 
 def test_a_lost_write_is_explained_and_survives_the_fix() -> None:
     answer = break_promise("durable", cluster(5, w=2, r=2), print)
+    assert told(answer["broken"])[-2].startswith("B reads. To check every copy, this read uses r = 5.")
     assert told(answer["broken"])[-2].endswith("The later pear loses, because it got a lower version.")
     assert told(answer["fix"]["run"])[-1] == "Same faults, but now the write survives."
 

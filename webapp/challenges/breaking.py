@@ -123,4 +123,6 @@ def _why_it_held(space: SearchSpace, run: Playthrough) -> Sentence:
             return Sentence("challenges.held.never_seen", facts)
         if write.outcome != "ok":
             return Sentence("challenges.held.no_promise", facts)
+        if late := next((one for one in writes if one.value == last.value and one.outcome != "ok"), None):
+            return Sentence("challenges.held.late_write", facts | {"writer": late.client, "value": late.value or ""})
     return Sentence(f"check.{run.trial.verdict.code}", run.trial.verdict.facts)

@@ -6,7 +6,16 @@ from itertools import groupby
 from msgspec import Struct
 
 from engine import Scenario
-from engine.changes import Change, CoordinationState, Fact, MessageState, NoteState, OperationState, StaleReadState
+from engine.changes import (
+    Change,
+    ClusterState,
+    CoordinationState,
+    Fact,
+    MessageState,
+    NoteState,
+    OperationState,
+    StaleReadState,
+)
 from engine.units import Us
 from webapp.rooms import replay
 from webapp.rooms.link_codec import pack
@@ -59,6 +68,7 @@ class _Narrator:
     def __init__(self) -> None:
         self.steps: list[WalkthroughStep] = []
         self._begun: list[Sentence] = []
+        self._r = 0
         self._outcomes: dict[str, str] = {}
         self._coordinations: dict[str, CoordinationState] = {}
         self._operation_of: dict[Fact, str | None] = {}
@@ -74,6 +84,8 @@ class _Narrator:
         ended = None
         for change in changes:
             match state := change.fields:
+                case ClusterState():
+                    self._r = state.r
                 case MessageState():
                     self._operation_of[change.id] = state.operation
                 case StaleReadState(reason="outranked"):
@@ -88,7 +100,10 @@ class _Narrator:
                         self._begun.append(_beginning(state))
                     else:
                         ended = change.id
-                        events.append(_outcome(state, self._coordinations.get(change.id, state)))
+                        fan_out = self._coordinations.get(change.id, state)
+                        if state.type == "read" and fan_out.round == 1 and fan_out.needed > self._r:
+                            events.append(Sentence("walkthrough.read_more", {"needed": fan_out.needed}))
+                        events.append(_outcome(state, fan_out))
         events += self._in_groups(notes)
         if events:
             self.steps.append(WalkthroughStep(at_us, (*self._begun, *events), ended))
