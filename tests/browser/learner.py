@@ -286,7 +286,8 @@ class Learner:
         )
         numbers = {(number.id, False): number.expected for number in self.step.numbers}
         numbers |= {(number.id, True): number.expected_beside for number in self.step.numbers}
-        for name, beside, text, _ in self.page.evaluate(NUMBERS):
-            where = f"{self.lesson.slug}/{self.step.id}: {'beside.' if beside else ''}{name}"
+        for name, beside, *_ in self.page.evaluate(NUMBERS):
             if (expected := numbers.get((name, beside))) is not None:
-                assert text == shown(expected), f"{where} is {text}, and {shown(expected)} is said"
+                side = "[data-side=beside]" if beside else ":not([data-side=beside])"
+                for number in self.section.locator(f"[data-number={name}]{side}").all():
+                    expect(number).to_have_text(shown(expected))

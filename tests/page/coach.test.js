@@ -158,6 +158,16 @@ test("a workload stops while the learner rereads an earlier step (long)", async 
   await until(() => isMet(page, "reads") && !page.app.playhead.pace.running);
 });
 
+test("time stops only once both clusters have had all their reads (long)", async () => {
+  const page = await openAt("count", 2, "one-random-node");
+  await page.press("#lesson-do", "Start the workload");
+  await page.command({ type: "run" });
+  await until(() => page.app.run.timeline.at("goal", "reads", Infinity).count >= 95);
+  await page.command({ type: "set_speed", speed: 0.001 });
+  await until(() => isMet(page, "reads") && !page.app.playhead.pace.running);
+  await page.reads("[data-number=requests][data-side=beside]", "500");
+});
+
 test("a lost puzzle doesn't ask the learner to wait for the end of a workload (long)", async () => {
   const page = await openAt("puzzle", 20, "one-random-node");
   await act(page, { type: "configure", w: 4 });

@@ -105,6 +105,12 @@ export class Coach {
     return goalsOf(this.course.step).every((goal) => this.isMet(goal)) && story.some(({ stops, tasks }) => stops && tasks.at(-1) === last);
   }
 
+  /** Whether a workload is about to complete the step in the comparison cluster, too. Its numbers would fall short. */
+  get isTwinBehind() {
+    const goal = this.app.run.twin?.at("goal", this.course.step.tasks.at(-1) ?? "", Infinity);
+    return this.hasWorkload && goal?.done_us === null && goal.count > 0;
+  }
+
   // Rooms and time
 
   /** The learner has opened a step. @param {number} from the step that they came from */
@@ -162,7 +168,7 @@ export class Coach {
     const { step, place } = course;
     const mode = app.classroom?.seen?.mode;
     const { running } = app.playhead.pace;
-    const now = [timeline, timeline.size, running, place, mode, app.joined, app.held, this.isOver];
+    const now = [timeline, timeline.size, app.run.twin?.size, running, place, mode, app.joined, app.held, this.isOver];
     if (this.beginning || app.run.room !== app.joined?.room || now.every((one, i) => one === this.last_drawn[i])) return;
     this.last_drawn = now;
     if (!this.hasCheckedRoom && this.leads() && app.joined.scenario === `lesson-${course.slug}`) {
@@ -171,7 +177,7 @@ export class Coach {
       if (this.isSkipped || this.story.flatMap(goalsOf).some((goal) => !timeline.at("goal", goal, Infinity))) return void this.begin(false, true);
     }
     if (step.kind === "puzzle" && app.classroom && this.leads() && this.counted !== app.run.room) void this.countActions();
-    const stops = this.isAtStop;
+    const stops = this.isAtStop && !this.isTwinBehind;
     if (stops) this.pace("pause");
     else if (step.awaits && !this.isMet(step.awaits)) {
       // If time has stopped too late, the result may never come.
