@@ -161,6 +161,8 @@ def refuted(page: Page) -> None:
     page.click("[data-promise=fresh] button")
     page.get_by_role("button", name="Step 5 of 5").click()
     expect(page.locator("#counterexample .stage")).to_contain_text("★")
+    # The page behind the dialog may have scrolled before it had its final height.
+    page.locator("#guarantees").evaluate("card => card.scrollIntoView({ block: 'center' })")
 
 
 def delayed(page: Page) -> None:
