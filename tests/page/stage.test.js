@@ -155,7 +155,7 @@ test("home replicas, long versions, a message to oneself, and titles of a compar
     [4.5, { ...WRITE, via: "n1" }],
   ]);
   await until(() => page.texts(".stage-title").join() === "Last write wins,Version vectors");
-  await page.says("#caption", /^First cluster: /);
+  await page.says("#caption", /^First cluster · /);
   const homes = page.all("#stage .node").filter((node) => node.querySelector(".home") && /home replica/.test(description(node)));
   assert.equal(homes.length, 3);
   assert.deepEqual(homes.map(({ dataset }) => dataset.node), page.all("#stage .message").map(({ dataset }) => dataset.target).sort());
