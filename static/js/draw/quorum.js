@@ -13,7 +13,7 @@ import { changed } from "./svg.js";
 /** Labels next to the ring, so that color isn't the only sign. @type {Record<Part, string>} */
 const TAGS = { asked: "…", yes: "✓", late: "", no: "×", wrote: "W", read: "R", both: "W + R" };
 /**
- * Where a tag may be, the best place first: on the outer side of a node, or on the inner one if the stage ends there.
+ * The places for a tag, best first: the outer side of a node, or the inner one if the stage ends there.
  * Hints have their badge at the first one.
  */
 const TURNS = [0.13, 0.25, 0.33, -0.2];

@@ -105,7 +105,7 @@ export class Coach {
     return goalsOf(this.course.step).every((goal) => this.isMet(goal)) && story.some(({ stops, tasks }) => stops && tasks.at(-1) === last);
   }
 
-  /** Whether a workload is about to complete the step in the comparison cluster, too. Its numbers would fall short. */
+  /** Whether the comparison cluster is still working on the step. Stopping now would cut its numbers short. */
   get isTwinBehind() {
     const goal = this.app.run.twin?.at("goal", this.course.step.tasks.at(-1) ?? "", Infinity);
     return this.hasWorkload && goal?.done_us === null && goal.count > 0;
