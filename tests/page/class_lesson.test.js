@@ -130,8 +130,12 @@ test("students take a lesson at their own pace", async () => {
 
 test("watching the teacher's solution doesn't finish the lesson", async () => {
   await does(teacher, "mode", { mode: "follow" });
+  const story = teacher.app.classroom.seen.stage;
+  await until(() => anna.app.joined.room === story);
   teacher.one("[data-dot=puzzle]").click();
   await isAt(anna, "puzzle");
+  // The puzzle's cluster arrives after its text, and the copies must start from it.
+  await until(() => anna.app.joined.room !== story && anna.app.joined.room === teacher.app.joined.room);
   await teacher.press("#lecture-next", "Let students try");
   await anna.press(".options [aria-label='Write “nut” as A']");
   await anna.says(".slots", "nut");
