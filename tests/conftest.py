@@ -1,17 +1,20 @@
-"""The servers and the browser that tests share, the order of the tests, and how many random examples they use."""
+"""The servers and the browser that tests share, the order of the tests, and the report on those that didn't run."""
 
 from __future__ import annotations
 
 import gc
 import os
-from collections.abc import Iterator
+from collections import Counter
+from collections.abc import Generator, Iterator
+from contextlib import suppress
 from itertools import chain, groupby
 from typing import TYPE_CHECKING
 
 import pytest
 from hypothesis import settings
 
-from tests import pseudo
+from tests import programs, pseudo
+from tests.browser import chromium
 from tests.server import UNLIMITED, Server
 
 if TYPE_CHECKING:
@@ -31,17 +34,27 @@ settings.register_profile("sample", max_examples=30, stateful_step_count=40, dea
 settings.register_profile("long", max_examples=3_000, stateful_step_count=40, deadline=None)
 settings.load_profile("sample")
 
+# Each worker has its own browser and servers, which need about 1 GB.
+WORKERS_MAX = 8
+
 # Folders whose tests need no server.
 SHORT = {"checks", "engine", "golden", "properties", "stats"}
 
 
 def pytest_xdist_auto_num_workers() -> int:
     """Use more workers than there are cores. Tests with a page or a server wait half of their time."""
-    return 2 * len(os.sched_getaffinity(0))
+    cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+    return min(2 * cores, WORKERS_MAX)
 
 
 def pytest_itemcollected(item: pytest.Function) -> None:
-    """Mark the tests that get a server or start one. ``make test-fast`` leaves them out."""
+    """Mark the tests that get a server or start one. ``make test-fast`` leaves them out.
+
+    Also mark the tests that get PostgreSQL, directly or as one of two databases.
+    """
+    parameters = item.callspec.params if hasattr(item, "callspec") else {}
+    if "postgres" in item.fixturenames or "postgresql" in (parameters.get("empty"), parameters.get("place")):
+        item.add_marker("deploy")
     if {"server", "abroad", "lessons", "Server"} & {*item.fixturenames, *item.function.__code__.co_names}:
         item.add_marker("server")
 
@@ -78,6 +91,22 @@ def pytest_collection_finish() -> None:
     gc.enable()
 
 
+# First, so that it ends last, after pytest's own summary.
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_sessionfinish(session: pytest.Session) -> Generator[None]:
+    """Say how many tests didn't run, and why. In CI, a missing program is a failure."""
+    yield
+    terminal = session.config.pluginmanager.get_plugin("terminalreporter")
+    if terminal is None or hasattr(session.config, "workerinput"):
+        return
+    reasons = Counter(report.longrepr[2].removeprefix("Skipped: ") for report in terminal.stats.get("skipped", ()))
+    for reason, count in reasons.items():
+        terminal.line(f"{count} {'test' if count == 1 else 'tests'} didn't run, because {reason}.", yellow=True)
+    if os.environ.get("CI", "").lower() in ("true", "1") and any(one.startswith(programs.MISSING) for one in reasons):
+        terminal.line("CI is set, so that's a failure.", red=True)
+        session.exitstatus = session.exitstatus or pytest.ExitCode.TESTS_FAILED
+
+
 # No server stays until the end of all tests, because even an idle one needs CPU time.
 @pytest.fixture(scope="module")
 def below_path(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
@@ -104,10 +133,9 @@ def browser() -> Iterator[Browser]:
     """Playwright can start only once per process, so all tests share one browser."""
     from playwright.sync_api import sync_playwright
 
-    from tests.browser.chromium import FLAGS, find
-
-    executable = find()
-    with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=executable, args=FLAGS)
+    with sync_playwright() as playwright, suppress(chromium.NoChromium):
+        browser, _ = chromium.launch(playwright.chromium)
         yield browser
         browser.close()
+        return
+    pytest.skip(programs.NO_BROWSER)

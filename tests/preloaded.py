@@ -19,7 +19,7 @@ from contextlib import suppress
 from importlib import import_module
 
 # These must be the original functions. The imports below replace some of them with green ones.
-from os import _exit, fork, pidfd_open, waitpid, waitstatus_to_exitcode, write
+from os import _exit, fork, pipe, waitpid, waitstatus_to_exitcode, write
 from pathlib import Path
 from select import select
 from typing import IO
@@ -27,6 +27,8 @@ from typing import IO
 ROOT = Path(__file__).parents[1]
 # In the order in which the server imports them.
 MODULES = ("webapp.server.eventlet_backend", "webapp.server.lifecycle", "webapp.cli.serve")
+# On macOS, a process that has used the system's libraries can crash after a fork. There, servers start the usual way.
+CAN_FORK = sys.platform == "linux"
 _REQUEST_BYTES_MAX = 1 << 20
 
 
@@ -118,12 +120,15 @@ def main() -> None:
 def _watch(request: tuple[str, dict[str, str]], out: int, err: int, status: int) -> None:
     """Fork the server, and report its process ID and then its exit code."""
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+    # The server has the only other end of this pipe, so it becomes readable when the server ends.
+    ended, running = pipe()
     if pid := fork():
+        os.close(running)
         os.close(out)
         os.close(err)
         write(status, b"%d" % pid)
         # The status socket has something to read only if the tests have ended without stopping the server.
-        select([pidfd_open(pid), status], [], [])
+        select([ended, status], [], [])
         os.kill(pid, signal.SIGKILL)
         with suppress(BrokenPipeError):
             write(status, b"%d" % waitstatus_to_exitcode(waitpid(pid, 0)[1]))

@@ -17,7 +17,7 @@ from types import TracebackType
 from typing import IO
 from urllib.parse import urlsplit
 
-from tests.preloaded import Forked, Preloaded
+from tests.preloaded import CAN_FORK, Forked, Preloaded
 
 CONSOLE = Path(sys.executable).with_name("quorumscope")
 COMMAND = [str(CONSOLE), "serve"]
@@ -128,7 +128,7 @@ class Server:
         # These settings need other imports.
         needs_more = any(map(self.environment.get, ("DATABASE_URL", "REDIS_URL", "QUORUMSCOPE_OIDC_ISSUER")))
         is_gevent = self.environment.get("QUORUMSCOPE_ASYNC") == "gevent"
-        if self.command == COMMAND and not needs_more and not is_gevent:
+        if CAN_FORK and self.command == COMMAND and not needs_more and not is_gevent:
             return _preloaded().serve(self.environment)
         return subprocess.Popen(
             self.command,

@@ -1,7 +1,4 @@
-"""PostgreSQL, Redis, and Caddy for tests, from Debian's packages.
-
-``python -m tests.services`` installs what's missing.
-"""
+"""PostgreSQL, Redis, and Caddy for the tests that are marked ``deploy``."""
 
 import os
 import pwd
@@ -10,42 +7,18 @@ import signal
 import socket
 import ssl
 import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, Self
+from typing import Self
 
 import psutil
 
-from tests.browser import chromium
+from tests.programs import program
 
 START_WITHIN_S = STOP_WITHIN_S = 120.0
-
-# Each package with the program that the tests run.
-PACKAGES = {
-    "postgresql": "postgres",
-    "redis-server": "redis-server",
-    "caddy": "caddy",
-    "mmdebstrap": "mmdebstrap",
-    "systemd": "systemd-analyze",
-    "systemd-container": "systemd-nspawn",
-}
-
-
-class NoService(Exception):
-    pass
-
-
-def program(name: str) -> str:
-    """Return a program's path. Debian keeps PostgreSQL's programs out of PATH."""
-    places = sorted(Path("/usr/lib/postgresql").glob("*/bin"), reverse=True)
-    path = os.pathsep.join([*map(str, places), os.environ.get("PATH", ""), "/usr/sbin", "/sbin"])
-    if (found := shutil.which(name, path=path)) is None:
-        raise NoService(f"There is no {name}: 'python -m tests.services' installs it.")
-    return found
 
 
 def free_port() -> int:
@@ -89,8 +62,16 @@ class Service:
 
     def start(self) -> Self:
         with (self.folder / "log.txt").open("ab") as log:
+            # Caddy saves its configuration in the user's home.
+            environment = os.environ | dict.fromkeys(("HOME", "XDG_CONFIG_HOME", "XDG_DATA_HOME"), str(self.folder))
             self._process = subprocess.Popen(
-                self.command(), stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True, cwd="/"
+                self.command(),
+                env=environment,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                start_new_session=True,
+                cwd="/",
             )
         self._wait(self.is_ready, START_WITHIN_S)
         return self
@@ -152,6 +133,8 @@ class Postgres(Service):
 
     def __init__(self, folder: Path) -> None:
         super().__init__(folder)
+        # Without PostgreSQL, its user doesn't exist either.
+        program("postgres")
         self._is_root = os.geteuid() == 0
         self._home = Path(tempfile.mkdtemp(prefix="quorumscope-postgres-")) if self._is_root else folder
         if self._is_root:
@@ -276,48 +259,3 @@ class Caddy(Service):
         """Use another configuration. This closes all WebSockets."""
         self._configure(site)
         subprocess.run(self.command("reload"), check=True, capture_output=True)
-
-
-def missing() -> list[str]:
-    """Return the missing packages."""
-
-    def is_there(name: str) -> bool:
-        try:
-            program(name)
-        except NoService:
-            return False
-        return True
-
-    return [package for package, name in PACKAGES.items() if not is_there(name)]
-
-
-def install() -> None:
-    """Install the missing packages.
-
-    Raises:
-        NoService: They can't be installed.
-    """
-    if not (packages := missing()):
-        return
-    as_root = chromium.prefix_for_root()
-    if as_root is None or not chromium.is_debian():
-        raise NoService(f"The tests need {', '.join(packages)}, and cannot install them here.")
-    apt_get = [*as_root, "env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "-qq"]
-    # The tests start their own services, so the system's don't have to run.
-    for command in ([*apt_get, "update"], [*apt_get, "install", "--yes", "--no-install-recommends", *packages]):
-        print("Installing services:", *command, flush=True)
-        if subprocess.run(command, check=False).returncode:
-            raise NoService(f"{', '.join(packages)} could not be installed.")
-
-
-def main() -> Any:
-    try:
-        install()
-    except NoService as error:
-        return str(error)
-    print(*(program(name) for name in PACKAGES.values()), sep="\n")
-    return 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())

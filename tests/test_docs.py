@@ -2,14 +2,20 @@
 
 import doctest
 import re
+import subprocess
+import sys
 from pathlib import Path
+
+import pytest
 
 from webapp.cli import COMMANDS
 
 ROOT = Path(__file__).parents[1]
+PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *(ROOT / "docs").rglob("*.md")]
 
 
-def test_the_python_examples_work() -> None:
+def test_the_python_examples_work(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
     text = (ROOT / "docs" / "PYTHON.md").read_text()
     example = doctest.DocTestParser().get_doctest(text, {}, "PYTHON.md", "docs/PYTHON.md", 0)
     assert len(example.examples) > 20
@@ -17,9 +23,34 @@ def test_the_python_examples_work() -> None:
     assert results.failed == 0
 
 
-def test_the_readme_lists_every_command() -> None:
-    named = set(re.findall(r"^ {4}quorumscope ([\w-]+)", (ROOT / "README.md").read_text(), re.M))
-    assert named == set(COMMANDS) - {"serve"}
+def test_examples_import_only_the_public_name() -> None:
+    examples = "".join(block for page in PAGES for block in re.findall(r"```python(.*?)```", page.read_text(), re.S))
+    assert set(re.findall(r"^(?:>>> )?(?:from|import) ([\w.]+)", examples, re.M)) == {"quorumscope"}
+
+
+def test_the_docs_list_every_command() -> None:
+    named = set(re.findall(r"^ {4}quorumscope ([\w-]+)", (ROOT / "docs" / "COMMANDS.md").read_text(), re.M))
+    assert named == set(COMMANDS)
+
+
+def test_make_has_few_targets_and_the_docs_name_only_these() -> None:
+    makefile = (ROOT / "Makefile").read_text()
+    targets = set(re.findall(r"^([a-z-]+):", makefile, re.M))
+    assert len(targets) <= 15
+    assert set(re.findall(r'@echo "make (\S+)', makefile)) == targets - {"help"}
+    (benchmarks,) = map(str.split, re.findall(r"^BENCHMARKS := (.*)", makefile, re.M))
+    assert all((ROOT / "tests" / "bench" / f"{name}.py").exists() for name in benchmarks)
+    for page in PAGES:
+        for target, name in re.findall(r"(?:`|^ {4})make ([a-z-]+)(?: NAME=(\w+))?", page.read_text(), re.M):
+            assert target in {*targets, "help"} and name in (*benchmarks, ""), f"{page.name}: make {target} {name}"
+
+
+def test_the_workflow_is_valid_and_tests_the_oldest_and_the_newest_python() -> None:
+    file = ROOT / ".github" / "workflows" / "tests.yml"
+    command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", "vendor.github-workflows", file]
+    subprocess.run(command, check=True)
+    versions = re.findall(r"Python :: (3\.\d+)", (ROOT / "pyproject.toml").read_text())
+    assert f'python: ["{versions[0]}", "{versions[-1]}"]' in file.read_text()
 
 
 def test_contributing_names_files_and_functions_that_exist() -> None:
@@ -31,7 +62,7 @@ def test_contributing_names_files_and_functions_that_exist() -> None:
 
 
 def test_every_link_and_path_in_the_docs_leads_somewhere() -> None:
-    for page in [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *(ROOT / "docs").rglob("*.md")]:
+    for page in PAGES:
         text = page.read_text()
         for link in re.findall(r"\]\((?!http|#)([^)#]+)", text):
             assert (page.parent / link).exists(), f"{page.name} links to {link}"

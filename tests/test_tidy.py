@@ -13,7 +13,7 @@ from webapp.wire.error_codes import ALL_REFUSALS
 ROOT = Path(__file__).parents[1]
 JS = ROOT / "static" / "js"
 SCRIPTS = list(JS.rglob("*.js"))
-PYTHON = [path for folder in ("engine", "webapp") for path in (ROOT / folder).rglob("*.py")]
+PYTHON = [path for folder in ("engine", "quorumscope", "webapp") for path in (ROOT / folder).rglob("*.py")]
 
 # Phrases that make correct English sound translated, and what to write instead.
 STILTED = {
@@ -45,6 +45,14 @@ def test_the_text_is_plain_english() -> None:
         text = re.sub(r"def test_\w+", lambda name: name[0].replace("_", " "), path.read_text().lower())
         hits += [f"{path}: {phrase!r}. Write: {better}" for phrase, better in STILTED.items() if f" {phrase}" in text]
     assert not hits, "\n".join(hits)
+
+
+def test_only_deployment_tests_and_benchmarks_assume_linux() -> None:
+    linux = re.compile(r"/proc/|select\.epoll|os\.pidfd|prlimit|sched_[gs]etaffinity|127\.0\.0\.\{")
+    is_deliberate = re.compile(r'mark\.deploy|hasattr\(os, "sched_')
+    tests = [path for path in (ROOT / "tests").rglob("*.py") if path.parent.name not in ("bench", "site")]
+    texts = {path: path.read_text() for path in (*PYTHON, *tests) if path != Path(__file__)}
+    assert [path for path, text in texts.items() if linux.search(text) and not is_deliberate.search(text)] == []
 
 
 def test_only_the_playhead_reads_the_clock_and_scripts_have_no_randomness() -> None:
@@ -135,7 +143,8 @@ def test_files_have_at_most_400_lines() -> None:
 
 def test_public_classes_have_distinct_names() -> None:
     places: dict[str, list[str]] = {}
-    for path in PYTHON:
+    # The public module extends the engine's classes under the same names.
+    for path in (path for path in PYTHON if path.parent != ROOT / "quorumscope"):
         for name in re.findall(r"^class ([A-Za-z]\w*)", path.read_text(), re.M):
             places.setdefault(name, []).append(str(path.relative_to(ROOT)))
     assert {name: paths for name, paths in places.items() if len(paths) > 1} == {}
@@ -148,7 +157,7 @@ def test_generated_files_are_up_to_date() -> None:
         "docs/GUARANTEES.md": codegen.guarantees(),
     }
     for file, text in generated.items():
-        assert (ROOT / file).read_text() == text, f"{file} is out of date: run `make protocol`"
+        assert (ROOT / file).read_text() == text, f"{file} is out of date: run `make generate`"
 
 
 def facts(sentence: str) -> set[str]:

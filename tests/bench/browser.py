@@ -13,7 +13,7 @@ from typing import Any
 
 from playwright.sync_api import CDPSession, Page, sync_playwright
 
-from tests.browser.chromium import find
+from tests.browser.chromium import launch
 from tests.browser.waiting import look_without_eval
 from tests.server import Server
 
@@ -40,7 +40,7 @@ def main() -> None:
     minutes = options.parse_args().minutes
     look_without_eval()
     with tempfile.TemporaryDirectory() as data, Server(Path(data)) as server, sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=find(), args=["--no-sandbox"])
+        browser, _ = launch(playwright.chromium)
 
         @contextmanager
         def opened(address: str) -> Iterator[tuple[Page, CDPSession]]:

@@ -1,4 +1,4 @@
-"""Print what a learner costs on the server and in the browser, and the gap after a drop: ``make bench-failover``."""
+"""Print what a learner costs on the server and in the browser, and the gap after a drop."""
 
 import argparse
 import asyncio
@@ -12,7 +12,7 @@ from playwright.sync_api import Page, sync_playwright
 
 from tests.bench import learners
 from tests.bench.measuring import serving
-from tests.browser.chromium import FLAGS, find
+from tests.browser.chromium import launch
 from tests.browser.conftest import live
 from tests.browser.test_failover import SOCKET, back, build_runtime, stand_by
 from tests.cable import Cable
@@ -70,7 +70,7 @@ def main() -> None:
         data = Path(name)
         with Server(data, **build_runtime(data / "runtime")) as server, sync_playwright() as playwright:
             for is_silent in [False, True] * asked.rounds:
-                with playwright.chromium.launch(executable_path=find(), args=FLAGS) as browser:
+                with launch(playwright.chromium)[0] as browser:
                     for what, value in visit(browser.new_page(), server, is_silent).items():
                         figures.setdefault(what, []).append(value)
         for what, values in figures.items():

@@ -1,4 +1,4 @@
-"""How much can one worker handle? A growing class watches its cluster while many learners work solo (``make load``).
+"""How much can one worker handle? A growing class watches its cluster while many learners work solo.
 
 ``python -m tests.bench.load`` adds viewers to a class while a hundred private clusters run. It prints how late changes
 arrive, what the server spends, and what each viewer gets. Then many viewers lose their connections and return within a

@@ -14,7 +14,8 @@ from msgspec import Struct
 
 from tests.server import Server
 
-_CORES = sorted(os.sched_getaffinity(0))
+# Only Linux lets a process choose its cores.
+_CORES = sorted(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else []
 
 
 class Lags:
@@ -93,12 +94,15 @@ def serving(data: Path, **settings: str) -> Iterator[Server]:
 @contextmanager
 def on_a_core() -> Iterator[None]:
     """Reserve the first core for processes that start in this context. This process stays off it afterwards."""
+    if len(_CORES) < 2:
+        yield
+        return
     os.sched_setaffinity(0, _CORES[:1])
     try:
         yield
     finally:
-        os.sched_setaffinity(0, _CORES[1:] or _CORES)
+        os.sched_setaffinity(0, _CORES[1:])
 
 
 def cores() -> str:
-    return "server and crowd have a core each" if len(_CORES) > 1 else "server and crowd share one core"
+    return "server and crowd have a core each" if len(_CORES) > 1 else "server and crowd share their cores"

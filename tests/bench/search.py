@@ -1,4 +1,4 @@
-"""Print what the search for counterexamples finds, and how long it takes: ``make bench-search``."""
+"""Print what the search for counterexamples finds, and how long it takes: ``make bench NAME=search``."""
 
 import time
 

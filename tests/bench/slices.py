@@ -1,4 +1,4 @@
-"""How long does the server work without yielding? (``make bench-slices``)
+"""How long does the server work without yielding? (``make bench NAME=slices``)
 
 Uses the most expensive room possible: 50 nodes, the longest log, and a comparison cluster.
 """

@@ -1,4 +1,4 @@
-"""Do memory, files, and greenlets stay stable while a class runs for a long time? (``make soak``)
+"""Do memory, files, and greenlets stay stable while a class runs for a long time? (``make bench NAME=soak``)
 
 ``python -m tests.bench.soak --minutes 20`` runs a class with up to sixty members who join, act, leave, and return. The
 teacher changes modes and clusters and asks questions. Others work solo for a while, and small classes are created and

@@ -1,4 +1,4 @@
-"""Print how fast a site without a server starts on a slow device: ``make bench-site``.
+"""Print how fast a site without a server starts on a slow device: ``make bench NAME=static_site``.
 
 The host compresses, and sends 20 Mbit/s. DevTools can't slow down a worker, so all of the browser's processes are
 stopped for three quarters of the time instead.
@@ -19,7 +19,7 @@ from pathlib import Path
 import psutil
 from playwright.sync_api import BrowserType, sync_playwright
 
-from tests.browser.chromium import FLAGS, find
+from tests.browser.chromium import launch, options
 from tests.static_host import UNTIL_STORED, StaticHost, gzipped
 
 RECORDING_S_MAX = 3
@@ -70,7 +70,9 @@ def slowed(group: int, factor: float) -> Iterator[None]:
 
 def visit(chromium: BrowserType, profile: str, address: str, factor: float) -> list[float]:
     """Open a page in a new browser, and return the times of ``VISITOR``. Afterward, the cache is full."""
-    with chromium.launch_persistent_context(profile, executable_path=find(), args=FLAGS) as context:
+    browser, program = launch(chromium)
+    browser.close()
+    with chromium.launch_persistent_context(profile, **options(program)) as context:
         (group,) = {os.getpgid(child.pid) for child in psutil.Process().children(recursive=True)} - {os.getpgid(0)}
         page = context.pages[0]
         page.add_init_script(VISITOR)
@@ -83,7 +85,7 @@ def visit(chromium: BrowserType, profile: str, address: str, factor: float) -> l
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("folder", type=Path)
+    parser.add_argument("folder", type=Path, nargs="?", default=Path("dist/site"))
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--slower", type=float, default=4)
     parser.add_argument("--page", default="sandbox/")

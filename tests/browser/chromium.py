@@ -1,14 +1,17 @@
-"""Find the Chromium for the browser tests: TEST_CHROMIUM, one on PATH, or Playwright's own.
+"""Start the Chromium for the browser tests: TEST_CHROMIUM, an installed one, or Playwright's own."""
 
-``python -m tests.browser.chromium`` installs one if necessary, and prints its path.
-"""
-
+import atexit
+import functools
 import os
-import platform
 import shutil
-import subprocess
-import sys
+import tempfile
+from contextlib import suppress
 from pathlib import Path
+from typing import TYPE_CHECKING, Any
+from xml.sax.saxutils import escape
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Browser, BrowserType
 
 # A second --disable-features replaces Playwright's own, so repeat the features that matter to us.
 PLAYWRIGHTS_OWN = (
@@ -29,8 +32,6 @@ PLAYWRIGHTS_OWN = (
 # and they cost nearly as much as the page itself.
 NOT_NEEDED = ("SpareRendererForSitePerProcess", "WebUIOmniboxAimPopup", "WebUIOmniboxPopup")
 FLAGS = (
-    # Chromium's sandbox doesn't work for root.
-    "--no-sandbox",
     # Without a graphics card, Chromium emulates one, which is slower than drawing without.
     "--disable-gpu",
     f"--disable-features={','.join((*PLAYWRIGHTS_OWN, *NOT_NEEDED))}",
@@ -39,79 +40,79 @@ FLAGS = (
 VARIABLE = "TEST_CHROMIUM"
 # The first is Chromium without windows and menus. Tests don't need them, and they take a third of its time.
 HEADLESS = "chromium-headless-shell"
-NAMES = (HEADLESS, "chromium", "google-chrome")
+INSTALLED = (
+    HEADLESS,
+    "chromium",
+    "chromium-browser",
+    "google-chrome",
+    "google-chrome-stable",
+    "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+    "/Applications/Chromium.app/Contents/MacOS/Chromium",
+)
+
+FONTS = Path(__file__).parents[2] / "node_modules" / "dejavu-fonts-ttf" / "ttf"
+# Pages use the system's fonts, and screenshots have to look the same on every machine. So the only font is DejaVu.
+_FONT_CONFIGURATION = """<fontconfig>
+  <dir>{fonts}</dir>
+  <cachedir>{cache}</cachedir>
+  <alias><family>monospace</family><prefer><family>DejaVu Sans Mono</family></prefer></alias>
+  <match><edit name="family" mode="append_last"><string>DejaVu Sans</string></edit></match>
+  <match><edit name="hintstyle" mode="append"><const>hintslight</const></edit></match>
+</fontconfig>"""
 
 
 class NoChromium(Exception):
-    pass
+    """No Chromium starts."""
 
 
-def find() -> Path:
-    """Return the path of Chromium. Call this before you start Playwright, which it may have to ask."""
+class BadSetting(Exception):
+    """TEST_CHROMIUM doesn't name a browser that starts."""
+
+
+def launch(chromium: "BrowserType") -> tuple["Browser", str | None]:
+    """Return the first browser that starts, and its program. For Playwright's own, that's None.
+
+    A program may be there and still not start: it lacks a library, or it only says how to install a snap.
+
+    Raises:
+        NoChromium: No browser starts.
+        BadSetting: The one in TEST_CHROMIUM doesn't.
+    """
+    from playwright.sync_api import Error
+
     if named := os.environ.get(VARIABLE):
-        if found := shutil.which(named):
-            return Path(found)
-        raise NoChromium(f"{VARIABLE} names {named}, which is no program.")
-    for name in NAMES:
-        if found := shutil.which(name):
-            return Path(found)
-    if (own := _playwrights_own()).is_file():
-        return own
-    raise NoChromium(f"No Chromium: 'make chromium' installs one, or {VARIABLE} names one.")
-
-
-def find_or_install() -> Path:
-    if not os.environ.get(VARIABLE):
         try:
-            return find()
-        except NoChromium:
-            _install()
-    return find()
+            return chromium.launch(**options(shutil.which(named) or named)), named
+        except Error as error:
+            raise BadSetting(f"{VARIABLE} is {named}, which doesn't start: {error.message}") from None
+    for program in (*filter(None, map(shutil.which, INSTALLED)), None):
+        with suppress(Error):
+            return chromium.launch(**options(program)), program
+    raise NoChromium(f"There's no Chrome or Chromium that starts. Install one, or set {VARIABLE} to its path.")
 
 
-def _playwrights_own() -> Path:
+def describe() -> str | None:
+    """Return which browser the tests use, or None if none starts. Raises BadSetting."""
     from playwright.sync_api import sync_playwright
 
-    with sync_playwright() as playwright:
-        return Path(playwright.chromium.executable_path)
-
-
-def _install() -> None:
-    as_root = prefix_for_root()
-    if is_debian() and as_root is not None:
-        apt_get = [*as_root, "env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "-qq"]
-        _run([*apt_get, "update"])
-        _run([*apt_get, "install", "--yes", HEADLESS])
-    else:
-        with_deps = [] if as_root is None else ["--with-deps"]
-        _run([sys.executable, "-m", "playwright", "install", *with_deps, "chromium"])
-
-
-def prefix_for_root() -> list[str] | None:
-    """Return the prefix that runs a command as root: [], sudo, or None if we can't."""
-    if os.geteuid() == 0:
-        return []
-    sudo = ["sudo", "--non-interactive"]
-    if shutil.which("sudo") and subprocess.run([*sudo, "true"], capture_output=True, check=False).returncode == 0:
-        return sudo
+    with sync_playwright() as playwright, suppress(NoChromium):
+        browser, program = launch(playwright.chromium)
+        browser.close()
+        return f"{program or 'the Chromium from Playwright'}, version {browser.version}"
     return None
 
 
-def is_debian() -> bool:
-    try:
-        return platform.freedesktop_os_release()["ID"] == "debian"
-    except OSError:
-        return False
+def options(program: str | None) -> dict[str, Any]:
+    """Return the arguments with which Playwright starts this program."""
+    return {"executable_path": program, "args": FLAGS, "env": _environment()}
 
 
-def _run(command: list[str]) -> None:
-    print("Installing Chromium:", *command, flush=True)
-    if subprocess.run(command, check=False).returncode:
-        raise NoChromium(f"Chromium could not be installed; {VARIABLE} can name one that is.")
-
-
-if __name__ == "__main__":
-    try:
-        print(find_or_install())
-    except NoChromium as error:
-        sys.exit(str(error))
+@functools.cache
+def _environment() -> dict[str, str]:
+    """Give the browser a temporary home. Even with a new profile, it writes certificates and crash reports there."""
+    home = Path(tempfile.mkdtemp(prefix="quorumscope-browser-"))
+    atexit.register(shutil.rmtree, home, ignore_errors=True)
+    fonts = home / "fonts.conf"
+    fonts.write_text(_FONT_CONFIGURATION.format(fonts=escape(str(FONTS)), cache=escape(str(home))), encoding="utf-8")
+    others = {name: value for name, value in os.environ.items() if not name.startswith("XDG_") or "HOME" not in name}
+    return others | {"HOME": str(home), "FONTCONFIG_FILE": str(fonts)}

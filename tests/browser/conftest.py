@@ -164,6 +164,3 @@ def single_writer(page: Page) -> None:
     """Let writers use their own counters before the first write, so that a single writer needs one round trip."""
     page.evaluate("quorumscope.connection.command({ type: 'configure', versions: 'counter' })")
     page.wait_for_function("quorumscope.view?.scene.cluster.versions === 'counter'")
-
-
-PICTURES = Path(__file__).parents[2] / "docs" / "images"

@@ -82,7 +82,7 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
     # The browser doesn't even send a password that's too short.
     fill(page, name="Ada", password="short")
     expect(page.locator("#account-password")).to_be_focused()
-    page.keyboard.press("Control+a")
+    page.keyboard.press("ControlOrMeta+a")
     page.keyboard.insert_text(PASSWORD)
     page.keyboard.press("Enter")
     page.wait_for_url("**/teach")

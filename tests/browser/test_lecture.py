@@ -1,4 +1,7 @@
-"""Prepare a lecture in the editor, and hold it with one key. ``make test-lecture`` saves a picture of each step."""
+"""Prepare a lecture in the editor, and hold it with one key.
+
+To save a picture of each step, set TEST_LECTURE_PICTURES to a folder.
+"""
 
 from pathlib import Path
 

@@ -1,4 +1,7 @@
-"""Take every lesson as intended and with each typical mistake, on a desktop and a phone: ``make test-lessons``."""
+"""Take every lesson as intended and with each typical mistake, on a desktop and a phone.
+
+To save the decisive moment of each lesson, set TEST_LESSON_PICTURES to a folder.
+"""
 
 import os
 from collections.abc import Callable

@@ -7,9 +7,9 @@ from urllib.parse import urlencode
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
-from tests.bench.histories import DATA
 from tests.browser.axe import check_accessible
 from tests.browser.conftest import PHONE, Open, address_of, watch
+from tests.data import DATA
 from tests.server import Server
 
 pytestmark = pytest.mark.browser
@@ -124,8 +124,8 @@ def test_a_finger_drags_draws_and_scrolls(server: Server, browser: Browser, cont
     expect(page.locator("#history-text")).to_have_value(text)
 
 
-def test_every_drawing_from_the_lectures_gets_its_verdict(server: Server, open_page: Open) -> None:
-    text = (DATA / "lectures.txt").read_text()
+def test_every_drawing_of_a_file_gets_its_verdict(server: Server, open_page: Open) -> None:
+    text = (DATA / "drawings.txt").read_text()
     words = re.findall(r"^# \S+ (\w+)", text, re.M)
     page = open_page(f"{server.address}linearizability", ready=says)
     page.fill("#history-text", text)

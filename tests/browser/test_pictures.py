@@ -18,6 +18,7 @@ from tests.browser import class_scenes, runs
 from tests.browser.axe import check_accessible
 from tests.browser.conftest import DESKTOP, PHONE, TABLET, Open, in_scheme, settled
 from tests.browser.learner import painted
+from tests.programs import needs_linux
 from tests.server import Server
 
 pytestmark = pytest.mark.browser
@@ -29,6 +30,9 @@ TOLERANCE = 40
 COARSER = 4
 # Fonts and edges vary between machines. A missing or moved element changes more pixels than this.
 SHARE_MAX = 0.005
+
+# The caption and the cluster on a desktop.
+STAGE = {"x": 24, "y": 113, "width": 812, "height": 470}
 
 SCREENS = {
     "desktop": (DESKTOP, "light"),
@@ -207,6 +211,8 @@ SAMPLE = {
 }
 
 
+# Other systems draw text differently, and their Chromium ignores our choice of fonts.
+@needs_linux
 @pytest.mark.parametrize(
     ("state", "screen"),
     [
@@ -233,6 +239,38 @@ def test_the_page_looks_like_the_approved_screenshot(
             with subtests.test(scheme=scheme):
                 in_scheme(page, scheme)
                 check_accessible(page)
+
+
+@pytest.mark.long
+def test_the_animation_in_the_readme_shows_what_its_description_says(
+    server: Server, open_page: Open, tmp_path: Path
+) -> None:
+    story = [
+        (0.0, runs.Configure(latency="EVEN")),
+        (0.0, runs.Write("A", "x", "apple")),
+        *((10.4, runs.Crash(node)) for node in ("n1", "n2")),
+        (11.0, runs.Write("A", "x", "plum")),
+        *((13.8, runs.Restart(node)) for node in ("n1", "n2")),
+        (14.6, runs.Read("B", "x")),
+    ]
+    page = open_page(runs.link(server, *story, until_ms=18))
+    page.wait_for_function("() => window.quorumscope.timeline.from_us === 0")
+    frames = []
+    for at_us in range(10_000, 17_000, 40):
+        page.evaluate("at_us => window.quorumscope.playhead.seek(at_us)", at_us)
+        painted(page)
+        settled(page)
+        frames.append(Image.open(io.BytesIO(page.screenshot(clip=STAGE))).convert("RGB"))
+    expect(page.locator("g.client[data-client=B] .outcome")).to_have_text("✓ OK: plum")
+    expect(page.locator("g.node", has_text="apple")).to_have_count(2)
+    # With one palette, a frame only stores what has changed.
+    samples = Image.new("RGB", (frames[0].width, frames[0].height * 7))
+    for place, frame in enumerate(frames[::25]):
+        samples.paste(frame, (0, place * frame.height))
+    palette = samples.quantize(255, Image.Quantize.MAXCOVERAGE)
+    first, *others = (frame.quantize(palette=palette, dither=Image.Dither.NONE) for frame in frames)
+    folder = GALLERY.with_name("images") if os.environ.get("TEST_PICTURES") else tmp_path
+    first.save(folder / "sandbox.gif", append_images=others, duration=[60] * len(others) + [3000], loop=0)
 
 
 @contextmanager

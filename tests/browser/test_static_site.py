@@ -1,4 +1,4 @@
-"""A site without a server, below a path and with a strict policy. ``make test-site`` runs more tests against it."""
+"""A site without a server, below a path and with a strict policy. ``make test-long`` runs more tests against it."""
 
 import json
 import os

@@ -1,12 +1,11 @@
 """The main story in a real browser: write, crash nodes, fail, restart, gossip, and read."""
 
-import os
 import re
 
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import PICTURES, Open, drawn, faster
+from tests.browser.conftest import Open, drawn, faster
 from tests.server import Server
 
 pytestmark = pytest.mark.browser
@@ -120,31 +119,3 @@ def test_the_main_story(server: Server, open_page: Open) -> None:
     expect(card(page, "op4").locator(".answer.winner")).to_have_count(1)
     expect(page.locator("g.client[data-client=B] .outcome")).to_have_text("✓ OK: pear")
     assert any(line.startswith("B read x = pear. The newest of 3 replies is v2 from n") for line in log(page))
-
-
-@pytest.mark.long
-def test_the_picture_of_the_readme(server: Server, open_page: Open, tmp_path) -> None:
-    """A moment that shows everything. `make pictures` saves it in docs/images."""
-    page = open_page(server.sandbox)
-    faster(page)
-    act(page, "A", "write", "apple")
-    until_versions(page, 1, 1, 1, 1, 1)
-    toggle(page, "n2")
-    act(page, "A", "write", "pear")
-    until_versions(page, 2, 1, 2, 2, 2)
-    toggle(page, "n2")
-    act(page, "B", "read")
-    expect(card(page, "op3")).to_have_attribute("data-outcome", "ok")
-    expect(page.locator("g.message")).to_have_count(0)
-    page.click("#run")
-    expect(page.locator("#link")).to_have_text("Paused")
-    act(page, "B", "read")
-    act(page, "A", "write", "plum")
-    for _ in range(6):
-        page.click("#step")
-    page.wait_for_timeout(600)
-    expect(page.locator("g.message")).not_to_have_count(0)
-    pictures = PICTURES if os.environ.get("TEST_PICTURES") else tmp_path
-    pictures.mkdir(parents=True, exist_ok=True)
-    picture = page.screenshot(path=pictures / "sandbox.png")
-    assert picture.startswith(b"\x89PNG")

@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 from engine import ENGINE_VERSION, SCENARIOS
 from engine.checks import Operation, from_changes, to_json
 from engine.checks.search import search
-from tests.bench.histories import DATA
 from tests.checks.brute import explained, is_linearization
+from tests.cli.test_histories import PICTURE
 from webapp.histories.charts import BARS_MAX, CONTEXT, HISTORIES_MAX, Chart, charts_of
 from webapp.rooms import replay
 from webapp.store.log_file import write_log
@@ -76,7 +76,7 @@ def test_a_failed_write_is_shown_if_someone_read_it() -> None:
 
 
 def test_a_porcupine_picture_names_all_violated_keys() -> None:
-    assert len(chart_of((DATA / "porcupine-picture.html").read_text()).verdict.violated) == 8
+    assert chart_of(PICTURE).verdict.violated == ["lost", "twice"]
 
 
 def test_a_log_is_replayed() -> None:

@@ -1,16 +1,14 @@
 """Short linearizable and nonlinearizable histories. Each violation has its reason and counterexample."""
 
 import gzip
-from pathlib import Path
 
 import msgspec
 import pytest
 
 from engine.checks import HistoryError, Monitor, Operation, Verdict, from_json, linearizable, linearizable_by_key
 from tests.checks.stories import story
+from tests.data import DATA
 from webapp.i18n.catalog import sentence
-
-DATA = Path(__file__).parents[2].parent / "shared" / "data"
 
 LEGAL = {
     "nothing happened": [],

@@ -2,14 +2,20 @@
 
 import json
 import re
+import shutil
+import subprocess
+import sys
+import tarfile
 from collections import Counter
+from pathlib import Path
 
 import pytest
 
 from engine import ENGINE_VERSION, SCENARIOS
 from engine.changes import Change
 from engine.checks import History, HistoryError, from_changes, linearizable, linearizable_by_key
-from tests.bench.histories import DATA, drawn, judged, recorded
+from tests import recorded_histories
+from tests.data import DATA
 from webapp.histories import read_histories
 from webapp.histories.jepsen import write_edn
 from webapp.histories.shiviz import HEADER, write_shiviz
@@ -31,23 +37,30 @@ def verdict(text: str) -> str:
 # Known verdicts
 
 
-@pytest.mark.parametrize(("one_in", "count"), [(8, 15), pytest.param(1, 114, marks=pytest.mark.long)])
-def test_recorded_histories_get_their_known_verdicts(one_in: int, count: int) -> None:
-    results = list(recorded(one_in))
-    assert len(results) == count
-    assert [result for result in results if result.verdict != result.expected] == []
+def test_a_folder_of_histories_is_compared_with_its_known_verdicts(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def summary() -> tuple[bool, str]:
+        return recorded_histories.check(tmp_path), capsys.readouterr().out.splitlines()[-1]
+
+    assert summary() == (False, "Histories: 0 as expected, 0 not, and 0 without an expected verdict.")
+    shutil.copy(DATA / "drawings.txt", tmp_path)
+    stale = tmp_path / "stale.edn"
+    stale.write_text(edn(*WRITE_1, *READ_NIL))
+    with tarfile.open(tmp_path / "more.tar.gz", "w:gz") as archive:
+        archive.add(stale, "inside/stale.edn")
+    (tmp_path / "known.json").write_text('{"inside/stale.edn": false}')
+    assert summary() == (True, "Histories: 11 as expected, 0 not, and 1 without an expected verdict.")
+    (tmp_path / "known.json").write_text('{"inside/stale.edn": true, "gone.edn": true}')
+    stale.write_text("Dear diary,")
+    assert summary() == (False, "Histories: 10 as expected, 3 not, and 0 without an expected verdict.")
 
 
-def test_drawings_get_their_known_verdicts() -> None:
-    results = list(drawn())
-    assert len(results) == 14
-    assert [result for result in results if result.verdict != result.expected] == []
-
-
-def test_a_picture_from_porcupine() -> None:
-    history = read((DATA / "porcupine-picture.html").read_text())
-    words = [verdict.word for verdict in linearizable_by_key(history.operations).values()]
-    assert Counter(words) == {"violated": 8, "ok": 2}
+def test_a_missing_folder_of_histories_is_an_error(tmp_path: Path) -> None:
+    command = [sys.executable, "-m", "tests.recorded_histories", tmp_path / "nothing"]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+    assert done.returncode == 2
+    assert f"there is no folder {tmp_path / 'nothing'}" in done.stderr
 
 
 # Jepsen
@@ -132,11 +145,25 @@ def test_times_count_only_if_they_agree_with_the_order() -> None:
 
 
 def picture(*descriptions: str) -> str:
-    history = [
-        {"ClientId": at, "Start": 2 * at, "End": 2 * at + 1, "Description": text}
-        for at, text in enumerate(descriptions)
-    ]
-    return f"<html><script>\n  const data = {json.dumps({'Partitions': [{'History': history}]})}\n</script></html>"
+    """Return a page with these operations, one after another. As in Porcupine, each key has its own partition."""
+    partitions: dict[str, list[dict[str, object]]] = {}
+    for at, text in enumerate(descriptions):
+        operation = {"ClientId": at, "Start": 2 * at, "End": 2 * at + 1, "Description": text}
+        partitions.setdefault(text.split("'")[1], []).append(operation)
+    data = {"Partitions": [{"History": history} for history in partitions.values()]}
+    return f"<html><script>\n  const data = {json.dumps(data)}\n</script></html>"
+
+
+PICTURE = picture(
+    *("put('lost', 'a')", "append('lost', 'b')", "get('lost') -> 'a'"),
+    *("put('fine', 'a')", "append('fine', 'b')", "get('fine') -> 'ab'"),
+    *("put('twice', 'a')", "append('twice', 'b')", "get('twice') -> 'abb'"),
+)
+
+
+def test_a_picture_from_porcupine() -> None:
+    words = {key: verdict.word for key, verdict in linearizable_by_key(read(PICTURE).operations).items()}
+    assert words == {"lost": "violated", "fine": "ok", "twice": "violated"}
 
 
 @pytest.mark.parametrize(
@@ -196,9 +223,8 @@ def test_json_on_several_lines() -> None:
     history = {"id": 1, "ops": [{"client": 0, "op": "w", "value": 1, "start": 0, "end": 1}]}
     for text in (json.dumps(history, indent=2), json.dumps([history], indent=2), json.dumps([history])):
         assert read("\n" + text).id == 1
-    assert [result.verdict for result in judged(json.dumps([history] * 3).encode().splitlines(), "it", "ok")] == [
-        "ok"
-    ] * 3
+    found = read_histories(json.dumps([history] * 3).encode().splitlines(), "it")
+    assert [linearizable(one.operations).word for _, one in found] == ["ok"] * 3
 
 
 # Exports

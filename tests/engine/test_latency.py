@@ -2,14 +2,14 @@
 
 import json
 import statistics
-from pathlib import Path
 
 import pytest
 
 from engine.kernel.latency import PROFILES, Mixture
 from engine.kernel.rng import Streams
+from tests.data import DATA
 
-PAPER = json.loads((Path(__file__).parents[3] / "shared" / "data" / "pbs_table4.json").read_text())["latency_fits"]
+PAPER = json.loads((DATA / "pbs_table4.json").read_text())["latency_fits"]
 
 
 def fit(model: object) -> dict:

@@ -81,7 +81,7 @@ def polish(tmp_path: Path) -> Translation:
 
 def test_the_template_is_up_to_date() -> None:
     told = (TRANSLATIONS / "messages.pot").read_text(encoding="utf-8")
-    assert told == template(), "webapp/i18n/messages.pot is out of date: run `make translations`"
+    assert told == template(), "webapp/i18n/messages.pot is out of date: run `make generate`"
 
 
 def test_the_built_in_translations_have_no_errors() -> None:

@@ -13,6 +13,7 @@ from typing import Any
 from urllib.request import urlopen
 
 import msgspec
+import psutil
 import pytest
 
 from engine import ENGINE_VERSION, SCENARIOS
@@ -48,8 +49,8 @@ def pool() -> Iterator[Pool]:
 
 def is_there(pid: int) -> bool:
     """Return True if the process runs. Zombies don't count."""
-    with suppress(FileNotFoundError, ProcessLookupError):
-        return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] != "Z"
+    with suppress(psutil.NoSuchProcess):
+        return psutil.Process(pid).status() != psutil.STATUS_ZOMBIE
     return False
 
 
@@ -233,7 +234,7 @@ def test_child_processes_end_when_their_parent_is_killed() -> None:
 
 
 def children_of(pid: int) -> list[int]:
-    return [int(child) for child in Path(f"/proc/{pid}/task/{pid}/children").read_text().split()]
+    return [child.pid for child in psutil.Process(pid).children()]
 
 
 @pytest.mark.parametrize("how", ["kill", "stop"])

@@ -7,7 +7,6 @@ import re
 import shutil
 import subprocess
 import sys
-import sysconfig
 import tomllib
 import venv
 import zipfile
@@ -23,6 +22,14 @@ import webapp
 ROOT = Path(__file__).parents[2]
 STAMPED_FILES = ("package-lock.json", "hatch_build.py")
 
+PACKAGES = ("engine", "quorumscope", "webapp")
+FOLDERS = (*PACKAGES, ".ci", ".github", "docs", "requirements", "static", "templates", "tests")
+AT_THE_TOP = ("*.md", "*.json", "*.toml", ".gitignore", ".npmrc", "hatch_build.py", "LICENSE", "Makefile")
+NOT_OURS = {".DS_Store", ".env", "__pycache__", "vendor"}
+
+# Trust the same certificates as the system, for networks with a proxy.
+UV = (Path(sys.executable).with_name("uv"), "--system-certs")
+
 
 def run(*command: str | Path, cwd: Path) -> str:
     done = subprocess.run(command, cwd=cwd, capture_output=True, text=True, check=False)
@@ -31,9 +38,10 @@ def run(*command: str | Path, cwd: Path) -> str:
 
 
 def project_files() -> list[Path]:
-    """Return the files that git tracks or would track, relative to the root."""
-    names = run("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", cwd=ROOT).split("\0")
-    return [Path(name) for name in names if name and (ROOT / name).is_file()]
+    """Return the project's own files, relative to the root. A downloaded copy has no Git to list them."""
+    found = [file for pattern in AT_THE_TOP for file in ROOT.glob(pattern)]
+    found += [file for folder in FOLDERS for file in (ROOT / folder).rglob("*") if file.is_file()]
+    return [name for file in found if NOT_OURS.isdisjoint((name := file.relative_to(ROOT)).parts)]
 
 
 @pytest.fixture(scope="module", params=["fetched before", pytest.param("to fetch", marks=pytest.mark.long)])
@@ -50,9 +58,9 @@ def checkout(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFa
 
 
 def build(checkout: Path, dist: Path) -> Path:
-    """Build a wheel like ``make wheel``."""
-    uv, lock = Path(sys.executable).with_name("uv"), "requirements/build.txt"
-    run(uv, "build", "--wheel", "--out-dir", dist, "--build-constraints", lock, "--require-hashes", cwd=checkout)
+    """Build a wheel like ``make release``."""
+    locked = ("--build-constraints", "requirements/build.txt", "--require-hashes")
+    run(*UV, "build", "--python", sys.executable, "--wheel", "--out-dir", dist, *locked, cwd=checkout)
     [made] = dist.glob("*.whl")
     return made
 
@@ -64,14 +72,10 @@ def wheel(checkout: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="module")
 def installed(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Install the wheel in a virtual environment that uses our dependencies. Return its folder of programs."""
+    """Install the wheel in an empty virtual environment, without extras. Return its folder of programs."""
     folder = tmp_path_factory.mktemp("installed") / "venv"
     venv.create(folder, with_pip=False, symlinks=True)
-    python = folder / "bin" / "python"
-    run(sys.executable, "-m", "pip", "--python", python, "install", "--no-deps", "--no-compile", wheel, cwd=folder)
-
-    site_packages = run(python, "-c", "import sysconfig; print(sysconfig.get_path('purelib'))", cwd=folder).strip()
-    (Path(site_packages) / "dependencies.pth").write_text(sysconfig.get_path("purelib"))
+    run(*UV, "pip", "install", "--python", folder / "bin" / "python", wheel, cwd=folder)
     return folder / "bin"
 
 
@@ -80,7 +84,7 @@ def test_the_wheel_contains_everything_that_the_server_needs(wheel: Path) -> Non
     expected = {
         Path("webapp", file) if file.parts[0] in ("static", "templates") else file
         for file in project_files()
-        if file.parts[0] in ("engine", "webapp", "static", "templates")
+        if file.parts[0] in (*PACKAGES, "static", "templates")
     }
     vendored = ("socket.io-client.js", "d3-selection.js", "gifenc.js", "lit.js", "LICENSES.txt", ".stamp")
     expected |= {Path("webapp/static/vendor", name) for name in vendored}
@@ -91,7 +95,7 @@ def test_the_wheel_contains_everything_that_the_server_needs(wheel: Path) -> Non
         libraries = [archive.read(f"webapp/static/vendor/{name}") for name in vendored[:4]]
 
     carried = {file for file in carried if not file.parts[0].endswith(".dist-info")}
-    assert carried == expected
+    assert carried == expected >= {Path(package, "py.typed") for package in PACKAGES}
     assert all(b"export{" in library for library in libraries)
     assert stamp == hashlib.sha256(b"".join((ROOT / n).read_bytes() for n in STAMPED_FILES)).hexdigest()
 
@@ -110,10 +114,15 @@ def test_the_installed_command_runs_from_any_folder(installed: Path, tmp_path: P
 
 
 @pytest.mark.packaging
+def test_the_example_in_the_readme_prints_what_the_readme_says(installed: Path, tmp_path: Path) -> None:
+    example, output = re.findall(r"^```\w+\n(.*?)^```", (ROOT / "README.md").read_text(), re.M | re.S)
+    (tmp_path / "example.py").write_text(example)
+    assert run(installed / "python", "example.py", cwd=tmp_path) == output
+
+
+@pytest.mark.packaging
 def test_the_installed_application_finds_its_pages(installed: Path, tmp_path: Path) -> None:
-    # The extras don't have to be installed.
-    without = "import sys; sys.modules.update(dict.fromkeys(('authlib', 'gevent', 'pg8000', 'redis', 'requests')))"
-    code = f"{without}; import webapp.app; from webapp.paths import *; print(STATIC, TEMPLATES, sep='\\n')"
+    code = "import webapp.app; from webapp.paths import *; print(STATIC, TEMPLATES, sep='\\n')"
     folders = [Path(line) for line in run(installed / "python", "-c", code, cwd=tmp_path).splitlines()]
 
     assert [folder.name for folder in folders] == ["static", "templates"]
@@ -126,8 +135,8 @@ def test_the_installed_application_finds_its_pages(installed: Path, tmp_path: Pa
 
 def test_no_file_contains_a_registry_or_a_local_path() -> None:
     hosts = ["registry." + "npmjs", "npmjs" + ".com", "pypi" + ".org", "pythonhosted" + ".org", "debian" + ".org"]
-    homes = r"(?<![\w./-])/(?:home|root|Users|work)/"
-    forbidden = re.compile("|".join([*map(re.escape, [*hosts, f"{ROOT}/"]), homes]))
+    homes = r"(?<![\w./-])/(?:home|root|tmp|Users|work)/"
+    forbidden = re.compile("|".join([*map(re.escape, hosts), homes]))
 
     found = [
         f"{file}:{number}: {line.strip()[:100]}"
@@ -158,7 +167,7 @@ def _imported(*folders: str) -> set[str]:
     files = [file for folder in folders for file in (ROOT / folder).rglob("*.py")]
     imports = re.compile(r"^ *(?:from (\w+)[\w.]* import |import (\w+)[\w.]*(?: as \w+)?$)", re.M)
     found = {one or other for file in files for one, other in imports.findall(file.read_text())}
-    return found - sys.stdlib_module_names - {"engine", "webapp", "tests"}
+    return found - sys.stdlib_module_names - {*PACKAGES, "tests"}
 
 
 def _declared(without: str = "") -> tuple[list[Requirement], list[Requirement], list[Requirement]]:
@@ -174,7 +183,7 @@ def _declared(without: str = "") -> tuple[list[Requirement], list[Requirement], 
 def test_every_imported_package_is_declared() -> None:
     site, tests, _ = _declared()
     names_of = packages_distributions()
-    for folders, texts in (("engine", "webapp"), site), (("tests",), site + tests):
+    for folders, texts in (PACKAGES, site), (("tests",), site + tests):
         declared = {canonicalize_name(one.name) for one in texts}
         for package in _imported(*folders):
             assert declared & set(map(canonicalize_name, names_of[package])), f"{package} isn't in pyproject.toml"

@@ -1,12 +1,14 @@
 """Only the site's user can read files with secrets, whatever the umask is."""
 
 import os
+import shlex
 import subprocess
 from contextlib import closing
 from pathlib import Path
 
 import pytest
 
+from tests.programs import needs_root, program
 from tests.server import CONSOLE, Server
 from webapp.store.opening import open_file
 
@@ -19,11 +21,11 @@ def mode(path: Path) -> int:
 
 def run(command: str, data: Path, *, as_owner_only: bool = False) -> str:
     """Run a shell command with umask 0, where ``quorumscope`` is this version. Return stderr."""
-    shell = ["sh", "-c", f"umask 0; {command.replace('quorumscope', str(CONSOLE))}"]
+    shell = ["sh", "-c", f"umask 0; {command}"]
     if as_owner_only:
         # Root may change any file's mode.
-        shell = ["setpriv", "--inh-caps=-all", "--bounding-set=-all", *shell]
-    environment = os.environ | {"QUORUMSCOPE_DATA": str(data)}
+        shell = [program("setpriv"), "--inh-caps=-all", "--bounding-set=-all", *shell]
+    environment = os.environ | {"QUORUMSCOPE_DATA": str(data), "PATH": f"{CONSOLE.parent}:{os.environ['PATH']}"}
     done = subprocess.run(shell, env=environment, capture_output=True, text=True, timeout=60, check=False)
     assert done.returncode == 0, done.stderr
     return done.stderr
@@ -41,7 +43,7 @@ def old(tmp_path: Path) -> Path:
 
 def test_only_its_owner_can_read_a_new_database(tmp_path: Path) -> None:
     server = Server(tmp_path / "new" / "data")
-    server.command = ["sh", "-c", f"umask 0; rm -r {server.data_dir}; exec {CONSOLE} serve"]
+    server.command = ["sh", "-c", f"umask 0; rm -r {server.data_dir}; exec {shlex.join(server.command)}"]
     with server:
         assert {path.name: mode(path) for path in server.data_dir.iterdir()} == dict.fromkeys(DATABASE, 0o600)
         assert mode(server.data_dir) == 0o700
@@ -61,7 +63,8 @@ def test_files_that_cannot_be_protected_are_logged(old: Path) -> None:
     assert f"warning database_exposed folder={old} mode=0777\n" in run("quorumscope rooms list", old)
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="only root can give a file to another user")
+@pytest.mark.deploy
+@needs_root
 def test_files_of_another_user_are_logged(old: Path, tmp_path: Path) -> None:
     database, backup = old / "rooms.sqlite3", tmp_path / "backup.gz"
     backup.touch()
@@ -73,7 +76,8 @@ def test_files_of_another_user_are_logged(old: Path, tmp_path: Path) -> None:
     assert "quorumscope: other users of this computer can read the backup" in told
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="only root can create files for another user")
+@pytest.mark.deploy
+@needs_root
 def test_what_root_creates_belongs_to_the_owner_of_the_folder(tmp_path: Path) -> None:
     os.chown(tmp_path, 65534, 65534)
     with closing(open_file(tmp_path / "rooms.sqlite3")):

@@ -8,7 +8,8 @@ import time
 from collections.abc import Mapping
 from pathlib import Path
 
-from tests.services import START_WITHIN_S, STOP_WITHIN_S, program
+from tests.programs import program
+from tests.services import START_WITHIN_S, STOP_WITHIN_S
 
 # How this machine reaches the package registries. A new machine has to do the same.
 NETWORK_FILES = (

@@ -16,6 +16,8 @@ from tests.site.line import Line
 from webapp.settings import ServerSettings
 from webapp.store.opening import open_database
 
+pytestmark = pytest.mark.deploy
+
 WITHIN_S = 120.0
 
 

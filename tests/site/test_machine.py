@@ -1,7 +1,6 @@
 """Follow the docs from a clean machine to a running class, with a certificate from a test authority."""
 
 import json
-import os
 import re
 import subprocess
 import sys
@@ -12,11 +11,12 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.programs import GROUPS, needs_root, program
 from tests.services import START_WITHIN_S, STOP_WITHIN_S
 from tests.site.machine import NSPAWN, Image, Machine, debian, run, variables
 from tests.site.recipes import RECIPES, put
 
-pytestmark = [pytest.mark.long, pytest.mark.skipif(os.geteuid() != 0, reason="only root can start a machine")]
+pytestmark = [pytest.mark.long, pytest.mark.deploy, needs_root]
 
 DOMAIN = "quorum.school.org"
 AUTHORITY = "/var/authority/pki/authorities/local/root.crt"
@@ -37,6 +37,8 @@ https://localhost:9443 {
 
 @pytest.fixture(scope="module")
 def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
+    for name in GROUPS["containers"]:
+        program(name)
     root = tmp_path_factory.mktemp("machine") / "root"
     debian(root, "bookworm", "dbus", "systemd-sysv")
     run("git", "clone", "--quiet", RECIPES.parents[1], root / "srv" / "quorumscope")

@@ -15,6 +15,8 @@ from tests.site.line import Line, new_room
 from tests.site.site import ANSWER_WITHIN_S, OneProcess
 from tests.site.visitors import Visitor
 
+pytestmark = pytest.mark.deploy
+
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[OneProcess]:

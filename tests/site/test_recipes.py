@@ -10,8 +10,8 @@ import pytest
 import yaml
 
 from tests.http_client import fetch
+from tests.programs import program
 from tests.server import Server
-from tests.services import program
 from tests.site.recipes import RECIPES, put
 from tests.site.recipes import settings as recipe_settings
 from webapp.settings import from_environment
@@ -29,7 +29,10 @@ def test_the_server_accepts_the_settings() -> None:
     assert from_environment(image).data_dir == settings.data_dir
 
 
+@pytest.mark.deploy
 def test_calculations_work_under_the_system_call_filter(tmp_path: Path) -> None:
+    # It lists the system calls for tests.site.confined.
+    program("systemd-analyze")
     server = Server(tmp_path)
     unit = str(RECIPES / "quorumscope.service")
     server.command = [sys.executable, "-m", "tests.site.confined", unit, *server.command]
@@ -44,11 +47,12 @@ def test_calculations_work_under_the_system_call_filter(tmp_path: Path) -> None:
         assert server.complaints == ""
 
 
+@pytest.mark.deploy
 @pytest.mark.parametrize("unit", ["quorumscope.service", "quorumscope@a.service"])
 def test_systemd_accepts_the_unit_and_rates_it_as_secure(unit: str, tmp_path: Path) -> None:
     text = (RECIPES / "quorumscope.service").read_text()
     placed = tmp_path / unit
-    placed.write_text(put(text, {"/opt/quorumscope/bin/quorumscope": program("true")}))
+    placed.write_text(put(text, {"/opt/quorumscope/bin/quorumscope": "/bin/true"}))
     verified = subprocess.run(
         [program("systemd-analyze"), "verify", str(placed)], capture_output=True, text=True, check=False
     )

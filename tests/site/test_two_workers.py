@@ -10,6 +10,8 @@ from tests.site.faults import Drill
 from tests.site.line import Line, new_room
 from tests.site.site import TwoWorkers
 
+pytestmark = pytest.mark.deploy
+
 # The page's last frame, unless the page was reloaded.
 SEEN = "window.stays && `${quorumscope.connection.epoch} ${quorumscope.connection.number}`"
 

@@ -2,7 +2,6 @@
 
 import json
 import math
-from pathlib import Path
 
 import pytest
 from hypothesis import given
@@ -14,8 +13,9 @@ from engine.commands import Configure, Read, Write
 from engine.kernel.latency import PROFILES, Constant, Exponential, Profile
 from engine.outcomes import Refused
 from engine.stats import k_staleness, staleness
+from tests.data import DATA
 
-PAPER = json.loads((Path(__file__).parents[2].parent / "shared" / "data" / "pbs_table4.json").read_text())
+PAPER = json.loads((DATA / "pbs_table4.json").read_text())
 CELLS = [(profile, cell) for profile, cells in PAPER["table4"].items() for cell in cells]
 
 

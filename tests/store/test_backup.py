@@ -211,12 +211,35 @@ def test_a_backup_restores_to_a_site_that_a_server_has_created_but_no_one_has_us
     assert (classes.secret("class keys"), list(logs.all_rooms())) == (new, [])
     done = restore(whole)
     assert done.exit_code == 0, done.output
-    assert "Restored 1 rooms, 0 classes, and 0 accounts.\nIf the server is running, restart it now." in done.output
+    assert "Restored 1 room, 0 classes, and 0 accounts.\nIf the server is running, restart it now." in done.output
     assert classes.secret("class keys") != new
     again = restore(whole)
     assert again.exit_code == 2
     assert "this site already has rooms, classes, or accounts, and nothing was changed" in again.output
     logs.close()
+
+
+def test_a_backup_says_what_it_saved_and_replaces_a_file_only_if_forced(whole: bytes, tmp_path: Path) -> None:
+    place, file = Place(tmp_path / "site", None), tmp_path / "backup.gz"
+
+    def call(*arguments: str) -> tuple[int, str]:
+        done = CliRunner().invoke(main, arguments, input=gzip.compress(whole), env=place.environment)
+        return done.exit_code, done.output
+
+    call("restore", "-")
+    saved = call("backup", str(file))
+    assert saved == (0, f"Saved 1 room, 0 classes, and 0 accounts in {file} ({file.stat().st_size:,} bytes).\n")
+    file.write_text("my thesis")
+    (link := tmp_path / "link").symlink_to("nowhere")
+    for existing in (file, link):
+        code, output = call("backup", str(existing))
+        assert code == 2 and "already exists, and nothing was changed" in output and "--force" in output
+    assert file.read_text() == "my thesis"
+    code, output = call("backup", "--force", str(tmp_path / "site"))
+    assert code == 2 and "it's a folder" in output
+    assert call("backup", "--force", str(file))[0] == 0
+    assert lines_of(gzip.decompress(file.read_bytes()))[1:] == lines_of(whole)[1:]
+    assert {path.name for path in tmp_path.iterdir()} == {"backup.gz", "link", "site"}
 
 
 @pytest.mark.long
@@ -225,7 +248,7 @@ def test_a_failed_backup_leaves_the_previous_one(whole: bytes, tmp_path: Path) -
     nothing = place.call("backup", str(tmp_path / "backup.gz"))
     assert (nothing.returncode, nothing.stderr.count(b"\n")) == (2, 1)
     assert b"there is no database" in nothing.stderr
-    for code, says in ((0, b"Restored 1 rooms, 0 classes, "), (2, b"this site already has rooms")):
+    for code, says in ((0, b"Restored 1 room, 0 classes, "), (2, b"this site already has rooms")):
         done = place.call("restore", "-", given=gzip.compress(whole))
         assert (done.returncode, (done.stdout + done.stderr).count(b"\n")) == (code, 1)
         assert says in done.stdout + done.stderr

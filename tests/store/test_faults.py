@@ -12,13 +12,13 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
-from tempfile import TemporaryDirectory
 from typing import Any
 
 import pytest
 
 from tests.clients import Raw
 from tests.http_client import fetch
+from tests.programs import needs_linux, program
 from tests.server import ANSWER_WITHIN_S, CONSOLE, Server
 from tests.store.test_both import entry, room, told
 from tests.store.test_migrations import old_file
@@ -39,17 +39,6 @@ def unmount(folder: Path) -> None:
     subprocess.run(["umount", "--lazy", str(folder)], check=True)
 
 
-def can_mount() -> bool:
-    """Return True if mounting works: as root, but not in every container."""
-    if os.geteuid():
-        return False
-    # Several processes may try this at the same time.
-    with TemporaryDirectory() as name:
-        if can := mounted(Path(name), "-t", "tmpfs", "-o", "size=1m", "tmpfs"):
-            unmount(Path(name))
-    return can
-
-
 class NoSpace:
     """A disk of 6 MB that another file fills up."""
 
@@ -57,7 +46,8 @@ class NoSpace:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        assert mounted(folder, "-t", "tmpfs", "-o", "size=6m", "tmpfs")
+        if not mounted(folder, "-t", "tmpfs", "-o", "size=6m", "tmpfs"):
+            pytest.skip("you may not mount a disk. To run them, use a privileged container")
 
     def fill(self, _server: Server, leave: int = 0) -> None:
         """Fill the disk, but leave some bytes free."""
@@ -91,7 +81,7 @@ class NoLargerFile:
         pass
 
 
-@pytest.fixture(params=[NoLargerFile, NoSpace] if can_mount() else [NoLargerFile])
+@pytest.fixture(params=[NoLargerFile, NoSpace])
 def disk(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Any]:
     disk = request.param(tmp_path)
     yield disk
@@ -112,6 +102,8 @@ def wait_until_ready(server: Server, *faults: str) -> None:
         time.sleep(0.05)
 
 
+@pytest.mark.deploy
+@needs_linux
 def test_with_a_full_disk_commands_are_refused_until_there_is_space(disk: Any, tmp_path: Path) -> None:
     data = tmp_path / "data"
     with Server(data, QUORUMSCOPE_DISK_RESERVE="2") as server:
@@ -162,7 +154,7 @@ def test_with_a_full_disk_commands_are_refused_until_there_is_space(disk: Any, t
 
 def bound_by_modes(command: list[str]) -> list[str]:
     """Make sure that the command respects file modes, even if root runs it."""
-    return command if os.geteuid() else ["setpriv", "--inh-caps=-all", "--bounding-set=-all", *command]
+    return command if os.geteuid() else [program("setpriv"), "--inh-caps=-all", "--bounding-set=-all", *command]
 
 
 def set_modes(folder: Path, folders: int, files: int) -> None:

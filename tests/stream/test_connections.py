@@ -4,6 +4,7 @@ import http.client
 import itertools
 import resource
 import select
+import shlex
 import socket
 import time
 from collections.abc import Callable, Iterator
@@ -15,6 +16,7 @@ import psutil
 import pytest
 
 from tests.clients import Client
+from tests.programs import needs_linux
 from tests.server import Server
 from webapp.server.lifecycle import OTHER_FILES
 
@@ -33,7 +35,7 @@ def serve(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Serving]:
         def start(command: str = "", **settings: str) -> Server:
             server = Server(tmp_path, QUORUMSCOPE_ASYNC=request.param, **settings)
             if command:
-                server.command = ["sh", "-c", f"{command}; exec {' '.join(server.command)}"]
+                server.command = ["sh", "-c", f"{command}; exec {shlex.join(server.command)}"]
             return servers.enter_context(server)
 
         yield start
@@ -86,6 +88,8 @@ def test_a_connection_without_a_complete_request_is_closed(serve: Serving) -> No
     assert "Traceback" not in server.errors
 
 
+@pytest.mark.deploy
+@needs_linux
 def test_a_connection_that_does_not_read_its_answer_is_closed(serve: Serving) -> None:
     server = serve(QUORUMSCOPE_REQUEST_TIMEOUT=str(TIMEOUT_S))
     process = psutil.Process(server.pid)
@@ -127,6 +131,8 @@ def test_idle_connections_do_not_lock_out_others_at_the_same_address(serve: Serv
         until(lambda: still_open(idle) <= 20)
 
 
+@pytest.mark.deploy
+@needs_linux
 def test_idle_connections_from_many_addresses_leave_open_files_for_others(serve: Serving) -> None:
     files = 250
     server = serve(f"ulimit -n {files}")

@@ -16,6 +16,7 @@ from sqlalchemy import select
 
 from webapp.cli.console import fail, settings_or_fail
 from webapp.cli.stores import open_stores
+from webapp.i18n.catalog import counted
 from webapp.store.backup import BackupError, NotEmpty, read_backup, write_backup
 from webapp.store.log_store import StoreFailed
 from webapp.store.opening import open_database
@@ -24,29 +25,48 @@ from webapp.store.tables import secrets
 
 @click.command()
 @click.argument("file")
-def backup(file: str) -> None:
+@click.option("--force", is_flag=True, help="Replace FILE if it exists.")
+def backup(file: str, force: bool) -> None:
     """Save the whole site in FILE. Use - for standard output.
 
     The server can be running. The backup shows the site as it is at one moment. It contains the site's secrets, so keep
     it safe.
     """
+    counts: dict[str, int] = {}
     try:
         with open_stores() as stores:
-            lines = write_backup(stores.rooms.database)
+            lines = write_backup(stores.rooms.database, counts)
             if file == "-":
                 _protect(sys.stdout.fileno())
                 _pack(lines, sys.stdout.buffer)
                 sys.stdout.flush()
+                click.echo(f"Saved {_contents(counts)} to standard output.", err=True)
             else:
-                _write(lines, Path(file))
+                size = _write(lines, Path(file), force)
+                click.echo(f"Saved {_contents(counts)} in {file} ({size:,} bytes).")
     except BrokenPipeError:
         raise
+    except FileExistsError:
+        fail(f"{file} already exists, and nothing was changed. Choose another name, or add --force to replace it.")
     except OSError as error:
         fail(f"cannot write {file}: {error.strerror or error}")
 
 
-def _write(lines: Iterable[bytes], path: Path) -> None:
-    """Write a backup. ``path`` never contains an incomplete one, even if this fails."""
+def _contents(counts: dict[str, int]) -> str:
+    rooms, classes = counted(counts["rooms"], "room"), counted(counts["classes"], "class")
+    return f"{rooms}, {classes}, and {counted(counts['accounts'], 'account')}"
+
+
+def _write(lines: Iterable[bytes], path: Path, force: bool) -> int:
+    """Write a backup, and return its size in bytes. ``path`` never contains an incomplete one, even if this fails.
+
+    Raises:
+        FileExistsError: The file exists, and ``force`` is false.
+    """
+    if path.exists() and not path.is_file():
+        raise OSError("it's a folder or a device. Name a file")
+    if os.path.lexists(path) and not force:
+        raise FileExistsError
     handle, name = tempfile.mkstemp(prefix=f".{path.name}.", dir=path.parent)
     try:
         with os.fdopen(handle, "wb") as out:
@@ -54,10 +74,15 @@ def _write(lines: Iterable[bytes], path: Path) -> None:
             _pack(lines, out)
             out.flush()
             os.fsync(out.fileno())
+            size = out.tell()
+        if not force:
+            # Claim the name. Another program may have created the file while the backup was running.
+            path.touch(0o600, exist_ok=False)
         Path(name).replace(path)
     except BaseException:
         Path(name).unlink(missing_ok=True)
         raise
+    return size
 
 
 def _protect(handle: int) -> None:
@@ -108,7 +133,7 @@ def restore(file: str) -> None:
         fail(f"cannot restore {file}: {error}")
     except OSError as error:
         fail(f"cannot read {file}: {error.strerror or error}")
-    click.echo(f"Restored {counts['rooms']} rooms, {counts['classes']} classes, and {counts['accounts']} accounts.")
+    click.echo(f"Restored {_contents(counts)}.")
     if has_secrets:
         click.echo("If the server is running, restart it now. Until then, it refuses the restored access links.")
 

@@ -1,12 +1,9 @@
 """``quorumscope check``: is a history linearizable?"""
 
-import gzip
 import sys
-import zlib
 from collections.abc import Iterator
-from io import BufferedReader
 from pathlib import Path
-from typing import IO, cast
+from typing import IO
 
 import click
 import msgspec
@@ -15,14 +12,14 @@ from engine.checks import History, HistoryError, Verdict, from_changes, most_imp
 from engine.checks.history import op_json
 from webapp.cli.console import Progress, fail
 from webapp.cli.run import replaying
-from webapp.cli.table import operations_table
-from webapp.histories import Found, read_histories
+from webapp.cli.table import aligned, operation_rows
+from webapp.histories import Found
+from webapp.histories.files import read_file
 from webapp.histories.verdicts import verdicts_of, witness_of
 from webapp.i18n.catalog import sentence
 from webapp.rooms import replay
-from webapp.store.log_file import LOG_START, LogFileError, read_log
+from webapp.store.log_file import LogFileError, read_log
 
-GZIP = b"\x1f\x8b"
 STDIN = "-"
 
 
@@ -96,7 +93,7 @@ def _print_verdict(history: History, as_json: bool) -> str:
         if one.word == "ok":
             continue
         click.echo(f"\n  {_reason(one)}")
-        for row in operations_table(history, witness_of(history, one)):
+        for row in aligned(operation_rows(history, witness_of(history, one))):
             click.echo(f"    {row}")
     return verdict.word
 
@@ -108,21 +105,13 @@ def _reason(verdict: Verdict) -> str:
 def _histories(file: str, progress: Progress) -> Iterator[Found]:
     """Yield the histories in a file. If the file can't be read, that's reported like an error in a history."""
     done = 0
-    line = 0
     # ``sys.stdin`` may be in text mode.
     with open(0, "rb", closefd=False) if file == STDIN else Path(file).open("rb") as raw:
-        try:
-            stream = cast(BufferedReader, gzip.GzipFile(fileobj=raw)) if raw.peek(2).startswith(GZIP) else raw
-            if stream.peek(len(LOG_START)).startswith(LOG_START):
-                yield 1, _of_log(stream, file)
-                return
-            for line, history in read_histories(stream, file):
-                yield line, history
-                if file != STDIN:
-                    progress.advance(raw.tell() - done)
-                    done = raw.tell()
-        except (EOFError, OSError, zlib.error) as error:
-            yield line + 1, HistoryError("no_history", "", reason=str(error))
+        for found in read_file(raw, file, _of_log):
+            yield found
+            if file != STDIN:
+                progress.advance(raw.tell() - done)
+                done = raw.tell()
 
 
 def _of_log(log: IO[bytes], file: str) -> History:

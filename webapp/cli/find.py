@@ -20,8 +20,8 @@ from engine.settings import NODES_MAX
 from engine.simulation import SEED_MAX
 from webapp.cli.console import Progress, fail, settings_or_fail
 from webapp.cli.run import parse_settings
-from webapp.cli.table import run_table
-from webapp.i18n.catalog import narrate, sentence
+from webapp.cli.table import aligned, run_rows
+from webapp.i18n.catalog import counted, narrate, sentence
 from webapp.rooms import replay
 from webapp.rooms.link_codec import pack
 from webapp.rooms.scenarios import log_of
@@ -153,7 +153,7 @@ def _print_run(found: Counterexample) -> None:
         reason = "Client {reader} got {count} values for {key}, but this guarantee needs one.".format_map(verdict.facts)
     else:
         reason = sentence(f"check.{verdict.code}", verdict.facts)
-    click.echo("\n".join(["", sentence("operations.title"), *run_table(operations.values()), "", reason, ""]))
+    click.echo("\n".join(["", sentence("operations.title"), *aligned(run_rows(operations.values())), "", reason, ""]))
 
 
 def _print_search(space: SearchSpace, result: SearchResult) -> None:
@@ -162,13 +162,13 @@ def _print_search(space: SearchSpace, result: SearchResult) -> None:
     if found := result.counterexample:
         kinds = ", ".join(f"{fault.kind}: {fault.target}" for fault in found.faults)
         fewest = f" ({kinds}). No run of this search does it with fewer" if kinds else ""
-        click.echo(f'This run violates "{name}" with {_count(len(found.faults), "fault")}{fewest}.')
+        click.echo(f'This run violates "{name}" with {counted(len(found.faults), "fault")}{fewest}.')
     elif result.depth >= 0:
-        click.echo(f'No run of this search violates "{name}" with up to {_count(result.depth, "fault")}.')
+        click.echo(f'No run of this search violates "{name}" with up to {counted(result.depth, "fault")}.')
     if result.status == "out_of_runs":
-        unfinished = _count(result.depth + 1, "fault")
+        unfinished = counted(result.depth + 1, "fault")
         click.echo(f"The search stopped before it had tried all runs with {unfinished}. Try a higher --max-runs.")
-    click.echo(f"Tried {_count(result.runs, 'run')} with seed {space.seed}.\n  Faults: {', '.join(space.faults)}")
+    click.echo(f"Tried {counted(result.runs, 'run')} with seed {space.seed}.\n  Faults: {', '.join(space.faults)}")
     for program in space.programs:
         steps = (f"{op.client} writes {op.value}" if isinstance(op, Write) else f"{op.client} reads" for op in program)
         click.echo(f"  Operations: {', '.join(steps)}")
@@ -177,7 +177,3 @@ def _print_search(space: SearchSpace, result: SearchResult) -> None:
         click.echo("\nTo get this guarantee, change the settings so that the following is true:")
         for need in needs:
             click.echo(f"  {NEEDS[need].meaning}")
-
-
-def _count(number: int, noun: str) -> str:
-    return f"{number:,} {noun}{'' if number == 1 else 's'}"

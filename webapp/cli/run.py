@@ -17,7 +17,7 @@ from engine.commands import Configure
 from engine.outcomes import Refused, invalid
 from engine.simulation import SEED_MAX
 from webapp.cli.console import Progress, fail
-from webapp.cli.table import run_table
+from webapp.cli.table import aligned, run_rows
 from webapp.i18n.catalog import narrate, rounded, sentence
 from webapp.rooms import replay
 from webapp.rooms.run import Run
@@ -98,7 +98,7 @@ def run(
             elif isinstance(change.fields, OperationState):
                 operations[change.id] = change.fields
     if operations:
-        click.echo("\n".join(["", sentence("operations.title"), *run_table(operations.values())]))
+        click.echo("\n".join(["", sentence("operations.title"), *aligned(run_rows(operations.values()))]))
 
 
 @contextmanager

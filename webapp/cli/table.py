@@ -11,8 +11,8 @@ from webapp.i18n.catalog import sentence
 _EPOCH = 10**15
 
 
-def operations_table(history: History, operations: Iterable[Operation]) -> list[str]:
-    """Return the operations as lines: when, who, and what."""
+def operation_rows(history: History, operations: Iterable[Operation]) -> list[tuple[str, ...]]:
+    """Return the operations as rows: when, who, and what."""
     starts = [operation.start_us for operation in history.operations if operation.id != INITIAL]
     first = min(starts, default=0)
     unit = "ns" if first > _EPOCH else history.unit
@@ -24,7 +24,7 @@ def operations_table(history: History, operations: Iterable[Operation]) -> list[
             return f"{at:,}"
         return f"{sign}{(at - zero) / (1_000_000 if unit == 'ns' else 1000):,.3f}"
 
-    rows = [
+    return [
         ("at the start", "", f"{op.key} = {op.says}")
         if op.id == INITIAL
         else (
@@ -36,25 +36,29 @@ def operations_table(history: History, operations: Iterable[Operation]) -> list[
         # Keys of a key-value store begin empty, as everyone expects.
         if op.id != INITIAL or op.value != ""
     ]
-    return aligned(rows)
 
 
-def run_table(states: Iterable[OperationState]) -> list[str]:
-    """Return the operations of a run as lines, with their outcomes."""
-    rows = [
+def run_rows(states: Iterable[OperationState]) -> list[tuple[str, ...]]:
+    """Return the operations of a run as rows, with their outcomes."""
+    return [
         (
             f"{op.invoked_us / 1000:,.3f} – {'?' if op.responded_us is None else f'{op.responded_us / 1000:,.3f}'} ms",
             f"client {op.client}",
-            f"{op.type} {op.key}{'' if op.value is None else f' = {op.value}'}",
+            f"{op.type} {op.key}{'' if op.value is None else f' = {_values(op)}'}",
             sentence(f"operation.{op.outcome}"),
         )
         for op in states
     ]
-    return aligned(rows)
+
+
+def _values(op: OperationState) -> str:
+    return " or ".join(str(one.value) for one in op.siblings or (op,))
 
 
 def deed(op: Operation) -> str:
     """Describe what an operation did, such as ``write x = 1``."""
+    if op.siblings > 1:
+        return f"read {op.key}: {op.siblings} values"
     if op.kind == "read":
         return f"read {op.key} = {op.says}" if op.value not in (None, "") else f"read {op.key}: nothing"
     if op.kind == "cas":

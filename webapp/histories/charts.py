@@ -12,16 +12,15 @@ from typing import Literal, TypeAlias
 from msgspec import Struct
 
 from engine.changes import Fact
-from engine.checks import History, HistoryError, Operation, Verdict, from_changes, linearization, most_important
+from engine.checks import History, HistoryError, Operation, Verdict, linearization, most_important
 from engine.checks.history import INITIAL, Kind, WriteId, quoted
 from engine.checks.search import BUDGET
 from engine.checks.verdict import Word
 from webapp.histories import Found, read_histories
+from webapp.histories.files import history_of_log
 from webapp.histories.verdicts import verdicts_of, witness_of
-from webapp.rooms import replay
-from webapp.rooms.link_codec import blaming_lines
-from webapp.rooms.run import WORK_MAX, Run
-from webapp.store.log_file import LOG_START, LogFileError, read_log
+from webapp.rooms.run import WORK_MAX
+from webapp.store.log_file import LOG_START, LogFileError
 
 # Enough for every position of a bar in the widest drawing.
 HISTORIES_MAX = 200
@@ -119,12 +118,7 @@ def charts_of(text: str) -> tuple[list[Chart], list[Unreadable]]:
 def _read(data: bytes) -> Iterator[Found]:
     try:
         if data.lstrip().startswith(LOG_START):
-            row, entries = read_log(io.BytesIO(data.strip()), "")
-            with blaming_lines(entries) as numbered:
-                run = Run(row)
-                batches = replay.run_of(row, numbered, run=run, work_max=WORK_MAX)
-                operations = from_changes(change for changes, _ in batches for change in changes)
-            yield 1, History("", operations, notes=["partly_replayed"] if run.stopped else [])
+            yield 1, history_of_log(io.BytesIO(data.strip()), "", WORK_MAX)
         else:
             yield from read_histories(io.BytesIO(data), "")
     except LogFileError as error:

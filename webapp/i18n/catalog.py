@@ -111,6 +111,11 @@ def _show(name: str, value: str | int) -> str:
     return f"{rounded(value / 1000)} ms" if name.endswith("_us") and isinstance(value, int) else str(value)
 
 
+def counted(number: int, noun: str) -> str:
+    """Return "1 run" or "1,200 runs", for the command line and Python. These are only in English."""
+    return f"{number:,} {noun}{'' if number == 1 else 'es' if noun.endswith('s') else 's'}"
+
+
 def rounded(value: float) -> str:
     """Round a number to three significant digits: 0.123, 12.3, 1230."""
     return f"{float(f'{value:.3g}'):.15g}"

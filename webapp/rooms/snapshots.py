@@ -25,8 +25,8 @@ from webapp.store.log_store import Entry, RoomRow
 WORTH = 10_000
 BYTES_PER_CHANGE = 5
 
-# Everyone waits while a snapshot is made: about 0.1 s for this many bytes before compression (make bench-slices). If a
-# run gets larger, everything after its last snapshot is replayed.
+# Everyone waits while a snapshot is made: about 0.1 s for this many bytes before compression (make bench NAME=slices).
+# If a run gets larger, everything after its last snapshot is replayed.
 FROZEN_MAX = 1_500_000
 
 _MODULES = (clock, commands, comparison, run)

@@ -110,6 +110,10 @@ def _receive_signals() -> list[int]:
 
 def _raise_file_limit() -> int:
     """Raise the limit for open files, and return it. Each viewer needs one, and the default is often just 1,024."""
-    _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
-    return CONNECTIONS_MAX if most == resource.RLIM_INFINITY else most
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    if soft == resource.RLIM_INFINITY:
+        return CONNECTIONS_MAX
+    # macOS reports no hard limit, but refuses more than 10,240 files.
+    most = max(soft, CONNECTIONS_MAX) if hard == resource.RLIM_INFINITY else hard
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most, hard))
+    return most

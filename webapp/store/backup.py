@@ -59,11 +59,11 @@ class NotEmpty(Exception):
     """The site already has rooms, classes, or accounts."""
 
 
-def write_backup(database: Database) -> Iterator[bytes]:
-    """Yield the lines of a backup. Raises StoreFailed."""
+def write_backup(database: Database, counts: dict[str, int] | None = None) -> Iterator[bytes]:
+    """Yield the lines of a backup, and put the number of each table's rows into ``counts``. Raises StoreFailed."""
+    counts = {} if counts is None else counts
     with closing(database.patient()) as patient, patient.snapshot() as connection:
         yield _line(BackupHeader(FORMAT, BACKUP_SCHEMA, datetime.now(UTC).strftime("%Y-%m-%d %H:%M:%S")))
-        counts: dict[str, int] = {}
         for table in BACKED_UP:
             yield _line(TableHeader(str(table.name), [str(column.name) for column in table.columns]))
             counts[str(table.name)] = 0

@@ -1,0 +1,54 @@
+name: Tests
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    name: make test (${{ matrix.os }}, Python ${{ matrix.python }})
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest]
+        # The oldest and the newest version in pyproject.toml.
+        python: ["3.11", "3.15"]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-python@v6
+        with:
+          python-version: ${{ matrix.python }}
+      - run: make test PYTHON=python
+
+  # As root, the tests install the services that they need. A runner is thrown away afterward.
+  deploy:
+    name: make test-deploy
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - run: sudo CI=true make test-deploy
+      - run: sudo .venv/bin/python -m tests.properties.guarantees 500
+      - run: sudo .venv/bin/python -m tests.audit
+
+  long:
+    name: make test-long
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    steps:
+      - uses: actions/checkout@v5
+      # One test sets up a Debian machine, and clones this checkout into it.
+      - run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring
+      - run: sudo git config --system --add safe.directory '*'
+      - run: sudo CI=true make test-long
+      - run: sudo .venv/bin/python -m tests.site.faults --rounds 10

@@ -1,0 +1,103 @@
+"""The public names."""
+
+from engine import ENGINE_VERSION, SCENARIOS, Refused, Scenario, Scripted, stats
+from engine.changes import Change
+from engine.checks import History, HistoryError, Operation
+from engine.commands import (
+    AddClient,
+    AddNode,
+    Command,
+    Configure,
+    Crash,
+    Deliver,
+    Drop,
+    Duplicate,
+    Freeze,
+    Gossip,
+    Heal,
+    Hold,
+    Link,
+    Mishandle,
+    Partition,
+    Promote,
+    Read,
+    Release,
+    RemoveNode,
+    Restart,
+    Skew,
+    Slow,
+    Thaw,
+    Wipe,
+    Workload,
+    Write,
+)
+from engine.search import InjectedFault, SearchSpace
+from engine.stats import Staleness
+from engine.units import MS, SECOND
+from quorumscope._checks import Verdict, check, read_histories, write_history
+from quorumscope._search import Counterexample, SearchResult, find, search
+from quorumscope._simulation import Simulation
+from quorumscope._text import explained
+from webapp import __version__
+
+staleness = explained()(stats.staleness)
+
+__all__ = [  # noqa: RUF022 (sorted by topic)
+    # Simulations
+    "MS",
+    "SECOND",
+    "SCENARIOS",
+    "Change",
+    "Refused",
+    "Scenario",
+    "Scripted",
+    "Simulation",
+    # Commands
+    "AddClient",
+    "AddNode",
+    "Command",
+    "Configure",
+    "Crash",
+    "Deliver",
+    "Drop",
+    "Duplicate",
+    "Freeze",
+    "Gossip",
+    "Heal",
+    "Hold",
+    "Link",
+    "Mishandle",
+    "Partition",
+    "Promote",
+    "Read",
+    "Release",
+    "RemoveNode",
+    "Restart",
+    "Skew",
+    "Slow",
+    "Thaw",
+    "Wipe",
+    "Workload",
+    "Write",
+    # Checks and history files
+    "History",
+    "HistoryError",
+    "Operation",
+    "Verdict",
+    "check",
+    "read_histories",
+    "write_history",
+    # The search for counterexamples
+    "Counterexample",
+    "InjectedFault",
+    "SearchResult",
+    "SearchSpace",
+    "find",
+    "search",
+    # Staleness
+    "Staleness",
+    "staleness",
+    # Versions
+    "ENGINE_VERSION",
+    "__version__",
+]

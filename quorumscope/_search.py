@@ -1,0 +1,67 @@
+"""Search for counterexamples, and return them with a sentence and a simulation."""
+
+from collections import deque
+from collections.abc import Iterator
+
+from msgspec import structs
+
+from engine.search import SearchSpace, deepening
+from engine.search.deepening import FAULTS_DEFAULT, RUNS_DEFAULT
+from quorumscope._checks import Verdict, history_of
+from quorumscope._simulation import Simulation
+from quorumscope._text import explained
+
+
+class Counterexample(deepening.Counterexample, frozen=True):
+    """A run that violates the guarantee: its ``faults``, its ``verdict``, and the ``scenario`` and ``seed`` to replay.
+
+    As in the table of guarantees, a read that returns siblings counts. Its verdict is unknown, with the code siblings.
+    """
+
+    verdict: Verdict
+
+    def replay(self) -> Simulation:
+        """Return the run at its end."""
+        return _replay(self)
+
+    def __repr__(self) -> str:
+        faults = ", ".join(f"{fault.kind} {fault.target}" for fault in self.faults) or "no fault"
+        return f"<Counterexample with {faults}: {self.verdict.sentence}>"
+
+
+class SearchResult(deepening.SearchResult, frozen=True):
+    """How far a search has come. The ``status`` is searching, found, none, or out_of_runs.
+
+    All runs of the search space with up to ``depth`` faults have been tried, and none violates the guarantee. It is -1
+    until that is true of the runs without faults.
+    """
+
+    counterexample: Counterexample | None = None
+
+
+def find(space: SearchSpace, faults_max: int = FAULTS_DEFAULT, runs_max: int = RUNS_DEFAULT) -> SearchResult:
+    """Look for the run with the fewest faults that violates a guarantee. Finding none isn't a proof.
+
+    Raises:
+        Refused: The search space is invalid.
+    """
+    return deque(search(space, faults_max, runs_max), maxlen=1)[0]
+
+
+def search(
+    space: SearchSpace, faults_max: int = FAULTS_DEFAULT, runs_max: int = RUNS_DEFAULT
+) -> Iterator[SearchResult]:
+    """Search like ``find``, but yield the progress after each run, and then the result."""
+    with explained():
+        for result in deepening.search(space, faults_max, runs_max):
+            counterexample = None
+            if found := result.counterexample:
+                verdict = Verdict(*structs.astuple(found.verdict), history=history_of(_replay(found)))
+                counterexample = Counterexample(found.scenario, found.seed, found.faults, verdict)
+            yield SearchResult(result.status, result.runs, result.depth, counterexample)
+
+
+def _replay(found: deepening.Counterexample) -> Simulation:
+    simulation = Simulation(found.scenario, found.seed)
+    simulation.run_until(found.scenario.ends_us)
+    return simulation

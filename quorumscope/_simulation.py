@@ -1,0 +1,151 @@
+"""A simulation that remembers its operations, and can describe itself."""
+
+from typing import Any, cast
+
+from msgspec import structs
+
+import engine
+from engine import SCENARIOS, Refused, Scenario
+from engine.changes import Change, ClusterState, NodeState, OperationState, RecordState
+from engine.commands import Command, Configure
+from engine.inspection import Inspection
+from engine.units import MS, Us
+from quorumscope._text import Table, as_html, as_text, explained
+from webapp.cli.table import run_rows
+from webapp.i18n.catalog import counted
+
+# A workload makes thousands of operations on many keys. Tables show only this many.
+OPERATIONS_SHOWN = 20
+KEYS_SHOWN = 5
+
+_EMPTY = Scenario(name="cluster", title="A cluster", claim="")
+
+
+class Simulation(engine.Simulation):
+    """A simulated cluster. Send it commands with ``apply``, and advance its clock with ``run_until``.
+
+    The same arguments and commands give the same run on every computer. To see the nodes and the latest operations,
+    print it, or show it in a notebook.
+
+    Args:
+        scenario: A ``Scenario``, or the name of one in ``SCENARIOS``. By default, there are five empty nodes (n1 to n5)
+            and two clients (A and B).
+        seed: Decides every random choice, such as latencies.
+        nodes: Replaces the scenario's number of nodes.
+        settings: Replace the scenario's settings. These are the fields of ``Configure``, such as ``w=1``.
+
+    Raises:
+        Refused: An argument is invalid, or the settings conflict. The methods raise it, too, and then change nothing.
+    """
+
+    @explained()
+    def __init__(
+        self, scenario: Scenario | str = _EMPTY, seed: int = 1, *, nodes: int | None = None, **settings: Any
+    ) -> None:
+        if isinstance(scenario, str) and scenario in SCENARIOS:
+            scenario = SCENARIOS[scenario]
+        if not isinstance(scenario, Scenario):
+            raise Refused("unknown_scenario", "scenario")
+        for name in settings:
+            if name not in Configure.__struct_fields__:
+                known = ", ".join(Configure.__struct_fields__)
+                raise Refused("invalid", name, reason=f"Expected one of the settings {known}")
+        if nodes is not None:
+            scenario = structs.replace(scenario, nodes=nodes)
+        if settings:
+            scenario = structs.replace(scenario, settings=structs.replace(scenario.settings, **settings))
+        super().__init__(scenario, seed)
+        self._operations: dict[str, OperationState] = {}
+        self._changes: list[Change] = []
+
+    @property
+    def settings(self) -> ClusterState:
+        """The current settings, including the defaults."""
+        return cast(ClusterState, self.get("cluster", "cluster"))
+
+    @property
+    def operations(self) -> dict[str, OperationState]:
+        """Every read and write so far, by ID: op1, op2, and so on. Each has an ``outcome`` and a ``value``."""
+        self._collect()
+        return dict(self._operations)
+
+    @explained()
+    def check(self, command: Command) -> None:
+        """Raise Refused if ``apply`` would. Change nothing. To check consistency, use ``quorumscope.check``."""
+        super().check(command)
+
+    @explained()
+    def run_until(self, at_us: Us, events_max: int | None = None) -> None:
+        """Run everything that is due by ``at_us``, in microseconds since the start, and advance the clock to it.
+
+        With ``events_max``, stop early after about this many events.
+        """
+        super().run_until(at_us, events_max)
+
+    @explained()
+    def inspect(self, node: str) -> Inspection:
+        """Return a node's internal state: its clock, its Merkle tree, and what it believes about the leader."""
+        return super().inspect(node)
+
+    def take_changes(self) -> list[Change]:
+        """Return the changes since the last call, in order. Checks still see the whole run afterward."""
+        self._collect()
+        taken, self._changes = self._changes, []
+        return taken
+
+    def fork(self) -> "Simulation":
+        """Return an independent copy that continues from here. It has the same operations."""
+        return cast(Simulation, super().fork())
+
+    def _collect(self) -> None:
+        changes = super().take_changes()
+        self._changes += changes
+        self._operations |= {one.id: one.fields for one in changes if isinstance(one.fields, OperationState)}
+
+    def __getstate__(self) -> dict[str, object]:
+        # As in the engine, changes that weren't taken stay with the original.
+        self._collect()
+        return vars(self) | {"_changes": []}
+
+    def __repr__(self) -> str:
+        return f"<Simulation {self._summary()}>"
+
+    def __str__(self) -> str:
+        return as_text(*self._description())
+
+    def _repr_html_(self) -> str:
+        return as_html(*self._description())
+
+    def _summary(self) -> str:
+        settings, now_ms = self.settings, f"{self.now_us / MS:,.3f}".rstrip("0").removesuffix(".")
+        quorums = f"n={settings.n}, w={settings.w}, r={settings.r}"
+        operations = counted(len(self.operations), "operation")
+        return f"at {now_ms} ms: {counted(settings.nodes, 'node')}, {quorums}, {operations}"
+
+    def _description(self) -> list[str | Table]:
+        operations = list(self.operations.values())
+        heading = f"The last {OPERATIONS_SHOWN} operations:" if len(operations) > OPERATIONS_SHOWN else "Operations:"
+        return [
+            f"Simulation {self._summary()}",
+            Table(("Node", "Status", "Stores"), self._node_rows()),
+            *([heading] if operations else []),
+            Table(("Time", "Client", "Operation", "Outcome"), run_rows(operations[-OPERATIONS_SHOWN:])),
+        ]
+
+    def _node_rows(self) -> list[tuple[str, str, str]]:
+        snapshot = self.snapshot()
+        nodes = {one.id: one.fields for one in snapshot if isinstance(one.fields, NodeState)}
+        records = sorted((one.fields for one in snapshot if isinstance(one.fields, RecordState)), key=lambda r: r.key)
+        rows: list[tuple[str, str, str]] = []
+        for name in sorted(nodes, key=lambda name: nodes[name].place):
+            stored = [_describe(record) for record in records if record.node == name]
+            if len(stored) > KEYS_SHOWN:
+                stored[KEYS_SHOWN:] = [f"and {len(stored) - KEYS_SHOWN} more"]
+            status = ", ".join(filter(None, (nodes[name].status, nodes[name].role)))
+            rows.append((name, status, ", ".join(stored) or "nothing"))
+        return rows
+
+
+def _describe(record: RecordState) -> str:
+    values = (f"{one.value} (v{one.version.counter}·{one.version.writer})" for one in record.siblings or (record,))
+    return f"{record.key} = {' or '.join(values)}"
