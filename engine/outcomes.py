@@ -115,6 +115,10 @@ class Refused(Exception):
         self.field = field
         self.facts = facts
 
+    def __reduce__(self) -> tuple[object, ...]:
+        # The arguments of __init__ differ from ``args``, so the default would fail in a process pool.
+        return type(self).__new__, (type(self), *self.args), vars(self)
+
 
 # The parser's paths are short. A longer one is user input that looks like a path.
 _AT = re.compile(r"^(?P<reason>.*?)(?: - at `(?P<path>\$[^`]{0,60})`)?$", re.DOTALL)

@@ -16,10 +16,12 @@ else:
     # numpy and others import it.
     def __getattr__(name: str) -> object:
         if not name.startswith("_") or name in ("__all__", "__version__"):
+            # The search path may have changed since the import.
+            _installation.check()
             from quorumscope import _api
 
             if name == "__all__" or name in _api.__all__:
-                return getattr(_api, name)
+                return globals().setdefault(name, getattr(_api, name))
         raise AttributeError(f"module 'quorumscope' has no attribute {name!r}")
 
     def __dir__() -> list[str]:

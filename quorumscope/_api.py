@@ -41,6 +41,8 @@ from quorumscope._text import explained
 from webapp import __version__
 
 staleness = explained()(stats.staleness)
+# Process pools find a function by its module and name.
+staleness.__module__ = __name__
 
 __all__ = [  # noqa: RUF022 (sorted by topic)
     # Simulations

@@ -24,26 +24,24 @@ Condition: TypeAlias = Literal[
     "monotonic_writes",
     "writes_follow_reads",
     "convergence",
-    "durability",
 ]
 
 
 class Verdict(checks.Verdict, frozen=True, kw_only=True):
-    """The answer of a check. It is true only if the word is ok, so you can ``assert check(sim)``.
+    """The answer of a check. It is truthy only if the word is ok, so you can ``assert check(sim)``.
 
     Attributes:
         word: ok, violated, or unknown.
         code: The reason, such as stale_read. ``facts`` has its names and numbers.
         witness: The IDs of the operations that prove a violation, the offending one first.
+        sentence: The reason in plain English.
         history: The operations that were checked.
+        in_progress: How many operations of the simulation had no outcome yet. They may still change the verdict.
     """
 
+    sentence: str
     history: History
-
-    @property
-    def sentence(self) -> str:
-        """The reason in plain English."""
-        return sentence(f"check.{self.code}", self.facts)
+    in_progress: int = 0
 
     def __bool__(self) -> bool:
         return self.word == "ok"
@@ -59,7 +57,8 @@ class Verdict(checks.Verdict, frozen=True, kw_only=True):
 
     def _summary(self) -> str:
         count = sum(operation.id != INITIAL for operation in (*self.history.operations, *self.history.failed))
-        return f"{self.word} ({counted(count, 'operation')}): {self.sentence}"
+        waiting = f", {self.in_progress} still in progress" if self.in_progress else ""
+        return f"{self.word} ({counted(count, 'operation')} checked{waiting}): {self.sentence}"
 
     def _description(self) -> list[str | Table]:
         notes = (sentence(f"check.note.{note}") for note in self.history.notes)
@@ -71,7 +70,7 @@ def check(subject: Simulation | History | Iterable[Operation], condition: Condit
     """Check a simulation as it is now, or a history.
 
     Reads that failed or are still in progress say nothing, so they don't count. Writes that didn't end with OK may take
-    effect at any later time, or never.
+    effect at any later time, or never. If no operation has ended with OK, the verdict is unknown.
 
     Args:
         condition: What has to hold. A history can only be checked for linearizability.
@@ -80,14 +79,16 @@ def check(subject: Simulation | History | Iterable[Operation], condition: Condit
             - read_your_writes, monotonic_reads, monotonic_writes, writes_follow_reads: the session guarantees (Terry et
               al., 1994), for each client and key.
             - convergence: all replicas of each key have the same data.
-            - durability: every acknowledged write, or a newer version of its key, is on a disk.
 
     Raises:
         TypeError: The subject isn't a simulation, a history, or operations.
         ValueError: The condition is unknown, or it can't be checked on this subject.
     """
     if condition not in get_args(Condition):
-        raise ValueError(f"Unknown condition {condition!r}. Choose from {', '.join(get_args(Condition))}.")
+        raise ValueError(
+            f"Unknown condition {condition!r}. Choose from {', '.join(get_args(Condition))}. To find a lost write, read"
+            " its key, and check linearizability."
+        )
     history = history_of(subject)
     if condition == "linearizability":
         verdict = checks.most_important(verdicts_of(history), history.operations)
@@ -97,11 +98,15 @@ def check(subject: Simulation | History | Iterable[Operation], condition: Condit
         verdict = checks.converged(subject.snapshot(), subject.replicas_of)
     elif subject.settings.versions == "vector" and subject.settings.strategy != "leader":
         raise ValueError(f"With version vectors, {condition} can't be checked, because versions have no single order.")
-    elif condition == "durability":
-        verdict = checks.durable(history.operations, subject.snapshot())
     else:
         verdict = checks.sessions(history.operations)[condition]
-    return Verdict(*structs.astuple(verdict), history=history)
+    in_progress = len(subject.in_progress) if isinstance(subject, Simulation) else 0
+    if condition != "convergence" and all(op.end_us is None or op.id == INITIAL for op in history.operations):
+        hint = " To wait for the operations in progress, call run()." if in_progress else ""
+        reason = f"No operation has ended with OK, so there’s nothing to check.{hint}"
+        return Verdict("unknown", "no_answers", sentence=reason, history=history, in_progress=in_progress)
+    reason = sentence(f"check.{verdict.code}", verdict.facts)
+    return Verdict(*structs.astuple(verdict), sentence=reason, history=history, in_progress=in_progress)
 
 
 def history_of(subject: Simulation | History | Iterable[Operation]) -> History:
@@ -116,8 +121,8 @@ def history_of(subject: Simulation | History | Iterable[Operation]) -> History:
         if all(isinstance(operation, Operation) for operation in operations):
             return History("", operations)
     raise TypeError(
-        f"Expected a Simulation, a History, or operations, got {type(subject).__name__}. For a file, use"
-        " read_histories, and check each history."
+        f"Expected a Simulation, one History, or operations, got {type(subject).__name__}. For a file, write:"
+        " [check(history) for history in read_histories(path)]"
     )
 
 
@@ -141,15 +146,25 @@ def read_histories(path: str | os.PathLike[str]) -> list[History]:
 
 
 def write_history(simulation: Simulation, path: str | os.PathLike[str]) -> None:
-    """Save what the clients saw: for Jepsen if the name ends in .edn, otherwise as JSON. This replaces the file.
+    """Save what the clients saw: as .json, or as .edn for Jepsen. This replaces the file.
+
+    As in Jepsen, an .edn file has its times in nanoseconds, and only names the keys if there are several.
 
     Raises:
+        TypeError: The first argument isn't a simulation.
+        ValueError: The name has another ending, or there are no operations to save.
         OSError: The file can't be written.
     """
+    if not isinstance(simulation, Simulation):
+        raise TypeError(f"Expected a Simulation and then a path, got {type(simulation).__name__} first.")
+    if Path(path).suffix not in (".edn", ".json", ".jsonl"):
+        raise ValueError(f"{path}: the name has to end in .json, .jsonl, or .edn.")
     # The library takes a moment to load.
     from webapp.histories.jepsen import write_edn
 
     history = history_of(simulation)
+    if not history.operations:
+        raise ValueError("This simulation has no operations to save.")
     is_edn = Path(path).suffix == ".edn"
     lines = write_edn(history.operations) if is_edn else [checks.to_json(history.id, history.operations).decode()]
     Path(path).write_text("".join(f"{line}\n" for line in lines), encoding="utf-8")

@@ -15,10 +15,7 @@ def check() -> None:
         if file is None or Path(file).resolve() == (Path(__file__).parents[1] / name / "__init__.py").resolve():
             continue
         other = Path(file).parent if Path(file).stem == "__init__" else file
-        message = (
-            f"{other} hides a part of Quorumscope that is also called {name!r}. Rename it, or start Python where it"
-            " can't be found."
-        )
+        message = f"{other} hides a part of Quorumscope that is also called {name!r}. Please rename it."
         is_command = Path(sys.argv[0]).name == "quorumscope" or sys.orig_argv[1:3] == ["-m", "quorumscope"]
         if is_command:
             sys.exit(f"quorumscope: {message}")

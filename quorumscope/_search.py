@@ -5,11 +5,13 @@ from collections.abc import Iterator
 
 from msgspec import structs
 
+from engine import Refused
 from engine.search import SearchSpace, deepening
 from engine.search.deepening import FAULTS_DEFAULT, RUNS_DEFAULT
 from quorumscope._checks import Verdict, history_of
 from quorumscope._simulation import Simulation
 from quorumscope._text import explained
+from webapp.cli.table import violation_sentence
 
 
 class Counterexample(deepening.Counterexample, frozen=True):
@@ -53,10 +55,16 @@ def search(
 ) -> Iterator[SearchResult]:
     """Search like ``find``, but yield the progress after each run, and then the result."""
     with explained():
+        if not isinstance(space, SearchSpace):
+            raise Refused("invalid", "space", reason=f"Expected a SearchSpace, got `{type(space).__name__}`")
+        for field, value, least in (("faults_max", faults_max, 0), ("runs_max", runs_max, 1)):
+            if type(value) is not int or value < least:
+                raise Refused("invalid", field, reason=f"Expected `int` >= {least}")
         for result in deepening.search(space, faults_max, runs_max):
             counterexample = None
             if found := result.counterexample:
-                verdict = Verdict(*structs.astuple(found.verdict), history=history_of(_replay(found)))
+                reason, history = violation_sentence(found.verdict), history_of(_replay(found))
+                verdict = Verdict(*structs.astuple(found.verdict), sentence=reason, history=history)
                 counterexample = Counterexample(found.scenario, found.seed, found.faults, verdict)
             yield SearchResult(result.status, result.runs, result.depth, counterexample)
 

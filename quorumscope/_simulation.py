@@ -6,7 +6,7 @@ from msgspec import structs
 
 import engine
 from engine import SCENARIOS, Refused, Scenario
-from engine.changes import Change, ClusterState, NodeState, OperationState, RecordState
+from engine.changes import Change, ClusterState, NodeState, OperationState, PartitionState, RecordState
 from engine.commands import Command, Configure
 from engine.inspection import Inspection
 from engine.units import MS, Us
@@ -22,7 +22,7 @@ _EMPTY = Scenario(name="cluster", title="A cluster", claim="")
 
 
 class Simulation(engine.Simulation):
-    """A simulated cluster. Send it commands with ``apply``, and advance its clock with ``run_until``.
+    """A simulated cluster. Send it commands with ``apply``, and advance its clock with ``run`` or ``run_until``.
 
     The same arguments and commands give the same run on every computer. To see the nodes and the latest operations,
     print it, or show it in a notebook.
@@ -42,10 +42,12 @@ class Simulation(engine.Simulation):
     def __init__(
         self, scenario: Scenario | str = _EMPTY, seed: int = 1, *, nodes: int | None = None, **settings: Any
     ) -> None:
-        if isinstance(scenario, str) and scenario in SCENARIOS:
+        if isinstance(scenario, str):
+            if scenario not in SCENARIOS:
+                raise Refused("unknown_scenario", "scenario")
             scenario = SCENARIOS[scenario]
         if not isinstance(scenario, Scenario):
-            raise Refused("unknown_scenario", "scenario")
+            raise Refused("invalid", "scenario", reason="Expected a scenario or its name. For a size, write nodes=3")
         for name in settings:
             if name not in Configure.__struct_fields__:
                 known = ", ".join(Configure.__struct_fields__)
@@ -69,18 +71,39 @@ class Simulation(engine.Simulation):
         self._collect()
         return dict(self._operations)
 
+    @property
+    def in_progress(self) -> list[str]:
+        """The IDs of the operations that have no outcome yet."""
+        return [name for name, operation in self.operations.items() if operation.outcome == "pending"]
+
     @explained()
     def check(self, command: Command) -> None:
         """Raise Refused if ``apply`` would. Change nothing. To check consistency, use ``quorumscope.check``."""
+        if isinstance(command, type):
+            raise Refused("invalid", reason=f"Expected a command, such as {command.__name__}() with its parentheses")
         super().check(command)
 
+    def run(self) -> None:
+        """Play the scenario to its end, and wait until the operations in progress have an outcome.
+
+        The clock then stops at the next full millisecond. So the next operation starts after these have ended, and a
+        check doesn't count them as concurrent. Messages that no client waits for may still be in flight.
+        """
+        self.run_until(max(self.now_us, self.scenario.ends_us, *(one.at_us for one in self.scenario.script)))
+        for name in self.in_progress:
+            while self._operations[name].outcome == "pending" and self.step():
+                self._collect()
+        self.run_until((self.now_us // MS + 1) * MS)
+
     @explained()
-    def run_until(self, at_us: Us, events_max: int | None = None) -> None:
+    def run_until(self, at_us: float, events_max: int | None = None) -> None:
         """Run everything that is due by ``at_us``, in microseconds since the start, and advance the clock to it.
 
         With ``events_max``, stop early after about this many events.
         """
-        super().run_until(at_us, events_max)
+        # 1.5 * SECOND is a float.
+        is_whole = isinstance(at_us, float) and at_us.is_integer()
+        super().run_until(int(at_us) if is_whole else cast(Us, at_us), events_max)
 
     @explained()
     def inspect(self, node: str) -> Inspection:
@@ -128,14 +151,23 @@ class Simulation(engine.Simulation):
         return [
             f"Simulation {self._summary()}",
             Table(("Node", "Status", "Stores"), self._node_rows()),
+            *self._partition(),
             *([heading] if operations else []),
             Table(("Time", "Client", "Operation", "Outcome"), run_rows(operations[-OPERATIONS_SHOWN:])),
         ]
 
+    def _partition(self) -> list[str]:
+        partition = self.get("partition", "partition")
+        if not isinstance(partition, PartitionState):
+            return []
+        return [f"Partition: {' | '.join(', '.join(group) for group in partition.groups)}"]
+
     def _node_rows(self) -> list[tuple[str, str, str]]:
         snapshot = self.snapshot()
         nodes = {one.id: one.fields for one in snapshot if isinstance(one.fields, NodeState)}
-        records = sorted((one.fields for one in snapshot if isinstance(one.fields, RecordState)), key=lambda r: r.key)
+        records = [one.fields for one in snapshot if isinstance(one.fields, RecordState)]
+        # k2 comes before k10.
+        records.sort(key=lambda record: (len(record.key), record.key))
         rows: list[tuple[str, str, str]] = []
         for name in sorted(nodes, key=lambda name: nodes[name].place):
             stored = [_describe(record) for record in records if record.node == name]

@@ -20,8 +20,6 @@ from tests.server import UNLIMITED, Server
 if TYPE_CHECKING:
     from playwright.sync_api import Browser
 
-# The settings of a site on this computer don't apply to tests.
-os.environ["QUORUMSCOPE_SETTINGS"] = os.devnull
 # All cores are busy, so more threads would only slow numpy down.
 os.environ["OPENBLAS_NUM_THREADS"] = "1"
 

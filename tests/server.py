@@ -18,6 +18,15 @@ from typing import IO
 from urllib.parse import urlsplit
 
 from tests.preloaded import CAN_FORK, Forked, Preloaded
+from webapp.settings import SETTINGS, SETTINGS_VARIABLE
+
+# The settings on this computer don't apply to tests. Above all, they must never write to the user's DATABASE_URL.
+for _name in list(os.environ):
+    if _name.startswith("QUORUMSCOPE_") or _name in {setting.variable for setting in SETTINGS.values()}:
+        del os.environ[_name]
+os.environ[SETTINGS_VARIABLE] = os.devnull
+# A proxy can't reach the test servers.
+os.environ["no_proxy"] = ",".join(("127.0.0.1", "localhost", os.getenv("no_proxy") or os.getenv("NO_PROXY") or ""))
 
 CONSOLE = Path(sys.executable).with_name("quorumscope")
 COMMAND = [str(CONSOLE), "serve"]

@@ -1,4 +1,4 @@
-"""Without a browser or a service, the other tests run, and the report says what's missing."""
+"""The tests work on any machine: they ignore its settings, and say which programs are missing."""
 
 import os
 import subprocess
@@ -21,27 +21,29 @@ programs.find = lambda name: None
 sys.exit(pytest.main())
 """
 TESTS = """
+import os
 from tests.programs import program
 def test_a_page(browser): pass
 def test_another_page(browser): pass
 def test_a_service(): program("redis-server")
-def test_the_engine(): pass
+def test_the_settings(): assert not {"DATABASE_URL", "QUORUMSCOPE_DATA"} & set(os.environ)
 """
 
 
 @pytest.mark.parametrize(("ci", "status"), [("", 0), ("true", 1)])
 def test_missing_programs_are_reported_last_and_fail_only_in_ci(tmp_path: Path, ci: str, status: int) -> None:
-    # Ubuntu has such a program, which only says how to install a snap.
+    # A browser that lacks a library is there, but doesn't start.
     (tmp_path / "chromium").write_text("#!/bin/sh\nexit 1\n")
     (tmp_path / "chromium").chmod(0o755)
     (tmp_path / "tests").mkdir()
     (tmp_path / "tests" / "test_some.py").write_text(TESTS)
     settings = {"CI": ci, "PATH": str(tmp_path), "PLAYWRIGHT_BROWSERS_PATH": str(tmp_path), chromium.VARIABLE: ""}
+    settings |= {"PYTEST_ADDOPTS": "--color=no", "DATABASE_URL": "mine", "QUORUMSCOPE_DATA": "mine"}
     plugins = ("-p", "tests.conftest", "--disable-plugin-autoload", "-p", "xdist")
     done = subprocess.run(
         [sys.executable, "-c", PYTEST, *plugins, "--rootdir", tmp_path, tmp_path],
         cwd=ROOT,
-        env=os.environ | settings | {"PYTEST_ADDOPTS": ""},
+        env=os.environ | settings,
         capture_output=True,
         text=True,
         timeout=120,

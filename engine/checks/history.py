@@ -40,6 +40,10 @@ class HistoryError(Exception):
         self.field = field
         self.facts: dict[str, Fact] = {"field": field, **facts}
 
+    def __reduce__(self) -> tuple[object, ...]:
+        # The arguments of __init__ differ from ``args``, so the default would fail in a process pool.
+        return type(self).__new__, (type(self), *self.args), vars(self)
+
     def within(self, name: str) -> "HistoryError":
         """Return the same error, with the part of the input that the field is in."""
         field = {"start_us": "start", "end_us": "end"}.get(self.field, self.field)

@@ -58,7 +58,7 @@ class InjectedFault(Struct, frozen=True, gc=False):
 
 
 class SearchSpace(Struct, frozen=True, kw_only=True):
-    """What to search. ``operations`` must share one key. Without any, the search tries the PROGRAMS.
+    """What to search. ``operations`` must share one key. Without any, the search tries a few short ones.
 
     Messages take 1 ms, unless the settings name a latency profile. ``seed`` decides everything that the cluster picks
     at random, such as coordinators and gossip peers. The search does not vary it.

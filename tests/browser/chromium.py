@@ -77,7 +77,7 @@ class BadSetting(Exception):
 def launch(chromium: "BrowserType") -> tuple["Browser", str | None]:
     """Return the first browser that starts, and its program. For Playwright's own, that's None.
 
-    A program may be there and still not start: it lacks a library, or it only says how to install a snap.
+    A program may be there and still not start, for example because it lacks a library.
 
     Raises:
         NoChromium: No browser starts.
@@ -90,10 +90,17 @@ def launch(chromium: "BrowserType") -> tuple["Browser", str | None]:
             return chromium.launch(**options(shutil.which(named) or named)), named
         except Error as error:
             raise BadSetting(f"{VARIABLE} is {named}, which doesn't start: {error.message}") from None
-    for program in (*filter(None, map(shutil.which, INSTALLED)), None):
+    installed = [path for name in INSTALLED if (path := shutil.which(name)) and not _is_snap(Path(path))]
+    for program in (*installed, None):
         with suppress(Error):
             return chromium.launch(**options(program)), program
     raise NoChromium(f"There's no Chrome or Chromium that starts. Install one, or set {VARIABLE} to its path.")
+
+
+def _is_snap(program: Path) -> bool:
+    """Return True for Ubuntu's Chromium, or the script that starts it. A snap can't see the tests' temporary files."""
+    with program.open("rb") as file:
+        return program.resolve().name == "snap" or b"/snap/bin/" in file.read(4_096)
 
 
 def describe() -> str | None:

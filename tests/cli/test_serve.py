@@ -18,7 +18,7 @@ def test_options_win_over_the_environment_and_the_browser_gets_the_page(tmp_path
         "while os.getppid() == server: time.sleep(0.05)\n"
     )
     port = free_port()
-    server = Server(tmp_path / "data", PORT="1", BROWSER=f'"{sys.executable}" "{browser}" %s')
+    server = Server(tmp_path / "data", PORT="tcp://a-service", BROWSER=f'"{sys.executable}" "{browser}" %s')
     server.command = ["env", "HOST=no.such.host", sys.executable, "-m", "quorumscope", "serve"]
     server.command += ["--host", "127.0.0.1", "--port", str(port), "--open"]
     with server:

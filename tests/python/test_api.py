@@ -1,6 +1,8 @@
 """What Python programs get from ``import quorumscope``. tests/test_docs.py runs the examples."""
 
 import gzip
+import os
+import pickle
 import subprocess
 import sys
 from pathlib import Path
@@ -19,7 +21,7 @@ from webapp.store.log_file import write_log
 
 def played(name: str) -> qs.Simulation:
     sim = qs.Simulation(name)
-    sim.run_until(sim.scenario.ends_us)
+    sim.run()
     return sim
 
 
@@ -40,6 +42,8 @@ def test_every_scenario_runs_as_in_the_engine_and_can_be_shown(name: str) -> Non
     plain.run_until(sim.now_us)
     changes = plain.take_changes()
     expected, verdict = engine.check(from_changes(changes)), qs.check(sim)
+    if not any(operation.outcome == "ok" for operation in sim.operations.values()):
+        expected = engine.checks.Verdict("unknown", "no_answers")
     assert (verdict.word, verdict.code, verdict.witness) == (expected.word, expected.code, expected.witness)
     assert bool(verdict) == (expected.word == "ok")
     assert verdict.sentence in str(verdict)
@@ -77,14 +81,14 @@ def test_a_notebook_shows_tables_and_no_value_becomes_markup() -> None:
         sim.apply(command)
     sim.run_until(20_000)
     verdict = qs.check(sim)
-    assert repr(verdict) == f"<Verdict violated (2 operations): {verdict.sentence}>"
+    assert repr(verdict) == f"<Verdict violated (2 operations checked): {verdict.sentence}>"
     assert [row[2] for row in cells(verdict)] == ["Operation", "write x = <b>plum", "read x: nothing"]
     assert "<b>" not in verdict._repr_html_()
 
 
 def test_each_condition_can_hold_and_be_violated() -> None:
     conditions = ("read_your_writes", "monotonic_reads", "monotonic_writes", "writes_follow_reads")
-    conditions += ("linearizability", "convergence", "durability")
+    conditions += ("linearizability", "convergence")
     sim = qs.Simulation(nodes=2, w=1, r=1)
 
     def violated(*commands: qs.Command) -> set[str]:
@@ -97,7 +101,7 @@ def test_each_condition_can_hold_and_be_violated() -> None:
 
     assert violated(qs.Write("A", "x", "apple")) == set()
     assert violated(qs.Crash("n2"), qs.Write("B", "x", "pear"), qs.Write("B", "x", "plum")) == {"convergence"}
-    assert violated(qs.Read("A", "x"), qs.Crash("n1", "lost")) == {"convergence", "durability"}
+    assert violated(qs.Read("A", "x"), qs.Crash("n1", "lost")) == {"convergence"}
     assert violated(qs.Restart("n2"), qs.Read("A", "x"), qs.Read("B", "x")) == set(conditions) - {
         "monotonic_writes",
         "writes_follow_reads",
@@ -107,6 +111,38 @@ def test_each_condition_can_hold_and_be_violated() -> None:
     assert violated(qs.Write("A", "x", "pear", via="n2")) == {"monotonic_writes", "writes_follow_reads"}
 
 
+def test_a_check_that_comes_too_early_says_so() -> None:
+    sim = qs.Simulation(nodes=3, w=2, r=2)
+    sim.apply(qs.Partition([["A", "n1"], ["B", "n2", "n3"]]))
+    sim.apply(qs.Write("A", "x", "plum"))
+    sim.apply(qs.Read("B", "x"))
+    sim.run_until(50)
+    assert not qs.check(sim) and "2 still in progress): No operation has ended with OK" in repr(qs.check(sim))
+    sim.run_until(0.1 * qs.SECOND)
+    assert "1 still in progress" in repr(qs.check(sim))
+    sim.run()
+    assert qs.check(sim) and "progress" not in repr(qs.check(sim))
+    for text in ("Partition: A, n1 | B, n2, n3", "FAIL: too few nodes answered in time", "read x: nothing"):
+        assert text in str(sim)
+
+
+def test_after_run_the_next_operation_is_not_concurrent_and_a_workload_does_not_keep_it_running() -> None:
+    sim = qs.Simulation(latency="EVEN", gossip_every_us=1_000)
+    sim.apply(qs.Write("A", "x", "plum"))
+    sim.apply(qs.Workload(rate=20_000))
+    sim.run()
+    assert sim.operations["op1"].responded_us < sim.now_us == 5 * qs.MS
+
+
+def test_functions_and_errors_can_be_sent_to_other_processes() -> None:
+    assert pickle.loads(pickle.dumps(qs.staleness)) is qs.staleness
+    for act in (lambda: qs.Simulation(w=9), lambda: qs.read_histories(os.devnull)):
+        with pytest.raises((qs.Refused, qs.HistoryError)) as raised:
+            act()
+        copy = pickle.loads(pickle.dumps(raised.value))
+        assert (type(copy), str(copy), vars(copy)) == (raised.type, str(raised.value), vars(raised.value))
+
+
 def test_a_check_refuses_what_it_cannot_judge() -> None:
     history = qs.check(played("overlap")).history
     with pytest.raises(ValueError, match="Choose from linearizability"):
@@ -114,9 +150,9 @@ def test_a_check_refuses_what_it_cannot_judge() -> None:
     with pytest.raises(ValueError, match="Only a simulation"):
         qs.check(history, "monotonic_reads")
     with pytest.raises(ValueError, match="version vectors"):
-        qs.check(played("siblings"), "durability")
+        qs.check(played("siblings"), "monotonic_reads")
     for wrong in ("history.edn", "", Path("history.edn"), [history], None):
-        with pytest.raises(TypeError, match="use read_histories"):
+        with pytest.raises(TypeError, match="in read_histories"):
             qs.check(wrong)
 
 
@@ -131,6 +167,10 @@ def test_a_check_refuses_what_it_cannot_judge() -> None:
         (lambda: qs.Simulation().inspect("n9"), "^node: Unknown node"),
         (lambda: qs.Simulation().run_until(0.5), "^at_us: .*Expected `int`"),
         (lambda: qs.find(qs.SearchSpace(guarantee="speed")), "^guarantee: Invalid"),
+        (lambda: qs.find(qs.SearchSpace(), faults_max=-1), "^faults_max: .* >= 0"),
+        (lambda: qs.find(qs.Simulation()), "^space: .*Expected a SearchSpace"),
+        (lambda: qs.Simulation(3), "write nodes=3"),
+        (lambda: qs.Simulation().apply(qs.Heal), r"Heal\(\)"),
         (lambda: qs.staleness("LNKD-DISK", n=3, r=4), "^r: 4 is out of range"),
     ],
 )
@@ -146,6 +186,8 @@ def test_histories_are_read_from_every_kind_of_file(tmp_path: Path) -> None:
     assert (tmp_path / "run.edn").read_text().startswith("{:")
     (tmp_path / "run.gz").write_bytes(gzip.compress((tmp_path / "run.json").read_bytes()))
     (tmp_path / "room.jsonl").write_bytes(b"".join(write_log(row_of("leader-dies", 1), [])))
+    with pytest.raises(ValueError, match="has to end in"):
+        qs.write_history(sim, tmp_path / "run.edn.gz")
     for file in tmp_path.iterdir():
         (history,) = qs.read_histories(file)
         assert qs.check(history).code == qs.check(history.operations).code == "lost_write", file

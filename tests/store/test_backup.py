@@ -235,8 +235,14 @@ def test_a_backup_says_what_it_saved_and_replaces_a_file_only_if_forced(whole: b
         code, output = call("backup", str(existing))
         assert code == 2 and "already exists, and nothing was changed" in output and "--force" in output
     assert file.read_text() == "my thesis"
-    code, output = call("backup", "--force", str(tmp_path / "site"))
-    assert code == 2 and "it's a folder" in output
+    for name, says in (
+        ("site", "a folder"),
+        ("new/", "a folder"),
+        ("site/rooms.sqlite3", "the site's database"),
+        ("site/../site/rooms.sqlite3-wal", "the site's database"),
+    ):
+        code, output = call("backup", "--force", f"{tmp_path}/{name}")
+        assert code == 2 and f"it's {says}" in output
     assert call("backup", "--force", str(file))[0] == 0
     assert lines_of(gzip.decompress(file.read_bytes()))[1:] == lines_of(whole)[1:]
     assert {path.name for path in tmp_path.iterdir()} == {"backup.gz", "link", "site"}

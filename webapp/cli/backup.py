@@ -19,7 +19,7 @@ from webapp.cli.stores import open_stores
 from webapp.i18n.catalog import counted
 from webapp.store.backup import BackupError, NotEmpty, read_backup, write_backup
 from webapp.store.log_store import StoreFailed
-from webapp.store.opening import open_database
+from webapp.store.opening import database_file, open_database
 from webapp.store.tables import secrets
 
 
@@ -32,6 +32,8 @@ def backup(file: str, force: bool) -> None:
     The server can be running. The backup shows the site as it is at one moment. It contains the site's secrets, so keep
     it safe.
     """
+    if file != "-":
+        _check_target(file)
     counts: dict[str, int] = {}
     try:
         with open_stores() as stores:
@@ -52,6 +54,17 @@ def backup(file: str, force: bool) -> None:
         fail(f"cannot write {file}: {error.strerror or error}")
 
 
+def _check_target(file: str) -> None:
+    """Exit if the name belongs to something that not even --force may replace."""
+    path, database = Path(file), database_file(settings_or_fail())
+    with contextlib.suppress(OSError):
+        if file.endswith("/") or (path.exists() and not path.is_file()):
+            fail(f"cannot write {file}: it's a folder or a device. Name a file.")
+        names = {f"{database.name}{suffix}" for suffix in ("", "-wal", "-shm")}
+        if (path.name.lower() in names and path.parent.samefile(database.parent)) or path.samefile(database):
+            fail(f"cannot write {file}: it's the site's database. Choose another name.")
+
+
 def _contents(counts: dict[str, int]) -> str:
     rooms, classes = counted(counts["rooms"], "room"), counted(counts["classes"], "class")
     return f"{rooms}, {classes}, and {counted(counts['accounts'], 'account')}"
@@ -63,8 +76,6 @@ def _write(lines: Iterable[bytes], path: Path, force: bool) -> int:
     Raises:
         FileExistsError: The file exists, and ``force`` is false.
     """
-    if path.exists() and not path.is_file():
-        raise OSError("it's a folder or a device. Name a file")
     if os.path.lexists(path) and not force:
         raise FileExistsError
     handle, name = tempfile.mkstemp(prefix=f".{path.name}.", dir=path.parent)

@@ -27,10 +27,13 @@ def fail(why: str, code: int = 2) -> NoReturn:
     sys.exit(code)
 
 
-def settings_or_fail() -> ServerSettings:
-    """Read the settings from their file and the environment. If one is invalid, exit with an error message."""
+def settings_or_fail(**options: str | int | None) -> ServerSettings:
+    """Read the settings from their file and the environment. If one is invalid, exit with an error message.
+
+    ``options`` replace variables with the same name, unless they're None.
+    """
     try:
-        return read_settings(os.environ)
+        return read_settings(os.environ | {name: str(value) for name, value in options.items() if value is not None})
     except SettingError as error:
         fail(str(error))
 

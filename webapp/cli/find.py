@@ -20,7 +20,7 @@ from engine.settings import NODES_MAX
 from engine.simulation import SEED_MAX
 from webapp.cli.console import Progress, fail, settings_or_fail
 from webapp.cli.run import parse_settings
-from webapp.cli.table import aligned, run_rows
+from webapp.cli.table import aligned, run_rows, violation_sentence
 from webapp.i18n.catalog import counted, narrate, sentence
 from webapp.rooms import replay
 from webapp.rooms.link_codec import pack
@@ -148,11 +148,7 @@ def _print_run(found: Counterexample) -> None:
             click.echo(f"{change.at_us / 1000:12.3f} ms  {narrate(change.fields.code, change.fields.facts)}")
         elif isinstance(change.fields, OperationState):
             operations[change.id] = change.fields
-    verdict = found.verdict
-    if verdict.code == "siblings":
-        reason = "Client {reader} got {count} values for {key}, but this guarantee needs one.".format_map(verdict.facts)
-    else:
-        reason = sentence(f"check.{verdict.code}", verdict.facts)
+    reason = violation_sentence(found.verdict)
     click.echo("\n".join(["", sentence("operations.title"), *aligned(run_rows(operations.values())), "", reason, ""]))
 
 

@@ -3,7 +3,6 @@
 import re
 
 import click
-from msgspec import structs
 
 from webapp.cli.console import fail, settings_or_fail
 
@@ -23,9 +22,7 @@ def serve(host: str | None, port: int | None, opens: bool) -> None:
     Its other settings come from environment variables and /etc/quorumscope/quorumscope.env, such as QUORUMSCOPE_DATA
     (the folder for the database). docs/OPERATION.md lists all of them.
     """
-    settings = settings_or_fail()
-    # An empty host counts as unset, like an empty variable. For a socket, it would mean all addresses.
-    settings = structs.replace(settings, host=host or settings.host, port=settings.port if port is None else port)
+    settings = settings_or_fail(HOST=host, PORT=port)
     # Imported here because it starts eventlet or gevent, which no other command needs. Its own imports must come after
     # that.
     from webapp import server

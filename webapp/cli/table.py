@@ -1,9 +1,9 @@
-"""Format operations as a table, sorted by time."""
+"""Describe operations and violations as text, for the command line and for Python programs."""
 
 from collections.abc import Iterable, Sequence
 
 from engine.changes import OperationState
-from engine.checks import History, Operation
+from engine.checks import History, Operation, Verdict
 from engine.checks.history import INITIAL, quoted
 from webapp.i18n.catalog import sentence
 
@@ -44,15 +44,29 @@ def run_rows(states: Iterable[OperationState]) -> list[tuple[str, ...]]:
         (
             f"{op.invoked_us / 1000:,.3f} – {'?' if op.responded_us is None else f'{op.responded_us / 1000:,.3f}'} ms",
             f"client {op.client}",
-            f"{op.type} {op.key}{'' if op.value is None else f' = {_values(op)}'}",
-            sentence(f"operation.{op.outcome}"),
+            _request(op),
+            _outcome(op),
         )
         for op in states
     ]
 
 
-def _values(op: OperationState) -> str:
-    return " or ".join(str(one.value) for one in op.siblings or (op,))
+def _request(op: OperationState) -> str:
+    if op.value is None:
+        return f"{op.type} {op.key}{': nothing' if op.outcome == 'ok' else ''}"
+    return f"{op.type} {op.key} = {' or '.join(str(one.value) for one in op.siblings or (op,))}"
+
+
+def _outcome(op: OperationState) -> str:
+    word = sentence(f"operation.{op.outcome}")
+    return f"{word}: {sentence(f'reason.{op.code}')}" if op.outcome == "fail" else word
+
+
+def violation_sentence(verdict: Verdict) -> str:
+    """Say what's wrong in a counterexample. There, siblings are a violation, although their verdict is unknown."""
+    if verdict.code == "siblings":
+        return "Client {reader} got {count} values for {key}, but this guarantee needs one.".format_map(verdict.facts)
+    return sentence(f"check.{verdict.code}", verdict.facts)
 
 
 def deed(op: Operation) -> str:

@@ -44,7 +44,8 @@ def run(settings: ServerSettings, backend: Backend, announce: Callable[[str], No
     files = _raise_file_limit()
     try:
         listener = listen(settings.host, settings.port, settings.request_timeout_s)
-    except (OSError, OverflowError) as error:
+    # A host name that can't be encoded is a TypeError.
+    except (OSError, OverflowError, TypeError) as error:
         reason = getattr(error, "strerror", None) or error
         raise CannotServe(f"cannot listen on {settings.host}:{settings.port}: {reason}") from None
     try:
