@@ -1,4 +1,5 @@
 import json
+import os
 import shlex
 import subprocess
 
@@ -129,3 +130,19 @@ def test_a_closed_pipe_is_not_an_error() -> None:
     line = f"{shlex.quote(str(CONSOLE))} run rumour --json | head -1"
     done = subprocess.run(line, shell=True, capture_output=True, text=True, timeout=60, check=False)
     assert (done.stdout.count("\n"), done.stderr) == (1, "")
+
+
+def test_a_pipe_that_closes_before_the_last_flush_keeps_the_exit_code() -> None:
+    reader, writer = os.pipe()
+    os.close(reader)
+    with os.fdopen(writer, "wb") as closed:
+        done = subprocess.run(
+            [CONSOLE, "check", "--json", "--exit-code", "-"],
+            input=b"|--Wx1--|  |--Rx--|",
+            stdout=closed,
+            stderr=subprocess.PIPE,
+            env=os.environ | {"PYTHONUNBUFFERED": ""},
+            timeout=60,
+            check=False,
+        )
+    assert (done.returncode, done.stderr) == (1, b"")

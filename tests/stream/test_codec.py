@@ -47,7 +47,8 @@ def test_garbage_collection_is_paused_inside_nested_json(left_to_collections: li
 
 def test_deeply_nested_json_is_refused_and_garbage_collection_resumes() -> None:
     with pytest.raises(ValueError, match="nested"):
-        Json.loads("[" * 5_000)
+        # From Python 3.14 on, the limit is the size of the stack.
+        Json.loads("[" * 1_000_000)
     assert gc.isenabled()
 
 

@@ -44,6 +44,14 @@ def _import(module: str) -> ModuleType:
         gc.enable()
 
 
+def _flush() -> None:
+    """Write the rest of the output. If the reader has closed the pipe, drop it, or Python would complain at exit."""
+    try:
+        sys.stdout.flush()
+    except BrokenPipeError:
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+
+
 class OneLine(click.Group):
     """A group of commands that prints errors on one line. Click uses three."""
 
@@ -68,9 +76,9 @@ class OneLine(click.Group):
         except click.Abort:
             sys.exit(130)
         except BrokenPipeError:
-            # The reader closed the pipe. Redirect the output, so that the flush at exit doesn't fail, too.
-            os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
             sys.exit(0)
+        finally:
+            _flush()
         sys.exit(code if isinstance(code, int) else 0)
 
 
