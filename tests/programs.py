@@ -32,7 +32,6 @@ _PACKAGES = {name: package for group in GROUPS.values() for name, package in gro
     "nsenter": "util-linux",
     "pg_isready": "postgresql",
     "setpriv": "util-linux",
-    "unshare": "util-linux",
 }
 
 # Every reason for a missing program starts like this.

@@ -38,7 +38,10 @@ def test_calculations_work_under_the_system_call_filter(tmp_path: Path) -> None:
     server.command = [sys.executable, "-m", "tests.site.confined", unit, *server.command]
     if os.geteuid() == 0:
         # The unit has its own user. As root, SQLite also changes a file's owner, which the filter forbids.
-        server.command = [program("unshare"), "--user", *server.command]
+        # The other user still has to reach root's folders. A user namespace would do that, but containers have none.
+        user = ("--reuid=65534", "--securebits=+no_setuid_fixup")
+        access = ("--inh-caps=+dac_override", "--ambient-caps=+dac_override")
+        server.command = [program("setpriv"), *user, *access, *server.command]
     with server:
         assert "Seccomp:\t2\n" in Path(f"/proc/{server.pid}/status").read_text()
         # This runs numpy in a child process.
