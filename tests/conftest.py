@@ -32,7 +32,7 @@ settings.register_profile("sample", max_examples=30, stateful_step_count=40, dea
 settings.register_profile("long", max_examples=3_000, stateful_step_count=40, deadline=None)
 settings.load_profile("sample")
 
-# Each worker has its own browser and servers, which need about 1 GB.
+# Each worker has its own browser and servers, so a laptop with many cores would run out of memory.
 WORKERS_MAX = 8
 
 # Folders whose tests need no server.

@@ -9,6 +9,7 @@ from playwright.sync_api import Browser, BrowserContext, Page, expect
 
 from tests.browser.axe import check_accessible
 from tests.browser.conftest import PHONE, Open, address_of, watch
+from tests.cli.test_histories import picture
 from tests.data import DATA
 from tests.server import Server
 
@@ -139,10 +140,12 @@ def test_every_drawing_of_a_file_gets_its_verdict(server: Server, open_page: Ope
 
 @pytest.mark.long
 def test_a_link_carries_a_large_file(server: Server, open_page: Open) -> None:
+    steps = [step for value in range(300) for step in (f"put('k', '{value}')", f"get('k') -> '{value}'")]
+    large = picture(*steps[:400], "get('k') -> '7'", *steps[400:])
     page = open_page(f"{server.address}linearizability", ready=says)
     for content, where, sentence in (
         (b" " * 5_000_000, "#toasts", "larger than 1 MB"),
-        ((DATA / "porcupine-picture.html").read_bytes(), "#tools", "around the first violation"),
+        (large.encode(), "#tools", "around the first violation"),
     ):
         file = {"name": "history.gz", "mimeType": "application/gzip", "buffer": gzip.compress(content)}
         page.set_input_files("#history-file", file)

@@ -50,6 +50,7 @@ class Place:
     def __init__(self, data: Path, url: str | None) -> None:
         self.settings = ServerSettings(data_dir=data, database_url=url)
         self.environment = {"QUORUMSCOPE_DATA": str(data), "DATABASE_URL": url or "", "PATH": "/usr/bin:/bin"}
+        self.environment["QUORUMSCOPE_SETTINGS"] = os.devnull
         # Run this checkout, even if another one is installed.
         self.environment["PYTHONPATH"] = os.environ.get("PYTHONPATH", "")
 

@@ -47,7 +47,8 @@ def _import(module: str) -> ModuleType:
 def _flush() -> None:
     """Write the rest of the output. If the reader has closed the pipe, drop it, or Python would complain at exit."""
     try:
-        sys.stdout.flush()
+        if sys.stdout:  # None if the command was started without one
+            sys.stdout.flush()
     except BrokenPipeError:
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
 
