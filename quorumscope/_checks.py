@@ -73,7 +73,7 @@ def check(subject: Simulation | History | Iterable[Operation], condition: Condit
     effect at any later time, or never. If no operation has ended with OK, the verdict is unknown.
 
     Args:
-        condition: What has to hold. A history can only be checked for linearizability.
+        condition: The condition to check. A history can only be checked for linearizability.
 
             - linearizability: a single copy of the data could have given all answers (Herlihy and Wing, 1990).
             - read_your_writes, monotonic_reads, monotonic_writes, writes_follow_reads: the session guarantees (Terry et
