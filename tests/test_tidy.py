@@ -93,7 +93,7 @@ def _layer(script: Path) -> int:
         {"model"},
         {"draw"},
         {"app.js", "actions.js", "connection.js"},
-        {"failover", "linearizability", "panel"},
+        {"linearizability", "panel"},
         {"challenge"},
         {"page.js", "parts.js"},
         {"embed", "lesson"},

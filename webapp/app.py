@@ -12,7 +12,6 @@ from webapp.http.challenge_page import challenge_page
 from webapp.http.class_api import class_documents
 from webapp.http.class_pages import class_pages
 from webapp.http.embed_pages import embed_pages
-from webapp.http.failover import failover
 from webapp.http.home_page import home_page
 from webapp.http.lesson_pages import lesson_pages
 from webapp.http.monitoring import count_refusals, operation
@@ -21,6 +20,7 @@ from webapp.http.privacy_page import privacy_page
 from webapp.http.quiz_pages import review_pages
 from webapp.http.rate_limits import limit_requests
 from webapp.http.room_pages import pages
+from webapp.http.runtime_files import runtime_files
 from webapp.http.security import guard_all, guard_pages
 from webapp.http.sessions import keep_sessions
 from webapp.http.static_files import StaticCache, assets, serve_assets
@@ -43,7 +43,7 @@ PAGES = (
     plan_pages,
     class_documents,
     downloads,
-    failover,
+    runtime_files,
     operation,
 )
 

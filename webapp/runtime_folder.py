@@ -11,7 +11,7 @@ _SOURCES = (".py", ".yaml", ".html", ".json", ".po")
 
 
 def runtime_folder(settings: ServerSettings) -> Path | None:
-    """Return the folder, which may not exist yet, or None if the site has no failover.
+    """Return the folder, which may not exist yet, or None if the site doesn't serve them.
 
     Its name is a hash of the code, the lessons, and the translations. So browsers never get another version's engine.
     """

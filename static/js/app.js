@@ -17,7 +17,6 @@
  * @property {string} scenario
  * @property {number | null} seed
  * @property {string | null} run
- * @property {string | null} [runtime] the URL of Python for browsers
  * @property {{ name: string, title: string, claim: string, text: string, ends_us: number }[]} scenarios
  * @property {string[]} profiles names of latency profiles
  * @property {{ name: string, choices?: string[], min?: number, max?: number, switch?: boolean }[]} settings

@@ -8,9 +8,9 @@ import { io } from "socket.io-client";
 import { engine } from "./lib/http.js";
 import { urlOf } from "./lib/urls.js";
 
-export const ANSWER_MS = 8000;
+const ANSWER_MS = 8000;
 /** Delay before reconnecting after the server has closed the connection. */
-export const CLOSED_MS = 1000;
+const CLOSED_MS = 1000;
 /** Refusals that mean that a room can never be joined. */
 const GONE = new Set(["unknown_room", "other_engine", "unknown_scenario", "sealed", "invalid"]);
 /** Refusals that mean that an access token is no longer valid. */

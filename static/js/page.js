@@ -10,7 +10,6 @@ import { App } from "./app.js";
 import { Connection } from "./connection.js";
 import { byId, tell, toast } from "./lib/dom.js";
 import { useKey } from "./lib/http.js";
-import { recall, UNSENT } from "./lib/storage.js";
 import { showLink, startThemes } from "./lib/theme.js";
 import { Playhead } from "./model/playhead.js";
 import { Selection } from "./model/selection.js";
@@ -63,17 +62,6 @@ export function openPage(boot, where, onRoom) {
   Object.assign(window, { quorumscope: app });
   startThemes();
   return app;
-}
-
-/** Prepare to continue without the server, once the learner acts. @param {App} app */
-export function standBy(app) {
-  if (!app.boot.runtime) return;
-  const { socket } = app.connection;
-  const failover = () => import("./failover/standby.js");
-  for (const event of ["click", "keydown"]) addEventListener(event, () => void failover().then(({ prepare }) => prepare(app), () => {}));
-  if (!recall(UNSENT)) return;
-  socket.disconnect();
-  void failover().then(({ recover }) => recover(app)).finally(() => socket.connect());
 }
 
 /** The focused element when the connection was lost. @type {HTMLElement | null} */

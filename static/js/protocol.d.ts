@@ -57,44 +57,6 @@ export interface Stopped {
 }
 
 /**
- * A room with its log.
- */
-export interface RoomLog {
-  readonly row: RoomRow;
-  readonly entries: Entry[];
-}
-
-/**
- * A room without its log. `clock_us` is its virtual time when it was last saved, or that of its last entry.
- *
- * A branch split off from its `parent` at `forked_us`, and `root` is the first room of the branch tree. A
- * `sealed` room is a recording, which no one can enter. The rooms of a class are deleted with it.
- */
-export interface RoomRow {
-  readonly id: string;
-  readonly engine_version: number;
-  readonly scenario: string;
-  readonly seed: number;
-  readonly clock_us: number;
-  readonly root: string | null;
-  readonly parent: string | null;
-  readonly forked_us: number | null;
-  readonly name: string | null;
-  readonly sealed: boolean;
-  readonly class_id: string | null;
-}
-
-/**
- * An accepted command. `seq` counts from 1 without gaps, and `command` is JSON.
- */
-export interface Entry {
-  readonly seq: number;
-  readonly at_us: number;
-  readonly actor: string;
-  readonly command: string;
-}
-
-/**
  * A non-empty leaf of a Merkle tree: its number, its hash (12 hex digits), and its keys.
  */
 export interface MerkleLeaf {
@@ -903,12 +865,11 @@ export interface Joined {
 }
 
 /**
- * The answer to a command: its position in the room's log, when it took effect, and its JSON in the log.
+ * The answer to a command: its position in the room's log, and when it took effect.
  */
 export interface Accepted {
   readonly seq: number;
   readonly at_us: number;
-  readonly command: string;
   readonly accepted: boolean;
 }
 
@@ -951,17 +912,6 @@ export interface Digest {
   readonly digest: string;
   readonly seq: number;
   readonly at_us: number;
-  readonly accepted: boolean;
-}
-
-/**
- * The answer to `mirror`: the current room, and the logs of its branch tree, oldest first.
- *
- * There are no logs if the room has other viewers, if it belongs to a class, or if the logs are very long.
- */
-export interface Mirrored {
-  readonly room: string;
-  readonly logs: RoomLog[];
   readonly accepted: boolean;
 }
 
@@ -1825,12 +1775,6 @@ export interface OpenLessonRequest {
   readonly slug: string;
   readonly step: string;
   readonly show?: boolean;
-}
-
-/**
- * Event `mirror`: get the logs that you need to continue the current room without the server.
- */
-export interface MirrorRequest {
 }
 
 /**

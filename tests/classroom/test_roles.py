@@ -100,7 +100,6 @@ CHANGING = {"class.mode", "class.revoke", "class.end", "class.freeze"}
 INSIDE: dict[str, dict[str, Any]] = {
     "resync": {},
     "branches": {},
-    "mirror": {},
     "digest": {},
     "share": {"at_us": 0},
     "open": {"scenario": "no-such"},

@@ -103,7 +103,7 @@ def _arguments(event: str) -> Iterator[str]:
             yield ",{}"
             yield from (f',{{"command":{value}}}' for value in (*NOT_STRINGS, *BAD_STRINGS, *OBJECTS, *LISTS))
             yield from (f',{{"command":{command}}}' for command in _commands())
-        case "resync" | "branches" | "mirror" | "digest":
+        case "resync" | "branches" | "digest":
             yield ',{"room":"x"}'
         case "fork":
             yield from (f',{{"at_us":{value}}}' for value in (*NO_NUMBERS, "null"))
@@ -198,7 +198,6 @@ WANT_A_ROOM: dict[str, dict[str, Any]] = {
     "branches": {},
     "rename": {"room": "x", "name": "x"},
     "share": {},
-    "mirror": {},
     "digest": {},
 }
 

@@ -8,7 +8,7 @@ from msgspec import Struct, structs
 from webapp.i18n.catalog import Language
 from webapp.rooms.bakery import BAKERY
 from webapp.rooms.branches import BranchTrees, Tell
-from webapp.rooms.frames import Accepted, Branches, Digest, Frame, Joined, Mirrored, RoomLog, Shared
+from webapp.rooms.frames import Accepted, Branches, Digest, Frame, Joined, Shared
 from webapp.rooms.link_codec import LINK_MAX
 from webapp.rooms.registry import Rooms
 from webapp.rooms.room_start import RoomStart
@@ -20,7 +20,6 @@ from webapp.wire.protocol import (
     Fork,
     Join,
     ListBranches,
-    Mirror,
     Open,
     OpenLesson,
     Peek,
@@ -34,7 +33,7 @@ from webapp.wire.protocol import (
 # Returns the start of a lesson's step, by its slug, step, and whether to run the step's script. Raises Refused.
 LessonOpening: TypeAlias = Callable[[str, str, bool], RoomStart]
 
-RoomAnswer: TypeAlias = Joined | Accepted | Branches | Peeked | Shared | Digest | Mirrored
+RoomAnswer: TypeAlias = Joined | Accepted | Branches | Peeked | Shared | Digest
 
 # Requests that create a room or a recording.
 CREATING = (Open, Copy, Unpack, OpenLesson, Fork, Share)
@@ -127,8 +126,6 @@ class RoomRequests(Generic[V]):
                 return self._branch_trees.rename(room, other, name)
             case Share(at_us):
                 return self._sharing.share(room, at_us)
-            case Mirror():
-                return Mirrored(room, [RoomLog(*self._rooms.log(row.id)) for row, _ in self._rooms.branch_tree(room)])
             case Fingerprint():
                 return self._rooms.digest(room)
         raise TypeError(f"nothing answers {type(request).__name__}")

@@ -44,11 +44,10 @@ class MemoryLogStore:
             raise SeqTaken
         self._change(room_id, clock_us=entry.at_us).entries.append(entry)
 
-    def replace_log(self, room_id: str, entries: Iterable[Entry], clock_us: Us, original: OriginalLog | None) -> None:
+    def replace_log(self, room_id: str, entries: Iterable[Entry], clock_us: Us, original: OriginalLog) -> None:
         saved = self._change(room_id, clock_us=clock_us)
         saved.entries = list(entries)
-        if original:
-            saved.originals.append(original)
+        saved.originals.append(original)
 
     def rename(self, room_id: str, name: str) -> None:
         self._change(room_id, name=name)

@@ -114,7 +114,6 @@ TABLE: dict[str, Rules] = {
     "history": _LOOKING,
     "resync": _LOOKING,
     "branches": _LOOKING,
-    "mirror": _LOOKING,
     "digest": _LOOKING,
     "share": _rules(YES, YES, _enter, "viewers_look"),
     "open": _MAKING,

@@ -1,4 +1,4 @@
-"""``quorumscope build-runtime``: build the files with which browsers can take over from the server."""
+"""``quorumscope build-runtime``: build the files that run the engine in a browser."""
 
 import gzip
 import shutil
@@ -14,10 +14,10 @@ from webapp.settings import ServerSettings
 
 @click.command("build-runtime")
 def build_runtime() -> None:
-    """Let sandboxes continue if a connection drops.
+    """Build Python for browsers, for the server to serve.
 
-    This puts Python for browsers into QUORUMSCOPE_RUNTIME, unless it's up to date. Run it again after an upgrade, or if
-    your lessons or translations have changed.
+    This puts it into QUORUMSCOPE_RUNTIME, unless it's up to date. Run it again after an upgrade, or if your lessons or
+    translations have changed.
     """
     settings = settings_or_fail()
     folder = runtime_folder(settings)

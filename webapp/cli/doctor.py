@@ -80,10 +80,7 @@ def _contradictions(settings: ServerSettings) -> Iterator[Finding]:
             " passwords and cookies. Set QUORUMSCOPE_SITE to an address that starts with https://."
         )
     if (runtime := runtime_folder(settings)) and not runtime.is_dir():
-        yield problem(
-            "QUORUMSCOPE_RUNTIME has nothing for this version, so sandboxes stop if a connection drops."
-            " Run: quorumscope build-runtime"
-        )
+        yield problem("QUORUMSCOPE_RUNTIME has nothing for this version. Run: quorumscope build-runtime")
     if (settings.worker or settings.redis_url) and not settings.database_url:
         yield problem(
             "QUORUMSCOPE_WORKER and REDIS_URL are for workers that share a PostgreSQL database. Set DATABASE_URL."

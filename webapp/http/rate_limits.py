@@ -15,7 +15,7 @@ from webapp.limits.limits import Limits
 from webapp.limits.storage import writer
 from webapp.paths import MONITORING, SOCKETS
 
-CREATES = frozenset({"classes.create", "class_documents.replay", "failover.store_log", "plans.describe_cluster"})
+CREATES = frozenset({"classes.create", "class_documents.replay", "plans.describe_cluster"})
 # Students join with these. Only wrong codes count. Otherwise, one student who keeps sending a code that the teacher has
 # replaced could use up the limits of the whole classroom.
 GUESSES = frozenset({"classes.find", "classes.become_a_member"})

@@ -94,10 +94,7 @@ def refused(refused: Refused) -> tuple[str, int, dict[str, str]]:
 
 
 def _message(text: str, status: int) -> tuple[str, int]:
-    # The room may have been created while the browser was offline.
-    may_be_unsent = status == 404 and request.endpoint == "pages.room" and site().runtime is not None
-    modules = assets.modules("js/pages/missing_room.js") if may_be_unsent else ()
-    return render_template("error.html", words=spoken().words, text=text, modules=modules), status
+    return render_template("error.html", words=spoken().words, text=text, modules=()), status
 
 
 def check_scenario(name: str) -> None:
@@ -111,9 +108,7 @@ def _sandbox(**boot: Any) -> str:
 
 def sandbox_boot(**boot: Any) -> dict[str, Any]:
     """Return the initial data for the sandbox's scripts."""
-    runtime = site().runtime
     return {
-        "runtime": runtime and url_for("failover.files", version=runtime.name),
         "room": None,
         "scenario": next(iter(SCENARIOS)),
         "seed": None,

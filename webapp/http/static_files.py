@@ -75,13 +75,14 @@ class Assets:
 
     def libraries(self) -> dict[str, str]:
         """Return the installed libraries in ``vendor`` by their import names."""
-        files = (name for name in self.names() if name.startswith("vendor/") and name.endswith(".js"))
+        self._look()
+        files = (name for name, _, _ in self._seen if name.startswith("vendor/") and name.endswith(".js"))
         return {name.removeprefix("vendor/").removesuffix(".js"): name for name in files}
 
-    def names(self) -> list[str]:
-        """Return the paths of all files."""
+    def has(self, name: str) -> bool:
+        """Return True if the folder contains a file with exactly this path."""
         self._look()
-        return [name for name, _, _ in self._seen]
+        return any(name == seen for seen, _, _ in self._seen)
 
     def _look(self) -> None:
         now_s = time.monotonic()
@@ -195,5 +196,5 @@ class StaticCache:
         if version != self._version:
             self._version, self._cached = version, {}
         # Cache only the normal form of a path, because there are countless ways to write it.
-        if name in self._assets.names() and (encodings in self._cached or len(self._cached) < ENCODINGS_MAX):
+        if self._assets.has(name) and (encodings in self._cached or len(self._cached) < ENCODINGS_MAX):
             self._cached.setdefault(encodings, {})[path] = answer

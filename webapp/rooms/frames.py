@@ -5,7 +5,7 @@ from msgspec import Struct
 from engine.changes import Change
 from engine.units import Us
 from webapp.rooms.clock import Pace
-from webapp.store.log_store import Entry, RoomRow, Stopped
+from webapp.store.log_store import Stopped
 
 
 class Joined(Struct, frozen=True):
@@ -24,11 +24,10 @@ class Joined(Struct, frozen=True):
 
 
 class Accepted(Struct, frozen=True):
-    """The answer to a command: its position in the room's log, when it took effect, and its JSON in the log."""
+    """The answer to a command: its position in the room's log, and when it took effect."""
 
     seq: int
     at_us: Us
-    command: str
     accepted: bool = True
 
 
@@ -75,24 +74,6 @@ class Branches(Struct, frozen=True):
     """
 
     branches: list[Branch]
-    accepted: bool = True
-
-
-class RoomLog(Struct, frozen=True):
-    """A room with its log."""
-
-    row: RoomRow
-    entries: list[Entry]
-
-
-class Mirrored(Struct, frozen=True):
-    """The answer to `mirror`: the current room, and the logs of its branch tree, oldest first.
-
-    There are no logs if the room has other viewers, if it belongs to a class, or if the logs are very long.
-    """
-
-    room: str
-    logs: list[RoomLog]
     accepted: bool = True
 
 

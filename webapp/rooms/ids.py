@@ -1,12 +1,6 @@
 """Create the IDs of rooms and classes."""
 
-import re
 import secrets
-
-
-def is_id(text: str) -> bool:
-    """Return True if ``new_id`` could have returned this."""
-    return re.fullmatch(r"\w[\w-]{11}", text, re.ASCII) is not None
 
 
 def new_id(near: str = "") -> str:

@@ -55,11 +55,6 @@ def unpack(packed: str) -> tuple[RoomRow, list[Entry]]:
         raise Refused("too_long", "packed", max=WORK_MAX)
     if not stream.eof or stream.unused_data:
         raise _bad(1, "not a valid packed log (incomplete, or with extra data at the end)")
-    return read_untrusted(log)
-
-
-def read_untrusted(log: bytes) -> tuple[RoomRow, list[Entry]]:
-    """Read a log file of unknown origin, as ``unpack`` does."""
     try:
         room, entries = read_log(io.BytesIO(log), "log")
     except LogFileError as error:

@@ -61,6 +61,7 @@ class Rooms:
         self.yield_now = yield_now
         self._publish = publish
         self._rooms: dict[str, Room] = {}
+        # A lock for each room that is being loaded, as long as someone needs it.
         self._loading: WeakValueDictionary[str, threading.Lock] = WeakValueDictionary()
         self._marked: dict[str, int] = {}
 
@@ -188,16 +189,12 @@ class Rooms:
     def loaded(self) -> list[Room]:
         return list(self._rooms.values())
 
-    def loading(self, room_id: str) -> threading.Lock:
-        """Return the lock that is held while a room loads. It exists as long as someone needs it."""
-        return self._loading.setdefault(room_id, threading.Lock())
-
     def load(self, room_id: str) -> None:
         """Load a room, once for everyone who needs it. Raises Refused.
 
         Never call this under the lock. Other rooms need it while this one loads, and so does the thread that loads it.
         """
-        with self.loading(room_id):
+        with self._loading.setdefault(room_id, threading.Lock()):
             if room_id not in self._rooms:
                 room = self._take(room_id)
                 with self.lock:
@@ -230,7 +227,7 @@ class Rooms:
 
     def _reload(self, room_id: str) -> None:
         """Reload a room after another process has added to its log, and show the new state to all viewers."""
-        loading = self.loading(room_id)
+        loading = self._loading.setdefault(room_id, threading.Lock())
         if not loading.acquire(blocking=False):
             return  # Another thread is already doing that.
         try:

@@ -81,7 +81,7 @@ class Room:
         if isinstance(command, PaceCommand):
             self._clock.pace = self.run.pace
             self._clock.anchor(wall_s, self.now_us)
-        return Accepted(ready.entry.seq, ready.entry.at_us, ready.entry.command)
+        return Accepted(ready.entry.seq, ready.entry.at_us)
 
     # Time
 

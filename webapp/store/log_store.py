@@ -133,8 +133,8 @@ class LogStore(Ownership, Protocol):
     ) -> None:
         """Store a new room with the beginning of its log, all or nothing. With ``take``, this process owns it."""
 
-    def replace_log(self, room_id: str, entries: Iterable[Entry], clock_us: Us, original: OriginalLog | None) -> None:
-        """Replace the room's log and clock, and keep ``original``. Do nothing if another process owns it."""
+    def replace_log(self, room_id: str, entries: Iterable[Entry], clock_us: Us, original: OriginalLog) -> None:
+        """Replace the room's log with a shorter one, and keep the original. Do nothing if another process owns it."""
 
     def stopped(self, room_id: str) -> Stopped | None:
         """Return where the replay of the room's original log stopped."""

@@ -143,7 +143,7 @@ class SqlLogStore(SqlOwnership):
             connection.execute(insert(rooms), fields)
             self._begin_log(connection, room.id, entries, original)
 
-    def replace_log(self, room_id: str, entries: Iterable[Entry], clock_us: Us, original: OriginalLog | None) -> None:
+    def replace_log(self, room_id: str, entries: Iterable[Entry], clock_us: Us, original: OriginalLog) -> None:
         is_mine = (rooms.c.id == room_id) & (rooms.c.owner == self.owner)
         with self.database.transaction() as connection:
             # This locks the room's row, so that no other process reads the log before it's replaced.

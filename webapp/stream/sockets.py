@@ -23,7 +23,7 @@ from webapp.i18n.languages import spoken
 from webapp.limits.limits import Limits
 from webapp.limits.storage import writer
 from webapp.monitoring.metrics import Metrics
-from webapp.rooms.frames import Frame, Joined, Mirrored
+from webapp.rooms.frames import Frame, Joined
 from webapp.rooms.registry import Rooms
 from webapp.store.log_store import StoreFailed
 from webapp.stream.authorization import Permission
@@ -32,7 +32,7 @@ from webapp.stream.relay.relay import Receiver
 from webapp.stream.viewer import Viewer
 from webapp.wire.class_protocol import REQUESTS, Enter, Entered, InClass
 from webapp.wire.codec import Json
-from webapp.wire.protocol import Again, Do, Done, Join, Mirror, Rejected, Resync, Seen, ViewersChanged, parse, rejected
+from webapp.wire.protocol import Again, Do, Done, Join, Rejected, Resync, Seen, parse, rejected
 
 Answer: TypeAlias = RoomAnswer | Entered | Done
 
@@ -40,9 +40,6 @@ _log = logging.getLogger(__name__)
 
 # Close connections that keep sending requests without reading the answers, once this many bytes are waiting.
 WAITING_MAX = 4 * BACKLOG_BYTES
-
-# Limit for the log entries in the answer to ``mirror``, because everyone waits while they're read.
-MIRRORED_MAX = 2_000
 
 # Spread out reconnections, so that not everyone comes back at the same moment.
 BACK_AFTER_MS = 200
@@ -138,19 +135,7 @@ class Sockets:
         if viewer.room is not None:
             self._rooms.leave(viewer.room)
             self.feeds.leave(viewer, viewer.room)
-            self._notify_mirror(viewer, viewer.room)
             viewer.room = None
-
-    def _notify_mirror(self, moved: Viewer, room: str) -> None:
-        """Notify a viewer who was alone in a room before another one came, or is alone now."""
-        others = [] if moved.access else [viewer for viewer in self.feeds.viewers([room]) if viewer is not moved]
-        if len(others) == 1 and others[0].has_mirror:
-            self._socketio.emit("viewers", ViewersChanged(), to=others[0].sid)
-
-    def fence(self, sid: str) -> None:
-        """Close a connection that its browser has abandoned, so that requests that arrive late have no effect."""
-        if sid in self.viewers:
-            self._socketio.server.disconnect(sid)
 
     def say_goodbye(self) -> None:
         """Ask all viewers to reconnect, one after another, because the server is stopping."""
@@ -158,8 +143,6 @@ class Sockets:
 
     def _ask_to_reconnect(self, viewers: Iterable[Viewer]) -> None:
         for number, viewer in enumerate(list(viewers)):
-            # The last one to go hasn't got the room for themselves.
-            viewer.has_mirror = False
             at = None if self.watching.has(viewer) else viewer.class_id or viewer.room
             again = Again(BACK_AFTER_MS + number * 1_000 // BACK_PER_S, at)
             self._socketio.emit("again", again, to=viewer.sid)
@@ -245,19 +228,11 @@ class Sockets:
                 return self._do_in_class(viewer, command)
             case Join(room):
                 viewer.check_shard(room)
-            case Mirror():
-                viewer.has_mirror = True
-                if not self._may_mirror(viewer, viewer.room_now):
-                    return Mirrored(viewer.room_now, [])
         answer = self._requests.answer(viewer, requested)
         if isinstance(requested, Do):
             self._metrics.accepted.inc()
             self._classes.lecture.notice(viewer.access, viewer.room or "", requested.command)
         return answer
-
-    def _may_mirror(self, viewer: Viewer, room: str) -> bool:
-        is_private = viewer.access is None and self.feeds.viewers([room]) == [viewer]
-        return is_private and sum(length for _, length in self._rooms.branch_tree(room)) <= MIRRORED_MAX
 
     def _holder(self, viewer: Viewer, event: str, args: tuple[Any, ...]) -> str:
         """Return whose access token a request is for, or "" if there's none."""
@@ -274,8 +249,6 @@ class Sockets:
             self._rooms.leave(left)
             if left != room:
                 self.feeds.leave(viewer, left)
-                self._notify_mirror(viewer, left)
-        self._notify_mirror(viewer, room)
         return joined
 
     def _subscriber(self, viewer: Viewer, room: str) -> Callable[[Frame], None]:

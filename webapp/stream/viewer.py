@@ -1,7 +1,7 @@
 """A connection to the server, and how far it has read."""
 
+import secrets
 from collections.abc import Callable
-from hashlib import sha256
 from typing import Any
 
 from engineio.packet import Packet
@@ -9,11 +9,6 @@ from engineio.packet import Packet
 from engine.outcomes import Refused
 from webapp.classroom.tokens import Access, actor
 from webapp.i18n.catalog import Language
-
-
-def actor_of(sid: str) -> str:
-    """Return a connection's name in logs. Only its browser knows the ``sid``, so it can prove what it has sent."""
-    return f"viewer-{sha256(sid.encode()).hexdigest()[:16]}"
 
 
 class Viewer:
@@ -38,8 +33,7 @@ class Viewer:
         self.shard = shard
         self.room: str | None = None
         self.access: Access | None = None
-        self._name = actor_of(sid)
-        self.has_mirror = False
+        self._name = f"viewer-{secrets.token_hex(4)}"
         # Which frames of the current room it has read: their epoch, the latest frame it has reported, the latest one
         # when the server last asked, and, if it has fallen behind, the last one it was sent.
         self.epoch = ""

@@ -9,7 +9,7 @@ from msgspec import Meta, Struct
 from webapp.classroom.commands import ClassCommand
 from webapp.classroom.projections import Role
 from webapp.classroom.tokens import TOKEN_MAX
-from webapp.rooms.frames import Accepted, Branches, Digest, Joined, Mirrored, Shared
+from webapp.rooms.frames import Accepted, Branches, Digest, Joined, Shared
 from webapp.wire.protocol import ROOM_REQUESTS, Done, Error, Peeked, Rejected, SocketRequest
 
 
@@ -46,7 +46,6 @@ ANSWERS: tuple[type[Struct], ...] = (
     Peeked,
     Shared,
     Digest,
-    Mirrored,
     Entered,
     Done,
     Rejected,

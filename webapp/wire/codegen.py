@@ -30,18 +30,18 @@ from webapp.classroom.state import Comment
 from webapp.classroom.waiting_room import PendingJoin
 from webapp.rooms.clock import Pace
 from webapp.rooms.commands import ROOM_COMMANDS
-from webapp.rooms.frames import Branch, Frame, RoomLog
-from webapp.store.log_store import Entry, RoomRow, Stopped
+from webapp.rooms.frames import Branch, Frame
+from webapp.store.log_store import Stopped
 from webapp.wire.class_protocol import ANSWERS, REQUESTS
 from webapp.wire.error_codes import ALL_REFUSALS
-from webapp.wire.protocol import Again, HowFar, ViewersChanged
+from webapp.wire.protocol import Again, HowFar
 
 Struct = type[msgspec.Struct]
 
 _CLASS: tuple[Struct, ...] = (ClassView, PollView, PollTally, OwnView, Comment, TeacherView, Roster, RosterRow)
 _CLASS += ACTIVITY_VIEWS
 _CLASS += (LessonProgress, StudentNeed, PendingJoin, ItemView, Agenda, AgendaItem)
-_SHARED: tuple[Struct, ...] = (Version, Answer, Sibling, Pace, Stopped, RoomLog, RoomRow, Entry, MerkleLeaf, Inspection)
+_SHARED: tuple[Struct, ...] = (Version, Answer, Sibling, Pace, Stopped, MerkleLeaf, Inspection)
 _STRATEGIES: dict[tuple[str, ...], str] = {LEADERLESS: "no leader", WITH_LEADER: "a leader"}
 
 
@@ -181,7 +181,6 @@ def docs() -> str:
         "## Frames\n",
         _section(Frame, "`frame`"),
         _section(HowFar, "`how_far`"),
-        _section(ViewersChanged, "`viewers`"),
         _section(Again, "`again`"),
         _section(Pace, "Pace"),
         _section(Branch, "Branch"),

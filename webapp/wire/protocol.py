@@ -124,10 +124,6 @@ class OpenLesson(SocketRequest, frozen=True):
     show: bool = False
 
 
-class Mirror(SocketRequest, frozen=True):
-    """Event `mirror`: get the logs that you need to continue the current room without the server."""
-
-
 class Fingerprint(SocketRequest, frozen=True):
     """Event `digest`: get the digest of the current room's run so far."""
 
@@ -146,7 +142,6 @@ ROOM_REQUESTS: dict[str, type[SocketRequest]] = {
     "copy": Copy,
     "unpack": Unpack,
     "lesson": OpenLesson,
-    "mirror": Mirror,
     "digest": Fingerprint,
 }
 
@@ -175,10 +170,6 @@ class Rejected(Struct, frozen=True):
 
 class HowFar(Struct, frozen=True):
     """Event `how_far`: the server asks which frames you have read. Reply immediately with `seen`."""
-
-
-class ViewersChanged(Struct, frozen=True):
-    """Event `viewers`, only after `mirror`: a second viewer has joined or left your room. Request `mirror` again."""
 
 
 class Again(Struct, frozen=True):

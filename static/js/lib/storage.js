@@ -9,8 +9,6 @@ export const WANTED = "quorumscope.wanted";
 /** The name under which the user joined a class, and why they were removed from it. Stored until the tab closes. */
 export const JOINED_AS = "quorumscope.joined-as";
 export const REMOVED = "quorumscope.removed";
-/** Logs that the server doesn't have yet. */
-export const UNSENT = "quorumscope.unsent";
 
 /** @param {string} name @param {boolean} [session] @returns {string | null} */
 export function recall(name, session = false) {

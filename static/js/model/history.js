@@ -84,8 +84,6 @@ export class Run {
   constructor(onHistory) {
     this.onHistory = onHistory;
     this.room = "";
-    /** @type {Frame | null} */
-    this.latest = null;
     this.timeline = new Timeline();
     /** @type {Timeline | null} */
     this.twin = null;
@@ -127,7 +125,6 @@ export class Run {
 
   /** @param {Frame} frame */
   take(frame) {
-    this.latest = frame;
     if (!frame.whole) {
       this.follow(frame);
       if (this.waiting) this.since.push(frame);

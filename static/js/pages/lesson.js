@@ -6,7 +6,7 @@ import { Progress } from "../lesson/progress.js";
 import { startTerms } from "../lesson/terms.js";
 import { byId } from "../lib/dom.js";
 import { useWords } from "../lib/words.js";
-import { openPage, standBy } from "../page.js";
+import { openPage } from "../page.js";
 import { parts } from "../parts.js";
 
 /** @type {import("../app.js").Boot & { lesson: import("../app.js").LessonPlan }} */
@@ -25,5 +25,4 @@ const controls = new Controls(app, course);
 const usual = parts(app);
 const { coach } = new Card(app, course);
 startTerms(byId("prose", HTMLElement));
-standBy(app);
 app.start([...usual, new Results(app, course), coach, controls, new StepView(app, course)]);

@@ -4,7 +4,7 @@ import { keepLanguage } from "../lib/http.js";
 import { keepRoom, recall, WANTED } from "../lib/storage.js";
 import { currentPath } from "../lib/urls.js";
 import { say, useWords } from "../lib/words.js";
-import { openPage, standBy } from "../page.js";
+import { openPage } from "../page.js";
 import { Scenarios } from "../panel/scenarios.js";
 import { parts } from "../parts.js";
 
@@ -28,7 +28,6 @@ addEventListener("popstate", () => {
   void app.connection.go(room);
 });
 
-standBy(app);
 app.start([...parts(app), new Scenarios(app)]);
 const classEntry = () => import("../classroom/class_entry.js");
 document.getElementById("class-start")?.addEventListener("click", () => void classEntry().then(({ startClass }) => startClass(app)));

@@ -1,10 +1,9 @@
 /** Runs before each page of a site without a server, and does what the server would (webapp/static_site). */
-import { byId, toast } from "../lib/dom.js";
-import { useEngine } from "../lib/http.js";
+import { byId, download, toast } from "../lib/dom.js";
+import { fetchFrom, useEngine } from "../lib/http.js";
 import { addresses } from "../lib/urls.js";
 import { say } from "../lib/words.js";
 import { folderAddresses, readQuery, switchesLanguage } from "../local/addresses.js";
-import { saveDownload } from "../local/downloads.js";
 import { LocalEngine } from "../local/engine.js";
 
 /** After Python has started, leave the processor to the page for this long. */
@@ -43,6 +42,16 @@ function start({ languages, words }) {
 /** Return the engine of the page around this frame, such as the quiz. @returns {LocalEngine | undefined} */
 function parentEngine() {
   return /** @type {any} */ (frameElement?.ownerDocument.defaultView)?.quorumscopeEngine;
+}
+
+/** Let the engine answer a link to one of a room's files. @param {MouseEvent} event @param {URL} home */
+function saveDownload(event, home) {
+  const link = /** @type {HTMLAnchorElement | null} */ (/** @type {Element} */ (event.target).closest("a[download]"));
+  if (!link?.href.startsWith(`${home}r/`)) return;
+  event.preventDefault();
+  fetchFrom(link.href.slice(home.href.length))
+    .then(async (answer) => (answer.ok ? download(await answer.blob(), link.pathname.split(/\//).slice(-2).join(".")) : toast((await answer.json()).error.sentence)))
+    .catch(() => toast(say("share.failed")));
 }
 
 /** Download the rest of the site, once the page has what it needs. @param {LocalEngine} engine @param {URL} root */
