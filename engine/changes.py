@@ -114,8 +114,8 @@ class MessageState(Struct, frozen=True, gc=False, tag_field="kind", tag="message
 
     While it is ``in_flight``, its position between source and target is (now - sent_us) / (due_us - sent_us). A
     ``held`` message stays where it was, and has no due time until it is released. ``refused`` means that the target was
-    down and its host said so. ``lost`` means that the network dropped the message, or that it was a reply to a
-    node that was down.
+    down and its host said so. ``lost`` means that the network dropped the message, that it was a reply to a
+    node that was down, or that it was a second copy of a client's request.
 
     ``count`` is the number of records, versions, or hashes in the message, or null if it has at most one record.
     ``bytes`` is its size as JSON.

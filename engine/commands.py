@@ -189,7 +189,7 @@ class Drop(_Command, frozen=True, tag="drop"):
 
 
 class Duplicate(_Command, frozen=True, tag="duplicate"):
-    """Duplicate a message. The copy has its own latency."""
+    """Duplicate a message. The copy has its own latency. Of a client_request, only the first to arrive counts."""
 
     message: MessageId
 
@@ -222,17 +222,27 @@ class Gossip(_Command, frozen=True, tag="gossip"):
 
 
 class Promote(_Command, frozen=True, tag="promote"):
-    """Promote a node to leader by hand. The old leader is not asked."""
+    """Promote a node to leader by hand. The old leader is not asked.
+
+    A node that has lost its log can only be promoted if no other node has one.
+    """
 
     node: NodeId
 
 
 class AddNode(_Command, frozen=True, tag="add_node"):
-    """Add a node. Its name is the next number. It receives its data first, and answers reads after that."""
+    """Add a node. Its name is the next number. It receives its data first, and answers reads after that.
+
+    With a single leader, nodes join and leave one at a time, and only while the leader and a majority are up.
+    """
 
 
 class RemoveNode(_Command, frozen=True, tag="remove_node"):
-    """Decommission a node. If it is up, it first transfers its records to their new replicas."""
+    """Decommission a node. If it is up, it first transfers its records to their new replicas.
+
+    A node that is down cannot be removed while it has the only copy of a value. With a single leader, the conditions
+    of ``add_node`` apply instead.
+    """
 
     node: NodeId
 

@@ -30,6 +30,7 @@ NOTES: dict[str, tuple[str, ...]] = {
     # Operations that a node handles for a client
     "requests": ("client", "operation", "node", "key"),
     "redirected": ("client", "operation", "node", "leader"),
+    "copy_ignored": ("node", "client", "operation"),
     "nobody_leads": ("client", "operation", "node"),
     "coordinator_answers": ("client", "operation", "code", "acks"),
     "told_ok": ("client", "operation", "key", "value", "counter", "node"),

@@ -1,8 +1,8 @@
 """The table of outcomes and refusals. Each has a code, and its meaning is stated here once.
 
-Three words reach the screen: OK, FAIL, and UNKNOWN. Only OK is *definite*. After a FAIL, a write may still take effect:
-a replica may have stored it, or a delayed or duplicated request may still arrive. Even a client that was refused by
-every node can't rule that out, because an earlier copy of its request may have been accepted.
+Three words reach the screen: OK, FAIL, and UNKNOWN. After most kinds of FAIL, a write may still take effect: a replica
+may have stored it, or a delayed request may still arrive. An outcome is only *definite* if it's OK, or if no node has
+accepted the request.
 """
 
 import re
@@ -14,23 +14,19 @@ Word = Literal["pending", "ok", "fail", "unknown"]
 
 
 class Outcome(Struct, frozen=True):
-    """One state that an operation can be in."""
+    """One state that an operation can be in. If it's ``definite``, the client knows what happened to its write."""
 
     code: str
     word: Word
     meaning: str
-
-    @property
-    def definite(self) -> bool:
-        """Whether the client knows for sure what happened to its write."""
-        return self.word == "ok"
+    definite: bool = False
 
 
 OUTCOMES: dict[str, Outcome] = {
     outcome.code: outcome
     for outcome in (
         Outcome("pending", "pending", "The client is still waiting for answers."),
-        Outcome("quorum_reached", "ok", "Enough nodes answered."),
+        Outcome("quorum_reached", "ok", "Enough nodes answered.", definite=True),
         Outcome(
             "quorum_impossible",
             "fail",
@@ -46,17 +42,8 @@ OUTCOMES: dict[str, Outcome] = {
             "fail",
             "The node that accepted the write stopped being the leader before enough followers had it.",
         ),
-        Outcome(
-            "nobody_took_it",
-            "fail",
-            "Every node that the client asked refused. An earlier copy of the request may still have been accepted.",
-        ),
-        Outcome(
-            "no_leader",
-            "fail",
-            "No node that the client asked knew a working leader. An earlier copy of the request may still have been"
-            " accepted.",
-        ),
+        Outcome("nobody_took_it", "fail", "Every node that the client asked refused.", definite=True),
+        Outcome("no_leader", "fail", "No node that the client asked knew a working leader.", definite=True),
         Outcome(
             "no_answer",
             "unknown",
@@ -87,6 +74,10 @@ REFUSALS: dict[str, str] = {
     "joining": "The node is still joining.",
     "leads": "The node is the leader. Promote another one first.",
     "leaving": "The node is already leaving.",
+    "lost_its_log": "The node has lost its disk, and has no log to lead with. Promote one that has kept its disk.",
+    "members_changing": "With a single leader, only one node can join or leave at a time.",
+    "no_majority": "With a single leader, nodes can only join or leave while the leader and a majority are up.",
+    "only_copy": "The node is down, and has a value that no other replica has. Restart it, or wipe its disk.",
     "no_leader_here": "The replication strategy has no leader.",
     "too_many_messages": "The cluster has reached its limit of messages in flight.",
     "too_many_nodes": "The cluster has reached its limit of nodes.",

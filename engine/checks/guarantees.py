@@ -16,7 +16,18 @@ from engine.settings import majority
 Guarantee: TypeAlias = Literal[
     "linearizability", "monotonic_reads", "read_your_writes", "no_lost_writes", "convergence"
 ]
-Fault: TypeAlias = Literal["crashes", "restarts", "partitions", "delays", "duplicates", "clock_skew", "lost_disks"]
+Fault: TypeAlias = Literal[
+    "crashes",
+    "restarts",
+    "partitions",
+    "delays",
+    "duplicates",
+    "clock_skew",
+    "lost_disks",
+    "promotions",
+    "member_changes",
+]
+"""A promotion is by hand. Members change when nodes are added or removed, or when n changes."""
 
 GUARANTEES: dict[Guarantee, str] = {
     "linearizability": "The cluster behaves like a single copy: once a value has been written or read, no client reads"
@@ -68,8 +79,16 @@ NEEDS: dict[str, Need] = {
 
 LEADERLESS = ("client", "coordinator")
 WITH_LEADER = ("leader",)
-KEPT_DISKS: tuple[Fault, ...] = ("crashes", "restarts", "partitions", "delays", "duplicates", "clock_skew")
-ALL_FAULTS: tuple[Fault, ...] = (*KEPT_DISKS, "lost_disks")
+KEPT_DISKS: tuple[Fault, ...] = (
+    "crashes",
+    "restarts",
+    "partitions",
+    "delays",
+    "duplicates",
+    "clock_skew",
+    "member_changes",
+)
+LOST_DISKS: tuple[Fault, ...] = (*KEPT_DISKS, "lost_disks")
 
 
 class Rule(Struct, frozen=True):
@@ -91,12 +110,12 @@ RULES = (
     Rule("read_your_writes", LEADERLESS, needs=("overlap", "strict_quorums", "read_quorum", "one_value")),
     Rule("no_lost_writes", LEADERLESS, needs=("overlap", "strict_quorums", "ask_first")),
     Rule("no_lost_writes", LEADERLESS, needs=("version_vectors",)),
-    Rule("linearizability", WITH_LEADER, needs=("leader_reads", "same_leader"), faults=ALL_FAULTS),
-    Rule("monotonic_reads", WITH_LEADER, needs=("leader_reads", "same_leader"), faults=ALL_FAULTS),
-    Rule("read_your_writes", WITH_LEADER, needs=("leader_reads", "same_leader"), faults=ALL_FAULTS),
+    Rule("linearizability", WITH_LEADER, needs=("leader_reads", "same_leader"), faults=LOST_DISKS),
+    Rule("monotonic_reads", WITH_LEADER, needs=("leader_reads", "same_leader"), faults=LOST_DISKS),
+    Rule("read_your_writes", WITH_LEADER, needs=("leader_reads", "same_leader"), faults=LOST_DISKS),
     Rule("no_lost_writes", WITH_LEADER, needs=("leader_knows_all",)),
-    Rule("convergence", LEADERLESS, needs=("gossip",), faults=ALL_FAULTS),
-    Rule("convergence", WITH_LEADER, needs=("gossip",)),
+    Rule("convergence", LEADERLESS, needs=("gossip",), faults=LOST_DISKS),
+    Rule("convergence", WITH_LEADER, needs=("gossip",), faults=(*KEPT_DISKS, "promotions")),
 )
 
 

@@ -140,6 +140,10 @@ class Actor:
         """The nodes that answer requests."""
         return self.placements[0].members
 
+    def is_member(self, node: str) -> bool:
+        """Return True if a node belongs to the cluster, even if it's still joining or already leaving."""
+        return any(node in placement.members for placement in self.placements)
+
     def replicas(self, key: str) -> tuple[str, ...]:
         """Return the nodes that store a key, including those that are about to."""
         replicas = self.placements[0].replicas(key)

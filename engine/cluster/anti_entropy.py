@@ -169,9 +169,9 @@ class AntiEntropy(Role):
         stored = sum(self.host.store(key, records) for key, records in push.missed.items())
         if stored:
             self.out.note("gossip_got", node=self.host.id, peer=source, records=stored)
-        if push.moved:
+        if push.moved is not None:
             kept = {key: tuple(record.version for record in records) for key, records in push.missed.items()}
-            self.out.send(source, GossipKept(kept=kept))
+            self.out.send(source, GossipKept(kept=kept, moved=push.moved))
 
     def _done(self, peer: str, pulled: int) -> None:
         if peer in self._asked:

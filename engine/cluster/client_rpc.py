@@ -1,8 +1,8 @@
 """The client's side of operations that a node handles: a coordinator of its choice, or the leader.
 
-The client knows only what it receives. A node that refuses hasn't started the operation, so the client can ask another.
-A silent node may have started it, so if the retries bring no answer, the outcome is UNKNOWN. A retry is the same write
-with the same id, never a second write.
+The client knows only what it receives. A node that refuses hasn't started the operation, and never will, so the
+client can ask another. A silent node may have started it, so if the retries bring no answer, the outcome is UNKNOWN. A
+retry is the same write with the same id, never a second write.
 """
 
 from typing import TYPE_CHECKING

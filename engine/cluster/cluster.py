@@ -10,7 +10,8 @@ from engine.changes import ClientState, ClusterState, LinkState, PartitionState
 from engine.cluster.actor import Actor, Outbox, Wake
 from engine.cluster.client import Client
 from engine.cluster.configuration import first_settings, told
-from engine.cluster.messages import Refusal
+from engine.cluster.connections import ClientConnections
+from engine.cluster.messages import ClientRequest, Refusal
 from engine.cluster.replica import Replica
 from engine.cluster.topology import Topology
 from engine.cluster.workload import ArrivalDue, Load
@@ -46,6 +47,7 @@ class Cluster:
         self.clients = {client: Client(client, *known) for client in scenario.clients}
         self.is_changing = False
         self.load = Load()
+        self._connections = ClientConnections()
         self._shown_faults: dict[str, LinkState | PartitionState] = {}
         self.network = Network(self.settings.latency)
         self.attach(schedule, streams, journal)
@@ -93,10 +95,17 @@ class Cluster:
         return not isinstance(event, ArrivalDue) or self.load.expects(event)
 
     def deliver(self, envelope: Envelope) -> None:
+        if self._connections.is_full:
+            self._connections.forget_finished(self.network, self.replicas.values(), self.clients.values())
         if not self.network.take(envelope):
             return
         actor = self.actors.get(envelope.target)
-        if actor is not None and actor.listens:
+        if type(envelope.body) is ClientRequest and not self._connections.admit(envelope.target, envelope.body):
+            self.network.end(envelope, "lost")
+            self._note(
+                "copy_ignored", node=envelope.target, client=envelope.source, operation=envelope.body.operation or ""
+            )
+        elif actor is not None and actor.listens:
             self.network.end(envelope, "delivered")
             actor.receive(envelope.source, envelope.body)
         elif isinstance(actor, Replica) and actor.frozen and len(actor.waiting) < MESSAGES_MAX:
@@ -292,7 +301,7 @@ class Cluster:
     def _(self, command: commands.Promote) -> None:
         replica = self.replicas[command.node]
         self._note("promoted", node=command.node)
-        replica.leadership.lead((replica.election.term + 1, command.node))
+        replica.leadership.lead(replica.election.next_ballot)
 
     @do.register
     def _(self, command: commands.AddNode) -> None:
@@ -309,10 +318,10 @@ class Cluster:
     @do.register
     def _(self, command: commands.RemoveNode) -> None:
         replica = self.replicas[command.node]
-        if replica.up:
+        if replica.up or self.settings.strategy == "leader":
             replica.leave()
         else:
-            replica.vanish()
+            self._remove(command.node)
         self._change_members(tuple(node for node in self.members if node != command.node))
 
     def _change_members(self, members: tuple[str, ...]) -> None:
@@ -332,42 +341,43 @@ class Cluster:
         if self.settings.latency != self.network.profile.name:
             self.network.use(self.settings.latency)
         self._journal.show(self._schedule.now_us, "cluster", self.settings)
-        epoch, was_changing = self._topology.epoch, self._topology.is_changing
-        self._topology.change(self.members, self.settings, self.replicas, has_data=self.operations > 0)
+        before = self._topology.placements
+        # A term is data, too: after an election, other members could give an old leader a second majority.
+        has_data = self.operations > 0 or any(replica.election.term > 1 for replica in self.replicas.values())
+        self._topology.change(self.members, self.settings, self.replicas, has_data=has_data)
         self._configure()
-        if self._topology.epoch != epoch:
-            for replica in self.replicas.values():
-                replica.rebalancing.receive(self._topology.epoch, self._topology.transfers)
-        elif was_changing != self._topology.is_changing or not self.operations:
-            self._hand_over()
+        if self._topology.placements != before and (self._topology.is_changing or len(before) > 1):
+            self._rebalance()
 
     def _configure(self) -> None:
         for actor in self.actors.values():
             actor.configure(self.settings, self._topology.placements)
 
-    def _hand_over(self) -> None:
+    def _rebalance(self) -> None:
         for replica in self.replicas.values():
-            replica.rebalancing.receive(self._topology.epoch, ())
+            replica.rebalancing.receive(self._topology.epoch, self._topology.transfers)
             if replica.up:
                 replica.rebalancing.hand_over()
 
     def settle(self) -> None:
         """Finish the changes of members and replicas that are complete."""
-        joined = self._topology.finish(self.replicas)
+        joined = self._topology.finish(self.settings, self.replicas)
         if joined is not None:
             self._configure()
-            self._hand_over()
+            self._rebalance()
             for node in joined:
                 self.replicas[node].joined()
-        self._forget_the_gone()
+        for node in [node for node, replica in self.replicas.items() if replica.has_left]:
+            self._remove(node)
         self.is_changing = self._topology.is_changing or any(replica.leaving for replica in self.replicas.values())
 
-    def _forget_the_gone(self) -> None:
-        for node in [node for node, replica in self.replicas.items() if replica.has_left]:
-            del self.actors[node]
-            self.replicas.pop(node).end()
-            self.network.slow.pop(node, None)
-            self._show_faults()
+    def _remove(self, node: str) -> None:
+        replica = self.replicas.pop(node)
+        replica.vanish()
+        replica.end()
+        del self.actors[node]
+        self.network.slow.pop(node, None)
+        self._show_faults()
 
     def replicas_of(self, key: str) -> tuple[str, ...]:
         """Return the nodes that answer reads of a key."""

@@ -1,5 +1,7 @@
 """A node that handles operations for clients. Any node can do so, for any key."""
 
+from collections.abc import Collection
+
 from engine.changes import CoordinationState
 from engine.cluster.actor import Actor
 from engine.cluster.messages import ClientReply, ClientRequest
@@ -8,11 +10,9 @@ from engine.cluster.quorum_request import QuorumRequest
 from engine.outcomes import OUTCOMES
 from engine.values import OPERATION_TYPES
 
-REMEMBERED = 100
-
 
 class Coordinator(QuorumRequest):
-    """The coordinator of a node. It remembers its last outcomes, so that a retry gets the same answer."""
+    """The coordinator of a node. It remembers its outcomes and versions, so that a retry gets the same ones."""
 
     def __init__(self, host: Actor) -> None:
         super().__init__(host)
@@ -40,10 +40,13 @@ class Coordinator(QuorumRequest):
     def choose(self, operation: QuorumOperation) -> None:
         super().choose(operation)
         assert operation.record is not None
-        chosen = self.host.storage.chosen
-        chosen[operation.id] = operation.record
-        if len(chosen) > REMEMBERED:
-            del chosen[next(iter(chosen))]
+        self.host.storage.chosen[operation.id] = operation.record
+
+    def keep_only(self, operations: Collection[str | None]) -> None:
+        """Forget the outcomes and versions of all other operations."""
+        storage = self.host.storage
+        storage.chosen = {name: record for name, record in storage.chosen.items() if name in operations}
+        self._concluded = {name: reply for name, reply in self._concluded.items() if name in operations}
 
     def show(self, operation: QuorumOperation) -> None:
         self.out.show(f"{operation.id}@{self.host.id}", coordination(self.host.id, operation))
@@ -52,8 +55,6 @@ class Coordinator(QuorumRequest):
         self.note("coordinator_answers", operation, code=operation.code, acks=operation.have)
         reply = ClientReply(operation=operation.id, key=operation.key, records=operation.result, code=operation.code)
         self._concluded[operation.id] = reply
-        if len(self._concluded) > REMEMBERED:
-            del self._concluded[next(iter(self._concluded))]
         self.out.send(operation.client, reply)
 
     def stop(self) -> None:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from engine.cluster.actor import Role, Timer
 from engine.cluster.messages import VoteReply, VoteRequest
-from engine.cluster.storage import Ballot
+from engine.cluster.storage import NO_BALLOT, Ballot
 from engine.settings import Settings, majority
 
 if TYPE_CHECKING:
@@ -40,11 +40,17 @@ class Election(Role):
         super().__init__(host)
         self._hope = 0
         self._votes: tuple[str, ...] = ()
+        self._voters = host.placements
 
     @property
     def term(self) -> int:
         """The newest term that this node knows about."""
         return max(self.host.storage.ballot[0], self.host.storage.vote[0])
+
+    @property
+    def next_ballot(self) -> Ballot:
+        """The ballot with which this node would lead in the next term."""
+        return self.term + 1, self.host.id, self.host.storage.disk
 
     def configured(self, before: Settings) -> None:
         if before.failover_us != self.host.settings.failover_us and self.host.up:
@@ -74,36 +80,39 @@ class Election(Role):
         """Restart the wait for a sign of the leader."""
         self._hope += 1
         failover_us = self.host.settings.failover_us
-        if failover_us and self.host.settings.strategy == "leader" and not self.host.is_joining:
+        if failover_us and self.host.settings.strategy == "leader":
             # Nodes wait for different times, so that they rarely become candidates together.
             self.out.wake_after(failover_us + self.out.pick(failover_us, "election"), ElectionDue(self._hope))
 
     def on_election_due(self, timer: ElectionDue) -> None:
         storage, leadership = self.host.storage, self.host.leadership
-        storage.vote = (self.term + 1, self.host.id)
+        if storage.is_recovering or self.host.is_joining or self.host.leaving:
+            self.wait_for_leader()
+            return
+        storage.vote = self.next_ballot
         leadership.role, leadership.leader = "candidate", None
-        self._votes = (self.host.id,)
+        self._votes, self._voters = (self.host.id,), self.host.placements
         self.out.note("stands", node=self.host.id, term=storage.vote[0])
         self.host.show()
         self.wait_for_leader()
         last, length = self._log_end()
-        for node in self.host.members:
-            if node != self.host.id:
-                self.out.send(node, VoteRequest(ballot=storage.vote, last=last, length=length))
+        for node in leadership.others:
+            self.out.send(node, VoteRequest(ballot=storage.vote, last=last, length=length))
         self._count()
 
     def _log_end(self) -> tuple[Ballot, int]:
         log = self.host.storage.log
-        return (log[-1].ballot if log else (0, ""), len(log))
+        return (log[-1].ballot if log else NO_BALLOT, len(log))
 
     def on_vote_request(self, source: str, request: VoteRequest) -> None:
         storage = self.host.storage
-        granted = request.ballot[0] > self.term and (request.last, request.length) >= self._log_end()
+        deserves_vote = (request.last, request.length) >= self._log_end() and not storage.is_recovering
+        granted = request.ballot[0] > self.term and deserves_vote
         if granted:
             storage.vote = request.ballot
             self.out.note("votes", node=self.host.id, candidate=source, term=request.ballot[0])
             # Refuse older leaders from now on. The candidate may win without the entries that they still add.
-            undecided = (request.ballot[0], "")
+            undecided = (request.ballot[0], "", 0)
             if self.host.leadership.role == "leader":
                 self.host.leadership.adopt(undecided)
             else:
@@ -111,20 +120,23 @@ class Election(Role):
                 self.wait_for_leader()
         elif request.ballot[0] > self.term:
             # Deny the vote but adopt the term, so that the next candidate uses a later one.
-            storage.vote = (request.ballot[0], "")
+            storage.vote = (request.ballot[0], "", 0)
         self.out.send(source, VoteReply(ballot=request.ballot, granted=granted, term=self.term))
 
     def on_vote_reply(self, source: str, reply: VoteReply) -> None:
         storage = self.host.storage
         if reply.term > self.term:
-            storage.vote = (reply.term, "")
+            storage.vote = (reply.term, "", 0)
         if self.host.leadership.role == "candidate" and reply.granted and reply.ballot == storage.vote:
             if source not in self._votes:
                 self._votes += (source,)
             self._count()
 
     def _count(self) -> None:
-        if len(self._votes) >= majority(len(self.host.members)):
+        # Votes for other members than the current ones don't count: another node may have won the term with those.
+        if self._voters == self.host.placements and all(
+            sum(node in self._votes for node in voters.members) >= majority(voters.n) for voters in self._voters
+        ):
             self.host.leadership.lead(self.host.storage.vote)
 
     def expects(self, timer: ElectionDue | HeartbeatDue) -> bool:

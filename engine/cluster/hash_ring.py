@@ -95,8 +95,9 @@ class Transfer(Struct, frozen=True):
 def transfers(old: Placement, new: Placement, lost: Collection[str]) -> tuple[Transfer, ...]:
     """Work out which nodes have to receive data when replicas change.
 
-    An acknowledged write is on ``old.w`` replicas, and reads will ask ``new.r``. Usually, only the nodes that are new
-    to a key need its data. If so few old replicas stay that a read could miss a write, all new replicas need it.
+    What no read could miss is on ``old.repaired`` replicas, and has to be on ``new.repaired`` afterward. A write may
+    have left more copies, but a read or an earlier change hasn't. Usually, only the nodes that are new to a key need
+    its data. If so few old replicas stay that a read could miss it, all new replicas need it.
 
     Args:
         lost: Nodes that were removed while they were down, so their data can no longer be read.
@@ -105,8 +106,8 @@ def transfers(old: Placement, new: Placement, lost: Collection[str]) -> tuple[Tr
     for token in sorted({*old.ring.tokens, *new.ring.tokens}):
         before, after = old.ring.after(token, old.n), new.ring.after(token, new.n)
         gaining = tuple(node for node in after if node not in before)
-        copies = max(0, old.w - len(set(before) - set(after)))
-        needed = min(new.w, new.repaired)
+        copies = max(0, old.repaired - len(set(before) - set(after)))
+        needed = new.repaired
         sources = tuple(node for node in before if node not in lost)
         quorum = min(old.r, len(sources))
         if copies + len(gaining) >= needed:

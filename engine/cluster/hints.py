@@ -34,7 +34,7 @@ class Hints(Role):
     def configured(self, before: Settings) -> None:
         """Hand the hints for nodes that have left to the current replicas of their keys."""
         for target, key in list(self.host.storage.hints):
-            if not any(target in placement.members for placement in self.host.placements):
+            if not self.host.is_member(target):
                 records = self.host.storage.hints.pop((target, key))
                 self.out.gone("hint", f"{self.host.id}/{target}/{key}")
                 self.host.store(key, records)

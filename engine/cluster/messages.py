@@ -125,21 +125,25 @@ class GossipDelta(Body, frozen=True, gc=False, kw_only=True):
 
 
 class GossipPush(Body, frozen=True, gc=False, kw_only=True):
-    """Records that the recipient lacks. If they ``moved``, it is now their replica, and has to confirm them."""
+    """Records that the recipient lacks.
+
+    If they have ``moved``, it is their replica in the placement with that epoch, and has to confirm them.
+    """
 
     leg = "W"
     missed: dict[str, Siblings]
-    moved: bool = False
+    moved: int | None = None
 
     def count(self) -> int:
         return len(self.missed)
 
 
 class GossipKept(Body, frozen=True, gc=False, kw_only=True):
-    """The sender has the records of these keys, in these versions."""
+    """The sender has the records of these keys, in these versions. ``moved`` is that of the request."""
 
     leg = "A"
     kept: dict[str, tuple[Version, ...]]
+    moved: int
 
     def count(self) -> int:
         return len(self.kept)
@@ -187,13 +191,18 @@ class Refusal(Body, frozen=True, gc=False, kw_only=True):
 
 
 class Append(Body, frozen=True, gc=False, kw_only=True):
-    """Log entries from the leader of ``ballot``. They follow entry ``index``, which has the ballot ``after``."""
+    """Log entries from the leader of ``ballot``. They follow entry ``index``, which has the ballot ``after``.
+
+    ``disk`` is the recipient's disk, and ``epoch`` the latest change of members, as far as the leader knows.
+    """
 
     leg = "W"
     ballot: Ballot
     index: int
     after: Ballot
     entries: tuple[LogEntry, ...] = ()
+    disk: int
+    epoch: int
 
     def count(self) -> int:
         return len(self.entries)
@@ -203,21 +212,24 @@ class AppendReply(Body, frozen=True, gc=False, kw_only=True):
     """A follower's answer to the leader's log entries.
 
     If they were ``taken``, its log matches the leader's up to ``matched``. If not, the logs differ, or it knows a newer
-    ``ballot``.
+    ``ballot``. ``disk`` is its own, and ``epoch`` is that of the request.
     """
 
     leg = "A"
     ballot: Ballot
     taken: bool
     matched: int
+    disk: int
+    epoch: int
 
 
 class CatchUp(Body, frozen=True, gc=False, kw_only=True):
-    """Ask for the log entries after the first ``length``."""
+    """Ask for the log entries after the first ``length``, which the sender has on this ``disk``."""
 
     leg = "R"
     ballot: Ballot
     length: int
+    disk: int
 
 
 class VoteRequest(Body, frozen=True, gc=False, kw_only=True):

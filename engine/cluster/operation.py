@@ -129,13 +129,16 @@ class QuorumOperation(Invocation, eq=False):
         )
 
     def _needed(self, phase: Phase, placement: Placement) -> int:
+        # An own quorum was chosen for one n. For the replicas before or after a change of n, it could be too small.
+        is_same = (placement.n, placement.w, placement.r) == (self.settings.n, self.settings.w, self.settings.r)
+        own = self.quorum if is_same else None
         match phase:
             case "put":
-                return self.quorum or placement.w
+                return own or placement.w
             case "write_back":
                 return placement.repaired
-            case "get" if self.quorum or self.settings.read_from == "one":
-                return self.quorum or 1
+            case "get" if own or self.settings.read_from == "one":
+                return own or 1
         return placement.r
 
     def holders(self) -> Tally | None:

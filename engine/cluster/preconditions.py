@@ -10,9 +10,10 @@ from engine.cluster.client import PENDING_MAX
 from engine.cluster.cluster import Cluster
 from engine.cluster.configuration import check_settings
 from engine.cluster.replica import Replica
+from engine.cluster.versions import lacks
 from engine.kernel.network import MESSAGES_MAX
 from engine.outcomes import Refused
-from engine.settings import CLIENTS_MAX, FOUNDATIONS, NODES_MAX, named
+from engine.settings import CLIENTS_MAX, FOUNDATIONS, NODES_MAX, majority, named
 from engine.values import OPERATION_TYPES
 
 
@@ -124,6 +125,10 @@ def _(command: commands.Promote, cluster: Cluster) -> None:
         raise Refused("leaving" if replica.leaving else "joining", "node", node=command.node)
     if replica.leadership.role == "leader":
         raise Refused("already_leader", "node", node=command.node)
+    if replica.storage.is_recovering:
+        members = [cluster.replicas[node] for node in cluster.members]
+        if kept := [other.id for other in members if not other.storage.is_recovering and not other.is_joining]:
+            raise Refused("lost_its_log", "node", node=command.node, nodes=", ".join(kept))
 
 
 @check.register
@@ -188,19 +193,47 @@ def _(command: commands.Mishandle, cluster: Cluster) -> None:
 def _(command: commands.AddNode, cluster: Cluster) -> None:
     if len(cluster.replicas) >= NODES_MAX:
         raise Refused("too_many_nodes", max=NODES_MAX)
+    if cluster.settings.strategy == "leader":
+        _check_reconfiguration(cluster)
 
 
 @check.register
 def _(command: commands.RemoveNode, cluster: Cluster) -> None:
     replica = _member(cluster, command.node)
-    if replica.leaving:
-        raise Refused("leaving", "node", node=command.node)
     leads = cluster.settings.strategy == "leader"
+    # A leaving node that's down can't hand over anything, so it can be removed again, for good.
+    if replica.leaving and (replica.up or leads):
+        raise Refused("leaving", "node", node=command.node)
     if leads and replica.leadership.role == "leader":
         raise Refused("leads", "node", node=command.node)
     needed = max(cluster.settings.w, cluster.settings.r) if leads else cluster.settings.n
-    if len(cluster.members) <= needed:
+    if len(cluster.members) <= needed and not replica.leaving:
         raise Refused("too_few_nodes", "node", needed=needed)
+    if leads and not replica.is_joining:
+        _check_reconfiguration(cluster)
+    elif not leads and not replica.up:
+        _check_other_copies(cluster, replica)
+
+
+def _check_reconfiguration(cluster: Cluster) -> None:
+    """Refuse to change a leader's members during another change, or without a leader and a majority."""
+    if cluster.is_changing:
+        raise Refused("members_changing")
+    running = [replica for replica in cluster.replicas.values() if replica.up]
+    needed = majority(len(cluster.members))
+    if len(running) < needed or not any(replica.leadership.role == "leader" for replica in running):
+        raise Refused("no_majority", needed=needed, nodes=len(cluster.members))
+
+
+def _check_other_copies(cluster: Cluster, replica: Replica) -> None:
+    """Refuse to remove a node that's down if it has a value that no other replica of the key has."""
+    storage = replica.storage
+    for key in (*storage.records, *(key for _, key in storage.hints)):
+        others = [
+            other for node in cluster.replicas_of(key) if (other := cluster.replicas.get(node, replica)) is not replica
+        ]
+        if lacks(tuple(record for other in others for record in other.storage.records.get(key, ())), storage.held(key)):
+            raise Refused("only_copy", "node", node=replica.id, key=key)
 
 
 @check.register

@@ -329,12 +329,14 @@ class QuorumRequest(Role):
         epochs = [placement.epoch for placement in self.host.placements]
         for operation in [one for one in self.operations.values() if one.pending]:
             followed = [placement.epoch for placement in operation.placements]
+            if followed == epochs:
+                continue
             operation.placements = self.host.placements
             if followed[0] != epochs[0] and operation.phase in ("ask", "get"):
                 operation.start_over()
                 self._begin_round(operation, operation.phase, operation.round)
                 self._send(operation)
-            elif followed != epochs:
+            else:
                 asked = operation.tally.asked
                 self._ask_all(operation)
                 self.show(operation)

@@ -78,17 +78,13 @@ class Rebalancing(Role):
 
     def _ask(self, nodes: list[str]) -> None:
         asked = dict.fromkeys(node for node in nodes if node not in self._heard)
-        if asked and self.host.listens:
-            if self.host.settings.strategy == "leader":
-                self.host.leadership.catch_up()
-            else:
-                for node in asked:
-                    self.host.anti_entropy.ask_for_change(node, self._change)
+        for node in asked if self.host.listens else ():
+            self.host.anti_entropy.ask_for_change(node, self._change)
         self._schedule()
 
-    def received(self, source: str, change: int | None = None) -> None:
+    def received(self, source: str, change: int) -> None:
         """Note that a node has sent everything that it had for this one when the change began."""
-        if change in (None, self._change) and source not in self._heard:
+        if change == self._change and source not in self._heard:
             self._heard += (source,)
             self._check()
 
@@ -117,10 +113,12 @@ class Rebalancing(Role):
                 parcels.setdefault(node, {})[key] = self.host.storage.records[key]
         for node, records in parcels.items():
             self.out.note("moves", node=self.host.id, target=node, records=len(records))
-            self.out.send(node, GossipPush(missed=records, moved=True))
+            self.out.send(node, GossipPush(missed=records, moved=self.host.placements[0].epoch))
         self._schedule()
 
     def on_gossip_kept(self, source: str, kept: GossipKept) -> None:
+        if kept.moved != self.host.placements[0].epoch:
+            return  # The sender may since have stopped being a replica, and have handed these records back.
         for key, versions in kept.kept.items():
             held = self.host.storage.records.get(key)
             if key not in self._owed or held is None or not _is_all(held, versions):
@@ -138,16 +136,12 @@ class Rebalancing(Role):
     # Timeouts
 
     def _schedule(self) -> None:
-        """Schedule another try if anything is unfinished. Remove a leaving node once it has transferred everything."""
-        waits_for_hints = self.host.leaving and bool(self.host.storage.hints)
-        if self._owed or waits_for_hints or not self.has_data:
-            if not self._planned:
-                self._planned = True
-                self.out.wake_after(self.host.settings.handoff_every_us, MoveDue(self._plan))
-            return
-        self._unplan()
-        if self.host.leaving and self.host.id not in self.host.members:
-            self.host.gone()
+        """Schedule another try if anything is unfinished."""
+        if not self._owed and self.has_data:
+            self._unplan()
+        elif not self._planned:
+            self._planned = True
+            self.out.wake_after(self.host.settings.handoff_every_us, MoveDue(self._plan))
 
     def _unplan(self) -> None:
         self._planned = False

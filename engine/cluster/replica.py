@@ -21,6 +21,7 @@ from engine.cluster.messages import (
     RepairRequest,
 )
 from engine.cluster.rebalancing import Rebalancing
+from engine.cluster.reconfiguration import Reconfiguration
 from engine.cluster.versions import merge_all, siblings
 from engine.commands import Mistake
 from engine.kernel.network import Body
@@ -45,7 +46,8 @@ class ReplicaStore(Role):
             if held and held != put.records and held[-1].version.counter >= put.records[-1].version.counter:
                 self.out.send(source, PutStale(operation=put.operation, key=key, records=held, round=put.round))
                 return
-        if put.hint_for is None or put.hint_for == self.host.id:
+        # If the replica has left, no one would take its hint. A record finds its way to the current replicas.
+        if put.hint_for is None or put.hint_for == self.host.id or not self.host.is_member(put.hint_for):
             self.host.store(key, put.records)
         else:
             self.host.keep_hint(put.hint_for, key, put.records)
@@ -96,7 +98,6 @@ class Replica(Actor):
         self.up = True
         self.frozen = False
         self.leaving = False
-        self.has_left = False
         self.slow = 1
         # What reached a frozen process, in order, and the settings from when it froze.
         self.waiting: list[tuple[str, Body] | Timer] = []
@@ -107,6 +108,7 @@ class Replica(Actor):
         self.rebalancing = Rebalancing(self)
         self.election = Election(self)
         self.leadership = Leadership(self)
+        self.reconfiguration = Reconfiguration(self)
         self.roles = (
             ReplicaStore(self),
             self.coordinator,
@@ -115,6 +117,7 @@ class Replica(Actor):
             self.rebalancing,
             self.election,
             self.leadership,
+            self.reconfiguration,
         )
 
     @property
@@ -134,9 +137,6 @@ class Replica(Actor):
     def start(self) -> None:
         for role in self.roles:
             role.start()
-            if self.has_left:
-                # A leaving node whose disk was lost has nothing left to transfer, so it's gone.
-                return
         self.show()
 
     def crash(self, disk: Literal["kept", "lost"]) -> None:
@@ -174,7 +174,7 @@ class Replica(Actor):
         self.up, self.listens = True, True
         self.out.note("node_up", node=self.id, records=len(self.storage.records))
         self.start()
-        if self.settings.gossip_every_us and self.up:
+        if self.settings.gossip_every_us:
             self.step()
 
     def freeze(self) -> None:
@@ -207,17 +207,14 @@ class Replica(Actor):
         self.show()
         self.out.note("node_leaves", node=self.id, records=len(self.storage.records))
 
-    def gone(self) -> None:
-        """Stop and remove the node, because it has transferred everything."""
-        self.up, self.listens = False, False
-        self.incarnation += 1
-        for role in self.roles:
-            role.stop()
-        self.vanish()
+    @property
+    def has_left(self) -> bool:
+        """Whether the node is no longer needed. With a leader, the others have its log. Without, it has handed over."""
+        has_data = self.settings.strategy != "leader" and bool(self.storage.records or self.storage.hints)
+        return self.leaving and not has_data and not self.is_member(self.id)
 
     def vanish(self) -> None:
         """Remove the node, with everything on its disk."""
-        self.has_left = True
         self.lose_disk()
         self.out.gone("node", self.id)
         self.out.note("node_gone", node=self.id)

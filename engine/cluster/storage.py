@@ -5,8 +5,13 @@ from msgspec import Struct
 from engine.cluster.versions import lacks, merge_all
 from engine.values import Record, Siblings, Version
 
-Ballot = tuple[int, str]
-"""A term and the node that leads in it. Terms are compared first."""
+Ballot = tuple[int, str, int]
+"""A term, the node that leads in it, and that node's disk. Terms are compared first.
+
+A node that has lost its disk may use a term again. Its new disk keeps followers from confusing the two logs.
+"""
+
+NO_BALLOT: Ballot = (0, "", 0)
 
 
 class LogEntry(Struct, frozen=True, gc=False):
@@ -33,8 +38,10 @@ class Storage:
         self.chosen: dict[str, Record] = {}
         # With a single leader: the log, the newest known ballot, and the latest vote.
         self.log: list[LogEntry] = []
-        self.ballot: Ballot = (0, "")
-        self.vote: Ballot = (0, "")
+        self.ballot = NO_BALLOT
+        self.vote = NO_BALLOT
+        # Whether the node has lost its log, and no leader has replaced it yet.
+        self.is_recovering = self.disk > 1
 
     def lose(self) -> None:
         """Replace the disk with an empty one."""

@@ -22,6 +22,7 @@ class Topology:
         self.placements: tuple[Placement, ...] = (_placement(members, settings),)
         self.transfers: tuple[Transfer, ...] = ()
         self.epoch = 0
+        self._lost: list[str] = []
         self._progress: tuple[tuple[bool, bool], ...] = ()
 
     @property
@@ -33,29 +34,27 @@ class Topology:
     ) -> None:
         """Switch to other members or settings: immediately if no data has to move, otherwise once it has moved."""
         old, latest, wanted = self.placements[0], self.placements[-1], _placement(members, settings)
-        if same_replicas(latest, wanted):
-            self.placements = (*self.placements[:-1], structs.replace(wanted, epoch=latest.epoch))
-        elif same_replicas(old, wanted) or not has_data:
+        lost = [node for node in old.members if node not in replicas]
+        if not has_data or (not self.is_changing and same_replicas(old, wanted)) or _is_same(old, wanted):
             self.placements, self.transfers = (structs.replace(wanted, epoch=old.epoch),), ()
-        else:
+        elif not _is_same(latest, wanted) or lost != self._lost:
             self.epoch += 1
-            self._progress = ()
+            self._lost, self._progress = lost, ()
             self.placements = (old, structs.replace(wanted, epoch=self.epoch))
-            if settings.strategy == "leader":
-                joining = tuple(node for node in members if node not in old.members)
-                self.transfers = (Transfer(old.members, joining, 1, len(joining)),) if joining else ()
-            else:
-                lost = [node for node in old.members if node not in replicas or replicas[node].has_left]
-                self.transfers = transfers(old, wanted, lost)
+            self.transfers = () if settings.strategy == "leader" else transfers(old, wanted, lost)
 
-    def finish(self, replicas: Mapping[str, Replica]) -> tuple[str, ...] | None:
+    def finish(self, settings: ClusterState, replicas: Mapping[str, Replica]) -> tuple[str, ...] | None:
         """End the change if the new replicas have their data. Return the nodes that have joined, or None."""
-        progress = tuple((replica.up, replica.rebalancing.has_data) for replica in replicas.values())
-        if not self.is_changing or progress == self._progress:
+        if not self.is_changing:
             return None
-        self._progress = progress
-        if not all(_is_done(transfer, replicas) for transfer in self.transfers):
-            return None
+        if settings.strategy == "leader":
+            if not any(replica.reconfiguration.is_done for replica in replicas.values()):
+                return None
+        else:
+            before = self._progress
+            self._progress = tuple((replica.up, replica.rebalancing.has_data) for replica in replicas.values())
+            if before == self._progress or not all(_is_done(transfer, replicas) for transfer in self.transfers):
+                return None
         old, new = self.placements
         self.placements, self.transfers = (new,), ()
         return tuple(node for node in new.members if node not in old.members)
@@ -63,6 +62,10 @@ class Topology:
 
 def _placement(members: tuple[str, ...], settings: ClusterState) -> Placement:
     return Placement(members, settings.vnodes, settings.n, settings.w, settings.r)
+
+
+def _is_same(one: Placement, other: Placement) -> bool:
+    return one == structs.replace(other, epoch=one.epoch)
 
 
 def _is_done(transfer: Transfer, replicas: Mapping[str, Replica]) -> bool:

@@ -199,6 +199,10 @@ class Network:
         """A live view of the messages in flight, by ID. Held messages are not in it."""
         return self._in_flight
 
+    def envelopes(self) -> list[Envelope]:
+        """Return all messages that can still arrive: those in flight, and those that are held."""
+        return [*self._in_flight.values(), *(envelope for envelope, _ in self._held.values())]
+
     def find(self, message: str) -> Envelope | None:
         """Return a message that is in flight or held."""
         return self._in_flight.get(message) or self._held.get(message, (None, 0))[0]

@@ -200,8 +200,8 @@ export interface LinkState {
  *
  * While it is `in_flight`, its position between source and target is (now - sent_us) / (due_us - sent_us). A
  * `held` message stays where it was, and has no due time until it is released. `refused` means that the target was
- * down and its host said so. `lost` means that the network dropped the message, or that it was a reply to a
- * node that was down.
+ * down and its host said so. `lost` means that the network dropped the message, that it was a reply to a
+ * node that was down, or that it was a second copy of a client's request.
  *
  * `count` is the number of records, versions, or hashes in the message, or null if it has at most one record.
  * `bytes` is its size as JSON.
@@ -1127,7 +1127,7 @@ export interface DropCommand {
 }
 
 /**
- * Duplicate a message. The copy has its own latency.
+ * Duplicate a message. The copy has its own latency. Of a client_request, only the first to arrive counts.
  */
 export interface DuplicateCommand {
   readonly type: "duplicate";
@@ -1167,6 +1167,8 @@ export interface GossipCommand {
 
 /**
  * Promote a node to leader by hand. The old leader is not asked.
+ *
+ * A node that has lost its log can only be promoted if no other node has one.
  */
 export interface PromoteCommand {
   readonly type: "promote";
@@ -1175,6 +1177,8 @@ export interface PromoteCommand {
 
 /**
  * Add a node. Its name is the next number. It receives its data first, and answers reads after that.
+ *
+ * With a single leader, nodes join and leave one at a time, and only while the leader and a majority are up.
  */
 export interface AddNodeCommand {
   readonly type: "add_node";
@@ -1182,6 +1186,9 @@ export interface AddNodeCommand {
 
 /**
  * Decommission a node. If it is up, it first transfers its records to their new replicas.
+ *
+ * A node that is down cannot be removed while it has the only copy of a value. With a single leader, the conditions
+ * of `add_node` apply instead.
  */
 export interface RemoveNodeCommand {
   readonly type: "remove_node";

@@ -5,9 +5,10 @@ from typing import Any
 import msgspec
 import pytest
 
-from engine import SCENARIOS, Simulation
-from engine.changes import Change, NoteState
+from engine import SCENARIOS, Refused, Scenario, Simulation
+from engine.changes import Change, MessageState, NoteState, OperationState
 from engine.commands import Command, Configure
+from webapp.i18n.catalog import sentence
 
 MS = 1000
 
@@ -34,6 +35,34 @@ class Story:
     def wait(self, ms: float) -> None:
         self.sim.run_until(self.sim.now_us + round(ms * MS))
 
+    def play(self, *commands: Command) -> None:
+        """Apply commands one by one, and wait after each until everything has timed out."""
+        for command in commands:
+            self.do(command)
+            self.wait(400)
+
+    def refusal(self, command: Command) -> str | None:
+        """Return the code with which a command would be refused, after checking that it has a sentence."""
+        try:
+            self.sim.check(command)
+        except Refused as refused:
+            sentence(f"refused.{refused.code}", refused.facts)  # Raises an error if a fact is missing.
+            return refused.code
+        return None
+
+    def flying(self, kind: str, target: str | None = None) -> list[str]:
+        """Return the messages of a type that are in flight, or only those to one target."""
+        messages = {c.id: c.fields for c in self.sim.snapshot() if isinstance(c.fields, MessageState)}
+        return [
+            name
+            for name, message in messages.items()
+            if (message.type, message.fate) == (kind, "in_flight") and target in (None, message.target)
+        ]
+
+    def last_operation(self) -> OperationState:
+        operations = [c.fields for c in self.sim.snapshot() if isinstance(c.fields, OperationState)]
+        return max(operations, key=lambda operation: operation.invoked_us)
+
     def state(self, kind: str, name: str) -> Any:
         return {(c.kind, c.id): c.fields for c in self.sim.snapshot()}.get((kind, name))
 
@@ -47,6 +76,11 @@ class Story:
         self.changes += self.sim.take_changes()
         told = [(c.at_us / MS, c.fields.code) for c in self.changes if isinstance(c.fields, NoteState)]
         return [(at, code) for at, code in told if not codes or code in codes]
+
+
+def story_of(nodes: int, **settings: Any) -> Story:
+    scenario = Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(latency="EVEN", **settings))
+    return Story(Simulation(scenario, seed=1))
 
 
 @pytest.fixture

@@ -101,12 +101,13 @@ def test_strict_quorums_keep_no_hints() -> None:
 # Outcomes
 
 
-def test_only_ok_is_definite() -> None:
-    assert {outcome.code for outcome in OUTCOMES.values() if outcome.definite} == {"quorum_reached"}
+def test_only_ok_and_refusals_are_definite() -> None:
+    definite = {outcome.code for outcome in OUTCOMES.values() if outcome.definite}
+    assert definite == {"quorum_reached", "nobody_took_it", "no_leader"}
 
 
 @pytest.mark.parametrize("strategy", ["coordinator", "leader"])
-def test_a_write_that_every_node_refused_can_still_take_effect(strategy: str) -> None:
+def test_a_write_that_every_node_refused_never_takes_effect(strategy: str) -> None:
     """The first request is duplicated, and its copy is held. Then all nodes crash, and the client gives up."""
     sim = cluster(3, strategy=strategy, retries=0, timeout_us=20_000)
     sim.apply(Write("A", "x", "apple", via="n1"))
@@ -118,15 +119,15 @@ def test_a_write_that_every_node_refused_can_still_take_effect(strategy: str) ->
         sim.apply(Crash(node))
     run(sim, 100)
     failed = operation(sim, "op1")
-    assert failed.outcome in ("fail", "unknown")
-    assert not OUTCOMES[failed.code].definite
+    assert failed.outcome == "fail"
+    assert OUTCOMES[failed.code].definite
     for node in ("n1", "n2", "n3"):
         sim.apply(Restart(node))
     sim.apply(Release(next(copy for copy in copies if copy != message)))
     run(sim, 100)
     sim.apply(Read("A", "x"))
     run(sim, 100)
-    assert operation(sim, "op2").value == "apple"
+    assert (operation(sim, "op2").outcome, operation(sim, "op2").value) == ("ok", None)
 
 
 # Nodes that join, and n that changes

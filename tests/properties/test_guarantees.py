@@ -8,8 +8,9 @@ from engine import Scenario, Simulation
 from engine.changes import OperationState
 from engine.checks.guarantees import NEEDS, RULES, Rule, missing, rules_for, survives
 from engine.cluster.configuration import first_settings
-from engine.commands import Command, Configure, Crash, Read, Write
+from engine.commands import COMMANDS, Command, Configure, Crash, Read, Write
 from tests.properties.guarantees import changes, find, known_violations, violates
+from tests.properties.random_runs import Run
 
 
 @pytest.mark.parametrize("runs", [5, pytest.param(1_000, marks=pytest.mark.long)])
@@ -29,6 +30,15 @@ def test_a_guarantee_holds_when_all_needs_are_met(rule: Rule, runs: int) -> None
 )
 def test_each_need_is_necessary_and_each_uncovered_fault_matters(rule: Rule, change: str, seed: int) -> None:
     assert violates(rule, seed, change)
+
+
+def test_the_random_runs_really_use_every_command() -> None:
+    unused = set(COMMANDS)
+    for seed, rule in product(range(100), (RULES[0], RULES[-1])):
+        unused -= {type(command) for _, command in Run(rule, seed, fault=changes(rule)[-1]).log}
+        if not unused:
+            break
+    assert not unused
 
 
 def test_every_need_is_used() -> None:

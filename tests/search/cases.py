@@ -44,7 +44,8 @@ def space_for(rule: Rule, change: str | None = None) -> SearchSpace:
 def unsafe() -> Iterator[tuple[str, SearchSpace]]:
     """Yield a name and a search space for each way to break a row of the table of guarantees."""
     for row, rule in enumerate(RULES, start=1):
-        for change in changes(rule):
+        # The search neither promotes leaders nor makes nodes break the rules.
+        for change in (one for one in changes(rule) if one in NEEDS or one == "lost_disks"):
             yield f"{row} {rule.guarantee} {'without' if change in NEEDS else 'with'} {change}", space_for(rule, change)
 
 

@@ -18,7 +18,7 @@ from engine.search import find
 from engine.search.fault_plan import PlannedRun, plan_of
 from engine.search.space import FAULT_KINDS
 from engine.search.textbook import breach, faults_in, textbook_run
-from tests.properties import guarantees
+from tests.properties import guarantees, random_runs
 from webapp.i18n.catalog import catalogue, sentence
 from webapp.jobs.counterexamples import break_promise, space_of
 from webapp.rooms.walkthrough import Walkthrough
@@ -90,7 +90,7 @@ def test_random_runs_keep_a_guarantee_without_a_waived_need(tries: int) -> None:
         for need in rule.needs
         if need != "one_value"  # These checks can't judge siblings.
         for seed in range(tries)
-        if not lacks(rule.guarantee, first_settings(guarantees.scenario(rule, random.Random(seed), need)))
+        if not lacks(rule.guarantee, first_settings(random_runs.scenario(rule, random.Random(seed), need)))
     ]
     assert waived
     assert [case for case in waived if guarantees.violates(*case)] == []

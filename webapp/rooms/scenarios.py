@@ -23,6 +23,7 @@ SCRIPT_MAX = 500
 OLDER_DEFAULTS = {
     2: Configure(versions="counter"),
     3: Configure(),
+    4: Configure(),
 }
 
 _Words: TypeAlias = Annotated[str, Meta(max_length=2_000)]

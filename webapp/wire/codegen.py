@@ -215,15 +215,17 @@ def guarantees() -> str:
         "These tables show which guarantees you get with which settings. If the cluster has everything that a row"
         " needs, the guarantee holds in every run, despite any faults that the row lists. If one thing is missing, some"
         " run violates the guarantee. `python -m tests.properties.guarantees` checks both with random runs.\n",
-        "The guarantees hold as long as you don't change the settings. If you change w or r, a read can miss an earlier"
-        " write. Promoting a leader by hand is a failover, too.\n",
+        "The members change when you add or remove a node, or change n. A row can only hold if its needs are still met"
+        " afterward: with a leader and four nodes, w = 2 is no longer a majority. If you change w or r but not n, no"
+        " data moves, so a read can miss an earlier write. Promoting a leader by hand is a failover, too.\n",
     ]
     for guarantee, meaning in GUARANTEES.items():
         rows = [
             (
                 _STRATEGIES.get(rule.strategies, "any"),
                 "<br>".join(NEEDS[need].meaning for need in rule.needs),
-                ", ".join(rule.faults).replace("_", " "),
+                ", ".join(fault for fault in rule.faults if fault != "member_changes").replace("_", " "),
+                "yes" if "member_changes" in rule.faults else "no",
             )
             for rule in RULES
             if rule.guarantee == guarantee
@@ -231,7 +233,7 @@ def guarantees() -> str:
         parts += [
             f"## {guarantee.replace('_', ' ').capitalize()}\n",
             f"{meaning}\n",
-            _table(("cluster with", "needs", "holds despite"), rows),
+            _table(("cluster with", "needs", "holds despite", "holds while members change"), rows),
         ]
     parts += [
         "## Crashes\n",

@@ -1,0 +1,50 @@
+"""The connections between clients and nodes, which deliver each request at most once (docs/decisions/0008)."""
+
+from collections.abc import Collection
+
+from engine.cluster.client import Client
+from engine.cluster.messages import ClientRequest
+from engine.cluster.replica import Replica
+from engine.kernel.network import Network
+
+# Don't look for requests to forget until there are this many.
+KEPT_MIN = 100
+
+
+class ClientConnections:
+    """The requests that have reached each node's host, whether its process got them or the host refused them.
+
+    As with TCP, this state is the host's, so it outlasts the process and its disk. That's what makes a refusal
+    definite: no copy of a refused request has reached the process, and none ever will.
+
+    Attributes:
+        is_full: Whether it's time for ``forget_finished``.
+    """
+
+    def __init__(self) -> None:
+        # The latest attempt that has arrived, by operation and node.
+        self._attempts: dict[tuple[str | None, str], int] = {}
+        self._kept_max = KEPT_MIN
+        self.is_full = False
+
+    def admit(self, node: str, request: ClientRequest) -> bool:
+        """Record an arriving request. Return False if it's a copy, or if a later attempt has overtaken it."""
+        if request.attempt <= self._attempts.get((request.operation, node), 0):
+            return False
+        self._attempts[request.operation, node] = request.attempt
+        self.is_full = len(self._attempts) > self._kept_max
+        return True
+
+    def forget_finished(self, network: Network, replicas: Collection[Replica], clients: Collection[Client]) -> None:
+        """Free the memory of operations for which no request can arrive anymore, here and in the coordinators.
+
+        This changes nothing in a run: nodes behave as if they remembered every request forever.
+        """
+        bodies = [envelope.body for envelope in network.envelopes()]
+        bodies += [one[1] for replica in replicas for one in replica.waiting if isinstance(one, tuple)]
+        operations = {body.operation for body in bodies if type(body) is ClientRequest}
+        operations.update(*(client.rpc.requests for client in clients))
+        for replica in replicas:
+            replica.coordinator.keep_only(operations)
+        self._attempts = {key: attempt for key, attempt in self._attempts.items() if key[0] in operations}
+        self._kept_max, self.is_full = KEPT_MIN + 2 * len(self._attempts), False

@@ -1,0 +1,107 @@
+"""A write takes effect once, however late a copy of its request arrives, and at whichever node."""
+
+import pytest
+
+from engine.changes import MessageState
+from engine.commands import Crash, Duplicate, Freeze, Hold, Promote, Read, Release, RemoveNode, Restart, Wipe, Write
+from tests.engine.conftest import Story, story_of
+
+VERSIONS = ["ask", "counter", "clock", "vector"]
+
+
+def held_copy(story: Story) -> str:
+    """Duplicate the only request in flight, and hold one of the two."""
+    (request,) = story.flying("client_request")
+    story.do(Duplicate(request), Hold(request))
+    return request
+
+
+def pear_stays(story: Story, late: str, via: str = "n2") -> bool:
+    """Replace the value, release a late request, and return True if no write follows from it."""
+    story.play(Read("B", "x", via), Write("B", "x", "pear", via))
+    story.notes()
+    before = len(story.changes)
+    story.play(Release(late), Read("B", "x", via))
+    story.notes()
+    sent = {change.fields.type for change in story.changes[before:] if isinstance(change.fields, MessageState)}
+    return story.last_operation().value == "pear" and not sent & {"put_request", "append"}
+
+
+@pytest.mark.parametrize("versions", VERSIONS)
+def test_a_node_that_refused_a_request_never_takes_a_copy(versions: str) -> None:
+    story = story_of(3, strategy="coordinator", versions=versions)
+    story.do(Crash("n1"), Write("A", "x", "apple", via="n1"))
+    late = held_copy(story)
+    story.wait(50)
+    assert story.last_operation().outcome == "ok"
+    story.play(Restart("n1"))
+    assert pear_stays(story, late)
+    assert story.notes("copy_ignored")
+
+
+@pytest.mark.parametrize("ending", [Crash, RemoveNode])
+def test_a_node_that_took_a_request_never_refuses_a_copy(ending: type[Crash | RemoveNode]) -> None:
+    """After a refusal, the client would ask another node, which would choose a second version."""
+    story = story_of(4, n=3, strategy="coordinator")
+    story.do(Write("A", "x", "apple", via="n1"))
+    late = held_copy(story)
+    story.wait(5.5)
+    story.do(Hold(*story.flying("client_reply")), ending("n1"))
+    story.wait(20)
+    story.play(Release(late))
+    assert (story.last_operation().outcome, story.last_operation().via) == ("unknown", "n1")
+
+
+def test_a_request_that_waited_at_a_frozen_node_counts_as_refused_after_a_crash() -> None:
+    story = story_of(3, strategy="coordinator")
+    story.do(Freeze("n1"), Write("A", "x", "apple", via="n1"))
+    late = held_copy(story)
+    story.wait(5)
+    story.play(Crash("n1"), Restart("n1"))
+    assert pear_stays(story, late)
+
+
+@pytest.mark.parametrize("between", ["nothing", "writes", "crash", "wipe"])
+@pytest.mark.parametrize("is_retry", [False, True])
+def test_a_coordinator_never_forgets_a_request(between: str, is_retry: bool) -> None:
+    story = story_of(3, strategy="coordinator", retries=1)
+    story.do(Write("A", "x", "apple", via="n1"))
+    if is_retry:
+        (late,) = story.flying("client_request")
+        story.do(Hold(late))
+    else:
+        late = held_copy(story)
+    story.wait(400)
+    assert story.last_operation().outcome == "ok"
+    writes = [Write("A", "y", "bread", via="n1")] * 300
+    story.play(*{"nothing": [], "writes": writes, "crash": [Crash("n1"), Restart("n1")], "wipe": [Wipe("n1")]}[between])
+    assert pear_stays(story, late)
+
+
+def test_a_late_retry_keeps_the_version_of_the_first_attempt() -> None:
+    story = story_of(3, strategy="coordinator", retries=1)
+    story.do(Write("A", "x", "apple", via="n1"))
+    story.wait(5.5)
+    story.do(Hold(*story.flying("client_reply")))
+    story.wait(295)
+    (retry,) = story.flying("client_request")
+    story.do(Hold(retry))
+    story.play(*[Write("A", "y", "bread", via="n1")] * 300, Crash("n1"), Restart("n1"))
+    story.play(Write("B", "x", "pear"), Release(retry), Read("B", "x"))
+    assert story.last_operation().value == "pear"
+
+
+def test_a_leader_does_not_bring_back_a_lost_write() -> None:
+    story = story_of(3, strategy="leader", w=1)
+    story.do(Write("A", "x", "apple", via="n1"))
+    late = held_copy(story)
+    story.wait(1.5)
+    story.do(*map(Hold, story.flying("append")))
+    story.play(Promote("n2"), Promote("n1"))
+    assert pear_stays(story, late, via="n1")
+
+
+def test_remembering_requests_takes_no_more_memory_over_time() -> None:
+    story = story_of(3, strategy="coordinator")
+    story.play(*[Write("A", "x", "apple", via="n1")] * 500)
+    assert len(story.sim._cluster.replicas["n1"].storage.chosen) < 110

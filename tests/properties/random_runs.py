@@ -1,0 +1,371 @@
+"""Random runs that use every command, and that are nastier than chance would make them.
+
+Clusters are small, each run uses only some kinds of commands (Groce et al., "Swarm Testing", ISSTA 2012), most faults
+come in the middle of an operation, and a message may be held for hundreds of operations.
+"""
+
+import random
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
+from typing import Any, TypeAlias
+
+from msgspec import structs
+
+from engine import Scenario, Simulation, commands
+from engine.changes import Change, ClusterState, MessageState, NodeState, OperationState
+from engine.checks.guarantees import Rule, missing
+from engine.checks.promises import WAIVERS, lacks
+from engine.cluster.configuration import first_settings
+from engine.commands import COMMANDS, Command, Configure
+from engine.outcomes import Refused
+from engine.settings import FOUNDATIONS, majority
+from engine.units import MS
+from engine.values import Version
+
+KEYS = "xy"
+NODES_MAX = 7
+# All settings but n, w, and r.
+SETTINGS: dict[str, Sequence[Any]] = {
+    "strategy": ("client", "coordinator", "leader"),
+    "write_to": ("all", "all", "exact"),
+    "read_from": ("all", "exact", "one"),
+    "follower_reads": (False, True),
+    "versions": ("counter", "ask", "clock", "vector"),
+    "read_repair": ("off", "async", "blocking"),
+    "sloppy": (False, True),
+    "suspect_after_us": (3 * MS, 20 * MS),
+    "handoff_every_us": (5 * MS, 20 * MS),
+    "gossip_every_us": (0, 0, 20 * MS, 100 * MS),
+    "gossip_mode": ("pull", "push", "push_pull"),
+    "gossip_fanout": (1, 2),
+    "gossip_digest": ("versions", "merkle"),
+    "failover_us": (0, 20 * MS, 50 * MS),
+    "timeout_us": (5 * MS, 50 * MS),
+    "retries": (0, 1, 2),
+    "latency": ("EVEN", "UNIFORM", "LNKD-DISK"),
+    "vnodes": (1, 16),
+}
+
+
+def scenario(rule: Rule, luck: random.Random, without: str | None = None) -> Scenario:
+    """Draw a cluster that has everything a rule needs, except for ``without``."""
+    n = luck.choice((1, 2, 2, 3, 3, 3, 4, 5, 5))
+    while True:
+        settings = {name: luck.choice(values) for name, values in SETTINGS.items()}
+        # Quorums that are only just large enough leave no room for mistakes.
+        w = luck.choice((majority(n), luck.randint(1, n)))
+        r = luck.choice((n - w + 1, luck.randint(1, n)))
+        settings |= {"strategy": luck.choice(rule.strategies), "n": n, "w": w, "r": r}
+        nodes = n if settings["strategy"] == "leader" else n + luck.randint(0, 2)
+        drawn = Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(**settings))
+        unmet = missing(rule, first_settings(drawn))
+        if unmet == ((without,) if without else ()):
+            return drawn
+        if without and not unmet:
+            n = luck.randint(1, 5)  # A single replica can't lack an overlap, for example.
+
+
+class Run:
+    """A random run of a cluster that a rule applies to. Its settings never lose anything that the rule needs.
+
+    Args:
+        without: A need that the cluster lacks from the beginning.
+        fault: A fault that happens although the rule doesn't cover it.
+        skipped: Steps to leave out, to make a run shorter.
+
+    Attributes:
+        log: The accepted commands, each with its time.
+        newest: The newest version that has been acknowledged or read, with its write, by key and type of operation.
+        was_at_risk: Whether a quorum could have missed one of them at some point, even if none did.
+    """
+
+    def __init__(
+        self, rule: Rule, seed: int, without: str | None = None, fault: str | None = None, skipped: Iterable[int] = ()
+    ) -> None:
+        self.luck = luck = random.Random(seed)
+        self.rule, self.faults = rule, {*rule.faults, fault}
+        self.scenario = scenario(rule, luck, without)
+        self.sim = Simulation(self.scenario, seed)
+        self.changes: list[Change] = []
+        self.log: list[tuple[int, Command]] = []
+        self.clients = list(self.scenario.clients)
+        self.nodes: dict[str, NodeState] = {}
+        self.messages: dict[str, MessageState] = {}
+        self.newest: dict[tuple[str, str], tuple[Version, str | None]] = {}
+        self.was_at_risk = False
+        self.settings: ClusterState
+        self.wait(0)
+        share = luck.choice((0.1, 0.2, 0.5))
+        moves = [
+            move
+            for needed, move in MOVES.values()
+            if needed in self.faults | {None} and (luck.random() < share or needed == fault is not None)
+        ]
+        # A later write hides that an earlier one was lost, so some runs have few.
+        usual = luck.choice(((_write, _read), (_write, *[_read] * 7)))
+        pauses = luck.choice(((0, 500, MS, 3 * MS), (0, MS, 3 * MS, 10 * MS, 60 * MS)))
+        self.steps = luck.randint(10, 50)
+        for step in sorted(set(range(self.steps)).difference(skipped)):
+            # Each step has its own random numbers, so leaving one out changes the others as little as possible.
+            self.luck = luck = random.Random(seed * 100 + step)
+            for part in luck.choice(moves if moves and luck.random() < 0.5 else usual)(self):
+                self.do(part)
+            self.wait(luck.choice(pauses))
+        self.luck = random.Random(-seed)
+
+    def do(self, *steps: Command | int) -> None:
+        """Apply commands, unless they're refused. A number is a pause in microseconds."""
+        for step in steps:
+            if isinstance(step, int):
+                self.wait(step)
+                continue
+            with suppress(Refused):
+                self.sim.apply(step)
+                self.log.append((self.sim.now_us, step))
+                self.wait(0)
+
+    def wait(self, us: int) -> None:
+        self.sim.run_until(self.sim.now_us + us)
+        changes = self.sim.take_changes()
+        self.changes += changes
+        for change in changes:
+            state = change.fields
+            if isinstance(state, MessageState):
+                self.messages[change.id] = state
+                if state.fate not in ("in_flight", "held"):
+                    del self.messages[change.id]
+            elif isinstance(state, NodeState):
+                self.nodes[change.id] = state
+            elif isinstance(state, ClusterState):
+                self.settings = state
+            elif change.kind == "node":
+                self.nodes.pop(change.id, None)
+            elif isinstance(state, OperationState) and state.outcome == "ok" and state.version:
+                seen = state.version, state.write
+                self.newest[state.key, state.type] = max(seen, self.newest.get((state.key, state.type), seen))
+        self.was_at_risk |= any(self._can_miss(*which, *seen) for which, seen in self.newest.items())
+
+    def _can_miss(self, key: str, kind: str, version: Version, write: str | None) -> bool:
+        """Return True if enough nodes for a read or an election lack a value that the rule protects.
+
+        Waiting for exactly these nodes to form a quorum would take far more runs.
+        """
+        nodes = self.sim._cluster.replicas
+        placement = next(iter(nodes.values())).placements[0]
+        disks = [nodes[node].storage for node in placement.replicas(key) if node in nodes]
+        if "leader_knows_all" in self.rule.needs and self.settings.failover_us and kind == "write":
+            lacking = sum(all(entry.record.write != write for entry in reversed(disk.log)) for disk in disks)
+            return lacking >= majority(placement.n)
+        if ("overlap" if kind == "write" else "write_back") in self.rule.needs:
+            lacking = sum(all(record.version < version for record in disk.records.get(key, ())) for disk in disks)
+            return lacking >= placement.r
+        return False
+
+    def end_faults(self) -> None:
+        """End all faults. Held messages arrive last, one at a time, with reads before and after each."""
+        self.do(commands.Heal(), Configure(latency="EVEN", timeout_us=50 * MS))
+        for node in list(self.nodes):
+            self.do(commands.Thaw(node), commands.Slow(node, 1), commands.Restart(node))
+        for message in [None, *self.held]:
+            if message:
+                self.do(commands.Release(message))
+            self.do(20 * MS, *(commands.Read(self.clients[0], key) for key in KEYS), 10 * MS)
+        self.wait(200 * MS)
+
+    # What the moves choose from
+
+    @property
+    def held(self) -> list[str]:
+        return [name for name, message in self.messages.items() if message.fate == "held"]
+
+    @property
+    def leaders(self) -> list[str]:
+        return [node for node, state in self.nodes.items() if state.role == "leader"]
+
+    def node(self, *statuses: str) -> str:
+        """Choose a node: if possible, one with such a status. Otherwise, a leader is more likely than the others."""
+        fitting = [node for node, state in self.nodes.items() if state.status in statuses]
+        return self.luck.choice(fitting or [*self.nodes, *self.leaders])
+
+    def actor(self) -> str:
+        return self.luck.choice([*self.clients, *self.nodes])
+
+    def flying(self, *types: str) -> list[str]:
+        """Return the messages in flight, or those of some types."""
+        flying = {name: message.type for name, message in self.messages.items() if message.fate == "in_flight"}
+        return [name for name, kind in flying.items() if not types or kind in types]
+
+    def message(self, *types: str) -> str:
+        """Choose a message in flight. Often, start a write first, to choose one from its middle."""
+        if not self.messages or self.luck.random() < 0.5:
+            self.do(*_write(self), self.luck.choice((0, 0, MS, 2 * MS, 3 * MS)))
+        return self.luck.choice(self.flying(*types) or ["m0"])
+
+    def keeps_needs(self, **changed: Any) -> bool:
+        """Return True if other settings lack the same needs, and can do without the same ones."""
+        both = self.settings, structs.replace(self.settings, **changed)
+        guarantee = self.rule.guarantee
+        return len({(missing(self.rule, one), guarantee in WAIVERS and not lacks(guarantee, one)) for one in both}) == 1
+
+
+# Moves. Each returns commands and pauses.
+
+Steps: TypeAlias = Iterator[Command | int]
+
+
+def _operation(run: Run, quorum: int) -> tuple[str, str, str | None, int | None]:
+    """Choose a client, a key, a node to go through, and rarely an own quorum. A smaller one would change the row."""
+    luck = run.luck
+    own = luck.randint(quorum, run.settings.n) if luck.random() < 0.05 else None
+    return luck.choice(run.clients), luck.choice("xxxy"), luck.choice((run.node(), None)), own
+
+
+def _write(run: Run) -> Steps:
+    client, key, via, w = _operation(run, run.settings.w)
+    yield commands.Write(client, key, f"v{len(run.log)}", via, w)
+
+
+def _read(run: Run) -> Steps:
+    yield commands.Read(*_operation(run, run.settings.r))
+
+
+def _workload(run: Run) -> Steps:
+    """Run a few operations, or hundreds if that makes a held message very late."""
+    is_late = any(run.messages[name].type == "client_request" for name in run.held) or run.luck.random() < 0.1
+    count = 400 if is_late and run.held and len(run.changes) < 3_000 else 5
+    yield from (commands.Workload(2_000, read_share=0.1), count * MS // 2, commands.Workload(0))
+
+
+def _add_client(run: Run) -> Steps:
+    if len(run.clients) < 4:
+        run.clients.append("ABCD"[len(run.clients)])
+        yield commands.AddClient()
+
+
+def _crash(run: Run) -> Steps:
+    node = run.node()
+    yield commands.Crash(node, run.luck.choice(("kept", "lost")) if "lost_disks" in run.faults else "kept")
+    if run.luck.random() < 0.5:
+        yield from (run.luck.choice((0, 2 * MS, 10 * MS)), commands.Restart(node))
+
+
+def _partition(run: Run) -> Steps:
+    """Split the cluster anywhere, or cut off as many followers or replicas as a write can do without."""
+    luck = run.luck
+    actors = (*run.clients[: luck.randint(0, 4)], *run.nodes)
+    spare = [node for node in run.sim.replicas_of("x") if node in run.nodes and node not in run.leaders]
+    luck.shuffle(spare)
+    cut = luck.choice(([actor for actor in actors if luck.random() < 0.5], spare[: run.settings.n - run.settings.w]))
+    yield commands.Partition((tuple(cut), tuple(actor for actor in actors if actor not in cut)))
+
+
+def _link(run: Run) -> Steps:
+    fault = run.luck.choice(({"cut": True}, {"cut": True}, {"loss": 0.5}, {"duplicate": 1.0}, {"reorder": 1.0}))
+    source, *targets = run.luck.choice(((run.actor(), run.actor()), (run.node(), *run.nodes)))
+    yield from (commands.Link(source, target, **fault) for target in targets if run.luck.random() < 0.8)
+
+
+def _drop(run: Run) -> Steps:
+    """Drop any message, or let a write reach only one replica, and read right afterward."""
+    if run.luck.random() < 0.5 or run.settings.strategy == "leader":
+        yield commands.Drop(run.message())
+        return
+    run.do(*_write(run))
+    for _ in range(10):
+        if not run.flying("put_request"):
+            run.wait(MS // 2)
+    yield from map(commands.Drop, run.flying("put_request")[1:])
+    yield from (2 * MS, *_read(run), 5 * MS)
+
+
+def _duplicate(run: Run) -> Steps:
+    """Duplicate a message, and often hold the original, so that it arrives long after its copy."""
+    message = run.message()
+    yield commands.Duplicate(message)
+    if run.luck.random() < 0.7:
+        yield commands.Hold(message)
+
+
+def _mishandle(run: Run) -> Steps:
+    mistake = run.luck.choice(("skip_write", "overwrite", "hide_record"))
+    yield commands.Mishandle(run.message("get_request" if mistake == "hide_record" else "put_request"), mistake)
+
+
+def _change_members(run: Run, changes: Iterable[Command]) -> Steps:
+    """Change the members: often while some nodes lack the last write, and with a read right afterward."""
+    if run.luck.random() < 0.7:
+        yield from run.luck.choice((_link, _partition, _drop))(run)
+        yield from (*run.luck.choice((_write, _write, _read))(run), 5 * MS)
+    for change in changes:
+        nodes = run.settings.nodes + {commands.AddNode: 1, commands.RemoveNode: -1}.get(type(change), 0)
+        if run.keeps_needs(nodes=nodes, n=nodes if run.settings.strategy == "leader" else run.settings.n):
+            yield change
+    yield from (run.luck.choice((0, 0, 3 * MS, 100 * MS)), *_read(run))
+
+
+def _add_node(run: Run) -> Steps:
+    if len(run.nodes) < NODES_MAX:
+        yield from _change_members(run, [commands.AddNode()] * run.luck.randint(1, 2))
+
+
+def _remove_node(run: Run) -> Steps:
+    """Remove a few nodes, preferably those that have the newest value."""
+
+    def victims() -> Iterator[Command]:
+        records = {node: run.sim.get("record", f"{node}/x") for node in run.nodes}
+        counters = {node: record.version.counter if record else 0 for node, record in records.items()}
+        nodes = sorted(run.nodes, key=lambda node: -counters[node] + run.luck.gauss(0, 0.3))
+        yield from map(commands.RemoveNode, nodes[: run.luck.randint(1, 3)])
+
+    yield from _change_members(run, victims())
+
+
+def _configure(run: Run) -> Steps:
+    """Change n with w and r, or another setting. The table doesn't cover other quorums for the same n."""
+    luck, n = run.luck, run.luck.randint(1, run.settings.nodes)
+    changes_n = "member_changes" in run.faults and n != run.settings.n and run.settings.strategy != "leader"
+    if changes_n:
+        options = [{"n": n, "w": w, "r": r} for w in range(1, n + 1) for r in range(1, n + 1)]
+    else:
+        name = luck.choice([name for name in SETTINGS if name not in FOUNDATIONS])
+        # Without failover, a cluster that has just lost its leader would never get one.
+        is_stuck = name == "failover_us" and run.settings.failover_us
+        options = [{name: value} for value in SETTINGS[name] if value or not is_stuck]
+    if allowed := [option for option in options if run.keeps_needs(**option)]:
+        change = Configure(**luck.choice(allowed))
+        yield from _change_members(run, [change]) if changes_n else [change]
+
+
+Move: TypeAlias = Callable[[Run], Iterable[Command | int]]
+
+# For each command: the fault that it is, if any, and a move that uses it.
+MOVES: dict[type[Command], tuple[str | None, Move]] = {
+    commands.Write: (None, _write),
+    commands.Read: (None, _read),
+    commands.Workload: (None, _workload),
+    commands.AddClient: (None, _add_client),
+    commands.Gossip: (None, lambda run: [commands.Gossip(run.luck.choice((None, run.node())))]),
+    commands.Configure: (None, _configure),
+    commands.Crash: ("crashes", _crash),
+    commands.Restart: ("restarts", lambda run: [commands.Restart(run.node("down"))]),
+    commands.Wipe: ("lost_disks", lambda run: [commands.Wipe(run.node())]),
+    commands.Freeze: ("delays", lambda run: [commands.Freeze(run.node())]),
+    commands.Thaw: ("delays", lambda run: [commands.Thaw(run.node("frozen"))]),
+    commands.Slow: ("delays", lambda run: [commands.Slow(run.node(), run.luck.choice((1, 10, 50)))]),
+    commands.Hold: ("delays", lambda run: [commands.Hold(run.message())]),
+    commands.Release: ("delays", lambda run: [commands.Release(run.luck.choice(run.held or ["m0"]))]),
+    commands.Deliver: ("delays", lambda run: [commands.Deliver(run.luck.choice([run.message(), *run.held]))]),
+    commands.Skew: ("clock_skew", lambda run: [commands.Skew(run.actor(), run.luck.randint(-50 * MS, 50 * MS))]),
+    commands.Partition: ("partitions", _partition),
+    commands.Link: ("partitions", _link),
+    commands.Drop: ("partitions", _drop),
+    commands.Heal: ("partitions", lambda run: [commands.Heal()]),
+    commands.Duplicate: ("duplicates", _duplicate),
+    commands.AddNode: ("member_changes", _add_node),
+    commands.RemoveNode: ("member_changes", _remove_node),
+    commands.Promote: ("promotions", lambda run: [commands.Promote(run.node())]),
+    commands.Mishandle: ("broken_rules", _mishandle),
+}
+
+if uncovered := {*COMMANDS} - {*MOVES} | {*Configure.__struct_fields__} - {*SETTINGS, "n", "w", "r"}:
+    raise NotImplementedError(f"The random runs don't use {uncovered}. Add it to MOVES or SETTINGS.")
