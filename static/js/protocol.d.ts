@@ -617,6 +617,7 @@ export interface RosterRow {
  *
  * - `step`: Counts from 0. `phase` says what it is, and `next` says what follows it.
  * - `groups`: How each group is doing, starting with group 1.
+ * - `open_groups`: The groups that students can still choose or leave.
  * - `replay`: The group whose run is being replayed, or 0 for the reference run.
  * - `seconds_left`: The time until the algorithm answers, if it is waiting for students.
  */
@@ -627,6 +628,7 @@ export interface ActivityView {
   readonly phase: "intro" | "message" | "play" | "replay" | "results";
   readonly next: "end" | "intro" | "message" | "play" | "replay" | "results";
   readonly groups: readonly ("fail" | "ok" | "overwritten" | "pending" | "stale" | "unknown")[];
+  readonly open_groups: readonly number[];
   readonly replay: number | null;
   readonly seconds_left: number | null;
   readonly summary: BeTheNodeSummary | BreakItSummary | DesignItSummary;
@@ -675,12 +677,16 @@ export interface BeTheNodeGroup {
 }
 
 /**
- * A message in Be the node. A `late` one is a copy of an old write. It never reaches the nodes in `lost`.
+ * A message in Be the node. A `late` one is a copy of an old write.
+ *
+ * - `lost`: The nodes that it never reaches.
+ * - `oldest_first`: The replies wait until all nodes have decided. Then the oldest values arrive first.
  */
 export interface IncomingMessage {
   readonly type: "late" | "read" | "write";
   readonly record: Versioned | null;
   readonly lost: readonly string[];
+  readonly oldest_first: boolean;
 }
 
 /**
@@ -1593,7 +1599,9 @@ export interface EndActivity {
 }
 
 /**
- * Move to another group in Break it or Design it. Once you have made a move there, you have to stay.
+ * Move to another group in Break it or Design it.
+ *
+ * Both groups must be open. A group closes with its first move, or a minute after the start.
  */
 export interface JoinGroup {
   readonly type: "activity_group";

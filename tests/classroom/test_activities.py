@@ -18,7 +18,7 @@ from webapp.classroom.activities.break_it import MOVES_MAX, TARGETS
 from webapp.classroom.activities.design_it import CUSTOMERS, FIRST_DESIGN, BadDay, missed
 from webapp.classroom.activities.events import Design, Kind, Move, Reply, Variant
 from webapp.classroom.activities.host import GRACE_S
-from webapp.classroom.commands import PauseStudents, RemoveMember
+from webapp.classroom.commands import PauseStudents, RemoveMember, SetWaitingRoom
 from webapp.classroom.personal_data import erase_student
 from webapp.classroom.tokens import Access
 
@@ -170,17 +170,17 @@ def test_the_algorithm_answers_for_dropouts_and_when_time_is_up(hall: Hall) -> N
     assert hall.view.groups == ("ok",)
 
 
-def test_latecomers_take_a_free_seat_or_start_a_group(hall: Hall) -> None:
-    hall.start("be_the_node", 5)
-    hall.answer("correct", "skip_write")
+def test_latecomers_take_a_free_seat_until_the_first_answer_and_then_start_a_group(hall: Hall) -> None:
+    hall.start("be_the_node", 3)
+    hall.teach(RemoveMember("m2"))
+    hall.teach(SetWaitingRoom(False))
+    hall.join()
+    hall.answer()
+    hall.do(3, c.AnswerMessage(1, "skip_write"))
     hall.advance()
     hall.join()
-    hall.join()
-    hall.classes.depart(hall.students[6], "Student 6")
-    hall.teach(RemoveMember("m2"))
-    hall.classes.arrive(hall.students[6], "Student 6")
     hall.wait()
-    for student, expected in ((5, (1, "n2", "apple")), (6, (2, "n1", "pear"))):
+    for student, expected in ((3, (1, "n2", "apple")), (4, (2, "n1", "pear"))):
         own = hall.own(student)
         assert (own.group, own.play.node, own.play.record.value) == expected
         assert own.play.choices

@@ -8,8 +8,7 @@ from engine.outcomes import Refused
 from tests.classroom.test_activities import Hall, hall
 from tests.classroom.test_members import Lab, lab
 from webapp.classroom import commands as c
-from webapp.classroom.activities.commands import ChooseDesign, JoinGroup
-from webapp.classroom.activities.events import Kind
+from webapp.classroom.activities.commands import ChooseDesign
 from webapp.classroom.personal_data import StudentData, erase_student
 from webapp.classroom.plan import ClassPlan, QuestionItem
 from webapp.classroom.replay_timeline import outline
@@ -114,22 +113,6 @@ def test_a_flood_for_one_name_leaves_room_and_cannot_count_on_a_typo(lab: Lab) -
     laptop = lab.waits("Anna", True)
     assert [request.name for request in lab.roster_after(1).waiting].count("Anna") <= 3
     lab.classes.do(lab.students[0], c.ConfirmDevice(laptop.number))
-
-
-@pytest.mark.parametrize("kind", ["break_it", "design_it"])
-def test_a_saboteur_has_to_stay(hall: Hall, kind: Kind) -> None:
-    hall.start(kind, 6)
-
-    def spoil() -> None:
-        return hall.attack(0, "start_over") if kind == "break_it" else hall.do(0, ChooseDesign(w=1))
-
-    spoil()
-    for group in (2, 1, 2):
-        hall.do(0, JoinGroup(group))
-    spoil()
-    hall.begin_anew()
-    with pytest.raises(Refused, match="group_is_final"):
-        hall.do(0, JoinGroup(1))
 
 
 def test_erasing_the_only_student_of_a_group_keeps_its_result(hall: Hall) -> None:

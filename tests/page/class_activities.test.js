@@ -78,7 +78,8 @@ test("the report has each group's results", async () => {
   const report = await openPage(`teach/${week.id}/report`, { profile: teacher, isReady: (page) => page.all("#report-activities article").length });
   assert.deepEqual(report.texts("#report-activities tbody th"), ["Group 1", "Group 1 (winner)", "Group 1"]);
   const results = ["Stale read", "Broke it", "Customer unhappy w = 1, r = 2, read repair: Off"];
-  assert.deepEqual(report.texts("#report-activities td"), results.flatMap((result) => [result, "Mia, Tom, Lea"]));
+  const teams = ["Mia (2 moves), Tom (2 moves), Lea (2 moves)", "Mia (4 moves), Tom (no moves), Lea (no moves)", "Mia (1 move), Tom (1 move), Lea (no moves)"];
+  assert.deepEqual(report.texts("#report-activities td"), results.flatMap((result, i) => [result, teams[i]]));
 });
 
 test("the dialog starts another variant", async () => {

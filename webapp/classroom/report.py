@@ -189,7 +189,7 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
             _member(member, answers[member.id], when_ms[member.id], commands[member.id], texts)
             for member in state.members.values()
         ],
-        activities=list(reported_activities(event for _, event in log)),
+        activities=list(reported_activities((entry.actor, event) for entry, event in log)),
         staff={role: commands[role] for role in ("owner", "assistant") if role in commands},
         timeline=[
             TimelineEvent(entry.wall_ms, entry.actor, event)

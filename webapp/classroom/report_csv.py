@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import Literal, TypeAlias
 
 from webapp.classroom.report import Report, ReportedAnswer, ReportedQuestion
+from webapp.i18n.catalog import sentence
 
 # Spreadsheets run cells that start with these as formulas.
 _FORMULA_START = re.compile(r'(^|[,;])(?="*[-=+@\t\r\n＝＋－＠])')
@@ -56,8 +57,10 @@ def _columns(report: Report, decimal: DecimalMark) -> Iterator[_Column]:
             place: _RESULTS[activity.kind].get(group.status, group.status)
             for place, group in enumerate(activity.groups, start=1)
         }
-        yield f"A{number}: {activity.kind} group", groups
+        moves = {one: count for group in activity.groups for one, count in zip(group.members, group.moves, strict=True)}
+        yield f"A{number}: {sentence(f'activity.{activity.kind}', {})}, group", groups
         yield f"A{number} result", [results[group] if group else "" for group in groups]
+        yield f"A{number} own moves", [moves.get(member.id) for member in members]
     yield "reads", [member.commands.get("read", 0) for member in members]
     yield "writes", [member.commands.get("write", 0) for member in members]
     yield "all commands", [sum(member.commands.values()) for member in members]

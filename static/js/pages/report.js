@@ -31,7 +31,7 @@
  * @typedef {object} Activity (webapp/classroom/activities/report.py)
  * @property {string} kind
  * @property {string} variant
- * @property {{ members: string[], status: string, design: import("../protocol.js").Design | null }[]} groups
+ * @property {{ members: string[], moves: number[], status: string, design: import("../protocol.js").Design | null }[]} groups
  * @property {number | null} winner
  *
  * @typedef {object} Report
@@ -169,10 +169,10 @@ function answerTable({ answers, choices, right, asked_ms, question, first_counts
 function activityResults({ kind, variant, groups, winner }, members) {
   const names = new Map(members.map(({ id, name }) => [id, isolated(name)]));
   const title = `${say(`activity.${kind}`)} · ${say(`activity.variant.${variant}`)}`;
-  const rows = groups.map(({ members: team, status, design }, place) => [
+  const rows = groups.map(({ members: team, moves, status, design }, place) => [
     say(place + 1 === winner ? "report.winner" : "activity.group", { group: place + 1 }),
     html`${say(`activity.status.${kind}.${status}`)} ${design ? html`<p class="soft">${say("report.design", { ...design, read_repair: say(`activity.design.${design.read_repair}`) })}</p>` : nothing}`,
-    team.map((member) => names.get(member)).join(", "),
+    team.map((member, seat) => say("report.player", { name: names.get(member) ?? "" }, moves[seat])).join(", "),
   ]);
   return html`<article class="report-question"><h3 class="poll-question">${title}</h3>${table(title, [say("report.group"), say("report.result"), say("report.members")], rows)}</article>`;
 }

@@ -33,6 +33,7 @@ class Activity(ABC):
     Attributes:
         seats: Each student's group and seat.
         groups: The students of each group, by seat. Removed students keep a seat until someone else takes it.
+        is_choosing: Whether the time for choosing a group is still running.
         replay: The group whose run the class should see.
         is_replay_due: Whether that run still needs a room.
         replayed: The latest replay's room, and the class cluster from before the replays.
@@ -48,13 +49,14 @@ class Activity(ABC):
         self.step = 0
         self.seats: dict[str, GroupJoined] = {}
         self.groups: dict[int, dict[int, str]] = {}
+        self.is_choosing = self.phase == "play"
         self.replay: int | None = None
         self.is_replay_due = False
         self._is_scored = False
         self.replayed: events.ReplayStarted | None = None
         self._members = members
-        # For each student who has changed groups, whether they have to stay now.
-        self._must_stay: dict[str, bool] = {}
+        # No one joins or leaves these groups. So only the students who share a result can see or change its moves.
+        self._closed: set[int] = set()
 
     # The rules of each activity
 
@@ -122,14 +124,16 @@ class Activity(ABC):
                 if self.replayed is not None and previous == self.replayed.room:
                     previous = self.replayed.previous
                 self.replayed, self.is_replay_due = events.ReplayStarted(room, previous), False
-            case events.GroupKept(member):
-                self._must_stay[member] = True
+            case events.GroupsClosed():
+                self.is_choosing = False
+                self._closed.update(self.groups)
             case GroupJoined(member, group, seat):
                 if (left := self.seats.get(member)) is not None:
                     del self.groups[left.group][left.seat]
-                    self._must_stay[member] = False
                 self.seats[member] = event
                 self.groups.setdefault(group, {})[seat] = member
+            case _ if events.is_move(event):
+                self._closed.add(event.group)
 
     # Groups
 
@@ -137,12 +141,16 @@ class Activity(ABC):
         """Return the students of a group by seat, without removed ones."""
         return {seat: member for seat, member in self.groups[group].items() if not self._members[member].removed}
 
+    @property
+    def _open_groups(self) -> tuple[int, ...]:
+        return tuple(group for group in self.groups if group not in self._closed)
+
     def seating(self, newcomers: Sequence[str]) -> list[ActivityEvent]:
-        """Put students into the smallest groups, and add as few groups as possible: 11 students become 4, 4, and 3."""
-        taken = {group: set(self.team(group)) for group in self.groups}
+        """Put students into the smallest open groups, and add as few as possible: 11 students become 4, 4, and 3."""
+        taken = {group: set(self.team(group)) for group in self._open_groups}
         free = sum(max(0, GROUP_SIZE - len(seats)) for seats in taken.values())
-        for _ in range(ceil((len(newcomers) - free) / GROUP_SIZE)):
-            taken[len(taken) + 1] = set()
+        for added in range(ceil((len(newcomers) - free) / GROUP_SIZE)):
+            taken[len(self.groups) + added + 1] = set()
         joined: list[ActivityEvent] = []
         for member in newcomers:
             group = min(taken, key=lambda each: len(taken[each]))
@@ -157,14 +165,15 @@ class Activity(ABC):
         if seat is None or self.is_over:
             raise Refused("not_now")
         if not isinstance(command, JoinGroup) or self.phase != "play":
-            kept = [events.GroupKept(member)] if self._must_stay.get(member) is False else []
-            return [*self._move(seat, command), *kept]
+            return self._move(seat, command)
         if command.group not in self.groups:
             raise Refused("unknown_group", "group")
         if command.group == seat.group:
             return []
-        if self._must_stay.get(member):
+        if seat.group in self._closed:
             raise Refused("group_is_final", "group")
+        if command.group in self._closed:
+            raise Refused("group_is_closed", "group")
         if len(team := self.team(command.group)) >= GROUP_SIZE_MAX:
             raise Refused("no_free_seat", "group", max=GROUP_SIZE_MAX)
         return [GroupJoined(member, command.group, _free_seat(team))]
@@ -179,6 +188,7 @@ class Activity(ABC):
             phase=self.phase,
             next=self.next,
             groups=tuple(self.status(group) for group in self.groups),
+            open_groups=self._open_groups if self.phase == "play" else (),
             replay=self.replay,
             seconds_left=seconds_left,
             summary=self._summary(),

@@ -15,14 +15,15 @@ from webapp.classroom.activities.views import BeTheNodeGroup, BeTheNodeSummary, 
 
 NODES = tuple(f"n{seat + 1}" for seat in range(GROUP_SIZE))
 
-# By step. A read follows each write, so that a lie has its consequence one message later.
+# By step. A read follows each write, so that a lie has its consequence one message later. The last read gets the worst
+# quorum: n4, n5, and one more node. So its result depends on the overlap, and not on who taps first.
 MESSAGES = {
     1: IncomingMessage("write", Versioned(VALUES[1], 2)),
     2: IncomingMessage("read"),
     3: IncomingMessage("late", Versioned(VALUES[0], 1)),
     4: IncomingMessage("read"),
     5: IncomingMessage("write", Versioned(VALUES[2], 3), lost=("n4", "n5")),
-    6: IncomingMessage("read"),
+    6: IncomingMessage("read", oldest_first=True),
 }
 
 _CHOICES: dict[str, tuple[Reply, ...]] = {
@@ -61,17 +62,24 @@ class _NodeRun(GroupRun):
     def catch_up(self, step: int, answers: Mapping[int, _Answers]) -> None:
         """Run the answers that are new. The algorithm handles what's left of the messages before ``step``."""
         while True:
-            for node, reply in answers.get(self._step, {}).items():
-                if node in self._held:
-                    self._answer(node, reply)
+            new = {node: reply for node, reply in answers.get(self._step, {}).items() if node in self._held}
+            if self._step < step:
+                new |= dict.fromkeys(sorted(self._held.keys() - new, reverse=True))
+            for node in self._arriving(new):
+                self._answer(node, new[node])
             if self._step >= step:
                 return
-            # The nodes that miss a write answer first, so that the last read depends on the quorums' overlap.
-            for node in sorted(self._held, reverse=True):
-                self._answer(node, None)
             self._step += 1
             if self._step in MESSAGES:
                 self._send(MESSAGES[self._step])
+
+    def _arriving(self, new: _Answers) -> list[str]:
+        """Return the nodes whose answers the network delivers now, in order."""
+        if not new or not MESSAGES[self._step].oldest_first:
+            return list(new)
+        if len(new) < len(self._held):
+            return []
+        return sorted(new, key=lambda node: 0 if new[node] == "hide_record" else self.had[node].version)
 
     def _send(self, message: IncomingMessage) -> None:
         self.had = {node: self.record(node) for node in NODES}

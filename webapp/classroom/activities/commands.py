@@ -52,7 +52,10 @@ class EndActivity(_Command, frozen=True, tag="activity_end"):
 
 
 class JoinGroup(_Command, frozen=True, tag="activity_group"):
-    """Move to another group in Break it or Design it. Once you have made a move there, you have to stay."""
+    """Move to another group in Break it or Design it.
+
+    Both groups must be open. A group closes with its first move, or a minute after the start.
+    """
 
     group: _Number
 

@@ -3,7 +3,7 @@
 They contain nothing that students typed, so they stay if a student's data is erased. An entry's actor says who moved.
 """
 
-from typing import Literal, TypeAlias
+from typing import Literal, TypeAlias, TypeGuard
 
 from msgspec import Struct
 
@@ -68,9 +68,13 @@ class GroupJoined(_Event, frozen=True, tag="group_joined"):
 
 
 class GroupKept(_Event, frozen=True, tag="group_kept"):
-    """A student has made a move in a group that they chose, and has to stay. So spoiling a rival's game doesn't pay."""
+    """Only in logs of version 0.7.0 and earlier. It has no effect, because a move now closes its group."""
 
     member: str
+
+
+class GroupsClosed(_Event, frozen=True, tag="groups_closed"):
+    """The time for choosing a group is over. No one can join or leave the groups that exist now."""
 
 
 class MessageAnswered(_Event, frozen=True, tag="message_answered"):
@@ -117,7 +121,14 @@ class ReplayStarted(_Event, frozen=True, tag="replay_started"):
     previous: str
 
 
+def is_move(event: object) -> TypeGuard[MessageAnswered | AttackMade | DesignChosen]:
+    """Return whether an event is a student's move."""
+    if isinstance(event, MessageAnswered):
+        return event.reply is not None
+    return isinstance(event, AttackMade | DesignChosen)
+
+
 ActivityEvent: TypeAlias = (
     ActivityStarted | ActivityAdvanced | ActivityEnded | GroupJoined | MessageAnswered | AttackMade | DesignChosen
-    | GroupKept | DesignTested | ReplayChosen | ReplayStarted | ActivityScored
+    | GroupKept | GroupsClosed | DesignTested | ReplayChosen | ReplayStarted | ActivityScored
 )  # fmt: skip

@@ -4,7 +4,7 @@ from collections.abc import Callable, Collection
 from math import ceil
 
 from webapp.classroom.activities.activity import Activity
-from webapp.classroom.activities.events import ReplayStarted
+from webapp.classroom.activities.events import GroupsClosed, ReplayStarted
 from webapp.classroom.activities.group_run import SEED
 from webapp.classroom.events import Event, StageChanged
 from webapp.classroom.state import ClassState
@@ -12,6 +12,9 @@ from webapp.rooms.room_start import RoomStart
 
 # How long a group waits for a student who has lost their connection. That's enough to reload the page.
 GRACE_S = 5.0
+
+# How long students can choose their group. Later, someone who joins again under a new name gets a new group.
+CHOOSING_S = 60.0
 
 
 class ActivityHost:
@@ -48,6 +51,8 @@ class ActivityHost:
             room = self._room(activity, activity.replay, open_room)
             return [ReplayStarted(room, state.stage), StageChanged(room)]
         self._unrecorded.clear()
+        if activity.is_choosing and not activity.is_over and wall_s - self._began_s >= CHOOSING_S:
+            return [GroupsClosed()]
         newcomers = [member.id for member in state.students if member.id in here and member.id not in activity.seats]
         if newcomers and not activity.is_over:
             return list(activity.seating(newcomers))

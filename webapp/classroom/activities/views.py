@@ -29,11 +29,16 @@ class OperationResult(Struct, frozen=True):
 
 
 class IncomingMessage(Struct, frozen=True):
-    """A message in Be the node. A `late` one is a copy of an old write. It never reaches the nodes in `lost`."""
+    """A message in Be the node. A `late` one is a copy of an old write.
+
+    - `lost`: The nodes that it never reaches.
+    - `oldest_first`: The replies wait until all nodes have decided. Then the oldest values arrive first.
+    """
 
     type: Literal["write", "read", "late"]
     record: Versioned | None = None
     lost: tuple[str, ...] = ()
+    oldest_first: bool = False
 
 
 class BeTheNodeSummary(Struct, frozen=True, tag_field="kind", tag="be_the_node"):
@@ -118,6 +123,7 @@ class ActivityView(Struct, frozen=True):
 
     - `step`: Counts from 0. `phase` says what it is, and `next` says what follows it.
     - `groups`: How each group is doing, starting with group 1.
+    - `open_groups`: The groups that students can still choose or leave.
     - `replay`: The group whose run is being replayed, or 0 for the reference run.
     - `seconds_left`: The time until the algorithm answers, if it is waiting for students.
     """
@@ -128,6 +134,7 @@ class ActivityView(Struct, frozen=True):
     phase: Phase
     next: Next
     groups: tuple[Status, ...]
+    open_groups: tuple[int, ...]
     replay: int | None
     seconds_left: int | None
     summary: Summary

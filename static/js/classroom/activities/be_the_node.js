@@ -18,8 +18,8 @@ const words = (code, facts, count) => say(`activity.node.${code}`, facts, count)
 export function overview({ phase, groups, summary: { message, seconds } }) {
   if (phase === "intro") return { title: words("intro"), text: words("rules", { seconds }) };
   if (!message) return { title: words("results", {}, groups.filter((status) => status === "stale").length), text: words("takeaway") };
-  if (message.type === "read" && !groups.includes("pending")) return { title: words("read_over", {}, groups.filter((status) => status === "ok").length), text: words("about.read") };
-  const text = message.lost.length ? words("about.lost", { nodes: listed(message.lost) }) : words(`about.${message.type}`);
+  const text = message.lost.length ? words("about.lost", { nodes: listed(message.lost) }) : words(`about.${message.oldest_first ? "oldest_first" : message.type}`);
+  if (message.type === "read" && !groups.includes("pending")) return { title: words("read_over", {}, groups.filter((status) => status === "ok").length), text };
   return { title: words(`title.${message.type}`, { ...message.record }), text };
 }
 
@@ -80,6 +80,7 @@ function consequence(message, own) {
   const { node, reply, operation, record, had } = own.play;
   if (message.lost.includes(node)) return { title: words("lost"), text: words("lost_why", { ...record }) };
   if (reply === null) return { title: words("too_slow"), text: words("too_slow_why") };
+  if (message.oldest_first && operation?.status === "pending") return { title: words("held"), text: words("held_why") };
   if (operation) return operation.type === "write" ? afterWrite(operation, own.play) : afterRead(operation, own);
   const code = record.version < had.version ? "overwritten" : had.version === message.record?.version ? "unchanged" : "kept";
   return { title: words(code, { ...had }), text: words(`${code}_why`, { ...had }), isBad: code === "overwritten" };

@@ -16,11 +16,12 @@ export const versioned = ({ value, version }) => html`<b>${value}</b> <code>v${v
 export const outcome = ({ title, text, isBad }) => html`<p class="activity-outcome" ?data-bad=${isBad}><strong>${title}</strong> <span>${text}</span></p>`;
 
 /** The student's group, and a way to join their neighbors' instead. @param {ActivityView} activity @param {GroupView} own @param {Send} send */
-export function team({ groups, phase }, own, send) {
+export function team({ open_groups }, own, send) {
+  const groups = open_groups.includes(own.group) ? open_groups : [own.group];
   const join = (/** @type {{ target: HTMLSelectElement }} */ { target }) => send({ type: "activity_group", group: Number(target.value) });
   return html`<div class="activity-team">
-    <select aria-label=${say("activity.your_group")} ?disabled=${phase !== "play"} @change=${join}>
-      ${groups.map((_, place) => html`<option value=${place + 1} .selected=${live(place + 1 === own.group)}>${say("activity.group", { group: place + 1 })}</option>`)}
+    <select aria-label=${say("activity.your_group")} ?disabled=${groups.length < 2} @change=${join}>
+      ${groups.map((group) => html`<option value=${group} .selected=${live(group === own.group)}>${say("activity.group", { group })}</option>`)}
     </select>
     <span class="soft">${listed(own.names.filter((name) => name !== null))}</span>
   </div>`;
@@ -35,7 +36,7 @@ const SIGNS = { pending: "…", ok: "✓", fail: "✗", unknown: "?", stale: "!"
  * @param {ActivityView} activity
  * @param {((group: number) => unknown) | null} onReplay makes each tile a button
  */
-export function groupTiles({ kind, phase, groups }, onReplay) {
+export function groupTiles({ kind, phase, groups, open_groups }, onReplay) {
   if (!groups.length) return html`<p>${say("activity.no_groups")}</p>`;
   const meaning = (/** @type {string} */ status) => say(`activity.status.${kind === "design_it" && phase === "play" ? "choosing" : kind}.${status}`);
   const isFew = groups.length <= WIDE_TILES_MAX;
@@ -50,5 +51,6 @@ export function groupTiles({ kind, phase, groups }, onReplay) {
     const count = groups.filter((each) => each === status).length;
     return count ? html`<li><span data-status=${status} aria-hidden="true">${sign}</span> ${say("activity.legend", { status: meaning(status) }, count)}</li>` : nothing;
   });
-  return html`<ul class="activity-legend">${legend}</ul><div class="activity-tiles" ?data-few=${isFew}>${tiles}</div>`;
+  return html`<ul class="activity-legend">${legend}</ul><div class="activity-tiles" ?data-few=${isFew}>${tiles}</div>
+    ${open_groups.length > 1 ? html`<p class="soft">${say("activity.choose_group")}</p>` : nothing}`;
 }
