@@ -619,6 +619,7 @@ export interface RosterRow {
  * - `groups`: How each group is doing, starting with group 1.
  * - `open_groups`: The groups that students can still choose or leave.
  * - `replay`: The group whose run is being replayed, or 0 for the reference run.
+ * - `is_waiting`: Whether the next step would cut students off before they have had their turn.
  * - `seconds_left`: The time until the algorithm answers, if it is waiting for students.
  */
 export interface ActivityView {
@@ -630,6 +631,7 @@ export interface ActivityView {
   readonly groups: readonly ("fail" | "ok" | "overwritten" | "pending" | "stale" | "unknown")[];
   readonly open_groups: readonly number[];
   readonly replay: number | null;
+  readonly is_waiting: boolean;
   readonly seconds_left: number | null;
   readonly summary: BeTheNodeSummary | BreakItSummary | DesignItSummary;
 }
@@ -1576,9 +1578,12 @@ export interface StartActivity {
 
 /**
  * Go to the next step of the activity. After the last one, end it.
+ *
+ * With a `step`, nothing happens unless the activity is still there. So two teachers who press together advance once.
  */
 export interface AdvanceActivity {
   readonly type: "activity_next";
+  readonly step?: number | null;
 }
 
 /**

@@ -105,7 +105,7 @@ def teach_lesson(hall: LectureHall) -> None:
 
 def ask_twice(hall: LectureHall) -> None:
     for name, wrong, right, onward in (("choice", 0, 1, "Next: How many nodes"), ("number", "3", "2", None)):
-        hall.offers("End vote and discuss")
+        expect(hall.lecturer.locator("#lecture-next")).to_contain_text("No answers yet")
         hall.vote(wrong, [right, wrong])
         hall.step(f"{name}-vote", "End vote and discuss")
         expect(hall.projector.locator("#board-poll")).to_contain_text("Turn to your neighbor")

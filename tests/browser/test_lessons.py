@@ -83,6 +83,7 @@ def test_with_typical_mistakes(learn: Callable[..., Learner], slug: str, screen:
         elif step.kind == "puzzle":
             learner.hands.press(learner.page.locator("#lesson-hint"))
             learner.check_in_sight(".step[data-kind=puzzle] .hint")
+            expect(learner.page.locator("#lesson-show")).not_to_be_focused()
             settled(learner.page)
             check_accessible(learner.page)
             learner.show_me()

@@ -136,6 +136,23 @@ def test_a_write_fails_if_three_nodes_are_silent(hall: Hall) -> None:
     assert hall.view.seconds_left is None
 
 
+def test_two_teachers_who_press_together_advance_once(hall: Hall) -> None:
+    hall.start("design_it", 1)
+    for _ in range(2):
+        hall.teach(c.AdvanceActivity(0))
+    assert hall.view.phase == "results"
+
+
+def test_a_design_is_awaited_from_every_group_that_has_students(hall: Hall) -> None:
+    hall.start("design_it", 11)
+    for student in (2, 5, 8):
+        hall.do(student, c.JoinGroup(1))
+    for student in (0, 1):
+        assert hall.view.is_waiting
+        hall.do(student, c.ChooseDesign(w=2))
+    assert not hall.view.is_waiting
+
+
 def test_an_answer_counts_once(hall: Hall) -> None:
     hall.start("be_the_node", 2)
     hall.answer("correct")

@@ -94,7 +94,7 @@ test("a class that is in a lesson sees the replay, then gets its cluster back (l
   await until(() => [teacher, mia].every((page) => page.app?.boot.lesson && isInClass(page) && page.app.joined?.scenario.includes("tune-w-r-n")));
   const { stage } = teacher.app.classroom.seen;
   await start("Break it");
-  await next("Show replay");
+  await teacher.press("#lecture-other[aria-disabled=false]", "Show replay");
   await until(() => [teacher, board, mia].every((page) => page.app.joined?.title === "Break it" && page.app.run.timeline.at("record", "n1/x", Infinity)));
   await next("End activity");
   await until(() => [teacher, board, mia].every((page) => page.app.run.room === stage));

@@ -139,7 +139,7 @@ test("watching the teacher's solution doesn't finish the lesson", async () => {
   await teacher.press("#lecture-next", "Let students try");
   await anna.press(".options [aria-label='Write “nut” as A']");
   await anna.says(".slots", "nut");
-  await teacher.press("#lecture-next", "Show solution");
+  await teacher.press("#lecture-next[aria-disabled=false]", "Show solution");
   await anna.says(".solved", "The solution");
   assert.deepEqual(anna.texts(".slot"), []);
   // The server answers in order, so it has any report of hers now.

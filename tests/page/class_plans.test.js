@@ -29,7 +29,7 @@ test("a plan is saved while you edit it, and its copy leads through a class", as
   page.app.classroom.offset_ms += 5.5 * 60_000;
   await page.says("#lecture-pace", "3 min behind");
   for (const label of ["Next: Five equal nodes", "Let time run"]) {
-    await page.says("#lecture-next", label);
+    await page.says("#lecture-next[aria-disabled=false]", label);
     page.key("PageDown");
   }
   await page.says("#lecture-next", "End class");

@@ -59,6 +59,7 @@ test("the class predicts a read, and the run settles it", async () => {
   await anna.says("#poll-said", "New question: What will the next read of x return?");
   assert.deepEqual(anna.texts("#poll-choices label"), ["“apple”", "It fails"]);
   await teacher.says("#poll-count", "None of 2 answered yet");
+  await teacher.says("#lecture-next[aria-disabled=true]", "No answers yet");
 
   // Students can change their answer while the question is open, also without a connection, and then reload.
   await choose(anna, 0);
@@ -108,7 +109,7 @@ test("the teacher asks their own question, and marks the right answer later", as
   await choose(anna, 1);
   await teacher.says("#poll-count", "1 of 3 answered");
   await next("Show results");
-  await teacher.press("#lecture-other", "Show answer");
+  await teacher.press("#lecture-other[aria-disabled=false]", "Show answer");
   await teacher.says("#lecture-next", "Dismiss");
   await anna.says("#poll-note", "Here’s what the class answered.");
   await teacher.fill("#poll-judge select", "Yes");
@@ -173,7 +174,7 @@ test("a lesson asks its own question (long)", async () => {
   await anna.says("#poll-count", "One answer so far");
   // The page doesn't ask the teacher for the right answer.
   await next("Show results");
-  await teacher.press("#lecture-other", "Show answer");
+  await teacher.press("#lecture-other[aria-disabled=false]", "Show answer");
   assert.equal(teacher.all("#poll-judge select").length, 0);
   await anna.says("#poll-note", "Not this time.");
   assert.equal(anna.text("#poll-picture .poll-question"), "Which cake goes in the van?");

@@ -101,6 +101,10 @@ test("a puzzle allows only some actions, and can start over", async () => {
   await begin(page, "#lesson-do");
   await page.says(".puzzle", "4 actions left");
   await page.gone(".won");
+  // One Enter too many on “Hint” doesn't reach “Show me”.
+  page.one("#lesson-hint").focus();
+  while (page.all("#lesson-hint").length) page.key("Enter");
+  assert.equal(page.document.activeElement, page.all(".hint").at(-1));
   await begin(page, "#lesson-show");
   await pass(page.app, 20);
   await page.says(".won", "Not one crash!");

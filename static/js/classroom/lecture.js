@@ -16,9 +16,11 @@ import { hasModifier, isBusy, usedBy } from "../panel/keys.js";
 import { isInOtherLesson } from "./classroom.js";
 import { PollCard } from "./poll_asking.js";
 import { PollDialog } from "./poll_dialog.js";
-import { markPicture } from "./poll_steps.js";
+import { isOpen, markPicture } from "./poll_steps.js";
 
 const MINUTE_MS = 60_000;
+/** How long the buttons ignore presses after one has worked. A second one that fast can't be meant for the new label. */
+const REST_MS = 500;
 /** A presenter's remote sends Page Down and Page Up. @type {Record<string, "next" | "back">} */
 const KEYS = { " ": "next", ArrowRight: "next", PageDown: "next", PageUp: "back" };
 
@@ -32,7 +34,8 @@ export class Lecture {
     this.poll = new PollCard(app, classroom);
     new PollDialog(app, classroom);
     this.buttons = { back: byId("lecture-back", HTMLElement), next: byId("lecture-next", HTMLElement), other: byId("lecture-other", HTMLElement) };
-    this.isGoing = false;
+    /** How many presses are in progress or were made a moment ago. */
+    this.resting = 0;
     this.minute = 0;
     /** The item that the list has scrolled to. */
     this.listed = -1;
@@ -43,29 +46,57 @@ export class Lecture {
     addEventListener("pointerdown", ({ target }) => (this.clicked = target instanceof Element ? target.closest("button") : null), true);
     document.addEventListener("keydown", (event) => this.key(event), true);
     classroom.on(["class", "agenda", "entered"], () => this.show());
+    classroom.on(["roster"], () => this.move());
   }
 
   /** @param {KeyboardEvent} event */
   key(event) {
     const { key, target } = event;
     if (key === "Tab") this.clicked = null;
-    if (hasModifier(event) || event.shiftKey || isBusy(target)) return;
+    if (!hasModifier(event) && !event.shiftKey && !isBusy(target) && this.shortcut(event)) event.preventDefault();
+    else if (key === "Enter" || (key === " " && target instanceof HTMLButtonElement)) {
+      // Browsers press a button repeatedly while Enter is held down.
+      if (event.repeat && target instanceof HTMLButtonElement) event.preventDefault();
+      // If another button or its dialog disappears, the same key reaches the large button next.
+      if (!Object.values(this.buttons).some((button) => button === target)) void this.rest();
+    }
+  }
+
+  /** Handle a key, and return true if it's one of this page's shortcuts. @param {KeyboardEvent} event */
+  shortcut({ key, target, repeat }) {
     const name = KEYS[key];
-    const isInPicture = key === "ArrowRight" && target instanceof Element && target.closest(".world, .time") !== null;
+    const poll = this.classroom.seen?.poll;
+    // In the picture, the arrow steps through the run. That would end a vote.
+    const isInPicture = key === "ArrowRight" && !(poll && !poll.tally) && target instanceof Element && target.closest(".world, .time") !== null;
     const isFree = key.startsWith("Page") || target === this.clicked || !(usedBy(target, key) || isInPicture);
     if (key === "q") byId("poll-ask", HTMLElement).click();
     // If nothing comes next, these keys control time, as in the sandbox.
-    else if (!name || !isFree || !this.moves.next) return;
-    else if (!event.repeat) void this.press(name);
-    event.preventDefault();
+    else if (!name || !isFree || !this.moves.next) return false;
+    else if (!repeat) this.press(name);
+    return true;
   }
 
   /** @param {"back" | "next" | "other"} name */
-  async press(name) {
-    if (this.isGoing) return;
-    this.isGoing = true;
-    await this.moves[name]?.go?.();
-    this.isGoing = false;
+  press(name) {
+    const go = this.moves[name]?.go;
+    if (!go || this.resting) return;
+    // The small button skips things. The next Space belongs to the large one.
+    if (name === "other") this.buttons.next.focus();
+    void this.rest(go);
+  }
+
+  /** Turn the buttons off during an action, and for a moment afterward. @param {() => unknown} [action] */
+  async rest(action) {
+    this.resting += 1;
+    this.move();
+    try {
+      await action?.();
+    } finally {
+      setTimeout(() => {
+        this.resting -= 1;
+        this.move();
+      }, REST_MS);
+    }
   }
 
   get moves() {
@@ -78,12 +109,18 @@ export class Lecture {
     return { next, other, back: isBusy ? undefined : (this.lesson?.back ?? this.toItem((seen.item?.place ?? 0) - 1)) };
   }
 
-  /** Return what comes next, and an alternative. @param {ClassView} seen @returns {(Move | undefined)[]} */
-  forward({ poll, activity, item, stage }) {
+  /**
+   * Return what comes next, and an alternative. Until students have had their turn, the large button waits, and only the
+   * small one continues.
+   * @param {ClassView} seen
+   * @returns {(Move | undefined)[]}
+   */
+  forward({ poll, activity, item, stage, here }) {
     const { app, classroom, lesson } = this;
     const kind = classroom.agenda[item?.place ?? -1]?.kind;
     if (poll) {
       const moves = this.poll.moves(poll);
+      if (here && !poll.answers && isOpen(classroom)) return [{ label: say("lecture.no_answers"), go: null }, moves[0]];
       // A lesson finds the answer in its next steps.
       const step = poll.slug === null ? undefined : lesson?.next;
       if (step && poll.phase === "results") return [{ ...step, label: say("polls.next.run") }, moves[1]];
@@ -92,13 +129,13 @@ export class Lecture {
       if (!step && kind !== "question") return [this.command(say("polls.put_away"), { type: "put_away" })];
     }
     if (activity && (activity.next !== "end" || kind !== "activity")) {
-      const advance = this.command(say(`activity.next.${activity.phase === "intro" ? "first" : activity.next}`), { type: "activity_next" });
-      return activity.seconds_left === null ? [advance] : [{ label: say("activity.answering"), go: null }, advance];
+      const advance = this.command(say(`activity.next.${activity.phase === "intro" ? "first" : activity.next}`), { type: "activity_next", step: activity.step });
+      return activity.is_waiting ? [{ label: say(`activity.waiting.${activity.kind}`), go: null }, advance] : [advance];
     }
     if (lesson?.next) return [lesson.next];
     const end = item && classroom.seat?.role === "owner" ? { label: say("classroom.end"), go: () => byId("class-end", HTMLElement).click() } : undefined;
     const onward = this.toItem((item?.place ?? -1) + 1) ?? end;
-    if (lesson?.puzzle) return [lesson.puzzle, onward];
+    if (lesson?.puzzle) return lesson.isUnsolved ? [{ label: say("lecture.unsolved"), go: null }, lesson.puzzle] : [lesson.puzzle, onward];
     const { playhead } = app;
     if (activity?.replay != null && playhead.pace.running && playhead.limit_us !== Infinity) return [{ label: say("lesson.watch"), go: null }, onward];
     const isPaused = kind === "cluster" && app.run.room === stage && !playhead.pace.running;
@@ -128,8 +165,8 @@ export class Lecture {
     tell(buttons.other, moves.other?.label ?? "");
     if (!moves.other && document.activeElement === buttons.other) buttons.next.focus();
     buttons.other.toggleAttribute("hidden", !moves.other);
-    for (const name of /** @type {const} */ (["back", "next"])) {
-      const isOff = String(!moves[name]?.go);
+    for (const name of /** @type {const} */ (["back", "next", "other"])) {
+      const isOff = String(this.resting > 0 || !moves[name]?.go);
       if (buttons[name].getAttribute("aria-disabled") !== isOff) buttons[name].setAttribute("aria-disabled", isOff);
     }
     if (Math.floor(this.classroom.now_ms() / MINUTE_MS) !== this.minute) this.showTime();

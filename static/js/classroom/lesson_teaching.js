@@ -65,6 +65,12 @@ export class TaughtLesson {
     return { label: say("lecture.solve_puzzle"), go: () => classroom.do({ type: "mode", mode: "follow" }).then(() => coach.begin(true)) };
   }
 
+  /** Whether students are working on the puzzle, and none of them has solved it. */
+  get isUnsolved() {
+    const { seen, rows } = this.classroom;
+    return Boolean(seen?.here) && seen?.mode !== "follow" && !rows.some(({ slug, finished }) => finished && slug === this.course.slug);
+  }
+
   /** @returns {Move | undefined} */
   get back() {
     const { card, course } = this;

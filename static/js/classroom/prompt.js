@@ -61,6 +61,8 @@ export class Prompt {
     this.showProblem("");
     this.dialog.showModal();
     if (field) this.field.select();
+    // The key that opened the dialog must not confirm it.
+    else byId("prompt-cancel", HTMLElement).focus();
   }
 
   /** Ask for a message. @param {{ name: string, members: string[] } | null} to null: the whole class */

@@ -170,8 +170,9 @@ class Help {
       for (const [number, hint] of hints.entries()) hint.hidden = number >= shown;
     }
     const isLeft = this.hints[place]?.some((hint) => hint.hidden) ?? false;
-    // Move the focus before the button disappears.
-    if (!isLeft && document.activeElement === this.hint) this.play.focus({ preventScroll: true });
+    // Move the focus before the button disappears. On the next button, one more key would give away the solution.
+    const last = this.hints[place]?.at(-1);
+    if (last && !isLeft && document.activeElement === this.hint) Object.assign(last, { tabIndex: -1 }).focus({ preventScroll: true });
     this.hint.hidden = !isLeft;
   }
 

@@ -73,6 +73,10 @@ class Activity(ABC):
         """Return how a group is doing."""
 
     @abstractmethod
+    def _is_waiting(self) -> bool:
+        """Return whether it's too early for the next step, as long as the activity isn't over."""
+
+    @abstractmethod
     def _summary(self) -> Summary: ...
 
     @abstractmethod
@@ -190,6 +194,7 @@ class Activity(ABC):
             groups=tuple(self.status(group) for group in self.groups),
             open_groups=self._open_groups if self.phase == "play" else (),
             replay=self.replay,
+            is_waiting=not self.is_over and self._is_waiting(),
             seconds_left=seconds_left,
             summary=self._summary(),
         )

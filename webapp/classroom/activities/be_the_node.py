@@ -143,9 +143,12 @@ class BeTheNode(Activity):
             raise Refused("unknown_choice", "reply")
         return [MessageAnswered(seat.group, node, command.reply)]
 
+    def _is_waiting(self) -> bool:
+        return any(self._waiting(group) for group in self.groups)
+
     @property
     def time_limit_s(self) -> int | None:
-        return _SECONDS[self.variant] if any(self._waiting(group) for group in self.groups) else None
+        return _SECONDS[self.variant] if self._is_waiting() else None
 
     def due(self, awaited: Collection[str]) -> list[ActivityEvent]:
         """Let the algorithm answer last. Otherwise, a small group would have its quorum before any student taps."""

@@ -148,6 +148,9 @@ class BreakIt(Activity):
     def status(self, group: int) -> Status:
         return "stale" if self.run(group).stale_reads else "pending"
 
+    def _is_waiting(self) -> bool:
+        return not self._finishers
+
     def _summary(self) -> BreakItSummary:
         target = self._target
         return BreakItSummary(target.n, target.w, target.r, target.faults, self._finishers)

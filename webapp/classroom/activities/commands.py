@@ -32,7 +32,12 @@ class StartActivity(_Command, frozen=True, tag="activity_start"):
 
 
 class AdvanceActivity(_Command, frozen=True, tag="activity_next"):
-    """Go to the next step of the activity. After the last one, end it."""
+    """Go to the next step of the activity. After the last one, end it.
+
+    With a `step`, nothing happens unless the activity is still there. So two teachers who press together advance once.
+    """
+
+    step: _Number | None = None
 
 
 class ChooseReplay(_Command, frozen=True, tag="activity_replay"):

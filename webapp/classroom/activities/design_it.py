@@ -165,6 +165,9 @@ class DesignIt(Activity):
         score = self._scores.get(self._design(group))
         return "pending" if score is None else "fail" if missed(score, self._limits) else "ok"
 
+    def _is_waiting(self) -> bool:
+        return any(self.team(group) and group not in self._designs for group in self.groups)
+
     def _summary(self) -> DesignItSummary:
         operations = sum(len(period.operations) for period in _DAY)
         is_ready = self.is_over and not self._untested

@@ -18,7 +18,9 @@ def decide(state: ClassState, member: str | None, command: commands.ActivityComm
     if (activity := state.activity) is None:
         raise Refused("not_now")
     match command:
-        case commands.AdvanceActivity():
+        case commands.AdvanceActivity(step):
+            if step not in (None, activity.step):
+                return []
             if activity.next == "end":
                 return _end(state)
             replay = [events.ReplayChosen(activity.featured)] if activity.next == "replay" else []

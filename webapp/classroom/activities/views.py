@@ -125,6 +125,7 @@ class ActivityView(Struct, frozen=True):
     - `groups`: How each group is doing, starting with group 1.
     - `open_groups`: The groups that students can still choose or leave.
     - `replay`: The group whose run is being replayed, or 0 for the reference run.
+    - `is_waiting`: Whether the next step would cut students off before they have had their turn.
     - `seconds_left`: The time until the algorithm answers, if it is waiting for students.
     """
 
@@ -136,6 +137,7 @@ class ActivityView(Struct, frozen=True):
     groups: tuple[Status, ...]
     open_groups: tuple[int, ...]
     replay: int | None
+    is_waiting: bool
     seconds_left: int | None
     summary: Summary
 
