@@ -592,6 +592,7 @@ export interface Roster {
  * - `joined_ms`: When the student joined, in ms since 1970.
  * - `hand`: The lowest one has been up the longest.
  * - `room`: Where the student works.
+ * - `finished` and `watched`: As the student reported them with `progress`.
  */
 export interface RosterRow {
   readonly id: string;
@@ -610,6 +611,7 @@ export interface RosterRow {
   readonly reached: number;
   readonly steps: number;
   readonly finished: boolean;
+  readonly watched: boolean;
 }
 
 /**
@@ -795,6 +797,7 @@ export interface LessonProgress {
   readonly place: number;
   readonly reached: number;
   readonly finished: boolean;
+  readonly watched: boolean;
 }
 
 /**
@@ -1549,11 +1552,14 @@ export interface ChangeName {
 }
 
 /**
- * Report your progress in a lesson.
+ * Report your progress in a lesson that the class has begun. The server does not verify it.
  *
  * - `place`: The current step, counted from 0.
  * - `reached`: The furthest step so far.
- * - `finished`: Whether you have completed the last step.
+ * - `finished`: Whether you have completed the last step yourself.
+ * - `watched`: Whether you saw the puzzle's solution before you finished.
+ *
+ * Neither can be taken back.
  */
 export interface ReportProgress {
   readonly type: "progress";
@@ -1561,6 +1567,7 @@ export interface ReportProgress {
   readonly place: number;
   readonly reached: number;
   readonly finished?: boolean;
+  readonly watched?: boolean;
 }
 
 /**

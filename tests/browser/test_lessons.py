@@ -92,7 +92,7 @@ def test_with_typical_mistakes(learn: Callable[..., Learner], slug: str, screen:
         learner.check_numbers()
         if step.kind != "puzzle":
             learner.go_on()
-    assert learner.known["finished"]
+    assert (learner.known["finished"], learner.known["watched"]) == (False, True)
     assert learner.known["answers"] == learner.answers
 
 

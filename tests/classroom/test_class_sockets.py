@@ -1,11 +1,14 @@
 """Members of a class join, leave, move between clusters, and always see the current state."""
 
+import csv
+import io
 import threading
 from collections import Counter
 from collections.abc import Callable
 
 from tests.classroom.people import Class, Person, call, code_of, new_class
 from tests.server import Server
+from webapp.lessons.library import built_in
 
 Make = Callable[..., Person]
 
@@ -300,3 +303,24 @@ def test_a_class_with_a_question_from_a_lesson(server: Server, person: Make) -> 
     assert student.refused("progress", slug="one-leader", place=100, reached=0) == "unknown_step"
     owner.does("lesson")
     student.until(lambda: student.seen["slug"] is None)
+
+
+def test_progress_needs_a_lesson_that_has_begun_and_cannot_be_taken_back(server: Server, person: Make) -> None:
+    one = new_class(server)
+    owner, anna, ben = person(one.key), person(one.join("Anna")), person(one.join("Ben"))
+    last = len(built_in().get("one-leader").experiment.steps) - 1
+    end = {"slug": "one-leader", "place": last, "reached": last}
+    owner.does("lesson", slug="five-masters")
+    assert anna.refused("progress", **end, finished=True) == "lesson_not_begun"
+    owner.does("lesson", slug="one-leader")
+    assert anna.refused("progress", slug="one-leader", place=0, reached=0, finished=True) == "invalid"
+    anna.does("progress", **end, watched=True)
+    ben.does("progress", **end, finished=True)
+    ben.does("progress", slug="one-leader", place=0, reached=0, watched=True)
+    # A report can arrive late.
+    owner.does("lesson")
+    anna.does("progress", **end, finished=True)
+    table = call(server, "GET", f"classes/{one.id}/report.csv", key=one.key).content.decode("utf-8-sig")
+    ends = (": step reached", ": finished", ": watched solution")
+    rows = [[cell for name, cell in row.items() if name.endswith(ends)] for row in csv.DictReader(io.StringIO(table))]
+    assert rows == [[str(last + 1), "1", "1"], [str(last + 1), "1", "0"]]

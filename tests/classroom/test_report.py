@@ -193,8 +193,8 @@ def test_numbers_stay_numbers_also_with_a_decimal_comma() -> None:
 def test_students_without_questions_are_in_the_table_with_their_progress() -> None:
     rows = table(told(CLASS[0], CLASS[1], CLASS[2], ProgressReported("m2", "one-leader", 0, 2, 5)))
     assert [row["name"] for row in rows] == ["Robin", "Kim"]
-    assert [row["one-leader reached"] for row in rows] == ["", "3"]
-    assert rows[1]["one-leader finished"] == "0"
+    assert [row["One-Leader: step reached"] for row in rows] == ["", "3"]
+    assert rows[1]["One-Leader: finished"] == "0"
 
 
 def test_the_table_contains_no_formulas_and_can_be_read_back() -> None:

@@ -146,8 +146,53 @@ test("watching the teacher's solution doesn't finish the lesson", async () => {
   await does(anna, "hand", { up: true });
   await until(() => teacher.app.classroom.rows.some(({ hand }) => hand != null));
   assert.equal(teacher.app.classroom.rows.filter(({ finished }) => finished).map(({ name }) => name).join(), "Ben");
+  await teacher.says("#progress-rows", "Watched the solution");
+
+  // Nor does a copy of the solved cluster, also after a reload.
   await does(teacher, "mode", { mode: "own_copy" });
-  await teacher.says("#progress-said", "1 of 2 has finished.");
+  await until(() => anna.app.classroom.seat.mode === "own_copy" && anna.app.classroom.seat.room);
+  await anna.goto(`class/${week.id}/lesson/${LESSON}`, isInClass);
+  await anna.says(".solved", "The solution");
+  assert.deepEqual(await results(anna), ["Finished", "Watched the solution"]);
+  await teacher.says("#progress-said", "1 of 2 has finished. 1 has reached step 10. Watched the solution: 1.");
+});
+
+/** Return the words on the progress board, once the server has everything that a student has reported. @param {Page} student */
+async function results(student) {
+  const up = !student.app.classroom.seat.hand;
+  await does(student, "hand", { up });
+  await until(() => teacher.app.classroom.rows.some(({ id, hand }) => id === student.app.classroom.seat.member && (hand !== null) === up));
+  return teacher.texts("#progress-rows .progress-words");
+}
+
+test("“Show me” doesn't finish the lesson, and the report says who solved the puzzle afterward (long)", async () => {
+  const lab = await newClass();
+  const staff = new Member(lab.key);
+  await until(() => staff.seat);
+  await staff.does("lesson", { slug: LESSON, step: "puzzle" });
+  await staff.does("mode", { mode: "own_copy" });
+  staff.close();
+  const path = `class/${lab.id}/lesson/${LESSON}`;
+  const cleo = await lab.open(`${path}#student=${await lab.join("Cleo")}`);
+  await until(() => cleo.all(".options button").length && cleo.app.joined.scenario === `lesson-${LESSON}`);
+  await cleo.press("#lesson-show");
+  await cleo.says(".solved", "The solution");
+  await cleo.goto(path, isInClass);
+  await cleo.says(".solved", "The solution");
+  assert.equal(cleo.text("#lesson-with"), "");
+  await until(() => cleo.app.classroom.seat.progress.watched);
+  const report = await lab.open(`teach/${lab.id}/lesson/${LESSON}#owner=${lab.key}`);
+  await report.goto(`teach/${lab.id}/report`, (page) => page.all("#report-members td").length);
+  await report.says("#report-members", "Watched the solution");
+
+  await cleo.press("#lesson-again");
+  await cleo.press(".options [aria-label='Restart n2']");
+  await until(() => cleo.app.run.timeline.at("node", "n2", Infinity).status === "up");
+  await cleo.press(".options [aria-label='Write “pear” as A']");
+  await cleo.says(".solved", "Solved!");
+  await until(() => cleo.app.classroom.seat.progress.finished);
+  await report.goto(`teach/${lab.id}/report`, (page) => page.all("#report-members td").length);
+  await report.says("#report-members", "Finished after watching the solution");
 });
 
 test("the progress summary is accurate", () => {

@@ -109,6 +109,8 @@ test("a puzzle allows only some actions, and can start over", async () => {
   await pass(page.app, 20);
   await page.says(".won", "Not one crash!");
   await page.says(".next", "the wind is picking up");
+  await page.says(".solved", "The solution Press “Start over” to solve it yourself.");
+  assert.deepEqual(Object.values(JSON.parse(page.localStorage.getItem("quorumscope.progress")).lessons).map(({ finished, watched }) => [finished, watched]), [[false, true]]);
 });
 
 /** @param {Page} page */

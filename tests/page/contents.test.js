@@ -5,7 +5,7 @@ import { openPage, SERVER, until } from "./page.js";
 
 /** @typedef {import("./page.js").Page} Page */
 
-const FIVE = { step: "write", reached: 2, room: null, answers: {}, hints: {}, done: [], finished: false };
+const FIVE = { step: "write", reached: 2, room: null, answers: {}, hints: {}, done: [], finished: false, watched: false };
 const DONE = { ...FIVE, finished: true };
 const STATE = "[data-lesson=five-masters] .lesson-state";
 

@@ -297,17 +297,21 @@ class ConfirmDevice(_Command, frozen=True, tag="confirm_device"):
 
 
 class ReportProgress(_Command, frozen=True, tag="progress"):
-    """Report your progress in a lesson.
+    """Report your progress in a lesson that the class has begun. The server does not verify it.
 
     - `place`: The current step, counted from 0.
     - `reached`: The furthest step so far.
-    - `finished`: Whether you have completed the last step.
+    - `finished`: Whether you have completed the last step yourself.
+    - `watched`: Whether you saw the puzzle's solution before you finished.
+
+    Neither can be taken back.
     """
 
     slug: Slug
     place: Place
     reached: Place
     finished: bool = False
+    watched: bool = False
 
 
 ClassCommand: TypeAlias = (

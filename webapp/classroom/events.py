@@ -203,7 +203,7 @@ class QuestionAnswered(_Event, frozen=True, tag="answered"):
 
 
 class ProgressReported(_Event, frozen=True, tag="progressed"):
-    """A student's progress in a lesson: the current step, the furthest one, and the total number."""
+    """A student's progress in a lesson, as in ``ReportProgress``. ``steps`` is the number of its steps."""
 
     member: str
     slug: str
@@ -211,6 +211,7 @@ class ProgressReported(_Event, frozen=True, tag="progressed"):
     reached: int
     steps: int
     finished: bool = False
+    watched: bool = False
 
 
 class CommentSent(_Event, frozen=True, tag="commented"):

@@ -88,13 +88,26 @@ def _decide_for_student(
             return _change_hand(member, up)
         case commands.ChangeName(typed):
             return _rename(state, member, typed)
-        case commands.ReportProgress(slug, place, reached, finished):
-            steps = len(experiments(slug).steps)
-            if place >= steps or reached >= steps:
-                raise Refused("unknown_step", "place" if place >= steps else "reached")
-            progress = events.ProgressReported(member.id, slug, place, reached, steps, finished)
-            return [] if progress == member.lesson else [progress]
+        case commands.ReportProgress(slug):
+            return _report_progress(state, member, command, len(experiments(slug).steps))
     raise TypeError(f"students can't send {command!r}")
+
+
+def _report_progress(state: ClassState, member: Member, command: commands.ReportProgress, steps: int) -> list[Event]:
+    slug, place, reached = command.slug, command.place, command.reached
+    if slug not in state.lessons_begun:
+        raise Refused("lesson_not_begun", "slug")
+    if place >= steps or reached >= steps:
+        raise Refused("unknown_step", "place" if place >= steps else "reached")
+    if command.finished and reached < steps - 1:
+        raise Refused("invalid", "reached", reason=f"Expected {steps - 1}, the last step of a finished lesson")
+    finished, watched = command.finished, command.watched
+    # Another device may know less. And it's no help to watch a solution after finding one.
+    if (known := member.lessons.get(slug)) is not None:
+        finished, watched = known.finished or finished, known.watched or (watched and not known.finished)
+        reached = steps - 1 if finished else reached
+    progress = events.ProgressReported(member.id, slug, place, reached, steps, finished, watched)
+    return [] if progress == member.lesson else [progress]
 
 
 def _go_to_step(state: ClassState, slug: str | None, step_id: str | None, experiments: Experiments) -> list[Event]:

@@ -53,6 +53,7 @@ class LessonProgress(Struct, frozen=True):
     place: int
     reached: int
     finished: bool
+    watched: bool
 
 
 class OwnView(Struct, frozen=True):
@@ -86,6 +87,7 @@ class RosterRow(Struct, frozen=True):
     - `joined_ms`: When the student joined, in ms since 1970.
     - `hand`: The lowest one has been up the longest.
     - `room`: Where the student works.
+    - `finished` and `watched`: As the student reported them with `progress`.
     """
 
     id: str
@@ -104,6 +106,7 @@ class RosterRow(Struct, frozen=True):
     reached: int
     steps: int
     finished: bool
+    watched: bool
 
 
 class Roster(Struct, frozen=True):
@@ -167,7 +170,7 @@ def own_view(state: ClassState, role: Role, member_id: str | None) -> OwnView:
         group=member.group,
         client=member.client,
         hand=member.hand is not None,
-        progress=LessonProgress(lesson.place, lesson.reached, lesson.finished) if lesson else None,
+        progress=LessonProgress(lesson.place, lesson.reached, lesson.finished, lesson.watched) if lesson else None,
         called_back=member.called_back,
         answer=state.poll.votes[-1].get(member_id) if state.poll else None,
         first_answer=state.poll.votes[0].get(member_id) if state.poll else None,
@@ -200,4 +203,5 @@ def _row(state: ClassState, member: Member, joined_ms: int, here: bool) -> Roste
         reached=lesson.reached if lesson else 0,
         steps=lesson.steps if lesson else 0,
         finished=lesson.finished if lesson else False,
+        watched=lesson.watched if lesson else False,
     )

@@ -104,13 +104,14 @@ class ReportedQuestion(Struct, frozen=True):
 
 
 class ReportedLesson(Struct, frozen=True):
-    """A student's progress in a lesson: ``reached`` of ``steps``."""
+    """A student's progress in a lesson: ``reached`` of ``steps``. See ``ReportProgress``."""
 
     lesson: str
     title: str
     reached: int
     steps: int
     finished: bool
+    watched: bool
 
 
 class ReportedMember(Struct, frozen=True):
@@ -272,7 +273,7 @@ def _member(
         right=sum(answer.right is True for answer in answered),
         studies=[
             # Steps count from 0 in the code, but from 1 for people.
-            ReportedLesson(one.slug, texts(one.slug, None).title, one.reached + 1, one.steps, one.finished)
+            ReportedLesson(one.slug, texts(one.slug, None).title, one.reached + 1, one.steps, one.finished, one.watched)
             for one in member.lessons.values()
         ],
         commands=commands,

@@ -25,6 +25,8 @@ _RESULTS = {
     "design_it": {"ok": "customer happy", "fail": "customer unhappy"},
 }
 
+_PROGRESS = {"reached": "step reached", "steps": "steps", "finished": "finished", "watched": "watched solution"}
+
 # A heading, and one cell per student.
 _Column: TypeAlias = tuple[str, list[str] | list[int] | list[int | None]]
 
@@ -46,10 +48,11 @@ def _columns(report: Report, decimal: DecimalMark) -> Iterator[_Column]:
         by_member = {answer.member: answer for answer in question.answers}
         answers = [by_member.get(member.id) for member in members]
         yield from _question_columns(f"Q{number}", question, answers, decimal)
-    for lesson in sorted({study.lesson for member in members for study in member.studies}):
+    titles = {study.lesson: study.title for member in members for study in member.studies}
+    for lesson, title in sorted(titles.items()):
         studies = [next((one for one in member.studies if one.lesson == lesson), None) for member in members]
-        for field in ("reached", "steps", "finished"):
-            yield f"{lesson} {field}", [int(getattr(study, field)) if study else None for study in studies]
+        for field, heading in _PROGRESS.items():
+            yield safe(f"{title}: {heading}"), [int(getattr(study, field)) if study else None for study in studies]
     for number, activity in enumerate(report.activities, start=1):
         places = {member: place for place, group in enumerate(activity.groups, start=1) for member in group.members}
         groups = [places.get(member.id) for member in members]

@@ -63,6 +63,7 @@ class ClassState:
         self.board: Board = "code"
         self.slug: str | None = None
         self.step: str | None = None
+        self.lessons_begun: set[str] = set()
         self.locked = False
         self.waiting_room = False
         self.frozen = False
@@ -136,6 +137,7 @@ class ClassState:
             case events.StepChanged(slug, step):
                 self.slug, self.step = slug, step
                 if slug is not None:
+                    self.lessons_begun.add(slug)
                     self.board = "stage"
             case events.ClassLocked(on):
                 self.locked = on

@@ -56,6 +56,7 @@ _SERVER: dict[str, tuple[int, str]] = {
     "no_poll": (400, "No question is open."),
     "poll_closed": (400, "The question no longer accepts answers."),
     "too_many_polls": (400, "The class has reached its limit of questions."),
+    "lesson_not_begun": (400, "The class has not begun this lesson."),
     "nobody_alone": (400, "Students are not working solo."),
     "not_now": (400, "The class has no activity, or its current step does not allow this."),
     "unknown_group": (400, "The activity has no such group."),

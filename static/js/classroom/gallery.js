@@ -16,6 +16,7 @@ import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
 import { Playhead } from "../model/playhead.js";
 import { titleOf, WORDS } from "../panel/verdict.js";
+import { lessonResult } from "./lesson_result.js";
 import { hasGallery, studentClusters } from "./student_clusters.js";
 
 /** Shortest time between two requests. */
@@ -203,7 +204,7 @@ function states({ group, rows, isOnStage, study }) {
   if (!row) return onStage;
   const away = row.here ? [] : [say("wall.away")];
   const follows = row.called_back ? [say("wall.follows")] : [];
-  const progress = study === null ? [] : [study.finished ? say("wall.finished") : say("wall.step", { step: study.place + 1, steps: study.steps })];
+  const progress = study === null ? [] : [lessonResult(study) || say("wall.step", { step: study.place + 1, steps: study.steps })];
   return [...onStage, ...away, ...follows, ...progress];
 }
 

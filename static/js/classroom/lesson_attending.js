@@ -83,9 +83,9 @@ class AttendedLesson {
   loadProgress(seat) {
     const progress = Progress.load(this.name(seat));
     const { slug, steps } = this.lesson;
-    const { place = -1, reached = 0, finished = false } = seat.progress ?? {};
+    const { place = -1, reached = 0, finished = false, watched = false } = seat.progress ?? {};
     const step = steps[place]?.id;
-    if (step && reached >= progress.lesson(slug).reached) progress.change(slug, (known) => ({ step, reached, finished: finished || known.finished }));
+    if (step && reached >= progress.lesson(slug).reached) progress.change(slug, (known) => ({ step, reached, finished: finished || known.finished, watched: watched || known.watched }));
     return progress;
   }
 
@@ -138,9 +138,12 @@ class AttendedLesson {
 
   /** @param {AttendedCourse} course */
   progress({ slug, place, reached, known, steps }) {
-    const { finished } = known;
-    if (this.isAlone) return JSON.stringify({ slug, place, reached, finished });
-    return finished ? JSON.stringify({ slug, place: steps.length - 1, reached: steps.length - 1, finished }) : this.reported;
+    const { finished, watched } = known;
+    if (this.isAlone) return JSON.stringify({ slug, place, reached: finished ? steps.length - 1 : reached, finished, watched });
+    if (finished) return JSON.stringify({ slug, place: steps.length - 1, reached: steps.length - 1, finished, watched });
+    // Following the class isn't progress, but students who have worked solo may have seen the solution since.
+    const solo = this.classroom.seat?.progress;
+    return solo && watched ? JSON.stringify({ slug, ...solo, watched }) : this.reported;
   }
 }
 
@@ -312,7 +315,7 @@ class AttendingCard extends ClassCard {
     this.return.hidden = !this.attended.isBehind;
     this.help.again.hidden = this.isTogether;
     if (!this.isTogether) {
-      tell(byId("lesson-with", HTMLElement), isLast && isDone ? say("class_lesson.finished") : "");
+      tell(byId("lesson-with", HTMLElement), isLast && isDone && this.course.known.finished ? say("class_lesson.finished") : "");
       return;
     }
     this.follow();

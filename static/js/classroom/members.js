@@ -13,6 +13,7 @@ import { startDialog } from "../lib/dialogs.js";
 import { byId, tell } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
+import { lessonResult } from "./lesson_result.js";
 import { Overview } from "./overview.js";
 
 export class Members {
@@ -152,7 +153,7 @@ function whereabouts(row, { mode, slug, poll }) {
   if (mode === "own_copy" && row.called_back) texts.push(say("members.back"));
   else if (mode === "own_copy" && row.copy) texts.push(say("members.copy"));
   else if (mode === "hands_on" && client) texts.push(group === null ? say("members.client", { client }) : say("members.group", { group, client }));
-  if (slug !== null && row.slug === slug) texts.push(row.finished ? say("members.finished") : say("members.step", { place: row.place + 1, steps: row.steps }));
+  if (slug !== null && row.slug === slug) texts.push(lessonResult(row) || say("members.step", { place: row.place + 1, steps: row.steps }));
   if (poll && row.answered) texts.push(say("members.answered"));
   return texts;
 }

@@ -10,6 +10,7 @@ import { html, nothing, render, repeat } from "lit";
 import { startDialog } from "../lib/dialogs.js";
 import { byId, tell } from "../lib/dom.js";
 import { say } from "../lib/words.js";
+import { lessonResult } from "./lesson_result.js";
 
 /**
  * @typedef {object} Standing where a member is in the lesson
@@ -36,17 +37,20 @@ function standing(row, slug) {
   return { row, state: row.finished ? "finished" : "begun", place: row.place, reached: row.reached };
 }
 
-/** Sum up the progress of students who work alone, in one to three sentences. Pure. @param {Standing[]} all */
+/** Sum up the progress of students who work alone, in a few sentences. Pure. @param {Standing[]} all */
 export function summary(all) {
   if (!all.length) return say("class_lesson.nobody");
   const finished = all.filter(({ state }) => state === "finished").length;
   const begun = all.filter(({ state }) => state === "begun");
   const none = all.length - finished - begun.length;
-  if (finished === all.length) return say("class_lesson.all_finished", {}, finished);
+  const watched = all.filter(({ row, state }) => state !== "none" && row.watched).length;
+  const help = watched ? [say("class_lesson.watched", {}, watched)] : [];
+  if (finished === all.length) return [say("class_lesson.all_finished", {}, finished), ...help].join(" ");
   return [
     say("class_lesson.finished_of", { of: all.length }, finished),
     ...(begun.length ? [whereabouts(begun.map(({ reached }) => reached + 1), all.length - finished, finished > 0)] : []),
     ...(none ? [say("class_lesson.not_begun", {}, none)] : []),
+    ...help,
   ].join(" ");
 }
 
@@ -109,14 +113,14 @@ export class ProgressBoard {
       const isDone = state === "finished" || (state === "begun" && i < reached);
       return html`<span class="progress-mark" data-is=${state === "begun" && i === place ? "here" : isDone ? "done" : "ahead"}></span>`;
     });
-    const text = row.called_back ? say("class_lesson.called_back") : state === "begun" ? say("class_lesson.step_of", { step: place + 1, steps }) : say(`class_lesson.state.${state}`);
-    return memberRow(row, state, marks, text);
+    const text = state === "none" ? say("class_lesson.state.none") : lessonResult(row) || say("class_lesson.step_of", { step: place + 1, steps });
+    return memberRow(row, state, marks, row.called_back ? say("class_lesson.called_back") : text);
   }
 }
 
 /** @param {Standing} standing @param {ReturnType<typeof pollOf>} poll */
 function togetherRow({ row, state }, poll) {
-  if (!poll) return memberRow(row, "", nothing, state === "finished" ? say("class_lesson.state.finished") : "");
+  if (!poll) return memberRow(row, "", nothing, state === "none" ? "" : lessonResult(row));
   const text = say(row.answered ? "class_lesson.answered" : poll.phase === "open" ? "class_lesson.not_yet" : "class_lesson.no_answer");
   return memberRow(row, row.answered ? "answered" : "open", nothing, text);
 }

@@ -200,7 +200,7 @@ export class Coach {
     const used = await this.puzzle.usedIn(room);
     this.isCounting = false;
     if (room !== this.counted || this.course.step.kind !== "puzzle") return;
-    if (used) this.sent = used.map((command) => ({ command, task: this.task, isAsked: false }));
+    if (used) this.sent = used.map(({ command }) => ({ command, task: this.task, isAsked: false }));
     else if (this.leads()) void this.begin(false, true);
     this.show();
   }
@@ -327,6 +327,7 @@ export class Coach {
     const isPuzzle = step.kind === "puzzle";
     const mayAct = this.leads() && app.held === null;
     const used = course.isWatching ? [] : this.isShowing ? step.solution : this.sent.map(({ command }) => command);
+    if (isPuzzle && !this.beginning) void this.puzzle.credit(this.isShowing);
     if (isPuzzle) this.puzzle.show(used, mayAct && !this.beginning && !this.isCounting, this.hasWorkload ? !mistake : this.isInFlight);
     const isOffered = mayAct && course.hasButtons && !course.isDone && step.tasks.length > 0 && (!isPuzzle || this.sent.length >= step.actions);
     if (!isOffered && document.activeElement === button) byId(isPuzzle ? "lesson-on" : "lesson-next", HTMLElement).focus({ preventScroll: true });

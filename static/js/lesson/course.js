@@ -50,7 +50,7 @@ export class Course {
     return this.step.awaits !== null && !this.met.has(this.step.awaits);
   }
 
-  /** Whether someone else does the tasks. Then a solved puzzle doesn't finish the lesson. */
+  /** Whether someone else does the tasks. */
   get isWatching() {
     return false;
   }
@@ -126,9 +126,14 @@ export class Course {
     if (met.size === this.met.size && [...met].every((task) => this.met.has(task))) return;
     this.met = met;
     const known = this.known.done;
-    const isSolved = this.step.kind === "puzzle" && this.isDone && !this.isWatching;
-    if (isSolved || [...met].some((task) => !known.includes(task))) this.keep(({ done, finished }) => ({ done: [...new Set([...done, ...met])], finished: finished || isSolved }));
+    if ([...met].some((task) => !known.includes(task))) this.keep(({ done }) => ({ done: [...new Set([...done, ...met])] }));
     else this.tell();
+  }
+
+  /** Note a solution of the puzzle. Only the learner's own one finishes the lesson. @param {boolean} isOwn */
+  noteSolution(isOwn) {
+    const { finished, watched } = this.known;
+    if (!finished && (isOwn || !watched)) this.keep(() => (isOwn ? { finished: true } : { watched: true }));
   }
 
   /** @param {(known: Readonly<Known>) => Partial<Known>} change */

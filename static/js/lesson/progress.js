@@ -8,7 +8,8 @@
  * @property {{ [step: string]: string }} answers choices, by step
  * @property {{ [step: string]: number }} hints how many hints were shown, by step
  * @property {string[]} done all tasks that were ever completed
- * @property {boolean} finished whether the last step was completed
+ * @property {boolean} finished whether the learner completed the last step
+ * @property {boolean} watched whether they saw the puzzle's solution before that
  */
 const KEY = "quorumscope.progress";
 const VERSION = 1;
@@ -50,7 +51,7 @@ export class Progress {
 
   /** @param {string} slug @returns {Readonly<Known>} */
   lesson(slug) {
-    return this.lessons.get(slug) ?? { step: "", reached: 0, room: null, answers: {}, hints: {}, done: [], finished: false };
+    return this.lessons.get(slug) ?? { step: "", reached: 0, room: null, answers: {}, hints: {}, done: [], finished: false, watched: false };
   }
 
   /** @param {string} slug @param {(known: Readonly<Known>) => Partial<Known>} change */
@@ -138,7 +139,7 @@ function parse(text) {
   if (data.version > VERSION) throw new ProgressError("progress.newer");
   const lessons = new Map(Object.entries(data.lessons));
   if (data.version < 1 || !isAll(lessons)) throw new ProgressError("progress.other_file");
-  return new Map([...lessons].map(([slug, { step, reached, room, answers, hints = {}, done, finished }]) => [slug, { step, reached, room, answers, hints, done, finished }]));
+  return new Map([...lessons].map(([slug, { step, reached, room, answers, hints = {}, done, finished, watched }]) => [slug, { step, reached, room, answers, hints, done, finished, watched: watched === true }]));
 }
 
 /** @param {Map<string, unknown>} lessons */

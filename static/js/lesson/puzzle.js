@@ -12,11 +12,15 @@ import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
 import { isInEffect, labelOf, matches } from "./moves.js";
 
+const RETRY_MS = 3000;
+
 export class Puzzle {
   /** @param {App} app @param {Course} course */
   constructor(app, course) {
     this.app = app;
     this.course = course;
+    /** Who solved the puzzle in a room. `isOwn` is null while the page finds out. @type {{ room: string, isOwn: boolean | null }} */
+    this.solution = { room: "", isOwn: null };
     this.board = make("div", "puzzle");
     this.board.tabIndex = -1;
     const section = document.querySelector("#prose [data-kind=puzzle]");
@@ -24,13 +28,49 @@ export class Puzzle {
     this.ending = /** @type {HTMLElement[]} */ ([...(section?.querySelectorAll(".won, .next") ?? [])]);
   }
 
-  /** Return the actions that were used in a room, from its log; null: it can't be loaded. @param {string} room @returns {Promise<Command[] | null>} */
+  /**
+   * Return the actions that were used in a room, from its log; null: it can't be loaded.
+   * @param {string} room
+   * @returns {Promise<{ command: Command, actor: string, at_us: number }[] | null>}
+   */
   async usedIn(room) {
+    const { allowed } = this.course.step;
     const log = await fetchFrom(`r/${room}/log.jsonl`).then((answer) => (answer.ok ? answer.text() : null)).catch(() => null);
-    const commands = log?.trim().split("\n").slice(1).map((line) => JSON.parse(line).command);
-    // The sliders send n, w, and r together, so the log has more settings than the action.
-    const allowed = this.course.step.allowed.flat();
-    return commands?.flatMap((command) => allowed.find((action) => matches(action, command)) ?? allowed.find((action) => matches(command, action)) ?? []) ?? null;
+    const entries = log?.trim().split("\n").slice(1).map((line) => JSON.parse(line));
+    return entries?.flatMap(({ command, actor, at_us }) => {
+      // The sliders send n, w, and r together, so the log has more settings than the action.
+      const action = allowed.flat().find((one) => matches(one, command)) ?? allowed.flat().find((one) => matches(command, one));
+      return action ? [{ command: action, actor, at_us }] : [];
+    }) ?? null;
+  }
+
+  /**
+   * Find out who solved the puzzle, once for each room. In a class, a student can get a room in which the script, the
+   * teacher, or a teammate did it, so ask its log.
+   * @param {boolean} isShowing whether the script is playing
+   */
+  async credit(isShowing) {
+    const { app, course } = this;
+    const { room, timeline } = app.run;
+    const solved_us = Math.max(...course.step.tasks.map((task) => timeline.at("goal", task, Infinity)?.done_us ?? Infinity));
+    if (isShowing) course.noteSolution(false);
+    if (room === this.solution.room || solved_us === Infinity) return;
+    const solution = (this.solution = /** @type {Puzzle["solution"]} */ ({ room, isOwn: null }));
+    const member = app.classroom?.seat?.member;
+    let isOwn = !isShowing && !course.isWatching;
+    if (isOwn && member) {
+      const used = await this.usedIn(room);
+      // Without the log, try again in a moment.
+      if (!used) {
+        await new Promise((done) => setTimeout(done, RETRY_MS));
+        solution.room = "";
+        return course.tell();
+      }
+      isOwn = used.some(({ actor, at_us }) => actor === member && at_us <= solved_us);
+    }
+    solution.isOwn = isOwn;
+    course.noteSolution(isOwn);
+    course.tell();
   }
 
   /** Return why the rules forbid a command, or "". @param {Command} command @param {number} used */
@@ -43,14 +83,15 @@ export class Puzzle {
 
   /** @param {Command[]} used the actions so far @param {boolean} mayAct @param {boolean} isBusy whether messages are in flight */
   show(used, mayAct, isBusy) {
-    const { step, isDone } = this.course;
+    const { step } = this.course;
+    const isDone = this.course.isDone && this.solution.isOwn !== null;
     const left = step.actions - used.length;
     const slots = Array.from({ length: step.actions }, (_, i) => used[i]).filter((command) => command || !isDone);
     const slot = (/** @type {Command | undefined} */ command) => (command ? html`<li class="slot">${labelOf([command])}</li>` : html`<li class="slot" aria-hidden="true"></li>`);
     const board = html`
       ${isDone || !mayAct || left <= 0 ? nothing : html`<div class="options" role="group" aria-label=${say("puzzle.options")}>${step.allowed.map((row) => this.row(row))}</div>`}
       <ol class="slots" aria-label=${say("puzzle.used")}>${slots.map(slot)}</ol>
-      ${isDone ? this.celebration() : html`<p class="soft" role="status">${isBusy ? say("puzzle.busy") : say("puzzle.left", {}, Math.max(0, left))}</p>`}`;
+      ${isDone ? this.celebration(mayAct) : html`<p class="soft" role="status">${isBusy ? say("puzzle.busy") : say("puzzle.left", {}, Math.max(0, left))}</p>`}`;
     // Students who share a cluster don't know how many actions were used.
     show(mayAct || isDone ? board : html``, this.board);
     const isNews = isDone && this.ending.some(({ hidden }) => hidden);
@@ -75,10 +116,15 @@ export class Puzzle {
   }
 
   get title() {
-    return say(this.course.isWatching ? "puzzle.shown" : "puzzle.solved");
+    return say(this.solution.isOwn ? "puzzle.solved" : "puzzle.shown");
   }
 
-  celebration() {
+  /** @param {boolean} mayAct */
+  celebration(mayAct) {
+    if (!this.solution.isOwn) {
+      const isNext = mayAct && !this.course.known.finished && this.app.classroom?.seat?.member !== null;
+      return html`<p class="solved"><strong>${this.title}</strong> ${isNext ? html`<span class="soft">${say("puzzle.your_turn")}</span>` : nothing}</p>`;
+    }
     const finished = [...this.course.progress.lessons.values()].filter((lesson) => lesson.finished).length;
     const count = this.app.classroom ? nothing : html`<span class="soft">${say("puzzle.finished", {}, finished)}</span>`;
     return html`<p class="solved"><span class="medal" aria-hidden="true">✓</span><strong>${this.title}</strong> ${count}</p>`;

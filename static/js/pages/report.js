@@ -25,7 +25,7 @@
  * @property {number} answered
  * @property {number} judged
  * @property {number} right
- * @property {{ lesson: string, title: string, reached: number, steps: number, finished: boolean }[]} studies
+ * @property {{ lesson: string, title: string, reached: number, steps: number, finished: boolean, watched: boolean }[]} studies
  * @property {Record<string, number>} commands
  *
  * @typedef {object} Activity (webapp/classroom/activities/report.py)
@@ -50,6 +50,7 @@
 import { html, nothing, render } from "lit";
 import { keyTo } from "../classroom/access_tokens.js";
 import { after, ask, fileName, moment, saveFile } from "../classroom/documents.js";
+import { lessonResult } from "../classroom/lesson_result.js";
 import { pollResults } from "../classroom/poll_results.js";
 import { startDialog } from "../lib/dialogs.js";
 import { byId, copy, tell, toast } from "../lib/dom.js";
@@ -187,11 +188,11 @@ function memberTable(members) {
     const progress = [...taken.keys()].map((lesson) => {
       const study = studies.find((one) => one.lesson === lesson);
       if (!study) return "–";
-      return study.finished ? say("report.progress_done") : say("report.progress_of", { reached: study.reached, steps: study.steps });
+      return lessonResult(study) || say(study.reached < study.steps ? "report.progress_of" : "report.progress_last", { reached: study.reached, steps: study.steps });
     });
     return [removed ? say("report.removed", { name }) : name, answered, judged ? say("report.right_of", { right, count: judged }) : "–", read, write, others, ...progress, ...(isOwner ? [dataOf(member, name)] : [])];
   });
-  return table(say("report.members_table"), heads, rows);
+  return [table(say("report.members_table"), heads, rows), taken.size ? html`<p class="soft">${say("report.self_reported")}</p>` : nothing];
 }
 
 /** @param {string} member @param {string} name */
