@@ -4,11 +4,16 @@ import json
 from collections.abc import Callable
 from typing import Any
 
+import msgspec
 import pytest
 
+from engine import ENGINE_VERSION
+from engine.commands import Command, Crash, Read, Workload
 from tests.classroom.people import Class, Person, call, new_class
 from tests.server import Server
 from webapp.paths import TEMPLATES
+from webapp.rooms.link_codec import pack
+from webapp.store.log_store import Entry, RoomRow
 
 
 def post(server: Server, path: str, body: Any) -> dict[str, Any]:
@@ -23,6 +28,16 @@ def start(server: Server, **fields: Any) -> Class:
     made = post(server, "classes", {"title": "Week 3", **fields})
     assert "error" not in made, made
     return Class(server, made["class_id"], made["code"], made["key"])
+
+
+def packed(*commands: Command, older_by: int = 0, seed: int = 1, until_us: int = 0) -> str:
+    row = RoomRow("plan", ENGINE_VERSION - older_by, "five-masters", seed, until_us)
+    entries = [Entry(seq, 0, "", msgspec.json.encode(one).decode()) for seq, one in enumerate(commands, 1)]
+    return pack(row, entries) or ""
+
+
+def question(**ask: Any) -> dict[str, Any]:
+    return {"kind": "question", "cluster": {"packed": packed()}, "ask": {"question": "Which?", **ask}}
 
 
 def down(owner: Person) -> list[str]:
@@ -129,6 +144,14 @@ def test_a_lesson_that_starts_over_asks_again_and_the_report_has_only_finished_v
         ({"kind": "lesson", "slug": "gone"}, "unknown_lesson", "slug"),
         ({"kind": "cluster", "cluster": {"scenario": "gone"}}, "unknown_scenario", "scenario"),
         ({"kind": "cluster", "cluster": {"scenario": "overlap", "before": 9}}, "invalid", "before"),
+        ({"kind": "cluster", "cluster": {"packed": packed(Crash("n1"))[:-20]}}, "bad_log", "packed"),
+        ({"kind": "cluster", "cluster": {"packed": packed(Crash("n9"))}}, "bad_log", "packed"),
+        ({"kind": "cluster", "cluster": {"packed": packed(Crash("n9"), older_by=1)}}, "bad_log", "packed"),
+        ({"kind": "cluster", "cluster": {"packed": packed(older_by=-1)}}, "other_engine", "cluster"),
+        ({"kind": "cluster", "cluster": {"packed": packed(), "before": 0}}, "invalid", "before"),
+        ({"kind": "cluster", "cluster": {"packed": packed(Read("Z", "x")), "before": 0}}, "unknown_client", "action"),
+        (question(kind="number", action={"type": "read", "client": "Z", "key": "x"}), "unknown_client", "action"),
+        (question(kind="node", right="n9"), "unknown_choice", "right"),
         ({"kind": "question", "ask": {"question": "Why?", "choices": ["So"]}}, "few_choices", "choices"),
         ({"kind": "activity", "activity": "break_it", "variant": "bank"}, "invalid", "variant"),
         ({"kind": "note", "caption": "a\u202eb"}, "hidden_text", "caption"),
@@ -138,3 +161,17 @@ def test_a_broken_plan_names_its_item(server: Server, item: dict[str, Any], code
     plan = plan_of({"kind": "note", "title": "Hello"}, {"title": "Broken", **item})
     for answer in (post(server, "plan/check", plan), post(server, "classes", {"title": "Week 3", "plan": plan})):
         assert (answer["error"]["code"], answer["error"]["field"]) == (code, f"items[1].{field}")
+
+
+@pytest.mark.long
+def test_checking_a_plan_has_limits(server: Server) -> None:
+    def busy(seed: int, until_us: int) -> dict[str, Any]:
+        cluster = {"packed": packed(Workload(rate=2000), seed=seed, until_us=until_us)}
+        return {"kind": "cluster", "title": "Busy", "cluster": cluster}
+
+    error = post(server, "plan/check", plan_of(busy(1, 10**12)))["error"]
+    assert (error["code"], error["field"]) == ("too_long", "items[0].packed")
+    # Each of these is within the limit, and copies of a cluster count once.
+    assert "error" not in post(server, "plan/check", plan_of(*[busy(1, 10**6)] * 50))
+    different = plan_of(*(busy(seed, 10**6) for seed in range(50)))
+    assert post(server, "plan/check", different)["error"]["code"] == "large_plan"

@@ -14,13 +14,12 @@ from webapp.classroom.activities.commands import EndActivity, StartActivity
 from webapp.classroom.assignment import Record, StateOf
 from webapp.classroom.commands import AskQuestion, ClassCommand, GoToStep, HideQuestion, SetBoard
 from webapp.classroom.handlers import Experiments
-from webapp.classroom.preparation import PreparedLog
 from webapp.classroom.state import ClassState
 from webapp.classroom.tokens import Access, actor, check
 from webapp.rooms.commands import Pause, RoomCommand, RunClock, Step
+from webapp.rooms.prepared_cluster import PreparedLog, names_in
 from webapp.rooms.registry import Rooms
 from webapp.rooms.room_start import RoomStart
-from webapp.rooms.run import Run
 from webapp.rooms.sharing import Sharing
 
 # The actor in a room's log that pauses and resumes it for a question.
@@ -179,9 +178,3 @@ class Lecture:
             if isinstance(msgspec.json.decode(entry.command, type=RoomCommand), RunClock | Pause | Step):
                 return entry.actor == _QUESTION
         return False
-
-
-def names_in(run: Run, kind: type) -> tuple[str, ...]:
-    """Return the IDs of a run's nodes or clients, with n2 before n10."""
-    names = (change.id for change in run.present()[0] if isinstance(change.fields, kind))
-    return tuple(sorted(names, key=lambda name: (len(name), name)))

@@ -6,29 +6,13 @@ from msgspec import Meta, Struct
 
 from webapp.classroom.activities.events import Kind, Variant
 from webapp.classroom.commands import ITEMS_MAX, AskQuestion, Slug
+from webapp.rooms.prepared_cluster import PreparedCluster
 
 NOTES_MAX = 2_000
-
-# In characters. That's a sandbox with about a thousand commands.
-PACKED_MAX = 20_000
-
-Packed: TypeAlias = Annotated[str, Meta(max_length=PACKED_MAX, pattern=r"^[A-Za-z0-9_-]*\Z")]
-ScenarioName: TypeAlias = Annotated[str, Meta(max_length=64)]
 
 
 class _Strict(Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     pass
-
-
-class PreparedCluster(_Strict, frozen=True):
-    """A built-in ``scenario`` at its start, or a ``packed`` log at its end, as in a shared link.
-
-    With ``before``, it ends just before this one of its reads and writes, counted from 0.
-    """
-
-    scenario: ScenarioName = ""
-    packed: Packed = ""
-    before: Annotated[int, Meta(ge=0, le=100_000)] | None = None
 
 
 class _Item(_Strict, frozen=True, kw_only=True, tag_field="kind"):

@@ -6,10 +6,12 @@ from typing import Annotated, Any, TypeAlias
 
 import segno
 from flask import Blueprint, Response, request
-from msgspec import Meta, Struct
+from msgspec import Meta, Struct, convert
 
 from engine import SCENARIOS
+from engine.commands import Read, Write
 from engine.outcomes import Refused
+from webapp import jobs
 from webapp.classroom import commands
 from webapp.classroom.codes import as_typed
 from webapp.classroom.commands import NAME_MAX, TITLE_MAX
@@ -18,6 +20,7 @@ from webapp.classroom.preparation import checked
 from webapp.classroom.waiting_room import MustWait
 from webapp.http import responses
 from webapp.http.account_classes import start_class
+from webapp.http.api import sender
 from webapp.http.lesson_pages import lesson_boot, lesson_told
 from webapp.http.request_context import body, site
 from webapp.http.room_pages import page, sandbox_boot
@@ -25,6 +28,7 @@ from webapp.http.room_pages import refused as refused_page
 from webapp.http.security import address
 from webapp.http.sessions import signed_in, with_account
 from webapp.paths import TEMPLATES
+from webapp.rooms.prepared_cluster import ClusterDescription, PreparedCluster
 
 class_pages = Blueprint("classes", __name__)
 
@@ -165,7 +169,13 @@ def become_a_member(class_id: str) -> Response:
 
 
 def checked_plan(plan: ClassPlan) -> ClassPlan:
-    return checked(plan, lambda slug: site().lessons.get(slug).experiment)
+    return checked(plan, lambda slug: site().lessons.get(slug).experiment, described)
+
+
+def described(cluster: PreparedCluster, action: Read | Write | None = None) -> ClusterDescription:
+    """Replay a cluster of a plan in a job. Raises Refused."""
+    answer = site().pool.result(lambda: jobs.DescribeCluster(cluster, action), sender())
+    return convert(answer["description"], ClusterDescription)
 
 
 def _class(template: str, entry: str, class_id: str, slug: str | None) -> str:

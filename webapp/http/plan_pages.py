@@ -3,21 +3,19 @@
 import msgspec
 from flask import Blueprint, Response
 
-from engine.changes import ClientState, NodeState
 from engine.outcomes import Refused
 from webapp.classroom.activities.kinds import KINDS
 from webapp.classroom.commands import ITEMS_MAX, RoomId
-from webapp.classroom.lecture import names_in
-from webapp.classroom.plan import NOTES_MAX, PACKED_MAX, ClassPlan, PreparedCluster
-from webapp.classroom.preparation import PreparedLog
+from webapp.classroom.plan import NOTES_MAX, ClassPlan
 from webapp.http import responses
-from webapp.http.class_pages import LIMITS, checked_plan, refused
+from webapp.http.class_pages import LIMITS, checked_plan, described, refused
 from webapp.http.lesson_pages import lesson_told
 from webapp.http.request_context import body, let_see, site
 from webapp.http.room_pages import page, sandbox_boot
 from webapp.http.sessions import with_account
 from webapp.rooms.branches import detached
-from webapp.rooms.link_codec import pack, replay_strictly
+from webapp.rooms.link_codec import pack
+from webapp.rooms.prepared_cluster import PACKED_MAX, PreparedCluster
 
 plan_pages = Blueprint("plans", __name__)
 plan_pages.register_error_handler(Refused, refused)
@@ -61,14 +59,4 @@ def describe_cluster() -> Response:
         if packed is None or len(packed) > PACKED_MAX:
             raise Refused("large_cluster", "room")
     cluster = PreparedCluster(source.scenario, packed, source.before)
-    log = PreparedLog(cluster)
-    run = replay_strictly(log.row, log.entries, rooms.yield_control)
-    return responses.json(
-        {
-            "cluster": cluster,
-            "nodes": names_in(run, NodeState),
-            "clients": names_in(run, ClientState),
-            "operations": log.operations,
-            "preview": pack(log.row, log.entries),
-        }
-    )
+    return responses.json({"cluster": cluster} | msgspec.structs.asdict(described(cluster)))

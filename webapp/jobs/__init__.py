@@ -11,9 +11,11 @@ from msgspec import Meta, Struct
 
 from engine.changes import ClusterState
 from engine.checks.promises import PromiseName
+from engine.commands import Read, Write
 from engine.outcomes import Refused
 from engine.search import InjectedFault, SearchSpace
 from webapp.rooms.figure import FigureRequest
+from webapp.rooms.prepared_cluster import PreparedCluster
 from webapp.store.log_store import Entry, RoomRow
 
 SEARCH_FAULTS_MAX = 10
@@ -92,6 +94,13 @@ class InspectNode(_Job, frozen=True):
     seq: int | None = None
 
 
+class DescribeCluster(_Job, frozen=True):
+    """Replay a cluster of a plan, check the ``action`` of its question, and return a ``description``."""
+
+    cluster: PreparedCluster
+    action: Read | Write | None
+
+
 class PredictStaleness(_Job, frozen=True):
     """Predict how stale reads are: a curve for r and w, and a map of all their combinations.
 
@@ -157,6 +166,7 @@ Job: TypeAlias = (
     | ExportOperations
     | CheckHistories
     | InspectNode
+    | DescribeCluster
     | PredictStaleness
     | FindCounterexample
     | BreakPromise

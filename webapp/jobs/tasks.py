@@ -20,6 +20,7 @@ from webapp.rooms import replay
 from webapp.rooms.figure import figure_log
 from webapp.rooms.figure_options import parse_options
 from webapp.rooms.link_codec import blaming_lines, pack, unpack
+from webapp.rooms.prepared_cluster import describe
 from webapp.rooms.run import WORK_MAX, Run
 from webapp.rooms.scenarios import log_of
 from webapp.store.log_store import Entry, RoomRow
@@ -119,6 +120,11 @@ def _check_histories(job: jobs.CheckHistories, _emit: Emit) -> Answer:
 def _inspect_node(job: jobs.InspectNode, _emit: Emit) -> Answer:
     run = replay.replay(job.row, job.entries, job.seq)
     return {"inspection": run.first.simulation.inspect(job.node)}
+
+
+@run_job.register
+def _describe_cluster(job: jobs.DescribeCluster, _emit: Emit) -> Answer:
+    return {"description": describe(job.cluster, job.action)}
 
 
 @run_job.register

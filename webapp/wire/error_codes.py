@@ -53,6 +53,7 @@ _SERVER: dict[str, tuple[int, str]] = {
     "not_a_number": (400, "The question needs a number as its answer."),
     "unknown_item": (400, "The plan of the class has no such item."),
     "large_cluster": (400, "The room's log is too long for a plan."),
+    "large_plan": (400, "The clusters of the plan are too long together."),
     "no_poll": (400, "No question is open."),
     "poll_closed": (400, "The question no longer accepts answers."),
     "too_many_polls": (400, "The class has reached its limit of questions."),

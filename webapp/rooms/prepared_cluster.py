@@ -1,0 +1,110 @@
+"""A cluster that a teacher has prepared for a class. Pure. All functions raise Refused."""
+
+from typing import Annotated, TypeAlias
+
+import msgspec
+from msgspec import Meta, Struct, structs
+
+from engine import Scripted
+from engine.changes import ClientState, NodeState
+from engine.commands import Read, Write
+from engine.outcomes import Refused
+from webapp.i18n.catalog import sentence
+from webapp.rooms.commands import RoomCommand
+from webapp.rooms.link_codec import blaming_lines, pack, replay_strictly, unpack
+from webapp.rooms.run import Run
+from webapp.rooms.scenarios import row_of, scenario_of, text_of
+from webapp.store.log_store import NOBODY, Entry
+
+# A scenario in a plan must run the same way in every class.
+_SEED = 1
+
+# In characters. That's a sandbox with about a thousand commands.
+PACKED_MAX = 20_000
+
+Packed: TypeAlias = Annotated[str, Meta(max_length=PACKED_MAX, pattern=r"^[A-Za-z0-9_-]*\Z")]
+ScenarioName: TypeAlias = Annotated[str, Meta(max_length=64)]
+
+
+class PreparedCluster(Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A built-in ``scenario`` at its start, or a ``packed`` log at its end, as in a shared link.
+
+    With ``before``, it ends just before this one of its reads and writes, counted from 0.
+    """
+
+    scenario: ScenarioName = ""
+    packed: Packed = ""
+    before: Annotated[int, Meta(ge=0, le=100_000)] | None = None
+
+
+class PreparedLog:
+    """The log of a prepared cluster.
+
+    Attributes:
+        operations: All its reads and writes, from the scenario's script and from the log, in order.
+        action: The one before which ``row`` and ``entries`` end, if any.
+    """
+
+    def __init__(self, cluster: PreparedCluster) -> None:
+        self.entries: list[Entry]
+        self.row, self.entries = unpack(cluster.packed) if cluster.packed else (row_of(cluster.scenario, _SEED, 0), [])
+        scenario = scenario_of(self.row.scenario, self.row.engine_version)
+        steps: list[tuple[Scripted | Entry, RoomCommand]] = [(one, one.command) for one in scenario.script]
+        with blaming_lines(self.entries) as entries:
+            steps += [(entry, msgspec.json.decode(entry.command, type=RoomCommand)) for entry in entries]
+        steps.sort(key=lambda step: step[0].at_us)
+        found = {place: command for place, (_, command) in enumerate(steps) if isinstance(command, Read | Write)}
+        self.operations = [Scripted(steps[place][0].at_us, command) for place, command in found.items()]
+        self.action: Read | Write | None = None
+        if cluster.before is None:
+            return
+        if cluster.before >= len(found):
+            raise Refused("invalid", "before", reason=f"the cluster has {len(found)} reads and writes")
+        end, self.action = list(found.items())[cluster.before]
+        script = tuple(step for step, _ in steps[:end] if isinstance(step, Scripted))
+        self.entries = [step for step, _ in steps[:end] if isinstance(step, Entry)]
+        self.row = structs.replace(
+            self.row, scenario=text_of(structs.replace(scenario, script=script)), clock_us=steps[end][0].at_us
+        )
+
+
+class ClusterDescription(Struct, frozen=True):
+    """What a question about a cluster can refer to.
+
+    Attributes:
+        operations: As in ``PreparedLog``.
+        preview: The packed log up to the moment that the class sees.
+        work: The cost of the replay, in changes.
+    """
+
+    nodes: tuple[str, ...]
+    clients: tuple[str, ...]
+    operations: list[Scripted]
+    preview: str | None
+    work: int
+
+
+def describe(cluster: PreparedCluster, action: Read | Write | None) -> ClusterDescription:
+    """Replay a cluster as a class would, and check that it accepts its next operation, or else the ``action``.
+
+    This can take seconds, so call it in a job.
+    """
+    log = PreparedLog(cluster)
+    run = replay_strictly(log.row, log.entries)
+    if run.stopped is not None:
+        # The log is from an older version. The class would see another moment than the one that was prepared.
+        reason = sentence(f"refused.{run.stopped.code}", run.stopped.facts)
+        raise Refused("bad_log", "packed", line=run.seq + 2, reason=reason)
+    if (command := log.action or action) is not None:
+        try:
+            run.ready(NOBODY, command)
+        except Refused as refused:
+            raise Refused(refused.code, "action", **refused.facts) from None
+    nodes, clients = names_in(run, NodeState), names_in(run, ClientState)
+    return ClusterDescription(nodes, clients, log.operations, pack(log.row, log.entries), run.work)
+
+
+def names_in(run: Run, kind: type) -> tuple[str, ...]:
+    """Return the IDs of a run's nodes or clients, with n2 before n10."""
+    names = (change.id for change in run.present()[0] if isinstance(change.fields, kind))
+    return tuple(sorted(names, key=lambda name: (len(name), name)))
