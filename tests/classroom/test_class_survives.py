@@ -158,6 +158,28 @@ def test_an_activity_continues_after_a_kill(
         ben.until(lambda: ben.own != before)
 
 
+@pytest.mark.long
+def test_closed_groups_a_watched_solution_and_a_vote_survive_a_kill(server: Server) -> None:
+    one = new_class(server)
+    keys = [one.join(name) for name in ("Anna", "Ben")]
+    with Person(server, one.key) as owner, Person(server, keys[0]) as anna:
+        owner.does("lesson", slug="one-leader")
+        anna.does("progress", slug="one-leader", place=1, reached=1, watched=True)
+        owner.does("activity_start", kind="design_it")
+        anna.until(lambda: anna.own["activity"] is not None)
+        anna.does("activity_design", w=2)
+        owner.does("ask", question="Which?", choices=["Old", "New"])
+        server.kill()
+    server.start()
+    with Person(server, keys[0]) as anna, Person(server, keys[1]) as ben:
+        assert anna.own["progress"]["watched"]
+        ben.until(lambda: ben.own["activity"] is not None)
+        assert ben.refused("activity_group", group=1) == "group_is_closed"
+        ben.does("progress", slug="one-leader", place=0, reached=0)
+        ben.join(ben.seen["stage"])
+        assert ben.ask("share", {})["error"]["code"] == "predict_first"
+
+
 def test_a_database_of_schema_2_gets_classes(tmp_path: Path) -> None:
     db = sqlite3.connect(tmp_path / "rooms.sqlite3")
     db.executescript((SAMPLES / "schema_2.sql").read_text())

@@ -1,4 +1,4 @@
-"""No one can join the winners, or look at or spoil the game of another group."""
+"""No one can join the winners, look at or spoil the game of another group, or try a question before the vote ends."""
 
 import csv
 import io
@@ -7,10 +7,11 @@ from collections.abc import Callable
 import pytest
 
 from engine.outcomes import Refused
-from tests.classroom.people import Person, call, new_class
+from tests.classroom.people import Person, call, code_of, new_class
 from tests.classroom.test_activities import Hall, hall
 from tests.jobs.test_jobs import wait_until
 from tests.server import Server
+from webapp.api.endpoints import ROUTES
 from webapp.classroom.activities.break_it import TARGETS
 from webapp.classroom.activities.commands import ChooseDesign, JoinGroup
 from webapp.classroom.activities.events import GroupKept, Kind
@@ -101,3 +102,48 @@ def test_the_report_credits_only_the_group_that_broke_it(server: Server, person:
     wait_until(lambda: results()["Ada"] == ("broke it", "4"))
     losers = dict.fromkeys(("Bo", "Di", "Flo", "Asleep", "Bo again"), ("not broken", "0"))
     assert results() == {"Ada": ("broke it", "4"), "Cy": ("broke it", "0"), "Ed": ("", ""), **losers}
+
+
+# The endpoints about a room that stay open during a vote, with their arguments. Pages need them to show the past.
+LOOKING_BACK = {"/r/<room>/history": "until=", "/r/<room>/inspect": "node=n1&at_us="}
+
+
+@pytest.mark.parametrize("mode", ["follow", "hands_on", "own_copy"])
+def test_no_route_gives_a_copy_during_a_vote(server: Server, person: Callable[..., Person], mode: str) -> None:
+    week = new_class(server)
+    key = week.join("Anna")
+    owner, anna, outsider = person(week.key), person(key), person()
+    projector = owner.does("invite", link="viewer")["key"]
+    stage = owner.seen["stage"]
+    owner.join(stage)
+    owner.do("pause")
+    owner.do("write", client="A", key="x", value="in flight")
+    owner.mode(mode, groups=2)
+    anna.until(lambda: anna.own["mode"] == mode)
+    own = anna.takes_place()
+    owner.does("ask", question="Which?", choices=["Old", "New"], action={"type": "read", "client": "B", "key": "x"})
+    packed = owner.ask("share", {})["packed"]
+
+    # Asking for the future gives the present.
+    for path, query in LOOKING_BACK.items():
+        address = f"{path.replace('<room>', stage)}?{query}"
+        now, later = (call(server, "GET", f"{address}{at_us}", key=key) for at_us in (owner.resync()["now_us"], 10**9))
+        assert (later.status, later.content) == (200, now.content)
+
+    for step in ("discuss", "vote_again", "results", "find_out"):
+        for room, token in ((own, key), (stage, key), (stage, projector)):
+            assert call(server, "POST", "plan/cluster", {"room": room}, token).error["code"] == "predict_first"
+            mine = call(server, "POST", "classes", {"title": "Mine", "room": room}, token)
+            assert mine.error["code"] == "not_in_class"
+            for route in (route for route in ROUTES if "<room>" in route.path and route.path not in LOOKING_BACK):
+                answer = call(server, route.method, route.path.replace("<room>", room), key=token)
+                assert answer.error["code"] == "predict_first", route.path
+        for room in {own, stage}:
+            anna.join(room)
+            assert code_of(anna.ask("share", {})) == code_of(anna.ask("share", {"at_us": 0})) == "predict_first"
+            for event, request in (("fork", {"at_us": 0}), ("copy", {"room": room}), ("unpack", {"packed": packed})):
+                assert code_of(anna.ask(event, request)) in ("predict_first", "look_only", "teachers_only")
+            assert code_of(outsider.ask("copy", {"room": room})) == "not_in_class"
+        owner.does(step)
+    assert anna.ask("share", {})["accepted"]
+    assert call(server, "GET", f"r/{own}/log.jsonl", key=key).status == 200

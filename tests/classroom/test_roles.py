@@ -109,7 +109,7 @@ INSIDE: dict[str, dict[str, Any]] = {
     "rename": {"room": "nosuchroom", "name": "x"},
 }
 ELSEWHERE = ("join", "peek", "copy")
-OVER_HTTP = ("history", "report", "replay", "export", "delete")
+OVER_HTTP = ("history", "download", "report", "replay", "export", "delete")
 
 # All answers that the table can give.
 CODES = {
@@ -197,9 +197,10 @@ class Trial:
         for where, room in self.rooms.items():
             self.check("peek", person.ask("peek", {"room": room}), where=where)
             self.check("join", person.ask("join", {"room": room}), where=where)
-            answer = call(person.server, "GET", f"r/{room}/log.jsonl", key=key)
-            told = {"accepted": answer.status == 200} | ({} if answer.status == 200 else {"error": answer.error})
-            self.check("history", told, where=where)
+            for action, path in (("history", "history"), ("download", "log.jsonl")):
+                answer = call(person.server, "GET", f"r/{room}/{path}", key=key)
+                told = {"accepted": answer.status == 200} | ({} if answer.status == 200 else {"error": answer.error})
+                self.check(action, told, where=where)
 
 
 Make = Callable[..., Person]

@@ -68,6 +68,11 @@ def _enter(now: Situation) -> str:
     return YES if now.where in ("stage", "own") else "not_your_room"
 
 
+def _take_away(now: Situation) -> str:
+    """Check a request for a room's log. In a copy outside the class, anyone could try what the class is predicting."""
+    return _enter(now) or ("predict_first" if now.is_predicting else YES)
+
+
 def _on_stage(now: Situation) -> str:
     return YES if now.where == "stage" else "not_your_room"
 
@@ -115,7 +120,8 @@ TABLE: dict[str, Rules] = {
     "resync": _LOOKING,
     "branches": _LOOKING,
     "digest": _LOOKING,
-    "share": _rules(YES, YES, _enter, "viewers_look"),
+    "share": _rules(YES, YES, _take_away, "viewers_look"),
+    "download": _rules(YES, YES, _take_away, lambda now: _on_stage(now) or _take_away(now)),
     "open": _MAKING,
     "lesson": _MAKING,
     "copy": _MAKING,

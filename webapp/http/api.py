@@ -52,6 +52,7 @@ def _serve(route: Route, **segments: str) -> Response:
         case JobStream(make_job):
             return responses.stream(site().pool.run(make_job, sender()))
         case Attachment(name, content):
+            let_see(site().rooms.row(segments["room"]), "download")
             response = Response(content, mimetype=NDJSON)
             response.headers.set("Content-Disposition", "attachment", filename=name)
             return response

@@ -1,6 +1,6 @@
 """Shared functions for views: access to the site, and parsing of requests."""
 
-from typing import TypeVar
+from typing import Literal, TypeVar
 
 from flask import current_app, request
 from msgspec import Struct
@@ -32,14 +32,14 @@ def access() -> Access:
     return site().classes.access(token)
 
 
-def let_see(row: RoomRow) -> None:
-    """Raise Refused if the room belongs to a class, and the request's token doesn't give access to it."""
+def let_see(row: RoomRow, action: Literal["history", "download"] = "history") -> None:
+    """Raise Refused if the room belongs to a class, and the request's token doesn't allow the action in it."""
     if row.class_id is None or row.sealed:
         return
     allowed = access()
     if allowed.class_id != row.class_id:
-        raise Refused(why_not("anonymous", "history", Situation()))
-    site().classes.allow(allowed, "history", row.id)
+        raise Refused(why_not("anonymous", action, Situation()))
+    site().classes.allow(allowed, action, row.id)
 
 
 def body(form: type[A]) -> A:

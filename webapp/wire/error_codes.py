@@ -74,7 +74,7 @@ _SERVER: dict[str, tuple[int, str]] = {
     "unknown_number": (400, "No device with this number is waiting under the student's name."),
     "class_full": (403, "The class has reached its limit of members."),
     "class_ended": (403, "The class has ended."),
-    "predict_first": (400, "Students cannot change a cluster while it waits for a prediction."),
+    "predict_first": (400, "Students cannot change, share, or download a cluster while it waits for a prediction."),
     "class_frozen": (400, "The teacher has paused all students."),
     "bad_key": (403, "The access token is invalid."),
     "revoked": (403, "The class's owner has revoked this link."),
