@@ -116,7 +116,7 @@ def ask_twice(hall: LectureHall) -> None:
         hall.step(f"{name}-both-votes", "Run it")
         expect(hall.projector.locator("#caption")).to_contain_text("B read x = pear" if onward else "read fails")
         hall.step(f"{name}-run", "Show answer")
-        expect(hall.projector.locator("[data-answer=right]")).to_have_attribute("data-client", "B")
+        expect(hall.projector.locator("[data-answer=right]")).to_have_count(0)
         hall.projector.wait_for_function("!quorumscope.playhead.pace.running")
         expect(hall.phones[0].locator("#poll-note")).to_be_in_viewport()
         hall.check(f"{name}-answer")

@@ -124,7 +124,7 @@ def test_no_route_gives_a_copy_during_a_vote(server: Server, person: Callable[..
     owner.does("ask", question="Which?", choices=["Old", "New"], action={"type": "read", "client": "B", "key": "x"})
     packed = owner.ask("share", {})["packed"]
 
-    # Asking for the future gives the present.
+    # Asking for the future gives the current state.
     for path, query in LOOKING_BACK.items():
         address = f"{path.replace('<room>', stage)}?{query}"
         now, later = (call(server, "GET", f"{address}{at_us}", key=key) for at_us in (owner.resync()["now_us"], 10**9))

@@ -48,6 +48,8 @@ test("a node that lies meets the consequence one message later", async () => {
 
 test("the winner of Break it is replayed", async () => {
   await start("Break it");
+  await teacher.says("#class-does", "Students play the activity");
+  await teacher.says("#lecture-next[aria-disabled=true]", "No group has won yet");
   await mia.press("#activity [aria-label=n2] button", "Cut from Ada");
   await mia.says("#activity", "1 fault left");
   await mia.press("#activity [aria-label=n5] button", "Cut from Ada");

@@ -58,6 +58,7 @@ test("the class predicts a read, and the run settles it", async () => {
   await teacher.press("#poll-quick button", "What will the next read of x return?");
   await anna.says("#poll-said", "New question: What will the next read of x return?");
   assert.deepEqual(anna.texts("#poll-choices label"), ["“apple”", "It fails"]);
+  await anna.says("#poll-facts", /w = \d.*r = \d/);
   await teacher.says("#poll-count", "None of 2 answered yet");
   await teacher.says("#lecture-next[aria-disabled=true]", "No answers yet");
 
@@ -84,6 +85,7 @@ test("the class predicts a read, and the run settles it", async () => {
   await next("Show answer");
   await anna.says("#poll-note", "You called it.");
   await ben.says("#poll-note", "Not this time.");
+  assert.deepEqual(ben.all("#stage [data-answer=right]"), []);
   assert.deepEqual(await results(teacher), [["“apple”", "Right", "1 · 50%"], ["It fails", "", "1 · 50%"]]);
   assert.deepEqual(await results(ben), [["“apple”", "Right", "1 · 50%"], ["It fails", "Your answer", "1 · 50%"]]);
   const cleo = await week.student("Cleo");

@@ -32,7 +32,7 @@ Understanding: TypeAlias = Literal["understood", "learned", "not_understood"]
 # private.
 _ON_TIMELINE = (
     events.ClassOpened, events.ClassRenamed, events.MemberJoined, events.MemberRenamed, events.MemberRemoved,
-    events.ModeChanged, events.MemberCalledBack, events.StageChanged, events.StepChanged, events.QuestionAsked,
+    events.ModeChanged, events.MemberCalledBack, events.ItemStarted, events.StepChanged, events.QuestionAsked,
     events.QuestionClosed, events.AnswerShown, events.ClassLocked, events.StudentsPaused, events.CodeReplaced,
     events.ClassEnded, ActivityStarted,
 )  # fmt: skip
@@ -144,7 +144,10 @@ class TimelineEvent(Struct, frozen=True):
 
 
 class Report(Struct, frozen=True):
-    """The whole report. ``staff`` counts the commands to the class's clusters by role and kind."""
+    """The whole report. ``staff`` counts the commands to the class's clusters by role and kind.
+
+    ``plan`` has the titles of the plan's items, which the timeline names by their places.
+    """
 
     quorumscope_report: int
     id: str
@@ -156,6 +159,7 @@ class Report(Struct, frozen=True):
     members: list[ReportedMember]
     activities: list[ReportedActivity]
     staff: dict[str, dict[str, int]]
+    plan: list[str]
     timeline: list[TimelineEvent]
 
 
@@ -192,6 +196,7 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
         ],
         activities=list(reported_activities((entry.actor, event) for entry, event in log)),
         staff={role: commands[role] for role in ("owner", "assistant") if role in commands},
+        plan=[item.title for item in state.plan],
         timeline=[
             TimelineEvent(entry.wall_ms, entry.actor, event)
             for entry, event in log

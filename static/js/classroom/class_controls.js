@@ -177,7 +177,11 @@ class ModeCard {
     for (const button of this.boards) press(button, button.dataset.board === seen.board);
     press(this.freeze, frozen);
     press(this.lock, seen.locked);
-    tell(byId("class-does", HTMLElement), mode === "hands_on" ? say(`classroom.does.${groups > 1 ? "groups" : "hands"}_${hands}`, { groups }) : say(`classroom.does.${mode}`));
+    // A question or a replay takes the activity's place.
+    const isPlaying = seen.activity?.replay === null && !seen.poll;
+    const does = isPlaying ? "activity" : mode === "hands_on" ? `${groups > 1 ? "groups" : "hands"}_${hands}` : mode;
+    tell(byId("class-does", HTMLElement), say(`classroom.does.${does}`, { groups }));
+    for (const button of this.boards) tell(button, say(`classroom.shows.${isPlaying && button.dataset.board === "stage" ? "activity" : button.dataset.board}`));
     this.form.hidden = plan === null;
     if (plan === null) return;
     tell(byId("class-plan-title", HTMLElement), say(`classroom.plan.${plan}`));

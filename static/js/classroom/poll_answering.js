@@ -10,7 +10,7 @@
 import { html, keyed, live, nothing, render } from "lit";
 import { byId, tell } from "../lib/dom.js";
 import { say } from "../lib/words.js";
-import { answered, isTyped, letter, pollResults, pollTexts } from "./poll_results.js";
+import { answered, clusterFacts, isTyped, letter, pollResults, pollTexts } from "./poll_results.js";
 import { headingOf, isOpen, markPicture, startTimer, stepOf } from "./poll_steps.js";
 
 /** @implements {Part} */
@@ -47,7 +47,11 @@ export class PollAnswering {
   }
 
   draw() {
-    markPicture(this.classroom.seen?.poll, this.answer.final);
+    const poll = this.classroom.seen?.poll;
+    markPicture(poll, this.answer.final);
+    const facts = byId("poll-facts", HTMLElement);
+    facts.hidden = !poll?.predicts || poll.tally !== null;
+    if (!facts.hidden) tell(facts, clusterFacts(this.app));
   }
 
   show() {

@@ -14,10 +14,9 @@
  *   existed by then. The time alone isn't enough while the clock is paused
  */
 import { say } from "../lib/words.js";
-import { letter } from "./poll_results.js";
 
-/** Number of choices for a question without text. */
-const LETTERS = 4;
+/** The choices of a question without text. */
+const LETTERS = [..."ABCD"];
 /** How many operations to search for one that answers a question. */
 const LOOKED_THROUGH = 500;
 
@@ -32,7 +31,7 @@ export function quickQuestions({ scene }, most) {
     { question: say("polls.ask.read", { key }), action: read, choices: [...found(scene, most - 1 - unanswered.length), ...["fail", ...unanswered].map((word) => say(`polls.read.${word}`))] },
     { question: say("polls.ask.write", { key }), action: write, choices: ["ok", "fail", ...unanswered].map((word) => say(`polls.write.${word}`)) },
     ...(scene.nodes.length > 1 ? [{ question: say("polls.ask.node", { key }), action: write, kind: /** @type {const} */ ("node") }] : []),
-    { question: say("polls.ask.letters"), choices: [...Array(LETTERS).keys()].map(letter) },
+    { question: say("polls.ask.letters"), choices: LETTERS },
   ];
 }
 

@@ -1,6 +1,7 @@
 /**
  * A question as the class sees it: its choices and, with the results, the number of answers in each vote.
  *
+ * @import { App } from "../app.js"
  * @import { PollView } from "../protocol.js"
  *
  * @typedef {{ question: string, choices: string[] }} PollTexts
@@ -84,9 +85,15 @@ export function pollTexts(poll, prose) {
   return { question: textOf(section?.querySelector("h2")) || say("polls.of_lesson"), choices: poll.choices.map((id, i) => texts.get(id) || letter(i)) };
 }
 
-/** @param {number} place */
+/** Choices have small letters, because clients have capitals. @param {number} place */
 export function letter(place) {
-  return String.fromCharCode(65 + place);
+  return String.fromCharCode(97 + place);
+}
+
+/** Return the settings that most answers depend on, or "" until the cluster has arrived. @param {App} app */
+export function clusterFacts({ view }) {
+  const { nodes = 0, n = 0, w = 0, r = 0, strategy, read_from } = view?.scene.cluster ?? {};
+  return nodes ? say(`board.facts.${strategy === "leader" ? "leader" : "quorum"}`, { n, w, r: read_from === "one" ? 1 : r }, nodes) : "";
 }
 
 /**

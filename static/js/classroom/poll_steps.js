@@ -47,15 +47,15 @@ export function startTimer(classroom, onEnd) {
 }
 
 /**
- * Mark the node that a student chose, and where the answer came true: at a node, or at the client that tried it.
+ * Mark the node that a student chose, and the right one.
  * @param {PollView | null | undefined} poll
  * @param {number | string | null} [own]
  */
 export function markPicture(poll, own = null) {
   const nodes = poll?.kind === "node" ? poll.choices : null;
-  const right = poll?.tally?.right == null ? undefined : (nodes?.[poll.tally.right] ?? poll.action?.client);
-  for (const { dataset } of /** @type {NodeListOf<SVGElement>} */ (document.querySelectorAll("#stage :is([data-node], [data-client])"))) {
-    const id = dataset.node ?? dataset.client;
+  const right = poll?.tally?.right == null ? undefined : nodes?.[poll.tally.right];
+  for (const { dataset } of /** @type {NodeListOf<SVGElement>} */ (document.querySelectorAll("#stage [data-node]"))) {
+    const id = dataset.node;
     const mark = id === right ? "right" : id === nodes?.[Number(own ?? -1)] ? "own" : "";
     if (mark !== (dataset.answer ?? "")) dataset.answer = mark;
   }

@@ -10,7 +10,7 @@ import { showNumbers } from "../lesson/experiment.js";
 import { byId, tell } from "../lib/dom.js";
 import { say } from "../lib/words.js";
 import { fetchProse } from "./lesson_prose.js";
-import { answered, pollResults, pollTexts, textOf } from "./poll_results.js";
+import { answered, clusterFacts, pollResults, pollTexts, textOf } from "./poll_results.js";
 import { headingOf, markPicture, startTimer } from "./poll_steps.js";
 
 /** No one can scroll a projector, so a long text gets smaller letters. These are shares of the usual size. */
@@ -77,8 +77,7 @@ export class BoardText {
     const context = byId("board-context", HTMLElement);
     context.toggleAttribute("data-answer", Boolean(right));
     tell(context, right ? poll.explanation || right : story || this.about(seen, lesson?.claim));
-    const { nodes = 0, n = 0, w = 0, r = 0, strategy, read_from } = app.view?.scene.cluster ?? {};
-    tell(byId("board-facts", HTMLElement), nodes ? say(`board.facts.${strategy === "leader" ? "leader" : "quorum"}`, { n, w, r: read_from === "one" ? 1 : r }, nodes) : "");
+    tell(byId("board-facts", HTMLElement), clusterFacts(app));
     markPicture(poll);
   }
 

@@ -19,7 +19,7 @@ export class Puzzle {
   constructor(app, course) {
     this.app = app;
     this.course = course;
-    /** Who solved the puzzle in a room. `isOwn` is null while the page finds out. @type {{ room: string, isOwn: boolean | null }} */
+    /** Whether the learner solved the puzzle in a room. `isOwn` is null while the page finds out. @type {{ room: string, isOwn: boolean | null }} */
     this.solution = { room: "", isOwn: null };
     this.board = make("div", "puzzle");
     this.board.tabIndex = -1;

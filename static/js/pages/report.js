@@ -42,6 +42,7 @@
  * @property {Question[]} questions
  * @property {Member[]} members
  * @property {Activity[]} activities
+ * @property {string[]} plan the titles of its items
  * @property {{ at_ms: number, by: string, event: any }[]} timeline events as in the class log
  *   (webapp/classroom/events.py)
  *
@@ -217,14 +218,15 @@ function table(label, heads, rows) {
 }
 
 /** Students who joined in a row share one entry. @param {Report} report */
-function eventsOf({ timeline, questions }) {
+function eventsOf({ timeline, questions, plan }) {
   const asked = new Map(questions.map(({ id, question }) => [id, question]));
   /** Current names of the members. They can change during the class. @type {Map<string, string>} */
   const names = new Map();
   /** @type {{ at_ms: number, text: string, joined?: string[] }[]} */
   const events = [];
   for (const { at_ms, event } of timeline) {
-    if (event.type !== "joined") events.push({ at_ms, text: sentence(event, names.get(event.member) ?? "", asked) });
+    if (event.type === "item") events.push({ at_ms, text: say("report.event.item", { number: event.place + 1, title: plan[event.place] ?? "" }) });
+    else if (event.type !== "joined") events.push({ at_ms, text: sentence(event, names.get(event.member) ?? "", asked) });
     else {
       if (!events.at(-1)?.joined) events.push({ at_ms, text: "", joined: [] });
       events.at(-1)?.joined?.push(event.name);
