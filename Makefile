@@ -23,7 +23,7 @@ PROVIDE := $(BIN)/python -m tests.programs
 LOCK := $(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-header --no-annotate
 # These browser tests also run against a site without a server.
 SITE_TESTS := branches challenges contents embed first_minute guarantees inspector lesson_page lessons linearizability page panel present review share spacetime stage staleness story time
-BENCHMARKS := bots browser checker engine learners load search slices soak staleness static_site
+BENCHMARKS := attacks bots browser checker engine learners load search slices soak staleness static_site
 SET_UP_FILES := pyproject.toml hatch_build.py package-lock.json static/vendor/.stamp
 
 # The tests start hundreds of processes. If Python may not store compiled files, each one has to compile everything.

@@ -4,6 +4,7 @@ Pickle saves everything, so no field has to be listed. Parts leave out what only
 and restore it afterward.
 """
 
+import hmac
 import io
 import math
 import pickle
@@ -12,6 +13,8 @@ from typing import Any, TypeVar
 from msgspec import Struct
 
 T = TypeVar("T")
+
+_SIGNATURE_BYTES = 32
 
 
 def without(part: object, *names: str) -> dict[str, object]:
@@ -26,11 +29,12 @@ class TooLarge(Exception):
     """The serialized state exceeds the size limit."""
 
 
-def freeze(whole: object, most: float = math.inf) -> bytes:
-    """Serialize a state. Raises TooLarge as soon as it exceeds ``most`` bytes."""
-    frozen = _Bounded(most)
+def freeze(whole: object, key: bytes, most: float = math.inf) -> bytes:
+    """Serialize a state, and sign it with a secret key. Raises TooLarge as soon as it exceeds ``most`` bytes."""
+    frozen = _Bounded(most - _SIGNATURE_BYTES)
     pickle.Pickler(frozen, pickle.HIGHEST_PROTOCOL).dump(whole)
-    return frozen.getvalue()
+    state = frozen.getvalue()
+    return hmac.digest(key, state, "sha256") + state
 
 
 class _Bounded(io.BytesIO):
@@ -78,14 +82,19 @@ class _Forking(pickle.Pickler):
         return None
 
 
-def thaw(frozen: bytes, modules: tuple[str, ...] = ()) -> Any:
+def thaw(frozen: bytes, key: bytes, modules: tuple[str, ...] = ()) -> Any:
     """Restore a state from ``freeze``.
 
-    It only creates types of the engine and of ``modules``, so that no input can run other code.
+    A pickle is a program, so nothing is read unless it was signed with ``key``. As a second line of defense, it can
+    only name types of the engine and of ``modules``. That alone isn't safe, because it could also change those types.
 
-    Raises any kind of exception if the bytes don't come from ``freeze`` in the same version of the code.
+    Raises:
+        pickle.UnpicklingError: The signature is wrong. Another version of the code can cause any kind of exception.
     """
-    return _Thawing(frozen, modules).load()
+    signature, state = frozen[:_SIGNATURE_BYTES], frozen[_SIGNATURE_BYTES:]
+    if not hmac.compare_digest(signature, hmac.digest(key, state, "sha256")):
+        raise pickle.UnpicklingError("the signature is wrong")
+    return _Thawing(state, modules).load()
 
 
 class _Thawing(pickle.Unpickler):

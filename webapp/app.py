@@ -76,7 +76,7 @@ def create_app(settings: ServerSettings, async_mode: str) -> tuple[Flask, Site]:
     )
     logging.getLogger("engineio.server").setLevel(logging.CRITICAL)
     app.extensions["site"] = site = Site(settings, socketio)
-    limit_requests(app, site.limits, site.classes.tokens.holder)
+    limit_requests(app, site.limits, site.long_work, site.classes.tokens.holder)
     guard_all(app, settings)
     app.wsgi_app = StaticCache(app.wsgi_app, assets)  # type: ignore[method-assign]
     count_refusals(app, site.metrics)

@@ -17,3 +17,8 @@ MONITORING = ("/healthz", "/readyz", "/metrics")
 
 # The URL for `quorumscope doctor`.
 DOCTOR = "/doctor"
+
+# The key in a request's WSGI environment for a function that returns True once the client has closed the connection.
+HAS_LEFT = "quorumscope.has_left"
+# The key for its ``webapp.limits.memory.Buffer``.
+BUFFER = "quorumscope.buffer"

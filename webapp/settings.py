@@ -163,6 +163,7 @@ class ServerSettings(Struct, frozen=True):
     rooms_made: Annotated[str, Setting("QUORUMSCOPE_ROOMS_MADE", _RATE)] = "3000/minute;20000/hour"
     megabytes_stored: Annotated[str, Setting("QUORUMSCOPE_MEGABYTES_STORED", _RATE)] = "500/hour;2000/day"
     disk_reserve_mb: Annotated[int, Setting("QUORUMSCOPE_DISK_RESERVE", _integer(0, 1_000_000))] = 200
+    memory_mb: Annotated[int, Setting("QUORUMSCOPE_MEMORY", _integer(0, 1_000_000))] = 400
     commands: Annotated[str, Setting("QUORUMSCOPE_COMMANDS", _RATE)] = "60/second;3000/minute"
     commands_of_address: Annotated[str, Setting("QUORUMSCOPE_COMMANDS_OF_ADDRESS", _RATE)] = "2000/second;36000/minute"
     kilobytes: Annotated[str, Setting("QUORUMSCOPE_KILOBYTES", _RATE)] = "2000/minute"

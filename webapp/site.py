@@ -12,7 +12,9 @@ from webapp.jobs.pool import Pool
 from webapp.lessons.checking import misfits
 from webapp.lessons.library import SHIPPED, Library, built_in
 from webapp.lessons.problems import BrokenLesson
-from webapp.limits.limits import Limits
+from webapp.limits.limits import Limits, network
+from webapp.limits.long_work import LongWork
+from webapp.limits.memory import resident_bytes
 from webapp.limits.storage import StorageLimits, writer
 from webapp.monitoring.diagnosis import SECRET, doctor_signer
 from webapp.monitoring.health import Health
@@ -27,7 +29,7 @@ from webapp.rooms.yielding import TimeSlice
 from webapp.runtime_folder import runtime_folder
 from webapp.settings import ServerSettings
 from webapp.store.account_store import AccountStore
-from webapp.store.opening import open_database
+from webapp.store.opening import open_database, snapshot_key
 from webapp.store.sql_classes import SqlClassStore
 from webapp.store.sql_logs import SqlLogStore
 from webapp.stream.relay.relay import Relay
@@ -64,13 +66,17 @@ class Site:
 
         # What people share: rooms, and classes that have rooms.
         turns = TimeSlice(socketio.sleep, time.monotonic)
+        self.long_work = LongWork(turns)
         self.rooms = Rooms(
             monitor.over(store),
             self._publish,
             time.monotonic,
-            turns,
+            self.long_work.yield_control,
             turns.yield_now,
+            snapshot_key(settings),
         )
+        self.rooms.shares.turn = self.long_work.turn
+        self.rooms.shares.address = lambda: network(writer.get() or "")
         class_store = monitor.over(SqlClassStore(store))
         self.classes = Classes(
             class_store,
@@ -146,12 +152,15 @@ class Site:
     def start(self) -> None:
         """Start the background tasks."""
         start = self.socketio.start_background_task
-        ticks = RoomTicker(self.rooms, self.settings.sleep_after_s).tick, self.classes.tick
+        ticks = RoomTicker(self.rooms, self.settings.sleep_after_s, self._is_short_of_memory).tick, self.classes.tick
         start(tick_forever, ticks, self.health.ticked, self.metrics.tick_late.observe, self.socketio.sleep)
         if self.relay is not None:
             start(self.relay.for_ever)
         start(self._warm_pool)
         start(self.retention.for_ever)
+
+    def _is_short_of_memory(self) -> bool:
+        return 0 < self.settings.memory_mb * 1_000_000 < resident_bytes()
 
     def _warm_pool(self) -> None:
         """Start the child processes, but let waiting visitors in first."""

@@ -2,12 +2,17 @@
 
 import unicodedata
 from collections.abc import Callable, Iterator
-from typing import Any
+from typing import Any, Literal
 
 from engine.outcomes import Refused
 
 # Combining marks that pile up on a letter would cover the lines above and below.
 MARKS_MAX = 2
+
+# Unicode normalization sorts combining marks in quadratic time. No field allows a text of this many characters.
+NORMALIZED_MAX = 4_000
+# Limit for the characters of a field's path.
+_PATH_MAX = 200
 
 # These are invisible, although Unicode categorizes them as letters, marks, or symbols.
 _BLANK = set("\u034f\u115f\u1160\u17b4\u17b5\u180b\u180c\u180d\u180f\u2800\u3164\uffa0")
@@ -27,18 +32,26 @@ _LOOKALIKES = str.maketrans(
 _JOINERS = set(" .-_'’·")
 
 
-def clean(text: str, field: str | None) -> str:
-    """Return the text on one line, with single spaces. It may be empty. Raises Refused("hidden_text")."""
-    shown = " ".join(unicodedata.normalize("NFC", text).split())
-    # The first check is much faster, and most texts pass it.
-    if not (shown.isascii() and shown.isprintable()) and any(_hidden(shown)):
+def normalized(form: Literal["NFC", "NFKC"], text: str, field: str | None, longest: int = NORMALIZED_MAX) -> str:
+    """Return a text in a normal form of Unicode. Raises Refused("long_text"), which names ``longest`` as the limit."""
+    if len(text) > NORMALIZED_MAX and not text.isascii():
+        raise Refused("long_text", field, max=longest)
+    return unicodedata.normalize(form, text)
+
+
+def clean(text: str, field: str | None, longest: int = NORMALIZED_MAX) -> str:
+    """Return the text on one line, with single spaces. It may be empty. Raises Refused: hidden_text or long_text."""
+    shown = " ".join(normalized("NFC", text, field, longest).split())
+    # Checking ASCII is much faster.
+    has_hidden = not shown.isprintable() if shown.isascii() else any(_hidden(shown))
+    if has_hidden:
         raise Refused("hidden_text", field)
     return shown
 
 
 def line(text: str, field: str, longest: int) -> str:
     """Return the text as ``clean`` does. Raises Refused: empty_text, long_text, or hidden_text."""
-    shown = clean(text, field)
+    shown = clean(text, field, longest)
     if not shown:
         raise Refused("empty_text", field)
     if len(shown) > longest:
@@ -48,6 +61,8 @@ def line(text: str, field: str, longest: int) -> str:
 
 def mark_hidden(text: str) -> str:
     """Replace each hidden character by �, for texts that can't be refused."""
+    if text.isascii() and text.isprintable():
+        return text
     return "".join("�" if hidden else character for character, hidden in zip(text, _hidden(text), strict=True))
 
 
@@ -57,7 +72,9 @@ def each_text(value: Any, change: Callable[[str, str], str], field: str = "") ->
         case str():
             return change(value, field)
         case dict():
-            return {name: each_text(one, change, f"{field}.{name}" if field else name) for name, one in value.items()}
+            # Without the limit, a long name would be copied for each field below it.
+            above = f"{field[:_PATH_MAX]}." if field else ""
+            return {name: each_text(one, change, above + name) for name, one in value.items()}
         case list() | tuple():
             return [each_text(one, change, field) for one in value]
     return value
@@ -89,7 +106,7 @@ def name(text: str, longest: int) -> str:
         Refused: name_signs, empty_text, long_text, or hidden_text.
     """
     # NFKC replaces variants of a letter that only computers can tell apart.
-    shown = line(unicodedata.normalize("NFKC", text), "name", longest)
+    shown = line(normalized("NFKC", text, "name", longest), "name", longest)
     categories = {unicodedata.category(character)[0] for character in shown if character not in _JOINERS}
     if not categories <= set("LMN"):
         raise Refused("name_signs", "name")

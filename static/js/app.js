@@ -84,6 +84,8 @@
  * @typedef {"operate" | "break" | "arrange"} Power operate: read and write; break: change nodes and the network;
  *   arrange: change the cluster or its clock, or create another cluster
  */
+import { toast } from "./lib/dom.js";
+import { say } from "./lib/words.js";
 import { Run } from "./model/history.js";
 import { sceneAt } from "./model/scene.js";
 
@@ -128,7 +130,10 @@ export class App {
     this.actions = /** @type {Actions} */ (actions);
     this.playhead = playhead;
     this.selection = selection;
-    this.run = new Run(() => this.redraw());
+    this.run = new Run((refusal) => {
+      if (refusal) toast(say("link.no_history", { reason: refusal }));
+      this.redraw();
+    });
     /**
      * Another run to compare with: a branch. A live comparison cluster is part of the run itself.
      * @type {Side | null}

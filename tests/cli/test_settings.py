@@ -52,6 +52,7 @@ WRONG: list[tuple[str, str, str]] = [
     ("QUORUMSCOPE_OIDC_ISSUER", "id.example.org", "the address of an OpenID provider"),
     ("QUORUMSCOPE_OIDC_DOMAIN", "ada@school.example", "after the @"),
     ("QUORUMSCOPE_OIDC_CLAIM", "teachers", "groups=teachers"),
+    ("QUORUMSCOPE_MEMORY", "1 GB", "whole number"),
     ("QUORUMSCOPE_DISK_RESERVE", "2 GB", "whole number"),
     ("QUORUMSCOPE_LOG", "xml", "plain or json"),
     ("QUORUMSCOPE_METRICS", "true", "off or on"),

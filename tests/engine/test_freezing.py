@@ -1,11 +1,15 @@
 """Freezing and thawing keeps the state, and thawing never creates other objects."""
 
+import hmac
 import pickle
 
 import pytest
 
 from engine import SCENARIOS, Simulation
+from engine.outcomes import Refused
 from engine.snapshot import TooLarge, freeze, thaw
+
+KEY = b"a secret"
 
 
 @pytest.mark.parametrize("name", SCENARIOS)
@@ -16,7 +20,7 @@ def test_a_restored_run_continues_like_the_original(name: str) -> None:
     part = Simulation(scenario, 1)
     for share in (0.1, 0.4, 0.7):
         part.run_until(round(share * scenario.ends_us))
-        part = thaw(freeze(part))
+        part = thaw(freeze(part, KEY), KEY)
     part.run_until(scenario.ends_us)
     assert part.digest() == whole.digest()
     assert part.snapshot() == whole.snapshot()
@@ -24,10 +28,10 @@ def test_a_restored_run_continues_like_the_original(name: str) -> None:
 
 def test_serializing_stops_at_the_size_limit() -> None:
     whole = Simulation(SCENARIOS["five-masters"], 1)
-    size = len(freeze(whole))
-    assert len(freeze(whole, size)) == size
+    size = len(freeze(whole, KEY))
+    assert len(freeze(whole, KEY, size)) == size
     with pytest.raises(TooLarge):
-        freeze(whole, size - 1)
+        freeze(whole, KEY, size - 1)
 
 
 class _Calls:
@@ -52,4 +56,21 @@ class _Calls:
 )
 def test_restoring_creates_only_types_of_the_engine(hostile: bytes) -> None:
     with pytest.raises(pickle.UnpicklingError, match="isn't a type that a state has"):
-        thaw(hostile)
+        thaw(hmac.digest(KEY, hostile, "sha256") + hostile, KEY)
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        b"cengine.simulation\nSimulation\n(N}Vstep\nNstb.",
+        b"cengine.simulation\nSimulation\n(N}Vplanted\nI1\nstb.",
+        b"cengine.outcomes\nRefused\n(N}V__init__\nNstb.",
+    ],
+)
+def test_without_the_key_a_pickle_is_not_even_read(change: bytes) -> None:
+    before = dict(vars(Simulation)), dict(vars(Refused))
+    signed = freeze([], KEY)
+    for forged in (change, signed[:32] + change, hmac.digest(b"", change, "sha256") + change, signed + change, b""):
+        with pytest.raises(pickle.UnpicklingError, match="signature"):
+            thaw(forged, KEY)
+    assert (dict(vars(Simulation)), dict(vars(Refused))) == before

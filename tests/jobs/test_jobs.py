@@ -23,7 +23,8 @@ from engine.checks.history import to_json
 from engine.outcomes import Refused
 from tests.server import Server
 from webapp import jobs
-from webapp.jobs.pool import Pool
+from webapp.jobs.pool import JobLimits, Pool
+from webapp.jobs.turns import Sender
 from webapp.rooms import replay
 from webapp.store.log_store import Entry, RoomRow
 
@@ -40,7 +41,7 @@ LONG = jobs.PredictStaleness("WAN", 9, 5, 4, 20_000_000)
 
 @pytest.fixture
 def pool() -> Iterator[Pool]:
-    made = Pool(children=2, waiting_max=1, job_s_max=WITHIN_S)
+    made = Pool(children=2, waiting_max=1, limits=JobLimits(WITHIN_S))
     yield made
     pids = made.pids
     made.close()
@@ -174,7 +175,7 @@ def test_a_crashed_process_is_an_error_and_is_replaced(pool: Pool) -> None:
 
 
 def test_slow_jobs_are_stopped() -> None:
-    pool = Pool(children=1, job_s_max=0.5)
+    pool = Pool(children=1, limits=JobLimits(0.5))
     try:
         *_, last = told(pool, LONG)
         assert last["error"]["code"] == "took_too_long"
@@ -184,7 +185,7 @@ def test_slow_jobs_are_stopped() -> None:
 
 
 def test_a_client_that_does_not_read_blocks_no_process() -> None:
-    pool = Pool(children=1, job_s_max=4.0)
+    pool = Pool(children=1, limits=JobLimits(4.0))
     try:
         stalled = pool.run(lambda: LONG)
         next(stalled)
@@ -198,7 +199,7 @@ def test_a_client_that_does_not_read_blocks_no_process() -> None:
 
 
 def test_the_queue_is_limited(pool: Pool) -> None:
-    working = [pool.run(lambda: LONG, address) for address in ("here", "there")]
+    working = [pool.run(lambda: LONG, Sender(address)) for address in ("here", "there")]
     for run in working:
         next(run)
     answers: list[dict[str, Any]] = []

@@ -3,8 +3,10 @@
 import threading
 import time
 
+import pytest
+
 from engine.outcomes import Refused
-from webapp.jobs.turns import Turn, Turns
+from webapp.jobs.turns import Sender, Turn, Turns
 
 
 class Queue:
@@ -16,17 +18,17 @@ class Queue:
         self.running: list[Turn] = []
         self.refused: list[str] = []
 
-    def come(self, address: str) -> None:
+    def come(self, address: str, group: str = "") -> None:
         before = self.known
-        threading.Thread(target=self._wait, args=(address,)).start()
+        threading.Thread(target=self._wait, args=(Sender(address, group),)).start()
         self.settle(before + 1)
 
-    def _wait(self, address: str) -> None:
+    def _wait(self, visitor: Sender) -> None:
         try:
-            self.running.append(self.turns.wait(address))
-            self.started.append(address)
+            self.running.append(self.turns.wait(visitor))
+            self.started.append(visitor.address + visitor.group)
         except Refused:
-            self.refused.append(address)
+            self.refused.append(visitor.address + visitor.group)
 
     @property
     def known(self) -> int:
@@ -73,3 +75,29 @@ def test_a_full_queue_refuses_the_address_with_the_most_jobs() -> None:
     queue.turns.close()
     queue.settle(queue.known)
     assert queue.turns.waiting == 0
+
+
+def test_the_groups_of_an_address_take_turns_and_the_largest_loses() -> None:
+    queue = Queue(places=2, waiting_max=20)
+    for _ in range(25):
+        queue.come("hall", " attack")
+    queue.come("hall", " history")
+    queue.come("hall", " figure")
+    assert queue.refused == ["hall attack"] * 6
+    for _ in range(3):
+        queue.end_one()
+    assert sorted(queue.started[1:]) == ["hall attack", "hall figure", "hall history"]
+    queue.turns.close()
+
+
+def test_a_visitor_who_leaves_loses_their_place_in_the_queue() -> None:
+    turns = Turns(places=1, waiting_max=1)
+    running = turns.wait(Sender())
+    with pytest.raises(Refused, match="canceled"):
+        turns.wait(Sender(has_left=lambda: True))
+    assert turns.waiting == 0
+    turns.end(running)
+    # They don't get a free place, either, and it stays free.
+    with pytest.raises(Refused, match="canceled"):
+        turns.wait(Sender(has_left=lambda: True))
+    turns.wait(Sender())

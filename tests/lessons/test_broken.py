@@ -97,6 +97,10 @@ def test_problems_in_the_experiment(tmp_path: Path, before: str, after: str, rea
         ("<h2>Why</h2>", "<h2>Why</h2> and more", "text in <section> must be"),
         ("<h2>Try it</h2>", "<h4>Try it</h4>", "lessons can't contain <h4>"),
         ("<h2>Try it</h2>", '<h2 onclick="alert(1)">Try it</h2>', "<h2> can't have the attribute onclick"),
+        *(
+            ("<h2>Try it</h2>", f'<h2><a href="{address}">Try it</a></h2>', "a link must start with https://")
+            for address in ("javascript:alert(1)", " JaVa&#9;script:alert(1)//https://", "data:text/html,x")
+        ),
         ("<h2>Try it</h2>", "<script>alert(1)</script>", "lessons can't contain <script>"),
         ('<section id="why">', '<section id="wherefore">', "but the HTML file has"),
         ('data-choice="no"', 'data-choice="nay"', "the choices are no, yes, but the HTML file has nay, yes"),

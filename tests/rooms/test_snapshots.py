@@ -32,7 +32,7 @@ def kept(site: Site, room: str) -> Run:
     """Return the run from its snapshot."""
     state = site.store.snapshot(room, MADE_BY)
     assert state is not None
-    run = restored(state, site.store.room(room), site.store.entries(room))
+    run = restored(state, site.rooms.snapshot_key, site.store.room(room), site.store.entries(room))
     assert run is not None
     return run
 
@@ -84,7 +84,7 @@ def test_goals_and_measures_of_a_lesson_continue(site: Site, slug: str) -> None:
     for share in (0.1, 0.5, 0.9):
         for _ in part.advance(round(share * end_us)):
             pass
-        thawed = restored(snapshot(part), RoomRow("", 0, "", 0, clock_us=end_us), entries)
+        thawed = restored(snapshot(part, b"key"), b"key", RoomRow("", 0, "", 0, clock_us=end_us), entries)
         assert thawed is not None
         part = thawed
     for run in (whole, part):
@@ -100,8 +100,10 @@ def test_a_snapshot_that_contradicts_the_log_is_ignored(site: Site) -> None:
     assert state is not None
     row, run = site.store.room(room), kept(site, room)
     elsewhere = Entry(run.seq + 1, run.now_us - 1, "t", '{"type":"gossip"}')
-    assert restored(state, row, [*entries[: run.seq], elsewhere]) is None
-    assert restored(state, row, entries[: run.seq - 1]) is None
+    assert restored(state, site.rooms.snapshot_key, row, [*entries[: run.seq], elsewhere]) is None
+    assert restored(state, site.rooms.snapshot_key, row, entries[: run.seq - 1]) is None
+    assert restored(state, site.rooms.snapshot_key, row, entries) is not None
+    assert restored(state, b"another key", row, entries) is None
 
 
 @pytest.mark.parametrize("broken", [{"state": b"none"}, {"made_by": "another version"}])
@@ -164,7 +166,7 @@ def test_every_copy_gets_a_snapshot(site: Site) -> None:
 def test_a_run_that_is_too_large_has_no_snapshot_and_is_replayed(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(snapshots, "FROZEN_MAX", 10_000)
     tried: list[object] = []
-    monkeypatch.setattr(snapshots, "freeze", lambda run, most: tried.append(run) or freeze(run, most))
+    monkeypatch.setattr(snapshots, "freeze", lambda run, *rest: tried.append(run) or freeze(run, *rest))
     room = busy_room(site)
     assert (site.count("snapshots"), len(tried)) == (0, 1)
     again = Site(site.path.parent)
@@ -177,9 +179,9 @@ def test_slow_snapshots_are_taken_less_often(site: Site, monkeypatch: pytest.Mon
     for _ in range(3):
         site.sharing.copy(room, None, "t")
 
-    def slow(run: Run, most: float) -> bytes:
+    def slow(run: Run, key: bytes, most: float) -> bytes:
         site.wall_s += 0.1
-        return freeze(run, most)
+        return freeze(run, key, most)
 
     monkeypatch.setattr(snapshots, "freeze", slow)
     began_s = site.wall_s

@@ -49,7 +49,14 @@ def test_deeply_nested_json_is_refused_and_garbage_collection_resumes() -> None:
     with pytest.raises(ValueError, match="nested"):
         # From Python 3.14 on, the limit is the size of the stack.
         Json.loads("[" * 1_000_000)
+    with pytest.raises(ValueError, match=r"nested|truncated"):
+        Json.loads("[" * 100_000)
     assert gc.isenabled()
+
+
+def test_a_packet_cannot_have_any_number_of_lists() -> None:
+    with pytest.raises(ValueError, match="too many"):
+        Json.loads(f"[{'[],' * 200_000}[]]")
 
 
 def test_garbage_collection_stays_off_if_it_was_off() -> None:

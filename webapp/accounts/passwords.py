@@ -5,6 +5,7 @@ import unicodedata
 from engine.outcomes import Refused
 from webapp.jobs import CheckPassword, HashPassword
 from webapp.jobs.pool import Pool
+from webapp.text_validation import NORMALIZED_MAX
 
 # In characters. There are no other rules: they lead to passwords that people write down.
 PASSWORD_MIN = 10
@@ -48,4 +49,5 @@ class Passwords:
 
 def _normal(password: str) -> str:
     """Normalize a password, so that different keyboards produce the same one."""
-    return unicodedata.normalize("NFKC", password)
+    # It's too long anyway, and would take quadratic time.
+    return unicodedata.normalize("NFKC", password[:NORMALIZED_MAX])

@@ -41,7 +41,7 @@ class ApiCall(Protocol):
             Refused: The room does not exist, or belongs to a class that the request has no access to.
         """
 
-    def result(self, make_job: Callable[[], Job]) -> dict[str, Any]:
+    def result(self, job: "JobStream") -> dict[str, Any]:
         """Run a job whose output is a single line, and return it. Raises Refused.
 
         Without a server, all rooms wait for it. So return a ``JobStream`` for a job that can take long.
@@ -51,10 +51,12 @@ class ApiCall(Protocol):
 class JobStream(Struct, frozen=True):
     """A job's output as lines of JSON. If the client stops reading, the job stops.
 
-    ``make_job`` is called when the job can start, so that waiting jobs need no memory. It may raise Refused.
+    ``make_job`` is called when the job can start, so that waiting jobs need no memory. It may raise Refused. If a job
+    ``is_short``, it takes a few seconds at most, whatever its input is, and never waits for long ones.
     """
 
     make_job: Callable[[], Job]
+    is_short: bool = False
 
 
 class Attachment(Struct, frozen=True):
@@ -97,11 +99,11 @@ def parse_json(content: bytes, form: type[A]) -> A:
         raise Refused("invalid", reason=str(error)) from None
 
 
-def posted_job(call: ApiCall, form: type[Job]) -> JobStream:
+def posted_job(call: ApiCall, form: type[Job], *, is_short: bool = False) -> JobStream:
     """Stream the job that the request body describes. Raises Refused("invalid")."""
     too_long = Refused("invalid", reason=f"Expected at most {JOB_BYTES_MAX} bytes")
     job = parse_json(call.body(JOB_BYTES_MAX, too_long), form)
-    return JobStream(lambda: job)
+    return JobStream(lambda: job, is_short)
 
 
 def error_body(refused: Refused, language: Language) -> bytes:

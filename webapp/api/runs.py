@@ -58,25 +58,25 @@ class StalenessArguments(Arguments, frozen=True):
 
 def room_history(call: ApiCall, asked: HistoryArguments, room: str) -> JobStream:
     """Stream all changes of a room's run, one per line."""
-    return JobStream(lambda: jobs.StreamHistory(*call.log(room, asked.until), asked.seq))
+    return JobStream(lambda: jobs.StreamHistory(*call.log(room, asked.until), asked.seq), _is_short(call, room))
 
 
 def scenario_history(_call: ApiCall, asked: ScenarioArguments, name: str) -> JobStream:
     """Stream a scenario's run without creating a room. By default, it ends with the scenario."""
     row = row_of(name, asked.seed, asked.until)
-    return JobStream(lambda: jobs.StreamHistory(row, []))
+    return JobStream(lambda: jobs.StreamHistory(row, []), is_short=asked.until is None)
 
 
 def packed_history(call: ApiCall, _asked: Arguments) -> JobStream:
     """Stream the run of a packed log from the request body."""
     packed = call.body(PACKED_BYTES_MAX, Refused("too_long", "packed", max=WORK_MAX)).decode(errors="replace")
-    return JobStream(lambda: jobs.StreamPackedHistory(packed.strip()))
+    return JobStream(lambda: jobs.StreamPackedHistory(packed.strip()), is_short=True)
 
 
 def figure(call: ApiCall, _: Arguments) -> JobStream:
     """Stream the run of an embedded cluster, with the reader's commands."""
     request = parse_json(call.body(PACKED_BYTES_MAX, Refused("too_long", "run", max=WORK_MAX)), FigureRequest)
-    return JobStream(lambda: jobs.StreamFigure(request))
+    return JobStream(lambda: jobs.StreamFigure(request), is_short=True)
 
 
 def log_file(call: ApiCall, asked: UntilArguments, room: str) -> Attachment:
@@ -92,13 +92,15 @@ def original_log_file(call: ApiCall, _asked: Arguments, room: str) -> Attachment
 
 def operations_file(call: ApiCall, asked: UntilArguments, room: str) -> Attachment:
     """Return a room's history for ``quorumscope check``."""
-    operations = call.result(lambda: jobs.ExportOperations(*call.log(room, asked.until)))
-    return Attachment(f"{room}.operations.jsonl", operations["history"].encode())
+    job = JobStream(lambda: jobs.ExportOperations(*call.log(room, asked.until)), _is_short(call, room))
+    return Attachment(f"{room}.operations.jsonl", call.result(job)["history"].encode())
 
 
 def inspect(call: ApiCall, asked: InspectArguments, room: str) -> object:
     """Return the data inside a node, now or at an earlier moment."""
-    return call.result(lambda: jobs.InspectNode(*call.log(room, asked.at_us), asked.node, asked.seq))["inspection"]
+    is_short = _is_short(call, room)
+    job = JobStream(lambda: jobs.InspectNode(*call.log(room, asked.at_us), asked.node, asked.seq), is_short)
+    return call.result(job)["inspection"]
 
 
 def staleness(call: ApiCall, asked: StalenessArguments) -> JobStream:
@@ -109,3 +111,8 @@ def staleness(call: ApiCall, asked: StalenessArguments) -> JobStream:
         return jobs.PredictStaleness(asked.latency, asked.n, asked.r, asked.w, asked.trials, asked.seed, row, entries)
 
     return JobStream(job)
+
+
+def _is_short(call: ApiCall, room: str) -> bool:
+    """Return True if a room is known to replay in a few seconds at most."""
+    return call.rooms.is_loaded(room) and call.rooms.look_at(room).work <= WORK_MAX

@@ -36,8 +36,8 @@ class _Call:
             raise too_long
         return self._body
 
-    def result(self, make_job: Callable[[], jobs.Job]) -> dict[str, Any]:
-        return msgspec.json.decode(msgspec.json.encode({"done": True} | run_job(make_job(), lambda _part: None)))
+    def result(self, job: JobStream) -> dict[str, Any]:
+        return msgspec.json.decode(msgspec.json.encode({"done": True} | run_job(job.make_job(), lambda _part: None)))
 
 
 def fetch(host: BrowserHost, language: str, method: str, url: str, body: bytes, respond: Respond) -> str | None:

@@ -15,6 +15,7 @@ from webapp.classroom.commands import COMMENT_MAX, QUESTION_MAX, TITLE_MAX
 from webapp.classroom.handlers import Experiments
 from webapp.classroom.plan import NOTES_MAX, ClassPlan, PlanItem
 from webapp.rooms.prepared_cluster import ClusterDescription, PreparedCluster
+from webapp.rooms.replay import never_yield
 from webapp.rooms.run import WORK_MAX
 from webapp.text_validation import clean, each_text, line
 
@@ -25,7 +26,7 @@ PLAN_WORK_MAX = 3 * WORK_MAX
 Describe: TypeAlias = Callable[[PreparedCluster, Read | Write | None], ClusterDescription]
 
 
-def checked(given: ClassPlan, experiments: Experiments, describe: Describe) -> ClassPlan:
+def checked(given: ClassPlan, experiments: Experiments, describe: Describe, yield_control: Callable[[], None] = never_yield) -> ClassPlan:
     """Return the plan with clean texts. Raises Refused, with a field like ``items[2].choices``."""
     title, items, work = line(given.title, "title", TITLE_MAX), [], 0
 
@@ -39,6 +40,7 @@ def checked(given: ClassPlan, experiments: Experiments, describe: Describe) -> C
         return described
 
     for place, item in enumerate(given.items):
+        yield_control()
         try:
             items.append(_checked(item, experiments, describe_once))
         except Refused as refused:

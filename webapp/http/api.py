@@ -1,6 +1,5 @@
 """Serve the endpoints of ``webapp.api``. Child processes do the slow work (webapp.jobs)."""
 
-from collections.abc import Callable
 from functools import partial
 from typing import Any
 
@@ -14,8 +13,7 @@ from webapp.api.routing import NDJSON, Attachment, JobStream, Route
 from webapp.http import responses
 from webapp.http.request_context import arguments, let_see, site
 from webapp.i18n.languages import spoken
-from webapp.jobs import Job
-from webapp.limits.limits import network
+from webapp.limits.long_work import visitor
 from webapp.store.log_store import Entry, RoomRow
 
 
@@ -38,19 +36,14 @@ class _Call:
         let_see(row)
         return row, entries
 
-    def result(self, make_job: Callable[[], Job]) -> dict[str, Any]:
-        return site().pool.result(make_job, sender())
-
-
-def sender() -> str:
-    """Return the network of the request. Networks take turns with their jobs."""
-    return network(request.remote_addr or "")
+    def result(self, job: JobStream) -> dict[str, Any]:
+        return site().pool.result(job.make_job, visitor.get(), is_short=job.is_short)
 
 
 def _serve(route: Route, **segments: str) -> Response:
     match route.handler(_Call(), arguments(route.arguments), **segments):
-        case JobStream(make_job):
-            return responses.stream(site().pool.run(make_job, sender()))
+        case JobStream(make_job, is_short):
+            return responses.stream(site().pool.run(make_job, visitor.get(), is_short=is_short))
         case Attachment(name, content):
             let_see(site().rooms.row(segments["room"]), "download")
             response = Response(content, mimetype=NDJSON)

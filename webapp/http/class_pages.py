@@ -20,13 +20,13 @@ from webapp.classroom.preparation import checked
 from webapp.classroom.waiting_room import MustWait
 from webapp.http import responses
 from webapp.http.account_classes import start_class
-from webapp.http.api import sender
 from webapp.http.lesson_pages import lesson_boot, lesson_told
 from webapp.http.request_context import body, site
 from webapp.http.room_pages import page, sandbox_boot
 from webapp.http.room_pages import refused as refused_page
 from webapp.http.security import address
 from webapp.http.sessions import signed_in, with_account
+from webapp.limits.long_work import visitor
 from webapp.paths import TEMPLATES
 from webapp.rooms.prepared_cluster import ClusterDescription, PreparedCluster
 
@@ -169,12 +169,12 @@ def become_a_member(class_id: str) -> Response:
 
 
 def checked_plan(plan: ClassPlan) -> ClassPlan:
-    return checked(plan, lambda slug: site().lessons.get(slug).experiment, described)
+    return checked(plan, lambda slug: site().lessons.get(slug).experiment, described, site().rooms.yield_control)
 
 
 def described(cluster: PreparedCluster, action: Read | Write | None = None) -> ClusterDescription:
     """Replay a cluster of a plan in a job. Raises Refused."""
-    answer = site().pool.result(lambda: jobs.DescribeCluster(cluster, action), sender())
+    answer = site().pool.result(lambda: jobs.DescribeCluster(cluster, action), visitor.get(), is_short=True)
     return convert(answer["description"], ClusterDescription)
 
 

@@ -52,10 +52,11 @@ def describe_cluster() -> Response:
     source, rooms = body(ClusterSource), site().rooms
     packed = source.packed
     if source.room is not None:
-        row, entries = rooms.log(source.room)
-        let_see(row, "download")
-        # The ID of a room lets anyone change it, and plans are shared.
-        packed = pack(msgspec.structs.replace(detached(row), id="plan", class_id=None), entries)
+        with rooms.shares.turn():
+            row, entries = rooms.log(source.room)
+            let_see(row, "download")
+            # The ID of a room lets anyone change it, and plans are shared.
+            packed = pack(msgspec.structs.replace(detached(row), id="plan", class_id=None), entries)
         if packed is None or len(packed) > PACKED_MAX:
             raise Refused("large_cluster", "room")
     cluster = PreparedCluster(source.scenario, packed, source.before)

@@ -2,26 +2,36 @@
 
 import time
 from collections.abc import Callable, Iterable
+from contextlib import ExitStack
 from urllib.parse import parse_qs
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
-from flask import Flask, Response, request
+from flask import Flask, Response, g, request
 from werkzeug.wsgi import ClosingIterator
 
 from engine.outcomes import Refused
 from webapp.http import responses
 from webapp.i18n.catalog import ENGLISH
-from webapp.limits.limits import Limits
+from webapp.jobs.turns import Sender
+from webapp.limits.limits import Limits, network
+from webapp.limits.long_work import LongWork, visitor
 from webapp.limits.storage import writer
-from webapp.paths import MONITORING, SOCKETS
+from webapp.paths import BUFFER, HAS_LEFT, MONITORING, SOCKETS
 
 CREATES = frozenset({"classes.create", "class_documents.replay", "plans.describe_cluster"})
 # Students join with these. Only wrong codes count. Otherwise, one student who keeps sending a code that the teacher has
 # replaced could use up the limits of the whole classroom.
 GUESSES = frozenset({"classes.find", "classes.become_a_member"})
+# These read a whole log in this process, and their answers can be large.
+FILES = frozenset(
+    {f"class_documents.{name}" for name in ("export", "export_student", "its_rooms", "report_json", "report_table")}
+    | {"downloads.log_file", "downloads.original_log_file"}
+)
+# These take turns, because they can keep this process busy.
+LONG = FILES | {"class_documents.mine", "downloads.answer", "downloads.question"}
 
 
-def limit_requests(app: Flask, limits: Limits, holder: Callable[[str], str]) -> None:
+def limit_requests(app: Flask, limits: Limits, long_work: LongWork, holder: Callable[[str], str]) -> None:
     """Add the limits to an app.
 
     Its sockets must already be in place. Behind a proxy, the client's address must be restored before this runs.
@@ -35,15 +45,27 @@ def limit_requests(app: Flask, limits: Limits, holder: Callable[[str], str]) -> 
     def count() -> None:
         if request.endpoint == "static" or request.path in MONITORING:
             writer.set(None)
+            visitor.set(None)
             return
         address = request.remote_addr or ""
         writer.set(address)
+        # Requests of a very different size are in different groups, so a drawing doesn't wait for 200 large histories.
+        group = f"{request.path} {(request.content_length or 0).bit_length() // 3}"
+        visitor.set(Sender(network(address), group, request.environ.get(HAS_LEFT, lambda: False)))
         if request.endpoint in GUESSES:
             limits.may_guess(address)
         else:
             limits.requested(address, holder(request.headers.get("Authorization", "").removeprefix("Bearer ")))
         if request.endpoint in CREATES:
             limits.made(address)
+        if request.endpoint in LONG:
+            g.turn = ExitStack()
+            g.turn.enter_context(long_work.turn())
+
+    @app.teardown_request
+    def end_turn(_error: BaseException | None) -> None:
+        if "turn" in g:
+            g.turn.close()
 
     @app.after_request
     def count_answer(response: Response) -> Response:
@@ -52,6 +74,12 @@ def limit_requests(app: Flask, limits: Limits, holder: Callable[[str], str]) -> 
             limits.missed(address)
         if request.endpoint in GUESSES and response.status_code != 200:
             time.sleep(limits.refusal_delay_s(address))
+        if request.endpoint in (*FILES, "downloads.operations_file") and BUFFER in request.environ:
+            try:
+                # A client that doesn't read keeps the response in memory.
+                request.environ[BUFFER].resize(response.content_length or 0)
+            except Refused as refused:
+                return responses.refusal(refused)
         return response
 
 

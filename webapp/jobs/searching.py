@@ -9,9 +9,8 @@ from msgspec import structs
 from engine.search import SearchResult, SearchSpace, search
 from webapp.jobs import SEARCH_FAULTS_MAX, SEARCH_RUNS_MAX
 
-# A class often shares one address, and its other jobs wait during a search.
+# A class often shares one address, and its other long jobs wait during a search.
 SEARCH_S_MAX = 10.0
-# The server only notices that a client has canceled when it sends the next line.
 PROGRESS_EVERY_S = 0.25
 
 

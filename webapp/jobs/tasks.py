@@ -35,7 +35,7 @@ Emit: TypeAlias = Callable[[Answer], None]
 
 
 def last_line(line: bytes, emit: Emit) -> Answer:
-    """Run a job from its JSON, and return the last line of its output."""
+    """Run a job from its JSON, and return the last line of its output. Raises MemoryError."""
     try:
         return {"done": True} | run_job(msgspec.json.decode(line, type=jobs.Job), emit)
     except Refused as error:
@@ -43,6 +43,8 @@ def last_line(line: bytes, emit: Emit) -> Answer:
     except msgspec.ValidationError as error:
         # The job or a command in its log is invalid.
         refused = invalid(error)
+    except MemoryError:
+        raise
     except Exception:
         traceback.print_exc()
         refused = Refused("internal")

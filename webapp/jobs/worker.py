@@ -1,34 +1,44 @@
-"""The child process (``python -m webapp.jobs.worker``). It reads jobs from stdin, and writes JSON lines to stdout.
+"""The child process. It reads jobs from stdin, and writes JSON lines to stdout.
 
-The first field of a job's last line is ``done`` or ``error``. When stdin closes, the process ends immediately, even
-during a job. So it never outlives the server.
+``python -m webapp.jobs.worker LIFELINE MEGABYTES SECONDS`` starts it with the limits for each job. The first field of a
+job's last line is ``done`` or ``error``.
+
+The kernel enforces the limits, because Python can't: one call into C can run for hours, and no other thread runs until
+it returns.
 """
 
+import fcntl
+import math
 import os
-import queue
+import resource
 import signal
 import sys
 import threading
+import time
+from contextlib import suppress
 
 import msgspec
 
 import webapp.jobs.password_tasks  # noqa: F401 (it registers its jobs)
+from webapp.jobs.pool import OUT_OF_MEMORY
 from webapp.jobs.tasks import Answer, last_line
 
 # A lower priority than the server's, because frames are more urgent.
 _NICENESS = 10
 
-_jobs: queue.SimpleQueue[bytes] = queue.SimpleQueue()
 
-
-def main() -> None:
+def main(lifeline: int, megabytes: int, processor_s: int) -> None:
+    """Run jobs until the other end of the pipe ``lifeline`` closes. The server never writes to it."""
+    _end_with_server(lifeline)
     # Ctrl+C also reaches this process, but the server decides when it ends.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
+    signal.signal(signal.SIGXCPU, signal.SIG_DFL)
     os.nice(_NICENESS)
+    _limit(resource.RLIMIT_CORE, 0)
+    _limit(resource.RLIMIT_AS, megabytes * 1_000_000)
     # Redirect all other output, so that the pipe only contains answers.
     out = os.fdopen(os.dup(sys.stdout.fileno()), "wb")
     os.dup2(sys.stderr.fileno(), sys.stdout.fileno())
-    threading.Thread(target=_listen, daemon=True).start()
 
     def emit(answer: Answer) -> None:
         try:
@@ -37,16 +47,36 @@ def main() -> None:
         except BrokenPipeError:
             os._exit(0)
 
-    while True:
-        emit(last_line(_jobs.get(), emit))
+    try:
+        for line in sys.stdin.buffer:
+            # The kernel counts from the start of the process.
+            _limit(resource.RLIMIT_CPU, math.ceil(time.process_time()) + processor_s)
+            emit(last_line(line, emit))
+    except MemoryError:
+        # Even an answer needs memory, and a new process starts with all of it.
+        os._exit(OUT_OF_MEMORY)
 
 
-def _listen() -> None:
-    """Queue new jobs, and exit when the server ends."""
-    for line in sys.stdin.buffer:
-        _jobs.put(line)
-    os._exit(0)
+def _limit(kind: int, most: int) -> None:
+    """Set a limit, unless the system refuses it, as macOS does for memory, or its hard limit is lower."""
+    with suppress(OSError, ValueError):
+        resource.setrlimit(kind, (most, resource.getrlimit(kind)[1]))
+
+
+def _end_with_server(lifeline: int) -> None:
+    if hasattr(fcntl, "F_SETSIG"):
+        # Linux sends SIGKILL as soon as the pipe closes. PR_SET_PDEATHSIG would also do that if only a thread ends.
+        fcntl.fcntl(lifeline, fcntl.F_SETOWN, os.getpid())
+        fcntl.fcntl(lifeline, fcntl.F_SETSIG, signal.SIGKILL)
+        fcntl.fcntl(lifeline, fcntl.F_SETFL, os.O_ASYNC)
+
+    def wait() -> None:
+        os.read(lifeline, 1)
+        os._exit(0)
+
+    # This is for other systems, and for a server that has died already.
+    threading.Thread(target=wait, daemon=True).start()
 
 
 if __name__ == "__main__":
-    main()
+    main(*map(int, sys.argv[1:]))

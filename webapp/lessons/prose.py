@@ -40,6 +40,8 @@ ATTRIBUTES = {
 # The glossary terms that ``q-term`` can explain in place.
 TERMS = tuple(sorted(re.findall(r"^term\.(.+)\.word$", "\n".join(catalogue()), re.MULTILINE)))
 
+# A path has no colon before its first slash. Browsers ignore spaces and control characters in a scheme.
+_LINK = re.compile(r"https?://|mailto:|[^:/?#]*(?:[/?#]|\Z)")
 _SPACE = re.compile(r"\s+")
 
 
@@ -89,6 +91,8 @@ class Prose:
         for name in element.keys():  # noqa: SIM118 (an element's children are what it iterates over)
             if name not in ATTRIBUTES.get(tag, set()):
                 yield self.problem(element, f"<{tag}> can't have the attribute {name}")
+        if not _LINK.match(element.get("href", "")):
+            yield self.problem(element, "a link must start with https://, http://, or mailto:, or be a path")
         parent = element.getparent()
         inside = parent is not None and parent.tag in BLOCKS | INLINE
         if inside and tag not in INLINE:

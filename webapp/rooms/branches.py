@@ -40,17 +40,18 @@ class BranchTrees:
             command: The first command in the branch.
             running: Whether the branch's clock runs. By default, it's the same as in the room at that time.
         """
-        row, entries = self._rooms.log(room_id)
-        at_us = min(at_us, row.clock_us)
-        past = [entry for entry in entries if entry.at_us <= at_us]
-        run = replay(row, past, until_us=at_us, yield_control=self._rooms.yield_control)
-        # If the room has a comparison, the branch keeps it, even if it began after the time of the branch.
-        if (compared := comparison(entries)) is not None and comparison(past) != compared:
-            past.append(self._log(run, actor, compared))
-        if command is not None:
-            past.append(self._log(run, actor, command))
-        if running not in (None, run.pace.running):
-            past.append(self._log(run, actor, RunClock() if running else Pause()))
+        with self._rooms.shares.turn():
+            row, entries = self._rooms.log(room_id)
+            at_us = min(at_us, row.clock_us)
+            past = [entry for entry in entries if entry.at_us <= at_us]
+            run = replay(row, past, until_us=at_us, yield_control=self._rooms.yield_control)
+            # If the room has a comparison, the branch keeps it, even if it began after the time of the branch.
+            if (compared := comparison(entries)) is not None and comparison(past) != compared:
+                past.append(self._log(run, actor, compared))
+            if command is not None:
+                past.append(self._log(run, actor, command))
+            if running not in (None, run.pace.running):
+                past.append(self._log(run, actor, RunClock() if running else Pause()))
         branch = structs.replace(
             row, id=new_id(row.id), clock_us=run.now_us, root=row.tree_id, parent=row.id, forked_us=at_us, name=name
         )

@@ -14,8 +14,9 @@ from engine.outcomes import Refused
 from engine.units import Us
 from webapp.i18n.catalog import sentence
 from webapp.rooms.commands import RoomCommand
-from webapp.rooms.replay import replay
+from webapp.rooms.replay import never_yield, replay
 from webapp.rooms.run import LOG_MAX, WORK_MAX, Run
+from webapp.rooms.scenarios import TEXT_MAX
 from webapp.store.log_file import LogFileError, read_log, write_log
 from webapp.store.log_store import NOBODY, Entry, RoomRow
 from webapp.text_validation import each_text, mark_hidden
@@ -30,6 +31,11 @@ UNPACKED_BYTES_MAX = 1_000_000
 
 # These refusals concern the whole log. All others are about one of its lines.
 _OF_THE_WHOLE = frozenset({"other_engine", "unknown_scenario", "too_long"})
+# These are about the server.
+_OF_THE_SERVER = frozenset({"busy", "canceled", "took_too_long"})
+
+_any: msgspec.json.Decoder[Any] = msgspec.json.Decoder()
+_command: msgspec.json.Decoder[RoomCommand] = msgspec.json.Decoder(RoomCommand)
 
 
 def pack(room: RoomRow, entries: Iterable[Entry]) -> str | None:
@@ -40,7 +46,7 @@ def pack(room: RoomRow, entries: Iterable[Entry]) -> str | None:
     return base64.urlsafe_b64encode(zlib.compress(log, 9)).rstrip(b"=").decode()
 
 
-def unpack(packed: str) -> tuple[RoomRow, list[Entry]]:
+def unpack(packed: str, yield_control: Callable[[], None] = never_yield) -> tuple[RoomRow, list[Entry]]:
     """Unpack a log. Raises Refused (bad_log or too_long).
 
     The row's ID means nothing, and all actors are NOBODY. Hidden characters become �.
@@ -61,22 +67,25 @@ def unpack(packed: str) -> tuple[RoomRow, list[Entry]]:
         raise _bad(error.line, error.reason) from None
     if len(entries) > LOG_MAX:
         raise Refused("too_long", "packed", max=WORK_MAX)
-    scenario = _plain(room.scenario, Any) if room.scenario.lstrip().startswith("{") else room.scenario
-    entries = [structs.replace(entry, actor=NOBODY, command=_plain(entry.command, RoomCommand)) for entry in entries]
+    is_json = room.scenario.lstrip().startswith("{") and len(room.scenario) <= TEXT_MAX
+    scenario = _plain(room.scenario, _any) if is_json else room.scenario
+    for place, entry in enumerate(entries):
+        entries[place] = structs.replace(entry, actor=NOBODY, command=_plain(entry.command, _command))
+        yield_control()
     return structs.replace(room, scenario=scenario), entries
 
 
-def _plain(text: str, kind: Any) -> str:
+def _plain(text: str, decoder: msgspec.json.Decoder[Any]) -> str:
     """Return JSON in our own format, without hidden characters. Leave invalid JSON to the replay."""
     try:
-        value = msgspec.to_builtins(msgspec.json.decode(text, type=kind))
+        value = msgspec.to_builtins(decoder.decode(text))
+        return msgspec.json.encode(each_text(value, lambda typed, _: mark_hidden(typed))).decode()
     except (msgspec.DecodeError, RecursionError):
         return text
-    return msgspec.json.encode(each_text(value, lambda typed, _: mark_hidden(typed))).decode()
 
 
 def replay_strictly(
-    room: RoomRow, entries: list[Entry], yield_control: Callable[[], None] = lambda: None, until_us: Us | None = None
+    room: RoomRow, entries: list[Entry], yield_control: Callable[[], None] = never_yield, until_us: Us | None = None
 ) -> Run:
     """Replay an unpacked log.
 
@@ -100,9 +109,11 @@ def blaming_lines(entries: Iterable[Entry]) -> Iterator[Iterator[Entry]]:
 
     try:
         yield numbered()
-    except msgspec.DecodeError as error:
+    except (msgspec.DecodeError, RecursionError) as error:
         raise _bad(line, f"{error}.") from None
     except Refused as refused:
+        if refused.code in _OF_THE_SERVER:
+            raise
         if refused.code in _OF_THE_WHOLE:
             raise Refused(refused.code, "packed", **refused.facts) from None
         reason = sentence(f"refused.{refused.code}", refused.facts)

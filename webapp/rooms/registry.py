@@ -15,7 +15,7 @@ import msgspec
 from engine import ENGINE_VERSION, SCENARIOS
 from engine.outcomes import Refused
 from engine.units import Us
-from webapp.rooms.commands import SPEED_DEFAULT, Compare, Pause, RoomCommand, SetSpeed
+from webapp.rooms.commands import Compare, RoomCommand
 from webapp.rooms.frames import Accepted, Digest, Frame, Joined
 from webapp.rooms.ids import new_id
 from webapp.rooms.replay import never_yield, original_log, replay
@@ -23,7 +23,8 @@ from webapp.rooms.room import Room
 from webapp.rooms.room_start import RoomStart
 from webapp.rooms.run import Run, beside
 from webapp.rooms.scenarios import text_of
-from webapp.rooms.snapshots import MADE_BY, LastSnapshot, restored
+from webapp.rooms.shares import Payer, Shares
+from webapp.rooms.snapshots import KEY_OF_PROCESS, MADE_BY, LastSnapshot, restored
 from webapp.store.log_store import Entry, LogStore, OriginalLog, RoomRow, SeqTaken, StoreFailed
 
 # Limit for the rooms in a branch tree. All of it is sent whenever one of its rooms is created or renamed.
@@ -38,6 +39,7 @@ class Rooms:
         clock: Returns wall-clock time in seconds.
         yield_control: Called repeatedly during long work, so that other rooms continue.
         yield_now: Called between two slices of work that people are waiting for.
+        snapshot_key: The secret that signs snapshots.
 
     Attributes:
         lock: One lock for everything, also for the store. Work under it is short, and Python runs one thread at a time
@@ -52,11 +54,14 @@ class Rooms:
         clock: Callable[[], float],
         yield_control: Callable[[], None] = never_yield,
         yield_now: Callable[[], None] = never_yield,
+        snapshot_key: bytes = KEY_OF_PROCESS,
     ) -> None:
         self.store = store
         self.yield_control = yield_control
         self.lock = threading.RLock()
         self.on_lost: Callable[[list[str]], None] = lambda _room_ids: None
+        self.shares = Shares()
+        self.snapshot_key = snapshot_key
         self.clock = clock
         self.yield_now = yield_now
         self._publish = publish
@@ -83,16 +88,10 @@ class Rooms:
         """Create a room that begins in the middle of a scenario, and return its ID. Raises Refused."""
         scenario, room_id = text_of(start.scenario), new_id(class_id or near)
         row = RoomRow(room_id, ENGINE_VERSION, scenario, start.seed, start.clock_us, class_id=class_id)
-        commands: list[RoomCommand] = [SetSpeed(start.speed)] if start.speed != SPEED_DEFAULT else []
-        if start.beside is not None:
-            commands.append(Compare(start.beside))
-        if start.is_paused:
-            commands.append(Pause())
-        entries = [
-            Entry(seq, 0, "lesson", msgspec.json.encode(command).decode())
-            for seq, command in enumerate(commands, start=1)
-        ]
-        self.create(row, entries, replay(row, entries, yield_control=self.yield_control))
+        entries = start.entries()
+        with self.shares.turn():
+            run = replay(row, entries, yield_control=self.yield_control)
+        self.create(row, entries, run)
         return row.id
 
     def create(
@@ -111,11 +110,12 @@ class Rooms:
             original: The original log, if ``entries`` are only the beginning of it.
         """
         with self.lock:
+            payer = self.shares.payer(row)
             if row.parent is not None and len(self.store.branch_tree(row.tree_id)) >= BRANCHES_MAX:
                 raise Refused("too_many_branches", max=BRANCHES_MAX)
             self.store.create(row, entries, take=run is not None, original=original)
             if run is not None:
-                room = self._rooms[row.id] = Room(row, run, self.store, self.clock())
+                room = self._rooms[row.id] = Room(row, run, self.store, self.clock(), payer)
                 if state is not None:
                     room.store_snapshot(state)
 
@@ -157,11 +157,12 @@ class Rooms:
 
         If another process has loaded the room, it stays there, and the keyframe shows the state in the store.
         """
-        if not self.is_loaded(room_id) and not self.row(room_id).sealed:
+        if not self.is_loaded(room_id) and not (row := self.row(room_id)).sealed:
             with self.lock:
                 owner = self.store.owner_of(room_id)
             if owner not in (None, self.store.owner):
-                return self._replica(room_id).keyframe()
+                with self.shares.turn():
+                    return self._replica(room_id, self.shares.payer(row)).keyframe()
         with self._locked(room_id) as room:
             self.publish_changes(room)
             return room.keyframe()
@@ -202,18 +203,21 @@ class Rooms:
 
     def _take(self, room_id: str) -> Room:
         """Take ownership of a room, and only then read its log. A recording has no owner."""
-        is_own = not self.row(room_id).sealed
-        with self.lock:
-            if is_own and not self.store.claim(room_id):
-                raise Refused("unknown_room", "room")
-        return self._replica(room_id, is_own=is_own)
+        row = self.row(room_id)
+        payer = self.shares.payer(row)
+        # A page gives up before a very long log has loaded, and tries again. So that must not stop the replay.
+        with self.shares.turn(can_stop=False):
+            with self.lock:
+                if not row.sealed and not self.store.claim(room_id):
+                    raise Refused("unknown_room", "room")
+            return self._replica(room_id, payer, is_own=not row.sealed)
 
-    def _replica(self, room_id: str, *, is_own: bool = False) -> Room:
+    def _replica(self, room_id: str, payer: Payer, *, is_own: bool = False) -> Room:
         """Replay the log of a room. If the replay stops early and this process owns the room, pause it there."""
         with self.lock:
             row, entries = self.log(room_id)
             state = self.store.snapshot(room_id, MADE_BY)
-        begun = restored(state, row, entries) if state else None
+        begun = restored(state, self.snapshot_key, row, entries) if state else None
         last_snapshot = LastSnapshot(begun.changes, len(state)) if begun and state else LastSnapshot()
         run = replay(row, entries[begun.seq :] if begun else entries, yield_control=self.yield_control, run=begun)
         with self.lock:
@@ -221,7 +225,7 @@ class Rooms:
                 played = [*entries[: run.seq], *run.pause("replay")]
                 self.store.replace_log(room_id, played, run.now_us, original)
             run.stopped = run.stopped or self.store.stopped(room_id)
-        room = Room(row, run, self.store, self.clock())
+        room = Room(row, run, self.store, self.clock(), payer)
         room.last_snapshot = last_snapshot
         return room
 
@@ -369,8 +373,10 @@ class Rooms:
         if isinstance(command, Compare):
             # Create the comparison cluster while the room and all others continue.
             run = self.look_at(room_id)
-            twin = beside(run, command, self.yield_control)
+            with self.shares.turn():
+                twin = beside(run, command, self.yield_control)
         with self._locked(room_id) as room:
+            self.shares.check(room.payer)
             if not room.is_outdated:
                 room.advance(room.due_us(self.clock()))
         try:

@@ -12,6 +12,7 @@ from webapp.rooms.commands import PaceCommand, RoomCommand
 from webapp.rooms.comparison import SLICE, Comparison
 from webapp.rooms.frames import Accepted, Frame
 from webapp.rooms.run import Run
+from webapp.rooms.shares import Payer
 from webapp.rooms.snapshots import MADE_BY, LastSnapshot
 from webapp.store.log_store import LogStore, RoomRow
 
@@ -20,6 +21,11 @@ CHANGES_PER_TICK = 1_000
 
 # Limit for changes per frame in the history of a comparison cluster.
 TWIN_CHANGES_MAX = 2_000
+
+# A rough, high estimate of a room's memory in bytes: at its start, for each unit of work, and for each log entry.
+_BYTES = 200_000
+_BYTES_PER_WORK = 30
+_BYTES_PER_ENTRY = 1_500
 
 
 class Room:
@@ -31,18 +37,21 @@ class Room:
         idle_until_s: Until then, nothing happens in the room. It's skipped, and its clock is behind until someone needs
             it.
         waiting: How many requests are waiting for the end of the current moment. The clock waits for them.
+        last_tick: The number of the tick that has last advanced it.
     """
 
-    def __init__(self, row: RoomRow, run: Run, store: LogStore, wall_s: float) -> None:
+    def __init__(self, row: RoomRow, run: Run, store: LogStore, wall_s: float, payer: Payer) -> None:
         """Continue from a replay of the room's log."""
         self.row = row
         self.run = run
+        self.payer = payer
         self.viewers = 0
         self.idle_since_s = wall_s
         self.is_outdated = False
         self.last_snapshot = LastSnapshot()
         self.idle_until_s = 0.0
         self.waiting = 0
+        self.last_tick = 0
         self._store = store
         self._clock = RoomClock(run.pace)
         self._clock.anchor(wall_s, run.now_us)
@@ -56,6 +65,15 @@ class Room:
     @property
     def now_us(self) -> Us:
         return self.run.now_us
+
+    @property
+    def is_unused(self) -> bool:
+        return self.viewers == 0 and not self.waiting
+
+    @property
+    def size(self) -> int:
+        """An estimate of its memory in bytes."""
+        return _BYTES + _BYTES_PER_WORK * self.run.work + _BYTES_PER_ENTRY * self.run.seq
 
     def join(self, wall_s: float) -> None:
         """Add a viewer. The clock didn't run if there were none before."""

@@ -61,7 +61,8 @@ class Sharing:
         """Return the state of a room at a time and log entry, as a start for a class's rooms. Raises Refused."""
         row, entries, run = self._replay(room_id, at_us, seq)
         row = structs.replace(row, class_id=class_id)
-        return Original(row, entries[: run.seq], run, snapshot(run) if is_due(run, LastSnapshot()) else None)
+        state = snapshot(run, self._rooms.snapshot_key) if is_due(run, LastSnapshot()) else None
+        return Original(row, entries[: run.seq], run, state)
 
     def begin_with(self, original: Original) -> str:
         """Create a room that continues from there, with the same pace, and return its ID. Raises Refused."""
@@ -79,19 +80,22 @@ class Sharing:
 
     def unpack(self, packed: str, actor: str, class_id: str | None = None, *, near: str = "") -> str:
         """Create a paused room from the log in a link, and return its ID. Raises Refused."""
-        return self.restore(*unpack(packed), actor, class_id, near=near)
+        with self._rooms.shares.turn():
+            return self.restore(*unpack(packed, self._rooms.yield_control), actor, class_id, near=near)
 
     def restore(self, row: RoomRow, entries: list[Entry], actor: str, class_id: str | None, *, near: str = "") -> str:
         """Create a paused room from a log of unknown origin, and return its ID. Raises Refused."""
         row = structs.replace(row, class_id=class_id)
-        run = replay_strictly(row, entries, self._rooms.yield_control)
+        with self._rooms.shares.turn():
+            run = replay_strictly(row, entries, self._rooms.yield_control)
         return self._create_paused(row, entries, run, actor, near)
 
     def _replay(self, room_id: str, at_us: Us | None, seq: int | None = None) -> tuple[RoomRow, list[Entry], Run]:
         """Replay a room's log up to a time and a log entry."""
-        row, entries = self._rooms.log(room_id, at_us)
-        row, entries = detached(row), entries[:seq]
-        return row, entries, replay(row, entries, yield_control=self._rooms.yield_control)
+        with self._rooms.shares.turn():
+            row, entries = self._rooms.log(room_id, at_us)
+            row, entries = detached(row), entries[:seq]
+            return row, entries, replay(row, entries, yield_control=self._rooms.yield_control)
 
     def _create_paused(self, row: RoomRow, entries: list[Entry], run: Run, actor: str, near: str) -> str:
         original = original_log(row, entries, run)

@@ -6,6 +6,7 @@ without it.
 
 import hashlib
 import logging
+import secrets
 import sys
 import zlib
 from collections.abc import Sequence
@@ -45,6 +46,9 @@ def _made_by() -> str:
 
 MADE_BY = _made_by()
 
+# For snapshots that no other process needs to read.
+KEY_OF_PROCESS = secrets.token_bytes()
+
 
 class LastSnapshot(Struct, frozen=True):
     """The last snapshot of a run: how many changes came before it, and its size in bytes.
@@ -63,18 +67,18 @@ def is_due(run: Run, last: LastSnapshot) -> bool:
     return since >= max(WORTH, last.size / BYTES_PER_CHANGE)
 
 
-def snapshot(run: Run) -> bytes | None:
-    """Return a snapshot of a run, or None if it would be too large."""
+def snapshot(run: Run, key: bytes) -> bytes | None:
+    """Return a snapshot of a run that is signed with a secret key, or None if it would be too large."""
     try:
-        return zlib.compress(freeze(run, FROZEN_MAX), 1)
+        return zlib.compress(freeze(run, key, FROZEN_MAX), 1)
     except TooLarge:
         return None
 
 
-def restored(state: bytes, row: RoomRow, entries: Sequence[Entry]) -> Run | None:
-    """Restore a run from a snapshot. Return None if it can't be read or doesn't fit the log."""
+def restored(state: bytes, key: bytes, row: RoomRow, entries: Sequence[Entry]) -> Run | None:
+    """Restore a run from a snapshot. Return None if it is damaged, has another key, or doesn't fit the log."""
     try:
-        run = thaw(zlib.decompress(state), tuple(module.__name__ for module in _MODULES))
+        run = thaw(zlib.decompressobj().decompress(state, FROZEN_MAX), key, tuple(each.__name__ for each in _MODULES))
         # A process that had lost the room may have continued it for a moment, without the commands of the new owner.
         later = entries[run.seq].at_us if run.seq < len(entries) else row.clock_us
     except Exception as error:

@@ -2,10 +2,12 @@
 
 import logging
 import math
-from collections.abc import Iterable
+from collections import Counter
+from collections.abc import Callable, Iterable
 
 from webapp.rooms.registry import Rooms
 from webapp.rooms.room import CHANGES_PER_TICK, Room
+from webapp.rooms.shares import Payer
 from webapp.rooms.snapshots import LastSnapshot, is_due, snapshot
 
 # Unload a room after it had no viewers for this long. Its log brings it back.
@@ -21,6 +23,12 @@ MOMENT_MAX = 4 * CHANGES_PER_TICK
 # During a tick, publish a frame after this many changes.
 CHANGES_PER_FRAME = 300
 
+# Limit for the changes per tick in all rooms of one payer. The rest of its rooms come first in the next tick.
+CHANGES_OF_PAYER = 2 * CHANGES_PER_TICK
+
+# If the process is short of memory, no payer gets more than this many bytes.
+BYTES_OF_PAYER = 50_000_000
+
 # The time from one snapshot to the next, as a multiple of what the first one took.
 SNAPSHOTS_APART = 10
 
@@ -30,7 +38,11 @@ _log = logging.getLogger(__name__)
 class RoomTicker:
     """The clock of all rooms. Call ``tick`` about 30 times a second."""
 
-    def __init__(self, rooms: Rooms, unload_after_s: float = UNLOAD_AFTER_S) -> None:
+    def __init__(
+        self, rooms: Rooms, unload_after_s: float = UNLOAD_AFTER_S, is_short_of_memory: Callable[[], bool] = bool
+    ) -> None:
+        self._is_short_of_memory = is_short_of_memory
+        self._ticks = 0
         self._rooms = rooms
         self._unload_after_s = unload_after_s
         self._next_mark_s = 0.0
@@ -40,10 +52,16 @@ class RoomTicker:
         """Advance all watched rooms to the wall-clock time, and unload rooms that no one has watched for a while."""
         rooms = self._rooms
         busy = []
-        for room in rooms.loaded:
+        spent: Counter[Payer] = Counter()
+        self._ticks += 1
+        for room in sorted(rooms.loaded, key=lambda room: room.last_tick):
             # Read the clock again for each room, so that the last ones aren't behind.
-            if room.idle_until_s <= (wall_s := rooms.clock()):
-                self._advance(room, wall_s)
+            wall_s = rooms.clock()
+            if room.payer in rooms.shares.over_limit:
+                room.slow_down(wall_s)
+            elif room.idle_until_s <= wall_s and spent[room.payer] < CHANGES_OF_PAYER:
+                room.last_tick = self._ticks
+                spent[room.payer] += self._advance(room, wall_s)
                 rooms.yield_now()
                 busy.append(room)
         self._make_snapshot(busy)
@@ -52,7 +70,7 @@ class RoomTicker:
             unused = [
                 room.row.id
                 for room in rooms.loaded
-                if room.viewers == 0 and not room.waiting and wall_s - room.idle_since_s > self._unload_after_s
+                if room.is_unused and wall_s - room.idle_since_s > self._unload_after_s
             ]
             if unused or wall_s >= self._next_mark_s:
                 rooms.save_clocks()
@@ -61,15 +79,32 @@ class RoomTicker:
             if wall_s < self._next_mark_s:
                 return
             self._next_mark_s = wall_s + MARK_EVERY_S
+            self._limit_memory()
         rooms.unload_lost()
 
-    def _advance(self, room: Room, wall_s: float) -> None:
-        """Advance a room in slices, and let other tasks run in between."""
+    def _limit_memory(self) -> None:
+        """If memory is short, unload the unwatched rooms of large payers, and stop their others. Needs the lock."""
+        rooms = self._rooms
+        if not self._is_short_of_memory():
+            rooms.shares.over_limit = set()
+            return
+        payers = self._large_payers()
+        rooms.unload([room.row.id for room in rooms.loaded if room.payer in payers and room.is_unused])
+        rooms.shares.over_limit = self._large_payers()
+
+    def _large_payers(self) -> set[Payer]:
+        sizes: Counter[Payer] = Counter()
+        for room in self._rooms.loaded:
+            sizes[room.payer] += room.size
+        return {payer for payer, size in sizes.items() if size > BYTES_OF_PAYER}
+
+    def _advance(self, room: Room, wall_s: float) -> int:
+        """Advance a room in slices, and let other tasks run in between. Return the cost."""
         spent = published = 0
         while True:
             with self._rooms.lock:
                 if room.is_outdated:
-                    return
+                    return spent
                 try:
                     # Too late for this tick? Then stop at the end of the moment, unless that's very far away.
                     is_late = spent >= CHANGES_PER_TICK
@@ -83,12 +118,12 @@ class RoomTicker:
                         self._rooms.publish_changes(room)
                     if is_done:
                         room.skip()
-                        return
+                        return spent
                 except Exception:
                     # An error in one room must not stop the others. Unload it; its log brings it back.
                     _log.exception("a room failed, and was unloaded")
                     self._rooms.unload([room.row.id])
-                    return
+                    return spent
             self._rooms.yield_now()
 
     def _make_snapshot(self, rooms: Iterable[Room]) -> None:
@@ -107,6 +142,6 @@ class RoomTicker:
                 # Do this first. Otherwise, a snapshot that fails would be tried again with every tick, and stop the
                 # other rooms.
                 room.last_snapshot = LastSnapshot(room.run.changes, math.inf)
-                if state := snapshot(room.run):
+                if state := snapshot(room.run, self._rooms.snapshot_key):
                     room.store_snapshot(state)
                 self._next_snapshot_s = began_s + SNAPSHOTS_APART * (self._rooms.clock() - began_s)

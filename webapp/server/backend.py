@@ -1,10 +1,14 @@
 """The interface to a library for green threads, and what all of them need."""
 
 import socket
+import time
 from collections.abc import Callable
 from contextlib import AbstractContextManager
 from typing import Any, Protocol, TypeAlias
-from wsgiref.types import WSGIApplication
+from wsgiref.types import WSGIApplication, WSGIEnvironment
+
+from engine.outcomes import Refused
+from webapp.paths import BUFFER
 
 # A context manager that's entered with the client's address and socket while the connection is handled.
 Opened: TypeAlias = Callable[[tuple[Any, ...], Any], AbstractContextManager[None]]
@@ -48,6 +52,19 @@ def listen(host: str, port: int, unread_s: int) -> socket.socket:
     if hasattr(socket, "TCP_USER_TIMEOUT"):  # Linux only
         listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, 1_000 * unread_s)
     return listener
+
+
+def reserve(environ: WSGIEnvironment, size: int) -> bool:
+    """Reserve memory for a WebSocket's message so far. Return False if there's none.
+
+    This also lets other tasks run, which neither library does as long as data keeps coming.
+    """
+    time.sleep(0)
+    try:
+        environ[BUFFER].resize(size)
+    except Refused:
+        return False
+    return True
 
 
 def unmasked(payload: bytes, mask: bytes) -> bytes:

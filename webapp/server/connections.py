@@ -5,19 +5,25 @@ two. WebSockets and requests that are being answered aren't quiet, and ``webapp.
 """
 
 import io
+import socket as sockets
+import sys
 import time
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
+from functools import partial
 from itertools import islice, takewhile
-from socket import SHUT_RDWR
 from typing import Any, TypeAlias
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
 from werkzeug.wsgi import ClosingIterator
 
+from engine.outcomes import Refused
+from webapp.http import responses
+from webapp.i18n.catalog import ENGLISH
 from webapp.limits.limits import network
-from webapp.paths import MONITORING, SOCKETS
+from webapp.limits.memory import Buffer, Buffers
+from webapp.paths import BUFFER, HAS_LEFT, MONITORING, SOCKETS
 from webapp.settings import ServerSettings
 from webapp.wire.codec import PACKET_BYTES_MAX
 
@@ -29,6 +35,10 @@ Peer: TypeAlias = tuple[str, str]
 # within the timeout of 75 s.
 CLOSE_EVERY_S = 0.1
 CLOSE_AT_ONCE = 15
+
+# The socket option whose first byte is the state of a TCP connection, and the states CLOSED and CLOSE_WAIT. Peeking
+# wouldn't find the end of the stream behind data that hasn't been read.
+_TCP_INFO, _CLOSED = (0x106, (0, 5)) if sys.platform == "darwin" else (getattr(sockets, "TCP_INFO", 0), (7, 8))
 
 
 class Connections:
@@ -78,6 +88,13 @@ class Connections:
         if not neighbors:
             del self._quiet_of_network[network(peer[0])]
 
+    def has_left(self, peer: Peer) -> bool:
+        """Return True if the client has closed the connection."""
+        try:
+            return self._open[peer].getsockopt(sockets.IPPROTO_TCP, _TCP_INFO, 1)[0] in _CLOSED
+        except (KeyError, OSError):
+            return peer not in self._open
+
     def close_forever(self, sleep: Callable[[float], object]) -> None:
         """Close connections that have been quiet for too long, and those beyond the limit of their address."""
         while True:
@@ -97,14 +114,16 @@ class Connections:
         """Shut down the socket. The connection's handler then sees the end of the stream, and finishes."""
         self.busy(peer)
         with suppress(OSError):
-            self._open[peer].shutdown(SHUT_RDWR)
+            self._open[peer].shutdown(sockets.SHUT_RDWR)
 
 
 class RequestTracker:
     """The outermost WSGI app. ``under_way`` counts the requests in progress, without those to the sockets."""
 
-    def __init__(self, app: WSGIApplication, connections: Connections) -> None:
+    def __init__(self, app: WSGIApplication, connections: Connections, proxies: int) -> None:
         self._app = app
+        self._proxies = proxies
+        self._buffers = Buffers()
         self._connections = connections
         self.under_way = 0
         self.stopping = False
@@ -113,44 +132,67 @@ class RequestTracker:
         # Disable per-message compression. It would compress each frame again for each viewer, which takes four times
         # the CPU.
         environ.pop("HTTP_SEC_WEBSOCKET_EXTENSIONS", None)
+        # eventlet also speaks the drafts from before RFC 6455, with no limit for the size of a message.
+        if "HTTP_SEC_WEBSOCKET_VERSION" not in environ:
+            environ.pop("HTTP_UPGRADE", None)
         path = environ.get("PATH_INFO", "")
         # Monitoring shows that the server is stopping.
         if self.stopping and path not in MONITORING and not self._continues_session(path, environ):
             start_response("503 Service Unavailable", [("Content-Length", "0"), ("Retry-After", "1")])
             return []
+        # Neither library yields between two requests of a connection if the second one is already there.
+        time.sleep(0)
         peer = environ["REMOTE_ADDR"], environ["REMOTE_PORT"]
         counts = not path.startswith(SOCKETS)
+        environ[HAS_LEFT] = partial(self._connections.has_left, peer)
+        environ[BUFFER] = buffer = Buffer(self._buffers, self._address(environ))
 
         def done() -> None:
             self.under_way -= counts
+            buffer.resize(0)
             self._connections.quiet(peer)
 
         self.under_way += counts
         try:
-            # The connection stays quiet while the client sends the body.
-            if self._has_body(environ):
-                self._connections.busy(peer)
-                answer = self._app(environ, start_response)
-            else:
-                start_response("408 Request Timeout", [("Content-Length", "0"), ("Connection", "close")])
-                answer = []
+            answer = self._answer(environ, start_response, peer, buffer)
         except BaseException:
             done()
             raise
         return ClosingIterator(answer, done)
 
-    @staticmethod
-    def _has_body(environ: WSGIEnvironment) -> bool:
-        """Read the request's body. Return False if the connection ended before that."""
-        if environ["REQUEST_METHOD"] == "POST":
-            try:
-                # No endpoint accepts more than this.
-                environ["wsgi.input"] = io.BytesIO(environ["wsgi.input"].read(PACKET_BYTES_MAX + 1))
-            except OSError:
-                return False
-        return True
+    def _answer(
+        self, environ: WSGIEnvironment, start_response: StartResponse, peer: Peer, buffer: Buffer
+    ) -> Iterable[bytes]:
+        try:
+            # The connection stays quiet while the client sends the body.
+            _read_body(environ, buffer)
+        except Refused as refused:
+            return responses.refusal(refused, ENGLISH)(environ, start_response)
+        except OSError:
+            start_response("408 Request Timeout", [("Content-Length", "0"), ("Connection", "close")])
+            return []
+        self._connections.busy(peer)
+        return self._app(environ, start_response)
+
+    def _address(self, environ: WSGIEnvironment) -> str:
+        """Return the client's address. Behind proxies, the app only restores it after the body has been read."""
+        forwarded = environ.get("HTTP_X_FORWARDED_FOR", "").split(",")
+        return forwarded[-self._proxies].strip() if 0 < self._proxies <= len(forwarded) else environ["REMOTE_ADDR"]
 
     @staticmethod
     def _continues_session(path: str, environ: WSGIEnvironment) -> bool:
         """Return True if the request belongs to an existing Socket.IO session."""
         return path.startswith(SOCKETS) and "sid=" in environ.get("QUERY_STRING", "")
+
+
+def _read_body(environ: WSGIEnvironment, buffer: Buffer) -> None:
+    """Read a request's body. Raises Refused if there's no room for it, and OSError if the connection ends first."""
+    if environ["REQUEST_METHOD"] != "POST":
+        return
+    # No endpoint accepts more than this. The length of a chunked body isn't known yet.
+    most, length = PACKET_BYTES_MAX + 1, str(environ.get("CONTENT_LENGTH") or "0")
+    is_known = "HTTP_TRANSFER_ENCODING" not in environ and length.isdecimal() and len(length) < 10
+    buffer.resize(min(int(length), most) if is_known else most)
+    body = environ["wsgi.input"].read(most)
+    buffer.resize(len(body))
+    environ["wsgi.input"] = io.BytesIO(body)

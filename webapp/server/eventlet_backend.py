@@ -5,9 +5,10 @@ import logging
 import warnings
 from collections.abc import Sequence
 from contextlib import suppress
+from functools import partial
 from socket import MSG_PEEK, SHUT_RDWR
 from typing import Any
-from wsgiref.types import WSGIApplication
+from wsgiref.types import WSGIApplication, WSGIEnvironment
 
 # eventlet warns against using it in new projects. For why it's used anyway, see docs/decisions.
 warnings.filterwarnings("ignore", message=r"(?s).*Eventlet")
@@ -37,14 +38,20 @@ if epolls.is_available():
 eventlet.monkey_patch()
 
 import eventlet.wsgi  # noqa: E402
-from eventlet.websocket import RFC6455WebSocket  # noqa: E402
+from eventlet.websocket import FailedConnectionError, RFC6455WebSocket  # noqa: E402
 from flask_socketio import SocketIO  # noqa: E402
 
-from webapp.server.backend import CONNECTIONS_MAX, Opened, unmasked  # noqa: E402
+from webapp.paths import BUFFER  # noqa: E402
+from webapp.server.backend import CONNECTIONS_MAX, Opened, reserve, unmasked  # noqa: E402
+from webapp.wire.codec import PACKET_BYTES_MAX  # noqa: E402
 
 # Too many files are open. Wait until a connection closes.
 _FULL = (errno.EMFILE, errno.ENFILE)
 _FULL_S = 0.1
+
+# The bit of a WebSocket's control opcodes, and the status for a message that is too big (RFC 6455).
+_CONTROL = 8
+_TOO_BIG = 1009
 
 
 class EventletBackend:
@@ -148,6 +155,27 @@ def _unmasked(data: bytes, mask: Sequence[int], length: int | None = None, offse
     return unmasked(bytes(data if length is None else data[:length]), turned)
 
 
+class _Message(RFC6455WebSocket.Message):
+    """A message with a size limit. The library only limits each of its frames, and there can be any number of them."""
+
+    def __init__(self, environ: WSGIEnvironment, *args: Any, **options: Any) -> None:
+        super().__init__(*args, **options)
+        self._environ = environ
+        self._bytes = bytearray()
+
+    def push(self, data: bytes, final: bool = False) -> None:
+        self.finished = final
+        self._bytes += data
+        # Control frames are short, and can come in the middle of another message.
+        size = self._environ[BUFFER].size if self.opcode & _CONTROL else len(self._bytes)
+        if size > PACKET_BYTES_MAX or not reserve(self._environ, size):
+            raise FailedConnectionError(_TOO_BIG, "The message is too long.")
+
+    def getvalue(self) -> Any:
+        self.data = [self._bytes]
+        return super().getvalue()
+
+
 def _connect_directly(socketio: SocketIO) -> None:
     """Make each new WebSocket available as the ``wire`` of its Engine.IO socket.
 
@@ -164,6 +192,7 @@ def _connect_directly(socketio: SocketIO) -> None:
             def handle(websocket: Any) -> Any:
                 if isinstance(websocket, RFC6455WebSocket):
                     line.wire = _DirectSocket(websocket)
+                    websocket.Message = partial(_Message, websocket.environ)
                 return handler(websocket)
 
             super().__init__(handle, server)

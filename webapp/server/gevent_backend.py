@@ -15,7 +15,7 @@ from geventwebsocket import handler as library  # noqa: E402
 from geventwebsocket.exceptions import WebSocketError  # noqa: E402
 from geventwebsocket.websocket import Header, WebSocket  # noqa: E402
 
-from webapp.server.backend import Opened, unmasked  # noqa: E402
+from webapp.server.backend import Opened, reserve, unmasked  # noqa: E402
 from webapp.wire.codec import PACKET_BYTES_MAX  # noqa: E402
 
 
@@ -56,7 +56,7 @@ class _WebSocket(WebSocket):
     def read_frame(self) -> tuple[Any, bytes]:
         header = Header.decode_header(self.stream)
         self._read_bytes += header.length
-        if self._read_bytes > PACKET_BYTES_MAX:
+        if self._read_bytes > PACKET_BYTES_MAX or not reserve(self.environ, self._read_bytes):
             raise WebSocketError("the message is too long")
         payload = self.raw_read(header.length)
         if header.flags or len(payload) != header.length:

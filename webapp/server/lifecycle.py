@@ -67,7 +67,7 @@ def run(settings: ServerSettings, backend: Backend, announce: Callable[[str], No
     signals = _receive_signals()
     connections = Connections(settings, min(CONNECTIONS_MAX, files) - OTHER_FILES)
     site.socketio.start_background_task(connections.close_forever, site.socketio.sleep)
-    requests = RequestTracker(app, connections)
+    requests = RequestTracker(app, connections, settings.proxies)
     backend.accept(listener, below_path(requests, settings.path), connections.open)
     host, port = listener.getsockname()[:2]
     announce(f"http://{f'[{host}]' if ':' in host else host}:{port}{settings.path}/")

@@ -20,16 +20,19 @@ from webapp.classroom.commands import ClassCommand, Revoke, rooms_needed
 from webapp.classroom.tokens import Access, is_staff
 from webapp.i18n.catalog import ENGLISH
 from webapp.i18n.languages import spoken
-from webapp.limits.limits import Limits
+from webapp.jobs.turns import Sender
+from webapp.limits.limits import Limits, network
+from webapp.limits.long_work import visitor
 from webapp.limits.storage import writer
 from webapp.monitoring.metrics import Metrics
+from webapp.paths import HAS_LEFT
 from webapp.rooms.frames import Frame, Joined
 from webapp.rooms.registry import Rooms
 from webapp.store.log_store import StoreFailed
 from webapp.stream.authorization import Permission
 from webapp.stream.broadcast import BACKLOG_BYTES, Broadcaster
 from webapp.stream.relay.relay import Receiver
-from webapp.stream.viewer import Viewer
+from webapp.stream.viewer import Viewer, cut
 from webapp.wire.class_protocol import REQUESTS, Enter, Entered, InClass
 from webapp.wire.codec import Json
 from webapp.wire.protocol import Again, Do, Done, Join, Rejected, Resync, Seen, parse, rejected
@@ -38,8 +41,9 @@ Answer: TypeAlias = RoomAnswer | Entered | Done
 
 _log = logging.getLogger(__name__)
 
-# Close connections that keep sending requests without reading the answers, once this many bytes are waiting.
+# Close connections that keep sending requests without reading the answers, once this many bytes or packets wait.
 WAITING_MAX = 4 * BACKLOG_BYTES
+PACKETS_WAITING_MAX = 5_000
 
 # Spread out reconnections, so that not everyone comes back at the same moment.
 BACK_AFTER_MS = 200
@@ -84,6 +88,7 @@ class Sockets:
         socketio.server.on("*", self._on_any)
         self._size = 0
         self._measure()
+        self._limit_answers()
 
     def _measure(self) -> None:
         """Measure the size of each packet. This works because packets are handled one at a time."""
@@ -96,6 +101,26 @@ class Sockets:
             return handle(eio_sid, data)
 
         handlers["message"] = measured
+
+    def _limit_answers(self) -> None:
+        """Close connections that don't read the answers to packets that aren't requests, and that no limit counts."""
+        eio = self._socketio.server.eio
+        connect = eio.handlers["connect"]
+
+        def connected(eio_sid: str, environ: dict[str, Any]) -> Any:
+            line = eio.sockets[eio_sid]
+            receive = line.receive
+
+            def limited(packet: object) -> None:
+                if line.queue.qsize() > PACKETS_WAITING_MAX:
+                    cut(line)
+                elif not line.closed:
+                    receive(packet)
+
+            line.receive = limited
+            return connect(eio_sid, environ)
+
+        eio.handlers["connect"] = connected
 
     # Connect and disconnect
 
@@ -111,7 +136,10 @@ class Sockets:
         server = self._socketio.server
         eio_sid = server.manager.eio_sid_from_sid(sid, "/")
         line, post = server.eio.sockets.get(eio_sid), partial(server._send_eio_packet, eio_sid)
-        self.viewers[sid] = Viewer(sid, line, post, language, address, self._shard(request.args.get("at", "")))
+        viewer = Viewer(sid, line, post, language, address, self._shard(request.args.get("at", "")))
+        if request.args.get("transport") == "websocket":
+            viewer.is_closed = request.environ.get(HAS_LEFT, viewer.is_closed)
+        self.viewers[sid] = viewer
 
     def _shard(self, at: str) -> str:
         """Return the character by which a proxy has routed the connection: an ID's first one, or this worker's."""
@@ -199,11 +227,12 @@ class Sockets:
         viewer = self.viewers.get(sid)
         if viewer is not None:
             writer.set(viewer.address)
+            visitor.set(Sender(network(viewer.address), f"{viewer.class_id} {event}", viewer.has_left))
             # ``seen`` depends on how much the server sends, so it doesn't count as a request of the address.
             address = viewer.address if event != "seen" else None
             self._limits.asked(viewer.sid, address, self._size, self._holder(viewer, event, args))
             if viewer.waiting > WAITING_MAX:
-                viewer.cut()
+                cut(viewer.line)
                 return Done()
         if event == "malformed":
             raise Refused("malformed")

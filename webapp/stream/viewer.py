@@ -20,6 +20,7 @@ class Viewer:
         shard: The character by which a proxy has routed the connection, or "" if there's no such routing.
         actor: Its name in the logs of rooms.
         access: Its access to a class, if it's in one.
+        is_closed: Returns True if the client has closed its WebSocket. During a request, Engine.IO doesn't notice.
     """
 
     def __init__(
@@ -33,6 +34,7 @@ class Viewer:
         self.shard = shard
         self.room: str | None = None
         self.access: Access | None = None
+        self.is_closed: Callable[[], bool] = lambda: False
         self._name = f"viewer-{secrets.token_hex(4)}"
         # Which frames of the current room it has read: their epoch, the latest frame it has reported, the latest one
         # when the server last asked, and, if it has fallen behind, the last one it was sent.
@@ -50,11 +52,8 @@ class Viewer:
             return 0
         return sum(len(packet.data or "") for packet in list(queue.queue) if packet)
 
-    def cut(self) -> None:
-        """Close the connection without sending what's in the queue."""
-        self.line.close(wait=False, abort=True)
-        if (wire := getattr(self.line, "wire", None)) is not None:
-            wire.cut()
+    def has_left(self) -> bool:
+        return getattr(self.line, "closed", False) or self.is_closed()
 
     @property
     def actor(self) -> str:
@@ -75,3 +74,10 @@ class Viewer:
     @property
     def class_id(self) -> str | None:
         return None if self.access is None else self.access.class_id
+
+
+def cut(line: Any) -> None:
+    """Close an Engine.IO socket without sending what's in its queue."""
+    line.close(wait=False, abort=True)
+    if (wire := getattr(line, "wire", None)) is not None:
+        wire.cut()

@@ -11,6 +11,8 @@ MALFORMED = "malformed"
 # Commands have at most a few hundred bytes. Packets up to this size still get an error as an answer; larger ones close
 # the connection.
 PACKET_BYTES_MAX = 4_000_000
+# Limit for the lists and objects in a packet. It has room for two million, which would need 150 MB.
+CONTAINERS_MAX = 100_000
 
 # The library's names for its own handlers. Clients must not be able to call those.
 _RESERVED = frozenset({"*", "connect", "disconnect"})
@@ -28,6 +30,8 @@ class Json:
 
     @staticmethod
     def loads(text: str | bytes, **_options: Any) -> Any:
+        if len(text) > CONTAINERS_MAX and sum(map(str(text).count, "[{")) > CONTAINERS_MAX:
+            raise ValueError("nested too deeply, or too many lists and objects")
         # Pause garbage collection. If it started inside deeply nested JSON, its own calls could exceed the recursion
         # limit (Python 3.11).
         collects = gc.isenabled()

@@ -44,8 +44,11 @@ export class Game {
 
   /** Show the challenge. Throws if the server refuses it. @param {Solution} [solution] from a link */
   async open(solution) {
+    const { challenge } = this;
+    // Anyone can write a link, so its par has to be proven.
+    if (!challenge.slug && !(await judge(challenge, challenge.best)).won) throw new Error("the best solution doesn't win");
     await this.board.start();
-    if (solution) await this.review({ whose: "shared", solution, result: await judge(this.challenge, solution) });
+    if (solution) await this.review({ whose: "shared", solution, result: await judge(challenge, solution) });
     this.draw();
   }
 

@@ -13,6 +13,9 @@
 import { fromBase64, toBase64 } from "../lib/base64.js";
 import { keepLanguage } from "../lib/http.js";
 
+/** The most faults that a teacher's challenge can need. */
+export const FAULTS_MAX = 6;
+
 export const listLink = () => keepLanguage("challenges#");
 
 /** @param {Challenge} challenge @param {Solution} [solution] */
@@ -37,6 +40,7 @@ export function readLink(builtIn) {
   if (!play && !custom) return {};
   const challenge = custom ? { ...decode(custom), kind: "break", slug: "" } : builtIn.find(({ slug }) => slug === play);
   if (!challenge) throw new Error(`unknown challenge: ${play}`);
+  if (custom && !(Array.isArray(challenge.best) && challenge.best.length <= FAULTS_MAX)) throw new Error("invalid solution");
   return { challenge, solution: solution && decode(solution) };
 }
 

@@ -8,11 +8,10 @@ import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
 import { lines } from "../model/history.js";
 import { backLink, clusterChips, linkField, stepText } from "./labels.js";
-import { challengeLink } from "./links.js";
+import { challengeLink, FAULTS_MAX } from "./links.js";
 import { judge } from "./model.js";
 
 const FAULTS = ["delay", "loss", "crash", "partition", "reroute", "skew", "wipe"];
-const FAULTS_MAX = 6;
 /** Each step writes its own value, so that a read shows which write it saw. */
 const VALUES = ["pear", "plum", "fig", "lime"];
 const OLD_VALUE = "apple";

@@ -69,6 +69,8 @@ export async function history(path, request, isWanted = () => true) {
 
 /** Delays before retries if a history doesn't arrive: the server may be busy or restarting. */
 const RETRY_MS = [500, 2000, 8000];
+/** After these refusals, another try would end the same way. */
+const OVER_LIMIT = new Set(["took_too_long", "too_much_memory"]);
 
 function breathe() {
   return new Promise((resolve) => setTimeout(resolve));
@@ -80,7 +82,7 @@ function breathe() {
 
 /** The cluster on screen and its comparison cluster, if any: the live frames, and the history before them. */
 export class Run {
-  /** @param {() => void} onHistory called when the history has arrived */
+  /** @param {(refusal?: string) => void} onHistory called when the history has arrived, or with the limit that it exceeds */
   constructor(onHistory) {
     this.onHistory = onHistory;
     this.room = "";
@@ -161,11 +163,16 @@ export class Run {
   async lookBack(frame, stay) {
     const isWanted = () => stay === this.stay;
     const path = `r/${frame.room}/history?seq=${frame.seq}&until=${frame.now_us}`;
-    let found = await history(path, undefined, isWanted).catch(() => null);
+    let refusal = "";
+    const load = () => history(path, undefined, isWanted).catch((error) => {
+      if (OVER_LIMIT.has(error.cause?.code)) refusal = error.message;
+      return null;
+    });
+    let found = await load();
     for (const wait_ms of RETRY_MS) {
-      if (found || !isWanted()) break;
+      if (found || refusal || !isWanted()) break;
       await new Promise((resolve) => setTimeout(resolve, wait_ms));
-      if (isWanted()) found = await history(path, undefined, isWanted).catch(() => null);
+      if (isWanted()) found = await load();
     }
     if (!isWanted()) return;
     // Without a history, the run starts at the snapshot, and the timeline shows that.
@@ -177,6 +184,6 @@ export class Run {
       for (const later of this.since) this.follow(later);
     }
     this.since = [];
-    this.onHistory();
+    this.onHistory(refusal);
   }
 }

@@ -174,6 +174,7 @@ export class Staleness {
     const wanted = new URLSearchParams({ n: "1", r: "1", w: "1", trials: "1", room: run.room });
     try {
       for await (const line of lines(`staleness?${wanted}`)) {
+        if (line.error) throw new Error(line.error.sentence);
         if (line.measured) this.showMeasured(line.measured);
       }
     } catch (error) {

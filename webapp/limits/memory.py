@@ -1,0 +1,64 @@
+"""Limits for memory: for large requests and responses on their way, and for the whole process."""
+
+import resource
+import sys
+from collections import Counter
+
+from prometheus_client import ProcessCollector
+
+from engine.outcomes import Refused
+from webapp.jobs.turns import RETRY_S
+from webapp.limits.limits import network
+
+# The limit for connections is enough for anything up to this size.
+SMALL_BYTES = 16_000
+BYTES_OF_ADDRESS_MAX = 24_000_000
+BYTES_MAX = 48_000_000
+# Something large needs this many times its size in free space. So there's still room for smaller things after it.
+_MARGIN = 3
+
+_process = ProcessCollector(registry=None)
+
+
+class Buffers:
+    """The bytes of all large requests and responses that are in memory, by address."""
+
+    def __init__(self) -> None:
+        self._held: Counter[str] = Counter()
+        self._total = 0
+
+    def change(self, address: str, before: int, after: int) -> None:
+        """Change the size of a connection's buffer. Raises Refused("busy") if it can't grow that much."""
+        before, after = (size if size > SMALL_BYTES else 0 for size in (before, after))
+        if before == after:
+            return
+        who = network(address)
+        own, total = self._held[who] - before, self._total - before
+        is_full = (own and own + _MARGIN * after > BYTES_OF_ADDRESS_MAX) or total + _MARGIN * after > BYTES_MAX
+        if after > before and total and is_full:
+            raise Refused("busy", retry_s=RETRY_S)
+        self._held[who], self._total = own + after, total + after
+        if not self._held[who]:
+            del self._held[who]
+
+
+class Buffer:
+    """What the server holds for one request or WebSocket."""
+
+    def __init__(self, buffers: Buffers, address: str) -> None:
+        self._buffers = buffers
+        self._address = address
+        self.size = 0
+
+    def resize(self, size: int) -> None:
+        """Raises Refused("busy") if there's no room for this many bytes. Resize it to 0 in the end."""
+        self._buffers.change(self._address, self.size, size)
+        self.size = size
+
+
+def resident_bytes() -> float:
+    """Return the memory of this process. Except on Linux, it's the most that the process has ever needed."""
+    for metric in _process.collect():
+        if metric.name == "process_resident_memory_bytes":
+            return metric.samples[0].value
+    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * (1 if sys.platform == "darwin" else 1_024)
