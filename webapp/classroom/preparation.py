@@ -26,7 +26,9 @@ PLAN_WORK_MAX = 3 * WORK_MAX
 Describe: TypeAlias = Callable[[PreparedCluster, Read | Write | None], ClusterDescription]
 
 
-def checked(given: ClassPlan, experiments: Experiments, describe: Describe, yield_control: Callable[[], None] = never_yield) -> ClassPlan:
+def checked(
+    given: ClassPlan, experiments: Experiments, describe: Describe, yield_control: Callable[[], None] = never_yield
+) -> ClassPlan:
     """Return the plan with clean texts. Raises Refused, with a field like ``items[2].choices``."""
     title, items, work = line(given.title, "title", TITLE_MAX), [], 0
 
