@@ -23,7 +23,7 @@ PROVIDE := $(BIN)/python -m tests.programs
 LOCK := $(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-header --no-annotate
 # These browser tests also run against a site without a server.
 SITE_TESTS := branches challenges contents embed first_minute guarantees inspector lesson_page lessons linearizability page panel present review share spacetime stage staleness story time
-BENCHMARKS := attacks bots browser checker engine learners load search slices soak staleness static_site
+BENCHMARKS := attacks bots browser checker engine histories learners load search slices soak staleness static_site
 SET_UP_FILES := pyproject.toml hatch_build.py package-lock.json static/vendor/.stamp
 
 # The tests start hundreds of processes. If Python may not store compiled files, each one has to compile everything.
@@ -70,7 +70,7 @@ test: $(TEST_READY) $(NODE_READY)
 	$(PYTEST) $(ARGS)
 
 test-fast: $(TEST_READY)
-	$(PYTEST) -m 'not long and not deploy and not server' $(addprefix tests/,challenges classroom lessons rooms checks engine golden properties python search stats test_docs.py test_tidy.py) $(ARGS)
+	$(PYTEST) -m 'not long and not deploy and not server' $(addprefix tests/,challenges classroom lessons rooms checks engine golden histories properties python search stats test_docs.py test_tidy.py) $(ARGS)
 
 test-deploy: $(TEST_READY) $(NODE_READY)
 	@$(PROVIDE) browser services

@@ -9,13 +9,14 @@ from msgspec import structs
 
 from engine import checks
 from engine.checks import History, HistoryError, Operation
-from engine.checks.history import INITIAL, from_state
+from engine.checks.history import WriteId, from_state
 from quorumscope._simulation import Simulation
 from quorumscope._text import Table, as_html, as_text, explained
-from webapp.cli.table import operation_rows
+from webapp.cli.table import covered, error_sentence, note_sentence, operation_rows
 from webapp.histories.files import read_file
-from webapp.histories.verdicts import verdicts_of, witness_of
-from webapp.i18n.catalog import counted, sentence
+from webapp.histories.jepsen import write_edn
+from webapp.histories.verdicts import NO_ANSWERS, coverage_of, judge, witness_of
+from webapp.i18n.catalog import sentence
 
 Condition: TypeAlias = Literal[
     "linearizability",
@@ -36,12 +37,19 @@ class Verdict(checks.Verdict, frozen=True, kw_only=True):
         witness: The IDs of the operations that prove a violation, the offending one first.
         sentence: The reason in plain English.
         history: The operations that were checked.
+        notes: Sentences about what the file's reader skipped or assumed, or about another initial value.
         in_progress: How many operations of the simulation had no outcome yet. They may still change the verdict.
     """
 
     sentence: str
     history: History
+    notes: tuple[str, ...] = ()
     in_progress: int = 0
+
+    @property
+    def operations(self) -> int:
+        """How many operations the verdict covers."""
+        return coverage_of(self.history).operations
 
     def __bool__(self) -> bool:
         return self.word == "ok"
@@ -56,21 +64,20 @@ class Verdict(checks.Verdict, frozen=True, kw_only=True):
         return as_html(*self._description())
 
     def _summary(self) -> str:
-        count = sum(operation.id != INITIAL for operation in (*self.history.operations, *self.history.failed))
         waiting = f", {self.in_progress} still in progress" if self.in_progress else ""
-        return f"{self.word} ({counted(count, 'operation')} checked{waiting}): {self.sentence}"
+        reason = " ".join((self.sentence, *self.notes))
+        return f"{self.word} ({covered(coverage_of(self.history))}{waiting}): {reason}"
 
     def _description(self) -> list[str | Table]:
-        notes = (sentence(f"check.note.{note}") for note in self.history.notes)
         rows = operation_rows(self.history, witness_of(self.history, self))
-        return [self._summary(), *notes, Table(("Time", "Client", "Operation"), rows)]
+        return [self._summary(), Table(("Time", "Client", "Operation"), rows)]
 
 
 def check(subject: Simulation | History | Iterable[Operation], condition: Condition = "linearizability") -> Verdict:
     """Check a simulation as it is now, or a history.
 
     Reads that failed or are still in progress say nothing, so they don't count. Writes that didn't end with OK may take
-    effect at any later time, or never. If no operation has ended with OK, the verdict is unknown.
+    effect at any later time, or never. If no operation got an answer, the verdict is unknown.
 
     Args:
         condition: The condition to check. A history can only be checked for linearizability.
@@ -90,23 +97,29 @@ def check(subject: Simulation | History | Iterable[Operation], condition: Condit
             " its key, and check linearizability."
         )
     history = history_of(subject)
+    notes = history.notes
     if condition == "linearizability":
-        verdict = checks.most_important(verdicts_of(history), history.operations)
+        judgment = judge(history)
+        verdict, notes = judgment.verdict, judgment.notes
     elif not isinstance(subject, Simulation):
         raise ValueError(f"Only a simulation can be checked for {condition}, because that needs the nodes' versions.")
     elif condition == "convergence":
         verdict = checks.converged(subject.snapshot(), subject.replicas_of)
     elif subject.settings.versions == "vector" and subject.settings.strategy != "leader":
         raise ValueError(f"With version vectors, {condition} can't be checked, because versions have no single order.")
+    elif coverage_of(history).has_no_answers:
+        verdict = NO_ANSWERS
     else:
         verdict = checks.sessions(history.operations)[condition]
     in_progress = len(subject.in_progress) if isinstance(subject, Simulation) else 0
-    if condition != "convergence" and all(op.end_us is None or op.id == INITIAL for op in history.operations):
-        hint = " To wait for the operations in progress, call run()." if in_progress else ""
-        reason = f"No operation has ended with OK, so there’s nothing to check.{hint}"
-        return Verdict("unknown", "no_answers", sentence=reason, history=history, in_progress=in_progress)
-    reason = sentence(f"check.{verdict.code}", verdict.facts)
-    return Verdict(*structs.astuple(verdict), sentence=reason, history=history, in_progress=in_progress)
+    hint = " To wait for the operations in progress, call run()." if in_progress and verdict == NO_ANSWERS else ""
+    return Verdict(
+        *structs.astuple(verdict),
+        sentence=sentence(f"check.{verdict.code}", verdict.facts) + hint,
+        history=history,
+        notes=tuple(map(note_sentence, notes)),
+        in_progress=in_progress,
+    )
 
 
 def history_of(subject: Simulation | History | Iterable[Operation]) -> History:
@@ -127,19 +140,26 @@ def history_of(subject: Simulation | History | Iterable[Operation]) -> History:
 
 
 @explained()
-def read_histories(path: str | os.PathLike[str]) -> list[History]:
+def read_histories(path: str | os.PathLike[str], *, initial: WriteId | None = None) -> list[History]:
     """Return the histories in a file, in any format that ``quorumscope check --help`` lists.
 
+    Args:
+        initial: The value that all keys begin with: a whole number, or text. By default, they begin empty, unless the
+            file says otherwise. It doesn't apply to a room's log.
+
     Raises:
+        TypeError: The initial value has another type.
         HistoryError: A history can't be read. The message says where and why.
         Refused: The file is a room's log that can't be replayed.
         OSError: The file can't be opened.
     """
+    if initial is not None and type(initial) not in (int, str):
+        raise TypeError(f"The initial value must be a whole number or text, got {type(initial).__name__}.")
     histories = []
     with Path(path).open("rb") as file:
-        for line, found in read_file(file, str(path)):
+        for line, found in read_file(file, str(path), initial):
             if isinstance(found, HistoryError):
-                found.args = (f"{path}, line {line}: {sentence(f'check.refused.{found.code}', found.facts)}",)
+                found.args = (error_sentence(str(path), line, found),)
                 raise found
             histories.append(found)
     return histories
@@ -148,7 +168,7 @@ def read_histories(path: str | os.PathLike[str]) -> list[History]:
 def write_history(simulation: Simulation, path: str | os.PathLike[str]) -> None:
     """Save what the clients saw: as .json, or as .edn for Jepsen. This replaces the file.
 
-    As in Jepsen, an .edn file has its times in nanoseconds, and only names the keys if there are several.
+    As in Jepsen, an .edn file has its times in nanoseconds, and doesn't name the key if there is only x.
 
     Raises:
         TypeError: The first argument isn't a simulation.
@@ -159,9 +179,6 @@ def write_history(simulation: Simulation, path: str | os.PathLike[str]) -> None:
         raise TypeError(f"Expected a Simulation and then a path, got {type(simulation).__name__} first.")
     if Path(path).suffix not in (".edn", ".json", ".jsonl"):
         raise ValueError(f"{path}: the name has to end in .json, .jsonl, or .edn.")
-    # The library takes a moment to load.
-    from webapp.histories.jepsen import write_edn
-
     history = history_of(simulation)
     if not history.operations:
         raise ValueError("This simulation has no operations to save.")

@@ -4,7 +4,8 @@ This prints each verdict, and how long it took. It reads every file, also those 
 expected verdict is in known.json, such as ``{"jepsen/etcd_000.log": false}`` for a file that isn't linearizable, or
 it's a word in the history's name: ok or violated.
 
-It fails if a file can't be read, if a verdict isn't the expected one, or if nothing has an expected verdict.
+It fails if a file can't be read, if a verdict isn't the expected one, or if nothing has an expected verdict. Other
+checkers call a file without operations linearizable. Here, the right answer for it is the error that says so.
 """
 
 import argparse
@@ -16,10 +17,10 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from engine.checks import HistoryError, most_important
+from engine.checks import HistoryError
+from webapp.cli.table import error_sentence
 from webapp.histories import read_histories
-from webapp.histories.verdicts import verdicts_of
-from webapp.i18n.catalog import sentence
+from webapp.histories.verdicts import judge
 
 KNOWN = "known.json"
 
@@ -43,12 +44,13 @@ def check(folder: Path) -> bool:
         began_s = time.process_time()
         for line, history in read_histories(content.splitlines(keepends=True), name):
             if isinstance(history, HistoryError):
-                print(f"! {name}, line {line}: {sentence(f'check.refused.{history.code}', history.facts)}")
-                wrong += 1
+                is_right = (history.code, expected_of_file) == ("no_operations", "ok")
+                print(f"{' ' if is_right else '!'} {error_sentence(name, line, history)}")
+                right, wrong = right + is_right, wrong + (not is_right)
                 continue
             read_s = time.process_time()
-            verdicts = verdicts_of(history)
-            word = most_important(verdicts, history.operations).word
+            judgment = judge(history)
+            word, verdicts = judgment.verdict.word, judgment.keys
             times = f"read in {read_s - began_s:.2f} s, checked in {time.process_time() - read_s:.2f} s"
             in_name = re.search(r"\b(ok|violated)\b", str(history.id))
             expected = expected_of_file or (in_name[0] if in_name else None)

@@ -1,16 +1,14 @@
 """The history that the checks use: who invoked what, when, and what came back.
 
-It comes from the changes of a run, or from a line of JSON. For the formats of other tools, see webapp.histories. Only
+It comes from the changes of a run, or from a file: see ``history_json`` and webapp.histories. Only
 times order operations, and times that touch order nothing. Suppose a write ends at 9 and a read begins at 9. Which was
 first? A clock can't say, so the two count as concurrent, and no check calls a read stale because of a tie.
 """
 
-import re
 from collections.abc import Iterable
-from typing import Annotated, Literal, TypeAlias, get_args
+from typing import Literal, Self, TypeAlias, get_args
 
-import msgspec
-from msgspec import Meta, Struct
+from msgspec import Struct
 
 from engine.changes import Change, Fact, OperationState
 from engine.units import Us
@@ -25,6 +23,8 @@ ONLY_KEY = "x"
 # The ID and the client of the write that stands for a register's initial value.
 INITIAL = "initial"
 SHOWN_MAX = 40
+# Enough for 64 bits. Larger numbers could be chosen to have the same hash, which makes every dict slow.
+DIGITS_MAX = 20
 
 
 class HistoryError(Exception):
@@ -32,6 +32,7 @@ class HistoryError(Exception):
 
     ``field`` is what's wrong: ``ops[3].end`` of a line of JSON, ``end_us`` of an Operation, or "" if it's
     the whole input. ``facts`` are the numbers and names in the sentence, including ``field``.
+    ``line`` is the line in the file, or None if it isn't known. ``count`` is how often the file has this error.
     """
 
     def __init__(self, code: str, field: str, **facts: Fact) -> None:
@@ -39,6 +40,8 @@ class HistoryError(Exception):
         self.code = code
         self.field = field
         self.facts: dict[str, Fact] = {"field": field, **facts}
+        self.line: int | None = None
+        self.count = 1
 
     def __reduce__(self) -> tuple[object, ...]:
         # The arguments of __init__ differ from ``args``, so the default would fail in a process pool.
@@ -50,14 +53,47 @@ class HistoryError(Exception):
         facts = {fact: value for fact, value in self.facts.items() if fact != "field"}
         return HistoryError(self.code, f"{name}.{field}", **facts)
 
+    def at(self, line: int) -> Self:
+        """Set the line, and return the error."""
+        self.line = line
+        return self
+
 
 REFUSED: dict[str, tuple[str, ...]] = {
-    "malformed": ("field", "reason"),
-    "no_history": ("field", "reason"),
+    "not_a_log": ("field", "reason"),
+    "damaged_gzip": ("field",),
+    "not_utf8": ("field",),
+    "not_json": ("field",),
+    "not_edn": ("field", "value"),
+    "odd_map": ("field",),
+    "bad_escape": ("field", "value"),
+    "too_deep": ("field",),
+    "not_a_picture": ("field",),
+    "several_pictures": ("field",),
+    "not_a_history": ("field",),
+    "not_an_event": ("field", "value"),
+    "damaged_event": ("field", "value"),
+    "other_prefix": ("field", "value"),
     "empty": ("field",),
+    "no_operations": ("field",),
     "too_many": ("field", "max"),
     "unknown_format": ("field",),
     "unknown_field": ("field", "known"),
+    "missing": ("field",),
+    "field_twice": ("field",),
+    "not_a_number": ("field",),
+    "not_text": ("field",),
+    "not_number_or_text": ("field",),
+    "not_a_list": ("field",),
+    "not_an_object": ("field",),
+    "not_true_or_false": ("field",),
+    "too_many_digits": ("field", "max"),
+    "not_a_register": ("field", "value", "known"),
+    "not_a_value": ("field", "value"),
+    "other_keys": ("field", "first"),
+    "not_invoked": ("field", "process"),
+    "still_pending": ("field", "process", "first"),
+    "other_operation": ("field", "process", "first"),
     "ends_before_start": ("field", "end", "start"),
     "ok_without_end": ("field",),
     "write_of_nothing": ("field",),
@@ -71,8 +107,27 @@ REFUSED: dict[str, tuple[str, ...]] = {
     "time_runs_forward": ("field", "value", "min"),
 }
 
-# How a file was understood, if that isn't obvious. The sentence is ``check.note.<code>`` in the catalog.
-NOTES = ("nil_is_unknown", "starts_at_0", "partly_replayed")
+# The codes of all notes, with their facts. The sentence is ``check.note.<code>`` in the catalog.
+NOTES: dict[str, tuple[str, ...]] = {
+    "partly_replayed": (),
+    "skipped_lines": ("count", "line", "value"),
+    "no_line_break": ("line", "value"),
+    "no_completion": ("count", "line"),
+    "no_end": ("count", "line", "value"),
+    "empty_row": ("count", "line", "value"),
+    "no_key": ("count", "first", "key"),
+    "no_version": ("count", "first"),
+    "pairs_as_keys": ("line",),
+    "all_failed": (),
+    "other_initial": ("key", "value"),
+}
+
+
+class Note(Struct, frozen=True):
+    """Something to know about a verdict, such as a sign that its file is incomplete. ``code`` is a key of NOTES."""
+
+    code: str
+    facts: dict[str, Fact] = {}
 
 
 class Operation(Struct, frozen=True, gc=False):
@@ -137,7 +192,41 @@ def quoted(value: WriteId | None) -> WriteId:
     """A value as a sentence shows it, where 1 and "1" must look different. Long text loses its middle."""
     if not isinstance(value, str):
         return "" if value is None else value
-    return f'"{value}"' if len(value) <= SHOWN_MAX else f'"{value[:10]}…{value[11 - SHOWN_MAX :]}"'
+    return f'"{clipped(value)}"'
+
+
+def clipped(text: str) -> str:
+    """Return text for a sentence. If it's long, it loses its middle."""
+    return text if len(text) <= SHOWN_MAX else f"{text[:10]}…{text[11 - SHOWN_MAX :]}"
+
+
+def check_digits(field: str, *values: object) -> None:
+    """Raise HistoryError if a value is a number with more than DIGITS_MAX digits."""
+    if any(isinstance(value, int) and abs(value) >= 10**DIGITS_MAX for value in values):
+        raise HistoryError("too_many_digits", field, max=DIGITS_MAX)
+
+
+class History(Struct, frozen=True):
+    """A history with a name, as in a file. The IDs of its operations are their positions, such as ``ops[0]``.
+
+    ``failed`` are the operations that definitely didn't happen. ``unit`` is the unit of the times, if the format has
+    one. ``notes`` name what the reader skipped, or had to assume.
+    """
+
+    id: int | str
+    operations: list[Operation]
+    failed: list[Operation] = []
+    unit: Literal["us", "ns"] | None = None
+    notes: list[Note] = []
+
+
+def beginning_with(value: WriteId | None, operations: list[Operation]) -> list[Operation]:
+    """Add the initial value of all keys, as a write that ended before everything else."""
+    if value is None or not operations:
+        return operations
+    before_us = min(operation.start_us for operation in operations) - 1
+    keys = dict.fromkeys(operation.key for operation in operations)
+    return [*(Operation(INITIAL, INITIAL, "write", key, value, before_us, before_us) for key in keys), *operations]
 
 
 # From the changes of a run
@@ -174,155 +263,3 @@ def from_state(operation: str, state: OperationState) -> Operation | None:
         version=state.version,
         siblings=max(1, len(getattr(state, "siblings", ()))),
     )
-
-
-# From a line of JSON, and back
-
-_Time: TypeAlias = Annotated[int, Meta(ge=-TIME_MAX, le=TIME_MAX)]
-_NAMES: dict[str, str] = {"read": "r", "write": "w"}
-_OPS: dict[str, Kind] = {_NAMES.get(kind, kind): kind for kind in get_args(Kind)}
-
-
-class _Op(Struct, frozen=True, gc=False, forbid_unknown_fields=True):
-    client: int | str
-    op: str
-    value: int | str | tuple[int | str | None, int | str] | None
-    start: _Time
-    end: _Time | None
-    type: Literal["ok", "fail", "info"] | None = None
-    key: str = ONLY_KEY
-    version: int | None = None
-    shown: int | str | None = None
-    siblings: Annotated[int, Meta(ge=1)] = 1
-
-
-class _Line(Struct, frozen=True, forbid_unknown_fields=True):
-    id: int | str
-    ops: list[_Op]
-    initial: int | str | None = None
-    # Another checker's verdict, in files for comparing checkers. It's ignored.
-    linearizable: bool | None = None
-
-
-class History(Struct, frozen=True):
-    """A history with a name, as in a file. The IDs of its operations are their positions, such as ``ops[0]``.
-
-    ``failed`` are the writes that definitely didn't happen. ``unit`` is the unit of the times, if the format has one.
-    ``notes`` are codes of NOTES.
-    """
-
-    id: int | str
-    operations: list[Operation]
-    failed: list[Operation] = []
-    unit: Literal["us", "ns"] | None = None
-    notes: list[str] = []
-
-
-_decoder = msgspec.json.Decoder(_Line)
-
-
-def from_json(line: bytes | str) -> History:
-    """Read a history from a line of JSON: ``{"id", "ops": [{"client", "op", "value", "start", "end"}]}``.
-
-    ``op`` is ``r``, ``w``, ``append``, ``cas`` with the ``value`` [old, new], or ``put`` with a ``version``. Times are
-    whole numbers from -TIME_MAX to TIME_MAX, in any unit. ``type`` is how an operation ended: ``ok``, ``fail`` if it
-    definitely didn't happen, or ``info`` if no one knows. Optional are ``key``, ``shown`` (the value in sentences),
-    ``siblings`` (how many values a read returned), and the register's ``initial`` value.
-
-    Raises HistoryError, which names the field.
-    """
-    try:
-        decoded = _decoder.decode(line)
-    except (msgspec.DecodeError, UnicodeDecodeError) as error:
-        raise _refusal(error) from None
-    operations: list[Operation] = []
-    failed: list[Operation] = []
-    for index, op in enumerate(decoded.ops):
-        name = f"ops[{index}]"
-        try:
-            operation = _operation(name, op)
-        except HistoryError as error:
-            raise error.within(name) from None
-        if op.type != "fail":
-            operations.append(operation)
-        elif operation.kind != "read":
-            failed.append(operation)
-    return History(decoded.id, beginning_with(decoded.initial, operations), failed)
-
-
-def _refusal(error: Exception) -> HistoryError:
-    """Convert a msgspec error, and name the field as in the input."""
-    reason, _, path = str(error).partition(" - at `")
-    field = path.rstrip("`").removeprefix("$").lstrip(".")
-    if unknown := re.fullmatch(r"Object contains unknown field `(.*)`", reason, re.DOTALL):
-        known = ", ".join((_Op if field else _Line).__struct_fields__)
-        return HistoryError("unknown_field", f"{field}.{unknown[1]}".lstrip("."), known=known)
-    return HistoryError("malformed" if field else "no_history", field, reason=reason)
-
-
-def _operation(name: str, op: _Op) -> Operation:
-    """Convert one of the ``ops``. Raises HistoryError, which names a field of the op."""
-    kind = _OPS.get(op.op)
-    if kind is None:
-        raise HistoryError("unknown_op", "op", value=op.op, known=", ".join(_OPS))
-    if op.type == "ok" and op.end is None:
-        raise HistoryError("ok_without_end", "end")
-    if isinstance(op.value, tuple) != (kind == "cas"):
-        raise HistoryError("not_old_and_new", "value")
-    if kind in ("put", "refused", "maybe") and op.version is None:
-        raise HistoryError("no_version", "version")
-    expected, value = op.value if isinstance(op.value, tuple) else (op.version, op.value)
-    operation = Operation(
-        name, str(op.client), kind, op.key, value, op.start, op.end, op.shown, siblings=op.siblings, expected=expected
-    )
-    return operation if op.type != "info" else msgspec.structs.replace(operation, end_us=None)
-
-
-def beginning_with(value: WriteId | None, operations: list[Operation]) -> list[Operation]:
-    """Add the initial value of all keys, as a write that ended before everything else."""
-    if value is None or not operations:
-        return operations
-    before_us = min(operation.start_us for operation in operations) - 1
-    keys = dict.fromkeys(operation.key for operation in operations)
-    return [
-        *(Operation(INITIAL, INITIAL, "write", key, value, before_us, before_us) for key in keys),
-        *(
-            msgspec.structs.replace(operation, value=value) if operation.value is None else operation
-            for operation in operations
-        ),
-    ]
-
-
-def to_json(name: int | str, operations: Iterable[Operation]) -> bytes:
-    """Return a history as a line of JSON, without the line break. ``from_json`` can read it.
-
-    It omits the IDs of operations, the versions of runs, and fields with default values.
-    """
-    line: dict[str, object] = {"id": name}
-    ops: list[dict[str, object]] = []
-    for operation in operations:
-        if operation.id == INITIAL:
-            line["initial"] = operation.value
-        else:
-            ops.append(op_json(operation))
-    return msgspec.json.encode(line | {"ops": ops})
-
-
-def op_json(operation: Operation) -> dict[str, object]:
-    """Return an operation as one of the ``ops`` of a line of JSON."""
-    is_cas = operation.kind == "cas"
-    op: dict[str, object] = {
-        "client": operation.client,
-        "op": _NAMES.get(operation.kind, operation.kind),
-        "value": (operation.expected, operation.value) if is_cas else operation.value,
-        "start": operation.start_us,
-        "end": operation.end_us,
-        "key": operation.key,
-    }
-    if operation.expected is not None and not is_cas:
-        op["version"] = operation.expected
-    if operation.shown is not None:
-        op["shown"] = operation.shown
-    if operation.siblings > 1:
-        op["siblings"] = operation.siblings
-    return op

@@ -257,10 +257,10 @@ def _before(operation: Operation, seen: Zone) -> tuple[str, ...]:
 def from_nowhere(read: Operation, writes: Iterable[Operation]) -> Verdict:
     """Explain a read of a value that no one wrote. 1 and "1" are easily confused."""
     facts: dict[str, Fact] = {"key": read.key, "reader": read.client, "value": read.says}
-    value = read.value
-    other = str(value) if isinstance(value, int) else int(value) if value and value.isdecimal() else None
-    if other is not None and (write := next((write for write in writes if write.value == other), None)):
-        return Verdict("violated", "other_type", facts | {"other": quoted(other)}, (read.id, write.id))
+    text, end_us = str(read.value), read.end_us or 0
+    for write in writes:
+        if write.start_us <= end_us and write.value != read.value and str(write.value) == text:
+            return Verdict("violated", "other_type", facts | {"other": quoted(write.value)}, (read.id, write.id))
     return Verdict("violated", "value_from_nowhere", facts, (read.id,))
 
 

@@ -154,7 +154,7 @@ def most_important(verdicts: Mapping[str, Verdict], history: Iterable[Operation]
 
 def linearizable_by_key(history: Iterable[Operation], budget: int = BUDGET) -> dict[str, Verdict]:
     """Return the verdict on each key, in order of first appearance. A key's search stops after ``budget`` steps."""
-    return {key: _zones(operations) or search(operations, budget) for key, operations in _by_key(history).items()}
+    return {key: _zones(operations) or search(operations, budget) for key, operations in by_key(history).items()}
 
 
 def linearization(history: Iterable[Operation], budget: int = BUDGET) -> list[Operation] | None:
@@ -163,7 +163,7 @@ def linearization(history: Iterable[Operation], budget: int = BUDGET) -> list[Op
     Operations without a response are left out if they don't take effect in this order.
     """
     points: list[tuple[Us, Operation]] = []
-    for operations in _by_key(history).values():
+    for operations in by_key(history).values():
         verdict = _zones(operations)
         if verdict not in (None, LINEARIZABLE) or any(op.siblings > 1 for op in operations):
             return None
@@ -175,7 +175,8 @@ def linearization(history: Iterable[Operation], budget: int = BUDGET) -> list[Op
     return [operation for _, operation in sorted(points, key=itemgetter(0))]
 
 
-def _by_key(history: Iterable[Operation]) -> dict[str, list[Operation]]:
+def by_key(history: Iterable[Operation]) -> dict[str, list[Operation]]:
+    """Return the operations of each key, in order of first appearance."""
     keys: dict[str, list[Operation]] = {}
     for operation in history:
         keys.setdefault(operation.key, []).append(operation)

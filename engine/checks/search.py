@@ -6,65 +6,58 @@ and keeps every *configuration* that explains it so far: the state of the key, a
 effect. An operation takes effect as late as possible, when something that needs it has ended. If no configuration is
 left, nothing explains the last response.
 
-Three things limit the number of configurations. A read takes effect as soon as the state is right, because that rules
-out nothing. States that no operation can tell apart count as one: if no read returned 7 or 8, it doesn't matter which
-of them the key has. And of two configurations that differ only in writes that may never happen, the one that used fewer
-is enough.
+Four things limit the number of configurations. A read takes effect as soon as the state is right, because that rules
+out nothing. States that no operation can tell apart count as one (see ``models``). Of several equal writes, the one
+that ends first takes effect first. And of two configurations that differ only in writes that may never happen, the one
+that used fewer is enough.
 """
 
-from bisect import bisect_left
-from collections.abc import Callable, Hashable, Sequence
+from collections import deque
+from collections.abc import Sequence
 from operator import attrgetter, itemgetter
 from typing import Any, TypeAlias
 
 import msgspec
 
 from engine.changes import Fact
-from engine.checks.history import INITIAL, Operation, WriteId, quoted
+from engine.checks.history import INITIAL, TIME_MAX, Operation, WriteId, quoted
 from engine.checks.linearizable import LINEARIZABLE, from_nowhere, undecidable
+from engine.checks.models import Budget, Spent, State, Step, model
 from engine.checks.verdict import Verdict, initial, once
 from engine.units import Us
 
-# Limit for steps from one configuration to another: about ten seconds, and less than 500 MB of memory.
-BUDGET = 10_000_000
+# The limits of a search: a few seconds, and its memory at any time. `make bench NAME=histories` tries both.
+BUDGET = 20_000_000
+BYTES_MAX = 100_000_000
 
-State: TypeAlias = Hashable
-Model: TypeAlias = Callable[[Any, Operation], tuple[State, ...]]
+# A configuration with its place in a dict and a queue, without its bits. And one link of a trail.
+_CONFIGURATION_BYTES = 500
+_TRAIL_BYTES = 64
+# Storing a configuration, or preparing an operation for a sweep, takes as long as this many steps.
+_STEPS_TO_STORE = 8
 
 # These never change the state.
 PASSIVE = ("read", "refused")
 
-# Stands for all values that no operation asks for.
-_OTHER: State = ()
-
-# The state, and the pending operations that took effect, as bits: those that must happen, and those that may.
-_Configuration: TypeAlias = tuple[State, int, int]
-# The writes that led to a configuration, as a linked list: the latest, when it took effect, and the ones before it.
-_Trail: TypeAlias = "tuple[Operation, Us, _Trail] | None"
-
-
-class _Spent(Exception):
-    """The budget is used up."""
-
-
-class _Budget:
-    def __init__(self, left: int) -> None:
-        self.left = left
-
-    def spend(self, steps: int) -> None:
-        self.left -= steps
-        if self.left < 0:
-            raise _Spent
+# The writes that led to a configuration, as a linked list: the latest one's place, when it took effect, and the rest.
+_Trail: TypeAlias = "tuple[int, Us, _Trail] | None"
+# A configuration is a state, and the pending operations that took effect, as bits: those that must happen, and those
+# that may. The first two lead to all choices of the third.
+_Configurations: TypeAlias = dict[tuple[State, int], dict[int, _Trail]]
+# A pending write: its bit, those of the writes that come first, its step, whether it may never happen, and its place.
+_Write: TypeAlias = tuple[int, int, Step, bool, int]
 
 
 def search(history: Sequence[Operation], budget: int = BUDGET) -> Verdict:
-    """Check the operations of one key. The verdict is unknown if that takes more than ``budget`` steps."""
+    """Check the operations of one key. The verdict is unknown after ``budget`` steps, or at BYTES_MAX bytes."""
     operations, start = _relevant(history)
-    allowed = _Budget(budget)
+    allowed = Budget(budget, BYTES_MAX)
     try:
-        offending, _ = _sweep(operations, start, allowed)
-    except _Spent:
-        return Verdict("unknown", "undecided", {"key": history[0].key, "count": budget})
+        offending = _Sweep(operations, start, allowed).offending()
+    except Spent:
+        if allowed.steps < 0:
+            return Verdict("unknown", "undecided", {"key": history[0].key, "count": budget})
+        return Verdict("unknown", "too_large", {"key": history[0].key, "megabytes": BYTES_MAX // 10**6})
     if offending is not None:
         return _explain(offending, _witness(operations, start, offending, allowed), history)
     several = next((operation for operation in history if operation.siblings > 1), None)
@@ -72,32 +65,13 @@ def search(history: Sequence[Operation], budget: int = BUDGET) -> Verdict:
 
 
 def search_order(history: Sequence[Operation], budget: int = BUDGET) -> list[Operation] | None:
-    """Return the operations of one key in an order that explains them, or None if ``budget`` steps don't find one."""
+    """Return the operations of one key in an order that explains them, or None if the budget doesn't find one."""
     operations, start = _relevant(history)
     try:
-        offending, trail = _sweep(operations, start, _Budget(budget), records=True)
-    except _Spent:
+        sweep = _Sweep(operations, start, Budget(budget, BYTES_MAX), records=True)
+        return None if sweep.offending() else [op for op in history if op.id == INITIAL] + sweep.order()
+    except Spent:
         return None
-    if offending is not None:
-        return None
-    writes: list[tuple[Us, Operation]] = []
-    while trail:
-        write, at_us, trail = trail
-        writes.append((at_us, write))
-    reads = [(op.start_us, op) for op in operations if op.kind in PASSIVE]
-    # Replay the writes. As in the search, each read takes effect as soon as the state is right.
-    step, state = _model(operations, start)
-    order = [op for op in history if op.id == INITIAL]
-    waiting: list[Operation] = []
-    for _, operation in sorted([*reads, *reversed(writes)], key=itemgetter(0)):
-        if operation.kind in PASSIVE:
-            waiting.append(operation)
-        else:
-            order.append(operation)
-            (state,) = step(state, operation)
-        order += [read for read in waiting if step(state, read)]
-        waiting = [read for read in waiting if not step(state, read)]
-    return order
 
 
 def _relevant(history: Sequence[Operation]) -> tuple[list[Operation], WriteId | None]:
@@ -110,118 +84,183 @@ def _says_nothing(operation: Operation) -> bool:
     return operation.end_us is None and operation.kind in PASSIVE
 
 
-def _sweep(
-    operations: Sequence[Operation],
-    start: WriteId | None,
-    budget: _Budget,
-    optional: frozenset[str] = frozenset(),
-    *,
-    records: bool = False,
-) -> tuple[Operation | None, _Trail]:
-    """Return the first operation whose response no order explains, or else None and the writes of an order that works.
+class _Sweep:
+    """One pass through the operations of a key. All methods may raise Spent.
 
     The writes in ``optional`` may not have happened. Only with ``records`` is there an order, which costs memory.
     """
-    step, state = _model(operations, start)
-    events = [(operation.start_us, 0, place) for place, operation in enumerate(operations)]
-    events += [(op.end_us, 1, place) for place, op in enumerate(operations) if op.end_us is not None]
-    events.sort()
-    configurations: dict[_Configuration, _Trail] = {(state, 0, 0): None}
-    # Pending operations, each with its bit.
-    passive: dict[int, int] = {}
-    active: dict[int, int] = {}
-    # Equal writes that never ended are interchangeable. So a later one can only be used after the earlier one, whose
-    # bit is here.
-    first: dict[int, int] = {}
-    latest: dict[tuple[str, WriteId | None, WriteId | None], int] = {}
-    used = 0
 
-    def settle(state: State, must: int) -> int:
-        """Add the passive operations that this state explains."""
-        for place, bit in passive.items():
-            if not must & bit and step(state, operations[place]):
-                must |= bit
-        return must
+    def __init__(
+        self,
+        operations: Sequence[Operation],
+        start: WriteId | None,
+        budget: Budget,
+        optional: frozenset[str] = frozenset(),
+        *,
+        records: bool = False,
+    ) -> None:
+        budget.bytes_kept = 0
+        self._operations = operations
+        self._budget = budget
+        self._optional = optional
+        self._records = records
+        self._steps, self._start = model(operations, start, budget)
+        self._deadlines_us = [TIME_MAX + 1 if op.end_us is None else op.end_us for op in operations]
+        # Equal operations have the same number.
+        numbers: dict[object, int] = {}
+        self._effects = [numbers.setdefault((op.kind, op.value, op.expected), len(numbers)) for op in operations]
+        self._configurations: _Configurations = {(self._start, 0): {0: None}}
+        # Pending operations by their place, and all of their bits.
+        self._passive: dict[int, tuple[int, Step]] = {}
+        self._writes: dict[int, int] = {}
+        self._used = 0
 
-    for at_us, has_ended, place in events:
-        operation = operations[place]
-        if not has_ended:
-            bit = ~used & (used + 1)
-            used |= bit
-            if operation.kind in PASSIVE:
-                passive[place] = bit
-                configurations = {
-                    (state, must | bit if step(state, operation) else must, may): trail
-                    for (state, must, may), trail in configurations.items()
-                }
+    def offending(self) -> Operation | None:
+        """Return the first operation whose response no order explains, or None."""
+        operations = self._operations
+        events = [(operation.start_us, False, place) for place, operation in enumerate(operations)]
+        events += [(op.end_us, True, place) for place, op in enumerate(operations) if op.end_us is not None]
+        events.sort()
+        for at_us, has_ended, place in events:
+            if not has_ended:
+                self._invoke(place)
+                continue
+            self._respond(place, at_us)
+            if not self._configurations:
+                return operations[place]
+        return None
+
+    def order(self) -> list[Operation]:
+        """Return an order that explains the operations, after ``offending`` has found none."""
+        trail: Any = next(trail for choices in self._configurations.values() for trail in choices.values())
+        writes: list[tuple[Us, int]] = []
+        while trail:
+            place, at_us, trail = trail
+            writes.append((at_us, place))
+        reads = [(op.start_us, place) for place, op in enumerate(self._operations) if op.kind in PASSIVE]
+        # Replay the writes. As in the search, each read takes effect as soon as the state is right.
+        state, steps = self._start, self._steps
+        order: list[int] = []
+        waiting: list[int] = []
+        for _, place in sorted([*reads, *reversed(writes)], key=itemgetter(0)):
+            if self._operations[place].kind in PASSIVE:
+                (waiting if steps[place](state) is None else order).append(place)
+                continue
+            self._budget.spend(len(waiting))
+            state = steps[place](state)
+            order += [place, *(read for read in waiting if steps[read](state) is not None)]
+            waiting = [read for read in waiting if steps[read](state) is None]
+        return [self._operations[place] for place in order]
+
+    def _invoke(self, place: int) -> None:
+        operation, step = self._operations[place], self._steps[place]
+        bit = ~self._used & (self._used + 1)
+        self._used |= bit
+        self._budget.bytes_kept += bit.bit_length() // 7
+        self._budget.spend(len(self._configurations) * self._weight())
+        if operation.kind in PASSIVE:
+            self._passive[place] = bit, step
+            self._configurations = {
+                (state, must if step(state) is None else must | bit): choices
+                for (state, must), choices in self._configurations.items()
+            }
+        else:
+            self._writes[place] = bit
+
+    def _pending_writes(self) -> list[_Write]:
+        """Return the pending writes. An equal one that ends earlier can always take a write's turn, so it comes first.
+
+        The exception is one that may never happen: it can't stand in for one that must.
+        """
+        count = len(self._writes)
+        self._budget.spend(_STEPS_TO_STORE * count * self._weight(), count * self._used.bit_length() // 4)
+        writes: list[_Write] = []
+        # For each effect, the bits of the writes so far that must happen, and of all of them.
+        earlier: dict[int, tuple[int, int]] = {}
+        for place in sorted(self._writes, key=self._deadlines_us.__getitem__):
+            operation, bit, effect = self._operations[place], self._writes[place], self._effects[place]
+            is_free = operation.end_us is None or operation.id in self._optional
+            certain, every = earlier.get(effect, (0, 0))
+            writes.append((bit, every if is_free else certain, self._steps[place], is_free, place))
+            earlier[effect] = certain if is_free else certain | bit, every | bit
+        return writes
+
+    def _weight(self) -> int:
+        """Return how many steps each one counts for. With very many pending operations, the bits are long numbers."""
+        return 1 + self._used.bit_length() // 500
+
+    def _respond(self, place: int, at_us: Us) -> None:
+        """Keep the configurations in which an operation took effect, if necessary after other pending writes."""
+        budget, records = self._budget, self._records
+        passive = self._passive.values()
+        bit = self._writes.get(place) or self._passive[place][0]
+        is_optional = self._operations[place].id in self._optional
+        weight, size = self._weight(), _CONFIGURATION_BYTES + self._used.bit_length() // 2
+        explained: _Configurations = {}
+        seen: _Configurations = {}
+        # Breadth first, so that a configuration with fewer optional writes usually comes before those that it replaces.
+        left: deque[tuple[State, int, int, _Trail]] = deque()
+        # For each state, the bits of the passive operations that it explains.
+        settled: dict[State, int] = {}
+        stored = 0
+
+        def add(to: _Configurations, state: State, must: int, may: int, trail: _Trail) -> bool:
+            """Add a configuration, unless it used more optional writes than one that is otherwise the same."""
+            nonlocal stored
+            choices = to.get((state, must))
+            if choices is None:
+                to[state, must] = {may: trail}
             else:
-                active[place] = bit
-                if operation.end_us is None:
-                    effect = (operation.kind, operation.value, operation.expected)
-                    first[place] = latest.get(effect, 0)
-                    latest[effect] = bit
-            continue
-        is_optional = operation.id in optional
-        bit = passive.get(place) or active[place]
-        explained: dict[_Configuration, _Trail] = {}
-        seen: dict[_Configuration, _Trail] = {}
-        for configuration, trail in configurations.items():
-            state, must, may = configuration
-            if (may if is_optional else must) & bit:
-                explained[state, must & ~bit, may & ~bit] = trail
-            else:
-                seen[configuration] = trail
-                if is_optional:
-                    explained[configuration] = trail
-        left = list(seen)
-        # With very many pending operations, a configuration is larger, and a step checks more reads.
-        cost = len(active) * max(1, len(active) // 64, len(passive) // 8)
+                budget.steps -= len(choices) * weight
+                for fewer in choices:
+                    if fewer & may == fewer:
+                        return False
+                for more in [more for more in choices if more & may == may]:
+                    del choices[more]
+                choices[may] = trail
+            stored += 1
+            budget.bytes_kept += _TRAIL_BYTES * records
+            budget.spend(_STEPS_TO_STORE * weight, stored * size)
+            return True
+
+        for (state, must), choices in self._configurations.items():
+            for may, trail in choices.items():
+                stored += 1
+                if is_optional or must & bit:
+                    add(explained, state, must & ~bit, may & ~bit, trail)
+                if not (must | may) & bit:
+                    seen.setdefault((state, must), {})[may] = trail
+                    left.append((state, must, may, trail))
+        writes = self._pending_writes() if left else []
         while left:
-            budget.spend(cost)
-            state, must, may = configuration = left.pop()
-            trail = seen[configuration] if records else None
-            for other, its_bit in active.items():
-                if (must | may) & its_bit or first.get(other, 0) & ~may:
+            budget.spend(len(writes) * weight)
+            state, must, may, trail = left.popleft()
+            done = must | may
+            for its_bit, first, step, is_free, its_place in writes:
+                if done & its_bit or first & ~done:
                     continue
-                write = operations[other]
-                is_free = write.end_us is None or write.id in optional
-                for after in step(state, write):
-                    if is_free and after == state:
-                        continue
-                    now = settle(after, must if is_free else must | its_bit)
-                    then = may | its_bit if is_free else may
-                    if (now | then) & bit:
-                        explained[after, now & ~bit, then & ~bit] = (write, at_us, trail) if records else None
-                    elif (reached := (after, now, then)) not in seen:
-                        seen[reached] = (write, at_us, trail) if records else None
-                        left.append(reached)
-        if not explained:
-            return operation, None
-        configurations = _fewest(explained)
-        (passive if place in passive else active).pop(place)
-        used &= ~bit
-    return None, next(iter(configurations.values()))
-
-
-def _fewest(configurations: dict[_Configuration, _Trail]) -> dict[_Configuration, _Trail]:
-    """Drop each configuration that used more optional writes than another one that is otherwise the same."""
-    groups: dict[tuple[State, int], list[int]] = {}
-    for state, must, may in configurations:
-        groups.setdefault((state, must), []).append(may)
-    if len(groups) == len(configurations):
-        return configurations
-    kept: dict[_Configuration, _Trail] = {}
-    for (state, must), group in groups.items():
-        fewest: list[int] = []
-        for may in sorted(group, key=int.bit_count):
-            if not any(less & may == less for less in fewest):
-                fewest.append(may)
-        kept |= {(state, must, may): configurations[state, must, may] for may in fewest}
-    return kept
+                after = step(state)
+                if after is None or (is_free and after == state):
+                    continue
+                reads = settled.get(after)
+                if reads is None:
+                    budget.spend(len(passive) * weight)
+                    reads = settled[after] = sum(one for one, explains in passive if explains(after) is not None)
+                now, then = (must | reads, may | its_bit) if is_free else (must | reads | its_bit, may)
+                longer = (its_place, at_us, trail) if records else None
+                if (now | then) & bit:
+                    add(explained, after, now & ~bit, then & ~bit, longer)
+                elif add(seen, after, now, then, longer):
+                    left.append((after, now, then, longer))
+        self._configurations = explained
+        if not self._passive.pop(place, None):
+            del self._writes[place]
+        self._used &= ~bit
+        budget.bytes_kept -= bit.bit_length() // 7
 
 
 def _witness(
-    operations: Sequence[Operation], start: WriteId | None, offending: Operation, budget: _Budget
+    operations: Sequence[Operation], start: WriteId | None, offending: Operation, budget: Budget
 ) -> list[Operation]:
     """Return a minimal set of operations that proves that nothing explains ``offending``, the latest first.
 
@@ -238,19 +277,20 @@ def _witness(
     ended.sort(key=attrgetter("end_us"), reverse=True)
 
     def is_proof(chosen: list[Operation]) -> bool:
+        budget.steps -= _STEPS_TO_STORE * len(known)
         needed = {offending.id, *(operation.id for operation in chosen)}
         left = [op for op in known if op.id in needed or op.kind not in PASSIVE]
         optional = frozenset(op.id for op in left if op.id not in needed and op.end_us is not None)
         try:
-            return _sweep(left, start, budget, optional)[0] is not None
-        except _Spent:
+            return _Sweep(left, start, budget, optional).offending() is not None
+        except Spent:
             return False
 
     def fewest(given: list[Operation], among: list[Operation], has_grown: bool) -> list[Operation]:
         """Return what ``given`` still lacks to be a proof."""
         if has_grown and is_proof(given):
             return []
-        if len(among) < 2 or budget.left < 0:
+        if len(among) < 2 or budget.steps < 0:
             return among
         late, early = among[: len(among) // 2], among[len(among) // 2 :]
         from_early = fewest(given + late, early, True)
@@ -284,7 +324,8 @@ def _explain(offending: Operation, others: Sequence[Operation], history: Sequenc
             facts["client"] = offending.client
             code = initial(code, found_nothing)
     else:
-        facts |= {"client": offending.client, "value": offending.says, "expected": quoted(offending.expected)}
+        expected = "nil" if offending.expected is None else quoted(offending.expected)
+        facts |= {"client": offending.client, "value": offending.says, "expected": expected}
     witness = once(offending.id, *(op.id for op in others), source.id if source else None)
     return Verdict("violated", code, facts, witness)
 
@@ -301,61 +342,3 @@ def _source(offending: Operation, history: Sequence[Operation]) -> Operation | N
         and (op.value == found or (op.kind == "append" and str(found).endswith(str(op.value))))
     ]
     return max(writes, key=attrgetter("start_us"), default=None) if offending.kind in ("read", "cas") else None
-
-
-# Models. Each maps a state and an operation to the next states. There are none if the operation can't have happened in
-# that state.
-
-
-def _model(operations: Sequence[Operation], start: WriteId | None) -> tuple[Model, State]:
-    """Return the model that fits the operations of a key, and the key's initial state."""
-    has_appends = any(operation.kind == "append" for operation in operations)
-    empty = "" if has_appends else None
-    step, state = _register(operations, empty), empty if start is None else start
-    if any(operation.kind != "cas" and operation.expected is not None for operation in operations):
-        return _versioned(step), (state, 0)
-    return step, state
-
-
-def _register(operations: Sequence[Operation], empty: str | None = None) -> Model:
-    """Return the model of a value with reads, writes, appends, and compare-and-set. None stands for ``empty``."""
-
-    def of(value: WriteId | None) -> WriteId | None:
-        return empty if value is None else value
-
-    asked = {of(operation.value) for operation in operations if operation.kind == "read"}
-    asked |= {of(operation.expected) for operation in operations if operation.kind == "cas"}
-    texts = [] if empty is None else sorted(value for value in asked if isinstance(value, str))
-
-    def fold(value: WriteId | None) -> State:
-        if value in asked:
-            return value
-        # Appends can still turn it into what a read returned.
-        place = bisect_left(texts, value) if isinstance(value, str) else len(texts)
-        return value if place < len(texts) and texts[place].startswith(str(value)) else _OTHER
-
-    def step(state: State, operation: Operation) -> tuple[State, ...]:
-        if operation.kind == "read":
-            return (state,) if state == of(operation.value) else ()
-        if operation.kind == "cas" and state != of(operation.expected):
-            return ()
-        if operation.kind == "append":
-            return (_OTHER if state == _OTHER else fold(f"{state}{operation.value}"),)
-        return (fold(operation.value),)
-
-    return step
-
-
-def _versioned(model: Model) -> Model:
-    """Add a version that every write increases by one, as in the key-value service of MIT 6.5840 since 2025."""
-
-    def step(state: tuple[State, int], operation: Operation) -> tuple[State, ...]:
-        value, version = state
-        is_there = operation.kind == "cas" or operation.expected in (None, version)
-        if operation.kind == "read":
-            return (state,) if is_there and model(value, operation) else ()
-        if operation.kind == "refused" or (operation.kind == "maybe" and not is_there):
-            return () if is_there else (state,)
-        return tuple((after, version + 1) for after in model(value, operation)) if is_there else ()
-
-    return step

@@ -11,6 +11,7 @@ from tests.browser.axe import check_accessible
 from tests.browser.conftest import PHONE, Open, address_of, watch
 from tests.cli.test_histories import picture
 from tests.data import DATA
+from tests.histories.damage import damaged
 from tests.server import Server
 
 pytestmark = pytest.mark.browser
@@ -157,3 +158,15 @@ def test_a_link_carries_a_large_file(server: Server, open_page: Open) -> None:
     check_accessible(other)
     other.goto(address_of(page)[:200])
     expect(other.locator("#toasts")).to_contain_text("incomplete or damaged")
+
+
+@pytest.mark.long
+def test_no_damaged_history_gets_a_yes_without_a_warning(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}linearizability", ready=says)
+    for name, text in damaged():
+        with page.expect_response(re.compile("linearizability/check")):
+            page.set_input_files("#history-file", {"name": "it", "mimeType": "text/plain", "buffer": text.encode()})
+        expect(page.locator("#answer")).not_to_contain_text("Checking")
+        answer = page.inner_text("#answer")
+        assert "Couldn’t check" not in answer, name
+        assert "Yes." not in answer or re.search(r"[Ll]ine \d", page.inner_text("#answer .problem >> nth=0")), name

@@ -90,9 +90,9 @@ def test_a_log_is_replayed() -> None:
     [
         ("#\n|-Wx1-|\n#\n|-Q-|", 1, "not_drawn"),
         ("#\n|-Wx1-|\n" * (HISTORIES_MAX + 5), HISTORIES_MAX, "too_many"),
-        ('{"quorumscope_log": 1}', 0, "no_history"),
-        ("[" * 50_000, 0, "unknown_format"),
-        (f"|-Wx{'1' * 5000}-|", 0, "unknown_format"),
+        ('{"quorumscope_log": 1}', 0, "not_a_log"),
+        ("{:a " + "[" * 50_000, 0, "too_deep"),
+        (f"|-Wx{'1' * 5000}-|", 0, "too_many_digits"),
     ],
     ids=["typo", "too many", "broken log", "deep brackets", "long number"],
 )

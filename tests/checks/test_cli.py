@@ -20,12 +20,12 @@ VIOLATED = (
     ' {"client": 1, "op": "r", "value": null, "start": 6, "end": 9}]}\n'
 )
 REASON = (
-    "Client 1 found nothing in x, but client 0 had already written 7. That write ended before this read started. "
+    "Client 1 read x and got nothing, but client 0 had already written 7. That write ended before this read started. "
     "No read has returned 7."
 )
 ANSWER = f"""\
-h1: ok
-2: violated
+h1: ok (1 operation checked)
+2: violated (2 operations checked)
 
   {REASON}
     0 – 5  client 0  write x = 7
@@ -52,7 +52,9 @@ def test_a_read_of_a_failed_write(file: Path) -> None:
     file.write_text(VIOLATED.replace('"end": 5', '"end": 5, "type": "fail"').replace("null", "7"))
     told = "Client 1 read x = 7, but client 0’s write of 7 had failed, so it should never have taken effect."
     table = "    0 – 5  client 0  write x = 7: failed\n    6 – 9  client 1  read x = 7\n"
-    assert run(file).stdout == f"2: violated\n\n  {told}\n{table}"
+    first = "2: violated (2 operations checked, including 1 failed)"
+    hint = "With the initial value 7, the operations on x would be linearizable. To check that, add --initial 7"
+    assert run(file).stdout == f"{first}\n  {hint}\n\n  {told}\n{table}"
 
 
 def test_large_times_count_from_the_first_operation(file: Path) -> None:
@@ -71,6 +73,10 @@ def test_json_has_the_same_content(file: Path) -> None:
         "id": "h1",
         "verdict": "ok",
         "reason": "A single copy of the data could have given all of these answers.",
+        "operations": 1,
+        "failed": 0,
+        "unanswered": 0,
+        "notes": [],
         "keys": {"x": "ok"},
         "witness": [],
     }
@@ -103,13 +109,13 @@ def test_compressed_files_are_recognized_by_content(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("text", "told"),
     [
-        (OK + "{\n" + VIOLATED, "line 2: This isn’t a history: Input data was truncated"),
-        ("{\n" + OK + VIOLATED, "line 1: This isn’t a history: Input data was truncated"),
+        (OK + "{\n" + VIOLATED, "line 2: This isn’t valid JSON. It may be cut off."),
+        ("{\n" + OK + VIOLATED, "line 1: This isn’t valid JSON. It may be cut off."),
         (
             OK + "\n" + OK.replace("5", "-5") + VIOLATED,
             "line 3: ops[0].end is -5, before the start at 0. It must be null or at least 0.",
         ),
-        (OK.replace("0,", "true,", 1) + OK + VIOLATED, "line 1: ops[0].client: Expected `int | str`, got `bool`"),
+        (OK.replace("0,", "true,", 1) + OK + VIOLATED, "line 1: ops[0].client must be a whole number or text."),
     ],
 )
 def test_histories_after_a_bad_line_are_still_checked(file: Path, text: str, told: str) -> None:
@@ -125,12 +131,16 @@ def test_a_file_without_histories_is_an_error(tmp_path: Path) -> None:
         ("b", b"\n \n", "The file is empty."),
         ("c", b"Dear diary,\n", "Unknown format."),
         ("d", b"<html></html>", "not a picture from Porcupine"),
-        ("e", b"\xff\n", "not text in UTF-8"),
-        ("f", whole[:-20], "end-of-stream"),
-        ("g", b"\x1f\x8bnonsense", "compression"),
-        ("h", b"[{:process 0, :type}]", "not valid EDN"),
+        ("e", b"\xff\n", "isn’t text in UTF-8"),
+        ("f", whole[:-20], "damaged or cut off"),
+        ("g", b"\x1f\x8bnonsense", "damaged or cut off"),
+        ("h", b"[{:process 0, :type}]", "isn’t valid EDN"),
         ("i", b"[1 2]", "Unknown format."),
-        ("j", b"[{:process 0, :type :invoke, :f :txn, :value []}]", "event 0.:f is :txn."),
+        (
+            "j",
+            b"[{:process 0, :type :invoke, :f :txn, :value []}]",
+            ":f is :txn, so this history isn’t about registers.",
+        ),
     ):
         (tmp_path / name).write_bytes(content)
         (tmp_path / "good").write_text(OK)
@@ -138,7 +148,7 @@ def test_a_file_without_histories_is_an_error(tmp_path: Path) -> None:
         assert result.exit_code == 2, name
         assert result.stderr.startswith(f"quorumscope: {tmp_path / name}, line ")
         assert told.lower() in result.stderr.lower()
-        assert result.stdout.endswith("h1: ok\n")
+        assert result.stdout.endswith("h1: ok (1 operation checked)\n")
 
 
 def test_a_missing_file(tmp_path: Path) -> None:
@@ -156,14 +166,16 @@ def test_the_log_of_a_room(file: Path) -> None:
     row = RoomRow("r", ENGINE_VERSION, "five-masters", 1, 2_000_000)
     file.write_bytes(b"".join(write_log(row, entries)))
     result = run(file)
-    assert (result.exit_code, result.stderr, result.stdout) == (0, "", f"{file}: ok\n")
+    assert (result.exit_code, result.stderr, result.stdout) == (0, "", f"{file}: ok (2 operations checked)\n")
 
 
 def test_an_invalid_log(file: Path) -> None:
     file.write_text('{"quorumscope_log": "one"}')
     result = run(file)
     assert result.exit_code == 2
-    assert result.stderr.startswith(f"quorumscope: {file}, line 1: not the header of a log")
+    assert result.stderr.startswith(
+        f"quorumscope: {file}, line 1: Couldn’t read this room’s log: not the header of a log"
+    )
 
 
 def test_the_help_explains_the_formats() -> None:

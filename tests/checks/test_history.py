@@ -143,20 +143,20 @@ def test_a_line_of_json() -> None:
 @pytest.mark.parametrize(
     ("line", "told"),
     [
-        (b"", "This isn’t a history: Input data was truncated"),
-        (b"[]", "This isn’t a history: Expected `object`, got `array`"),
-        (b'{"ops": []}', "This isn’t a history: Object missing required field `id`"),
-        (b'{"id": "h", "ops": 3}', "ops: Expected `array`, got `int`"),
+        (b"", "This isn’t valid JSON. It may be cut off."),
+        (b"[]", "This isn’t a history. "),
+        (b'{"ops": []}', "id is missing."),
+        (b'{"id": "h", "ops": 3}', "ops must be a list."),
         (b'{"id": "h", "ops": [], "start": 0}', "Unknown field: start. Choose from id, ops, initial, linearizable."),
-        (b'{"id": "h", "ops": [{"client": 0}]}', "ops[0]: Object missing required field `op`"),
-        (OP.replace(b"0,", b"0.5,", 1), "ops[0].client: Expected `int | str`, got `float`"),
-        (OP.replace(b"5", b'"5"'), "ops[0].end: Expected `int | null`, got `str`"),
+        (b'{"id": "h", "ops": [{"client": 0}]}', "ops[0].op is missing."),
+        (OP.replace(b"0,", b"0.5,", 1), "ops[0].client must be a whole number or text."),
+        (OP.replace(b"5", b'"5"'), "ops[0].end must be a whole number."),
         (
             OP.replace(b"}", b', "typ": "fail"}'),
             "Unknown field: ops[0].typ. Choose from client, op, value, start, end, type, key, version, shown, "
             "siblings.",
         ),
-        (OP.replace(b'"end": 5', b'"end": 9223372036854775808'), "ops[0].end: Expected `int` <= 9223372036854775807"),
+        (OP.replace(b'"end": 5', b'"end": 9223372036854775808'), "ops[0].end is 9223372036854775808. It must be "),
         (
             OP.replace(b'"w"', b'"erase"'),
             "ops[0].op is erase. It must be one of r, w, cas, append, put, refused, maybe.",
@@ -178,7 +178,9 @@ def test_a_line_of_json() -> None:
             "ops[0].end is missing, but the operation ended with ok.",
         ),
         (OP.replace(b'"value": 1', b'"value": null'), "ops[0].value is missing. Only a read can have no value."),
-        (b'"\xff"', "This isn’t a history: "),
+        (b'"\xff"', "This isn’t a history. "),
+        (OP.replace(b"}", b', "type": "done"}'), "ops[0].type is done. It must be one of ok, fail, info."),
+        (OP.replace(b": 1,", b": [1],"), "ops[0].value must be [old, new] for cas, "),
     ],
 )
 def test_an_invalid_line(line: bytes, told: str) -> None:
@@ -194,10 +196,10 @@ def test_every_reason_has_a_sentence_with_exactly_its_facts() -> None:
     words = {code: text for code, text in catalogue().items() if code.startswith("check.")}
     known = {f"check.{code}": names for code, names in REASONS.items()}
     known |= {f"check.refused.{code}": names for code, names in REFUSED.items()}
-    known |= {f"check.note.{code}": () for code in NOTES}
-    assert set(words) == set(known)
+    known |= {f"check.note.{code}": names for code, names in NOTES.items()}
+    assert {code.removesuffix(".one") for code in words} == set(known)
     for code, text in words.items():
-        assert facts(text) <= set(known[code]), code
+        assert facts(text) <= set(known[code.removesuffix(".one")]), code
 
 
 # JSON lines
@@ -295,4 +297,4 @@ def test_optional_fields_are_validated(extra: str, field: str) -> None:
     line = f'{{"id": 1, "ops": [{{"client": "A", "op": "r", "value": null, "start": 1, "end": 2, {extra}}}]}}'
     with pytest.raises(HistoryError) as refused:
         from_json(line.encode())
-    assert (refused.value.code, refused.value.field) == ("malformed", field)
+    assert refused.value.field == field

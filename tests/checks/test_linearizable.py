@@ -40,7 +40,8 @@ ILLEGAL = {
         story("w(1) 0-5 by A, r(1) 6-7 by B, r() 8-9 by B"),
         "stale_read_initial",
         "31",
-        "Client B found nothing in x, but client A had already written 1. That write ended before this read started.",
+        "Client B read x and got nothing, but client A had already written 1. "
+        "That write ended before this read started.",
     ),
     "a write that no one ever sees": (
         story("w(1) 0-5 by A, w(2) 6-9 by B, r(1) 10-12 by B, r(1) 20-22 by A"),
@@ -53,7 +54,8 @@ ILLEGAL = {
         story("w(1) 0-5 by A, r() 10-12 by B"),
         "lost_write_initial",
         "21",
-        "Client B found nothing in x, but client A had already written 1. That write ended before this read started. "
+        "Client B read x and got nothing, but client A had already written 1. "
+        "That write ended before this read started. "
         "No read has returned 1.",
     ),
     "only stale, for a later read sees it": (
@@ -73,7 +75,7 @@ ILLEGAL = {
         story("w(1) 0-? by A, r(1) 10-12 by B, r() 20-22 by C"),
         "new_old_inversion_initial",
         "321",
-        "Client B read x = 1, and then client C found nothing there.",
+        "Client B read x = 1, and then client C got nothing.",
     ),
     "two concurrent writes change places": (
         story("w(1) 0-9 by A, w(2) 0-9 by B, r(1) 10-11 by C, r(2) 12-13 by D"),

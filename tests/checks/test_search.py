@@ -24,6 +24,11 @@ SERVICES = {
         st.tuples(st.just("append"), LETTERS, st.none()),
         st.tuples(st.just("read"), st.none() | st.text("ab", min_size=1, max_size=3), st.none()),
     ],
+    "numbers and text": [
+        st.tuples(st.sampled_from(["write", "append"]), st.sampled_from([1, "1"]), st.none()),
+        st.tuples(st.just("cas"), st.sampled_from([1, "1"]), st.sampled_from([1, "1", "11"])),
+        st.tuples(st.just("read"), st.sampled_from([None, 1, 11, "1", "11"]), st.none()),
+    ],
     "versions": [
         st.tuples(st.sampled_from(["put", "put", "refused", "maybe"]), LETTERS, VERSIONS),
         st.tuples(st.just("read"), LETTERS, VERSIONS | st.none()),
@@ -81,7 +86,7 @@ Step = tuple[str, str, int | str | None, int | None]
         ),
         (
             [("A", "write", 1, None), ("A", "cas", 1, 1), ("B", "read", None, None)],
-            "Client B found nothing in x, but 1 was already there.",
+            "Client B read x and got nothing, but 1 was already there.",
         ),
         (
             [("A", "write", 1, None), ("B", "cas", 3, 2)],
@@ -93,7 +98,7 @@ Step = tuple[str, str, int | str | None, int | None]
         ),
         (
             [("A", "append", "a", None), ("B", "read", None, None)],
-            'Client B found nothing in x, but client A had already appended "a".',
+            'Client B read x and got nothing, but client A had already appended "a".',
         ),
         (
             [("A", "put", "a", 0), ("B", "put", "b", 0)],

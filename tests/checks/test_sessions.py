@@ -29,7 +29,7 @@ ILLEGAL = {
         story("w(1)@1 0-5 by A, r() 6-9 by A"),
         "read_your_writes_initial",
         "21",
-        "Client A found nothing in x, but it had already written 1 there.",
+        "Client A read x and got nothing, but it had already written 1.",
     ),
     "its own write is not there yet": (
         story("w(1)@1 0-5 by B, w(2)@2 0-5 by A, r(1)@1B 6-9 by A"),
@@ -47,7 +47,7 @@ ILLEGAL = {
         story("r(2)@2W 0-5 by A, r() 6-9 by A, r() 10-12 by A"),
         "monotonic_reads_initial",
         "21",
-        "Client A found nothing in x, but it had already read 2 there.",
+        "Client A read x and got nothing, but it had already read 2.",
     ),
     "its writes change places": (
         story("w(1)@5 0-5 by A, w(2)@4 6-9 by A"),

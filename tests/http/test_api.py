@@ -14,7 +14,7 @@ import pytest
 from flask import Flask
 
 from engine import ENGINE_VERSION
-from engine.checks.history import from_json
+from engine.checks import from_json
 from tests.clients import Client, fold, lasting
 from tests.http_client import fetch
 from tests.jobs.test_jobs import children_of, wait_until

@@ -18,8 +18,7 @@ import pytest
 
 from engine import ENGINE_VERSION, SCENARIOS
 from engine.changes import Change
-from engine.checks import from_changes
-from engine.checks.history import to_json
+from engine.checks import from_changes, to_json
 from engine.outcomes import Refused
 from tests.server import Server
 from webapp import jobs

@@ -10,7 +10,7 @@ test("pasted JSON can be edited as a drawing, and Undo brings it back", async ()
   const page = await open();
   const json = JSON.stringify({ id: "mine", ops: [{ client: 0, op: "w", value: 7, start: 0, end: 500 }, { client: 1, op: "r", value: null, start: 600, end: 900 }] });
   await page.fill(TEXT, json);
-  await page.says("#answer", "Client 1 found nothing in x");
+  await page.says("#answer", "Client 1 read x and got nothing");
   await page.press(".chart-bar", "read nothing");
   await page.press("#tools button", "7");
   await page.says("#answer", "Yes.");
@@ -39,4 +39,34 @@ test("a teacher's link hides each verdict until the student has guessed", async 
     page.all("#answer button")[0]?.click();
   }
   await page.says("#choices", "Right so far: 1 of 2");
+});
+
+test("the initial value is suggested, stays in the link, and applies to edits", async () => {
+  const first = await open();
+  await first.says("#remark", "With the initial value 2,");
+  await first.fill(TEXT, "A: |--Rx0--|  |--Wx1--|");
+  await first.says("#answer", "With the initial value 0,");
+  await first.press("#answer button", "Start with 0");
+  await first.says("#answer", "Yes.");
+  await until(() => first.window.location.hash.includes("initial=0"));
+
+  const page = await open(first.window.location.hash);
+  assert.equal(page.one("#history-initial").value, "0");
+  await page.press(".chart-bar", "write 1");
+  await page.press("#tools button", "2");
+  await page.says("#answer .history-order", "write 2");
+  await page.fill("#history-initial", "5");
+  await page.says("#answer", "No.");
+});
+
+test("the answer says what wasn't checked, and an error comes once", async () => {
+  const page = await open();
+  await page.fill(TEXT, "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n");
+  await page.says("#answer", "The invocation in line 3 has no completion");
+  await page.says("#answer", "2 operations checked. 1 of them got no answer.");
+  await page.fill(TEXT, "#\n|-Wx1-|\n#\n|-Q-|\n#\n|-P-|");
+  await page.says("#answer", "Part of the text wasn’t checked. Line 4: |-Q-| isn’t an operation.");
+  await page.says("#problems", "This error occurs 2 times.");
+  await page.fill(TEXT, "0 :invoke :write 1\n0 :fail :write 1\n");
+  await page.says("#answer", "No operation succeeded");
 });

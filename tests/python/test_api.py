@@ -195,7 +195,7 @@ def test_histories_are_read_from_every_kind_of_file(tmp_path: Path) -> None:
 
 def test_one_bad_history_makes_the_file_an_error(tmp_path: Path) -> None:
     (tmp_path / "drawn.txt").write_text("# good\n|--Wx1--|\n# bad\n|--Q--|\n")
-    with pytest.raises(qs.HistoryError, match=r"drawn\.txt, line 3: .*\|--Q--\| isn’t an operation"):
+    with pytest.raises(qs.HistoryError, match=r"drawn\.txt, line 4: .*\|--Q--\| isn’t an operation"):
         qs.read_histories(tmp_path / "drawn.txt")
 
 

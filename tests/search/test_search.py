@@ -162,7 +162,7 @@ def test_the_command_prints_a_run_with_its_link_and_saves_its_log(tmp_path: Path
     result = invoke(main, ["find", "--n", "3", "--w", "1", "--r", "1", "--log", log, "--exit-code"])
     assert result.exit_code == 1
     assert 'violates "linearizability" with 1 fault (crash: n2)' in result.stdout
-    assert result.stdout.split("\nClient B found nothing")[0] == invoke(main, ["run", log]).stdout
+    assert result.stdout.split("\nClient B read x and got nothing")[0] == invoke(main, ["run", log]).stdout
     assert f"{log}: violated" in invoke(main, ["check", log]).stdout
     room = replay_strictly(*unpack(result.stdout.split("/run#")[1].strip()), lambda: None)
     assert room.digest() == invoke(main, ["run", log, "--digest"]).stdout.strip()

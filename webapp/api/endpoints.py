@@ -8,7 +8,7 @@ ROUTES: tuple[Route, ...] = (
     Route("GET", "/scenarios/<name>/history", runs.scenario_history, runs.ScenarioArguments),
     Route("POST", "/history", runs.packed_history),
     Route("POST", "/figure", runs.figure),
-    Route("POST", "/linearizability/check", linearizability.check_histories),
+    Route("POST", "/linearizability/check", linearizability.check_histories, linearizability.CheckArguments),
     Route("GET", "/r/<room>/log.jsonl", runs.log_file, runs.UntilArguments),
     Route("GET", "/r/<room>/original.jsonl", runs.original_log_file),
     Route("GET", "/r/<room>/operations.jsonl", runs.operations_file, runs.UntilArguments),

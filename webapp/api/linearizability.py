@@ -1,5 +1,9 @@
 """Check the histories that people draw or paste."""
 
+from typing import Annotated
+
+from msgspec import Meta
+
 from engine.outcomes import Refused
 from webapp import jobs
 from webapp.api.routing import ApiCall, Arguments, JobStream
@@ -7,8 +11,19 @@ from webapp.api.routing import ApiCall, Arguments, JobStream
 TEXT_BYTES_MAX = 1_000_000
 
 
-def check_histories(call: ApiCall, _asked: Arguments) -> JobStream:
+class CheckArguments(Arguments, frozen=True):
+    """``initial`` is the value that all keys begin with: a whole number, or text."""
+
+    initial: Annotated[str, Meta(max_length=100)] = ""
+
+
+def check_histories(call: ApiCall, asked: CheckArguments) -> JobStream:
     """Return a chart with a verdict for each history in the request body."""
     too_long = Refused("invalid", "text", reason=f"expected at most {TEXT_BYTES_MAX:,} bytes")
     body = call.body(TEXT_BYTES_MAX, too_long)
-    return JobStream(lambda: jobs.CheckHistories(body.decode(errors="replace")))
+    try:
+        # Replacing invalid bytes could make two different values equal. Only the bytes wait: text can be larger.
+        body.decode()
+    except UnicodeDecodeError:
+        raise Refused("invalid", "text", reason="expected text in UTF-8") from None
+    return JobStream(lambda: jobs.CheckHistories(body.decode(), asked.initial))

@@ -3,22 +3,21 @@
 import sys
 from collections.abc import Iterator
 from pathlib import Path
-from typing import IO
+from shlex import quote
 
 import click
 import msgspec
 
-from engine.checks import History, HistoryError, Verdict, from_changes, most_important
-from engine.checks.history import op_json
-from webapp.cli.console import Progress, fail
-from webapp.cli.run import replaying
-from webapp.cli.table import aligned, operation_rows
-from webapp.histories import Found
+from engine.checks import History, HistoryError, Verdict
+from engine.checks.history import WriteId
+from engine.checks.history_json import op_json
+from engine.outcomes import Refused
+from webapp.cli.console import Progress
+from webapp.cli.table import aligned, covered, error_sentence, note_sentence, row_maker
+from webapp.histories import Found, parse_value
 from webapp.histories.files import read_file
-from webapp.histories.verdicts import verdicts_of, witness_of
+from webapp.histories.verdicts import judge, witness_of, witnesses_of
 from webapp.i18n.catalog import sentence
-from webapp.rooms import replay
-from webapp.store.log_file import LogFileError, read_log
 
 STDIN = "-"
 
@@ -27,9 +26,10 @@ STDIN = "-"
 @click.argument(
     "files", metavar="FILE...", nargs=-1, required=True, type=click.Path(exists=True, dir_okay=False, allow_dash=True)
 )
+@click.option("--initial", metavar="VALUE", default="", help="The value that all keys begin with: a number, or text.")
 @click.option("--json", "as_json", is_flag=True, help="Print JSON lines.")
-@click.option("--exit-code", is_flag=True, help="Exit with status 1 if a history is violated, for CI.")
-def check(files: tuple[str, ...], as_json: bool, exit_code: bool) -> None:
+@click.option("--exit-code", is_flag=True, help="Exit with status 1 unless all histories are ok, for CI.")
+def check(files: tuple[str, ...], initial: str, as_json: bool, exit_code: bool) -> None:
     """Check whether histories are linearizable.
 
     A history is linearizable if one order of all its operations explains every answer: each operation takes effect
@@ -39,7 +39,8 @@ def check(files: tuple[str, ...], as_json: bool, exit_code: bool) -> None:
     FILE can be any of these, also compressed with gzip. Use - for standard input:
 
     \b
-      history.edn or jepsen.log  from Jepsen, Maelstrom, or Knossos
+      history.edn, history.txt,  from Jepsen, Maelstrom, or Knossos, also
+      or jepsen.log              with the events as JSON
       an HTML picture            from Porcupine, as in the labs of MIT 6.5840
       a room's log               from `quorumscope export`
       a drawing                  A: |--Wx1--|  |--Wx2--|
@@ -56,45 +57,60 @@ def check(files: tuple[str, ...], as_json: bool, exit_code: bool) -> None:
     "end" is null if the client never got an answer. "type" can say how an operation ended: ok, fail (it definitely
     didn't happen), or info (no one knows). "key" names one of several registers.
 
-    The verdict is ok, violated, or unknown. It's unknown if there are too many possible orders to check them all.
+    The verdict is ok, violated, or unknown, and says how many operations it covers. It's unknown if there are too many
+    possible orders to check them all, or if no operation got an answer. A history gets no verdict if one of its events
+    can't be read, if it has no operations, or if it isn't about registers.
 
     Exit status: 0, or 2 if something couldn't be read. The other histories are still checked.
     """
     status = 0
     with Progress("Checking", sum(Path(file).stat().st_size for file in files if file != STDIN)) as progress:
         for file in files:
-            for line, history in _histories(file, progress):
-                if isinstance(history, HistoryError):
-                    reason = sentence(f"check.refused.{history.code}", history.facts)
-                    click.echo(f"quorumscope: {file}, line {line}: {reason}", err=True)
-                    status = 2
-                elif _print_verdict(history, as_json) == "violated" and exit_code:
-                    status = max(status, 1)
+            try:
+                for line, history in _histories(file, parse_value(initial), progress):
+                    if isinstance(history, HistoryError):
+                        status = _complain(error_sentence(file, line, history))
+                    elif _print_verdict(history, as_json) != "ok" and exit_code:
+                        status = max(status, 1)
+            except Refused as refused:
+                status = _complain(f"{file}: {sentence(f'refused.{refused.code}', refused.facts)}")
     sys.exit(status)
 
 
+def _complain(why: str) -> int:
+    """Print an error, and return the exit status."""
+    click.echo(f"quorumscope: {why}", err=True)
+    return 2
+
+
 def _print_verdict(history: History, as_json: bool) -> str:
-    verdicts = verdicts_of(history)
-    verdict = most_important(verdicts, history.operations)
+    judgment = judge(history)
+    verdict = judgment.verdict
     if as_json:
         answer = {
             "id": history.id,
             "verdict": verdict.word,
             "reason": _reason(verdict),
-            "keys": {key: one.word for key, one in verdicts.items()},
+            **msgspec.structs.asdict(judgment.coverage),
+            "notes": [note_sentence(note) for note in judgment.notes],
+            "keys": {key: one.word for key, one in judgment.keys.items()},
             "witness": [{"id": op.id} | op_json(op) for op in witness_of(history, verdict)],
         }
         sys.stdout.buffer.write(msgspec.json.encode(answer) + b"\n")
         return verdict.word
-    click.echo(f"{history.id}: {verdict.word}")
-    for note in history.notes:
-        click.echo(f"  {sentence(f'check.note.{note}')}")
-    for one in verdicts.values():
-        if one.word == "ok":
-            continue
-        click.echo(f"\n  {_reason(one)}")
-        for row in aligned(operation_rows(history, witness_of(history, one))):
-            click.echo(f"    {row}")
+    click.echo(f"{history.id}: {verdict.word} ({covered(judgment.coverage)})")
+    for note in judgment.notes:
+        is_hint = note.code == "other_initial"
+        option = f" To check that, add --initial {quote(str(note.facts['value']))}" if is_hint else ""
+        click.echo(f"  {note_sentence(note)}{option}")
+    if verdict.code == "no_answers":
+        click.echo(f"  {_reason(verdict)}")
+    elif verdict.word != "ok":
+        witnesses, rows = witnesses_of(history, judgment.keys), row_maker(history)
+        for key, one in judgment.keys.items():
+            if one.word != "ok":
+                table = (f"    {row}" for row in aligned(rows(witnesses.get(key, []))))
+                click.echo("\n".join(["", f"  {_reason(one)}", *table]))
     return verdict.word
 
 
@@ -102,23 +118,13 @@ def _reason(verdict: Verdict) -> str:
     return sentence(f"check.{verdict.code}", verdict.facts)
 
 
-def _histories(file: str, progress: Progress) -> Iterator[Found]:
-    """Yield the histories in a file. If the file can't be read, that's reported like an error in a history."""
+def _histories(file: str, initial: WriteId | None, progress: Progress) -> Iterator[Found]:
+    """Yield the histories in a file. Raises Refused like ``read_file``."""
     done = 0
     # ``sys.stdin`` may be in text mode.
     with open(0, "rb", closefd=False) if file == STDIN else Path(file).open("rb") as raw:
-        for found in read_file(raw, file, _of_log):
+        for found in read_file(raw, file, initial):
             yield found
             if file != STDIN:
                 progress.advance(raw.tell() - done)
                 done = raw.tell()
-
-
-def _of_log(log: IO[bytes], file: str) -> History:
-    """Return the history of a room's clients."""
-    try:
-        row, entries = read_log(log, file)
-    except (LogFileError, OSError) as error:
-        fail(str(error))
-    with replaying(file, row) as run:
-        return History(file, from_changes(replay.stream(row, entries, run=run)), unit="us")

@@ -1,18 +1,42 @@
 """Describe operations and violations as text, for the command line and for Python programs."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 
 from engine.changes import OperationState
-from engine.checks import History, Operation, Verdict
-from engine.checks.history import INITIAL, quoted
-from webapp.i18n.catalog import sentence
+from engine.checks import History, HistoryError, Operation, Verdict
+from engine.checks.history import INITIAL, Note, quoted
+from webapp.histories.verdicts import Coverage
+from webapp.i18n.catalog import counted, sentence
 
 # Unix times in nanoseconds are larger. No one can compare these by eye, so they count from the first operation.
 _EPOCH = 10**15
 
 
+def covered(coverage: Coverage) -> str:
+    """Say how many operations a verdict covers, such as ``9 operations checked, including 2 failed``."""
+    kinds = {"failed": coverage.failed, "unanswered": coverage.unanswered}
+    some = " and ".join(f"{count:,} {kind}" for kind, count in kinds.items() if count)
+    return f"{counted(coverage.operations, 'operation')} checked{f', including {some}' if some else ''}"
+
+
+def note_sentence(note: Note) -> str:
+    return sentence(f"check.note.{note.code}", note.facts)
+
+
+def error_sentence(file: str, line: int, error: HistoryError) -> str:
+    """Say where a file can't be read, why, and how often that happens."""
+    reason = sentence(f"check.refused.{error.code}", error.facts)
+    repeated = f" {sentence('history.repeated', {'count': error.count})}" if error.count > 1 else ""
+    return f"{file}, line {line}: {reason}{repeated}"
+
+
 def operation_rows(history: History, operations: Iterable[Operation]) -> list[tuple[str, ...]]:
     """Return the operations as rows: when, who, and what."""
+    return row_maker(history)(operations)
+
+
+def row_maker(history: History) -> Callable[[Iterable[Operation]], list[tuple[str, ...]]]:
+    """Return ``operation_rows`` for one history. Several tables then only go through the history once."""
     starts = [operation.start_us for operation in history.operations if operation.id != INITIAL]
     first = min(starts, default=0)
     unit = "ns" if first > _EPOCH else history.unit
@@ -24,7 +48,7 @@ def operation_rows(history: History, operations: Iterable[Operation]) -> list[tu
             return f"{at:,}"
         return f"{sign}{(at - zero) / (1_000_000 if unit == 'ns' else 1000):,.3f}"
 
-    return [
+    return lambda operations: [
         ("at the start", "", f"{op.key} = {op.says}")
         if op.id == INITIAL
         else (
@@ -76,7 +100,7 @@ def deed(op: Operation) -> str:
     if op.kind == "read":
         return f"read {op.key} = {op.says}" if op.value not in (None, "") else f"read {op.key}: nothing"
     if op.kind == "cas":
-        return f"change {op.key} from {quoted(op.expected)} to {op.says}"
+        return f"change {op.key} from {'nil' if op.expected is None else quoted(op.expected)} to {op.says}"
     if op.kind == "append":
         return f"append {op.says} to {op.key}"
     version = "" if op.expected is None else f", if the version is {op.expected}"

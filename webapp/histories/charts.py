@@ -6,21 +6,21 @@ A chart's times are columns, as in a drawing. One bar ends before another starts
 import io
 import re
 from collections.abc import Iterator, Sequence
-from itertools import islice, permutations
+from itertools import permutations
 from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
 from engine.changes import Fact
-from engine.checks import History, HistoryError, Operation, Verdict, linearization, most_important
-from engine.checks.history import INITIAL, Kind, WriteId, quoted
+from engine.checks import History, HistoryError, Operation, Verdict, linearization
+from engine.checks.history import INITIAL, Kind, Note, WriteId, clipped, quoted
 from engine.checks.search import BUDGET
 from engine.checks.verdict import Word
 from webapp.histories import Found, read_histories
-from webapp.histories.files import history_of_log
-from webapp.histories.verdicts import verdicts_of, witness_of
+from webapp.histories.files import read_room_log
+from webapp.histories.verdicts import Coverage, judge, witness_of
 from webapp.rooms.run import WORK_MAX
-from webapp.store.log_file import LOG_START, LogFileError
+from webapp.store.log_file import LOG_START
 
 # Enough for every position of a bar in the widest drawing.
 HISTORIES_MAX = 200
@@ -58,6 +58,8 @@ class ChartVerdict(Struct, frozen=True):
         arrows: Pairs of those that show which value came first: one bar ends before the other starts.
         order: If the verdict is ok, the bars that take effect, in an order that explains them.
         violated: All keys that aren't linearizable.
+        coverage: How many operations the verdict covers, with or without a bar.
+        notes: What else to know about it. The sentence is ``check.note.<code>`` in the catalog.
     """
 
     word: Word
@@ -67,6 +69,8 @@ class ChartVerdict(Struct, frozen=True):
     arrows: list[tuple[int, int]]
     order: list[int]
     violated: list[str]
+    coverage: Coverage
+    notes: list[Note]
 
 
 class Chart(Struct, frozen=True):
@@ -84,57 +88,57 @@ class Chart(Struct, frozen=True):
     bars: list[Bar]
     omitted: int
     is_drawable: bool
-    notes: list[str]
     verdict: ChartVerdict
 
 
 class Unreadable(Struct, frozen=True):
-    """Why the history at a line wasn't checked. The sentence is ``check.refused.<code>`` in the catalog."""
+    """Why a history wasn't checked. The sentence is ``check.refused.<code>`` in the catalog.
+
+    ``count`` is how often the text has this error, and ``line`` is the first place.
+    """
 
     line: int
     code: str
     facts: dict[str, Fact]
+    count: int = 1
 
 
-def charts_of(text: str) -> tuple[list[Chart], list[Unreadable]]:
+def charts_of(text: str, initial: WriteId | None = None) -> tuple[list[Chart], list[Unreadable]]:
     """Check the first HISTORIES_MAX histories in a text, in any format of ``quorumscope check``.
 
-    All of their keys share the search budget that the command has for each key.
+    All of their keys share the search budget that the command has for each key. They begin with ``initial``, if it
+    isn't None.
 
     Raises:
         Refused: The text is a room's log that can't be replayed (bad_log), or that takes too long (too_long).
     """
-    found = list(islice(_read(text.encode()), HISTORIES_MAX + 1))
-    if len(found) > HISTORIES_MAX:
-        found[-1] = found[-1][0], HistoryError("too_many", "", max=HISTORIES_MAX)
-    histories = [one for _, one in found if isinstance(one, History)]
+    histories: list[History] = []
+    problems: list[Unreadable] = []
+    for line, one in _read(text.encode(), initial):
+        if isinstance(one, HistoryError):
+            problems.append(Unreadable(line, one.code, one.facts, one.count))
+        elif len(histories) < HISTORIES_MAX:
+            histories.append(one)
+        elif not problems:
+            problems.append(Unreadable(line, "too_many", {"field": "", "max": HISTORIES_MAX}))
     keys = sum(len({op.key for op in history.operations}) for history in histories)
-    return (
-        [_chart(history, BUDGET // max(1, keys)) for history in histories],
-        [Unreadable(line, one.code, one.facts) for line, one in found if isinstance(one, HistoryError)],
-    )
+    return [_chart(history, BUDGET // max(1, keys), initial) for history in histories], problems[:HISTORIES_MAX]
 
 
-def _read(data: bytes) -> Iterator[Found]:
-    try:
-        if data.lstrip().startswith(LOG_START):
-            yield 1, history_of_log(io.BytesIO(data.strip()), "", WORK_MAX)
-        else:
-            yield from read_histories(io.BytesIO(data), "")
-    except LogFileError as error:
-        yield error.line, HistoryError("no_history", "", reason=error.reason)
-    except (RecursionError, ValueError):
-        # Python limits how deeply brackets nest, and how many digits a number has.
-        yield 1, HistoryError("unknown_format", "")
+def _read(data: bytes, initial: WriteId | None) -> Iterator[Found]:
+    if data.lstrip().startswith(LOG_START):
+        yield read_room_log(io.BytesIO(data.strip()), "", WORK_MAX)
+    else:
+        yield from read_histories(io.BytesIO(data), "", initial)
 
 
-def _chart(history: History, budget: int) -> Chart:
-    verdicts = verdicts_of(history, budget)
-    verdict = most_important(verdicts, history.operations)
-    witness = _visible(witness_of(history, verdict))
-    order = _visible(linearization(history.operations, budget) or []) if verdict.word == "ok" else []
-    failed = [op for op in history.failed if op in witness]
-    everything = _visible(history.operations) + failed
+def _chart(history: History, budget: int, initial: WriteId | None) -> Chart:
+    judgment = judge(history, budget)
+    verdict = judgment.verdict
+    witness = _visible(witness_of(history, verdict), initial)
+    order = _visible(linearization(history.operations, budget) or [], initial) if verdict.word == "ok" else []
+    failed = set(history.failed).intersection(witness)
+    everything = _visible([*history.operations, *failed], initial)
     shown = everything if len(everything) <= BARS_MAX else order[:BARS_MAX] or _excerpt(everything, verdict, witness)
     spans = _as_drawn(shown) or _stretched(shown)
     lanes = _lanes(spans)
@@ -146,7 +150,7 @@ def _chart(history: History, budget: int) -> Chart:
     return Chart(
         # A drawing without a title is named after its line, which only helps on the command line.
         name=re.sub(r"^line \d+$", "", " ".join(str(history.id).split())),
-        lanes=[lane[0].client for lane in lanes],
+        lanes=[clipped(lane[0].client) for lane in lanes],
         bars=[
             Bar(
                 lane_of[op],
@@ -160,8 +164,7 @@ def _chart(history: History, budget: int) -> Chart:
             for op in index
         ],
         omitted=omitted,
-        is_drawable=fits and not omitted and not history.failed and all(map(_is_drawable, history.operations)),
-        notes=history.notes,
+        is_drawable=fits and not omitted and not history.failed and all(map(_is_drawable, everything)),
         verdict=ChartVerdict(
             verdict.word,
             verdict.code,
@@ -169,14 +172,16 @@ def _chart(history: History, budget: int) -> Chart:
             witness=[index[op] for op in witness],
             arrows=[(index[earlier], index[later]) for earlier, later in _arrows(witness)],
             order=[index[op] for op in order if op in index],
-            violated=sorted(key for key, one in verdicts.items() if one.word == "violated"),
+            violated=sorted(key for key, one in judgment.keys.items() if one.word == "violated"),
+            coverage=judgment.coverage,
+            notes=judgment.notes,
         ),
     )
 
 
-def _visible(operations: Sequence[Operation]) -> list[Operation]:
-    """Leave out the writes that only say that a key begins empty."""
-    return [op for op in operations if op.id != INITIAL or op.value != ""]
+def _visible(operations: Sequence[Operation], initial: WriteId | None) -> list[Operation]:
+    """Leave out the writes that only say that a key begins empty, or with the value that the page already shows."""
+    return [op for op in operations if op.id != INITIAL or op.value not in ("", initial)]
 
 
 def _excerpt(operations: list[Operation], verdict: Verdict, witness: list[Operation]) -> list[Operation]:
@@ -254,7 +259,7 @@ def _width(op: Operation) -> int:
 
 
 def _value(op: Operation) -> str:
-    return _plain(op.value) if op.shown is None else str(op.shown)
+    return _plain(op.value) if op.shown is None else clipped(str(op.shown))
 
 
 def _plain(value: WriteId | None) -> str:

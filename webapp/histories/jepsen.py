@@ -1,32 +1,27 @@
-"""Read and write Jepsen's histories: ``history.edn``, and the operations in its logs.
+"""Turn Jepsen's events into a history, and write a history as ``history.edn``.
 
-Knossos and Maelstrom write them, too. An operation is an invocation and, later, a completion by the same process:
+Knossos and Maelstrom have the same events. An operation is an invocation and, later, a completion by the same process:
 ``:ok``, ``:fail`` if it definitely didn't happen, or ``:info`` if no one knows. https://github.com/jepsen-io/history
 describes the format.
+
+One event that isn't understood makes the whole history an error. Without it, either verdict could be wrong.
 """
 
-import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 from heapq import heappop, heappush
-from typing import Any, Literal, TypeAlias
+from typing import Any, TypeAlias
 
-import edn_format
-import msgspec
-from edn_format import Keyword
+from msgspec import Struct
 
 from engine.checks import History, HistoryError, Operation
-from engine.checks.history import ONLY_KEY, TIME_MAX, Kind, beginning_with
+from engine.checks.history import DIGITS_MAX, ONLY_KEY, TIME_MAX, Kind, Note, WriteId, beginning_with, clipped
+from webapp.histories.edn import Keyword, Map, read_forms, written
 
-_Event: TypeAlias = Mapping[Keyword, Any]
+# The fields by name. "client", "shown", and "siblings" are our own, for what the others can't say.
+Event: TypeAlias = Mapping[str, Any]
 
-TYPE, F, VALUE, PROCESS = Keyword("type"), Keyword("f"), Keyword("value"), Keyword("process")
-TIME, INDEX, KEY = Keyword("time"), Keyword("index"), Keyword("key")
-INVOKE, OK, FAIL = Keyword("invoke"), Keyword("ok"), Keyword("fail")
-GET, APPEND = Keyword("get"), Keyword("append")
-# Our own fields, for what the others can't say. Jepsen ignores them.
-CLIENT, SHOWN, SIBLINGS = Keyword("client"), Keyword("shown"), Keyword("siblings")
-
-_KINDS: dict[str, Kind] = {
+TYPES = ("invoke", "ok", "fail", "info")
+KINDS: dict[str, Kind] = {
     "read": "read",
     "write": "write",
     "cas": "cas",
@@ -34,158 +29,228 @@ _KINDS: dict[str, Kind] = {
     "put": "write",
     "append": "append",
 }
-_LOGGED = re.compile(r"jepsen\.util\s+(?:-\s+)?(\S+)\s+(:\w+)\s+(:\S+)[ \t]+([^\t\r\n]+)")
-
-# Only the element matters here, not its tag.
-for _tag in ("jepsen.history.Op", "error", "object"):
-    edn_format.add_tag(_tag, lambda element: element)
+_NUMBER_MAX = 10**DIGITS_MAX
 
 
-def read_edn(text: str, name: str) -> History:
-    """Read a vector, a list, or a sequence of events. Raises HistoryError."""
-    # Half of a surrogate pair can't be encoded, so keep these escapes as they're written.
-    text = re.sub(r"\\\\|\\(?=(?:u|U0000)[dD][89a-fA-F])", r"\\\\", text)
-    try:
-        # Otherwise, the library saves its parser's tables next to its code, which may be read-only.
-        forms: Sequence[Any] = edn_format.loads_all(text.replace("\r", ""), write_ply_tables=False)
-    except Exception as error:  # The library passes the values of tags to other parsers without checking them.
-        raise HistoryError("no_history", "", reason=_reason(error, text)) from None
-    events = forms[0] if len(forms) == 1 and isinstance(forms[0], Sequence) else forms
-    if not all(isinstance(event, Mapping) for event in events):
-        raise HistoryError("no_history", "", reason="Jepsen's events are maps, such as {:process 0, :type :invoke, …}")
-    return _history(events, name)
+def events_in_edn(text: str) -> Iterator[tuple[int, object]]:
+    """Yield the events of a sequence, also those in a vector or a list, with their lines. Raises HistoryError."""
+    for line, form in read_forms(text):
+        for event in form if isinstance(form, list) else (form,):
+            yield event.line if isinstance(event, Map) else line, event
 
 
-def read_log(text: str, name: str) -> History:
-    """Read the operations in a log of Jepsen. Skip all other lines. Raises HistoryError."""
-    events = (
-        f"{{:process {process} :type {how} :f {f} :value {value} :index {index}}}"
-        for index, (process, how, f, value) in enumerate(_LOGGED.findall(text))
-    )
-    return read_edn("\n".join(events), name)
+def history_of_events(
+    events: Iterable[tuple[int, object]], name: str, initial: WriteId | None, notes: list[Note]
+) -> History:
+    """Return the history of events, each of which comes with its line, and may be an error instead.
 
-
-def _reason(error: Exception, text: str) -> str:
-    token = error.args[0] if error.args else None
-    place = getattr(token, "lexpos", None)
-    if place is None:
-        return f"not valid EDN: {error}"
-    return f"not valid EDN in line {text.count(chr(10), 0, place) + 1}, at {token.value!r}"  # type: ignore[union-attr]
-
-
-def _history(events: Sequence[_Event], name: str) -> History:
-    times, unit = _times(events)
-    # Each invocation with its completion.
-    pairs: dict[int, int | None] = {}
-    pending: dict[Any, int] = {}
-    for place, event in enumerate(events):
-        process = event.get(PROCESS)
-        if isinstance(process, Keyword):
-            continue  # a nemesis, which causes faults
-        if event.get(TYPE) == INVOKE:
-            pending[process] = place
-            pairs[place] = None
-        elif process in pending:
-            pairs[pending.pop(process)] = place
-    operations: list[Operation] = []
-    failed: list[Operation] = []
-    for start, end in pairs.items():
-        completion = None if end is None else events[end]
-        how = completion and completion.get(TYPE)
+    ``notes`` may grow while the events are read. Raises the first HistoryError, with its line and its count.
+    """
+    reader = _Reader()
+    first: HistoryError | None = None
+    for line, event in events:
         try:
-            operation = _operation(events[start], completion if how == OK else None)
+            reader.add(line, event)
         except HistoryError as error:
-            raise error.within(f"event {start}") from None
-        end_us = times[end] if end is not None and how in (OK, FAIL) else None
-        operation = msgspec.structs.replace(operation, id=str(start), start_us=times[start], end_us=end_us)
-        if how != FAIL:
-            operations.append(operation)
-        elif operation.kind != "read":
-            failed.append(operation)
-    if any(event.get(F) in (GET, APPEND) for event in events):
-        return History(name, beginning_with("", operations), failed, unit)
-    if any(INDEX in event or TIME in event for event in events):
-        return History(name, operations, failed, unit)
-    return _of_knossos(name, operations, failed)
+            if first is None:
+                first = error.at(line)
+            elif (error.code, error.field) == (first.code, first.field):
+                first.count += 1
+    if first:
+        raise first
+    return reader.history(name, initial, notes)
 
 
-def _times(events: Sequence[_Event]) -> tuple[Sequence[int], Literal["ns"] | None]:
-    """Return the time of each event, and the unit.
+class _Call(Struct, gc=False):
+    """An operation while it's read. ``start`` and ``end`` are places among the events. ``key`` is None without one."""
 
-    The order of the events is what counts. If they have no times, or times that contradict it, their places serve
-    as times.
-    """
-    times: list[int] = [time for event in events if isinstance(time := event.get(TIME), int)]
-    if len(times) == len(events):
-        order = [(time, event.get(TYPE) != INVOKE) for time, event in zip(times, events, strict=True)]
-        if order == sorted(order):
-            return times, "ns"
-    return range(len(events)), None
+    line: int
+    start: int
+    client: str
+    f: str
+    key: WriteId | None
+    value: WriteId | None
+    expected: WriteId | None
+    shown: WriteId | None
+    siblings: int = 1
+    end: int | None = None
+    has_failed: bool = False
 
 
-def _operation(invocation: _Event, completion: _Event | None) -> Operation:
-    f = invocation.get(F)
-    kind = _KINDS.get(f.name) if isinstance(f, Keyword) else None
-    if kind is None:
-        raise HistoryError("unknown_op", ":f", value=str(f), known=", ".join(f":{name}" for name in _KINDS))
-    # For a write, the value of the completion may be an error.
-    event = completion if kind == "read" and completion else invocation
-    key, value, expected = invocation.get(KEY, ONLY_KEY), event.get(VALUE), None
-    if (pair := _pair(value)) and (kind != "cas" or _pair(pair[1])):
-        key, value = pair  # jepsen.independent tests several keys at a time
+class _Reader:
+    """Pairs each invocation with its completion."""
+
+    def __init__(self) -> None:
+        self._calls: list[_Call] = []
+        self._pending: dict[WriteId, _Call] = {}
+        # The time of each event, and whether it's a completion.
+        self._times: list[tuple[Any, bool]] = []
+        # The type of the first key, and its line. All operations have such a key, or none has one.
+        self._first_key: tuple[type, int] | None = None
+        self._late_key_line: int | None = None
+
+    def add(self, line: int, event: object) -> None:
+        """Add the next event. Raises HistoryError."""
+        if isinstance(event, HistoryError):
+            raise event
+        if not isinstance(event, dict):
+            raise HistoryError("not_an_event", "", value=_shown(event))
+        process, how, f = _name(event, "process"), _name(event, "type"), _name(event, "f")
+        self._times.append((event.get("time"), how != "invoke"))
+        if isinstance(process, str) and self._is_nemesis(process, how, f):
+            return
+        if how not in TYPES:
+            raise HistoryError("unknown_op", ":type", value=_shown(event["type"]), known=_listed(TYPES))
+        if f not in KINDS:
+            raise HistoryError("not_a_register", ":f", value=_shown(event["f"]), known=_listed(KINDS))
+        call = self._pending.pop(process, None)
+        if how == "invoke":
+            self._pending[process] = self._invoke(line, event, process, str(f))
+            if call:
+                raise HistoryError("still_pending", "", process=clipped(str(process)), first=call.line)
+        elif call is None:
+            raise HistoryError("not_invoked", "", process=clipped(str(process)))
+        elif f != call.f or (how == "ok" and not self._succeed(line, event, call)):
+            raise HistoryError("other_operation", "", process=clipped(str(process)), first=call.line)
+        elif how != "info":
+            call.end, call.has_failed = len(self._times) - 1, how == "fail"
+
+    def _is_nemesis(self, process: str, how: WriteId, f: WriteId) -> bool:
+        """A nemesis causes faults. Other names are clients, unless they only report something that no client does."""
+        if "nemesis" in process:
+            return f not in KINDS or (how == "info" and process not in self._pending)
+        return f not in KINDS and how == "info" and process not in self._pending
+
+    def _invoke(self, line: int, event: Event, process: WriteId, f: str) -> _Call:
+        kind = KINDS[f]
+        key, value, expected = _arguments(event, kind)
+        if kind != "read" and value is None:
+            raise HistoryError("write_of_nothing", ":value")
+        if kind != "read" or key is not None:
+            self._check_key(line, key)
+        client = str(_name(event, "client") if "client" in event else process)
+        value = None if kind == "read" else value
+        call = _Call(line, len(self._times) - 1, client, f, key, value, expected, _value(event.get("shown"), ":shown"))
+        self._calls.append(call)
+        return call
+
+    def _succeed(self, line: int, event: Event, call: _Call) -> bool:
+        """Take the result of an operation. Return False if the completion is about another key or value."""
+        kind = KINDS[call.f]
+        if kind != "read":
+            # Some clients put their database's reply here. But if it's a value, it has to be the one that was sent.
+            try:
+                key, value, expected = _arguments(event, kind)
+            except HistoryError:
+                return True
+            is_same = (value, expected) == (call.value, call.expected)
+            return key in (None, call.key) and (is_same or kind == "append" or type(value) is not type(call.value))
+        if "value" not in event:
+            raise HistoryError("missing", ":value")
+        key, call.value, _ = _arguments(event, kind)
+        if call.key is None:
+            self._check_key(line, key)
+            if key is not None and "key" not in event:
+                self._late_key_line = self._late_key_line or line
+            call.key = key
+        call.shown = _value(event.get("shown"), ":shown")
+        if type(siblings := event.get("siblings")) is int:
+            call.siblings = max(1, siblings)
+        return key in (None, call.key)
+
+    def _check_key(self, line: int, key: WriteId | None) -> None:
+        self._first_key = self._first_key or (type(key), line)
+        if type(key) is not self._first_key[0]:
+            raise HistoryError("other_keys", "", first=self._first_key[1])
+
+    def history(self, name: str, initial: WriteId | None, notes: list[Note]) -> History:
+        # The order of the events is what counts. If they have no times, or times that contradict it, their places serve
+        # as times.
+        has_times = all(type(time) is int and abs(time) < TIME_MAX for time, _ in self._times)
+        has_times = has_times and self._times == sorted(self._times)
+        times = [time for time, _ in self._times] if has_times else range(len(self._times))
+        # As in Porcupine's tests, the keys of a key-value store begin as empty text, which nil also stands for.
+        empty = "" if any(call.f in ("get", "append") for call in self._calls) else None
+        operations: list[Operation] = []
+        failed: list[Operation] = []
+        for call in self._calls:
+            operation = Operation(
+                id=str(call.start),
+                client=call.client,
+                kind=KINDS[call.f],
+                key=ONLY_KEY if call.key is None else str(call.key),
+                value=empty if call.value is None else call.value,
+                start_us=times[call.start],
+                end_us=None if call.end is None else times[call.end],
+                shown=call.shown,
+                siblings=call.siblings,
+                expected=empty if call.expected is None and call.f == "cas" else call.expected,
+            )
+            (failed if call.has_failed else operations).append(operation)
+        if lines := [call.line for call in self._pending.values()]:
+            notes = [*notes, Note("no_completion", {"count": len(lines), "line": min(lines)})]
+        if self._late_key_line:
+            notes = [*notes, Note("pairs_as_keys", {"line": self._late_key_line})]
+        operations = beginning_with(empty if initial is None else initial, operations)
+        return History(name, operations, failed, "ns" if has_times else None, notes)
+
+
+def _name(event: Event, field: str) -> WriteId:
+    """Return a field that names something: a number, or a keyword or text without its colon."""
+    value = event.get(field)
+    if value is None:
+        raise HistoryError("missing", f":{field}")
+    return _plain_name(value, field)
+
+
+def _plain_name(value: object, field: str) -> WriteId:
+    if type(value) in (Keyword, str):
+        return str(value).removeprefix(":")
+    if type(value) is int and abs(value) < _NUMBER_MAX:
+        return value
+    raise HistoryError("not_number_or_text", f":{field}")
+
+
+def _arguments(event: Event, kind: Kind) -> tuple[WriteId | None, WriteId | None, WriteId | None]:
+    """Return the key, the value, and what a compare-and-set expects. Raises HistoryError."""
+    key, value, expected = event.get("key"), event.get("value"), None
+    # jepsen.independent tests several keys at a time: [key value], and [key [old new]].
+    if key is None and isinstance(value, list):
+        if len(value) == 2 and (kind != "cas" or isinstance(value[1], list)):
+            key, value = _plain_name(value[0], "key"), value[1]
+        elif len(value) == 3 and kind == "cas":
+            key, value = _plain_name(value[0], "key"), value[1:]
+    elif key is not None:
+        key = _plain_name(key, "key")
     if kind == "cas":
-        expected, value = _pair(value) or (None, None)
-    shown, siblings = event.get(SHOWN), event.get(SIBLINGS)
-    for one in (value, expected, shown):
-        if one is not None and type(one) not in (int, str):
-            raise HistoryError("malformed", ":value", reason=f"{one} must be a whole number or text")
-    return Operation(
-        id="",
-        client=str(invocation.get(CLIENT, invocation.get(PROCESS))),
-        kind=kind,
-        key=str(key),
-        value=value,
-        start_us=0,
-        end_us=None,
-        shown=shown,
-        siblings=siblings if isinstance(siblings, int) else 1,
-        expected=expected,
-    )
+        if not isinstance(value, list) or len(value) != 2:
+            raise HistoryError("not_old_and_new", ":value")
+        expected, value = value
+    return key, _value(value, ":value"), _value(expected, ":value")
 
 
-def _pair(value: object) -> tuple[Any, Any] | None:
-    if isinstance(value, Sequence) and not isinstance(value, str) and len(value) == 2:
-        return value[0], value[1]
-    return None
+def _value(value: object, field: str) -> WriteId | None:
+    if value is None or type(value) is str or (type(value) is int and abs(value) < _NUMBER_MAX):
+        return value
+    raise HistoryError("not_a_value", field, value=_shown(value))
 
 
-def _of_knossos(name: str, operations: list[Operation], failed: list[Operation]) -> History:
-    """Read a bare history, without indexes and times, as Knossos reads the ones that come with it.
+def _shown(form: object) -> str:
+    return clipped(written(form))
 
-    After a write, a read of nil means that the value is unknown. Some of its registers start at 0 instead of nil.
-    """
-    changes = [operation for operation in operations if operation.kind != "read"]
-    acknowledged = min((op.end_us for op in changes if op.end_us is not None), default=len(operations))
-    known = [
-        op
-        for op in operations
-        if op.kind != "read" or op.value is not None or op.end_us is None or op.start_us < acknowledged
-    ]
-    zero = min((op.start_us for op in (*changes, *failed) if op.value == 0), default=TIME_MAX)
-    found = ((op.value if op.kind == "read" else op.expected, op.end_us) for op in known if op.kind in ("read", "cas"))
-    starts_at_0 = any(value == 0 and end_us is not None and end_us < zero for value, end_us in found)
-    notes = ["nil_is_unknown"] * (len(known) < len(operations)) + ["starts_at_0"] * starts_at_0
-    return History(name, beginning_with(0 if starts_at_0 else None, known), failed, notes=notes)
+
+def _listed(names: Iterable[str]) -> str:
+    return ", ".join(f":{name}" for name in names)
 
 
 def write_edn(operations: Iterable[Operation]) -> Iterator[str]:
-    """Write a run's history as ``history.edn``, line by line. ``read_edn`` reads it back with the same verdict.
+    """Write a run's history as ``history.edn``, line by line. Reading it back gives the same verdict.
 
     Each process does one thing at a time, so a client with several operations in progress is several processes.
     As in Jepsen, a process whose operation never ended does nothing else.
     """
     history = list(operations)
-    has_keys = len({operation.key for operation in history}) > 1
+    has_keys = any(operation.key != ONLY_KEY for operation in history)
     # If the same text was written twice, only the ID says which write a read returned.
     writes = [(operation.key, operation.shown) for operation in history if operation.kind == "write"]
     is_clear = len(set(writes)) == len(writes)
@@ -202,17 +267,17 @@ def write_edn(operations: Iterable[Operation]) -> Iterator[str]:
         value = operation.shown if is_clear else operation.value
         if operation.kind == "read" and not has_ended:
             value = None
-        event: dict[Keyword, object] = {
-            INDEX: index,
-            TIME: 1000 * at_us,
-            TYPE: OK if has_ended else INVOKE,
-            PROCESS: processes[place],
-            F: Keyword(operation.kind),
-            VALUE: [operation.key, value] if has_keys else value,
-            CLIENT: operation.client,
+        event: dict[str, object] = {
+            "index": index,
+            "time": 1000 * at_us,
+            "type": Keyword("ok" if has_ended else "invoke"),
+            "process": processes[place],
+            "f": Keyword(operation.kind),
+            "value": [operation.key, value] if has_keys else value,
+            "client": operation.client,
         }
         if value is not None and not is_clear:
-            event[SHOWN] = operation.shown
+            event["shown"] = operation.shown
         if has_ended and operation.siblings > 1:
-            event[SIBLINGS] = operation.siblings
-        yield edn_format.dumps(event)
+            event["siblings"] = operation.siblings
+        yield written(event)

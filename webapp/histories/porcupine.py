@@ -5,29 +5,34 @@ course's key-value service has versions: ``put('k', 'v', '2') -> ('OK')``, ``get
 """
 
 import re
-from typing import Annotated
 
 import msgspec
-from msgspec import Meta, Struct
+from msgspec import Struct
 
 from engine.checks import History, HistoryError, Operation
-from engine.checks.history import Kind, beginning_with
+from engine.checks.history import DIGITS_MAX, Kind, WriteId, beginning_with, clipped
+from engine.checks.history_json import json_error
 
-_DATA = re.compile(r"const data = (\{.*\});?\s*$", re.MULTILINE)
-_OPERATIONS = [
-    re.compile(pattern, re.DOTALL)
-    for pattern in (
-        r"(?P<op>get)\('(?P<key>.*?)'\) -> \('(?P<value>.*)', '(?P<version>\d+)', '(?P<error>\w+)'\)",
-        r"(?P<op>get)\('(?P<key>.*?)'\) -> '(?P<value>.*)'",
-        r"(?P<op>put)\('(?P<key>.*?)', '(?P<value>.*)', '(?P<version>\d+)'\) -> \('(?P<error>\w+)'\)",
-        r"(?P<op>put|append)\('(?P<key>.*?)', '(?P<value>.*)'\)",
+_DATA = re.compile(r"const data = (\{.*)")
+# What follows the key. Keys and values aren't escaped, so the key ends at the first separator, and the value is as long
+# as possible. Each pattern has only one part of any length, which keeps it linear.
+_VERSION = rf"', '(?P<version>[0-9]{{1,{DIGITS_MAX}}})'"
+_FORMS: list[tuple[Kind, str, str, re.Pattern[str]]] = [
+    (kind, start, separator, re.compile(rest, re.DOTALL))
+    for kind, start, separator, rest in (
+        ("read", "get('", "') -> ", rf"\('(?P<value>.*){_VERSION}, '(?P<answer>\w{{1,40}})'\)"),
+        ("read", "get('", "') -> ", r"'(?P<value>.*)'"),
+        ("put", "put('", "', '", rf"(?P<value>.*){_VERSION}\) -> \('(?P<answer>\w{{1,40}})'\)"),
+        ("write", "put('", "', '", r"(?P<value>.*)'\)"),
+        ("append", "append('", "', '", r"(?P<value>.*)'\)"),
     )
 ]
-_KINDS: dict[str, Kind] = {"get": "read", "put": "write", "append": "append"}
-# A put with a version, by its answer. After a lost answer, the client can't know what happened to its put.
-_PUTS: dict[str, Kind] = {"OK": "put", "ErrVersion": "refused", "ErrMaybe": "maybe"}
-
-_Time = Annotated[str, Meta(pattern=r"^-?\d+$")]
+# An operation with a version, by its answer. After a lost answer, the client can't know what happened to its put.
+_ANSWERS: dict[Kind, dict[str, Kind]] = {
+    "read": {"OK": "read", "ErrNoKey": "read"},
+    "put": {"OK": "put", "ErrVersion": "refused", "ErrNoKey": "refused", "ErrMaybe": "maybe"},
+}
+_TIME = re.compile(rf"-?[0-9]{{1,{DIGITS_MAX}}}")
 
 
 class _Shown(Struct, rename="pascal"):
@@ -36,8 +41,8 @@ class _Shown(Struct, rename="pascal"):
     start: int
     end: int
     # Newer versions of Porcupine stretch the times for the picture, and keep the real ones here.
-    original_start: _Time | None = None
-    original_end: _Time | None = None
+    original_start: str | None = None
+    original_end: str | None = None
 
 
 class _Partition(Struct, rename="pascal"):
@@ -48,43 +53,67 @@ class _Picture(Struct, rename="pascal"):
     partitions: list[_Partition]
 
 
-def read_picture(text: str, name: str) -> History:
-    """Read a picture. Raises HistoryError."""
-    data = _DATA.search(text)
-    if data is None:
-        raise HistoryError("no_history", "", reason="an HTML page, but not a picture from Porcupine")
+def read_picture(text: str, name: str, initial: WriteId | None) -> History:
+    """Read a picture. Raises the first HistoryError, with its count."""
+    found = _DATA.findall(text)
+    if len(found) != 1:
+        raise HistoryError("several_pictures" if found else "not_a_picture", "")
     try:
-        picture = msgspec.json.decode(data[1], type=_Picture)
-    except msgspec.DecodeError as error:
-        raise HistoryError("no_history", "", reason=f"the data of the picture can't be read: {error}") from None
+        picture = msgspec.json.decode(found[0].rstrip().removesuffix(";"), type=_Picture)
+    except (msgspec.DecodeError, RecursionError) as error:
+        raise json_error(error) from None
+    # The two kinds of times can't be compared.
+    is_original = all(one.original_start and one.original_end for part in picture.partitions for one in part.history)
     operations: list[Operation] = []
+    first: HistoryError | None = None
     for partition, part in enumerate(picture.partitions):
         for place, shown in enumerate(part.history):
             name_of = f"Partitions[{partition}].History[{place}]"
             try:
-                operations.append(_operation(name_of, shown))
+                operations.append(_operation(name_of, shown, is_original))
             except HistoryError as error:
-                raise error.within(name_of) from None
-    return History(name, beginning_with("", operations))
+                if first is None:
+                    first = error.within(name_of)
+                elif error.code == first.code:
+                    first.count += 1
+    if first:
+        raise first
+    return History(name, beginning_with("" if initial is None else initial, operations))
 
 
-def _operation(name: str, shown: _Shown) -> Operation:
-    match = next((match for pattern in _OPERATIONS if (match := pattern.fullmatch(shown.description))), None)
-    if match is None:
-        known = "get('k') -> 'v', put('k', 'v'), append('k', 'v')"
-        raise HistoryError("unknown_op", "Description", value=shown.description, known=known)
-    said = match.groupdict()
+def _operation(name: str, shown: _Shown, is_original: bool) -> Operation:
+    kind, key, said = _described(shown.description)
     version = said.get("version")
-    kind = _KINDS[said["op"]]
-    if kind == "write" and version is not None:
-        kind = _PUTS.get(said["error"], "maybe")
+    if version is not None:
+        answers = _ANSWERS[kind]
+        if said["answer"] not in answers:
+            raise HistoryError("unknown_op", "Description", value=said["answer"], known=", ".join(answers))
+        kind = answers[said["answer"]]
     return Operation(
         id=name,
         client=str(shown.client_id),
         kind=kind,
-        key=said["key"],
+        key=key,
         value=said["value"],
-        start_us=int(shown.original_start or shown.start),
-        end_us=int(shown.original_end or shown.end),
+        start_us=_time(shown.original_start, "OriginalStart") if is_original else shown.start,
+        end_us=_time(shown.original_end, "OriginalEnd") if is_original else shown.end,
         expected=None if version is None else int(version),
     )
+
+
+def _described(description: str) -> tuple[Kind, str, dict[str, str]]:
+    """Return the kind, the key, and the other parts of a description. Raises HistoryError."""
+    for kind, start, separator, pattern in _FORMS:
+        key, _, rest = description[len(start) :].partition(separator)
+        # A put with a version that was cut off or damaged isn't a put of a strange value.
+        is_damaged = kind == "write" and re.search(rf"{_VERSION}\)", rest)
+        if description.startswith(start) and not is_damaged and (match := pattern.fullmatch(rest)):
+            return kind, key, match.groupdict()
+    known = "get('k') -> 'v', put('k', 'v'), append('k', 'v')"
+    raise HistoryError("not_a_register", "Description", value=clipped(description), known=known)
+
+
+def _time(text: str | None, field: str) -> int:
+    if text is None or not _TIME.fullmatch(text):
+        raise HistoryError("not_a_number", field)
+    return int(text)

@@ -1,25 +1,121 @@
-"""Check a history from a file, which may also have writes that definitely failed."""
+"""Judge a history from a file, in the same way for the command line, Python programs, and the page."""
 
-from engine.checks import History, Operation, Verdict, linearizable_by_key
+from collections.abc import Iterable, Mapping
+
+from msgspec import Struct
+
+from engine.checks import History, Operation, Verdict, linearizable_by_key, most_important
+from engine.checks.history import INITIAL, TIME_MAX, Note, WriteId, beginning_with, quoted
+from engine.checks.monitor import by_key
 from engine.checks.search import BUDGET
+
+# How many other initial values to try for a key with a violation. They share a tenth of its budget.
+GUESSES_MAX = 4
+
+NO_ANSWERS = Verdict("unknown", "no_answers")
+
+
+class Coverage(Struct, frozen=True):
+    """How many operations a verdict covers, and how many of those definitely failed, or never got an answer."""
+
+    operations: int
+    failed: int
+    unanswered: int
+
+    @property
+    def has_no_answers(self) -> bool:
+        """Whether there's nothing to explain. Such a history is unknown, not ok."""
+        return self.unanswered == self.operations
+
+
+class Judgment(Struct, frozen=True):
+    """The verdict on a whole history and on each key. ``notes`` has the history's own notes first."""
+
+    verdict: Verdict
+    keys: dict[str, Verdict]
+    coverage: Coverage
+    notes: list[Note]
+
+
+def judge(history: History, budget: int = BUDGET) -> Judgment:
+    """Check a history for linearizability. A key's search stops after ``budget`` steps."""
+    keys, coverage, notes = verdicts_of(history, budget), coverage_of(history), list(history.notes)
+    verdict = most_important(keys, history.operations)
+    if coverage.has_no_answers:
+        verdict, keys = NO_ANSWERS, dict.fromkeys(keys, NO_ANSWERS)
+    elif coverage.unanswered + coverage.failed == coverage.operations:
+        notes.append(Note("all_failed"))
+    if verdict.word == "violated":
+        key = str(verdict.facts["key"])
+        value = _other_initial([op for op in history.operations if op.key == key], budget // (10 * GUESSES_MAX))
+        if value is not None:
+            notes.append(Note("other_initial", {"key": key, "value": quoted(value)}))
+    return Judgment(verdict, keys, coverage, notes)
+
+
+def coverage_of(history: History) -> Coverage:
+    """Count the operations of a history."""
+    operations = [op for op in history.operations if op.id != INITIAL]
+    unanswered = sum(op.end_us is None for op in operations)
+    return Coverage(len(operations) + len(history.failed), len(history.failed), unanswered)
 
 
 def verdicts_of(history: History, budget: int = BUDGET) -> dict[str, Verdict]:
     """Return the verdict on each key. A key's search stops after ``budget`` steps."""
-    return {key: _blame(history, one) for key, one in linearizable_by_key(history.operations, budget).items()}
+    verdicts = linearizable_by_key(history.operations, budget)
+    operations, failed = by_key(history.operations), by_key(history.failed)
+    return {
+        key: _blame(verdict, operations[key], failed.get(key, [])) if verdict.word == "violated" else verdict
+        for key, verdict in verdicts.items()
+    }
 
 
-def _blame(history: History, verdict: Verdict) -> Verdict:
-    """Name the failed write if that's where a value from nowhere comes from."""
+def _blame(verdict: Verdict, operations: list[Operation], failed: list[Operation]) -> Verdict:
+    """Improve the reason for a violation with what only a file knows: failed writes, and the initial value."""
+    read = next(op for op in operations if op.id == verdict.witness[0])
+    start = operations[0]
+    got_nothing = read.value is None or (read.value == "" and INITIAL in verdict.witness)
+    if read.kind == "read" and got_nothing and start.id == INITIAL and start.value != "":
+        facts = {"key": read.key, "client": read.client, "newer": start.says}
+        return Verdict("violated", "nothing_after_initial", facts, (read.id, INITIAL))
     if verdict.code == "value_from_nowhere":
-        for write in history.failed:
-            if (write.key, write.says) == (verdict.facts["key"], verdict.facts["value"]):
+        for write in reversed(failed):
+            if write.kind != "read" and write.value == read.value and write.start_us <= (read.end_us or 0):
                 facts = verdict.facts | {"writer": write.client}
-                return Verdict("violated", "failed_write", facts, (*verdict.witness, write.id))
+                return Verdict("violated", "failed_write", facts, (read.id, write.id))
     return verdict
+
+
+def _other_initial(operations: list[Operation], budget: int) -> WriteId | None:
+    """Return an initial value with which the operations of a key would be linearizable, or None if we find none.
+
+    It only matters if the first operation to take effect finds it, and that one began before any other had ended.
+    """
+    rest = [op for op in operations if op.id != INITIAL]
+    if min(op.start_us for op in rest) == -TIME_MAX:
+        return None  # nothing can come earlier
+    first_end_us = min(op.end_us for op in rest if op.end_us is not None)
+    found = dict.fromkeys(
+        op.value if op.kind == "read" else op.expected
+        for op in rest
+        # In a simulation, values are the IDs of writes, and keys begin empty.
+        if op.kind in ("read", "cas") and op.start_us <= first_end_us and op.end_us is not None and op.shown is None
+    )
+    for value in [value for value in found if value not in (None, "")][:GUESSES_MAX]:
+        (verdict,) = linearizable_by_key(beginning_with(value, rest), budget).values()
+        if verdict.word == "ok":
+            return value
+    return None
+
+
+def witnesses_of(history: History, verdicts: Mapping[str, Verdict]) -> dict[str, list[Operation]]:
+    """Return the operations that prove the verdict on each key. Keys without a proof are left out."""
+    wanted = {(key, name) for key, verdict in verdicts.items() for name in verdict.witness}
+    operations: Iterable[Operation] = (*history.operations, *history.failed)
+    return by_key(op for op in operations if (op.key, op.id) in wanted)
 
 
 def witness_of(history: History, verdict: Verdict) -> list[Operation]:
     """Return the operations that prove a verdict."""
-    operations, witness = (*history.operations, *history.failed), set(verdict.witness)
-    return [op for op in operations if op.id in witness and op.key == verdict.facts["key"]]
+    key = str(verdict.facts.get("key"))
+    return witnesses_of(history, {key: verdict}).get(key, [])

@@ -80,9 +80,10 @@ class ExportOperations(_Job, frozen=True):
 
 
 class CheckHistories(_Job, frozen=True):
-    """Return a chart with a verdict for each history in a text."""
+    """Return a chart with a verdict for each history in a text. ``initial`` is a value as someone typed it."""
 
     text: str
+    initial: str = ""
 
 
 class InspectNode(_Job, frozen=True):

@@ -9,8 +9,7 @@ from typing import Any, TypeAlias
 import msgspec
 
 from engine.changes import Change, ClusterState
-from engine.checks import from_changes
-from engine.checks.history import to_json
+from engine.checks import from_changes, to_json
 from engine.checks.staleness import read_staleness
 from engine.outcomes import Refused, invalid
 from engine.units import Us
@@ -112,9 +111,10 @@ def _export_operations(job: jobs.ExportOperations, _emit: Emit) -> Answer:
 @run_job.register
 def _check_histories(job: jobs.CheckHistories, _emit: Emit) -> Answer:
     # Only one page needs this, so the others don't wait for the import.
+    from webapp.histories import parse_value
     from webapp.histories.charts import charts_of
 
-    charts, problems = charts_of(job.text)
+    charts, problems = charts_of(job.text, parse_value(job.initial))
     return {"charts": charts, "problems": problems}
 
 

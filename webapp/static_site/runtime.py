@@ -6,7 +6,6 @@ import sysconfig
 import tarfile
 import tempfile
 from collections.abc import Iterable
-from importlib import metadata
 from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile, ZipInfo
 
@@ -28,8 +27,6 @@ _HERE = Path(__file__).parent
 _SERVER_ONLY = tuple(
     f"webapp/{name}/" for name in ("accounts", "cli", "http", "limits", "monitoring", "server", "static_site", "stream")
 )
-# They read Jepsen's histories. They're pure Python, so the installed ones work.
-_LIBRARIES = ("edn_format", "ply", "pyRFC3339", "pytz")
 
 # Pyodide sets up an event loop and a package installer, which nothing here needs. Python starts faster without them.
 _SHORTCUTS = {
@@ -61,7 +58,7 @@ https://github.com/emscripten-core/emscripten/blob/main/LICENSE)."""
 def build_runtime(lessons: Library, languages: Iterable[Language]) -> Files:
     """Return the folder that ``LocalEngine`` in static/js/local/engine.js needs. Raises CannotBuild."""
     pyodide = downloads.pyodide()
-    libraries = _unzipped(downloads.msgspec_wheel().read_bytes()) | _installed()
+    libraries = _unzipped(downloads.msgspec_wheel().read_bytes())
     data, translations = prepare_content(lessons, languages)
     stdlib = _unzipped(pyodide[_STDLIB]) | _SHORTCUTS
     start, more = _compiled(pyodide | {_STDLIB: zipped(stdlib, ZIP_STORED)}, libraries, data)
@@ -126,17 +123,10 @@ def _compiled(pyodide: Files, libraries: Files, data: Files) -> tuple[Files, Fil
         return read_files(work / "start"), read_files(work / "more")
 
 
-def _installed() -> Files:
-    files = [file for name in _LIBRARIES for file in metadata.files(name) or ()]
-    return {str(file): file.read_binary() for file in files if file.suffix == ".py" or ".dist-info/" in str(file)}
-
-
 def _licenses(libraries: Files) -> bytes:
     texts = {"Pyodide": _PYODIDE_NOTICE.encode()}
     texts |= below("Python/", read_files(Path(sysconfig.get_path("stdlib")), "LICENSE.txt"))
     texts |= {name: text for name, text in sorted(libraries.items()) if "LICENSE" in name}
-    # PLY has its license only at the top of its modules.
-    texts["PLY"] = libraries["ply/lex.py"].partition(b"\n\n")[0]
     return b"".join(b"--- %b\n\n%b\n\n" % (name.encode(), text.strip()) for name, text in texts.items())
 
 

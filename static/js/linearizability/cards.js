@@ -22,11 +22,40 @@ export function answer(editor) {
   if (loading) return plain(say("history.checking"));
   const error = sheet.error || (!verdict && chart.bars.length ? editor.checker.error : "");
   if (error) return plain(say("history.not_checked"), html`${error} ${button(say("history.retry"), () => editor.retry())}`);
-  if (!chart.bars.length) return sheet.problems.length ? plain(say("history.unreadable"), sheet.problems[0]) : plain(say("history.empty"), say("history.empty_hint"));
+  if (!chart.bars.length && !verdict) return sheet.problems.length ? plain(say("history.unreadable"), sheet.problems[0]) : plain(say("history.empty"), say("history.empty_hint"));
   if (!verdict) return plain(say("history.checking"));
-  if (editor.isAsking) return plain(say("history.ask"), [button(say("history.yes"), () => editor.guess("ok"), "guess"), button(say("history.no"), () => editor.guess("violated"), "guess")]);
+  const start = sheet.initial ? `${say("history.starts_with", { value: sheet.initial })} ` : "";
+  if (editor.isAsking) return plain(say("history.ask"), [start, button(say("history.yes"), () => editor.guess("ok"), "guess"), button(say("history.no"), () => editor.guess("violated"), "guess")]);
   return html`<p class="history-word" data-word=${verdict.word}><span aria-hidden="true">${SIGNS[verdict.word]}</span> ${say(`history.verdict.${verdict.word}`)}</p>
-    ${reason(chart, verdict)}${editor.guessFirst ? feedback(editor) : nothing}`;
+    <p class="soft">${start}${covered(verdict)}</p>
+    ${warnings(editor, verdict)}${reason(chart, verdict)}${verdict.arrows.length ? nothing : otherInitial(editor, verdict)}
+    ${editor.guessFirst ? feedback(editor) : nothing}`;
+}
+
+/** Say what the verdict leaves out. This comes first, so that no one has to scroll to it. @param {Editor} editor @param {Verdict} verdict */
+function warnings({ sheet }, { notes }) {
+  const texts = notes.filter(({ code }) => code !== "other_initial").map(({ code, facts }) => say(`check.note.${code}`, facts));
+  if (sheet.problems.length) texts.unshift(say("history.partly", { problem: sheet.problems[0] }));
+  return texts.map((text) => html`<p class="problem">${text}</p>`);
+}
+
+/** @param {Verdict} verdict */
+function covered({ coverage: { operations, failed, unanswered } }) {
+  const some = [failed ? say("history.covered_failed", {}, failed) : "", unanswered ? say("history.covered_unanswered", {}, unanswered) : ""];
+  return [say("history.covered", {}, operations), ...some].filter(Boolean).join(" ");
+}
+
+/** If a violation is about the order of two written values, another initial value is a side remark, next to its field. @param {Editor} editor */
+export function remark(editor) {
+  return editor.verdict?.arrows.length && !editor.isAsking ? otherInitial(editor, editor.verdict) : nothing;
+}
+
+/** Offer the initial value that would explain a violation. @param {Editor} editor @param {Verdict} verdict */
+function otherInitial(editor, { notes }) {
+  const facts = notes.find(({ code }) => code === "other_initial")?.facts;
+  if (!facts) return nothing;
+  const use = () => void editor.load(editor.text, { initial: String(facts.value) });
+  return html`<p class="soft history-initial">${say("check.note.other_initial", facts)} ${editor.guessFirst ? nothing : button(say("history.use_initial", facts), use)}</p>`;
 }
 
 /** @param {Chart} chart @param {Verdict} verdict */
@@ -69,11 +98,10 @@ export function tools(editor) {
 function about({ chart, selected, verdict, isAsking }) {
   if (selected) return [say("history.source", { label: labelOf(chart, selected), client: chart.lanes[selected.lane], source: selected.source })];
   const violated = isAsking ? [] : (verdict?.violated ?? []);
-  const counts = { shown: chart.bars.length, total: (chart.bars.length + chart.omitted).toLocaleString(document.documentElement.lang) };
+  const counts = { shown: chart.bars.length, total: (verdict?.coverage.operations ?? chart.bars.length + chart.omitted).toLocaleString(document.documentElement.lang) };
   return [
     chart.omitted ? say(violated.length ? "history.excerpt_proof" : "history.excerpt", counts) : "",
     violated.length > 1 ? say("history.violated_keys", { keys: violated.join(", ") }) : "",
-    ...chart.notes.map((note) => say(`check.note.${note}`)),
     say("history.read_only"),
   ];
 }

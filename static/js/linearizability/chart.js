@@ -4,7 +4,9 @@
  *
  * @import { Facts } from "../lib/words.js"
  * @typedef {{ lane: number, kind: string, key: string, value: string, expected: string, start: number, end: number | null, source: string }} Bar
- * @typedef {{ word: "ok" | "violated" | "unknown", code: string, facts: Facts, witness: number[], arrows: number[][], order: number[], violated: string[] }} Verdict
+ * @typedef {{ operations: number, failed: number, unanswered: number }} Coverage
+ * @typedef {{ code: string, facts: Facts }} Note
+ * @typedef {{ word: "ok" | "violated" | "unknown", code: string, facts: Facts, witness: number[], arrows: number[][], order: number[], violated: string[], coverage: Coverage, notes: Note[] }} Verdict
  * @typedef {"whole" | "start" | "end"} Grip the part of a bar that moves
  *
  * @typedef {object} Chart
@@ -15,7 +17,6 @@
  * @property {number} columns the right edge. A bar that reaches it has no end
  * @property {number} omitted
  * @property {boolean} is_drawable
- * @property {string[]} notes
  * @property {Verdict | null} verdict null after an edit: the checker has the new one
  */
 
@@ -30,7 +31,7 @@ export const NEW_WIDTH = 6;
 export function newChart(known = {}) {
   const { bars = [] } = known;
   const columns = Math.max(COLUMNS_MIN, ...bars.map((bar) => (bar.end ?? bar.start + leastWidth(bar)) + 3));
-  return { name: "", lanes: ["A", "B"], omitted: 0, is_drawable: true, notes: [], verdict: null, ...known, id: Symbol(), bars, columns };
+  return { name: "", lanes: ["A", "B"], omitted: 0, is_drawable: true, verdict: null, ...known, id: Symbol(), bars, columns };
 }
 
 /** Return a chart as a text drawing, without its title. @param {Chart} chart */

@@ -12,15 +12,16 @@ const CACHED_MAX = 5000;
 /**
  * Check the histories in a text of any format.
  * @param {string} text
+ * @param {string} [initial] the value that all keys begin with, as it was typed
  * @returns {Promise<{ charts: Chart[], problems: string[], error: string }>} problems: what's wrong with the text; error: why the request failed, or ""
  */
-export async function check(text) {
+export async function check(text, initial = "") {
   if (!text.trim()) return { charts: [newChart()], problems: [], error: "" };
-  const answer = await fetchAnswer("linearizability/check", { method: "POST", body: text });
+  const answer = await fetchAnswer(`linearizability/check${initial ? `?${new URLSearchParams({ initial })}` : ""}`, { method: "POST", body: text });
   if (!answer.charts) return { charts: [], problems: [], error: answer.error?.sentence ?? say("history.no_answer") };
-  const problem = (/** @type {any} */ { line, code, facts }) => {
-    const reason = say(`check.refused.${code}`, facts);
-    return line > 1 && code !== "not_drawn" ? say("history.in_line", { line, reason }) : reason;
+  const problem = (/** @type {any} */ { line, code, facts, count }) => {
+    const reason = `${say(`check.refused.${code}`, facts)}${count > 1 ? ` ${say("history.repeated", { count })}` : ""}`;
+    return line > 1 || text.trim().includes("\n") ? say("history.in_line", { line, reason }) : reason;
   };
   return { charts: answer.charts.map(newChart), problems: answer.problems.map(problem), error: "" };
 }
@@ -29,7 +30,9 @@ export async function check(text) {
 export class Checker {
   /** Why the latest request failed, or "". */
   error = "";
-  /** @type {Map<string, Verdict | null>} by drawing */
+  /** The value that all keys begin with. */
+  initial = "";
+  /** @type {Map<string, Verdict | null>} by initial value and drawing */
   #verdicts = new Map();
   /** @type {Chart[]} */
   #wanted = [];
@@ -43,7 +46,7 @@ export class Checker {
 
   /** Return a chart's verdict, or null if it isn't known yet. @param {Chart} chart */
   verdict(chart) {
-    return chart.verdict ?? this.#verdicts.get(drawingOf(chart)) ?? null;
+    return chart.verdict ?? this.#verdicts.get(`${this.initial}\n${drawingOf(chart)}`) ?? null;
   }
 
   /** Get the verdicts on these charts in one request. It replaces any request that hasn't been sent yet. @param {Chart[]} charts */
@@ -55,10 +58,11 @@ export class Checker {
     if (!missing.length) return;
     this.#isBusy = true;
     this.error = "";
-    const answer = await check(textOf(missing));
+    const { initial } = this;
+    const answer = await check(textOf(missing), initial);
     this.#isBusy = false;
     this.error = answer.problems[0] ?? answer.error;
-    if (!this.error) missing.forEach((chart, index) => this.#verdicts.set(drawingOf(chart), answer.charts[index].verdict));
+    if (!this.error) missing.forEach((chart, index) => this.#verdicts.set(`${initial}\n${drawingOf(chart)}`, answer.charts[index].verdict));
     if (this.#wanted !== charts) void this.request(this.#wanted);
     this.#onAnswer();
   }

@@ -5,6 +5,7 @@
  *
  * @typedef {object} Sheet what Undo restores
  * @property {string} text
+ * @property {string} initial the value that all keys begin with, as it was typed, or ""
  * @property {Chart[]} charts none if the text can't be read
  * @property {number} number the index of the chart on screen
  * @property {string[]} problems what's wrong with the text
@@ -20,7 +21,7 @@ const BLANK = newChart();
 
 export class Editor {
   /** @type {Sheet} */
-  sheet = { text: "", charts: [], number: 0, problems: [], error: "" };
+  sheet = { text: "", initial: "", charts: [], number: 0, problems: [], error: "" };
   /** @type {Sheet[]} */
   past = [];
   /** @type {Sheet[]} */
@@ -33,7 +34,7 @@ export class Editor {
   grip = null;
   /** @type {{ column: number, chart: Chart }[]} where that part can go, and the chart that results */
   alternatives = [];
-  /** @type {{ text: string } | null} the text that's being checked, and will replace the sheet */
+  /** @type {{ text: string, initial: string } | null} the text that's being checked, and will replace the sheet */
   loading = null;
   guessFirst = false;
   /** @type {Map<symbol, { chart: Chart, isRight: boolean }>} by the chart's ID */
@@ -53,9 +54,13 @@ export class Editor {
     return (this.loading ?? this.sheet).text;
   }
 
+  get initial() {
+    return (this.loading ?? this.sheet).initial;
+  }
+
   /** The verdict on the chart, or null if there's none yet. */
   get verdict() {
-    return this.loading || !this.chart.bars.length ? null : this.checker.verdict(this.chart);
+    return this.loading ? null : this.checker.verdict(this.chart);
   }
 
   /** Whether the verdict is hidden until the learner has guessed. */
@@ -76,15 +81,15 @@ export class Editor {
   /**
    * Check a text, and show it unless something else has happened by then.
    * @param {string} text
-   * @param {{ number?: number, after_ms?: number }} [options] after_ms: how long to wait for more typing
+   * @param {{ initial?: string, number?: number, after_ms?: number }} [options] after_ms: how long to wait for more typing
    */
-  async load(text, { number = this.sheet.number, after_ms = 0 } = {}) {
-    const loading = (this.loading = { text });
+  async load(text, { initial = this.initial, number = this.sheet.number, after_ms = 0 } = {}) {
+    const loading = (this.loading = { text, initial });
     this.select(null);
     await new Promise((resolve) => setTimeout(resolve, after_ms));
     if (this.loading !== loading) return;
-    const answer = await check(text);
-    if (this.loading === loading) this.#commit({ ...answer, text, number: answer.charts[number] ? number : 0 });
+    const answer = await check(text, initial);
+    if (this.loading === loading) this.#commit({ ...answer, text, initial, number: answer.charts[number] ? number : 0 });
   }
 
   retry() {
@@ -95,12 +100,12 @@ export class Editor {
   /** Show one of the sheet's charts, or replace the sheet with another chart. @param {Chart} chart */
   open(chart) {
     const number = this.sheet.charts.indexOf(chart);
-    if (number < 0) this.#commit(sheetOf([chart], 0));
+    if (number < 0) this.#commit(sheetOf([chart], 0, ""));
     else this.#show({ ...this.sheet, number });
   }
 
   addChart() {
-    this.#commit(sheetOf([...this.sheet.charts, newChart()], this.sheet.charts.length));
+    this.#commit(sheetOf([...this.sheet.charts, newChart()], this.sheet.charts.length, this.sheet.initial));
   }
 
   /** Select a bar. With a grip, also check all of its positions, so that moving it needs no more requests. @param {Bar | null} bar @param {Grip | null} [grip] */
@@ -123,7 +128,7 @@ export class Editor {
   edit(old, bar, grip = null, base = this.sheet) {
     const charts = [...base.charts];
     charts[base.number] = replaced(charts[base.number] ?? newChart(), old, bar);
-    const sheet = sheetOf(charts, base.number);
+    const sheet = sheetOf(charts, base.number, base.initial);
     if (base === this.sheet) this.#commit(sheet, bar, grip);
     else this.#show(sheet, bar, grip);
   }
@@ -192,12 +197,13 @@ export class Editor {
   /** @param {Sheet} sheet @param {Bar | null} [bar] @param {Grip | null} [grip] */
   #show(sheet, bar = null, grip = null) {
     this.sheet = sheet;
+    this.checker.initial = sheet.initial;
     this.loading = null;
     this.select(bar, grip);
   }
 }
 
-/** @param {Chart[]} charts @param {number} number @returns {Sheet} */
-function sheetOf(charts, number) {
-  return { text: textOf(charts), charts, number, problems: [], error: "" };
+/** @param {Chart[]} charts @param {number} number @param {string} initial @returns {Sheet} */
+function sheetOf(charts, number, initial) {
+  return { text: textOf(charts), initial, charts, number, problems: [], error: "" };
 }

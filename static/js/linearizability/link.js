@@ -1,7 +1,7 @@
 /**
  * Histories in links and files. A link has the whole text in its fragment, so nothing is stored on a server.
  *
- * @typedef {{ text: string | null, number: number, guessFirst: boolean }} Link number: the index of the history on screen
+ * @typedef {{ text: string | null, initial: string, number: number, guessFirst: boolean }} Link number: the index of the history on screen
  */
 import { fromBase64, toBase64 } from "../lib/base64.js";
 
@@ -11,10 +11,11 @@ export const BYTES_MAX = 1_000_000;
 const PLAIN_MAX = 400;
 
 /** Return a link's fragment, without the "#". @param {Link & { text: string }} link */
-export async function writeLink({ text, number, guessFirst }) {
+export async function writeLink({ text, initial, number, guessFirst }) {
   const fields = new URLSearchParams();
   if (guessFirst) fields.set("guess", "1");
   if (number) fields.set("number", String(number + 1));
+  if (initial) fields.set("initial", initial);
   if (text.length <= PLAIN_MAX) {
     fields.set("text", text);
   } else {
@@ -29,7 +30,7 @@ export async function readLink(fragment) {
   const fields = new URLSearchParams(fragment);
   const base64 = fields.get("gzip");
   const text = base64 ? await readFile(new Blob([fromBase64(base64)])) : fields.get("text");
-  return { text, number: Number(fields.get("number") ?? 1) - 1, guessFirst: fields.get("guess") === "1" };
+  return { text, initial: fields.get("initial") ?? "", number: Number(fields.get("number") ?? 1) - 1, guessFirst: fields.get("guess") === "1" };
 }
 
 /** Return a file's text, also if it's compressed with gzip. Throw a RangeError if it's too long, and another error if it's damaged. @param {Blob} file */
@@ -43,5 +44,6 @@ export async function readFile(file) {
     if (size > BYTES_MAX) throw new RangeError("too long");
     chunks.push(read.value);
   }
-  return new Blob(chunks).text();
+  // Replacing invalid bytes could make two different values equal.
+  return new TextDecoder("utf-8", { fatal: true }).decode(await new Blob(chunks).arrayBuffer());
 }

@@ -4,7 +4,7 @@ import { byId, toast } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { say } from "../lib/words.js";
-import { answer, choices, tools } from "../linearizability/cards.js";
+import { answer, choices, remark, tools } from "../linearizability/cards.js";
 import { newChart } from "../linearizability/chart.js";
 import { check } from "../linearizability/checker.js";
 import { Editor } from "../linearizability/editor.js";
@@ -22,6 +22,7 @@ startReadingPage();
 const editor = new Editor(draw);
 const plot = byId("timelines", HTMLElement);
 const field = byId("history-text", HTMLTextAreaElement);
+const initialField = byId("history-initial", HTMLInputElement);
 const picker = byId("history-file", HTMLInputElement);
 const button = (/** @type {string} */ id) => byId(id, HTMLButtonElement);
 let addressTimer = 0;
@@ -29,9 +30,10 @@ let drawnId = editor.chart.id;
 
 function draw() {
   byId("answer", HTMLElement).classList.toggle("exercise", editor.guessFirst);
-  for (const [id, view] of Object.entries({ answer, timelines, tools, choices })) show(view(editor), byId(id, HTMLElement));
+  for (const [id, view] of Object.entries({ answer, timelines, tools, choices, remark })) show(view(editor), byId(id, HTMLElement));
   show(editor.sheet.problems.slice(0, PROBLEMS_MAX).map((problem) => html`<p class="problem">${problem}</p>`), byId("problems", HTMLElement));
   if (field.value !== editor.text) field.value = editor.text;
+  if (initialField.value !== editor.initial) initialField.value = editor.initial;
   button("undo").disabled = !editor.past.length;
   button("redo").disabled = !editor.future.length;
   button("add-bar").hidden = button("add-chart").hidden = byId("history-keys", HTMLElement).hidden = !editor.isEditable;
@@ -48,10 +50,10 @@ function scrollToProof() {
 }
 
 async function updateAddress() {
-  const { text, guessFirst, sheet } = editor;
+  const { text, initial, guessFirst, sheet } = editor;
   // A chart that was left empty isn't in the text.
   const number = sheet.charts.slice(0, sheet.number).filter(({ bars, verdict }) => bars.length || verdict).length;
-  const fragment = await writeLink({ text, number, guessFirst });
+  const fragment = await writeLink({ text, initial, number, guessFirst });
   if (text === editor.text) history.replaceState(null, "", `#${fragment}`);
 }
 
@@ -103,13 +105,14 @@ for (const [id, onClick] of Object.entries(clicks)) button(id).addEventListener(
 
 startInput(editor, plot);
 field.addEventListener("input", () => openText(field.value, PAUSE_MS));
+initialField.addEventListener("input", () => void editor.load(editor.text, { initial: initialField.value, after_ms: PAUSE_MS }));
 picker.addEventListener("change", () => {
   openFile(picker.files?.[0]);
   picker.value = "";
 });
 document.addEventListener("paste", ({ target, clipboardData }) => {
   const text = clipboardData?.getData("text");
-  if (text && target !== field) openText(text);
+  if (text && target !== field && target !== initialField) openText(text);
 });
 document.addEventListener("dragover", (event) => event.dataTransfer?.types.includes("Files") && event.preventDefault());
 document.addEventListener("drop", (event) => {
@@ -118,7 +121,7 @@ document.addEventListener("drop", (event) => {
   openFile(file);
 });
 document.addEventListener("keydown", (event) => {
-  if (event.target === field || !(event.ctrlKey || event.metaKey) || event.key.toLowerCase() !== "z") return;
+  if (event.target === field || event.target === initialField || !(event.ctrlKey || event.metaKey) || event.key.toLowerCase() !== "z") return;
   event.preventDefault();
   if (event.shiftKey) editor.redo();
   else editor.undo();

@@ -10,6 +10,7 @@ import { byId } from "../lib/dom.js";
 import { isolated, milliseconds, say } from "../lib/words.js";
 import { outcomeOf, what } from "../model/descriptions.js";
 import { messageName } from "../model/message_descriptions.js";
+import { coverageOf } from "./verdict.js";
 
 const OPERATIONS = 30;
 
@@ -27,7 +28,7 @@ export class Tables {
   draw(view) {
     if (!this.dialog.open) return;
     const { verdict } = view.scene;
-    const lead = verdict ? say(`check.${verdict.code}`, verdict.facts) : "";
+    const lead = verdict ? `${say(`check.${verdict.code}`, verdict.facts)} ${coverageOf(view)}` : "";
     render(html`<p class="lead">${lead}</p>${[nodes(view), operations(view), messages(view)].map(table)}`, this.body);
   }
 }

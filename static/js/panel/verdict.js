@@ -10,6 +10,7 @@ import { byId, tell } from "../lib/dom.js";
 import { showTab } from "../lib/tabs.js";
 import { milliseconds, say } from "../lib/words.js";
 import { what } from "../model/descriptions.js";
+import { talliesOf } from "../model/statistics.js";
 
 /** @type {Record<VerdictState["word"], { sign: string, code: string }>} */
 export const WORDS = {
@@ -21,6 +22,12 @@ export const WORDS = {
 /** Return a verdict's title. Next to a stale read, "consistent" would be misleading. @param {VerdictState["word"]} word @param {Pick<View, "timeline" | "at_us">} view */
 export function titleOf(word, view) {
   return say(isDespiteStale(word, view) ? "verdict.still" : WORDS[word].code);
+}
+
+/** Say how many operations the verdict covers. @param {Pick<View, "timeline" | "at_us">} view */
+export function coverageOf({ timeline, at_us }) {
+  const { ok, fail, unknown } = talliesOf(timeline).by(at_us);
+  return say("verdict.covered", {}, ok + fail + unknown);
 }
 
 /** @param {VerdictState["word"]} word @param {Pick<View, "timeline" | "at_us">} view */
@@ -57,7 +64,7 @@ export class Verdict {
     render(html`
       <h2 id="verdict-title">${title}</h2>
       <p>${sentence}</p>
-      <p class="soft">${isLive ? "" : say("verdict.then")}</p>
+      <p class="soft">${coverageOf({ timeline, at_us })} ${isLive ? "" : say("verdict.then")}</p>
       ${witness.length ? html`<ul id="verdict-witness" aria-label=${say("verdict.witness")}>${witness.map(operation)}</ul>
         <button class="button primary" id="verdict-go" type="button" @click=${() => this.goTo(witness[0] ?? "")}>${say("verdict.go")}</button>` : nothing}`, this.box);
     if (isLive) this.announce(word, `${title}. ${sentence}`);

@@ -1,0 +1,133 @@
+"""What operations do to a key, for the search: a register, text with appends, or either of them with versions.
+
+A state is a small number, or a pair of them, however long the values are. States that no operation can tell apart are
+the same: if no read returned 7 or 8, it doesn't matter which of them the key has.
+"""
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Callable, Hashable, Sequence
+from typing import Any, TypeAlias
+
+from engine.checks.history import Operation, WriteId
+
+State: TypeAlias = Hashable
+# Returns the state after an operation, or None if the operation can't have happened in this state.
+Step: TypeAlias = Callable[[Any], State | None]
+
+# Stands for all values that no operation asks for.
+_OTHER = -1
+# Copying or comparing this much text takes about as long as a step.
+_CHARACTERS_PER_STEP = 500
+# What an append needs to remember one state and the next.
+_APPEND_BYTES = 300
+
+
+class Spent(Exception):
+    """The budget is used up."""
+
+
+class Budget:
+    """How many steps a search may still take, and how many bytes it may use at a time."""
+
+    def __init__(self, steps: int, bytes_max: int) -> None:
+        self.steps = steps
+        self.bytes_max = bytes_max
+        # What the current sweep keeps until it ends.
+        self.bytes_kept = 0
+
+    def spend(self, steps: int, bytes_used: int = 0) -> None:
+        """Count steps, while ``bytes_used`` are needed in addition to ``bytes_kept``. Raises Spent."""
+        self.steps -= steps
+        if self.steps < 0 or self.bytes_kept + bytes_used > self.bytes_max:
+            raise Spent
+
+
+def model(operations: Sequence[Operation], start: WriteId | None, budget: Budget) -> tuple[list[Step], State]:
+    """Return the step of each operation on a key, and the key's initial state. This and the steps may raise Spent."""
+    asked = [op.value if op.kind == "read" else op.expected for op in operations if op.kind in ("read", "cas")]
+    has_appends = any(operation.kind == "append" for operation in operations)
+    values = _Texts(asked, budget) if has_appends else _Values(asked)
+    steps = [values.step(operation) for operation in operations]
+    if any(operation.kind != "cas" and operation.expected is not None for operation in operations):
+        return list(map(_versioned, operations, steps)), (values.state(start), 0)
+    return steps, values.state(start)
+
+
+class _Values:
+    """The states of a register: a number for each value that an operation asks for."""
+
+    def __init__(self, asked: Sequence[WriteId | None]) -> None:
+        self._numbers = {value: number for number, value in enumerate(asked)}
+
+    def state(self, value: WriteId | None) -> State:
+        return self._numbers.get(value, _OTHER)
+
+    def step(self, operation: Operation) -> Step:
+        after = self.state(operation.value)
+        if operation.kind == "read":
+            return {after: after}.get
+        if operation.kind == "cas":
+            return {self.state(operation.expected): after}.get
+        return lambda _: after
+
+
+class _Texts(_Values):
+    """The states of a key with appends. None is the empty text.
+
+    Text only matters while appends can still turn it into what an operation asks for. So its state is the range of the
+    sorted texts that begin with it, and its length. No state has a copy of the text.
+    """
+
+    def __init__(self, asked: Sequence[WriteId | None], budget: Budget) -> None:
+        super().__init__([value for value in asked if isinstance(value, int)])
+        self._digits = {state: str(value) for value, state in self._numbers.items()}
+        self._texts = sorted({value or "" for value in asked if not isinstance(value, int)})
+        self._budget = budget
+
+    def state(self, value: WriteId | None) -> State:
+        if isinstance(value, int) and value in self._numbers:
+            return self._numbers[value]
+        # The last field keeps the number 1 apart from the text "1", until something is appended.
+        return self._extended((0, len(self._texts), 0), "" if value is None else str(value), isinstance(value, int))
+
+    def step(self, operation: Operation) -> Step:
+        if operation.kind != "append":
+            return super().step(operation)
+        text = str(operation.value)
+        known: dict[State, State] = {_OTHER: _OTHER}
+
+        def append(state: Any) -> State:
+            if state not in known:
+                self._budget.bytes_kept += _APPEND_BYTES
+                before = self.state(self._digits[state]) if state in self._digits else state
+                known[state] = self._extended(before, text, False)
+            return known[state]
+
+        return append
+
+    def _extended(self, state: Any, text: str, is_number: bool) -> State:
+        if state == _OTHER:
+            return _OTHER
+        low, high, length = state[:3]
+        end = length + len(text)
+        self._budget.spend(2 * (high - low).bit_length() * (1 + len(text) // _CHARACTERS_PER_STEP))
+        low = bisect_left(self._texts, text, low, high, key=lambda one: one[length:end])
+        high = bisect_right(self._texts, text, low, high, key=lambda one: one[length:end])
+        return (low, high, end, is_number) if low < high else _OTHER
+
+
+def _versioned(operation: Operation, step: Step) -> Step:
+    """Add a version that every write increases by one, as in the key-value service of MIT 6.5840 since 2025."""
+    kind = operation.kind
+    expected = None if kind == "cas" else operation.expected
+
+    def versioned(state: tuple[State, int]) -> State | None:
+        value, version = state
+        if expected not in (None, version):
+            return state if kind in ("refused", "maybe") else None
+        after = None if kind == "refused" else step(value)
+        if after is None:
+            return None
+        return state if kind == "read" else (after, version + 1)
+
+    return versioned
