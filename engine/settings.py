@@ -81,6 +81,11 @@ class Settings(Struct, frozen=True, kw_only=True):
     latency: LatencyName = "LNKD-DISK"
     vnodes: Vnodes = 16
 
+    @property
+    def quorums(self) -> tuple[int, int, int]:
+        """The settings n, w, and r."""
+        return self.n, self.w, self.r
+
 
 # These decide how data is stored, so they can't change after the first operation.
 FOUNDATIONS = ("strategy", "versions", "vnodes")

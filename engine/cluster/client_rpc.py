@@ -89,6 +89,7 @@ class ClientRPC(Role):
                 attempt=request.attempt,
                 anyone=self._anyone(request),
                 quorum=UNSET if request.quorum is None else request.quorum,
+                chosen_for=UNSET if request.quorum is None else request.settings.quorums,
             ),
         )
 
@@ -99,7 +100,8 @@ class ClientRPC(Role):
         if request is None:
             return
         if reply.code == "not_leader":
-            self._redirect(request, node, reply.leader)
+            if node == request.via:  # Otherwise, it's a copy, and the client has already moved on.
+                self._redirect(request, node, reply.leader)
             return
         if request.settings.strategy == "leader" and not self._anyone(request):
             self._leader = node

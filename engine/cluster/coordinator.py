@@ -33,7 +33,7 @@ class Coordinator(QuorumRequest):
             # The disk that may have known about an earlier attempt is lost. A second version of the same write could
             # replace a newer value with an old one, so the client gets no answer.
             return
-        value, past, quorum = request.value, request.past, request.own_quorum
+        value, past, quorum = request.value, request.past, request.own_quorum(self.host.settings)
         invoked = operation, client, request.kind, key, value, self.host.settings, past, quorum, self.out.now_us
         self.begin(QuorumOperation(*invoked, placements=self.host.placements, record=chosen))
 

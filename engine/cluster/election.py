@@ -49,8 +49,8 @@ class Election(Role):
 
     @property
     def next_ballot(self) -> Ballot:
-        """The ballot with which this node would lead in the next term."""
-        return self.term + 1, self.host.id, self.host.storage.disk
+        """The ballot with which this node would lead in the next term. Term 1 is reserved for the first leader."""
+        return max(self.term, 1) + 1, self.host.id, self.host.storage.disk
 
     def configured(self, before: Settings) -> None:
         if before.failover_us != self.host.settings.failover_us and self.host.up:
@@ -86,7 +86,8 @@ class Election(Role):
 
     def on_election_due(self, timer: ElectionDue) -> None:
         storage, leadership = self.host.storage, self.host.leadership
-        if storage.is_recovering or self.host.is_joining or self.host.leaving:
+        # A leaving node does stand: its log may be the only one that can win.
+        if storage.has_lost_log or self.host.is_joining:
             self.wait_for_leader()
             return
         storage.vote = self.next_ballot
@@ -144,6 +145,7 @@ class Election(Role):
         return (
             timer.hope == self._hope
             and bool(self.host.settings.failover_us)
+            and self.host.settings.strategy == "leader"
             and (leads == isinstance(timer, HeartbeatDue))
         )
 

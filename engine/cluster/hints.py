@@ -29,9 +29,13 @@ class Hints(Role):
 
     def start(self) -> None:
         self._unplan()
+        self._redirect()
         self.plan()
 
     def configured(self, before: Settings) -> None:
+        self._redirect()
+
+    def _redirect(self) -> None:
         """Hand the hints for nodes that have left to the current replicas of their keys."""
         for target, key in list(self.host.storage.hints):
             if not self.host.is_member(target):

@@ -81,6 +81,7 @@ class Leadership(Role):
 
     def configured(self, before: Settings) -> None:
         if before.strategy != self.host.settings.strategy and self.host.up:
+            self.stop()
             self.start()
             self.host.show()
 
@@ -136,7 +137,8 @@ class Leadership(Role):
         operation = QuorumOperation(
             request.operation, client, request.kind, request.key, request.value, settings, (), None, self.out.now_us
         )
-        quorums = tuple(Quorum(one.members, min(request.own_quorum or one.w, one.n)) for one in self.host.placements)
+        own = request.own_quorum(settings)
+        quorums = tuple(Quorum(one.members, min(own or one.w, one.n)) for one in self.host.placements)
         operation.begin_round("put", 1, Tally(quorums), self.out.now_us)
         # This may be a retry of a write that is already in the log.
         known = [entry for entry in self._log if entry.record.write == request.operation]

@@ -4,6 +4,7 @@ from msgspec import UNSET, UnsetType
 
 from engine.cluster.storage import Ballot, LogEntry
 from engine.kernel.network import Body
+from engine.settings import Settings
 from engine.values import OperationKind, Past, Siblings, Version
 
 
@@ -66,7 +67,8 @@ class ClientRequest(Body, frozen=True, gc=False, kw_only=True):
     """Handle an operation for a client.
 
     ``past`` is what the client has seen of the key, and ``attempt`` counts how many times it has sent the operation.
-    With ``anyone``, a follower may answer. ``quorum`` replaces the cluster's w or r.
+    With ``anyone``, a follower may answer. ``quorum`` replaces the cluster's w or r, if its n, w, and r are still
+    those of ``chosen_for``.
     """
 
     leg = "W"
@@ -76,10 +78,11 @@ class ClientRequest(Body, frozen=True, gc=False, kw_only=True):
     attempt: int = 1
     anyone: bool = False
     quorum: int | UnsetType = UNSET
+    chosen_for: tuple[int, int, int] | UnsetType = UNSET
 
-    @property
-    def own_quorum(self) -> int | None:
-        return self.quorum if isinstance(self.quorum, int) else None
+    def own_quorum(self, settings: Settings) -> int | None:
+        """Return the quorum of this operation, or None if the cluster's applies."""
+        return self.quorum if isinstance(self.quorum, int) and self.chosen_for == settings.quorums else None
 
 
 class ClientReply(Body, frozen=True, gc=False, kw_only=True):

@@ -130,8 +130,7 @@ class QuorumOperation(Invocation, eq=False):
 
     def _needed(self, phase: Phase, placement: Placement) -> int:
         # An own quorum was chosen for one n. For the replicas before or after a change of n, it could be too small.
-        is_same = (placement.n, placement.w, placement.r) == (self.settings.n, self.settings.w, self.settings.r)
-        own = self.quorum if is_same else None
+        own = self.quorum if (placement.n, placement.w, placement.r) == self.settings.quorums else None
         match phase:
             case "put":
                 return own or placement.w

@@ -10,6 +10,7 @@ from engine.cluster.client import PENDING_MAX
 from engine.cluster.cluster import Cluster
 from engine.cluster.configuration import check_settings
 from engine.cluster.replica import Replica
+from engine.cluster.storage import NO_BALLOT
 from engine.cluster.versions import lacks
 from engine.kernel.network import MESSAGES_MAX
 from engine.outcomes import Refused
@@ -98,7 +99,7 @@ def _(command: commands.Thaw, cluster: Cluster) -> None:
 def _(command: commands.Wipe, cluster: Cluster) -> None:
     replica = _member(cluster, command.node)
     # A leaving node still has to transfer the records on that disk.
-    if replica.frozen or replica.leaving:
+    if replica.frozen or (replica.leaving and replica.up):
         raise Refused("frozen" if replica.frozen else "leaving", "node", node=command.node)
 
 
@@ -121,14 +122,15 @@ def _(command: commands.Promote, cluster: Cluster) -> None:
     if cluster.settings.strategy != "leader":
         raise Refused("no_leader_here", strategy=cluster.settings.strategy)
     replica = _check_running(cluster, command.node)
-    if replica.leaving or replica.is_joining:
-        raise Refused("leaving" if replica.leaving else "joining", "node", node=command.node)
     if replica.leadership.role == "leader":
         raise Refused("already_leader", "node", node=command.node)
-    if replica.storage.is_recovering:
-        members = [cluster.replicas[node] for node in cluster.members]
-        if kept := [other.id for other in members if not other.storage.is_recovering and not other.is_joining]:
-            raise Refused("lost_its_log", "node", node=command.node, nodes=", ".join(kept))
+    staying = [other for other in cluster.replicas.values() if not other.leaving and not other.is_joining]
+    is_last_resort = replica.storage.log and all(other.storage.has_lost_log for other in staying)
+    if replica not in staying and not is_last_resort:
+        raise Refused("leaving" if replica.leaving else "joining", "node", node=command.node)
+    kept = [node for node, other in cluster.replicas.items() if other.storage.log and not other.storage.has_lost_log]
+    if replica.storage.has_lost_log and kept:
+        raise Refused("lost_its_log", "node", node=command.node, nodes=", ".join(kept))
 
 
 @check.register
@@ -204,7 +206,7 @@ def _(command: commands.RemoveNode, cluster: Cluster) -> None:
     # A leaving node that's down can't hand over anything, so it can be removed again, for good.
     if replica.leaving and (replica.up or leads):
         raise Refused("leaving", "node", node=command.node)
-    if leads and replica.leadership.role == "leader":
+    if leads and (replica.leadership.role == "leader" or replica.id == _newest_leader(cluster)):
         raise Refused("leads", "node", node=command.node)
     needed = max(cluster.settings.w, cluster.settings.r) if leads else cluster.settings.n
     if len(cluster.members) <= needed and not replica.leaving:
@@ -219,10 +221,16 @@ def _check_reconfiguration(cluster: Cluster) -> None:
     """Refuse to change a leader's members during another change, or without a leader and a majority."""
     if cluster.is_changing:
         raise Refused("members_changing")
-    running = [replica for replica in cluster.replicas.values() if replica.up]
+    running = {node: replica.leadership.role for node, replica in cluster.replicas.items() if replica.up}
     needed = majority(len(cluster.members))
-    if len(running) < needed or not any(replica.leadership.role == "leader" for replica in running):
+    if len(running) < needed or running.get(_newest_leader(cluster)) != "leader":
         raise Refused("no_majority", needed=needed, nodes=len(cluster.members))
+
+
+def _newest_leader(cluster: Cluster) -> str:
+    """Return the leader with the newest ballot that any node knows, even if it's down, or "" if there's none."""
+    ballots = (replica.storage.ballot for replica in cluster.replicas.values())
+    return max((ballot for ballot in ballots if ballot[1]), default=NO_BALLOT)[1]
 
 
 def _check_other_copies(cluster: Cluster, replica: Replica) -> None:

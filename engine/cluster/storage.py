@@ -43,6 +43,11 @@ class Storage:
         # Whether the node has lost its log, and no leader has replaced it yet.
         self.is_recovering = self.disk > 1
 
+    @property
+    def has_lost_log(self) -> bool:
+        """Whether the log is lost and not back. An empty log from a leader doesn't count: that leader may be old."""
+        return self.is_recovering or (self.disk > 1 and not self.log)
+
     def lose(self) -> None:
         """Replace the disk with an empty one."""
         self.disk += 1

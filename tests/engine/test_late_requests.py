@@ -3,7 +3,22 @@
 import pytest
 
 from engine.changes import MessageState
-from engine.commands import Crash, Duplicate, Freeze, Hold, Promote, Read, Release, RemoveNode, Restart, Wipe, Write
+from engine.commands import (
+    Configure,
+    Crash,
+    Duplicate,
+    Freeze,
+    Gossip,
+    Hold,
+    Link,
+    Promote,
+    Read,
+    Release,
+    RemoveNode,
+    Restart,
+    Wipe,
+    Write,
+)
 from tests.engine.conftest import Story, story_of
 
 VERSIONS = ["ask", "counter", "clock", "vector"]
@@ -105,3 +120,17 @@ def test_remembering_requests_takes_no_more_memory_over_time() -> None:
     story = story_of(3, strategy="coordinator")
     story.play(*[Write("A", "x", "apple", via="n1")] * 500)
     assert len(story.sim._cluster.replicas["n1"].storage.chosen) < 110
+
+
+def test_a_second_copy_of_a_redirect_does_not_fail_the_write() -> None:
+    story = story_of(3, strategy="leader")
+    story.play(Gossip("n1"), Link("n2", "A", duplicate=1.0), Write("A", "x", "apple", via="n2"))
+    assert story.last_operation().outcome == "ok"
+
+
+def test_an_own_quorum_does_not_apply_to_a_larger_n() -> None:
+    story = story_of(5, strategy="coordinator", n=3, write_to="exact", timeout_us=10_000_000)
+    story.do(Write("A", "x", "apple", w=2))
+    (late,) = story.flying("client_request")
+    story.play(Hold(late), Configure(n=5, w=3, r=3), Release(late))
+    assert (story.last_operation().outcome, sum(story.versions())) == ("ok", 3)

@@ -2,7 +2,21 @@
 
 import pytest
 
-from engine.commands import Crash, Gossip, Heal, Hold, Partition, Promote, Read, Release, Restart, Wipe, Write
+from engine.commands import (
+    Crash,
+    Gossip,
+    Heal,
+    Hold,
+    Link,
+    Partition,
+    Promote,
+    Read,
+    Release,
+    RemoveNode,
+    Restart,
+    Wipe,
+    Write,
+)
 from tests.engine.conftest import MS, story_of
 
 
@@ -62,3 +76,23 @@ def test_an_acknowledgment_from_a_lost_disk_does_not_count() -> None:
     story.do(Crash("n2"))
     story.play(Release(late))
     assert story.last_operation().outcome == "fail"
+
+
+def test_an_empty_log_from_a_replaced_leader_is_not_enough_to_lead() -> None:
+    story = story_of(3, strategy="leader", failover_us=50 * MS)
+    story.play(Partition((("n1",), ("n2", "n3"))), Write("A", "x", "apple", via="n2"))
+    leader, other = ("n2", "n3") if story.state("node", "n2").role == "leader" else ("n3", "n2")
+    story.do(Partition((("n1", leader), (other,))), Wipe(leader))
+    story.wait(30)
+    story.play(Link("n1", leader, cut=True), Crash("n1"), Restart("n1"))
+    assert story.refusal(Promote(leader)) == "lost_its_log"
+    assert story.state("node", leader).role == "follower"
+
+
+def test_a_leaving_node_can_lead_if_it_has_the_only_log() -> None:
+    story = story_of(2, strategy="leader", w=1, r=1)
+    story.play(Write("A", "x", "apple"))
+    story.do(RemoveNode("n2"), Wipe("n1"))
+    assert story.refusal(Promote("n1")) == "lost_its_log"
+    story.play(Promote("n2"), Promote("n1"), Read("B", "x"))
+    assert (story.state("node", "n2"), story.last_operation().value) == (None, "apple")

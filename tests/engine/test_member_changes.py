@@ -7,10 +7,12 @@ from engine.commands import (
     Configure,
     Crash,
     Drop,
+    Freeze,
     Heal,
     Hold,
     Link,
     Partition,
+    Promote,
     Read,
     Release,
     RemoveNode,
@@ -45,7 +47,7 @@ def test_members_change_one_at_a_time(first: AddNode | RemoveNode, second: AddNo
 def test_members_change_only_with_a_leader_and_a_majority(down: tuple[str, ...], change: AddNode | RemoveNode) -> None:
     story = story_of(5, strategy="leader")
     story.play(Write("A", "x", "apple"), *map(Crash, down))
-    assert story.refusal(change) == ("leads" if change == RemoveNode("n1") and "n1" not in down else "no_majority")
+    assert story.refusal(change) == ("leads" if change == RemoveNode("n1") else "no_majority")
 
 
 def test_a_follower_stays_until_a_majority_of_the_others_has_the_log() -> None:
@@ -71,6 +73,26 @@ def test_a_node_that_is_down_can_be_removed_and_so_can_one_that_cannot_join() ->
     story.do(AddNode(), Crash("n5"))
     story.play(RemoveNode("n5"), AddNode())
     assert statuses(story) == dict.fromkeys(("n1", "n2", "n3", "n6"), "up")
+
+
+def test_a_leader_that_is_down_cannot_be_removed_while_an_older_one_runs() -> None:
+    story = story_of(3, strategy="leader")
+    story.play(Partition((("n1",), ("n2", "n3"))), Promote("n2"), Write("A", "x", "apple", via="n2"), Crash("n2"))
+    assert (story.refusal(RemoveNode("n2")), story.refusal(AddNode())) == ("leads", "no_majority")
+
+
+def test_an_election_before_the_first_operation_counts_as_data() -> None:
+    story = story_of(1)
+    story.wait(1)
+    story.play(Configure(strategy="leader", failover_us=20 * MS))
+    story.do(AddNode())
+    assert story.refusal(AddNode()) == "members_changing"
+
+
+def test_elections_end_with_the_strategy() -> None:
+    story = story_of(3, strategy="leader", failover_us=20 * MS)
+    story.play(Configure(strategy="client"), Crash("n1"))
+    assert story.sim.next_event_us is None
 
 
 # Without a leader
@@ -147,3 +169,12 @@ def test_a_node_that_crashes_while_it_leaves_can_be_removed_for_good() -> None:
     story.do(RemoveNode(node))
     story.play(Crash(node), RemoveNode(node), Read("A", "x"))
     assert (node in statuses(story), story.last_operation().value) == (False, "apple")
+
+
+def test_a_node_that_slept_through_a_removal_still_passes_on_its_hint() -> None:
+    story = story_of(5, n=3, sloppy=True, versions="clock")
+    replica = story.sim.replicas_of("x")[0]
+    story.play(Crash(replica), Write("A", "x", "apple"))
+    (fallback,) = (change.fields.holder for change in story.sim.snapshot() if change.kind == "hint")
+    story.play(Freeze(fallback), RemoveNode(replica), Crash(fallback), Restart(fallback))
+    assert "hint" not in {change.kind for change in story.sim.snapshot()}

@@ -104,4 +104,5 @@ def test_messages_without_an_own_quorum_keep_their_size() -> None:
         story.do(command)
         return story.state("message", "m1").bytes
 
-    assert size(Write("A", "x", "apple", w=3)) - size(Write("A", "x", "apple")) == len(',"quorum":3')
+    added = size(Write("A", "x", "apple", w=3)) - size(Write("A", "x", "apple"))
+    assert added == len(',"quorum":3,"chosen_for":[5,3,3]')

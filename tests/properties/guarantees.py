@@ -18,12 +18,13 @@ from concurrent.futures import ProcessPoolExecutor
 from itertools import combinations
 from pathlib import Path
 
-from engine.changes import MessageState
+from engine.changes import MessageState, OperationState, RecordState
 from engine.checks import converged, durable, from_changes, linearizable, sessions
 from engine.checks.guarantees import NEEDS, RULES, Guarantee, Rule
 from engine.checks.verdict import Verdict
 from engine.cluster.versions import has_seen
 from engine.commands import Configure, Read
+from engine.outcomes import OUTCOMES
 from engine.units import MS
 from engine.values import Version
 from tests.properties.random_runs import KEYS, Run
@@ -103,6 +104,12 @@ def _writes_take_effect_once(run: Run) -> bool:
     return len(sent) == len(dict(sent))
 
 
+def _refused_writes_never_take_effect(run: Run) -> bool:
+    states = {change.id: change.fields for change in run.changes if isinstance(change.fields, OperationState)}
+    refused = {name for name, state in states.items() if state.outcome == "fail" and OUTCOMES[state.code].definite}
+    return not any(change.fields.write in refused for change in run.changes if isinstance(change.fields, RecordState))
+
+
 def _logs_match(run: Run) -> bool:
     """Check Raft's Log Matching Property. Without it, a follower acknowledges entries that it doesn't have."""
     logs = [replica.storage.log for replica in run.sim._cluster.replicas.values()]
@@ -124,7 +131,13 @@ def _no_quorum_can_miss_a_value(run: Run) -> bool:
     return not run.was_at_risk
 
 
-INVARIANTS = (_no_quorum_can_miss_a_value, _changes_come_to_an_end, _writes_take_effect_once, _logs_match)
+INVARIANTS = (
+    _no_quorum_can_miss_a_value,
+    _changes_come_to_an_end,
+    _writes_take_effect_once,
+    _refused_writes_never_take_effect,
+    _logs_match,
+)
 
 
 def broken(run: Run) -> Iterator[str]:

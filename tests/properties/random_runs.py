@@ -105,6 +105,7 @@ class Run:
         usual = luck.choice(((_write, _read), (_write, *[_read] * 7)))
         pauses = luck.choice(((0, 500, MS, 3 * MS), (0, MS, 3 * MS, 10 * MS, 60 * MS)))
         self.steps = luck.randint(10, 50)
+        self.own_share = luck.choice((0, 0, 0.5))
         for step in sorted(set(range(self.steps)).difference(skipped)):
             # Each step has its own random numbers, so leaving one out changes the others as little as possible.
             self.luck = luck = random.Random(seed * 100 + step)
@@ -214,9 +215,9 @@ Steps: TypeAlias = Iterator[Command | int]
 
 
 def _operation(run: Run, quorum: int) -> tuple[str, str, str | None, int | None]:
-    """Choose a client, a key, a node to go through, and rarely an own quorum. A smaller one would change the row."""
+    """Choose a client, a key, a node to go through, and sometimes an own quorum. A smaller one would change the row."""
     luck = run.luck
-    own = luck.randint(quorum, run.settings.n) if luck.random() < 0.05 else None
+    own = luck.randint(quorum, run.settings.n) if luck.random() < run.own_share else None
     return luck.choice(run.clients), luck.choice("xxxy"), luck.choice((run.node(), None)), own
 
 
