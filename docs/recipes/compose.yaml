@@ -12,7 +12,7 @@ services:
     restart: unless-stopped
     # Time to tell all pages to reconnect, and to save.
     stop_grace_period: 20s
-    # The server needs up to 500 MB, and so does each of its four jobs at worst.
+    # The server needs up to 500 MB, and so does each of its five jobs at worst.
     mem_limit: 3g
     read_only: true
     tmpfs: [/tmp]

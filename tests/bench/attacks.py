@@ -9,6 +9,7 @@ logged an error, or a request of the class failed.
 import argparse
 import asyncio
 import json
+import logging
 import sys
 import tempfile
 import time
@@ -191,10 +192,12 @@ class Lecture:
 
     async def _timed(self, name: str, step: Awaitable[object]) -> None:
         began_s = time.monotonic()
-        answer = await asyncio.wait_for(step, WITHIN_S)
+        try:
+            answer = await asyncio.wait_for(step, WITHIN_S)
+        finally:
+            self.waited_s[name] = max(self.waited_s[name], time.monotonic() - began_s)
         if isinstance(answer, str) and answer != "200":
             self.failures.append(f"{name}: {answer}")
-        self.waited_s[name] = max(self.waited_s[name], time.monotonic() - began_s)
 
 
 def peak_mb(process: psutil.Process) -> float:
@@ -254,7 +257,10 @@ async def measure(server: Server, name: str, count: int, seconds: float) -> tupl
 
     watching = asyncio.create_task(watch_children(main, peaks_mb))
     attackers = attack()
-    await lecture.hold(seconds)
+    try:
+        await lecture.hold(seconds)
+    except TimeoutError:
+        lecture.failures.append(f"the class got no answer within {WITHIN_S:g} s")
     await lecture.teacher.does("pause")
     answers = await leave(attackers)
     idle_s = await seconds_until_idle(main)
@@ -288,6 +294,8 @@ def main() -> None:
     asked = asking.parse_args()
     if unknown := set(asked.names) - {"none", *ATTACKS}:
         asking.error(f"unknown attacks: {', '.join(unknown)}")
+    # It warns whenever an attacker sends faster than the server reads.
+    logging.getLogger("picows").setLevel(logging.ERROR)
     rows, problems = [], []
     for name in asked.names:
         with tempfile.TemporaryDirectory() as data, Server(Path(data), QUORUMSCOPE_ASYNC=asked.backend) as server:

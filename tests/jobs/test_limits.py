@@ -16,6 +16,7 @@ from tests.programs import needs_linux
 from tests.server import Server
 from webapp import jobs
 from webapp.jobs.pool import JobLimits, Pool
+from webapp.jobs.turns import Sender
 
 CHEAP = jobs.InspectNode(ROW, ENTRIES, "n1")
 
@@ -76,3 +77,11 @@ def test_a_child_that_cannot_run_any_python_ends_with_the_server(tmp_path: Path)
             with suppress(psutil.NoSuchProcess):
                 child.kill()
             server.kill()
+
+
+def test_short_jobs_of_one_kind_leave_a_place_for_another_kind() -> None:
+    with closing(Pool()) as pool, closing(pool.run(lambda: LONG, Sender("hall", "links"), is_short=True)) as flood:
+        next(flood)
+        assert pool.result(lambda: CHEAP, Sender("hall", "history"), is_short=True)["done"]
+        assert "error" not in msgspec.json.decode(next(flood))
+        assert len(pool.pids) == 2

@@ -12,6 +12,7 @@ import pytest
 import websocket
 
 from engine import ENGINE_VERSION
+from tests.classroom.people import call
 from tests.clients import Client, Raw
 from tests.http_client import fetch
 from tests.jobs.test_jobs import is_there, wait_until
@@ -92,3 +93,11 @@ def test_a_message_that_never_ends_closes_the_connection(server: Server) -> None
             raw.socket.sock.sendall(opcode + rest)
     with Client(server) as other:
         other.open()
+
+
+def test_finished_uploads_do_not_stay_in_memory(server: Server) -> None:
+    process = psutil.Process(server.pid)
+    before = process.memory_info().rss
+    for _ in range(50):
+        assert call(server, "POST", "plan/check", " " * 3_900_000).status in (400, 503)
+    assert process.memory_info().rss - before < 100_000_000

@@ -119,3 +119,14 @@ test("a part that fails doesn’t stop the page", async () => {
   assert.ok(page.errors.splice(0).every((error) => error.includes("on purpose")));
   page.app.parts.pop();
 });
+
+test("a history that's over a limit isn't requested again, and the page says why", async () => {
+  const page = await openPage();
+  let requests = 0;
+  const error = { code: "too_much_memory", sentence: "This needed more than 480 MB." };
+  page.window.fetch = async () => ((requests += 1), new Response(JSON.stringify({ error }), { status: 503 }));
+  await page.command({ type: "pause" });
+  await page.app.connection.resync();
+  await page.says("#toasts", "Couldn’t load the earlier part of this run. This needed more than 480 MB.");
+  assert.equal(requests, 1);
+});

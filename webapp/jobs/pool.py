@@ -18,7 +18,8 @@ from engine.outcomes import Refused
 from webapp.jobs import Failure, Job, first
 from webapp.jobs.turns import CHECK_EVERY_S, Sender, Turn, Turns
 
-# How many jobs can run at a time. The same number of short ones can run next to them.
+# How many long jobs can run at a time. Short ones have their own places, and one more. So an address can run two kinds
+# of them, and a flood of one kind delays no other.
 CHILDREN = 2
 
 # How many requests can wait for a child process. That's enough for a class that opens the same page. Beyond this limit,
@@ -136,7 +137,7 @@ class Pool:
         self, children: int = CHILDREN, waiting_max: int = WAITING_MAX, limits: JobLimits | None = None
     ) -> None:
         self._long = Turns(children, waiting_max)
-        self._short = Turns(children, waiting_max)
+        self._short = Turns(children + 1, waiting_max)
         self._lock = threading.Lock()
         self._idle: list[Child] = []
         self._working: set[Child] = set()

@@ -1,7 +1,9 @@
 """Limits for memory: for large requests and responses on their way, and for the whole process."""
 
+import gc
 import resource
 import sys
+import time
 from collections import Counter
 
 from prometheus_client import ProcessCollector
@@ -17,6 +19,12 @@ BYTES_MAX = 48_000_000
 # Something large needs this many times its size in free space. So there's still room for smaller things after it.
 _MARGIN = 3
 
+# An exception can keep a finished request in a reference cycle, and Python's collector counts objects, not bytes. So
+# collect after this many. If that takes longer than is harmless, wait ten times as long before the next one.
+GARBAGE_BYTES_MAX = 24_000_000
+_HARMLESS_S = 0.1
+_COLLECTIONS_APART = 10
+
 _process = ProcessCollector(registry=None)
 
 
@@ -26,6 +34,8 @@ class Buffers:
     def __init__(self) -> None:
         self._held: Counter[str] = Counter()
         self._total = 0
+        self._garbage = 0
+        self._next_collection_s = 0.0
 
     def change(self, address: str, before: int, after: int) -> None:
         """Change the size of a connection's buffer. Raises Refused("busy") if it can't grow that much."""
@@ -35,11 +45,22 @@ class Buffers:
         who = network(address)
         own, total = self._held[who] - before, self._total - before
         is_full = (own and own + _MARGIN * after > BYTES_OF_ADDRESS_MAX) or total + _MARGIN * after > BYTES_MAX
-        if after > before and total and is_full:
+        if after > before and ((total and is_full) or not self._collect_garbage()):
             raise Refused("busy", retry_s=RETRY_S)
+        self._garbage += max(0, before - after)
         self._held[who], self._total = own + after, total + after
         if not self._held[who]:
             del self._held[who]
+
+    def _collect_garbage(self) -> bool:
+        """Free what earlier buffers may have left behind, if that's much. Return False if it has to wait."""
+        if self._garbage > GARBAGE_BYTES_MAX and time.monotonic() >= self._next_collection_s:
+            began_s = time.process_time()
+            gc.collect()
+            took_s = time.process_time() - began_s
+            self._garbage = 0
+            self._next_collection_s = time.monotonic() + _COLLECTIONS_APART * (took_s - _HARMLESS_S)
+        return self._garbage <= GARBAGE_BYTES_MAX
 
 
 class Buffer:
