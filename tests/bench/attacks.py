@@ -50,11 +50,14 @@ async def request(server: Server, path: str, body: bytes | None = None, token: s
         head += f"Authorization: Bearer {token}\r\nContent-Type: application/json\r\n"
         writer.write(f"{head}Content-Length: {len(body or b'')}\r\n\r\n".encode())
         writer.write(body or b"")
-        answer = await reader.read()
+        status, end = (await reader.readline())[9:12].decode(), b""
+        # Joining a large answer would stop this process, and look like a delay of the server.
+        while more := await reader.read(100_000):
+            end = (end + more)[-10_000:]
     finally:
         writer.transport.abort()
-    last = answer.rstrip().rpartition(b"\n")[2]
-    return json.loads(last)["error"]["code"] if last.startswith(b'{"error"') else answer[9:12].decode()
+    last = end.rstrip().rpartition(b"\n")[2]
+    return json.loads(last)["error"]["code"] if last.startswith(b'{"error"') else status
 
 
 def post(path: str, text: Callable[[], str]) -> Attack:

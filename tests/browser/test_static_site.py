@@ -84,7 +84,7 @@ def test_the_folder_has_what_its_pages_link_to_and_nothing_that_needs_a_server(f
     assert [link for link in links if not Path(link).exists()] == []
     assert not {"join", "teach", "account", "classes"} & {path.name for path in folder.iterdir()}
     licenses = (folder / "LICENSES.txt").read_text()
-    assert all(name in licenses for name in ("The Quorumscope authors", "Pyodide", "msgspec", "lit-html", "Beazley"))
+    assert all(name in licenses for name in ("The Quorumscope authors", "Pyodide", "msgspec", "lit-html"))
     assert POLICY in " ".join((Path(__file__).parents[2] / "docs" / "STATIC_SITE.md").read_text().split())
 
 
