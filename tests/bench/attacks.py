@@ -281,6 +281,7 @@ async def measure(server: Server, name: str, count: int, seconds: float) -> tupl
     server.kill()
 
     problems = lecture.failures + ["a child survived"] * len(survivors)
+    problems += ["a visitor who hadn't left was canceled"] * answers["canceled"]
     if "Traceback" in server.errors:
         problems.append(server.errors)
     problems += [f"{mb:.0f} MB" for mb in (server_mb, max(peaks_mb)) if mb > MEGABYTES_MAX]

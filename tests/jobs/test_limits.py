@@ -2,6 +2,7 @@
 
 import os
 import signal
+import threading
 from collections.abc import Iterator
 from contextlib import closing, suppress
 from pathlib import Path
@@ -85,3 +86,25 @@ def test_short_jobs_of_one_kind_leave_a_place_for_another_kind() -> None:
         assert pool.result(lambda: CHEAP, Sender("hall", "history"), is_short=True)["done"]
         assert "error" not in msgspec.json.decode(next(flood))
         assert len(pool.pids) == 2
+
+
+def test_a_visitor_who_leaves_after_their_job_does_not_stop_the_next_one(pool: Pool) -> None:
+    is_checking, has_ended = threading.Event(), threading.Event()
+    watchers: list[threading.Thread] = []
+
+    def has_left() -> bool:
+        if threading.current_thread() is requester:
+            return False
+        watchers.append(threading.current_thread())
+        is_checking.set()
+        return has_ended.wait()
+
+    requester = threading.current_thread()
+    with closing(pool.run(lambda: CHEAP, Sender(has_left=has_left))) as lines:
+        next(lines)
+        is_checking.wait()
+    before = pool.pids
+    has_ended.set()
+    watchers[0].join()
+    assert pool.result(lambda: CHEAP)["done"]
+    assert pool.pids == before

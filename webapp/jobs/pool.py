@@ -195,7 +195,8 @@ class Pool:
                     return
             yield msgspec.json.encode({"error": child.failure()}) + b"\n"
         finally:
-            is_over.set()
+            with self._lock:
+                is_over.set()
             self._give_back(child, usable=ended and not child.stopped)
             turns.end(turn)
 
@@ -223,9 +224,12 @@ class Pool:
         while not is_over.wait(CHECK_EVERY_S):
             if (is_late := time.monotonic() >= until_s) or turn.visitor.has_left():
                 too_long = Failure("took_too_long", {"seconds": f"{self._limits.wall_s:g}"})
-                child.stop(too_long if is_late else Failure("canceled", {}))
-                # The client may never read the rest. Don't let others wait for that.
                 with self._lock:
+                    # The job may have just ended. Then the process already belongs to someone else.
+                    if is_over.is_set():
+                        return
+                    child.stop(too_long if is_late else Failure("canceled", {}))
+                    # The client may never read the rest. Don't let others wait for that.
                     self._working.discard(child)
                 turns.end(turn)
                 return
