@@ -5,6 +5,7 @@ times order operations, and times that touch order nothing. Suppose a write ends
 first? A clock can't say, so the two count as concurrent, and no check calls a read stale because of a tie.
 """
 
+import re
 from collections.abc import Iterable
 from typing import Literal, Self, TypeAlias, get_args
 
@@ -23,6 +24,7 @@ ONLY_KEY = "x"
 # The ID and the client of the write that stands for a register's initial value.
 INITIAL = "initial"
 SHOWN_MAX = 40
+_CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 # Enough for 64 bits. Larger numbers could be chosen to have the same hash, which makes every dict slow.
 DIGITS_MAX = 20
 
@@ -89,6 +91,7 @@ REFUSED: dict[str, tuple[str, ...]] = {
     "not_true_or_false": ("field",),
     "too_many_digits": ("field", "max"),
     "not_a_register": ("field", "value", "known"),
+    "unknown_description": ("field", "value", "known"),
     "not_a_value": ("field", "value"),
     "other_keys": ("field", "first"),
     "not_invoked": ("field", "process"),
@@ -113,6 +116,8 @@ NOTES: dict[str, tuple[str, ...]] = {
     "skipped_lines": ("count", "line", "value"),
     "no_line_break": ("line", "value"),
     "no_completion": ("count", "line"),
+    "time_goes_back": ("count", "line"),
+    "index_jumps": ("count", "line"),
     "no_end": ("count", "line", "value"),
     "empty_row": ("count", "line", "value"),
     "no_key": ("count", "first", "key"),
@@ -196,8 +201,9 @@ def quoted(value: WriteId | None) -> WriteId:
 
 
 def clipped(text: str) -> str:
-    """Return text for a sentence. If it's long, it loses its middle."""
-    return text if len(text) <= SHOWN_MAX else f"{text[:10]}…{text[11 - SHOWN_MAX :]}"
+    """Return text for a sentence. If it's long, it loses its middle. A terminal would obey control characters."""
+    short = text if len(text) <= SHOWN_MAX else f"{text[:10]}…{text[11 - SHOWN_MAX :]}"
+    return _CONTROL.sub("\N{REPLACEMENT CHARACTER}", short)
 
 
 def check_digits(field: str, *values: object) -> None:

@@ -164,6 +164,9 @@ def test_a_picture_from_porcupine() -> None:
     [
         (["get('k') -> ''", "put('k', 'it's')", "append('k', '\n')", "get('k') -> 'it's\n'"], "ok"),
         (["put('k', 'a')", "get('k') -> ''"], "violated"),
+        (["put('k', 'a', '5') -> ('ErrNoKey')", "put('k', 'a', '0') -> ('OK')"], "ok"),
+        (["put('k', 'a', '0') -> ('OK')", "put('k', 'b', '5') -> ('ErrNoKey')"], "violated"),
+        (["put('k', 'a', '0') -> ('OK')", "get('k') -> ('a', '1', 'ErrNoKey')"], "violated"),
         (["get('k') -> ('', '0', 'ErrNoKey')", "put('k', 'a', '0') -> ('OK')", "get('k') -> ('a', '1', 'OK')"], "ok"),
         (["put('k', 'a', '0') -> ('OK')", "put('k', 'b', '0') -> ('OK')"], "violated"),
         (
@@ -179,7 +182,7 @@ def test_pictures_from_porcupine(descriptions: list[str], word: str) -> None:
 
 
 def test_a_different_picture() -> None:
-    with pytest.raises(HistoryError, match="not_a_register") as refused:
+    with pytest.raises(HistoryError, match="unknown_description") as refused:
         read(picture("enqueue('a')"))
     assert refused.value.field == "Partitions[0].History[0].Description"
 

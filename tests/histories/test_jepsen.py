@@ -209,3 +209,52 @@ def test_an_export_keeps_the_name_of_its_only_key() -> None:
     write = Operation("op1", "A", "write", "cart", "op1", 0, 1, shown='a "pear"')
     (back,) = read("\n".join(write_edn([write]))).operations
     assert (back.key, back.value) == ("cart", 'a "pear"')
+
+
+@pytest.mark.parametrize("prefix", ["", PREFIXES[0], PREFIXES[-1]])
+@pytest.mark.parametrize("before", ["2 :fail :cas [3 4]", "2\t:info\t:cas\t[3 4]\t:timeout"])
+@pytest.mark.parametrize(
+    "form",
+    [
+        "1 {} :read {}",
+        "1 {} read {}",
+        "1,:{},:read,{}",
+        ":{} :read {}",
+        "{{:process 1, :type :{}, :f :read, :value {}}}",
+    ],
+)
+def test_a_whole_damaged_operation_is_never_skipped_silently(prefix: str, before: str, form: str) -> None:
+    events = ["0 :invoke :write 1", "0 :ok :write 1", "2 :invoke :cas [3 4]", before]
+    events += [form.format("invoke", "nil"), form.format("ok", 7)]
+    ((line, found),) = read_histories([f"{prefix}{event}\n".encode() for event in events], "it")
+    assert (line if isinstance(found, HistoryError) else found.notes[0].facts["line"]) == 5
+
+
+def test_anything_else_from_the_logger_of_events_gets_a_note() -> None:
+    lines = [PREFIXES[0] + line for line in ("0 :invoke :write 1", "0 :ok :write 1", ":b\t:inv")]
+    assert summary("\n".join(lines))[2] == ["skipped_lines"]
+
+
+@pytest.mark.parametrize(
+    ("field", "numbers", "code"), [("time", (3, 4, 1, 2), "time_goes_back"), ("index", (0, 1, 4, 5), "index_jumps")]
+)
+def test_events_out_of_order_get_a_note(field: str, numbers: tuple[int, ...], code: str) -> None:
+    events = zip(("invoke", "ok") * 2, numbers, strict=True)
+    text = "".join(f"{{:process 0 :type :{how} :f :write :value 1 :{field} {number}}}\n" for how, number in events)
+    assert [(note.code, note.facts) for note in read(text).notes] == [(code, {"count": 1, "line": 3})]
+
+
+def test_a_composed_nemesis_and_colors_do_no_harm() -> None:
+    write = "{:process 0 :type :invoke :f :write :value 1} {:process 0 :type :ok :f :write :value 1}"
+    assert summary('{:process :nemesis :type :info :f ["partition" :start]} ' + write)[::2] == ("ok", [])
+    log = "".join(f"\x1b[34mINFO\x1b[0;39m jepsen.util - 0 :{how} :write 1\x1b[0m\n" for how in ("invoke", "ok"))
+    assert summary(log)[::2] == ("ok", [])
+
+
+@pytest.mark.parametrize("completion", [":ok :cas false", ":ok :cas [1 2 false]", ":ok :cas [1 2] 3"])
+def test_a_success_that_contradicts_itself_is_refused(completion: str) -> None:
+    assert refusal(f"0 :invoke :cas [1 2]\n0 {completion}\n").startswith("line 2")
+
+
+def test_an_error_has_no_control_characters() -> None:
+    assert "\x1b" not in refusal("0 :invoke :\x1b[2J 1\n")

@@ -41,7 +41,8 @@ def read_histories(lines: Iterable[bytes], name: str, initial: WriteId | None = 
         if isinstance(one, History):
             yield line, one
             continue
-        _, first = errors.setdefault((one.code, re.sub(r"\d+", "", one.field)), (one.line or line, one))
+        field = "" if one.code == "unknown_field" else re.sub(r"\d+", "", one.field)
+        _, first = errors.setdefault((one.code, field), (one.line or line, one))
         if first is not one:
             first.count += one.count
     yield from errors.values()
@@ -69,7 +70,10 @@ def _read(lines: Iterable[bytes], name: str, initial: WriteId | None) -> Iterato
         yield number, _attempt(first, initial)
         yield from ((number, _attempt(line, initial)) for number, line in numbered if line.strip())
         return
-    data = b"\n" * (number - 1) + first + b"".join(line for _, line in numbered)
+    # ``join`` would need 90 bytes for each line.
+    data = bytearray(b"\n" * (number - 1) + first)
+    for _, line in numbered:
+        data += line
     try:
         yield from _whole(data.decode("utf-8-sig").replace("\r\n", "\n").replace("\r", "\n"), name, initial)
     except UnicodeDecodeError as error:

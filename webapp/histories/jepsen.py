@@ -88,6 +88,9 @@ class _Reader:
         # The type of the first key, and its line. All operations have such a key, or none has one.
         self._first_key: tuple[type, int] | None = None
         self._late_key_line: int | None = None
+        self._index: object = None
+        # The lines that deserve a note, by its code.
+        self._odd: dict[str, list[int]] = {}
 
     def add(self, line: int, event: object) -> None:
         """Add the next event. Raises HistoryError."""
@@ -95,7 +98,10 @@ class _Reader:
             raise event
         if not isinstance(event, dict):
             raise HistoryError("not_an_event", "", value=_shown(event))
-        process, how, f = _name(event, "process"), _name(event, "type"), _name(event, "f")
+        process, how = _name(event, "process"), _name(event, "type")
+        # A nemesis that's made of several has functions such as ["partition" :start].
+        f = "" if "nemesis" in str(process) and not isinstance(event.get("f"), str) else _name(event, "f")
+        self._check_order(line, event)
         self._times.append((event.get("time"), how != "invoke"))
         if isinstance(process, str) and self._is_nemesis(process, how, f):
             return
@@ -115,6 +121,16 @@ class _Reader:
         elif how != "info":
             call.end, call.has_failed = len(self._times) - 1, how == "fail"
 
+    def _check_order(self, line: int, event: Event) -> None:
+        """Note an event whose time or index doesn't follow the previous one. Events may be moved or missing."""
+        time, index = event.get("time"), event.get("index")
+        last_time = self._times[-1][0] if self._times else None
+        if type(time) is int and type(last_time) is int and time < last_time:
+            self._odd.setdefault("time_goes_back", []).append(line)
+        if type(index) is int and type(self._index) is int and index != self._index + 1:
+            self._odd.setdefault("index_jumps", []).append(line)
+        self._index = index
+
     def _is_nemesis(self, process: str, how: WriteId, f: WriteId) -> bool:
         """A nemesis causes faults. Other names are clients, unless they only report something that no client does."""
         if "nemesis" in process:
@@ -128,7 +144,7 @@ class _Reader:
             raise HistoryError("write_of_nothing", ":value")
         if kind != "read" or key is not None:
             self._check_key(line, key)
-        client = str(_name(event, "client") if "client" in event else process)
+        client = str(_name(event, "client") if event.get("client") is not None else process)
         value = None if kind == "read" else value
         call = _Call(line, len(self._times) - 1, client, f, key, value, expected, _value(event.get("shown"), ":shown"))
         self._calls.append(call)
@@ -138,6 +154,10 @@ class _Reader:
         """Take the result of an operation. Return False if the completion is about another key or value."""
         kind = KINDS[call.f]
         if kind != "read":
+            reply = event.get("value")
+            last = reply[-1] if isinstance(reply, list) and reply else reply
+            if type(last) is not int and written(last) == "false":
+                return False  # It says :ok, but its value says that it didn't happen.
             # Some clients put their database's reply here. But if it's a value, it has to be the one that was sent.
             try:
                 key, value, expected = _arguments(event, kind)
@@ -187,8 +207,8 @@ class _Reader:
                 expected=empty if call.expected is None and call.f == "cas" else call.expected,
             )
             (failed if call.has_failed else operations).append(operation)
-        if lines := [call.line for call in self._pending.values()]:
-            notes = [*notes, Note("no_completion", {"count": len(lines), "line": min(lines)})]
+        odd = {"no_completion": [call.line for call in self._pending.values()]} | self._odd
+        notes = [*notes, *(Note(code, {"count": len(at), "line": min(at)}) for code, at in odd.items() if at)]
         if self._late_key_line:
             notes = [*notes, Note("pairs_as_keys", {"line": self._late_key_line})]
         operations = beginning_with(empty if initial is None else initial, operations)

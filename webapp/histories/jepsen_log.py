@@ -8,7 +8,8 @@ form depends on the version and its settings:
     INFO [2023-01-30 20:00:09,733] jepsen worker 0 - jepsen.util 0  :invoke :read   nil
     2024-01-01 10:00:00,001{GMT}    INFO    [jepsen worker 0] jepsen.print: 0   :invoke :read   nil
 
-Other log messages aren't events, and may have more lines, such as a stack trace. So may an event's error.
+Other log messages aren't events, and may have more lines, such as a stack trace. So may an event's error. But if
+such a line resembles an event, or comes from the logger of events, a note says that it was skipped.
 """
 
 import re
@@ -32,6 +33,11 @@ EVENT_IN_LINE = re.compile(
     re.VERBOSE,
 )
 _REMAINS = re.compile(rf"[ \t]*+(?:\d++(?:[ \t]++:|[ \t]*+$)|:(?:{_TYPE})(?:\t|[ ]++:(?:{_F})\b))")
+# A type and a function, with any punctuation.
+_RESEMBLES = re.compile(rf'\b(?:{_TYPE})\W{{1,9}}(?:f\W{{1,9}})?(?:{_F})\b|[:"]f\W{{1,9}}(?:{_F})\b')
+# From here on, Jepsen prints the results of its own checkers, which quote events.
+_ANALYSIS = re.compile(r"\bjepsen\.core\W++(?:Run complete|Analyzing|valid\?)")
+_COLOR = re.compile(r"\x1b\[[0-9;]{0,20}m")
 _LEVEL = re.compile(r"\b(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)\b")
 # The name of a logger, and the start of its message.
 _MESSAGE = re.compile(r"(?<!\S)[a-z][\w-]*+\.[\w.$-]++(?::|[ \t]++-(?!\S)|[ \t]++\S)")
@@ -41,12 +47,13 @@ def events_in(lines: Iterable[tuple[int, str]], notes: list[Note]) -> Iterator[t
     """Yield the events in numbered lines, or an error for each damaged one. Add what else is odd to ``notes``."""
     # Whether the events come from Jepsen's logger, another one, or none. A mix may be a second copy of the history.
     source: str | None = None
-    is_log = continues = False
+    is_log = continues = is_analysis = False
     stray: list[tuple[int, str]] = []
     # The last line only matters if it has no line break, and may have lost digits.
     open_end: tuple[int, str] | None = None
-    for number, line in lines:
+    for number, colored in lines:
         open_end = None
+        line = _COLOR.sub("", colored) if "\x1b" in colored else colored
         if not line or line.isspace():
             continue
         logger = _LOGGER.search(line)
@@ -56,16 +63,20 @@ def events_in(lines: Iterable[tuple[int, str]], notes: list[Note]) -> Iterator[t
             event, continues = _event(match)
             if own != (source := source or own):
                 event = HistoryError("other_prefix", "", value=clipped(match[0].strip()))
-            is_log = is_log or own != "none"
+            is_log, is_analysis = is_log or own != "none", False
             if (match[2], match[3]) in (("ok", "read"), ("ok", "get")) and match[4].isdecimal():
                 open_end = number, match[0].strip()
             yield number, event
         elif _is_damaged(line, start) and (logger or not continues):
             yield number, HistoryError("damaged_event", "", value=clipped(line.strip()))
-        elif (level := _LEVEL.search(line)) and _MESSAGE.search(line):
-            is_log = continues = True
-        elif not continues or (level and level[0] == "INFO"):
-            stray.append((number, line.strip()))
+        else:
+            level = _LEVEL.search(line)
+            is_message = bool(level and _MESSAGE.search(line))
+            is_analysis = is_analysis or bool(_ANALYSIS.search(line))
+            is_explained = is_message or (continues and not (level and level[0] == "INFO"))
+            if not is_explained or (is_message and logger) or (not is_analysis and _RESEMBLES.search(line)):
+                stray.append((number, line.strip()))
+            is_log, continues = is_log or is_message, continues or is_message
     if not is_log:
         yield from ((number, HistoryError("damaged_event", "", value=clipped(line))) for number, line in stray)
     elif stray:
@@ -97,13 +108,21 @@ def _event(match: re.Match[str]) -> tuple[Event | HistoryError, bool]:
         if not rest or EVENT_IN_LINE.search(rest):
             raise HistoryError("damaged_event", "", value=clipped(match[0].strip()))
         event = {"process": _forms(process)[0], "type": Keyword(how), "f": Keyword(f)}
-        # The value of any other event doesn't matter, and isn't always EDN.
-        if how not in ("invoke", "ok"):
-            return event, bool(error) or len(rest.split()) > 1
-        event["value"], *more = _forms(value)
+        if how in ("invoke", "ok"):
+            event["value"], *more = _forms(value)
+            if more:
+                raise HistoryError("damaged_event", "", value=clipped(match[0].strip()))
     except HistoryError as refused:
         return refused, False
-    return event, bool(error or more)
+    return event, bool(error) or not _is_one_form(value)
+
+
+def _is_one_form(text: str) -> bool:
+    """Return False if an error follows a value. Only the values of invocations and successes have to be EDN."""
+    try:
+        return len(_forms(text)) == 1
+    except HistoryError:
+        return False
 
 
 def _forms(text: str) -> list[Any]:

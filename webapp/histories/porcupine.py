@@ -30,7 +30,7 @@ _FORMS: list[tuple[Kind, str, str, re.Pattern[str]]] = [
 # An operation with a version, by its answer. After a lost answer, the client can't know what happened to its put.
 _ANSWERS: dict[Kind, dict[str, Kind]] = {
     "read": {"OK": "read", "ErrNoKey": "read"},
-    "put": {"OK": "put", "ErrVersion": "refused", "ErrNoKey": "refused", "ErrMaybe": "maybe"},
+    "put": {"OK": "put", "ErrVersion": "refused", "ErrNoKey": "read", "ErrMaybe": "maybe"},
 }
 _TIME = re.compile(rf"-?[0-9]{{1,{DIGITS_MAX}}}")
 
@@ -89,6 +89,9 @@ def _operation(name: str, shown: _Shown, is_original: bool) -> Operation:
         if said["answer"] not in answers:
             raise HistoryError("unknown_op", "Description", value=said["answer"], known=", ".join(answers))
         kind = answers[said["answer"]]
+        if said["answer"] == "ErrNoKey":
+            # Whatever was asked, this answer says that no one has written the key yet.
+            kind, version, said["value"] = "read", "0", ""
     return Operation(
         id=name,
         client=str(shown.client_id),
@@ -110,7 +113,7 @@ def _described(description: str) -> tuple[Kind, str, dict[str, str]]:
         if description.startswith(start) and not is_damaged and (match := pattern.fullmatch(rest)):
             return kind, key, match.groupdict()
     known = "get('k') -> 'v', put('k', 'v'), append('k', 'v')"
-    raise HistoryError("not_a_register", "Description", value=clipped(description), known=known)
+    raise HistoryError("unknown_description", "Description", value=clipped(description), known=known)
 
 
 def _time(text: str | None, field: str) -> int:
