@@ -43,6 +43,8 @@ NOTES: dict[str, tuple[str, ...]] = {
     "steps_down": ("node", "leader", "term"),
     "write_lost": ("node", "operation", "key", "value", "counter"),
     "catches_up": ("node", "entries"),
+    "recovers": ("node", "entries"),
+    "follower_leaves": ("node",),
     "stands": ("node", "term"),
     "votes": ("node", "candidate", "term"),
     "promoted": ("node",),

@@ -60,10 +60,12 @@ class Leadership(Role):
     # Starting, stopping, and changing the leader
 
     def start(self) -> None:
+        self._start(is_setup=self.out.now_us == 0 and self.host.storage.disk == 1)
+
+    def _start(self, *, is_setup: bool) -> None:
         if self.host.settings.strategy != "leader":
             return
         storage = self.host.storage
-        is_setup = self.out.now_us == 0 and storage.disk == 1
         if is_setup and storage.ballot == NO_BALLOT:
             # The first leader is part of the setup, as in a configuration file.
             storage.ballot = (1, self.host.members[0], 1)
@@ -82,7 +84,7 @@ class Leadership(Role):
     def configured(self, before: Settings) -> None:
         if before.strategy != self.host.settings.strategy and self.host.up:
             self.stop()
-            self.start()
+            self._start(is_setup=True)
             self.host.show()
 
     def lead(self, ballot: Ballot) -> None:
@@ -258,7 +260,7 @@ class Leadership(Role):
             self.tell_all()
             return
         storage = self.host.storage
-        self.out.note("catches_up", node=self.host.id, entries=len(self._log))
+        self.out.note("recovers" if storage.is_recovering else "catches_up", node=self.host.id, entries=len(self._log))
         for node in [self.leader] if self.leader else self.others:
             self.out.send(node, CatchUp(ballot=storage.ballot, length=len(self._log), disk=storage.disk))
 

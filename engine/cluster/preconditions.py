@@ -219,11 +219,14 @@ def _(command: commands.RemoveNode, cluster: Cluster) -> None:
 
 def _check_reconfiguration(cluster: Cluster) -> None:
     """Refuse to change a leader's members during another change, or without a leader and a majority."""
+    leader = cluster.replicas.get(_newest_leader(cluster))
+    if leader is None or leader.leadership.role != "leader":
+        raise Refused("no_working_leader")
     if cluster.is_changing:
-        raise Refused("members_changing")
-    running = {node: replica.leadership.role for node, replica in cluster.replicas.items() if replica.up}
+        changing = (node for node, replica in cluster.replicas.items() if replica.leaving or replica.is_joining)
+        raise Refused("members_changing", node=next(changing, leader.id))
     needed = majority(len(cluster.members))
-    if len(running) < needed or running.get(_newest_leader(cluster)) != "leader":
+    if sum(replica.up for replica in cluster.replicas.values()) < needed:
         raise Refused("no_majority", needed=needed, nodes=len(cluster.members))
 
 

@@ -205,7 +205,10 @@ class Replica(Actor):
         """Decommission the node: transfer its records, then remove it."""
         self.leaving = True
         self.show()
-        self.out.note("node_leaves", node=self.id, records=len(self.storage.records))
+        if self.settings.strategy == "leader":
+            self.out.note("follower_leaves", node=self.id)
+        else:
+            self.out.note("node_leaves", node=self.id, records=len(self.storage.records))
 
     @property
     def has_left(self) -> bool:

@@ -160,6 +160,7 @@ def test_every_command_and_every_refusal_is_tested() -> None:
         "lost_its_log",
         "members_changing",
         "no_majority",
+        "no_working_leader",
         "only_copy",
         "too_many_nodes",
         "too_many_clients",

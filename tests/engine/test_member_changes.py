@@ -47,7 +47,8 @@ def test_members_change_one_at_a_time(first: AddNode | RemoveNode, second: AddNo
 def test_members_change_only_with_a_leader_and_a_majority(down: tuple[str, ...], change: AddNode | RemoveNode) -> None:
     story = story_of(5, strategy="leader")
     story.play(Write("A", "x", "apple"), *map(Crash, down))
-    assert story.refusal(change) == ("leads" if change == RemoveNode("n1") else "no_majority")
+    lacking = "no_working_leader" if "n1" in down else "no_majority"
+    assert story.refusal(change) == ("leads" if change == RemoveNode("n1") else lacking)
 
 
 def test_a_follower_stays_until_a_majority_of_the_others_has_the_log() -> None:
@@ -78,15 +79,21 @@ def test_a_node_that_is_down_can_be_removed_and_so_can_one_that_cannot_join() ->
 def test_a_leader_that_is_down_cannot_be_removed_while_an_older_one_runs() -> None:
     story = story_of(3, strategy="leader")
     story.play(Partition((("n1",), ("n2", "n3"))), Promote("n2"), Write("A", "x", "apple", via="n2"), Crash("n2"))
-    assert (story.refusal(RemoveNode("n2")), story.refusal(AddNode())) == ("leads", "no_majority")
+    assert (story.refusal(RemoveNode("n2")), story.refusal(AddNode())) == ("leads", "no_working_leader")
 
 
 def test_an_election_before_the_first_operation_counts_as_data() -> None:
-    story = story_of(1)
-    story.wait(1)
-    story.play(Configure(strategy="leader", failover_us=20 * MS))
+    story = story_of(1, strategy="leader", failover_us=20 * MS)
+    story.play(Crash("n1"), Restart("n1"))
     story.do(AddNode())
     assert story.refusal(AddNode()) == "members_changing"
+
+
+def test_choosing_a_leader_after_the_start_gives_the_cluster_one() -> None:
+    story = story_of(3)
+    story.wait(1)
+    story.play(Configure(strategy="leader"), Write("A", "x", "apple"))
+    assert (story.last_operation().outcome, story.last_operation().via) == ("ok", "n1")
 
 
 def test_elections_end_with_the_strategy() -> None:

@@ -61,6 +61,7 @@ test("the winner of Break it is replayed", async () => {
   await mia.says("#activity", "Your group wins!");
   await next("Show replay");
   await board.says("#activity", "Group 1 wins.");
+  await teacher.says("#lecture-next[aria-disabled=true]", "Watch the cluster");
 });
 
 test("a group shares its design, and sees which need it missed", async () => {
@@ -98,6 +99,6 @@ test("a class that is in a lesson sees the replay, then gets its cluster back (l
   await start("Break it");
   await teacher.press("#lecture-other[aria-disabled=false]", "Show replay");
   await until(() => [teacher, board, mia].every((page) => page.app.joined?.title === "Break it" && page.app.run.timeline.at("record", "n1/x", Infinity)));
-  await next("End activity");
+  await teacher.press("#lecture-other[aria-disabled=false]", "End activity");
   await until(() => [teacher, board, mia].every((page) => page.app.run.room === stage));
 });

@@ -128,16 +128,17 @@ export class Lecture {
       if (moves.length) return moves;
       if (!step && kind !== "question") return [this.command(say("polls.put_away"), { type: "put_away" })];
     }
+    const { playhead } = app;
+    const watch = activity?.replay != null && playhead.pace.running && playhead.limit_us !== Infinity ? { label: say("lesson.watch"), go: null } : undefined;
     if (activity && (activity.next !== "end" || kind !== "activity")) {
       const advance = this.command(say(`activity.next.${activity.phase === "intro" ? "first" : activity.next}`), { type: "activity_next", step: activity.step });
-      return activity.is_waiting ? [{ label: say(`activity.waiting.${activity.kind}`), go: null }, advance] : [advance];
+      return activity.is_waiting ? [{ label: say(`activity.waiting.${activity.kind}`), go: null }, advance] : watch ? [watch, advance] : [advance];
     }
     if (lesson?.next) return [lesson.next];
     const end = item && classroom.seat?.role === "owner" ? { label: say("classroom.end"), go: () => byId("class-end", HTMLElement).click() } : undefined;
     const onward = this.toItem((item?.place ?? -1) + 1) ?? end;
     if (lesson?.puzzle) return lesson.isUnsolved ? [{ label: say("lecture.unsolved"), go: null }, lesson.puzzle] : [lesson.puzzle, onward];
-    const { playhead } = app;
-    if (activity?.replay != null && playhead.pace.running && playhead.limit_us !== Infinity) return [{ label: say("lesson.watch"), go: null }, onward];
+    if (watch) return [watch, onward];
     const isPaused = kind === "cluster" && app.run.room === stage && !playhead.pace.running;
     return isPaused ? [{ label: say("lecture.run"), go: () => app.connection.command({ type: "run" }) }, onward] : [onward];
   }

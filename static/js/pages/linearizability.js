@@ -69,7 +69,9 @@ async function openAddress() {
 
 /** @param {string} text */
 function openText(text, after_ms = 0) {
-  if (new Blob([text]).size <= BYTES_MAX) return void editor.load(text, { after_ms });
+  // Typing edits this history. Anything else is another one, which has its own initial value.
+  const initial = after_ms ? editor.initial : "";
+  if (new Blob([text]).size <= BYTES_MAX) return void editor.load(text, { initial, after_ms });
   toast(say("history.too_long"));
   draw();
 }
