@@ -60,6 +60,8 @@ test("the class takes a lesson together", async () => {
   await anna.press("#lesson-return");
   await isAt(anna, "count");
   await anna.press("#lesson-back");
+  // While the teacher's page still waits for the result, its button would only skip the wait.
+  await isAt(teacher, "count");
   await teacher.press("#lesson-next");
   await isAt(anna, "ask");
   assert.equal(anna.text("#lesson-note"), "Your teacher does this step. You can watch.");

@@ -137,7 +137,7 @@ def test_the_command_line_says_where_a_log_stops(site: Site, tmp_path: Path) -> 
         done = subprocess.run([CONSOLE, *arguments], capture_output=True, text=True, check=True, timeout=60)
         assert (
             "stops at 100 ms, because this version refuses the next command, “promote”: n4 is still joining."
-            in done.stderr
+            in (done.stdout if "check" in arguments else done.stderr)  # A note belongs to its verdict.
         )
     done = subprocess.run(
         [CONSOLE, "run", "--until", "99", str(file)], capture_output=True, text=True, check=True, timeout=60

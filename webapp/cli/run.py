@@ -18,7 +18,8 @@ from engine.outcomes import Refused, invalid
 from engine.simulation import SEED_MAX
 from webapp.cli.console import Progress, fail
 from webapp.cli.table import aligned, run_rows
-from webapp.i18n.catalog import narrate, rounded, sentence
+from webapp.histories.files import facts_of_stop
+from webapp.i18n.catalog import narrate, sentence
 from webapp.rooms import replay
 from webapp.rooms.run import Run
 from webapp.rooms.scenarios import row_of
@@ -115,10 +116,8 @@ def replaying(file: str, row: RoomRow, settings: Configure | None = None) -> Ite
         fail(f"{file}: {field}{sentence(f'refused.{refused.code}', refused.facts)}")
     except msgspec.ValidationError as error:
         fail(f"{file}: the log has an unknown command: {error}")
-    if stopped := run.stopped:
-        reason = sentence(f"refused.{stopped.code}", stopped.facts)
-        facts = {"ms": rounded(stopped.at_us / 1000), "command": stopped.command.replace("_", " "), "reason": reason}
-        click.echo(f"{file}: {sentence('older.stopped', facts)}", err=True)
+    if run.stopped:
+        click.echo(f"{file}: {sentence('older.stopped', facts_of_stop(run.stopped))}", err=True)
 
 
 def _export(form: str, changes: Iterable[Change]) -> None:

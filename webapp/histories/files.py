@@ -6,10 +6,13 @@ from collections.abc import Iterator
 from io import BufferedReader
 from typing import IO, cast
 
+from engine.changes import Fact
 from engine.checks import History, HistoryError, from_changes
 from engine.checks.history import Note, WriteId
 from webapp.histories import Found, read_histories, with_operations
+from webapp.i18n.catalog import rounded, sentence
 from webapp.store.log_file import LOG_START, LogFileError, read_log
+from webapp.store.log_store import Stopped
 
 _GZIP = b"\x1f\x8b"
 
@@ -50,5 +53,11 @@ def read_room_log(log: IO[bytes], name: str, work_max: int | None = None) -> Fou
         run = Run(row)
         batches = replay.run_of(row, numbered, run=run, work_max=work_max)
         operations = from_changes(change for changes, _ in batches for change in changes)
-    notes = [Note("partly_replayed")] if run.stopped else []
+    notes = [Note("partly_replayed", facts_of_stop(run.stopped))] if run.stopped else []
     return 1, with_operations(History(name, operations, unit="us", notes=notes))
+
+
+def facts_of_stop(stopped: Stopped) -> dict[str, Fact]:
+    """Return the facts for a sentence about where and why the replay of an older log has stopped."""
+    reason = sentence(f"refused.{stopped.code}", stopped.facts)
+    return {"ms": rounded(stopped.at_us / 1000), "command": stopped.command.replace("_", " "), "reason": reason}
