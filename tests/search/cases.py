@@ -31,11 +31,15 @@ def space_for(rule: Rule, change: str | None = None) -> SearchSpace:
     for need in rule.needs:
         meets, lacks = NEEDS[need]
         settings |= meets | (lacks if need == change else {})
+    faults = FAULT_KINDS if "lost_disks" in (change, *rule.faults) else SearchSpace().faults
+    if (rule.guarantee, change) == ("monotonic_reads", "same_leader"):
+        # This takes three faults. If each heartbeat can be one, too, the search runs out before it has tried two.
+        faults = ("crash", "partition", "reroute")
     space = SearchSpace(
         nodes=5 if change == "strict_quorums" else 3,
         settings=Configure(**settings),
         guarantee=rule.guarantee,
-        faults=FAULT_KINDS if "lost_disks" in (change, *rule.faults) else SearchSpace().faults,
+        faults=faults,
     )
     assert set(missing(rule, first_settings(space.scenario(space.programs[0])))) == {change} & set(NEEDS)
     return space
