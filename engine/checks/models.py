@@ -1,4 +1,4 @@
-"""What operations do to a key, for the search: a register, text with appends, or either of them with versions.
+"""The search's models of a key: a register, text with appends, or either of them with versions.
 
 A state is a small number, or a pair of them, however long the values are. States that no operation can tell apart are
 the same: if no read returned 7 or 8, it doesn't matter which of them the key has.

@@ -134,7 +134,7 @@ class Election(Role):
             self._count()
 
     def _count(self) -> None:
-        # Votes for other members than the current ones don't count: another node may have won the term with those.
+        # If the members have changed, the votes are void: another node may have won this term before the change.
         if self._voters == self.host.placements and all(
             sum(node in self._votes for node in voters.members) >= majority(voters.n) for voters in self._voters
         ):

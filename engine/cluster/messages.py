@@ -142,7 +142,7 @@ class GossipPush(Body, frozen=True, gc=False, kw_only=True):
 
 
 class GossipKept(Body, frozen=True, gc=False, kw_only=True):
-    """The sender has the records of these keys, in these versions. ``moved`` is that of the request."""
+    """The sender has the records of these keys, in these versions. It repeats the request's ``moved``."""
 
     leg = "A"
     kept: dict[str, tuple[Version, ...]]
@@ -215,7 +215,7 @@ class AppendReply(Body, frozen=True, gc=False, kw_only=True):
     """A follower's answer to the leader's log entries.
 
     If they were ``taken``, its log matches the leader's up to ``matched``. If not, the logs differ, or it knows a newer
-    ``ballot``. ``disk`` is its own, and ``epoch`` is that of the request.
+    ``ballot``. ``disk`` is the follower's, and ``epoch`` is copied from the request.
     """
 
     leg = "A"

@@ -203,7 +203,7 @@ def _(command: commands.AddNode, cluster: Cluster) -> None:
 def _(command: commands.RemoveNode, cluster: Cluster) -> None:
     replica = _member(cluster, command.node)
     leads = cluster.settings.strategy == "leader"
-    # A leaving node that's down can't hand over anything, so it can be removed again, for good.
+    # A leaving node that's down can't hand over anything, so a second removal doesn't wait for it.
     if replica.leaving and (replica.up or leads):
         raise Refused("leaving", "node", node=command.node)
     if leads and (replica.leadership.role == "leader" or replica.id == _newest_leader(cluster)):
@@ -240,10 +240,9 @@ def _check_other_copies(cluster: Cluster, replica: Replica) -> None:
     """Refuse to remove a node that's down if it has a value that no other replica of the key has."""
     storage = replica.storage
     for key in (*storage.records, *(key for _, key in storage.hints)):
-        others = [
-            other for node in cluster.replicas_of(key) if (other := cluster.replicas.get(node, replica)) is not replica
-        ]
-        if lacks(tuple(record for other in others for record in other.storage.records.get(key, ())), storage.held(key)):
+        others = (cluster.replicas.get(node) for node in cluster.replicas_of(key) if node != replica.id)
+        copies = tuple(record for other in others if other for record in other.storage.records.get(key, ()))
+        if lacks(copies, storage.held(key)):
             raise Refused("only_copy", "node", node=replica.id, key=key)
 
 

@@ -142,8 +142,8 @@ def test_compare_and_set_with_a_key(cas: str) -> None:
         ([":nemesis info kill nil"], "line 1: There are no operations to check."),
         ([*WRITE_1, ":nemesis ok read 2"], "line 3: Process nemesis completes an operation that it didn’t invoke."),
         (["0 invoke write 1", "0 invoke write 2"], "line 2: Process 0 invokes an operation, but the one in line 1"),
-        (["0 invoke write 1", "0 ok write 2"], "line 2: Process 0 completes another operation"),
-        (["0 invoke read [1 nil]", "0 ok read [2 nil]"], "line 2: Process 0 completes another operation"),
+        (["0 invoke write 1", "0 ok write 2"], "line 2: Process 0 completes a different operation"),
+        (["0 invoke read [1 nil]", "0 ok read [2 nil]"], "line 2: Process 0 completes a different operation"),
     ],
 )
 def test_a_refusal_names_the_line_and_the_reason(events: list[str], told: str) -> None:

@@ -35,7 +35,7 @@ EVENT_IN_LINE = re.compile(
 _REMAINS = re.compile(rf"[ \t]*+(?:\d++(?:[ \t]++:|[ \t]*+$)|:(?:{_TYPE})(?:\t|[ ]++:(?:{_F})\b))")
 # A type and a function, with any punctuation.
 _RESEMBLES = re.compile(rf'\b(?:{_TYPE})\W{{1,9}}(?:f\W{{1,9}})?(?:{_F})\b|[:"]f\W{{1,9}}(?:{_F})\b')
-# From here on, Jepsen prints the results of its own checkers, which quote events.
+# From here on, Jepsen prints its checkers' results, which quote events.
 _ANALYSIS = re.compile(r"\bjepsen\.core\W++(?:Run complete|Analyzing|valid\?)")
 _COLOR = re.compile(r"\x1b\[[0-9;]{0,20}m")
 _LEVEL = re.compile(r"\b(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)\b")

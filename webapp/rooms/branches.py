@@ -36,7 +36,7 @@ class BranchTrees:
         """Create a branch and return its ID. If this raises Refused, there is no new branch.
 
         Args:
-            at_us: Where the branch starts, or now if that's earlier.
+            at_us: The start of the branch. A time in the future counts as now.
             command: The first command in the branch.
             running: Whether the branch's clock runs. By default, it's the same as in the room at that time.
         """
