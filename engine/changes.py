@@ -8,10 +8,11 @@ from typing import ClassVar, Literal, TypeAlias, get_args
 
 from msgspec import Struct
 
+from engine.operations import OperationKind
 from engine.outcomes import Word
 from engine.settings import Settings
 from engine.units import Us
-from engine.values import OperationKind, Says, Version
+from engine.values import Says, Version
 
 Fact: TypeAlias = str | int
 Fate: TypeAlias = Literal["in_flight", "held", "delivered", "refused", "lost"]

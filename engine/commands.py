@@ -8,6 +8,7 @@ from typing import Annotated, ClassVar, Literal, TypeAlias, get_args
 
 from msgspec import Meta, Struct
 
+from engine.operations import OperationKind
 from engine.settings import (
     TIMEOUT_DEFAULT_US,
     Count,
@@ -26,7 +27,7 @@ from engine.settings import (
     WriteTo,
 )
 from engine.units import SECOND, Us
-from engine.values import ActorId, ClientId, Key, MessageId, NodeId, OperationKind, Value
+from engine.values import ActorId, ClientId, Key, MessageId, NodeId, Value
 
 __all__ = ["COMMANDS", "TIMEOUT_DEFAULT_US", "Command", "Count"]
 

@@ -13,25 +13,6 @@ Key: TypeAlias = Annotated[str, Meta(min_length=1, max_length=32, description="T
 Value: TypeAlias = Annotated[str, Meta(min_length=1, max_length=64, description="What a record holds.")]
 
 Says: TypeAlias = Literal["ack", "stale", "value", "refused"]
-OperationKind: TypeAlias = Literal["write", "read"]
-
-
-class OperationType(Struct, frozen=True, gc=False):
-    """What distinguishes an operation from others.
-
-    If it ``writes``, it gives the key a new version. ``quorum`` is the setting with the size of its quorum, and
-    ``says`` is the positive answer of a node.
-    """
-
-    writes: bool
-    quorum: Literal["w", "r"]
-    says: Says
-
-
-OPERATION_TYPES: dict[OperationKind, OperationType] = {
-    "write": OperationType(writes=True, quorum="w", says="ack"),
-    "read": OperationType(writes=False, quorum="r", says="value"),
-}
 
 Past: TypeAlias = tuple[tuple[str, int], ...]
 """A version vector: for each writer, how many of its writes are included. It is sorted by writer.

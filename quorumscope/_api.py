@@ -1,6 +1,6 @@
 """The public names."""
 
-from engine import ENGINE_VERSION, SCENARIOS, Refused, Scenario, Scripted, stats
+from engine import ENGINE_VERSION, SCENARIOS, Refused, Scenario, Scripted, pbs
 from engine.changes import Change
 from engine.checks import History, HistoryError, Operation
 from engine.commands import (
@@ -31,8 +31,8 @@ from engine.commands import (
     Workload,
     Write,
 )
-from engine.search import InjectedFault, SearchSpace
-from engine.stats import Staleness
+from engine.counterexamples import InjectedFault, SearchSpace
+from engine.pbs import Staleness
 from engine.units import MS, SECOND
 from quorumscope._checks import Verdict, check, read_histories, write_history
 from quorumscope._search import Counterexample, SearchResult, find, search
@@ -40,7 +40,7 @@ from quorumscope._simulation import Simulation
 from quorumscope._text import explained
 from webapp import __version__
 
-staleness = explained()(stats.staleness)
+staleness = explained()(pbs.staleness)
 # Process pools find a function by its module and name.
 staleness.__module__ = __name__
 

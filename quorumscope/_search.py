@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from msgspec import structs
 
 from engine import Refused
-from engine.search import SearchSpace, deepening
-from engine.search.deepening import FAULTS_DEFAULT, RUNS_DEFAULT
+from engine.counterexamples import SearchSpace, deepening
+from engine.counterexamples.deepening import FAULTS_DEFAULT, RUNS_DEFAULT
 from quorumscope._checks import Verdict, history_of
 from quorumscope._simulation import Simulation
 from quorumscope._text import explained

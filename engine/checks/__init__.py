@@ -6,7 +6,14 @@ it.
 
 from engine.checks.history import History, HistoryError, Operation, from_changes
 from engine.checks.history_json import from_json, to_json
-from engine.checks.monitor import LiveVerdict, Monitor, linearizable, linearizable_by_key, linearization, most_important
+from engine.checks.linearizability.monitor import (
+    LiveVerdict,
+    Monitor,
+    linearizable,
+    linearizable_by_key,
+    linearization,
+    most_important,
+)
 from engine.checks.records import converged, durable
 from engine.checks.sessions import sessions
 from engine.checks.staleness import read_staleness

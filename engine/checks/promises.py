@@ -21,7 +21,7 @@ class Promise(Struct, frozen=True):
     """One row of the card.
 
     Attributes:
-        holds: "unproven" means that the table doesn't guarantee it, but no textbook run breaks it either.
+        holds: "unproven" means that the table doesn't guarantee it, but no known violation breaks it either.
         reason: A code for why it holds, or the need that is missing.
         count: The number in its sentences: crashes, shared nodes, or copies.
     """

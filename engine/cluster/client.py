@@ -7,9 +7,10 @@ from engine.cluster.hash_ring import Placement
 from engine.cluster.operation import QuorumOperation
 from engine.cluster.quorum_request import QuorumRequest, newest
 from engine.cluster.versions import context, joined, siblings
+from engine.operations import OperationKind
 from engine.outcomes import OUTCOMES
 from engine.settings import Settings
-from engine.values import OperationKind, Past, Siblings
+from engine.values import Past, Siblings
 
 PENDING_MAX = 20
 

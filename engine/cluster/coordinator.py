@@ -7,8 +7,8 @@ from engine.cluster.actor import Actor
 from engine.cluster.messages import ClientReply, ClientRequest
 from engine.cluster.operation import QuorumOperation
 from engine.cluster.quorum_request import QuorumRequest
+from engine.operations import OPERATION_TYPES
 from engine.outcomes import OUTCOMES
-from engine.values import OPERATION_TYPES
 
 
 class Coordinator(QuorumRequest):

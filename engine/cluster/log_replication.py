@@ -15,8 +15,9 @@ from engine.cluster.messages import Append, AppendReply, CatchUp, ClientReply, C
 from engine.cluster.operation import QuorumOperation
 from engine.cluster.quorum import Quorum, Tally
 from engine.cluster.storage import NO_BALLOT, Ballot, LogEntry
+from engine.operations import OPERATION_TYPES
 from engine.settings import Settings
-from engine.values import OPERATION_TYPES, Record, Siblings, Version
+from engine.values import Record, Siblings, Version
 
 if TYPE_CHECKING:
     from engine.cluster.replica import Replica

@@ -4,8 +4,9 @@ from msgspec import UNSET, UnsetType
 
 from engine.cluster.storage import Ballot, LogEntry
 from engine.kernel.network import Body
+from engine.operations import OperationKind
 from engine.settings import Settings
-from engine.values import OperationKind, Past, Siblings, Version
+from engine.values import Past, Siblings, Version
 
 
 class PutRequest(Body, frozen=True, gc=False, kw_only=True):

@@ -10,9 +10,10 @@ from engine.cluster.messages import GetRequest, PutRequest, RepairRequest
 from engine.cluster.quorum import Quorum, Tally
 from engine.cluster.versions import lacks, merge_all
 from engine.kernel.network import Body
+from engine.operations import OPERATION_TYPES, OperationKind, OperationType
 from engine.settings import Settings
 from engine.units import Us
-from engine.values import OPERATION_TYPES, OperationKind, OperationType, Past, Record, Says, Siblings, Version
+from engine.values import Past, Record, Says, Siblings, Version
 
 Phase = Literal["ask", "put", "get", "write_back"]
 

@@ -13,9 +13,9 @@ from engine.cluster.replica import Replica
 from engine.cluster.storage import NO_BALLOT
 from engine.cluster.versions import lacks
 from engine.kernel.network import MESSAGES_MAX
+from engine.operations import OPERATION_TYPES
 from engine.outcomes import Refused
 from engine.settings import CLIENTS_MAX, FOUNDATIONS, NODES_MAX, majority, named
-from engine.values import OPERATION_TYPES
 
 
 @singledispatch

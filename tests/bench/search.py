@@ -4,7 +4,7 @@ import time
 
 from engine.checks.guarantees import RULES
 from engine.commands import Configure
-from engine.search import SearchSpace, find
+from engine.counterexamples import SearchSpace, find
 from tests.search.cases import CLASSICS, space_for, unsafe
 from tests.search.delivery_orders import STATE, explore
 from webapp.cli.find import parse_operations

@@ -2,7 +2,7 @@
 
 import time
 
-from engine.stats import staleness
+from engine.pbs import staleness
 
 REPEATS = 3
 

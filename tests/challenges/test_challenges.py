@@ -8,9 +8,9 @@ from msgspec import structs
 
 from engine.changes import Change
 from engine.commands import Configure, Read, Write
+from engine.counterexamples import InjectedFault, SearchSpace, find
+from engine.counterexamples.trial import Trial
 from engine.outcomes import Refused
-from engine.search import InjectedFault, SearchSpace, find
-from engine.search.trial import Trial
 from webapp.challenges.breaking import BreakChallenge, attack
 from webapp.challenges.building import BuildChallenge, Design, Safety, assess
 from webapp.challenges.catalog import BREAK, BUILD

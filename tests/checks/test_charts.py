@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from engine import ENGINE_VERSION, SCENARIOS
 from engine.checks import Operation, from_changes, to_json
-from engine.checks.search import search
+from engine.checks.linearizability.search import search
 from tests.checks.brute import explained, is_linearization
 from tests.cli.test_histories import PICTURE
 from webapp.histories.charts import BARS_MAX, CONTEXT, HISTORIES_MAX, Chart, charts_of

@@ -5,8 +5,8 @@ import pytest
 
 from engine import SCENARIOS, Simulation
 from engine.changes import Change, GoalState, HintState, MeasureState, NodeState, NoteState, State
-from engine.checks.goals import LiveGoals
-from engine.checks.monitor import LiveVerdict
+from engine.checks.goal_tracker import LiveGoals
+from engine.checks.linearizability.monitor import LiveVerdict
 from engine.commands import Configure, Workload
 from engine.goals import Goal, Measure
 from engine.scenario import Scenario

@@ -5,7 +5,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from engine.checks import REASONS, Operation, linearizable, linearization
-from engine.checks.search import search
+from engine.checks.linearizability.search import search
 from tests.checks.brute import explained, is_linearization, prefix
 from webapp.i18n.catalog import sentence
 

@@ -10,8 +10,8 @@ from collections.abc import Callable
 import msgspec
 import pytest
 
-from engine.checks import search
 from engine.checks.history import NOTES, REFUSED
+from engine.checks.linearizability import search
 from tests.cli.test_histories import picture, read
 from tests.histories.attacks import CHECKING, READING
 from tests.histories.damage import histories, text_of

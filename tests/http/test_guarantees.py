@@ -7,7 +7,7 @@ from urllib.parse import urlsplit
 import pytest
 
 from engine.commands import Configure
-from engine.search import SearchSpace
+from engine.counterexamples import SearchSpace
 from tests.http_client import fetch
 from tests.jobs.test_jobs import children_of, wait_until
 from tests.server import ANSWER_WITHIN_S, Server

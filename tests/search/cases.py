@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from engine.checks.guarantees import RULES, Rule, missing
 from engine.cluster.configuration import first_settings
 from engine.commands import Configure
-from engine.search import FAULT_KINDS, SearchSpace
+from engine.counterexamples import FAULT_KINDS, SearchSpace
 from tests.properties.guarantees import changes
 from webapp.cli.find import parse_operations
 

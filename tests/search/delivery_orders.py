@@ -12,7 +12,7 @@ from engine import Scenario, Simulation
 from engine.checks import Operation, linearizable
 from engine.checks.history import from_state
 from engine.commands import Command, Configure, Deliver
-from engine.search.space import Program
+from engine.counterexamples.space import Program
 
 STATE = (
     "A state is the memory and disk of every node and client (an operation's answers as a set), the messages in flight"

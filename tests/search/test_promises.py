@@ -14,10 +14,10 @@ from engine.checks.guarantees import KEPT_DISKS, RULES
 from engine.checks.promises import WAIVERS, PromiseName, fixes, lacks, promises
 from engine.cluster.configuration import first_settings
 from engine.commands import Configure, Read, Write
-from engine.search import find
-from engine.search.fault_plan import PlannedRun, plan_of
-from engine.search.space import FAULT_KINDS
-from engine.search.textbook import breach, faults_in, textbook_run
+from engine.counterexamples import find
+from engine.counterexamples.fault_plan import PlannedRun, plan_of
+from engine.counterexamples.known_violations import breach, faults_in, known_violation
+from engine.counterexamples.space import FAULT_KINDS
 from tests.properties import guarantees, random_runs
 from webapp.i18n.catalog import catalogue, sentence
 from webapp.jobs.counterexamples import break_promise, space_of
@@ -96,18 +96,18 @@ def test_random_runs_keep_a_guarantee_without_a_waived_need(tries: int) -> None:
     assert [case for case in waived if guarantees.violates(*case)] == []
 
 
-def textbook_runs(settings: ClusterState) -> Iterator[tuple[PromiseName, PlannedRun]]:
+def known_violations(settings: ClusterState) -> Iterator[tuple[PromiseName, PlannedRun]]:
     for name, promise in promises(settings).items():
         scenario = space_of(name, settings).scenario((Read("A", "x"), Read("B", "x")))
         if promise.holds == "no" and name != "available":
-            run = textbook_run(name, scenario)
+            run = known_violation(name, scenario)
             assert run, promise
             yield name, run
 
 
 @pytest.mark.parametrize("seed", seeds(6, 100))
-def test_a_textbook_run_needs_each_of_its_faults(seed: int) -> None:
-    for name, run in textbook_runs(random_cluster(seed)):
+def test_a_known_violation_needs_each_of_its_faults(seed: int) -> None:
+    for name, run in known_violations(random_cluster(seed)):
         plan = plan_of(run.scenario, run.simulation.seed)
         for fault in faults_in(plan):
             shorter = PlannedRun(run.scenario, run.simulation.seed, [step for step in plan if step != fault])
@@ -128,10 +128,10 @@ VARIANTS = (
 
 
 @pytest.mark.parametrize("variant", [{}, *(pytest.param(one, marks=pytest.mark.long) for one in VARIANTS)], ids=str)
-def test_the_search_finds_no_run_with_fewer_faults_than_the_textbook(variant: dict[str, Any]) -> None:
+def test_the_search_finds_no_run_with_fewer_faults_than_the_known_violation(variant: dict[str, Any]) -> None:
     for w, r in product(range(1, variant.get("nodes", 3) + 1), repeat=2):
         settings = cluster(w=w, r=r, **variant)
-        for name, run in textbook_runs(settings):
+        for name, run in known_violations(settings):
             seed = run.simulation.seed
             # The same operations, so that the cluster makes the same random choices.
             space = structs.replace(space_of(name, settings), seed=seed, old_value=None if name == "durable" else "fig")
@@ -186,7 +186,7 @@ def test_the_largest_cluster_needs_no_search() -> None:
     assert answer["fix"]["settings"] == {"read_repair": "blocking"}
 
 
-def test_the_search_takes_over_if_no_textbook_run_works() -> None:
+def test_the_search_takes_over_if_no_known_violation_works() -> None:
     # Operations time out before a silent replica is replaced, so it takes a crash to get a fallback.
     answer = break_promise("fresh", cluster(2, n=1, sloppy=True, suspect_after_us=900_000), print)
     assert "crashed" in told(answer["broken"])[0]

@@ -9,9 +9,9 @@ from engine import Refused, Simulation
 from engine.checks import converged, durable, from_changes, linearizable, sessions
 from engine.checks.guarantees import RULES, Rule
 from engine.commands import Configure, Drop, Hold, Read
-from engine.search import InjectedFault, SearchResult, SearchSpace, find, search
-from engine.search.deepening import trials
-from engine.search.trial import Trial
+from engine.counterexamples import InjectedFault, SearchResult, SearchSpace, find, search
+from engine.counterexamples.deepening import trials
+from engine.counterexamples.trial import Trial
 from tests.search.cases import CLASSICS, space_for, unsafe
 from tests.search.delivery_orders import explore
 from webapp.cli import main

@@ -14,8 +14,8 @@ from engine import SCENARIOS
 from engine.checks.promises import PromiseName
 from engine.cluster.configuration import first_settings
 from engine.commands import Command, Configure, Mishandle, Read, Write
+from engine.counterexamples import InjectedFault, SearchSpace, find
 from engine.outcomes import Refused
-from engine.search import InjectedFault, SearchSpace, find
 from engine.units import SECOND
 from tests.security.making import ODD, Maker
 from webapp import jobs

@@ -3,7 +3,7 @@
 import pytest
 
 from engine.outcomes import Refused
-from engine.stats import CURVE_CAP_MS, CURVE_POINTS, cells, staleness
+from engine.pbs import CURVE_CAP_MS, CURVE_POINTS, cells, staleness
 
 TRIALS = 40_000
 

@@ -12,7 +12,7 @@ from engine.changes import OperationState
 from engine.commands import Configure, Read, Write
 from engine.kernel.latency import PROFILES, Constant, Exponential, Profile
 from engine.outcomes import Refused
-from engine.stats import k_staleness, staleness
+from engine.pbs import k_staleness, staleness
 from tests.data import DATA
 
 PAPER = json.loads((DATA / "pbs_table4.json").read_text())

@@ -9,7 +9,7 @@ from bisect import bisect_right
 import pytest
 
 from engine.kernel.latency import PROFILES, Constant, Exponential, Profile
-from engine.stats import plain, staleness, vectorized
+from engine.pbs import plain, staleness, vectorized
 
 TRIALS = 4_000
 TIES = Profile("ties", Exponential(1.0), Constant(0.0), Constant(0.0), Constant(0.0))

@@ -5,9 +5,9 @@ from collections.abc import Sequence
 from msgspec import Struct
 
 from engine.changes import Change
+from engine.counterexamples import InjectedFault, SearchSpace
+from engine.counterexamples.space import LASTING_DELAYS
 from engine.outcomes import Refused
-from engine.search import InjectedFault, SearchSpace
-from engine.search.space import LASTING_DELAYS
 from engine.units import Us
 from webapp.challenges.playthrough import HALFWAY_US, Playthrough, violation
 from webapp.rooms import replay

@@ -9,10 +9,10 @@ from msgspec import Struct, structs
 from engine.checks.guarantees import Guarantee, missing, rules_for
 from engine.cluster.configuration import first_settings
 from engine.commands import Configure, Read, Write
+from engine.counterexamples import InjectedFault, SearchSpace, find
+from engine.counterexamples.space import FaultKind, Program
+from engine.operations import OperationKind
 from engine.outcomes import Refused
-from engine.search import InjectedFault, SearchSpace, find
-from engine.search.space import FaultKind, Program
-from engine.values import OperationKind
 from webapp.challenges.playthrough import Playthrough, halfway, old_value, violation
 from webapp.rooms.walkthrough import Sentence, Walkthrough, walkthrough
 

@@ -7,8 +7,8 @@ from typing import Any
 
 from engine.checks.guarantees import Guarantee
 from engine.commands import Configure, Read, Write
-from engine.search import InjectedFault, SearchSpace
-from engine.search.space import FaultKind, Program
+from engine.counterexamples import InjectedFault, SearchSpace
+from engine.counterexamples.space import FaultKind, Program
 from engine.units import MS
 from webapp.challenges.breaking import BreakChallenge
 from webapp.challenges.building import Availability, BuildChallenge, Safety

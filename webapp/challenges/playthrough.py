@@ -5,11 +5,11 @@ from msgspec import structs
 from engine.changes import CoordinationState, MessageState, OperationState
 from engine.checks import Verdict
 from engine.commands import Drop, Hold, Release, Write
+from engine.counterexamples import InjectedFault, SearchSpace
+from engine.counterexamples.space import Program
+from engine.counterexamples.trial import Trial
 from engine.outcomes import Refused
 from engine.scenario import Scenario, Scripted
-from engine.search import InjectedFault, SearchSpace
-from engine.search.space import Program
-from engine.search.trial import Trial
 from webapp.rooms.walkthrough import Sentence, Walkthrough, walkthrough
 
 CHANGES_MAX = 20_000

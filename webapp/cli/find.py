@@ -13,9 +13,9 @@ from engine.changes import NoteState, OperationState
 from engine.checks.guarantees import GUARANTEES, NEEDS, Guarantee, missing, rules_for
 from engine.cluster.configuration import first_settings
 from engine.commands import Read, Write
-from engine.search import FAULT_KINDS, Counterexample, SearchResult, SearchSpace, search
-from engine.search.deepening import FAULTS_DEFAULT, RUNS_DEFAULT
-from engine.search.space import FaultKind, Program
+from engine.counterexamples import FAULT_KINDS, Counterexample, SearchResult, SearchSpace, search
+from engine.counterexamples.deepening import FAULTS_DEFAULT, RUNS_DEFAULT
+from engine.counterexamples.space import FaultKind, Program
 from engine.settings import NODES_MAX
 from engine.simulation import SEED_MAX
 from webapp.cli.console import Progress, fail, settings_or_fail

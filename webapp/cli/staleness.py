@@ -7,8 +7,8 @@ import msgspec
 
 from engine.kernel.latency import PROFILES
 from engine.outcomes import Refused
-from engine.stats import Staleness
-from engine.stats import staleness as measure
+from engine.pbs import Staleness
+from engine.pbs import staleness as measure
 from webapp.cli.console import Progress, fail
 from webapp.i18n.catalog import sentence
 

@@ -14,7 +14,7 @@ from msgspec import Struct
 from engine.changes import Fact
 from engine.checks import History, HistoryError, Operation, Verdict, linearization
 from engine.checks.history import INITIAL, Kind, Note, WriteId, clipped, quoted
-from engine.checks.search import BUDGET
+from engine.checks.linearizability.search import BUDGET
 from engine.checks.verdict import Word
 from webapp.histories import Found, read_histories
 from webapp.histories.files import read_room_log

@@ -6,8 +6,8 @@ from msgspec import Struct
 
 from engine.checks import History, Operation, Verdict, linearizable_by_key, most_important
 from engine.checks.history import INITIAL, TIME_MAX, Note, WriteId, beginning_with, quoted
-from engine.checks.monitor import by_key
-from engine.checks.search import BUDGET
+from engine.checks.linearizability.monitor import by_key
+from engine.checks.linearizability.search import BUDGET
 
 # How many other initial values to try for a key with a violation. They share a tenth of its budget.
 GUESSES_MAX = 4

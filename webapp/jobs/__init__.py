@@ -12,8 +12,8 @@ from msgspec import Meta, Struct
 from engine.changes import ClusterState
 from engine.checks.promises import PromiseName
 from engine.commands import Read, Write
+from engine.counterexamples import InjectedFault, SearchSpace
 from engine.outcomes import Refused
-from engine.search import InjectedFault, SearchSpace
 from webapp.rooms.figure import FigureRequest
 from webapp.rooms.prepared_cluster import PreparedCluster
 from webapp.store.log_store import Entry, RoomRow

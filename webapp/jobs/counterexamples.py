@@ -10,10 +10,10 @@ from engine.changes import ClusterState
 from engine.checks.guarantees import Guarantee
 from engine.checks.promises import PromiseName, fixes, promises
 from engine.commands import Configure, Read, Write
-from engine.search import SearchSpace
-from engine.search.fault_plan import PlannedRun, plan_of
-from engine.search.space import Program
-from engine.search.textbook import breach, textbook_run
+from engine.counterexamples import SearchSpace
+from engine.counterexamples.fault_plan import PlannedRun, plan_of
+from engine.counterexamples.known_violations import breach, known_violation
+from engine.counterexamples.space import Program
 from webapp.jobs.searching import search_with_progress
 from webapp.rooms.walkthrough import Sentence, walkthrough
 
@@ -36,9 +36,9 @@ def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
 
 
 def break_promise(name: PromiseName, settings: ClusterState, emit: Callable[[dict[str, Any]], None]) -> dict[str, Any]:
-    """Try the textbook runs, and then search. docs/HTTP.md describes the answer. Raises Refused("too_long")."""
+    """Try the known violations, and then search. docs/HTTP.md describes the answer. Raises Refused("too_long")."""
     space = space_of(name, settings)
-    if promises(settings)[name].holds == "no" and (run := textbook_run(name, space.scenario((_WRITE, _READ)))):
+    if promises(settings)[name].holds == "no" and (run := known_violation(name, space.scenario((_WRITE, _READ)))):
         scenario, seed = run.scenario, run.simulation.seed
         conclusion = Sentence(f"guarantees.broken.{name}", breach(name, run) or {})
     elif name == "available":

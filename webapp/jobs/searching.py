@@ -6,7 +6,7 @@ from typing import Any
 
 from msgspec import structs
 
-from engine.search import SearchResult, SearchSpace, search
+from engine.counterexamples import SearchResult, SearchSpace, search
 from webapp.jobs import SEARCH_FAULTS_MAX, SEARCH_RUNS_MAX
 
 # A class often shares one address, and its other long jobs wait during a search.

@@ -171,7 +171,7 @@ def _assess_design(job: jobs.AssessDesign, _emit: Emit) -> Answer:
 @run_job.register
 def _predict_staleness(job: jobs.PredictStaleness, emit: Emit) -> Answer:
     # Importing numpy takes longer than most jobs, so only this one does it.
-    from engine.stats import HAS_NUMPY, cells, checked, staleness
+    from engine.pbs import HAS_NUMPY, cells, checked, staleness
 
     try:
         checked(job.latency, job.n, job.r, job.w, job.trials, job.seed)

@@ -7,8 +7,8 @@ from msgspec import structs
 
 from engine import Scenario, Simulation
 from engine.changes import Change, MessageState
-from engine.checks.goals import LiveGoals
-from engine.checks.monitor import LiveVerdict
+from engine.checks.goal_tracker import LiveGoals
+from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.stale_reads import LiveStaleReads
 from engine.commands import Command, Configure
 from engine.outcomes import Refused

@@ -1,4 +1,4 @@
-"""The textbook ways to break a promise, scaled to any cluster.
+"""The known ways to break a promise, scaled to any cluster.
 
 A search takes exponentially longer with each fault, and a stale read takes r of them. These plans take one run each.
 A plan is only a guess: it counts if its run breaks the promise, and it keeps only the faults that it needs for that.
@@ -13,8 +13,8 @@ from engine.checks.promises import PromiseName, promises, replies
 from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster.configuration import first_settings
 from engine.commands import Crash, Drop, Heal, Hold, Partition, Read, Skew, Wipe, Write
+from engine.counterexamples.fault_plan import Gap, Intercept, Overlapping, PlannedRun, PlanStep, plan_of
 from engine.scenario import Scenario
-from engine.search.fault_plan import Gap, Intercept, Overlapping, PlannedRun, PlanStep, plan_of
 from engine.units import MS, SECOND
 
 # Elections, and requests that go to random replicas, need a lucky seed. Stop trying after this many changes.
@@ -27,7 +27,7 @@ _CARRY_WRITES = ("put_request", "repair_request", "handoff", "gossip_delta", "go
 _STORED = Gap(7 * MS)
 
 
-def textbook_run(name: PromiseName, cluster: Scenario) -> PlannedRun | None:
+def known_violation(name: PromiseName, cluster: Scenario) -> PlannedRun | None:
     """Return a run that breaks a promise, or None. The cluster needs clients A and B, and EVEN latency."""
     settings = first_settings(cluster)
     seed = effort = 0

@@ -1,6 +1,6 @@
 """Find the run with the fewest faults that violates a guarantee. docs/PYTHON.md says which runs are searched."""
 
-from engine.search.deepening import Counterexample, SearchResult, find, search
-from engine.search.space import FAULT_KINDS, InjectedFault, SearchSpace
+from engine.counterexamples.deepening import Counterexample, SearchResult, find, search
+from engine.counterexamples.space import FAULT_KINDS, InjectedFault, SearchSpace
 
 __all__ = ["FAULT_KINDS", "Counterexample", "InjectedFault", "SearchResult", "SearchSpace", "find", "search"]

@@ -1,4 +1,4 @@
-"""The functions of ``engine.stats.plain`` with numpy: the same distributions, many times faster."""
+"""The functions of ``engine.pbs.plain`` with numpy: the same distributions, many times faster."""
 
 from array import array
 from collections.abc import Iterable, Iterator, Sequence
@@ -8,7 +8,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from engine.kernel.latency import Constant, Exponential, Leg, Mixture, Model, Pareto, Profile, Simple, Uniform
-from engine.stats.plain import Rows
+from engine.pbs.plain import Rows
 
 _Floats: TypeAlias = NDArray[np.float64]
 

@@ -14,10 +14,10 @@ import msgspec
 from msgspec import Struct
 
 from engine.checks import Verdict
+from engine.counterexamples.space import LASTING_DELAYS, InjectedFault, Program, SearchSpace
+from engine.counterexamples.trial import Trial
 from engine.outcomes import Refused, invalid
 from engine.scenario import Scenario
-from engine.search.space import LASTING_DELAYS, InjectedFault, Program, SearchSpace
-from engine.search.trial import Trial
 
 FAULTS_DEFAULT = 3
 RUNS_DEFAULT = 20_000

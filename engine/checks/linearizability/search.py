@@ -21,8 +21,8 @@ import msgspec
 
 from engine.changes import Fact
 from engine.checks.history import INITIAL, TIME_MAX, Operation, WriteId, quoted
-from engine.checks.linearizable import LINEARIZABLE, from_nowhere, undecidable
-from engine.checks.models import Budget, Spent, State, Step, model
+from engine.checks.linearizability.models import Budget, Spent, State, Step, model
+from engine.checks.linearizability.zones import LINEARIZABLE, from_nowhere, undecidable
 from engine.checks.verdict import Verdict, initial, once
 from engine.units import Us
 

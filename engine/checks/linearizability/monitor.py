@@ -10,8 +10,8 @@ from operator import attrgetter, itemgetter
 
 from engine.changes import Change, OperationState, VerdictState
 from engine.checks.history import HistoryError, Operation, from_state
-from engine.checks.linearizable import LINEARIZABLE, Register, zone_order
-from engine.checks.search import BUDGET, search, search_order
+from engine.checks.linearizability.search import BUDGET, search, search_order
+from engine.checks.linearizability.zones import LINEARIZABLE, Register, zone_order
 from engine.checks.verdict import Verdict
 from engine.units import Us
 

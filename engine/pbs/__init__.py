@@ -25,9 +25,9 @@ from engine.settings import NODES_MAX
 
 HAS_NUMPY = find_spec("numpy") is not None
 if HAS_NUMPY:
-    from engine.stats.vectorized import ordered, simulate
+    from engine.pbs.vectorized import ordered, simulate
 else:
-    from engine.stats.plain import ordered, simulate
+    from engine.pbs.plain import ordered, simulate
 
 TRIALS_MAX = 20_000_000
 AT_MAX_MS = 1_000_000_000

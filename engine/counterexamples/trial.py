@@ -24,11 +24,11 @@ from engine.commands import (
     Wipe,
     Write,
 )
+from engine.counterexamples.space import FaultKind, InjectedFault, Program, SearchSpace
+from engine.counterexamples.state import fingerprint
 from engine.kernel.network import Envelope
 from engine.outcomes import Refused
 from engine.scenario import Scenario, Scripted
-from engine.search.space import FaultKind, InjectedFault, Program, SearchSpace
-from engine.search.state import fingerprint
 from engine.simulation import Simulation
 from engine.units import MS, SECOND, Us
 

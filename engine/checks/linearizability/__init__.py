@@ -1,0 +1,1 @@
+"""Linearizability: ``monitor`` is the entry point, ``zones`` the fast check, and ``search`` the general one."""
