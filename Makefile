@@ -19,10 +19,11 @@ NODE_READY := node_modules/.package-lock.json
 PIP_INSTALL := $(BIN)/python -m pip install --quiet --disable-pip-version-check
 # Workers that run out of tests take some from the others. Until then, each runs whole files, which share a server.
 PYTEST := $(BIN)/python -m pytest --numprocesses auto --dist worksteal
-PROVIDE := $(BIN)/python -m tests.programs
+PROVIDE := $(BIN)/python -m tests.support.programs
 LOCK := $(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-header --no-annotate
 # These browser tests also run against a site without a server.
 SITE_TESTS := branches challenges contents embed first_minute guarantees inspector lesson_page lessons linearizability page panel present review share spacetime stage staleness story time
+FAST_TESTS := engine $(addprefix webapp/,challenges classroom histories lessons rooms) test_docs.py test_python_api.py test_tidy.py
 BENCHMARKS := attacks bots browser checker engine histories learners load search slices soak staleness static_site
 SET_UP_FILES := pyproject.toml hatch_build.py package-lock.json static/vendor/.stamp
 
@@ -70,7 +71,7 @@ test: $(TEST_READY) $(NODE_READY)
 	$(PYTEST) $(ARGS)
 
 test-fast: $(TEST_READY)
-	$(PYTEST) -m 'not long and not deploy and not server' $(addprefix tests/,challenges classroom lessons rooms checks engine golden histories properties python search stats test_docs.py test_tidy.py) $(ARGS)
+	$(PYTEST) -m 'not long and not deploy and not server' $(addprefix tests/,$(FAST_TESTS)) $(ARGS)
 
 test-deploy: $(TEST_READY) $(NODE_READY)
 	@$(PROVIDE) browser services
@@ -79,8 +80,8 @@ test-deploy: $(TEST_READY) $(NODE_READY)
 test-long: $(TEST_READY) $(NODE_READY) site
 	@$(PROVIDE) browser services containers
 	TEST_SITE=dist/site $(PYTEST) -m '' $(addprefix tests/browser/test_,$(addsuffix .py,$(SITE_TESTS)))
-	$(BIN)/python -m tests.security.fuzz --messages 100000
-	$(BIN)/python -m tests.site.sigkills --kills 100
+	$(BIN)/python -m tests.webapp.server.security.fuzz --messages 100000
+	$(BIN)/python -m tests.deployment.sigkills --kills 100
 	$(PYTEST) -m 'long or hypothesis' --hypothesis-profile long -o faulthandler_timeout=3600 $(ARGS)
 
 check: $(TEST_READY) $(NODE_READY)

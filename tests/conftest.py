@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING
 import pytest
 from hypothesis import settings
 
-from tests import programs, pseudo
-from tests.browser import chromium
-from tests.server import UNLIMITED, Server
+from tests.support import programs, pseudo
+from tests.support.browser import chromium
+from tests.support.server import UNLIMITED, Server
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser
@@ -34,9 +34,6 @@ settings.load_profile("sample")
 
 # Each worker has its own browser and servers, so a laptop with many cores would run out of memory.
 WORKERS_MAX = 8
-
-# Folders whose tests need no server.
-SHORT = {"checks", "engine", "golden", "properties", "stats"}
 
 
 def pytest_xdist_auto_num_workers() -> int:
@@ -66,10 +63,11 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     """
     workers = getattr(config, "workerinput", {}).get("workercount", 1)
     folders = {item: item.path.relative_to(config.rootpath / "tests").parts[0] for item in items}
-    short = [item for item in items if folders[item] in SHORT]
+    # The engine's tests need no server.
+    short = [item for item in items if folders[item] == "engine"]
     # Files share a server, so they stay together. Only the page's tests take too long for that.
     files = groupby(
-        sorted((item for item in items if folders[item] not in SHORT), key=lambda item: folders[item] != "page"),
+        sorted((item for item in items if folders[item] != "engine"), key=lambda item: folders[item] != "page"),
         key=lambda item: item if folders[item] == "page" else item.path,
     )
     parts: list[list[pytest.Item]] = [[] for _ in range(workers)]
@@ -109,7 +107,7 @@ def pytest_sessionfinish(session: pytest.Session) -> Generator[None]:
 @pytest.fixture(scope="module")
 def below_path(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
     """A server whose site is below a path."""
-    from tests.services import free_port
+    from tests.support.services import free_port
 
     port = free_port()
     site = {"PORT": str(port), "QUORUMSCOPE_SITE": f"http://127.0.0.1:{port}/quorumscope"}

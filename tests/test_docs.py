@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import ROOT
 from webapp.cli import COMMANDS
 
-ROOT = Path(__file__).parents[1]
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *(ROOT / "docs").rglob("*.md")]
 
 

@@ -7,22 +7,21 @@ from pathlib import Path
 
 import pytest
 
-from tests.browser import chromium
-
-ROOT = Path(__file__).parents[1]
+from tests.support import ROOT
+from tests.support.browser import chromium
 
 # This machine may have the programs in places that don't depend on PATH.
 PYTEST = """
 import sys, pytest
-from tests import programs
-from tests.browser import chromium
+from tests.support import programs
+from tests.support.browser import chromium
 chromium.INSTALLED = ("chromium",)
 programs.find = lambda name: None
 sys.exit(pytest.main())
 """
 TESTS = """
 import os
-from tests.programs import program
+from tests.support.programs import program
 def test_a_page(browser): pass
 def test_another_page(browser): pass
 def test_a_service(): program("redis-server")

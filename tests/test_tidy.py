@@ -6,11 +6,11 @@ from pathlib import Path
 
 from engine.notes import NOTES
 from engine.outcomes import OUTCOMES
+from tests.support import ROOT
 from webapp.i18n.catalog import catalogue
 from webapp.wire import codegen
 from webapp.wire.error_codes import ALL_REFUSALS
 
-ROOT = Path(__file__).parents[1]
 JS = ROOT / "static" / "js"
 SCRIPTS = list(JS.rglob("*.js"))
 PYTHON = [path for folder in ("engine", "quorumscope", "webapp") for path in (ROOT / folder).rglob("*.py")]
@@ -50,7 +50,7 @@ def test_the_text_is_plain_english() -> None:
 def test_only_deployment_tests_and_benchmarks_assume_linux() -> None:
     linux = re.compile(r"/proc/|select\.epoll|os\.pidfd|prlimit|sched_[gs]etaffinity|127\.0\.0\.\{")
     is_deliberate = re.compile(r'mark\.deploy|hasattr\(os, "sched_')
-    tests = [path for path in (ROOT / "tests").rglob("*.py") if path.parent.name not in ("bench", "site")]
+    tests = [path for path in (ROOT / "tests").rglob("*.py") if path.parent.name not in ("bench", "deployment")]
     texts = {path: path.read_text() for path in (*PYTHON, *tests) if path != Path(__file__)}
     assert [path for path, text in texts.items() if linux.search(text) and not is_deliberate.search(text)] == []
 
@@ -133,21 +133,6 @@ def test_a_form_that_needs_a_script_does_nothing_before_it_is_loaded() -> None:
     for page in (ROOT / "templates").rglob("*.html"):
         for form in re.findall(r"<form\b[^>]*", page.read_text()):
             assert re.search(r'method="(post|dialog)"', form), f"{page}: {form}"
-
-
-def test_files_have_at_most_400_lines() -> None:
-    assert {
-        path.name: lines for path in (*PYTHON, *SCRIPTS) if (lines := len(path.read_text().splitlines())) > 400
-    } == {}
-
-
-def test_public_classes_have_distinct_names() -> None:
-    places: dict[str, list[str]] = {}
-    # The public module extends the engine's classes under the same names.
-    for path in (path for path in PYTHON if path.parent != ROOT / "quorumscope"):
-        for name in re.findall(r"^class ([A-Za-z]\w*)", path.read_text(), re.M):
-            places.setdefault(name, []).append(str(path.relative_to(ROOT)))
-    assert {name: paths for name, paths in places.items() if len(paths) > 1} == {}
 
 
 def test_generated_files_are_up_to_date() -> None:

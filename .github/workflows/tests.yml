@@ -37,8 +37,8 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - run: sudo CI=true make test-deploy
-      - run: sudo .venv/bin/python -m tests.properties.guarantees 500
-      - run: sudo .venv/bin/python -m tests.audit
+      - run: sudo .venv/bin/python -m tests.engine.properties.guarantees 500
+      - run: sudo .venv/bin/python -m tests.deployment.audit
 
   long:
     name: make test-long
@@ -51,4 +51,4 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring
       - run: sudo git config --system --add safe.directory '*'
       - run: sudo CI=true make test-long
-      - run: sudo .venv/bin/python -m tests.site.faults --rounds 10
+      - run: sudo .venv/bin/python -m tests.deployment.faults --rounds 10

@@ -1,8 +1,8 @@
 """Which settings give which guarantee: one row for each rule.
 
 A guarantee holds in every run if all settings that its rule *needs* are in place. It then covers the *faults* that the
-rule names. If one needed setting is missing, some run violates the guarantee. ``python -m tests.properties.guarantees``
-checks both with random runs.
+rule names. If one needed setting is missing, some run violates the guarantee.
+``python -m tests.engine.properties.guarantees`` checks both with random runs.
 """
 
 from collections.abc import Callable

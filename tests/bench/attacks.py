@@ -27,8 +27,8 @@ import psutil
 from engine import ENGINE_VERSION
 from tests.bench.crowd import Crowd, Line, gathered
 from tests.bench.measuring import cpu_s, table
-from tests.classroom.people import Class, call
-from tests.server import Server
+from tests.support.classroom import Class, call
+from tests.support.server import Server
 from webapp.rooms.link_codec import pack
 from webapp.store.log_store import Entry, RoomRow
 

@@ -21,8 +21,8 @@ from msgspec import Struct
 
 from tests.bench.crowd import Crowd, Line, NotAccepted
 from tests.bench.measuring import cores, serving, spending
-from tests.classroom.people import Class, new_class
-from tests.server import Server
+from tests.support.classroom import Class, new_class
+from tests.support.server import Server
 
 STUDENTS, BOTS, PHASE_S = 30, 500, 10.0
 

@@ -13,9 +13,9 @@ from typing import Any
 
 from playwright.sync_api import CDPSession, Page, sync_playwright
 
-from tests.browser.chromium import launch
-from tests.browser.waiting import look_without_eval
-from tests.server import Server
+from tests.support.browser.chromium import launch
+from tests.support.browser.waiting import look_without_eval
+from tests.support.server import Server
 
 SLOWED = 4
 NODES = 9

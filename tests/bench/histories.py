@@ -12,7 +12,7 @@ import time
 from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
-from tests.histories.attacks import CHECKING, READING
+from tests.support.history_attacks import CHECKING, READING
 from webapp.api.linearizability import TEXT_BYTES_MAX
 from webapp.histories.charts import charts_of
 

@@ -16,7 +16,7 @@ from msgspec import Struct
 
 from tests.bench.crowd import Crowd, Line, act
 from tests.bench.measuring import Lags, cores, percentiles, serving, spending
-from tests.server import Server
+from tests.support.server import Server
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.library import SHIPPED, Library, built_in
 

@@ -24,8 +24,8 @@ from msgspec import Struct
 from tests.bench.broadcast import Sent, floor
 from tests.bench.crowd import Crowd, Line, Watched, act, gathered
 from tests.bench.measuring import Lags, Spent, cores, percentile, percentiles, serving, spending, table
-from tests.classroom.people import Class, new_class
-from tests.server import Server
+from tests.support.classroom import Class, new_class
+from tests.support.server import Server
 
 # Operations per virtual second. At the default speed, a thousandth of them start per second of wall-clock time.
 WORKLOAD = 2_000

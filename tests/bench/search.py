@@ -5,8 +5,8 @@ import time
 from engine.checks.guarantees import RULES
 from engine.commands import Configure
 from engine.counterexamples import SearchSpace, find
-from tests.search.cases import CLASSICS, space_for, unsafe
-from tests.search.delivery_orders import STATE, explore
+from tests.support.delivery_orders import STATE, explore
+from tests.support.search_cases import CLASSICS, space_for, unsafe
 from webapp.cli.find import parse_operations
 
 

@@ -28,8 +28,8 @@ from prometheus_client.parser import text_string_to_metric_families
 
 from tests.bench.crowd import Crowd, Line, NotAccepted
 from tests.bench.measuring import cores, percentile, serving, table
-from tests.classroom.people import Class, call, new_class
-from tests.server import Server
+from tests.support.classroom import Class, call, new_class
+from tests.support.server import Server
 
 MEMBERS = 60
 ALONE = 10

@@ -10,8 +10,8 @@ import pytest
 from tests.bench.bots import attack
 from tests.bench.crowd import Crowd, NotAccepted, act
 from tests.bench.soak import slope, verdict
-from tests.classroom.people import new_class
-from tests.server import Server
+from tests.support.classroom import new_class
+from tests.support.server import Server
 
 
 async def a_lesson(server: Server) -> None:

@@ -7,10 +7,11 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, BrowserContext, ConsoleMessage, Page, expect
 
-from tests.browser.strain import strain
-from tests.browser.waiting import look_without_eval
-from tests.server import UNLIMITED, Server
-from tests.static_host import StaticHost
+from tests.support import ROOT
+from tests.support.browser.strain import strain
+from tests.support.browser.waiting import look_without_eval
+from tests.support.server import UNLIMITED, Server
+from tests.support.static_host import StaticHost
 
 DESKTOP = {"width": 1280, "height": 800}
 TABLET = {"width": 820, "height": 1180}
@@ -57,7 +58,7 @@ def no_mistakes() -> Iterator[None]:
 
 
 # Draw at most 15 frames a second. Without a graphics card, drawing takes most of the browser's time.
-_DRAW_LESS_OFTEN = (Path(__file__).parents[1] / "page" / "frames.js").read_text().replace("export ", "")
+_DRAW_LESS_OFTEN = (ROOT / "tests" / "support" / "page" / "frames.js").read_text().replace("export ", "")
 _FEWER_FRAMES = f"""if (!window.drawsLessOften) ({_DRAW_LESS_OFTEN})(window, 50, requestAnimationFrame.bind(window));
 window.drawsLessOften = true;"""
 

@@ -9,10 +9,10 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
-from tests.accounts.people import HASHED, PASSWORD
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import DESKTOP, PHONE, address_of, live, watch
-from tests.server import Server
+from tests.support.accounts import HASHED, PASSWORD
+from tests.support.browser.axe import check_accessible
+from tests.support.server import Server
 from webapp.accounts.accounts import INVITED_DAYS, new_account_id, send_out
 from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.opening import open_file

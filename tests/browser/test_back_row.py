@@ -9,7 +9,7 @@ from tests.browser.conftest import Open, live
 from tests.browser.test_branches import branch, forked, room, written
 from tests.browser.test_story import card
 from tests.browser.test_time import moment, where
-from tests.server import Server
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

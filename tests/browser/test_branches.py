@@ -3,11 +3,11 @@
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import PHONE, Open, address_of, faster, gone_from
 from tests.browser.test_story import act, until_versions
 from tests.browser.test_time import stand, where
-from tests.server import Server
+from tests.support.browser.axe import check_accessible
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

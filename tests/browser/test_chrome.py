@@ -3,7 +3,7 @@
 import pytest
 
 from tests.browser.conftest import DESKTOP, PHONE, Open, settled
-from tests.server import Server
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

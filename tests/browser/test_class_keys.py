@@ -4,9 +4,9 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.browser.conftest import Open
-from tests.classroom.people import Person
-from tests.classroom.test_plans import plan_of, start
-from tests.server import Server
+from tests.support.classroom import Person
+from tests.support.server import Server
+from tests.webapp.classroom.test_plans import plan_of, start
 
 pytestmark = pytest.mark.browser
 

@@ -3,10 +3,10 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import PHONE, Open
-from tests.classroom.people import Person, new_class
-from tests.server import Server
+from tests.support.browser.axe import check_accessible
+from tests.support.classroom import Person, new_class
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

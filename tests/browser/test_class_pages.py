@@ -5,10 +5,10 @@ from collections.abc import Callable
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import PHONE, Open, in_scheme
-from tests.classroom.people import Person, new_class
-from tests.server import Server
+from tests.support.browser.axe import check_accessible
+from tests.support.classroom import Person, new_class
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

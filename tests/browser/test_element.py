@@ -3,10 +3,10 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import DESKTOP, PHONE, Open
-from tests.browser.course_page import TEXT, course_page, scroll_to
-from tests.server import Server
+from tests.support.browser.axe import check_accessible
+from tests.support.browser.course_page import TEXT, course_page, scroll_to
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

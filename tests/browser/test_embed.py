@@ -3,9 +3,9 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import DESKTOP, PHONE, Open, drawn
-from tests.server import Server
+from tests.support.browser.axe import check_accessible
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

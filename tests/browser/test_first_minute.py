@@ -5,9 +5,9 @@ import time
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import DESKTOP, PHONE, Open, in_scheme, settled
-from tests.server import Server
+from tests.support.browser.axe import check_accessible
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

@@ -8,10 +8,10 @@ import re
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from tests.browser.axe import SIZES, check_fits
 from tests.browser.conftest import DESKTOP, Open, settled
-from tests.browser.runs import Write, link
-from tests.server import Server
+from tests.support.browser.axe import SIZES, check_fits
+from tests.support.browser.runs import Write, link
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

@@ -1,4 +1,4 @@
-"""Longer texts fit, checked with the test language (tests/pseudo.py).
+"""Longer texts fit, checked with the test language (tests/support/pseudo.py).
 
 tests/page/translations.test.js checks whether everything is translated.
 """
@@ -8,13 +8,13 @@ from collections.abc import Callable
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests import pseudo
-from tests.browser import runs
 from tests.browser.conftest import DESKTOP, Open
-from tests.browser.learner import painted, ready
-from tests.browser.pseudo import assert_fits
 from tests.browser.test_pictures import TROUBLED, compare, select, tab, view
-from tests.server import Server
+from tests.support import pseudo
+from tests.support.browser import runs
+from tests.support.browser.learner import painted, ready
+from tests.support.browser.pseudo import assert_fits
+from tests.support.server import Server
 from webapp.lessons.library import built_in
 
 pytestmark = pytest.mark.browser

@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser import runs
 from tests.browser.conftest import DESKTOP, PHONE, Open
-from tests.browser.lecture_hall import LectureHall, check_page
-from tests.server import Server
+from tests.support.browser import runs
+from tests.support.browser.lecture_hall import LectureHall, check_page
+from tests.support.server import Server
 
 pytestmark = [pytest.mark.browser, pytest.mark.long]
 

@@ -3,10 +3,10 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import Open
-from tests.browser.learner import ready
-from tests.server import Server
+from tests.support.browser.axe import check_accessible
+from tests.support.browser.learner import ready
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

@@ -10,11 +10,11 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, BrowserContext, expect
 
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import DESKTOP, in_scheme, settled
-from tests.browser.gestures import Keys, Mouse
-from tests.browser.learner import Learner
-from tests.server import Server
+from tests.support.browser.axe import check_accessible
+from tests.support.browser.gestures import Keys, Mouse
+from tests.support.browser.learner import Learner
+from tests.support.server import Server
 from webapp.lessons.library import built_in
 
 pytestmark = pytest.mark.browser

@@ -6,12 +6,12 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import DESKTOP, PHONE, Open, live
-from tests.http_client import fetch
-from tests.server import Server
-from tests.store.test_migrations import old_file
-from tests.store.test_older import OWNER
+from tests.support.browser.axe import check_accessible
+from tests.support.http_client import fetch
+from tests.support.server import Server
+from tests.webapp.store.test_migrations import old_file
+from tests.webapp.store.test_older import OWNER
 
 pytestmark = pytest.mark.browser
 

@@ -3,10 +3,10 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import DESKTOP, PHONE, Open, arrived, faster, in_scheme
 from tests.browser.test_story import act, card, toggle
-from tests.server import Server
+from tests.support.browser.axe import check_accessible
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

@@ -5,9 +5,9 @@ from typing import Any
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import DESKTOP, PHONE, Open, drawn, in_scheme
-from tests.server import Server
+from tests.support.browser.axe import check_accessible
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

@@ -14,16 +14,17 @@ import pytest
 from PIL import Image, ImageChops
 from playwright.sync_api import Page, expect
 
-from tests.browser import class_scenes, runs
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import DESKTOP, PHONE, TABLET, Open, in_scheme, settled
-from tests.browser.learner import painted
-from tests.programs import needs_linux
-from tests.server import Server
+from tests.support import ROOT
+from tests.support.browser import class_scenes, runs
+from tests.support.browser.axe import check_accessible
+from tests.support.browser.learner import painted
+from tests.support.programs import needs_linux
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 
-GALLERY = Path(__file__).parents[2] / "docs" / "gallery"
+GALLERY = ROOT / "docs" / "gallery"
 
 # Shrink both images first. A pixel differs if a color is off by more than this, out of 255.
 TOLERANCE = 40

@@ -4,9 +4,9 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.browser.conftest import Open, settled
-from tests.browser.runs import link
 from tests.browser.test_stage import at, resize
-from tests.server import Server
+from tests.support.browser.runs import link
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

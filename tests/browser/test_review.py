@@ -3,9 +3,9 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import DESKTOP, PHONE, Open
-from tests.server import Server
+from tests.support.browser.axe import check_accessible
+from tests.support.server import Server
 from webapp.lessons.quiz.quiz import question_of
 
 pytestmark = pytest.mark.browser

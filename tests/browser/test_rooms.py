@@ -7,7 +7,7 @@ from playwright.sync_api import Page, expect
 
 from tests.browser.conftest import Open, address_of, arrived, faster, live
 from tests.browser.test_story import act, card, toggle, until_versions
-from tests.server import Server
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.browser.conftest import Open
-from tests.server import CONSOLE, Server
+from tests.support.server import CONSOLE, Server
 
 pytestmark = [pytest.mark.browser, pytest.mark.long]
 

@@ -9,10 +9,10 @@ from xml.etree import ElementTree
 import pytest
 from playwright.sync_api import Download, Page, expect
 
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import DESKTOP, PHONE, Open, arrived, drawn, faster
-from tests.browser.runs import Crash, Read, Write, link
-from tests.server import CONSOLE, Server
+from tests.support.browser.axe import check_accessible
+from tests.support.browser.runs import Crash, Read, Write, link
+from tests.support.server import CONSOLE, Server
 
 pytestmark = pytest.mark.browser
 

@@ -6,9 +6,9 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.browser.conftest import Open, live
-from tests.browser.learner import ready
-from tests.classroom.people import new_class
-from tests.server import Server
+from tests.support.browser.learner import ready
+from tests.support.classroom import new_class
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

@@ -5,10 +5,10 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import PHONE, Open, arrived, faster, in_scheme
-from tests.browser.runs import link
-from tests.server import Server
+from tests.support.browser.axe import check_accessible
+from tests.support.browser.runs import link
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

@@ -5,8 +5,8 @@ from playwright.sync_api import Locator, Page, expect
 
 from engine.commands import AddClient, AddNode
 from tests.browser.conftest import PHONE, Open, settled
-from tests.browser.runs import Configure, Hold, Write, link
-from tests.server import Server
+from tests.support.browser.runs import Configure, Hold, Write, link
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

@@ -3,9 +3,9 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.axe import SIZES, check_fits
 from tests.browser.conftest import Open
-from tests.server import Server
+from tests.support.browser.axe import SIZES, check_fits
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

@@ -12,16 +12,16 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from engine import ENGINE_VERSION, SCENARIOS
-from tests import pseudo
-from tests.browser.axe import check_accessible
 from tests.browser.conftest import Open, address_of, faster, live, watch
-from tests.browser.course_page import FIVE_CLUSTERS, TEXT, course_page, scroll_to
-from tests.browser.gestures import Mouse
-from tests.browser.learner import Learner
 from tests.browser.test_share import open_dialog, take
 from tests.browser.test_story import act, card
-from tests.server import CONSOLE
-from tests.static_host import UNTIL_STORED, StaticHost, gzipped
+from tests.support import ROOT, pseudo
+from tests.support.browser.axe import check_accessible
+from tests.support.browser.course_page import FIVE_CLUSTERS, TEXT, course_page, scroll_to
+from tests.support.browser.gestures import Mouse
+from tests.support.browser.learner import Learner
+from tests.support.server import CONSOLE
+from tests.support.static_host import UNTIL_STORED, StaticHost, gzipped
 from webapp.lessons.library import built_in
 from webapp.rooms.replay import replay
 from webapp.rooms.scenarios import text_of
@@ -85,7 +85,7 @@ def test_the_folder_has_what_its_pages_link_to_and_nothing_that_needs_a_server(f
     assert not {"join", "teach", "account", "classes"} & {path.name for path in folder.iterdir()}
     licenses = (folder / "LICENSES.txt").read_text()
     assert all(name in licenses for name in ("The Quorumscope authors", "Pyodide", "msgspec", "lit-html"))
-    assert POLICY in " ".join((Path(__file__).parents[2] / "docs" / "STATIC_SITE.md").read_text().split())
+    assert POLICY in " ".join((ROOT / "docs" / "STATIC_SITE.md").read_text().split())
 
 
 def _links(page: Path) -> list[str]:

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.browser.conftest import Open, drawn, faster
-from tests.server import Server
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

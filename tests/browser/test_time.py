@@ -6,7 +6,7 @@ from playwright.sync_api import Locator, Page, expect
 from tests.browser.conftest import Open, arrived, faster
 from tests.browser.test_page import SAMPLE
 from tests.browser.test_story import act, until_versions
-from tests.server import Server
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 

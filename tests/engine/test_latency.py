@@ -7,7 +7,7 @@ import pytest
 
 from engine.kernel.latency import PROFILES, Mixture
 from engine.kernel.rng import Streams
-from tests.data import DATA
+from tests.support.data import DATA
 
 PAPER = json.loads((DATA / "pbs_table4.json").read_text())["latency_fits"]
 

@@ -1,7 +1,7 @@
 /** Changing the past creates a branch. Branches and settings can be compared side by side. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, runAt, SERVER, textOf, until } from "./page.js";
+import { openPage, runAt, SERVER, textOf, until } from "../support/page/page.js";
 
 const WRITE = { type: "write", client: "A", key: "x", value: "apple" };
 
@@ -97,18 +97,18 @@ async function written() {
   return page;
 }
 
-/** The value of the only operation. @param {import("./page.js").Page} page */
+/** The value of the only operation. @param {import("../support/page/page.js").Page} page */
 function value(page) {
   return page.scene.operations.length === 1 && page.scene.operations[0][1].value;
 }
 
-/** @param {import("./page.js").Page} page */
+/** @param {import("../support/page/page.js").Page} page */
 async function openDialog(page) {
   await page.press("#more > summary");
   await page.press("#open-compare");
 }
 
-/** @param {import("./page.js").Page} page @param {string} room */
+/** @param {import("../support/page/page.js").Page} page @param {string} room */
 function branch(page, room) {
   return page.document.querySelector(`#branch-tree article[data-room="${room}"]`);
 }

@@ -1,9 +1,9 @@
 /** Challenges: playing both kinds, sharing a solution, and making one from a sandbox. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, SERVER, until } from "./page.js";
+import { openPage, SERVER, until } from "../support/page/page.js";
 
-/** @typedef {import("./page.js").Page} Page */
+/** @typedef {import("../support/page/page.js").Page} Page */
 
 const RESULT = ".challenge-result";
 const OPTION = ".challenge-options button";

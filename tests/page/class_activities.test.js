@@ -1,8 +1,8 @@
 /** Each activity from its start to its replay, on the teacher's page, the projector, and a student's page. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { does, isInClass, newClass } from "./classes.js";
-import { openPage, until } from "./page.js";
+import { does, isInClass, newClass } from "../support/page/classes.js";
+import { openPage, until } from "../support/page/page.js";
 
 const week = await newClass();
 const teacher = await week.teacher();

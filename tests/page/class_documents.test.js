@@ -1,10 +1,10 @@
 /** What remains of a class: the teacher's list, the report, and a replay without names. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { does, isInClass, newClass } from "./classes.js";
-import { openPage, SERVER, textOf, until } from "./page.js";
+import { does, isInClass, newClass } from "../support/page/classes.js";
+import { openPage, SERVER, textOf, until } from "../support/page/page.js";
 
-const isLoaded = (/** @type {import("./page.js").Page} */ page) => page.all(".class-card").length > 0;
+const isLoaded = (/** @type {import("../support/page/page.js").Page} */ page) => page.all(".class-card").length > 0;
 
 test("a report shows the answers, members, and events, and can be replayed without names (long)", async () => {
   const week = await newClass("Quorums");

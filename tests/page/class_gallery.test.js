@@ -1,10 +1,10 @@
 /** The gallery: the teacher sees all copies, opens one, shows it to the class, and brings a student back. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { does, newClass } from "./classes.js";
-import { until } from "./page.js";
+import { does, newClass } from "../support/page/classes.js";
+import { until } from "../support/page/page.js";
 
-/** @typedef {import("./page.js").Page} Page */
+/** @typedef {import("../support/page/page.js").Page} Page */
 
 const week = await newClass();
 const teacher = await week.teacher();

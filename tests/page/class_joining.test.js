@@ -1,10 +1,10 @@
 /** Students scan the code again, change devices, and try to come back after they were removed. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { does, isInClass, newClass } from "./classes.js";
-import { openPage, until } from "./page.js";
+import { does, isInClass, newClass } from "../support/page/classes.js";
+import { openPage, until } from "../support/page/page.js";
 
-/** @typedef {import("./page.js").Page} Page */
+/** @typedef {import("../support/page/page.js").Page} Page */
 
 const week = await newClass();
 const teacher = await week.teacher();

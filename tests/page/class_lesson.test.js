@@ -1,10 +1,10 @@
 /** A class takes a lesson, step by step with the teacher or solo. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { does, isInClass, Member, newClass } from "./classes.js";
-import { until } from "./page.js";
+import { does, isInClass, Member, newClass } from "../support/page/classes.js";
+import { until } from "../support/page/page.js";
 
-/** @typedef {import("./page.js").Page} Page */
+/** @typedef {import("../support/page/page.js").Page} Page */
 
 const LESSON = "sleeping-node";
 const week = await newClass("Consistency");

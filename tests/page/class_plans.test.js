@@ -1,8 +1,8 @@
 /** Edit a plan, duplicate it for the next group, and start a class with it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isInClass } from "./classes.js";
-import { openPage, until } from "./page.js";
+import { isInClass } from "../support/page/classes.js";
+import { openPage, until } from "../support/page/page.js";
 
 test("a plan is saved while you edit it, and its copy leads through a class", async () => {
   const page = await openPage("plan", { isReady: (one) => one.all("#plan-items button").length });

@@ -1,10 +1,10 @@
 /** Predictions in a class: the teacher asks, students answer, and the run shows who was right. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { does, isInClass, newClass } from "./classes.js";
-import { textOf, until } from "./page.js";
+import { does, isInClass, newClass } from "../support/page/classes.js";
+import { textOf, until } from "../support/page/page.js";
 
-/** @typedef {import("./page.js").Page} Page */
+/** @typedef {import("../support/page/page.js").Page} Page */
 
 const week = await newClass();
 const teacher = await week.teacher();

@@ -1,8 +1,8 @@
 /** From the sandbox to the join code on the projector, and from the code to the class cluster. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { does, isInClass, newClass } from "./classes.js";
-import { openPage, SERVER, until } from "./page.js";
+import { does, isInClass, newClass } from "../support/page/classes.js";
+import { openPage, SERVER, until } from "../support/page/page.js";
 
 const week = await newClass();
 const teacher = await week.teacher();

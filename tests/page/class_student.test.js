@@ -1,10 +1,10 @@
 /** A student watches, explores, works together or solo, and returns after a lost connection. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { does, isInClass, newClass } from "./classes.js";
-import { openPage, SERVER, until } from "./page.js";
+import { does, isInClass, newClass } from "../support/page/classes.js";
+import { openPage, SERVER, until } from "../support/page/page.js";
 
-/** @typedef {import("./page.js").Page} Page */
+/** @typedef {import("../support/page/page.js").Page} Page */
 
 const week = await newClass();
 const teacher = await week.teacher();

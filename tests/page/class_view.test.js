@@ -1,8 +1,8 @@
 /** The class sees what the teacher looks at: the moment, the selection, and the room. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { does, newClass } from "./classes.js";
-import { Page, until } from "./page.js";
+import { does, newClass } from "../support/page/classes.js";
+import { Page, until } from "../support/page/page.js";
 
 const week = await newClass();
 const page = await week.teacher();

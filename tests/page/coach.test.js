@@ -1,10 +1,10 @@
 /** Lesson 12: typical mistakes get an answer, time stops for the prediction, and a puzzle allows only a few actions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, until } from "./page.js";
-import { pass } from "./virtual_time.js";
+import { openPage, until } from "../support/page/page.js";
+import { pass } from "../support/page/virtual_time.js";
 
-/** @typedef {import("./page.js").Page} Page */
+/** @typedef {import("../support/page/page.js").Page} Page */
 
 const SLUG = "new-old-inversion";
 const read = (/** @type {string} */ client) => ({ type: "read", client, key: "x" });

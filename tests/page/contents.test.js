@@ -1,9 +1,9 @@
 /** The list of lessons, the learner's progress in them, and the quiz. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, SERVER, until } from "./page.js";
+import { openPage, SERVER, until } from "../support/page/page.js";
 
-/** @typedef {import("./page.js").Page} Page */
+/** @typedef {import("../support/page/page.js").Page} Page */
 
 const FIVE = { step: "write", reached: 2, room: null, answers: {}, hints: {}, done: [], finished: false, watched: false };
 const DONE = { ...FIVE, finished: true };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, runAt, until } from "./page.js";
+import { openPage, runAt, until } from "../support/page/page.js";
 
 const write = { type: "write", client: "A", key: "x", value: "pear" };
 

@@ -1,8 +1,8 @@
 /** The guarantees card, and its counterexamples. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { newClass } from "./classes.js";
-import { openPage, until } from "./page.js";
+import { newClass } from "../support/page/classes.js";
+import { openPage, until } from "../support/page/page.js";
 
 const page = await openPage("scenario/smallest-quorums");
 const FRESH = "[data-promise=fresh]";

@@ -1,7 +1,7 @@
 /** A run's history: it may be late, missing, or dropped, and users may act in the past. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, runAt, until } from "./page.js";
+import { openPage, runAt, until } from "../support/page/page.js";
 
 const write = { type: "write", client: "A", key: "x", value: "pear" };
 
@@ -11,7 +11,7 @@ function course({ run: { timeline } }) {
   return JSON.parse(JSON.stringify({ notes, invoked, turns, kinds: [...kinds].map(([kind, all]) => [kind, Object.fromEntries(all)]) }));
 }
 
-/** Wait until the page knows the run from its start. @param {import("./page.js").Page} page */
+/** Wait until the page knows the run from its start. @param {import("../support/page/page.js").Page} page */
 function known(page) {
   return until(() => !page.app.run.waiting && page.app.timeline.from_us === 0);
 }

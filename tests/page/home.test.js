@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Progress } from "../../static/js/lesson/progress.js";
-import { openPage, SERVER, until } from "./page.js";
+import { openPage, SERVER, until } from "../support/page/page.js";
 
-/** @typedef {import("./page.js").Page} Page */
+/** @typedef {import("../support/page/page.js").Page} Page */
 
 const NEXT = "#bakery-next";
 const FAST = { type: "set_speed", speed: 0.1 };

@@ -1,24 +1,24 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, runAt, textOf, until } from "./page.js";
-import { pass } from "./virtual_time.js";
+import { openPage, runAt, textOf, until } from "../support/page/page.js";
+import { pass } from "../support/page/virtual_time.js";
 
 const SUMMARY = "#inspector-summary";
 const sandbox = await openPage();
 
-/** @param {import("./page.js").Page} page @param {string} kind @param {string} id @param {string} [title] */
+/** @param {import("../support/page/page.js").Page} page @param {string} kind @param {string} id @param {string} [title] */
 async function select(page, kind, id, title = id) {
   page.app.selection.select(kind, id);
   await page.says("#inspector-title", title);
 }
 
-/** Expand a section, unless it's open already. @param {import("./page.js").Page} page @param {string} title */
+/** Expand a section, unless it's open already. @param {import("../support/page/page.js").Page} page @param {string} title */
 async function expand(page, title) {
   const summary = await until(() => page.all("#inspector summary").find((one) => textOf(one).includes(title)));
   if (!summary.parentElement.open) summary.click();
 }
 
-/** Press one of the card's buttons. @param {import("./page.js").Page} page @param {string} code */
+/** Press one of the card's buttons. @param {import("../support/page/page.js").Page} page @param {string} code */
 function act(page, code) {
   return page.press(`#inspector [data-action=${code}]:not([aria-disabled])`);
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, runAt, textOf, until } from "./page.js";
+import { openPage, runAt, textOf, until } from "../support/page/page.js";
 
 const page = await openPage();
 const conditions = "#conditions-list button";

@@ -1,10 +1,10 @@
 /** A learner on a lesson's page: hints and help, coming back later, and whatever else they try. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, SERVER, until } from "./page.js";
-import { pass } from "./virtual_time.js";
+import { openPage, SERVER, until } from "../support/page/page.js";
+import { pass } from "../support/page/virtual_time.js";
 
-/** @typedef {import("./page.js").Page} Page */
+/** @typedef {import("../support/page/page.js").Page} Page */
 
 const LESSON = "lessons/five-masters";
 const KEY = "quorumscope.progress";

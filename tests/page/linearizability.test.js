@@ -1,7 +1,7 @@
 /** The history page: text and bars stay in sync, and a link makes an exercise. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, until } from "./page.js";
+import { openPage, until } from "../support/page/page.js";
 
 const TEXT = "#history-text";
 const open = (fragment = "") => openPage(`linearizability${fragment}`, { isReady: (page) => page.all(".chart-bar").length });

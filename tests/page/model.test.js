@@ -6,7 +6,7 @@ import { asking, counted, overlap, pairs } from "../../static/js/model/quorums.j
 import { sceneAt } from "../../static/js/model/scene.js";
 import { talliesOf } from "../../static/js/model/statistics.js";
 import { Timeline } from "../../static/js/model/timeline.js";
-import { changesOf, timelineOf } from "./runs.js";
+import { changesOf, timelineOf } from "../support/page/runs.js";
 
 /** What's visible apart from past operations, which a snapshot doesn't have. */
 function visible(timeline, at_us) {

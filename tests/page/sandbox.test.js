@@ -1,9 +1,9 @@
 /** The sandbox: scenarios, and rooms that several people see. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, SERVER, showsRoom, until } from "./page.js";
+import { openPage, SERVER, showsRoom, until } from "../support/page/page.js";
 
-/** @typedef {import("./page.js").Page} Page */
+/** @typedef {import("../support/page/page.js").Page} Page */
 
 test("a scenario can be found and opened", async () => {
   const page = await openPage();

@@ -1,7 +1,7 @@
 /** Settings, clients, and workloads in the panel. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, until } from "./page.js";
+import { openPage, until } from "../support/page/page.js";
 
 const page = await openPage();
 await fast();

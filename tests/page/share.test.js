@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
-import { openPage, runAt, SERVER, until } from "./page.js";
+import { openPage, runAt, SERVER, until } from "../support/page/page.js";
 
-/** @typedef {import("./page.js").Page} Page */
+/** @typedef {import("../support/page/page.js").Page} Page */
 
 test("a link shows the same run up to the moment on screen, and doesn't change it", async () => {
   const page = await written();

@@ -1,8 +1,8 @@
 /** A site's own lesson from version 0.6.0, on a server with a low rate limit for new rooms. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, until } from "./page.js";
-import { pass } from "./virtual_time.js";
+import { openPage, until } from "../support/page/page.js";
+import { pass } from "../support/page/virtual_time.js";
 
 const SLUG = "from-an-older-version";
 const page = await openPage(`lessons/${SLUG}`);

@@ -5,8 +5,8 @@ import { beside, courseOf, eventsOn, isMessageIn, pastOf, sent } from "../../sta
 import { drawAll } from "../../static/js/draw/spacetime/diagram.js";
 import { GAP_MAX, GAP_MIN, layLanes, ticks, TimeScale } from "../../static/js/draw/spacetime/layout.js";
 import { CROWD, HAIRS, MessageMarks } from "../../static/js/draw/spacetime/messages.js";
-import { openPage, runAt, until } from "./page.js";
-import { timelineOf, useDocument } from "./runs.js";
+import { openPage, runAt, until } from "../support/page/page.js";
+import { timelineOf, useDocument } from "../support/page/runs.js";
 
 const document = useDocument();
 

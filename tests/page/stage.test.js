@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { layOut } from "../../static/js/draw/geometry.js";
-import { openPage, runAt, until } from "./page.js";
+import { openPage, runAt, until } from "../support/page/page.js";
 
 const WRITE = { type: "write", client: "A", key: "x", value: "apple" };
 const CUT = { type: "partition", groups: [["A", "n4", "n5"], ["B", "n1", "n2", "n3"]] };

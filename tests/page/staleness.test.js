@@ -1,7 +1,7 @@
 /** How stale reads are: the curve, the cluster's own reads, and the map of r and w. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, textOf, until } from "./page.js";
+import { openPage, textOf, until } from "../support/page/page.js";
 
 const page = await openPage();
 await page.command({ type: "set_speed", speed: 0.1 });

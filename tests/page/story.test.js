@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sceneAt } from "../../static/js/model/scene.js";
-import { openPage, runAt, textOf, until } from "./page.js";
+import { openPage, runAt, textOf, until } from "../support/page/page.js";
 
 /** Open a run after everything has happened, and show its operations. @param {string} scenario @param {[number, object][]} [commands] */
 async function ended(scenario, commands = []) {
@@ -12,7 +12,7 @@ async function ended(scenario, commands = []) {
   return page;
 }
 
-/** @param {import("./page.js").Page} page @param {string} id @param {string} part */
+/** @param {import("../support/page/page.js").Page} page @param {string} id @param {string} part */
 function textIn(page, id, part) {
   return page.text(`#operations [data-operation=${id}] ${part}`);
 }
@@ -220,7 +220,7 @@ test("a stale read of the comparison cluster is explained by that cluster (long)
   await page.says("#why .missed", "B got x = apple");
 });
 
-/** Select an operation, and return its explanation as soon as the card has its heading. @param {import("./page.js").Page} page @param {string} id */
+/** Select an operation, and return its explanation as soon as the card has its heading. @param {import("../support/page/page.js").Page} page @param {string} id */
 async function whyOf(page, id) {
   page.app.explain(id);
   await page.says("#inspector-title", id);

@@ -1,7 +1,7 @@
 /** Time travel: the scrubber, steps by event and operation, live and past, and the keys for them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, runAt, until } from "./page.js";
+import { openPage, runAt, until } from "../support/page/page.js";
 
 const TWO_WRITES = /** @type {[number, object][]} */ ([
   [1, { type: "write", client: "A", key: "x", value: "apple" }],

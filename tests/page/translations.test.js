@@ -1,20 +1,20 @@
 /**
- * Everything is translated. These pages are in the test language, which has ⟦brackets⟧ around each text (tests/pseudo.py).
+ * Everything is translated. These pages are in the test language, which has ⟦brackets⟧ around each text (tests/support/pseudo.py).
  * tests/browser/test_language.py checks whether longer texts fit.
  */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 import { say, useWords } from "../../static/js/lib/words.js";
-import { openPage, runAt, SERVER, until } from "./page.js";
+import { openPage, runAt, SERVER, until } from "../support/page/page.js";
 
-/** @typedef {import("./page.js").Page} Page */
+/** @typedef {import("../support/page/page.js").Page} Page */
 
 const ATTRIBUTES = ["aria-label", "aria-description", "aria-valuetext", "title", "placeholder", "alt"];
 /** Names and symbols that are the same in every language. */
 const SAME = /\b(?:n\d+|op\d+|m\d+|LNKD-DISK|LNKD-SSD|YMMR|WAN|EVEN|UNIFORM|EXPONENTIAL|PARETO|GIF|PNG|SVG|JSON|[0-9a-f]{8,})\b/g;
 /** Words that clients write in the lessons and in these tests. */
-const VALUES = new Set(JSON.stringify(JSON.parse(execFileSync(process.env.PYTHON ?? "python", ["-m", "tests.page.scripts"], { encoding: "utf8" }))).match(/(?<="value":")[^"]+/g)?.flatMap((value) => value.split(" ")));
+const VALUES = new Set(JSON.stringify(JSON.parse(execFileSync(process.env.PYTHON ?? "python", ["-m", "tests.support.page.scripts"], { encoding: "utf8" }))).match(/(?<="value":")[^"]+/g)?.flatMap((value) => value.split(" ")));
 
 /** @param {string} path */
 const inTestLanguage = (path) => path.replace(/(\?)?(#|$)/, (_, query, hash) => `${query ? "&" : "?"}lang=en-XA${hash}`);

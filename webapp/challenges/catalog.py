@@ -1,6 +1,6 @@
 """The built-in challenges, from easy to hard. Their texts are ``challenge.<slug>.*`` in the word catalog.
 
-tests/challenges proves that each ``best`` wins, and that nothing with a lower score does.
+tests/webapp/challenges proves that each ``best`` wins, and that nothing with a lower score does.
 """
 
 from typing import Any

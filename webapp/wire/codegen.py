@@ -214,7 +214,7 @@ def guarantees() -> str:
         "`make generate` generates this page from `engine/checks/guarantees.py`. Don't edit it.\n",
         "These tables show which guarantees you get with which settings. If the cluster has everything that a row"
         " needs, the guarantee holds in every run, despite any faults that the row lists. If one thing is missing, some"
-        " run violates the guarantee. `python -m tests.properties.guarantees` checks both with random runs.\n",
+        " run violates the guarantee. `python -m tests.engine.properties.guarantees` checks both with random runs.\n",
         "The members change when you add or remove a node, or change n. A row can only hold if its needs are still met"
         " afterward: with a leader and four nodes, w = 2 is no longer a majority. If you change w or r but not n, no"
         " data moves, so a read can miss an earlier write. Promoting a leader by hand is a failover, too.\n",

@@ -1,7 +1,7 @@
 """What all questions are made of: a random cluster, a script for it, and the run that has the answer.
 
 The answer must follow from what the question states. It can't depend on the random seed, or on which of two messages
-that take equally long arrives first. tests/lessons/test_quiz.py checks that.
+that take equally long arrives first. tests/webapp/lessons/test_quiz.py checks that.
 """
 
 import math

@@ -1,0 +1,120 @@
+"""Viewers of another worker's class: slow ones don't hold up the others, and everyone catches up."""
+
+from pathlib import Path
+from queue import Queue
+from types import SimpleNamespace
+
+import pytest
+from engineio.packet import Packet
+from msgspec import Raw
+
+from tests.webapp.classroom.test_state import School
+from webapp.classroom.tokens import Access
+from webapp.i18n.catalog import ENGLISH
+from webapp.stream.broadcast import BACKLOG_BYTES
+from webapp.stream.relay.channel import Channel
+from webapp.stream.relay.messages import RelayMessage, RelayRequest, RelayUpdate
+from webapp.stream.relay.relay import SILENT_S, Receiver
+from webapp.stream.viewer import Viewer
+
+ACCESS = Access("a-class", "viewer")
+
+
+class Outbox(Channel):
+    """A channel that only stores what's sent."""
+
+    def __init__(self) -> None:
+        self.sent: list[RelayMessage] = []
+
+    def send(self, message: RelayMessage) -> None:
+        self.sent.append(message)
+
+
+class Worker:
+    """A worker with viewers of another worker's class. The test answers its requests."""
+
+    def __init__(self, folder: Path) -> None:
+        school = School(folder)
+        self.outbox = Outbox()
+        self.now_s = 0.0
+        self.receiver = Receiver(self.outbox, school.site.rooms, school.classes, lambda: self.now_s)
+        self.number = 0
+
+    def viewer(self, sid: str) -> Viewer:
+        queue: Queue[Packet] = Queue()
+        viewer = Viewer(sid, SimpleNamespace(queue=queue), queue.put, ENGLISH, "", "b")
+        viewer.access = ACCESS
+        self.receiver.enter(viewer, ACCESS)
+        return viewer
+
+    def requests(self) -> list[RelayMessage]:
+        """Return what the worker requests within a second."""
+        self.outbox.sent.clear()
+        self.now_s += 1.0
+        self.receiver.tick()
+        return self.outbox.sent
+
+    def update(self, text: str, *, is_state: bool = False) -> None:
+        self.number += 1
+        self.receiver.update(RelayUpdate(ACCESS, self.number, [("frame", Raw(f'"{text}"'.encode()))], is_state))
+
+
+def read(viewer: Viewer) -> list[str]:
+    """Read everything that a viewer was sent, without the envelopes."""
+    queue = viewer.line.queue
+    return [queue.get().data.removeprefix('2["frame","').removesuffix('"]') for _ in range(queue.qsize())]
+
+
+@pytest.fixture
+def worker(tmp_path: Path) -> Worker:
+    return Worker(tmp_path)
+
+
+def test_a_slow_viewer_gets_the_current_state_after_reading_everything(worker: Worker) -> None:
+    slow, fast = worker.viewer("slow"), worker.viewer("fast")
+    assert worker.requests() == [RelayRequest(ACCESS, needs_state=True)]
+    worker.update("state", is_state=True)
+    assert worker.requests() == [RelayRequest(ACCESS, needs_state=False)]
+    large = "x" * (BACKLOG_BYTES // 2)
+    for text in (large, large, "missed"):
+        worker.update(text)
+        assert read(fast)[-1] == text
+    assert slow.waiting < 2 * BACKLOG_BYTES
+    # It gets nothing new before it has read everything.
+    assert worker.requests() == [RelayRequest(ACCESS, needs_state=False)]
+    worker.update("too early", is_state=True)
+    assert read(slow) == ["state", large, large]
+    assert worker.requests() == [RelayRequest(ACCESS, needs_state=True)]
+    worker.update("state again", is_state=True)
+    worker.update("new")
+    assert (read(slow), read(fast)) == (["state again", "new"], ["new"])
+
+
+def test_after_a_lost_update_everyone_gets_the_current_state(worker: Worker) -> None:
+    viewer = worker.viewer("one")
+    worker.update("state", is_state=True)
+    worker.number += 1
+    worker.update("after the gap")
+    assert read(viewer) == ["state"]
+    assert worker.requests() == [RelayRequest(ACCESS, needs_state=True)]
+    worker.update("state again", is_state=True)
+    assert read(viewer) == ["state again"]
+
+
+def test_a_viewer_who_has_left_gets_nothing_however_late_the_answer_comes(worker: Worker) -> None:
+    left, stayed = worker.viewer("left"), worker.viewer("stayed")
+    worker.receiver.leave(left)
+    worker.update("state", is_state=True)
+    assert (read(left), read(stayed)) == ([], ["state"])
+
+
+def test_if_the_class_s_worker_is_silent_its_viewers_go_there(worker: Worker) -> None:
+    viewer = worker.viewer("one")
+    moved: list[str] = []
+    worker.receiver.send_home = moved.extend
+    while worker.now_s <= SILENT_S:
+        assert moved == []
+        worker.requests()
+    assert moved == ["one"]
+    assert not worker.receiver.has(viewer)
+    assert worker.requests() == []

@@ -1,0 +1,91 @@
+"""Two workers, PostgreSQL, Redis, and Caddy, set up by the docs' recipe. Whatever fails, people can continue."""
+
+from collections.abc import Iterator
+
+import pytest
+from playwright.sync_api import Browser
+
+from tests.browser.conftest import live
+from tests.deployment.faults import Drill
+from tests.support.deployment.line import Line, new_room
+from tests.support.deployment.site import TwoWorkers
+
+pytestmark = pytest.mark.deploy
+
+# The page's last frame, unless the page was reloaded.
+SEEN = "window.stays && `${quorumscope.connection.epoch} ${quorumscope.connection.number}`"
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TwoWorkers]:
+    with TwoWorkers(tmp_path_factory.mktemp("site")).running() as site:
+        yield site
+        for worker in site.workers.values():
+            assert worker.is_running
+            assert "Traceback" not in worker.errors, worker.errors
+
+
+def test_rooms_and_classes_stay_with_the_worker_in_their_id(site: TwoWorkers) -> None:
+    rooms = {sign: new_room(site, sign, seed=1) for sign in "ab"}
+    assert {room[0] for room in rooms.values()} == {"a", "b"}
+    with site.store() as store:
+        owners = {sign: store.owner_of(room) for sign, room in rooms.items()}
+        assert len({*owners.values(), None}) == 3
+        for room in rooms.values():
+            for path in (f"r/{room}", f"embed/{room}", f"r/{room}/history", f"r/{room}/log.jsonl"):
+                assert site.call("GET", path)[0] == 200, path
+        assert {sign: store.owner_of(room) for sign, room in rooms.items()} == owners
+    # Either worker can create a class, whose ID starts with the worker's prefix. Both can find it and let people join.
+    begun = [site.ask("POST", "classes", {"title": "Quorums"}, User_Agent=f"number {number}") for number in range(8)]
+    assert {one["class_id"][0] for one in begun} == {"a", "b"}
+    for number, one in enumerate(begun[:4]):
+        found = site.ask("POST", "classes/find", {"code": one["code"]}, User_Agent=f"other {number}")
+        assert found == {"class_id": one["class_id"]}
+        asked = {"code": one["code"], "name": "Anna"}
+        assert site.ask("POST", f"classes/{one['class_id']}/members", asked)["class_id"] == one["class_id"]
+
+
+def test_the_doctor_finds_no_problems(site: TwoWorkers) -> None:
+    assert site.diagnose(site.workers["b"]) == {"OK"}
+
+
+def test_the_wrong_worker_refuses_a_room(site: TwoWorkers) -> None:
+    room = new_room(site, "a", seed=1)
+    for at, code in (("b", "elsewhere"), (room, None)):
+        line = Line(site, at)
+        try:
+            answer = line.ask("join", {"room": room})
+        finally:
+            line.close()
+        assert answer.get("error", {}).get("code") == code
+
+
+@pytest.mark.browser
+@pytest.mark.parametrize("faults", [2, pytest.param(6, marks=pytest.mark.long)])
+def test_whatever_fails_nothing_is_lost_and_everyone_returns_in_time(
+    site: TwoWorkers, browser: Browser, faults: int
+) -> None:
+    drill = Drill(site, rooms=1)
+    room = next(visitor.room for visitor in drill.visitors if visitor.room.startswith("a"))
+    context = browser.new_context(ignore_https_errors=True)
+    page = context.new_page()
+    page.goto(f"{site.address}r/{room}")
+    live(page)
+    # A reload would lose this mark.
+    page.evaluate("window.stays = true")
+    all_faults = (
+        ("worker a is killed", lambda: drill.kill("a")),
+        ("worker a is back", lambda: drill.bring_back("a")),
+        ("PostgreSQL restarts", site.postgres.restart),
+        ("Redis restarts", site.redis.restart),
+        ("all is routed to b", lambda: drill.route(all_to_b=True)),
+        ("and back", lambda: drill.route(all_to_b=False)),
+    )
+    for name, fault in all_faults[:faults]:
+        drill.suffer(name, fault)
+        # The page still gets news, like all viewers.
+        before = page.evaluate(SEEN)
+        assert before
+        drill.until(lambda before=before: page.evaluate(SEEN) not in (before, None))
+    context.close()
+    assert drill.end() > 9 * faults

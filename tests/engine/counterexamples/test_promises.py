@@ -1,0 +1,204 @@
+"""The guarantees card is true: each ✗ has a run that breaks the promise, and nothing breaks a ✓."""
+
+import random
+from collections.abc import Iterator
+from itertools import product
+from typing import Any
+
+import pytest
+from msgspec import structs
+
+from engine import Scenario
+from engine.changes import ClusterState
+from engine.checks.guarantees import KEPT_DISKS, RULES
+from engine.checks.promises import WAIVERS, PromiseName, fixes, lacks, promises
+from engine.cluster.configuration import first_settings
+from engine.commands import Configure, Read, Write
+from engine.counterexamples import find
+from engine.counterexamples.fault_plan import PlannedRun, plan_of
+from engine.counterexamples.known_violations import breach, faults_in, known_violation
+from engine.counterexamples.space import FAULT_KINDS
+from tests.engine.properties import guarantees
+from tests.support import random_runs
+from webapp.i18n.catalog import catalogue, sentence
+from webapp.jobs.counterexamples import break_promise, space_of
+from webapp.rooms.walkthrough import Walkthrough
+
+
+def cluster(nodes: int = 3, **settings: Any) -> ClusterState:
+    return first_settings(Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(**settings)))
+
+
+def random_cluster(seed: int) -> ClusterState:
+    pick = random.Random(seed).choice
+    n, strategy = pick((1, 2, 3, 3, 4, 5)), pick(("client", "client", "coordinator", "leader"))
+    return cluster(
+        n if strategy == "leader" else n + pick((0, 0, 1, 2)),
+        strategy=strategy,
+        n=n,
+        w=pick(range(n)) + 1,
+        r=pick(range(n)) + 1,
+        write_to=pick(("all", "all", "exact")),
+        read_from=pick(("all", "all", "exact", "one")),
+        follower_reads=pick((False, True)),
+        versions=pick(("counter", "ask", "clock", "vector")),
+        read_repair=pick(("off", "async", "blocking")),
+        sloppy=pick((False, False, True)),
+        gossip_every_us=pick((0, 0, 20_000)),
+        failover_us=pick((0, 50_000)),
+        retries=pick((0, 0, 1)),
+    )
+
+
+def seeds(short: int, long: int) -> list[Any]:
+    return [*range(short), *(pytest.param(seed, marks=pytest.mark.long) for seed in range(short, long))]
+
+
+def told(run: Walkthrough) -> list[str]:
+    return [
+        " ".join(
+            sentence(one.code, {"nodes": ", ".join(one.nodes), "reason": "…"} | one.facts) for one in step.sentences
+        )
+        for step in run.steps
+    ]
+
+
+@pytest.mark.parametrize("seed", seeds(12, 400))
+def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int) -> None:
+    settings = random_cluster(seed)
+    for name, promise in promises(settings).items():
+        assert {f"guarantees.{promise.holds}.{name}", f"guarantees.why.{promise.reason}"} <= catalogue().keys()
+        if promise.holds == "no":
+            answer = break_promise(name, settings, print)
+            assert answer["broken"] and told(answer["broken"]), promise
+            assert settings.nodes < 3 or told(answer["fix"]["run"])[-1].startswith("Same "), promise
+
+
+@pytest.mark.parametrize("seed", seeds(3, 100))
+def test_the_search_breaks_no_check_mark(seed: int) -> None:
+    settings = random_cluster(seed)
+    for name, promise in promises(settings).items():
+        if promise.holds == "yes" and name != "available":
+            assert find(space_of(name, settings), runs_max=300).counterexample is None, promise
+
+
+@pytest.mark.parametrize("tries", [5, pytest.param(300, marks=pytest.mark.long)])
+def test_random_runs_keep_a_guarantee_without_a_waived_need(tries: int) -> None:
+    waived = [
+        (structs.replace(rule, faults=KEPT_DISKS), seed, need)  # The card says that it assumes this.
+        for rule in RULES
+        if rule.guarantee in WAIVERS
+        for need in rule.needs
+        if need != "one_value"  # These checks can't judge siblings.
+        for seed in range(tries)
+        if not lacks(rule.guarantee, first_settings(random_runs.scenario(rule, random.Random(seed), need)))
+    ]
+    assert waived
+    assert [case for case in waived if guarantees.violates(*case)] == []
+
+
+def known_violations(settings: ClusterState) -> Iterator[tuple[PromiseName, PlannedRun]]:
+    for name, promise in promises(settings).items():
+        scenario = space_of(name, settings).scenario((Read("A", "x"), Read("B", "x")))
+        if promise.holds == "no" and name != "available":
+            run = known_violation(name, scenario)
+            assert run, promise
+            yield name, run
+
+
+@pytest.mark.parametrize("seed", seeds(6, 100))
+def test_a_known_violation_needs_each_of_its_faults(seed: int) -> None:
+    for name, run in known_violations(random_cluster(seed)):
+        plan = plan_of(run.scenario, run.simulation.seed)
+        for fault in faults_in(plan):
+            shorter = PlannedRun(run.scenario, run.simulation.seed, [step for step in plan if step != fault])
+            assert breach(name, shorter) is None, (name, fault)
+
+
+VARIANTS = (
+    {"nodes": 2},
+    {"nodes": 4},
+    {"versions": "counter"},
+    {"versions": "clock"},
+    {"read_repair": "async"},
+    {"read_from": "one"},
+    {"write_to": "exact"},
+    {"strategy": "coordinator"},
+    {"strategy": "leader", "follower_reads": True},
+)
+
+
+@pytest.mark.parametrize("variant", [{}, *(pytest.param(one, marks=pytest.mark.long) for one in VARIANTS)], ids=str)
+def test_the_search_finds_no_run_with_fewer_faults_than_the_known_violation(variant: dict[str, Any]) -> None:
+    for w, r in product(range(1, variant.get("nodes", 3) + 1), repeat=2):
+        settings = cluster(w=w, r=r, **variant)
+        for name, run in known_violations(settings):
+            seed = run.simulation.seed
+            # The same operations, so that the cluster makes the same random choices.
+            space = structs.replace(space_of(name, settings), seed=seed, old_value=None if name == "durable" else "fig")
+            if promises(settings)[name].reason == "one_copy":
+                space = structs.replace(space, operations=(Write("A", "x", "pear"),), faults=FAULT_KINDS)
+            fewer = len(faults_in(plan_of(run.scenario, seed))) - 1
+            assert find(space, fewer).status == "none", (name, w, r)
+
+
+@pytest.mark.parametrize(("versions", "risk"), [("clock", "clocks"), ("counter", "outranked")])
+def test_with_overlapping_quorums_misordered_versions_count_as_lost_writes(versions: str, risk: str) -> None:
+    rows = promises(cluster(5, w=2, r=4, versions=versions))
+    assert (rows["fresh"].holds, rows["fresh"].reason) == ("yes", f"shared_but_{risk}")
+    assert (rows["durable"].holds, rows["durable"].reason) == ("no", risk)
+
+
+def test_a_stale_read_is_narrated_step_by_step_and_then_fixed() -> None:
+    answer = break_promise("fresh", cluster(w=1, r=1), print)
+    assert told(answer["broken"]) == [
+        "A writes apple. n2 acknowledges apple. That’s enough: A sees OK.",
+        "A writes pear. The message to n2 is delayed (put_request).",
+        "n1 acknowledges pear. That’s enough: A sees OK.",
+        "B reads. B takes the reply from n2: apple.",
+        "That read is stale: pear was already OK when B asked.",
+    ]
+    assert (answer["fix"]["settings"], answer["fix"]["price"]) == ({"w": 2, "r": 2}, ())
+    assert told(answer["fix"]["run"])[1:4] == [
+        "A writes pear. The message to n2 is delayed (put_request).",
+        "n1, n3 acknowledge pear. That’s enough: A sees OK.",
+        "B reads. n2, n1 reply first, and B gets pear.",
+    ]
+
+
+def test_a_lost_write_is_explained_and_survives_the_fix() -> None:
+    answer = break_promise("durable", cluster(5, w=2, r=2), print)
+    assert told(answer["broken"])[-2].startswith("B reads. To check every copy, this read uses r = 5.")
+    assert told(answer["broken"])[-2].endswith("The later pear loses, because it got a lower version.")
+    assert told(answer["fix"]["run"])[-1] == "Same faults, but now the write survives."
+
+
+def test_a_write_with_one_copy_gets_no_ok_after_the_fix() -> None:
+    assert "A sees FAIL: …." in told(break_promise("durable", cluster(w=1, r=3), print)["fix"]["run"])
+
+
+def test_a_wiped_leader_is_not_said_to_be_back_with_its_data() -> None:
+    answer = break_promise("durable", cluster(strategy="leader", w=1), print)
+    assert told(answer["broken"])[-2] == "n1 crashed and lost everything on its disk."
+
+
+def test_the_largest_cluster_needs_no_search() -> None:
+    answer = break_promise("monotonic", cluster(50), lambda progress: pytest.fail(str(progress)))
+    assert answer["fix"]["settings"] == {"read_repair": "blocking"}
+
+
+def test_the_search_takes_over_if_no_known_violation_works() -> None:
+    # Operations time out before a silent replica is replaced, so it takes a crash to get a fallback.
+    answer = break_promise("fresh", cluster(2, n=1, sloppy=True, suspect_after_us=900_000), print)
+    assert "crashed" in told(answer["broken"])[0]
+    assert told(answer["fix"]["run"])[-1].startswith("Same faults")
+
+
+def test_the_plan_of_a_found_run_breaks_the_promise_again() -> None:
+    found = find(space_of("monotonic", cluster())).counterexample
+    assert breach("monotonic", PlannedRun(found.scenario, found.seed, plan_of(found.scenario, found.seed)))
+
+
+def test_a_fix_names_its_price() -> None:
+    fix, *_ = fixes("available", cluster(strategy="leader"))
+    assert (fix.settings, [row.name for row in fix.price]) == ({"failover_us": 50_000}, ["fresh", "monotonic"])

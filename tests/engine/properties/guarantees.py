@@ -1,0 +1,228 @@
+"""Check the table in ``engine/checks/guarantees.py`` with random runs.
+
+For each rule, clients compete for two keys while nodes, links, and clocks fail in all the ways that the rule covers. No
+run may violate the guarantee, or one of the ``INVARIANTS``. Then each required setting is removed, and each other fault
+is added, and one run has to violate the guarantee.
+
+    python -m tests.engine.properties.guarantees          # 2,000 runs for each rule
+    python -m tests.engine.properties.guarantees 10000
+
+If a run breaks a rule, it's made as short as possible, and printed.
+"""
+
+import json
+import sys
+import time
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import ProcessPoolExecutor
+from itertools import combinations
+from pathlib import Path
+
+from engine.changes import MessageState, OperationState, RecordState
+from engine.checks import converged, durable, from_changes, linearizable, sessions
+from engine.checks.guarantees import NEEDS, RULES, Guarantee, Rule
+from engine.checks.verdict import Verdict
+from engine.cluster.versions import has_seen
+from engine.commands import Configure, Read
+from engine.outcomes import OUTCOMES
+from engine.units import MS
+from engine.values import Version
+from tests.support.random_runs import KEYS, Run
+
+VIOLATIONS = Path(__file__).with_name("violations.json")
+RUNS = 2_000
+TRIES = 20_000
+
+
+# The guarantees, checked after the faults have ended
+
+
+def _linearizability(run: Run) -> Verdict:
+    return linearizable(from_changes(run.changes))
+
+
+def _monotonic_reads(run: Run) -> Verdict:
+    return sessions(from_changes(run.changes))["monotonic_reads"]
+
+
+def _read_your_writes(run: Run) -> Verdict:
+    return sessions(from_changes(run.changes))["read_your_writes"]
+
+
+def _no_lost_writes(run: Run) -> Verdict:
+    """The value at the end has to be from the last write, or from one that overlapped with it."""
+    run.do(Configure(gossip_every_us=20 * MS))
+    _convergence(run)
+    written = [operation for operation in from_changes(run.changes) if operation.kind == "write"]
+    if run.settings.versions == "vector" and run.settings.strategy != "leader":
+        snapshot = run.sim.snapshot()
+        verdicts = [durable([w for w in written if w.key == key], snapshot, _has_seen(run, key)) for key in KEYS]
+        return max(verdicts, key=lambda verdict: verdict.word != "ok")
+    for _ in range(20):  # An election may be in progress.
+        before = len(run.changes)
+        run.do(*(Read("A", key) for key in KEYS), 20 * MS)
+        reads = [operation for operation in from_changes(run.changes[before:]) if operation.kind == "read"]
+        if len(reads) == len(KEYS):
+            return linearizable([*written, *reads])
+    return Verdict("unknown", "no_versions")  # A value that no one can read is lost, too.
+
+
+def _has_seen(run: Run, key: str) -> Callable[[Version, Version], bool]:
+    """Return a function that tells if the writer of one version had seen another. Only the disks know that."""
+    replicas = run.sim._cluster.replicas.values()
+    past = {record.version: record.past for node in replicas for record in node.storage.records.get(key, ())}
+    return lambda held, lost: has_seen(past[held], lost)
+
+
+def _convergence(run: Run) -> Verdict:
+    for _ in range(100):
+        verdict = converged(run.sim.snapshot(), run.sim.replicas_of)
+        if verdict.word == "ok":
+            break
+        run.wait(100 * MS)
+    return verdict
+
+
+CHECKS: dict[Guarantee, Callable[[Run], Verdict]] = {
+    "linearizability": _linearizability,
+    "monotonic_reads": _monotonic_reads,
+    "read_your_writes": _read_your_writes,
+    "no_lost_writes": _no_lost_writes,
+    "convergence": _convergence,
+}
+
+
+# What holds in every run, whatever its rule is
+
+
+def _writes_take_effect_once(run: Run) -> bool:
+    """Check that no write has two versions. With counters it may (decision 5), and a new leader may number it again."""
+    if run.settings.versions == "counter" or run.settings.strategy == "leader":
+        return True
+    messages = (change.fields for change in run.changes if isinstance(change.fields, MessageState))
+    sent = {(message.operation, message.version) for message in messages if message.type == "put_request"}
+    return len(sent) == len(dict(sent))
+
+
+def _refused_writes_never_take_effect(run: Run) -> bool:
+    states = {change.id: change.fields for change in run.changes if isinstance(change.fields, OperationState)}
+    refused = {name for name, state in states.items() if state.outcome == "fail" and OUTCOMES[state.code].definite}
+    return not any(change.fields.write in refused for change in run.changes if isinstance(change.fields, RecordState))
+
+
+def _logs_match(run: Run) -> bool:
+    """Check Raft's Log Matching Property. Without it, a follower acknowledges entries that it doesn't have."""
+    logs = [replica.storage.log for replica in run.sim._cluster.replicas.values()]
+    entries = (pair for one, other in combinations(logs, 2) for pair in zip(one, other, strict=False))
+    return all(mine == theirs for mine, theirs in entries if mine.ballot == theirs.ballot)
+
+
+def _changes_come_to_an_end(run: Run) -> bool:
+    """Check that no hint, joining node, or leaving node is left. A cluster that has lost its leader needs a new one."""
+    for _ in range(20):
+        has_hints = any(change.kind == "hint" for change in run.sim.snapshot())
+        if not has_hints and all(node.status == "up" for node in run.nodes.values()):
+            return True
+        run.wait(100 * MS)
+    return run.settings.strategy == "leader" and "lost_disks" in run.faults and not run.leaders
+
+
+def _no_quorum_can_miss_a_value(run: Run) -> bool:
+    return not run.was_at_risk
+
+
+INVARIANTS = (
+    _no_quorum_can_miss_a_value,
+    _changes_come_to_an_end,
+    _writes_take_effect_once,
+    _refused_writes_never_take_effect,
+    _logs_match,
+)
+
+
+def broken(run: Run) -> Iterator[str]:
+    """End the faults, and yield the name of each invariant that doesn't hold, and of the guarantee if it doesn't."""
+    run.end_faults()
+    yield from (holds.__name__.lstrip("_") for holds in INVARIANTS if not holds(run))
+    # If a read returns several values, there isn't one newest value, so that's a violation too.
+    if CHECKS[run.rule.guarantee](run).word != "ok":
+        yield run.rule.guarantee
+
+
+def violates(rule: Rule, seed: int, change: str | None = None) -> bool:
+    """Run a cluster that a rule applies to, and return True if the guarantee is violated.
+
+    Args:
+        change: A need that the cluster lacks, or a fault that the rule doesn't cover. Without one, the invariants
+            count, too.
+    """
+    need, fault = (change, None) if change in rule.needs else (None, change)
+    found = set(broken(Run(rule, seed, need, fault)))
+    return rule.guarantee in found if change else bool(found)
+
+
+def changes(rule: Rule) -> tuple[str, ...]:
+    """Return everything that breaks a guarantee: each missing need, and each fault that isn't covered."""
+    faults = ["lost_disks"]
+    if "leader" in rule.strategies:
+        faults.append("promotions")
+    elif rule.guarantee != "convergence":
+        faults.append("broken_rules")
+    return (*rule.needs, *(fault for fault in faults if fault not in rule.faults))
+
+
+def find(rule: Rule, seeds: Iterable[int], change: str | None = None) -> int | None:
+    """Return the first of these seeds that violates the guarantee."""
+    return next((seed for seed in seeds if violates(rule, seed, change)), None)
+
+
+def shortest(rule: Rule, seed: int) -> str:
+    """Leave out each step that a failing run doesn't need, and return the rest as text."""
+    run = Run(rule, seed)
+    name = next(broken(run))
+    skipped: list[int] = []
+    for step in [*reversed(range(run.steps))] * 2:
+        if step not in skipped and name in broken(shorter := Run(rule, seed, skipped=[*skipped, step])):
+            run = shorter
+            skipped.append(step)
+    lines = [f"{name}, seed {seed}, {run.scenario.nodes} nodes, {run.scenario.settings}"]
+    return "\n".join(lines + [f"{at_us:>9} {command}" for at_us, command in run.log])
+
+
+def known_violations() -> list[dict[str, int]]:
+    """Return a seed for each way to violate each rule, in the order of RULES."""
+    return json.loads(VIOLATIONS.read_bytes()) if VIOLATIONS.exists() else [{} for _ in RULES]
+
+
+def main(runs: int) -> int:
+    """Check all rules, print the results, and save the seeds that violate. Return the number of wrong claims."""
+    wrong = 0
+    start_s = time.monotonic()
+    parts = [range(start, min(start + 100, runs)) for start in range(0, runs, 100)]
+    found: list[dict[str, int]] = []
+    with ProcessPoolExecutor() as pool:
+        holding = [[pool.submit(find, rule, part) for part in parts] for rule in RULES]
+        violating = [
+            {change: pool.submit(find, rule, [known.get(change, 0), *range(TRIES)], change) for change in changes(rule)}
+            for rule, known in zip(RULES, known_violations(), strict=True)
+        ]
+        for rule, held, violated in zip(RULES, holding, violating, strict=True):
+            seeds = [seed for part in held if (seed := part.result()) is not None]
+            wrong += bool(seeds)
+            result = f"VIOLATED: {shortest(rule, seeds[0])}" if seeds else f"holds in {runs} runs"
+            print(f"{rule.guarantee} ({', '.join(rule.strategies)}): {result}", flush=True)
+            found.append({})
+            for change, search in violated.items():
+                seed = search.result()
+                wrong += seed is None
+                if seed is not None:
+                    found[-1][change] = seed
+                result = "NO VIOLATION FOUND" if seed is None else f"violated by seed {seed}"
+                print(f"    {'without' if change in NEEDS else 'with'} {change}: {result}", flush=True)
+    VIOLATIONS.write_text(json.dumps(found, indent=1) + "\n")
+    print(f"{time.monotonic() - start_s:.0f} s")
+    return wrong
+
+
+if __name__ == "__main__":
+    sys.exit(main(int(sys.argv[1]) if len(sys.argv) > 1 else RUNS))

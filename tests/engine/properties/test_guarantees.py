@@ -1,0 +1,117 @@
+"""Check the table of guarantees with a few runs. ``tests.engine.properties.guarantees`` uses thousands."""
+
+from itertools import combinations, product
+
+import pytest
+
+from engine import Scenario, Simulation
+from engine.changes import OperationState
+from engine.checks.guarantees import NEEDS, RULES, Rule, missing, rules_for, survives
+from engine.cluster.configuration import first_settings
+from engine.commands import COMMANDS, Command, Configure, Crash, Read, Write
+from tests.engine.properties.guarantees import changes, find, known_violations, violates
+from tests.support.random_runs import Run
+
+
+@pytest.mark.parametrize("runs", [5, pytest.param(1_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("rule", RULES, ids=lambda rule: f"{rule.guarantee}-{rule.strategies[-1]}")
+def test_a_guarantee_holds_when_all_needs_are_met(rule: Rule, runs: int) -> None:
+    assert find(rule, range(runs)) is None
+
+
+@pytest.mark.parametrize(
+    ("rule", "change", "seed"),
+    [
+        (rule, change, known.get(change))
+        for rule, known in zip(RULES, known_violations(), strict=True)
+        for change in changes(rule)
+    ],
+    ids=lambda value: value if isinstance(value, str) else "",
+)
+def test_each_need_is_necessary_and_each_uncovered_fault_matters(rule: Rule, change: str, seed: int) -> None:
+    assert violates(rule, seed, change)
+
+
+def test_the_random_runs_really_use_every_command() -> None:
+    unused = set(COMMANDS)
+    for seed, rule in product(range(100), (RULES[0], RULES[-1])):
+        unused -= {type(command) for _, command in Run(rule, seed, fault=changes(rule)[-1]).log}
+        if not unused:
+            break
+    assert not unused
+
+
+def test_every_need_is_used() -> None:
+    assert {need for rule in RULES for need in rule.needs} == set(NEEDS)
+
+
+def test_settings_have_one_rule_for_each_guarantee() -> None:
+    def lacks(**settings: object) -> dict[str, tuple[str, ...]]:
+        scenario = Scenario(name="t", title="", claim="", nodes=3, settings=Configure(**settings))
+        state = first_settings(scenario)
+        return {guarantee: missing(rule, state) for guarantee, rule in rules_for(state).items()}
+
+    assert lacks(read_repair="blocking", gossip_every_us=1000) == {
+        "linearizability": (),
+        "monotonic_reads": (),
+        "read_your_writes": (),
+        "no_lost_writes": (),
+        "convergence": (),
+    }
+    assert lacks(versions="vector", w=1)["no_lost_writes"] == ()
+    assert lacks(strategy="leader", failover_us=1000) == {
+        "linearizability": ("same_leader",),
+        "monotonic_reads": ("same_leader",),
+        "read_your_writes": ("same_leader",),
+        "no_lost_writes": (),
+        "convergence": (),
+    }
+
+
+def succeeds(scenario: Scenario, command: Command, down: tuple[str, ...]) -> bool:
+    sim = Simulation(scenario, 1)
+    sim.apply(Write("A", "x", "apple"))
+    sim.run_until(5_000)
+    for node in down:
+        sim.apply(Crash(node))
+    sim.run_until(400_000)
+    sim.apply(command)
+    sim.run_until(2_000_000)
+    operation = sim.get("operation", "op2")
+    assert isinstance(operation, OperationState)
+    return operation.outcome == "ok"
+
+
+LEADERLESS = [
+    {"strategy": strategy, "versions": versions, "sloppy": sloppy, "read_from": read_from, "write_to": write_to}
+    for strategy, versions, sloppy, read_from, write_to in product(
+        ("client", "coordinator"), ("counter", "ask"), (False, True), ("all", "exact", "one"), ("all", "exact")
+    )
+]
+LEADERLESS += [
+    {"read_repair": "blocking", "r": 1},
+    {"read_from": "exact", "write_to": "exact", "retries": 1},
+    {"read_from": "one", "write_to": "exact", "retries": 1, "strategy": "coordinator"},
+]
+WITH_LEADER = [
+    {"strategy": "leader", "follower_reads": follower_reads, "failover_us": failover_us}
+    for follower_reads, failover_us in product((False, True), (0, 20_000))
+]
+
+
+@pytest.mark.parametrize("settings", [*LEADERLESS, *WITH_LEADER], ids=str)
+def test_reads_and_writes_survive_exactly_this_many_crashes(settings: dict[str, object]) -> None:
+    for nodes, n, w, r in ((3, 3, 2, 2), (4, 3, 1, 2)):
+        quorum = {"n": nodes if settings.get("strategy") == "leader" else n, "w": w, "r": r}
+        scenario = Scenario(
+            name="t",
+            title="",
+            claim="",
+            nodes=nodes,
+            settings=Configure(**(quorum | settings), suspect_after_us=5_000, latency="EVEN"),
+        )
+        stated = survives(first_settings(scenario))
+        for crashes, command in ((stated.reads, Read("A", "x")), (stated.writes, Write("A", "x", "pear"))):
+            names = [f"n{place + 1}" for place in range(nodes)]
+            assert all(succeeds(scenario, command, down) for down in combinations(names, crashes))
+            assert not all(succeeds(scenario, command, down) for down in combinations(names, crashes + 1))

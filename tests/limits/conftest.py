@@ -1,3 +1,0 @@
-from tests.fixtures import client, server, site
-
-__all__ = ["client", "server", "site"]

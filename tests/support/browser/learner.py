@@ -1,0 +1,293 @@
+"""A learner who takes a lesson step by step, with its buttons or by hand."""
+
+import json
+import re
+from pathlib import Path
+from typing import Any
+
+from playwright.sync_api import BrowserContext, Locator, Page, expect
+
+from engine.commands import Heal, Workload
+from tests.browser.conftest import address_of, watch
+from tests.support.browser.gestures import Gestures, Keys, Mouse
+from tests.support.server import Server
+from webapp.lessons.experiment import Cue, LessonStep
+from webapp.lessons.lesson import Lesson, shown
+
+# Let virtual time pass. In between, the room is paused, so it doesn't matter how long a gesture takes.
+PASS = f"""async (ms) => {{
+  {(Path(__file__).parents[1] / "page" / "virtual_time.js").read_text().replace("export ", "")}
+  await pass(quorumscope, ms);
+}}"""
+
+# What the learner can do next, once there is something.
+OFFER = """() => {
+  const button = document.getElementById("lesson-do");
+  if (!document.querySelector(".step:not([hidden]) .task:not(.met)")) return "continue";
+  return !button.hidden && button.ariaDisabled === "false" && "press";
+}"""
+
+# Whether an element is on the screen, and nothing covers it.
+IN_SIGHT = """(selector) => {
+  const element = document.querySelector(selector);
+  const { left, width, top, bottom } = element.getBoundingClientRect();
+  return [top + 4, bottom - 4].every((y) => element.contains(document.elementFromPoint(left + width / 2, y)));
+}"""
+
+# Each number on the page: its ID, its cluster, the text, and the run's value.
+NUMBERS = """() => {
+  const { run } = window.quorumscope;
+  return [...document.querySelectorAll(".step:not([hidden]) [data-number]")]
+    .filter((output) => output.checkVisibility() && !(output.closest("td") && output.textContent === "–"))
+    .map((output) => {
+      const { number, side } = output.dataset;
+      const timeline = side === "beside" ? run.twin : run.timeline;
+      return [number, side === "beside", output.textContent, timeline?.at("measure", number, Infinity)?.value ?? null];
+    });
+}"""
+
+# Each control: its names, whether it should be there, and whether it is.
+CONTROLS = """() => [...document.querySelectorAll("[data-control]")].map((element) => [
+  element.dataset.control.split(" "), element.hasAttribute("data-in"), element.checkVisibility(),
+])"""
+
+
+def ready(page: Page) -> None:
+    """Wait until a lesson's page shows its room."""
+    page.wait_for_selector("#stage g.node")
+    # The first frame is drawn shortly before the answer arrives.
+    page.wait_for_function("() => document.documentElement.dataset.line === 'up' && window.quorumscope.joined")
+
+
+def painted(page: Page) -> None:
+    """Wait for the next frame, which draws the latest changes."""
+    page.wait_for_function(
+        """async () => {
+          await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+          return !window.quorumscope?.due.size;
+        }"""
+    )
+
+
+def listen(page: Page, selector: str) -> None:
+    """Record every text that an element shows from now on, however briefly."""
+    page.locator(selector).evaluate(
+        """(element) => {
+          const heard = (window.heard = []);
+          new MutationObserver(() => heard.push(element.textContent)).observe(element, { childList: true });
+        }"""
+    )
+
+
+def until_heard(page: Page, text: str) -> None:
+    page.wait_for_function("text => heard.includes(text)", arg=text)
+
+
+class Learner:
+    """A learner. ``Learner(context, server, lesson, Mouse)`` opens the lesson."""
+
+    def __init__(
+        self, context: BrowserContext, server: Server, lesson: Lesson, hands: type[Mouse] | type[Keys]
+    ) -> None:
+        self.lesson = lesson
+        self.steps = lesson.experiment.steps
+        self.page: Page = context.new_page()
+        watch(self.page)
+        self.hands = hands(self.page)
+        self.place = 0
+        self.answers: dict[str, str] = {}
+        self.page.goto(f"{server.address}lessons/{lesson.slug}")
+        self.ready()
+
+    def ready(self) -> None:
+        ready(self.page)
+        self.gestures = Gestures(self.page, self.hands)
+
+    # State
+
+    @property
+    def step(self) -> LessonStep:
+        return self.steps[self.place]
+
+    @property
+    def section(self) -> Locator:
+        return self.page.locator(f"#prose [data-step={self.step.id}]")
+
+    @property
+    def next(self) -> Locator:
+        return self.page.locator("#lesson-next")
+
+    @property
+    def known(self) -> dict[str, Any]:
+        """The saved progress of the lesson."""
+        known: dict[str, Any] = json.loads(self.page.evaluate("localStorage['quorumscope.progress']"))["lessons"]
+        return known[self.lesson.slug]
+
+    @property
+    def room(self) -> str:
+        return self.page.evaluate("quorumscope.joined.room")
+
+    def task(self, name: str) -> Locator:
+        return self.section.locator(f"[data-task={name}]")
+
+    # Steps
+
+    def go_on(self) -> None:
+        room = self.room
+        self._set_speed(5)
+        self.hands.press(self.next)
+        self.place += 1
+        if self.step.kind == "puzzle":
+            self.arrive_after(room)
+
+    def check_place(self) -> None:
+        """Check that only this step is shown, with its controls, and that the focus is at its start."""
+        expect(self.page.locator(".step:visible")).to_have_attribute("data-step", self.step.id)
+        expect(self.page.locator("#lesson-count")).to_have_text(f"{self.place + 1} of {len(self.steps)}")
+        assert address_of(self.page).replace("/#", "#").endswith(f"/lessons/{self.lesson.slug}#{self.step.id}")
+        if self.place:
+            expect(self.section.locator("h2")).to_be_focused()
+        names = {name for step in self.steps[: self.place + 1] for name in step.controls}
+        names |= {"settings" for name in names if name.startswith("settings:")}
+        for of, is_in, is_visible in self.page.evaluate(CONTROLS):
+            wanted = bool(names.intersection(of))
+            assert is_in == wanted, f"{self.step.id}: {of} is {'' if is_in else 'not '}on the page"
+            assert is_in or not is_visible, f"{self.step.id}: {of} is to be seen"
+        for name in names - {"nodes", "inspector"} if self.step.kind != "puzzle" else ():
+            if setting := re.fullmatch("settings:(.+)", name):
+                expect(self.page.locator(f"#setting-{setting[1]}")).to_be_visible()
+            else:
+                assert any(name in of for of, *_ in self.page.evaluate(CONTROLS)), f"no control is called {name}"
+        if self.step.view:
+            expect(self.page.locator(".world")).to_have_attribute("data-view", self.step.view)
+
+    def choose(self, choice: str) -> None:
+        self.answers[self.step.id] = choice
+        self.hands.check(self.section.locator(f"input[value='{choice}']"))
+
+    def wrong(self) -> str:
+        return next(choice for choice in self.step.choices if choice != self.step.right)
+
+    def check_said(self) -> None:
+        """Check that only the feedback for this learner's choice is shown."""
+        for said in self.section.locator("[data-said]").all():
+            answers = [one.split(":") for one in (said.get_attribute("data-said") or "").split()]
+            expect(said).to_be_visible(visible=any(self.answers.get(step) == choice for step, choice in answers))
+
+    def check_in_sight(self, selector: str) -> None:
+        self.page.wait_for_function(IN_SIGHT, arg=selector)
+
+    def check_evidence(self) -> None:
+        """Check that the page shows details of what met the step's goal."""
+        if self.step.select is None:
+            return
+        met = "goal => quorumscope.run.timeline.at('goal', goal, Infinity)?.by"
+        self.page.wait_for_function(met, arg=self.step.select)
+        by: str = self.page.evaluate(met, self.step.select)
+        title = self.page.locator("#inspector-title")
+        expect(title).to_have_text(re.compile(rf"^(Client )?{re.split('[/@]', by)[0]}$"))
+        expect(title).to_be_visible()
+        if by.startswith("op"):
+            expect(self.page.locator("#why p").first).to_be_visible()
+
+    # Experiment
+
+    def wait(self, ms: float) -> None:
+        """Let virtual time pass, and pause the room."""
+        self.page.evaluate(PASS, ms)
+
+    def _set_speed(self, times: float) -> None:
+        speed = min((self.step.speed or self.lesson.experiment.speed) * times, 0.1)
+        self.page.evaluate("speed => quorumscope.connection.command({ type: 'set_speed', speed })", speed)
+
+    def _run(self) -> None:
+        """Let time run. If it has to stop at the right moment, that's at the lesson's own speed."""
+        self._set_speed(1 if self.step.stops else 5)
+        self.page.evaluate(
+            "quorumscope.connection.ask('command', { command: { type: 'run' } }, new Set(['already_running']))"
+        )
+
+    def do(self) -> None:
+        """Press the button of each task, which must be in sight, like the picture. Or solve the puzzle."""
+        if self.step.kind == "puzzle":
+            self.perform(self.step.script)
+        else:
+            self._set_speed(1 if self.step.stops else 5)
+            for _ in self.step.script:
+                self.page.wait_for_function(OFFER)
+                if self.page.evaluate(OFFER) == "continue":
+                    break
+                self.check_in_sight("#lesson-do")
+                expect(self.page.locator(".world")).to_be_in_viewport(ratio=0.95)
+                expect(self.section.locator(".near:visible")).to_have_count(0)
+                self.hands.press(self.page.locator("#lesson-do"))
+        self.check_done()
+
+    def perform(self, script: tuple[Cue, ...]) -> None:
+        """Give commands with the picture and the usual controls, or the puzzle's. Then let time run."""
+        now_ms = 0.0
+        self._set_speed(0.5)
+        for cue in script:
+            self.wait(cue.at_ms - now_ms)
+            now_ms = cue.at_ms
+            painted(self.page)
+            if self.step.kind == "puzzle":
+                place = [command for row in self.step.options for command in row].index(cue.command)
+                self.gestures.give(cue.command, self.section.locator(".options button").nth(place))
+            elif self._is_offered(cue):
+                self.gestures.give(cue.command, self.page.locator("#lesson-do"))
+            else:
+                self.gestures.give(cue.command)
+        self._run()
+
+    def _is_offered(self, cue: Cue) -> bool:
+        """Return True if only the task's button can give this command."""
+        is_asked = any(cue.command == one.command for one in self.step.script)
+        return is_asked and (isinstance(cue.command, Workload | Heal) or getattr(cue.command, "via", None) is not None)
+
+    def start_over(self) -> None:
+        """Restart the step in a new room."""
+        self._begin("#lesson-again")
+
+    def show_me(self) -> None:
+        """Open a new room in which the engine performs the step."""
+        self._begin("#lesson-show")
+        self._set_speed(1 if self.step.stops else 5)
+        self.check_done()
+
+    def _begin(self, button: str) -> None:
+        room = self.room
+        self.hands.press(self.page.locator(button))
+        self.arrive_after(room)
+
+    def arrive_after(self, room: str) -> None:
+        """Wait for another room."""
+        self.page.wait_for_function(
+            "room => quorumscope.joined.room !== room && quorumscope.run.room === quorumscope.joined.room", arg=room
+        )
+        painted(self.page)
+        self.gestures.instead.clear()
+
+    def check_done(self) -> None:
+        if self.step.kind == "puzzle":
+            expect(self.section.locator(".won")).to_be_visible()
+            return
+        for task in self.step.tasks:
+            expect(self.task(task.id)).to_have_class(re.compile(r"\bmet\b"))
+            expect(self.task(task.id).locator("[data-state]")).to_have_text("(done)")
+        expect(self.next).to_have_class(re.compile(r"\bprimary\b"))
+        expect(self.next).to_have_text("Next")
+
+    def check_numbers(self) -> None:
+        """Check that every number matches the run, and what the lesson expects."""
+        self.page.wait_for_function(
+            f"""() => ({NUMBERS})().every(([, , text, value]) =>
+              value !== null && (text === value || Math.abs(Number(text) - value) <= 0.005 * Math.abs(value)))"""
+        )
+        numbers = {(number.id, False): number.expected for number in self.step.numbers}
+        numbers |= {(number.id, True): number.expected_beside for number in self.step.numbers}
+        for name, beside, *_ in self.page.evaluate(NUMBERS):
+            if (expected := numbers.get((name, beside))) is not None:
+                side = "[data-side=beside]" if beside else ":not([data-side=beside])"
+                for number in self.section.locator(f"[data-number={name}]{side}").all():
+                    expect(number).to_have_text(shown(expected))

@@ -1,0 +1,112 @@
+"""Members of a class, with real sockets and HTTP."""
+
+import contextlib
+import http.client
+import json
+from typing import Any
+from urllib.parse import urlsplit
+
+from msgspec import Struct
+
+from tests.support.clients import Client
+from tests.support.http_client import Answer
+from tests.support.server import ANSWER_WITHIN_S, Server
+
+
+class Class(Struct):
+    """A class with its code and its owner's access token."""
+
+    server: Server
+    id: str
+    code: str
+    key: str
+
+    def join(self, name: str) -> str:
+        """Add a member and return their access token."""
+        answer = call(self.server, "POST", f"classes/{self.id}/members", {"code": self.code, "name": name})
+        assert answer.status == 200, answer.text
+        return str(json.loads(answer.content)["key"])
+
+
+def new_class(server: Server, title: str = "Quorums") -> Class:
+    answer = call(server, "POST", "classes", {"title": title})
+    assert answer.status == 200, answer.text
+    told = json.loads(answer.content)
+    return Class(server, told["class_id"], told["code"], told["key"])
+
+
+def call(server: Server, method: str, path: str, body: Any = None, key: str | None = None) -> Answer:
+    """Send a request with this access token. Don't follow redirects."""
+    site = urlsplit(server.address)
+    connection = http.client.HTTPConnection(site.netloc, timeout=ANSWER_WITHIN_S)
+    headers = {} if key is None else {"Authorization": f"Bearer {key}"}
+    sent = None
+    if body is not None:
+        headers["Content-Type"] = "application/json"
+        sent = json.dumps(body).encode()
+    with contextlib.closing(connection):
+        connection.request(method, f"{site.path}{path.lstrip('/')}", sent, headers)
+        answer = connection.getresponse()
+        return Answer(answer.status, {name.lower(): value for name, value in answer.headers.items()}, answer.read())
+
+
+class Person(Client):
+    """A connection in a class. ``seen``, ``own``, ``rows``, and ``looks`` have the latest messages."""
+
+    def __init__(self, server: Server, key: str | None = None) -> None:
+        self.seen: dict[str, Any] = {}
+        self.own: dict[str, Any] = {}
+        self.rows: list[dict[str, Any]] = []
+        self.looks: list[dict[str, Any]] = []
+        self.outs: list[dict[str, Any]] = []
+        super().__init__(server)
+        self._socket.on("class", lambda seen: self._hear("seen", seen))
+        self._socket.on("seat", lambda own: self._hear("own", own))
+        self._socket.on("roster", lambda told: self._hear("rows", told["rows"]))
+        self._socket.on("look", lambda look: self._hear("looks", [*self.looks, look]))
+        self._socket.on("out", lambda out: self._hear("outs", [*self.outs, out]))
+        if key is not None:
+            answer = self.sit(key)
+            assert answer["accepted"], answer
+            self.until(lambda: bool(self.seen and self.own))
+
+    def _hear(self, what: str, value: Any) -> None:
+        with self._news:
+            setattr(self, what, value)
+            self._news.notify_all()
+
+    def sit(self, key: str) -> dict[str, Any]:
+        return self.ask("enter", {"key": key})
+
+    def asks(self, kind: str, /, **fields: Any) -> dict[str, Any]:
+        """Send a command to the class and return the answer."""
+        return self.ask("class", {"command": {"type": kind, **fields}})
+
+    def does(self, kind: str, /, **fields: Any) -> dict[str, Any]:
+        """Send a command that the class must accept."""
+        answer = self.asks(kind, **fields)
+        assert answer["accepted"], answer
+        return answer
+
+    def refused(self, kind: str, /, **fields: Any) -> str:
+        """Send a command that the class must refuse, and return the error code."""
+        return code_of(self.asks(kind, **fields))
+
+    def takes_place(self) -> str:
+        """Join the assigned room and return it."""
+        self.does("take_place")
+        self.until(lambda: self.own["room"] is not None)
+        room = str(self.own["room"])
+        self.join(room)
+        return room
+
+    def mode(self, mode: str, **fields: Any) -> None:
+        """Change the mode, and wait until the class hears about it."""
+        self.does("mode", mode=mode, **fields)
+        self.until(lambda: self.seen["mode"] == mode)
+
+
+def code_of(answer: dict[str, Any]) -> str:
+    """Return the error code."""
+    assert not answer["accepted"], answer
+    return str(answer["error"]["code"])

@@ -1,0 +1,121 @@
+"""A complete site from the docs' recipes: two workers, PostgreSQL, Redis, and Caddy with TLS."""
+
+import contextlib
+import http.client
+import json
+import ssl
+from collections.abc import Iterator
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any
+
+from click.testing import CliRunner
+
+from tests.support.deployment.recipes import RECIPES, put, settings
+from tests.support.server import Server
+from tests.support.services import Caddy, Postgres, Redis, free_port
+from webapp.cli import main
+from webapp.settings import ServerSettings
+from webapp.store.opening import open_database
+from webapp.store.sql_logs import SqlLogStore
+
+ANSWER_WITHIN_S = 60.0
+
+
+def place(server: Server) -> str:
+    """Return the server's host and port."""
+    return server.address.removeprefix("http://").rstrip("/")
+
+
+class RequestTracker:
+    """The site's public address, with TLS."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        self.port, self.http_port = free_port(), free_port()
+        self.address = f"https://localhost:{self.port}/"
+        self.caddy: Caddy
+
+    @property
+    def trust(self) -> ssl.SSLContext:
+        return ssl.create_default_context(cafile=str(self.caddy.authority))
+
+    def start_caddy(self, stack: ExitStack, site: str) -> None:
+        self.caddy = stack.enter_context(Caddy(self.folder / "caddy", site, self.port, self.http_port))
+
+    def open(self, method: str, path: str, body: Any = None, **headers: str) -> http.client.HTTPSConnection:
+        """Send a request over TLS. The caller reads the answer and closes the connection."""
+        line = http.client.HTTPSConnection("localhost", self.port, timeout=ANSWER_WITHIN_S, context=self.trust)
+        sent = None if body is None else json.dumps(body).encode()
+        if sent is not None:
+            headers["Content-Type"] = "application/json"
+        line.request(method, f"/{path}", sent, {name.replace("_", "-"): value for name, value in headers.items()})
+        return line
+
+    def call(self, method: str, path: str, body: Any = None, **headers: str) -> tuple[int, dict[str, str], bytes]:
+        """Send a request over TLS. Return the status, the headers, and the body."""
+        with contextlib.closing(self.open(method, path, body, **headers)) as line:
+            answer = line.getresponse()
+            return answer.status, {name.lower(): value for name, value in answer.headers.items()}, answer.read()
+
+    def ask(self, method: str, path: str, body: Any = None, **headers: str) -> Any:
+        """Send a request that must succeed, and return the JSON object."""
+        status, _, came = self.call(method, path, body, **headers)
+        assert status == 200, came
+        return json.loads(came)
+
+    def diagnose(self, server: Server) -> set[str]:
+        """Run ``quorumscope doctor``, and return the kinds of its findings."""
+        environment = server.environment | {"SSL_CERT_FILE": str(self.caddy.authority)}
+        output = CliRunner().invoke(main, ["doctor"], env=environment).output
+        print(output)
+        return {line.split()[0] for line in output.splitlines()}
+
+
+class OneProcess(RequestTracker):
+    @contextlib.contextmanager
+    def running(self) -> Iterator["OneProcess"]:
+        given = settings({"quorum.example.org": f"localhost:{self.port}", "/var/lib/quorumscope": "data"})
+        with ExitStack() as stack:
+            self.server = stack.enter_context(Server(self.folder / "data", **given | {"QUORUMSCOPE_METRICS": "on"}))
+            instead = {"quorum.example.org": "localhost", "127.0.0.1:8000": place(self.server)}
+            self.start_caddy(stack, put((RECIPES / "Caddyfile").read_text(), instead))
+            yield self
+
+
+class TwoWorkers(RequestTracker):
+    """Workers a and b, and services that can be stopped, killed, and restarted."""
+
+    @contextlib.contextmanager
+    def running(self) -> Iterator["TwoWorkers"]:
+        with ExitStack() as stack:
+            self.postgres = stack.enter_context(Postgres(self.folder / "postgres"))
+            self.redis = stack.enter_context(Redis(self.folder / "redis"))
+            instead = {"quorum.example.org": f"localhost:{self.port}", "/var/lib/quorumscope": "data"}
+            shared = settings(instead) | {"DATABASE_URL": self.postgres.url, "REDIS_URL": self.redis.url}
+            self.workers: dict[str, Server] = {}
+            for sign in "ab":
+                server = Server(self.folder / f"data-{sign}", **shared, QUORUMSCOPE_WORKER=sign)
+                stack.callback(server.kill)
+                self.workers[sign] = server
+            for server in self.workers.values():
+                server.start()
+            self.start_caddy(stack, self.routed())
+            yield self
+
+    def routed(self, *, all_to_b: bool = False) -> str:
+        """Return the Caddyfile, optionally with all rooms on worker b."""
+        a, b = map(place, self.workers.values())
+        instead = {"quorum.example.org": "localhost", "127.0.0.1:8001": a, "127.0.0.1:8002": b}
+        if all_to_b:
+            instead |= {"~^\\w a": "~^\\w b", '{11}(/|$)" a': '{11}(/|$)" b'}
+        return put((RECIPES / "two-workers.Caddyfile").read_text(), instead)
+
+    @contextlib.contextmanager
+    def store(self) -> Iterator[SqlLogStore]:
+        """Open the database directly."""
+        database = open_database(ServerSettings(database_url=self.postgres.url))
+        try:
+            yield SqlLogStore(database)
+        finally:
+            database.close()

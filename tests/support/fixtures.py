@@ -1,0 +1,65 @@
+"""A server for each module. It must survive the tests without a traceback."""
+
+import json
+import subprocess
+import urllib.request
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.support.clients import Client
+from tests.support.rooms import Site
+from tests.support.server import CONSOLE, Server
+
+
+@pytest.fixture(scope="module")
+def server(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest) -> Iterator[Server]:
+    """A server with the module's SETTINGS, if there are any."""
+    with Server(tmp_path_factory.mktemp("data"), **getattr(request.module, "SETTINGS", {})) as server:
+        yield server
+        assert server.is_running, server.errors
+        assert server.stop() == 0
+        # Eventlet logs broken connections in one line. Real errors have a traceback.
+        assert "Traceback" not in server.errors, server.errors
+
+
+@pytest.fixture
+def client(server: Server) -> Iterator[Callable[..., Client]]:
+    """Connect clients, and disconnect them at the end."""
+    made: list[Client] = []
+
+    def make(transport: str = "websocket", query: str = "") -> Client:
+        made.append(Client(server, transport, query))
+        return made[-1]
+
+    yield make
+    for one in made:
+        one.close()
+
+
+@pytest.fixture
+def site(tmp_path: Path) -> Site:
+    return Site(tmp_path)
+
+
+def export(server: Server, room: str) -> bytes:
+    """Export a room's log with the command line."""
+    done = subprocess.run(
+        [str(CONSOLE), "export", room], env=server.environment, capture_output=True, timeout=20, check=False
+    )
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+def told_log(server: Server, room: str) -> bytes:
+    """Download the same log over HTTP, which doesn't need a new process."""
+    with urllib.request.urlopen(f"{server.address}r/{room}/log.jsonl", timeout=20) as answer:
+        log: bytes = answer.read()
+    return log
+
+
+def entries(log: bytes) -> list[dict[str, Any]]:
+    """Return the log's entries without the header, whose clock keeps running."""
+    return [json.loads(line) for line in log.splitlines()[1:]]

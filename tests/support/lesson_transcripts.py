@@ -1,0 +1,58 @@
+"""A lesson's canonical run as text: each step's notes, goals, and numbers."""
+
+from pathlib import Path
+
+from engine import ENGINE_VERSION
+from engine.changes import GoalState, NoteState
+from engine.units import MS
+from tests.support import ROOT
+from webapp.i18n.catalog import narrate
+from webapp.lessons.lesson import Lesson, shown
+from webapp.lessons.script_run import ScriptRun, begins_us
+
+FOLDER = ROOT / "tests" / "webapp" / "lessons" / "transcripts"
+
+# Workloads repeat the same notes many times.
+LINES_MAX = 60
+
+
+def transcript_of(slug: str) -> Path:
+    return FOLDER / f"{slug}.txt"
+
+
+def transcript(lesson: Lesson) -> str:
+    run = lesson.run
+    lines = [
+        f"{lesson.number}. {lesson.title}",
+        f"seed {lesson.experiment.seed}, engine {ENGINE_VERSION}, digest {run.digest}",
+    ]
+    lines += _steps(lesson, run, "")
+    if run.beside is not None:
+        lines += ["", f"Comparison cluster, digest {run.beside.digest}"]
+        lines += _steps(lesson, run.beside, "comparison: ")
+    return "\n".join(lines) + "\n"
+
+
+def _steps(lesson: Lesson, run: ScriptRun, side: str) -> list[str]:
+    lines: list[str] = []
+    for place, step in enumerate(lesson.experiment.steps):
+        from_us, until_us = (begins_us(lesson.experiment, place + more) for more in (0, 1))
+        said = [
+            told
+            for change in run.changes
+            if from_us <= change.at_us < until_us and (told := _line(change.at_us, change.id, change.fields))
+        ]
+        lines += ["", f"== {side}{step.id} ({step.kind})", *said[:LINES_MAX]]
+        if len(said) > LINES_MAX:
+            lines.append(f"          ... and {len(said) - LINES_MAX} lines more")
+        for number in step.numbers:
+            lines.append(f"   {number.id} = {shown(run.results[place + 1].measures[number.id].value)}")
+    return lines
+
+
+def _line(at_us: int, name: str, state: object) -> str | None:
+    if isinstance(state, NoteState):
+        return f"{at_us / MS:9.3f} ms  {narrate(state.code, state.facts)}"
+    if isinstance(state, GoalState) and state.done_us == at_us and state.by is not None:
+        return f"{at_us / MS:9.3f} ms  [x] {name} ({state.by})"
+    return None

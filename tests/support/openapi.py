@@ -1,0 +1,155 @@
+"""The OpenAPI document for all HTTP endpoints that aren't pages, generated from the request types.
+
+To print it, run ``python -m tests.support.openapi``.
+"""
+
+from typing import Any, Literal, TypeAlias
+
+import msgspec
+from msgspec import Struct
+
+from webapp import __version__, jobs
+from webapp.api import guarantees, quiz, runs
+from webapp.api.routing import NDJSON
+from webapp.classroom.plan import ClassPlan
+from webapp.http import class_api, class_pages, plan_pages
+from webapp.rooms.figure import FigureRequest
+from webapp.wire.protocol import Error
+
+_JSON = "application/json"
+_REFS = "#/components/schemas/{name}"
+
+Method: TypeAlias = Literal["get", "post", "delete"]
+
+
+class Failed(Struct, frozen=True):
+    """An error response."""
+
+    error: Error
+
+
+class ShortSearch(jobs.FindCounterexample, frozen=True, kw_only=True, tag="FindCounterexample"):
+    """A search that doesn't keep a test waiting."""
+
+    runs_max: Literal[1, 5]
+
+
+class Endpoint(Struct, frozen=True):
+    """An endpoint.
+
+    Attributes:
+        path: The path, in Flask's syntax.
+        answer: The content type of the response.
+        body: The type of the JSON body, or ``text``.
+        with_key: Whether the endpoint needs an access token.
+    """
+
+    method: Method
+    path: str
+    answer: str
+    arguments: type[Struct] | None = None
+    body: type[Struct] | Literal["text"] | None = None
+    with_key: bool = False
+
+
+ENDPOINTS: tuple[Endpoint, ...] = (
+    Endpoint("get", "/r/<room>/history", NDJSON, runs.HistoryArguments),
+    Endpoint("get", "/scenarios/<name>/history", NDJSON, runs.ScenarioArguments),
+    Endpoint("post", "/history", NDJSON, body="text"),
+    Endpoint("post", "/figure", NDJSON, body=FigureRequest),
+    Endpoint("post", "/linearizability/check", NDJSON, body="text"),
+    Endpoint("get", "/r/<room>/log.jsonl", NDJSON, runs.UntilArguments),
+    Endpoint("get", "/r/<room>/original.jsonl", NDJSON),
+    Endpoint("get", "/r/<room>/operations.jsonl", NDJSON, runs.UntilArguments),
+    Endpoint("get", "/r/<room>/inspect", _JSON, runs.InspectArguments),
+    Endpoint("get", "/guarantees", _JSON, guarantees.ClusterArguments),
+    Endpoint("get", "/guarantees/counterexample", NDJSON, guarantees.CounterexampleArguments),
+    Endpoint("post", "/search", NDJSON, body=ShortSearch),
+    Endpoint("post", "/challenges/attack", NDJSON, body=jobs.PlayAttack),
+    Endpoint("post", "/challenges/design", NDJSON, body=jobs.AssessDesign),
+    Endpoint("get", "/staleness", NDJSON, runs.StalenessArguments),
+    Endpoint("get", "/lessons/review/question", _JSON, quiz.QuestionArguments),
+    Endpoint("get", "/lessons/review/answer", _JSON, quiz.AnswerArguments),
+    Endpoint("get", "/join/<code>/qr.svg", "image/svg+xml"),
+    Endpoint("post", "/classes", _JSON, body=class_pages.StartClass),
+    Endpoint("post", "/plan/check", _JSON, body=ClassPlan),
+    Endpoint("post", "/plan/cluster", _JSON, body=plan_pages.ClusterSource),
+    Endpoint("post", "/classes/find", _JSON, body=class_pages.FindClass),
+    Endpoint("post", "/classes/<class_id>/members", _JSON, body=class_pages.JoinClass),
+    Endpoint("post", "/classes/mine", _JSON, body=class_api.StoredTokens),
+    Endpoint("get", "/classes/<class_id>/rooms", _JSON, with_key=True),
+    Endpoint("get", "/classes/<class_id>/report.json", _JSON, with_key=True),
+    Endpoint("get", "/classes/<class_id>/report.csv", "text/csv", class_api.CsvArguments, with_key=True),
+    Endpoint("get", "/classes/<class_id>/export", _JSON, with_key=True),
+    Endpoint("get", "/classes/<class_id>/members/<member>", _JSON, with_key=True),
+    Endpoint("delete", "/classes/<class_id>/members/<member>", _JSON, with_key=True),
+    Endpoint("post", "/classes/<class_id>/replay", _JSON, with_key=True),
+    Endpoint("delete", "/classes/<class_id>", _JSON, with_key=True),
+)
+
+# Invalid, forbidden, not found, conflict, too many requests, and unavailable.
+REFUSED_WITH = (400, 403, 404, 409, 429, 503)
+
+
+def document() -> dict[str, Any]:
+    paths: dict[str, dict[str, Any]] = {}
+    for endpoint in ENDPOINTS:
+        path = endpoint.path.replace("<", "{").replace(">", "}")
+        paths.setdefault(path, {})[endpoint.method] = _endpoint(endpoint, path)
+    structs = [one for each in ENDPOINTS for one in (each.body, each.arguments) if one is not None and one != "text"]
+    _, schemas = msgspec.json.schema_components([*structs, Failed], ref_template=_REFS)
+    return {
+        "openapi": "3.1.0",
+        "info": {"title": "Quorumscope", "version": __version__},
+        "paths": paths,
+        "components": {
+            "schemas": schemas,
+            "securitySchemes": {"key": {"type": "http", "scheme": "bearer"}},
+        },
+    }
+
+
+def _endpoint(endpoint: Endpoint, path: str) -> dict[str, Any]:
+    refused = {"description": "Refused.", "content": {_JSON: {"schema": {"$ref": _REFS.format(name="Failed")}}}}
+    told: dict[str, Any] = {
+        "parameters": [*_in_path(path), *_in_query(endpoint.arguments)],
+        "responses": {
+            "200": {"description": "Done.", "content": {endpoint.answer: {"schema": {}}}},
+            **{str(status): refused for status in REFUSED_WITH},
+        },
+    }
+    if endpoint.body == "text":
+        told["requestBody"] = {"required": True, "content": {"text/plain": {"schema": {"type": "string"}}}}
+    elif endpoint.body is not None:
+        schema = {"$ref": _REFS.format(name=endpoint.body.__name__)}
+        told["requestBody"] = {"required": True, "content": {_JSON: {"schema": schema}}}
+    if endpoint.with_key:
+        told["security"] = [{"key": []}]
+    return told
+
+
+def _in_path(path: str) -> list[dict[str, Any]]:
+    names = [part.partition("}")[0] for part in path.split("{")[1:]]
+    return [{"name": name, "in": "path", "required": True, "schema": {"type": "string"}} for name in names]
+
+
+def _in_query(arguments: type[Struct] | None) -> list[dict[str, Any]]:
+    if arguments is None:
+        return []
+    (_,), schemas = msgspec.json.schema_components([arguments], ref_template=_REFS)
+    told = schemas[arguments.__name__]
+    required = told.get("required", ())
+    return [
+        # Optional parameters are omitted, because a URL can't contain null.
+        {"name": name, "in": "query", "required": name in required, "schema": _without_null(schema)}
+        for name, schema in told["properties"].items()
+    ]
+
+
+def _without_null(schema: dict[str, Any]) -> dict[str, Any]:
+    kinds = [kind for kind in schema.get("anyOf", ()) if kind != {"type": "null"}]
+    return kinds[0] if len(kinds) == 1 else schema
+
+
+if __name__ == "__main__":
+    print(msgspec.json.format(msgspec.json.encode(document()), indent=2).decode())

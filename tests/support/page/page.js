@@ -1,0 +1,294 @@
+/**
+ * Pages without a browser: the real scripts and the real server, but a DOM without layout (happy-dom). A page opens in
+ * half a second.
+ *
+ * There are no sizes, colors, or style sheets here, so tests about layout, focus rings, touch, or accessibility need a
+ * real browser (tests/browser).
+ */
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { createInterface } from "node:readline";
+import { Browser, PropertySymbol, Storage } from "happy-dom";
+import { drawLessOften } from "./frames.js";
+
+/** The server's address. It ends in a slash. */
+export const SERVER = process.env.TEST_SERVER ?? "";
+
+/** Tests wait for a state, not for a time. This limit only ends tests that hang. */
+const WITHIN_MS = 30_000;
+const LOOK_MS = 30;
+const FRAME_MS = 16;
+
+const { responseCache, [PropertySymbol.moduleCache]: moduleCache } = /** @type {any} */ (new Browser().defaultContext);
+const SCRIPTS = { responseCache, [PropertySymbol.moduleCache]: moduleCache };
+
+// Leaving a page aborts its requests, and happy-dom doesn't catch all of these errors.
+const emit = /** @type {any} */ (process.emit).bind(process);
+process.emit = (/** @type {string} */ event, /** @type {any[]} */ ...values) => (event === "unhandledRejection" && /^AbortError|operation was aborted/.test(`${values[0]?.name} ${values[0]?.message}`)) || emit(event, ...values);
+
+/** What the current file has opened. @type {{ close(): void }[]} */
+const opened = [];
+
+/** Close this at the end of the current file. @param {{ close(): void }} one */
+export function closeLater(one) {
+  opened.push(one);
+}
+
+/** Close everything that the current file has opened. */
+export function closeAll() {
+  for (const one of opened.splice(0)) one.close();
+}
+
+/**
+ * Open a page like a new visitor, and wait until it shows its room. An error on the page fails the test.
+ * @param {string} [path]
+ * @param {{ profile?: Page, saved?: Record<string, string>, isReady?: (page: Page) => unknown }} [options] profile: a
+ *   page whose browser data this one shares, like another tab; saved: browser data from an earlier visit
+ */
+export async function openPage(path = "sandbox", { profile, saved = {}, isReady = showsRoom } = {}) {
+  const page = new Page(profile);
+  for (const [name, text] of Object.entries(saved)) page.localStorage.setItem(name, text);
+  closeLater(page);
+  await page.goto(path, isReady);
+  return page;
+}
+
+/** Whether the page has joined a room and shows it. @param {Page} page */
+export function showsRoom(page) {
+  return page.app?.joined && page.all("g.node").length > 0;
+}
+
+/** Wait until something holds, and return it. An error means that it doesn't hold yet. @template T @param {() => T} look @returns {Promise<NonNullable<Awaited<T>>>} */
+export async function until(look) {
+  const late_ms = Date.now() + WITHIN_MS;
+  for (;;) {
+    /** @type {unknown} */
+    let cause;
+    try {
+      const found = await look();
+      if (found) return found;
+    } catch (error) {
+      cause = error;
+    }
+    if (Date.now() > late_ms) throw new Error(`it never happened: ${look}`, { cause });
+    await new Promise((done) => setTimeout(done, LOOK_MS));
+  }
+}
+
+export class Page {
+  /** @param {Page} [profile] */
+  constructor(profile) {
+    /** Errors on the page. @type {string[]} */
+    this.errors = [];
+    // Leaving a page aborts its requests, and a test may turn off frames.
+    const error = (/** @type {any} */ thrown) => void (thrown?.stack && !/abort|iframe page loading is disabled/i.test(thrown.message) && this.errors.push(thrown.stack));
+    const settings = { enableJavaScriptEvaluation: true, suppressInsecureJavaScriptEnvironmentWarning: true, handleDisabledFileLoadingAsSuccess: true };
+    this.browser = profile?.browser ?? new Browser({ settings, console: { ...console, error } });
+    // Scripts don't change during a test, so load and translate them only once.
+    if (!profile) Object.assign(this.browser.defaultContext, SCRIPTS);
+    this.tab = this.browser.newPage();
+    this.localStorage = profile?.localStorage ?? new Storage();
+    this.sessionStorage = new Storage();
+    // Prepare each document before its scripts run, also if the page itself goes to another address.
+    const frame = /** @type {any} */ (this.tab.mainFrame);
+    const goto = frame.goto.bind(frame);
+    frame.goto = async (/** @type {string} */ url, /** @type {object} */ options) => {
+      const { href } = this.window.location;
+      if (!url.includes("#") || new URL(url, href).href.split("#")[0] !== href.split("#")[0]) {
+        this.hangUp();
+        // The script that leaves the page still runs to its end.
+        await new Promise((done) => setTimeout(done));
+      }
+      return goto(url, { ...options, beforeContentCallback: (/** @type {object} */ window) => this.prepare(window) });
+    };
+  }
+
+  /** @param {object} window */
+  prepare(window) {
+    const { localStorage, sessionStorage } = this;
+    for (const [name, value] of Object.entries({ localStorage, sessionStorage })) Object.defineProperty(window, name, { value });
+    fillGaps(window);
+  }
+
+  /** @param {string} path @param {(page: Page) => unknown} [isReady] */
+  async goto(path, isReady = showsRoom) {
+    await this.tab.goto(new URL(path, SERVER).href);
+    await until(() => this.errors.length > 0 || isReady(this));
+    assert.deepEqual(this.errors, []);
+  }
+
+  get window() {
+    return /** @type {any} */ (this.tab.mainFrame.window);
+  }
+
+  get document() {
+    return this.window.document;
+  }
+
+  /** The page's App (static/js/app.js). */
+  get app() {
+    return this.window.quorumscope;
+  }
+
+  /** The scene on screen (static/js/model/scene.js). */
+  get scene() {
+    return this.app.view?.scene;
+  }
+
+  /** All elements that a user could see, as far as the HTML says. @param {string} selector @returns {any[]} */
+  all(selector) {
+    return [...this.document.querySelectorAll(selector)].filter(isShown);
+  }
+
+  /** The only element that a user could see. @param {string} selector @param {string} [text] a part of its text */
+  one(selector, text = "") {
+    const found = this.all(selector).filter((element) => textOf(element).includes(text));
+    assert.equal(found.length, 1, `${found.length} elements match ${selector} “${text}”`);
+    return found[0];
+  }
+
+  /** The texts of all visible elements. @param {string} selector */
+  texts(selector) {
+    return this.all(selector).map(textOf);
+  }
+
+  /** @param {string} selector */
+  text(selector) {
+    return textOf(this.one(selector));
+  }
+
+  /** Wait until a visible element has a text. @param {string} selector @param {string | RegExp} text a part of it */
+  async says(selector, text) {
+    const has = (/** @type {string} */ one) => (typeof text === "string" ? one.includes(text) : text.test(one));
+    try {
+      await until(() => this.texts(selector).some(has));
+    } catch {
+      assert.fail(`${selector} never said “${text}”, but ${JSON.stringify(this.texts(selector))}`);
+    }
+  }
+
+  /** Wait until the only visible element has exactly this text. @param {string} selector @param {unknown} text */
+  async reads(selector, text) {
+    await until(() => this.text(selector) === text).catch(() => assert.equal(this.text(selector), text));
+  }
+
+  /** Wait until no visible element matches. Asserting that a list of elements is empty would print the whole page. @param {string} selector */
+  async gone(selector) {
+    await until(() => this.all(selector).length === 0);
+  }
+
+  /** Click something, once it's there and enabled. @param {string} selector @param {string} [text] a part of its text */
+  async press(selector, text = "") {
+    await until(() => this.all(selector).some((element) => textOf(element).includes(text) && !element.disabled));
+    this.one(selector, text).click();
+  }
+
+  /** Type into a field, or move a slider, and leave it. @param {string} selector @param {string} text */
+  async fill(selector, text) {
+    const field = await until(() => this.all(selector).find((element) => !element.disabled));
+    field.focus();
+    field.value = text;
+    field.dispatchEvent(new this.window.Event("input", { bubbles: true }));
+    field.dispatchEvent(new this.window.Event("change", { bubbles: true }));
+  }
+
+  /** Press a key on the focused element. @param {string} key @param {object} [init] such as `{ shiftKey: true }` */
+  key(key, init) {
+    const target = this.document.activeElement ?? this.document.body;
+    const isUnhandled = target.dispatchEvent(new this.window.KeyboardEvent("keydown", { key, bubbles: true, cancelable: true, ...init }));
+    if (isUnhandled && key === "Enter" && target.localName === "button") target.click();
+  }
+
+  /** Send a command as this page's user, and return the server's answer. @param {object} command */
+  command(command) {
+    return this.app.connection.command(command);
+  }
+
+  /** Disconnect, so that the page doesn't notice that it's being closed. */
+  hangUp() {
+    const socket = this.app?.connection?.socket;
+    socket?.off();
+    socket?.disconnect();
+  }
+
+  /** Leave the page: it stops drawing. What it's still loading may arrive, so that nothing fails. */
+  close() {
+    this.hangUp();
+    this.window.requestAnimationFrame = () => {};
+    assert.deepEqual(this.errors, []);
+  }
+}
+
+/**
+ * The address of a run that's paused at a moment. The same commands always give the same run.
+ * @param {number} until_ms
+ * @param {[number, object][]} [commands] each with its time in ms, in the format of docs/PROTOCOL.md
+ * @param {{ scenario?: string, seed?: number }} [start]
+ * @returns {Promise<string>}
+ */
+export async function runAt(until_ms, commands = [], start = {}) {
+  if (!packing) {
+    const started = spawn(process.env.PYTHON ?? "python", ["-m", "tests.support.page.links"], { stdio: ["pipe", "pipe", "inherit"] });
+    packing = { requests: started.stdin, links: createInterface(started.stdout)[Symbol.asyncIterator]() };
+  }
+  packing.requests.write(`${JSON.stringify({ until_ms, commands, ...start })}\n`);
+  return (await packing.links.next()).value;
+}
+
+/** The process that makes links. It ends with this one. @type {{ requests: import("node:stream").Writable, links: AsyncIterator<string> } | undefined} */
+let packing;
+
+/** @param {any} element */
+export function textOf(element) {
+  return element.textContent.replace(/\s+/g, " ").trim();
+}
+
+/** @param {any} element */
+function isShown(element) {
+  for (let one = element; one; one = one.parentElement) {
+    if (one.hidden || one.hasAttribute("hidden")) return false;
+    const parent = one.parentElement;
+    if (parent?.localName === "details" && !parent.open && one.localName !== "summary") return false;
+    if (one.localName === "dialog" && !one.open) return false;
+  }
+  return true;
+}
+
+/** What happy-dom doesn't have. @param {any} window */
+function fillGaps(window) {
+  drawLessOften(window, FRAME_MS, (draw) => draw(window.performance.now()));
+  // A browser stops a page's scripts when you leave it. happy-dom lets them run on, so their document has to stay intact.
+  const { document } = window;
+  document[PropertySymbol.destroy] = () => void (document[PropertySymbol.appendChild] = () => {});
+  window.HTMLElement.prototype.hidePopover = () => {};
+  // Without style sheets, this is the same, but a hundred times as fast.
+  window.getComputedStyle = (/** @type {HTMLElement} */ { style }) => {
+    style.fontSize ||= "16px";
+    return style;
+  };
+  window.addEventListener("load", () => window.dispatchEvent(new window.Event("pageshow")));
+  // Without a layout, everything is in the viewport.
+  window.IntersectionObserver = class {
+    constructor(/** @type {Function} */ notice) {
+      this.observe = (/** @type {any} */ target) => window.setTimeout(() => notice([{ target, isIntersecting: true }]));
+    }
+
+    unobserve() {}
+  };
+  window.TextDecoderStream = UncancelableDecoder;
+  window.Option = function Option(text = "", value = text, isDefault = false, isSelected = isDefault) {
+    const option = window.document.createElement("option");
+    Object.assign(option, { textContent: text, value, selected: isSelected });
+    return option;
+  };
+}
+
+/** happy-dom throws if a script cancels a compressed answer, and the answer ends after that. */
+class UncancelableDecoder extends TextDecoderStream {
+  constructor() {
+    super();
+    const { readable } = this;
+    const getReader = readable.getReader.bind(readable);
+    Object.assign(readable, { getReader: () => Object.assign(getReader(), { cancel: async () => {} }) });
+  }
+}

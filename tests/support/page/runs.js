@@ -1,0 +1,46 @@
+/**
+ * Test the page's modules directly, without a page or a server: runs of the real engine, and a document to draw in.
+ *
+ * @typedef {import("../../../static/js/model/timeline.js").Timeline} Timeline
+ */
+import { execFileSync } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { Window } from "happy-dom";
+import { useWords } from "../../../static/js/lib/words.js";
+import { Timeline } from "../../../static/js/model/timeline.js";
+
+const WORDS = join(import.meta.dirname, "../../../static/words/en");
+
+/** @type {Map<string, any[]>} */
+const known = new Map();
+
+/** Run a scenario, and return all its changes. @param {string} scenario @param {...string} options of `quorumscope run` */
+export function changesOf(scenario, ...options) {
+  const run = [scenario, ...options].join(" ");
+  if (!known.has(run)) known.set(run, runOf(scenario, options));
+  return /** @type {any[]} */ (known.get(run));
+}
+
+/** @param {string} scenario @param {string[]} options */
+function runOf(scenario, options) {
+  const command = join(dirname(process.env.PYTHON ?? ".venv/bin/python"), "quorumscope");
+  const lines = execFileSync(command, ["run", scenario, "--json", ...options], { encoding: "utf8", maxBuffer: 2 ** 28 });
+  return lines.trimEnd().split("\n").map((line) => JSON.parse(line));
+}
+
+/** @param {string} scenario @param {...string} options of `quorumscope run` */
+export function timelineOf(scenario, ...options) {
+  const timeline = new Timeline();
+  timeline.take(changesOf(scenario, ...options));
+  return timeline;
+}
+
+/** Let modules draw and use words. Nothing has a size. */
+export function useDocument() {
+  const window = new Window();
+  Object.assign(globalThis, { window, document: window.document, getComputedStyle: window.getComputedStyle.bind(window), matchMedia: window.matchMedia.bind(window) });
+  Object.assign(globalThis, { Element: window.Element, ResizeObserver: window.ResizeObserver });
+  useWords(Object.assign({}, ...readdirSync(WORDS).map((file) => JSON.parse(readFileSync(join(WORDS, file), "utf8")))), "en");
+  return window.document;
+}

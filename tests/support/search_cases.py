@@ -1,0 +1,73 @@
+"""What the tests and the benchmark search for."""
+
+from collections.abc import Iterator
+
+from engine.checks.guarantees import RULES, Rule, missing
+from engine.cluster.configuration import first_settings
+from engine.commands import Configure
+from engine.counterexamples import FAULT_KINDS, SearchSpace
+from tests.engine.properties.guarantees import changes
+from webapp.cli.find import parse_operations
+
+# For each need: the settings that meet it, if the defaults don't, and settings that lack it.
+NEEDS: dict[str, tuple[dict, dict]] = {
+    "overlap": ({}, {"w": 1}),
+    "strict_quorums": ({}, {"sloppy": True}),
+    "read_quorum": ({}, {"read_from": "one"}),
+    "write_back": ({"read_repair": "blocking"}, {"read_repair": "off"}),
+    "ask_first": ({}, {"versions": "clock"}),
+    "version_vectors": ({"versions": "vector"}, {"versions": "clock"}),
+    "one_value": ({}, {"versions": "vector"}),
+    "gossip": ({"gossip_every_us": 50_000}, {"gossip_every_us": 0}),
+    "leader_reads": ({}, {"follower_reads": True}),
+    "same_leader": ({}, {"failover_us": 50_000}),
+    "leader_knows_all": ({"failover_us": 50_000}, {"w": 1}),
+}
+
+
+def space_for(rule: Rule, change: str | None = None) -> SearchSpace:
+    """Return three replicas that follow a rule, except for one change. The operations are left to the search."""
+    settings = {"strategy": rule.strategies[0], "n": 3}
+    for need in rule.needs:
+        meets, lacks = NEEDS[need]
+        settings |= meets | (lacks if need == change else {})
+    faults = FAULT_KINDS if "lost_disks" in (change, *rule.faults) else SearchSpace().faults
+    if (rule.guarantee, change) == ("monotonic_reads", "same_leader"):
+        # This takes three faults. If each heartbeat can be one, too, the search runs out before it has tried two.
+        faults = ("crash", "partition", "reroute")
+    space = SearchSpace(
+        nodes=5 if change == "strict_quorums" else 3,
+        settings=Configure(**settings),
+        guarantee=rule.guarantee,
+        faults=faults,
+    )
+    assert set(missing(rule, first_settings(space.scenario(space.programs[0])))) == {change} & set(NEEDS)
+    return space
+
+
+def unsafe() -> Iterator[tuple[str, SearchSpace]]:
+    """Yield a name and a search space for each way to break a row of the table of guarantees."""
+    for row, rule in enumerate(RULES, start=1):
+        # The search neither promotes leaders nor makes nodes break the rules.
+        for change in (one for one in changes(rule) if one in NEEDS or one == "lost_disks"):
+            yield f"{row} {rule.guarantee} {'without' if change in NEEDS else 'with'} {change}", space_for(rule, change)
+
+
+def _case(operations: str, *faults: str, nodes: int = 3, **settings: object) -> SearchSpace:
+    program = parse_operations(operations)
+    return SearchSpace(
+        nodes=nodes, settings=Configure(**settings), operations=program, faults=("loss", "delay", *faults)
+    )
+
+
+_ONCE, _TWICE = "A writes a, B reads", "A writes a, B reads, B reads"
+
+# Textbook cases, with the fewest faults that they need, or None if they're safe.
+CLASSICS = {
+    "stale read, n=3 w=r=1": (_case(_ONCE, w=1, r=1), 1),
+    "stale read, n=4 w=r=2": (_case(_ONCE, nodes=4, w=2, r=2), 2),
+    "new-old inversion, w=r=2": (_case(_TWICE), 3),
+    "last write wins": (_case("A writes a, B writes b, A reads", "skew", versions="clock"), 1),
+    "sloppy quorum": (_case(_ONCE, nodes=5, n=3, sloppy=True, suspect_after_us=5_000), 2),
+    "ABD": (_case(_TWICE, read_repair="blocking"), None),
+}

@@ -1,0 +1,117 @@
+"""A class belongs to the account that created it."""
+
+from flask import Flask
+
+from tests.support.accounts import Person
+from tests.webapp.accounts.conftest import MakeSite
+from webapp.classroom.commands import Revoke
+from webapp.classroom.tokens import Access
+
+
+def owner_sees(person: Person, key: str) -> dict:
+    told = person.ask("/classes/mine", "POST", keys=[key]).json
+    assert len(told) == 1
+    return told[0]
+
+
+def test_only_signed_in_teachers_can_start_a_class(site: Flask) -> None:
+    stranger = Person(site)
+    answer = stranger.ask("/classes", "POST", title="Monday")
+    assert answer.status_code == 403
+    assert answer.json["error"]["code"] == "sign_in_first"
+    assert site.extensions["site"].classes.store.all_classes() == []
+    assert stranger.ask("/account/classes").json["error"]["code"] == "sign_in_first"
+    assert stranger.enter("Starter").start_class()["key"]
+
+
+def test_students_need_no_account(site: Flask) -> None:
+    made = Person(site).enter("With students").start_class()
+    student = Person(site)
+    answer = student.ask(f"/classes/{made['class_id']}/members", "POST", code=made["code"], name="Mia")
+    assert answer.status_code == 200
+    assert answer.json["key"]
+    assert student.client.get_cookie("quorumscope_session") is None
+
+
+def test_on_another_device_the_classes_have_working_tokens(site: Flask) -> None:
+    first = Person(site).enter("Two devices")
+    made = [first.start_class(title)["class_id"] for title in ("Monday", "Tuesday")]
+    second = Person(site)
+    assert second.sign_in("Two devices").status_code == 303
+    answer = second.ask("/account/classes")
+    assert answer.headers["Cache-Control"] == "no-store"
+    assert answer.json["account"]["name"] == "Two devices"
+    found = second.classes()
+    assert set(found) == set(made)
+    told = [owner_sees(second, found[class_id]) for class_id in made]
+    assert [(one["title"], one["role"]) for one in told] == [("Monday", "owner"), ("Tuesday", "owner")]
+    assert second.ask(f"/classes/{made[0]}", "DELETE", found[made[0]]).status_code == 200
+    assert set(first.classes()) == {made[1]}
+
+
+def test_you_cannot_get_classes_of_another_account(site: Flask) -> None:
+    mine, other = Person(site).enter("Mine"), Person(site).enter("Other")
+    made = mine.start_class()
+    assert other.classes() == {}
+    # Knowing the owner's token isn't enough. Otherwise, revoking it later wouldn't help.
+    answer = other.ask(f"/classes/{made['class_id']}/account", "POST", made["key"])
+    assert answer.status_code == 409
+    assert answer.json["error"]["code"] == "held_already"
+    assert other.classes() == {}
+    assert set(mine.classes()) == {made["class_id"]}
+
+
+def test_the_account_has_the_current_token_after_the_link_is_replaced(site: Flask) -> None:
+    mine = Person(site).enter("Replaced")
+    made, known = mine.start_class(), site.extensions["site"].classes
+    for _ in range(2):
+        known.do(known.access(mine.classes()[made["class_id"]]), Revoke("owner"))
+        assert owner_sees(mine, made["key"])["error"]["code"] == "revoked"
+        assert owner_sees(mine, mine.classes()[made["class_id"]])["role"] == "owner"
+    known.do(known.access(mine.classes()[made["class_id"]]), Revoke("assistant"))
+    assert owner_sees(mine, mine.classes()[made["class_id"]])["role"] == "owner"
+
+
+def test_a_class_from_this_browser_can_be_added_to_the_account(make_site: MakeSite, tmp_path) -> None:
+    before = Person(make_site(tmp_path, accounts="none")).start_class()
+    site = make_site(tmp_path)
+    path, known = f"/classes/{before['class_id']}/account", site.extensions["site"].classes
+    assistant = known.tokens.sign(Access(before["class_id"], "assistant"))
+    stranger, mine = Person(site), Person(site).enter("Adopter")
+    assert stranger.ask(path, "POST", before["key"]).json["error"]["code"] == "sign_in_first"
+    assert mine.ask(path, "POST").json["error"]["code"] == "not_in_class"
+    assert mine.ask(path, "POST", "forged").json["error"]["code"] == "bad_key"
+    assert mine.ask(path, "POST", assistant).json["error"]["code"] == "owner_only"
+    assert mine.ask("/classes/another/account", "POST", before["key"]).json["error"]["code"] == "bad_key"
+    assert mine.classes() == {}
+    for _ in range(2):
+        assert mine.ask(path, "POST", before["key"]).status_code == 200
+    assert set(mine.classes()) == {before["class_id"]}
+
+
+def test_other_sites_cannot_add_a_class_to_your_account(site: Flask) -> None:
+    mine = Person(site).enter("Across")
+    crossing = {"Origin": "https://evil.example", "Sec-Fetch-Site": "cross-site"}
+    for path in ("/classes", "/classes/x/account"):
+        answer = mine.client.post(path, json={"title": "Theirs"}, headers=crossing)
+        assert answer.status_code == 403
+    plain = mine.client.post("/classes", data='{"title": "Theirs"}', content_type="text/plain")
+    assert plain.status_code == 400
+    assert mine.classes() == {}
+
+
+def test_deleting_the_account_keeps_the_classes_for_everyone_with_a_token(site: Flask) -> None:
+    mine = Person(site).enter("Leaving")
+    made = mine.start_class()
+    mine.get("/account")
+    assert "Your account has 1 class" in mine.page
+    assert mine.post("/account/delete", password="not the one").status_code == 403
+    assert mine.problem == "Wrong password."
+    assert mine.post("/account/delete", password="correct horse battery").location == "/account"
+    assert mine.name is None
+    assert Person(site).sign_in("Leaving").status_code == 403
+    assert owner_sees(mine, made["key"])["role"] == "owner"
+    # The class has no owner now, and the name is free.
+    heir = Person(site).enter("Leaving")
+    assert heir.classes() == {}
+    assert heir.ask(f"/classes/{made['class_id']}/account", "POST", made["key"]).status_code == 200

@@ -1,0 +1,268 @@
+"""A class's documents over HTTP: access, contents, and deletion."""
+
+import csv
+import io
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+from flask.testing import FlaskClient
+from werkzeug.test import TestResponse
+
+from engine.commands import Crash, Write
+from engine.outcomes import Refused
+from tests.support import ROOT
+from webapp.app import create_app
+from webapp.classroom import commands as c
+from webapp.classroom.tokens import Access
+from webapp.retention import DAY_MS
+from webapp.rooms.replay import replay
+from webapp.settings import ServerSettings
+
+NAME = "Zerberine"
+VALUE = "quetzalcoatl"
+
+
+class Site:
+    """The application without a server, and a class."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        self.app, site = create_app(ServerSettings(data_dir=folder), "threading")
+        self.classes, self.rooms, self.lessons = site.classes, site.rooms, site.lessons
+        self.http: FlaskClient = self.app.test_client()
+        row, self.owner = self.classes.create("Quorums", "five-masters")
+        self.id, self.code = row.id, row.code or ""
+        self.stage = self.classes.state(self.id).stage
+        self.rooms.join(self.stage, lambda frame: None)
+
+    def seat(self, key: str) -> Access:
+        return self.classes.access(key)
+
+    def member(self, name: str) -> str:
+        return self.classes.join(self.code, name)[1]
+
+    def invited(self, link: Any) -> str:
+        return self.do(self.owner, c.Invite(link)) or ""
+
+    def do(self, key: str, command: Any) -> str | None:
+        return self.classes.do(self.seat(key), command)
+
+    def ask(self, path: str, key: str | None = None, method: str = "GET", **more: Any) -> TestResponse:
+        headers = {} if key is None else {"Authorization": f"Bearer {key}"}
+        return self.http.open(path, method=method, headers=headers, **more)
+
+    def told(self, what: str, key: str | None = None, method: str = "GET", **more: Any) -> Any:
+        answer = self.ask(f"/classes/{self.id}/{what}".rstrip("/"), key or self.owner, method, **more)
+        assert answer.status_code == 200, answer.text
+        return json.loads(answer.text)
+
+    def mine(self, *keys: str) -> Any:
+        return json.loads(self.ask("/classes/mine", method="POST", json={"keys": keys}).text)
+
+    def bytes_kept(self) -> bytes:
+        return b"".join(path.read_bytes() for path in self.folder.iterdir())
+
+
+@pytest.fixture
+def site(tmp_path: Path) -> Site:
+    return Site(tmp_path)
+
+
+@pytest.fixture
+def busy(site: Site) -> Site:
+    """A class in which someone with a unique name wrote a unique value."""
+    student, other = site.member(NAME), site.member("Kim")
+    site.do(site.owner, c.AskQuestion(f"What will {NAME} read?", (VALUE, "nothing")))
+    site.do(student, c.AnswerQuestion("q1", 0))
+    site.do(other, c.AnswerQuestion("q1", 1))
+    site.do(site.owner, c.ShowAnswer(0))
+    site.do(site.owner, c.SendComment(f"Well done, {NAME}"))
+    site.do(site.owner, c.SetMode("hands_on"))
+    site.do(student, c.RequestPlace())
+    member = site.seat(student).member or ""
+    client = site.classes.state(site.id).members[member].client or ""
+    site.rooms.submit(site.stage, member, Write(client, "x", VALUE))
+    site.rooms.submit(site.stage, member, Write(client, "y", f"{NAME} was here"))
+    site.rooms.submit(site.stage, "owner", Crash("n1"))
+    site.do(site.owner, c.SetMode("own_copy"))
+    site.do(student, c.RequestPlace())
+    site.do(other, c.RequestPlace())
+    return site
+
+
+def test_every_address_is_in_the_docs(site: Site) -> None:
+    told = (ROOT / "docs" / "HTTP.md").read_text()
+    ours = ("classes.", "class_documents.")
+    rules = {rule.rule for rule in site.app.url_map.iter_rules() if rule.endpoint.startswith(ours)}
+    assert len(rules) > 15
+    assert {rule for rule in rules if f" {rule}" not in told.replace("`", " ")} == set()
+
+
+def test_a_token_for_another_class_opens_nothing(site: Site) -> None:
+    _, other = site.classes.create("Another", "five-masters")
+    for method, what in (("GET", "/report.json"), ("GET", "/export"), ("DELETE", "")):
+        answer = site.ask(f"/classes/{site.id}{what}", other, method)
+        assert (answer.status_code, json.loads(answer.text)["error"]["code"]) == (403, "bad_key")
+    assert site.classes.row(site.id).id == site.id
+
+
+def test_a_browser_without_a_token_gets_an_error_page(site: Site) -> None:
+    answer = site.http.get(f"/classes/{site.id}/export", headers={"Accept": "text/html"})
+    assert (answer.status_code, answer.mimetype) == (403, "text/html")
+
+
+def test_the_list_has_classes_for_valid_tokens_and_errors_for_others(busy: Site) -> None:
+    old = busy.invited("assistant")
+    new = busy.do(busy.owner, c.Revoke("assistant")) or ""
+    mine, not_mine, assistant, nonsense = busy.mine(busy.owner, old, new, "nonsense")
+    told = {key: mine[key] for key in ("role", "title", "ended", "members", "here", "rooms", "runs")}
+    assert told == {
+        "role": "owner",
+        "title": "Quorums",
+        "ended": False,
+        "members": 2,
+        "here": 0,
+        "rooms": 3,
+        "runs": 0,
+    }
+    assert mine["last_ms"] >= mine["opened_ms"] > 1_700_000_000_000
+    assert mine["kept_until_ms"] >= mine["last_ms"] + 400 * DAY_MS
+    assert assistant["role"] == "assistant"
+    assert (not_mine["error"]["code"], nonsense["error"]["code"]) == ("revoked", "bad_key")
+    assert busy.ask("/classes/mine", method="POST", json={"keys": ["x"] * 101}).status_code == 400
+
+
+def test_each_room_is_listed_with_its_purpose(busy: Site) -> None:
+    held = busy.told("rooms")
+    assert [(one["use"], one["member"]) for one in held] == [("stage", None), ("copy", NAME), ("copy", "Kim")]
+    # Two writes and a crash, and maybe AddClient and clock commands.
+    assert held[0]["commands"] >= 3
+
+
+def test_the_report_counts_copied_commands_once(busy: Site) -> None:
+    told = busy.told("report.json")
+    assert told["quorumscope_report"] == 1
+    first, other = told["members"]
+    assert first["commands"] == {"write": 2}
+    assert other["commands"] == {}
+    assert told["staff"] == {"owner": {"crash": 1}}
+    assert told["questions"][0]["counts"] == [1, 1]
+    assert told["questions"][0]["right_share"] == 0.5
+    rows = list(csv.DictReader(io.StringIO(busy.ask(f"/classes/{busy.id}/report.csv", busy.owner).text[1:])))
+    question = f"Q1: {told['questions'][0]['question']}"
+    assert [(row["name"], row[question], row["Q1 right"], row["writes"]) for row in rows] == [
+        (NAME, VALUE, "1", "2"),
+        ("Kim", "nothing", "0", "0"),
+    ]
+
+
+def test_the_report_has_the_text_of_questions_from_a_lesson(site: Site) -> None:
+    lesson = next(iter(site.lessons))
+    step = next(step for step in lesson.experiment.steps if step.kind == "predict")
+    site.do(site.owner, c.GoToStep(lesson.slug, step.id))
+    [question] = site.told("report.json")["questions"]
+    assert question["lesson"] == lesson.slug
+    assert len(question["choices"]) == len(step.choices) + 1
+    assert " " in question["question"]
+    assert not set(question["choices"]) & set(step.choices)
+
+
+def test_an_export_contains_everything_that_is_stored_for_the_class(busy: Site) -> None:
+    busy.told("replay", method="POST")
+    told = busy.told("export")
+    assert told["quorumscope_class"] == 1
+    assert told["class"]["id"] == busy.id
+    kinds = [line["event"]["type"] for line in told["log"]]
+    assert kinds[:2] == ["opened", "joined"]
+    assert {"asked", "answered", "revealed", "commented", "switched", "placed"} <= set(kinds)
+    assert len(told["rooms"]) == 4
+    stage = next(room for room in told["rooms"] if room["id"] == busy.stage)
+    assert {"type": "crash", "node": "n1"} in [line["command"] for line in stage["log"]]
+    assert len(told["replays"]) == 1
+
+
+def test_a_replay_is_public_and_has_no_names(busy: Site) -> None:
+    run = busy.told("replay", method="POST")["id"]
+    page = busy.http.get(f"/class-run/{run}").text
+    boot = json.loads(page.split('id="boot">')[1].split("</script>")[0])
+    kinds = [moment["kind"] for moment in boot["moments"]]
+    assert kinds == ["began", "question", "revealed", "mode", "mode"]
+    question = boot["moments"][1]["poll"]
+    assert (question["question"], question["counts"]) == ("What will student-1 read?", [1, 1])
+    sealed = boot["run"]
+    assert busy.rooms.row(sealed).sealed
+    told = page + busy.http.get(f"/r/{sealed}/log.jsonl").text
+    assert VALUE in told
+    for secret in (NAME, "Kim", "Well done", busy.id, '"m1"'):
+        assert secret not in told
+    # The run is the same except for the name.
+    row, log = busy.rooms.log(sealed)
+    assert replay(row, log).now_us == busy.rooms.row(busy.stage).clock_us
+    assert busy.http.get("/class-run/nothing").status_code == 404
+
+
+def test_a_students_data_can_be_exported_and_erased(busy: Site) -> None:
+    state = busy.classes.state(busy.id)
+    anna, kim = state.members["m1"], state.members["m2"]
+    client = next(event["client"] for event in events_of(busy) if event.get("client") and event["member"] == "m1")
+    busy.rooms.submit(busy.stage, "m1", Write(client, "x", "a secret"))
+    busy.rooms.submit(busy.stage, "m2", Write(client, "x", f"hello {NAME}"))
+    busy.do(busy.owner, c.SendComment("You can do better", "m1"))
+    token = busy.classes.tokens.sign(Access(busy.id, "student", "m1"))
+    assistant = busy.invited("assistant")
+    before = busy.told("report.json")
+
+    exported = busy.ask(f"/classes/{busy.id}/members/m1", busy.owner).text
+    for text in (NAME, "a secret", "was here", "You can do better", '"choice":0'):
+        assert text in exported
+    assert "Kim" not in exported
+    assert "hello" not in exported
+
+    assert busy.ask(f"/classes/{busy.id}/members/m1", assistant, "DELETE").status_code == 403
+    assert busy.ask(f"/classes/{busy.id}/members/m9", busy.owner, "DELETE").status_code == 400
+    assert busy.told("members/m1", method="DELETE") == {"deleted": "m1"}
+    kept = busy.bytes_kept()
+    for text in (NAME, NAME.casefold(), "a secret", "was here", "do better", anna.copy or ""):
+        assert text.encode() not in kept, text
+    after = busy.told("report.json")
+    assert [one["counts"] for one in after["questions"]] == [one["counts"] for one in before["questions"]] == [[1, 1]]
+    assert after["questions"][0]["question"] == "What will student-1 read?"
+    assert [one["name"] for one in after["members"]] == ["student-1", "Kim"]
+    assert after["members"][0]["commands"] == {}
+    assert after["members"][1] == before["members"][1]
+    # The rest of the class continues.
+    written = [json.loads(entry.command).get("value") for entry in busy.rooms.log(busy.stage)[1]]
+    assert [value for value in written if value] == ["student-1"] * 3 + ["hello student-1"]
+    assert busy.rooms.look_at(busy.stage).seq == len(written)
+    assert busy.classes.state(busy.id).members["m2"].copy == kim.copy
+    with pytest.raises(Refused, match="removed"):
+        busy.classes.access(token)
+    assert busy.member(NAME)
+    # Doing it again does no harm.
+    assert busy.told("members/m1", method="DELETE") == {"deleted": "m1"}
+    assert busy.classes.state(busy.id).members["m3"].name == NAME
+
+
+def events_of(site: Site) -> list[dict[str, Any]]:
+    return [json.loads(entry.event) for entry in site.classes.store.class_entries(site.id)]
+
+
+def test_deleted_data_is_erased_from_the_file(busy: Site) -> None:
+    run = busy.told("replay", method="POST")["id"]
+    _, other = busy.classes.create("Another", "five-masters")
+    assert NAME.encode() in busy.bytes_kept()
+    assert VALUE.encode() in busy.bytes_kept()
+    out: list[str] = []
+    busy.classes.send_out = lambda sid, seat, refused: out.append(f"{sid}: {refused.code}")
+    busy.classes.arrive(busy.seat(busy.owner), "sid")
+    assert busy.told("", method="DELETE") == {"deleted": busy.id}
+    for gone in (NAME, VALUE, busy.id, run):
+        assert gone.encode() not in busy.bytes_kept(), gone
+    assert out == ["sid: unknown_class"]
+    for path in (f"/teach/{busy.id}", f"/teach/{busy.id}/report", f"/class/{busy.id}", f"/class-run/{run}"):
+        assert busy.http.get(path).status_code == 404, path
+    [mine, others] = busy.mine(busy.owner, other)
+    assert mine["error"]["code"] == "unknown_class"
+    assert others["title"] == "Another"

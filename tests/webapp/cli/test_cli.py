@@ -1,0 +1,148 @@
+import json
+import os
+import shlex
+import subprocess
+
+import pytest
+
+from engine import SCENARIOS
+from tests.support.server import CONSOLE
+from webapp.cli import main as quorumscope
+
+
+def shell(*arguments: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([str(CONSOLE), *arguments], capture_output=True, text=True, timeout=120, check=False)
+
+
+def test_scenarios_are_listed_as_json() -> None:
+    told = json.loads(shell("scenarios", "--json").stdout)
+    assert len(told) >= 20
+    assert [one["name"] for one in told] == list(SCENARIOS)
+    assert all(set(one) == {"name", "title", "claim"} and all(one.values()) for one in told)
+    assert "leader-dies" in shell("scenarios").stdout
+
+
+def test_a_run_prints_sentences_changes_or_a_digest() -> None:
+    told = shell("run", "sleeping-node").stdout
+    assert "n2 crashed" in told
+    assert "n2 pulled the records it missed" in told
+    changes = [json.loads(line) for line in shell("run", "sleeping-node", "--json").stdout.splitlines()]
+    assert {"cluster", "node", "client", "message", "operation", "record", "note"} <= {c["kind"] for c in changes}
+    short = shell("run", "sleeping-node", "--until", "299", "--json").stdout.splitlines()
+    assert [json.loads(line) for line in short] == changes[: len(short)]
+    assert all(change["at_us"] > 299_000 for change in changes[len(short) :])
+    digest = shell("run", "sleeping-node", "--digest").stdout
+    assert len(digest.strip()) == 32
+    assert digest == shell("run", "sleeping-node", "--digest", "--seed", "1").stdout
+    assert digest != shell("run", "sleeping-node", "--digest", "--seed", "2").stdout
+
+
+def test_a_run_ends_with_its_operations_and_can_be_exported() -> None:
+    _, table = shell("run", "just-misses").stdout.split("\n\nOperations\n")
+    assert [line.split(" ms  ")[1] for line in table.splitlines()] == [
+        "client A  write x = apple  OK",
+        "client A  write x = pear   OK",
+        "client B  read x = apple   OK",
+        "client B  read x = pear    OK",
+    ]
+    history = shell("run", "just-misses", "--edn").stdout
+    assert history.count(":type :invoke") == 4
+    assert shell("run", "just-misses", "--shiviz").stdout.startswith("(?<host>")
+
+
+def test_set_changes_the_settings_before_the_run() -> None:
+    usual = shell("run", "sleeping-node", "--json").stdout
+    others = ("--set", "w=1", "--set", "sloppy=on", "--set", "latency=EVEN")
+    other = shell("run", "sleeping-node", *others, "--json").stdout
+    first = json.loads(other.splitlines()[0])["fields"]
+    assert (first["w"], first["r"], first["sloppy"], first["latency"]) == (1, 3, True, "EVEN")
+    assert usual != other
+    assert json.loads(usual.splitlines()[0])["fields"]["w"] == 3
+
+
+def test_staleness_repeats_its_arguments() -> None:
+    arguments = ("staleness", "--profile", "LNKD-SSD", "-n", "3", "-r", "1", "-w", "1", "--trials", "20000")
+    told = json.loads(shell(*arguments, "--at", "0, 1.50", "--json").stdout)
+    assert list(told["consistent_at"]) == ["0", "1.50"]
+    assert 0.4 < told["consistent_at"]["0"] < told["consistent_at"]["1.50"] <= 1
+    assert told["t_visibility_ms"] > 0
+    assert told["read_ms"] > 0
+    assert told["write_ms"] > 0
+    assert told["k_staleness"]["1"] == pytest.approx(1 / 3)
+    assert "20,000 trials" in shell(*arguments).stdout
+
+
+@pytest.mark.parametrize(
+    ("arguments", "says"),
+    [
+        (["run"], "SCENARIO|LOG"),
+        (["run", "nothing"], "neither a scenario"),
+        (["run", "sleeping-node", "--until", "soon"], "--until"),
+        (["run", "sleeping-node", "--until", "nan"], "--until"),
+        (["run", "sleeping-node", "--until", "inf"], "--until"),
+        (["run", "sleeping-node", "--until", "-1"], "--until"),
+        (["run", "sleeping-node", "--until", "1e300"], "--until"),
+        (["run", "sleeping-node", "--set", "latency=\udcff"], "settings: "),
+        (["run", "sleeping-node", "--seed", "-1"], "--seed"),
+        (["run", "sleeping-node", "--set", "w"], "NAME=VALUE"),
+        (["run", "sleeping-node", "--set", "q=1"], "the names are"),
+        (["run", "sleeping-node", "--set", "w=0"], "--set w"),
+        (["run", "sleeping-node", "--set", "w=many"], "--set w"),
+        (["run", "sleeping-node", "--set", "w=6"], "w: 6 is out of range"),
+        (["run", "sleeping-node", "--set", "sloppy=perhaps"], "--set sloppy"),
+        (["run", "sleeping-node", "--set", "latency=FAST"], "latency"),
+        (["run", "sleeping-node", "--shout"], "--shout"),
+        (["staleness", "-r", "4"], "-r: 4 is out of range (1 to 3)"),
+        (["staleness", "-n", "0"], "-n: 0 is out of range"),
+        (["staleness", "-n", "51"], "(1 to 50)"),
+        (["staleness", "-w", "x"], "-w"),
+        (["staleness", "--profile", "FAST"], "--profile: Unknown latency profile"),
+        (["staleness", "--trials", "0"], "--trials"),
+        (["staleness", "--at", "now"], "--at"),
+        (["staleness", "--at", "-1"], "--at"),
+        (["staleness", "--at", ""], "--at"),
+        (["check"], "FILE"),
+        (["check", "nothing.jsonl"], "nothing.jsonl"),
+        (["sing"], "sing"),
+    ],
+)
+def test_invalid_input_is_a_one_line_error_with_exit_code_2(
+    arguments: list[str], says: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    with pytest.raises(SystemExit) as done:
+        quorumscope(arguments)
+    printed, error = capsys.readouterr()
+    assert (done.value.code, printed) == (2, "")
+    assert error.startswith("quorumscope: ")
+    assert error.count("\n") == 1, error
+    assert says in error
+
+
+@pytest.mark.parametrize("command", ["run", "scenarios", "check", "staleness", "export", "serve"])
+def test_the_help_has_examples(command: str, capsys: pytest.CaptureFixture[str]) -> None:
+    with pytest.raises(SystemExit) as done:
+        quorumscope([command, "--help"])
+    assert done.value.code == 0
+    assert len(capsys.readouterr().out.split()) > 20
+
+
+def test_a_closed_pipe_is_not_an_error() -> None:
+    line = f"{shlex.quote(str(CONSOLE))} run rumour --json | head -1"
+    done = subprocess.run(line, shell=True, capture_output=True, text=True, timeout=60, check=False)
+    assert (done.stdout.count("\n"), done.stderr) == (1, "")
+
+
+def test_a_pipe_that_closes_before_the_last_flush_keeps_the_exit_code() -> None:
+    reader, writer = os.pipe()
+    os.close(reader)
+    with os.fdopen(writer, "wb") as closed:
+        done = subprocess.run(
+            [CONSOLE, "check", "--json", "--exit-code", "-"],
+            input=b"|--Wx1--|  |--Rx--|",
+            stdout=closed,
+            stderr=subprocess.PIPE,
+            env=os.environ | {"PYTHONUNBUFFERED": ""},
+            timeout=60,
+            check=False,
+        )
+    assert (done.returncode, done.stderr) == (1, b"")

@@ -1,0 +1,227 @@
+"""``quorumscope doctor`` finds real faults of a real server behind a small proxy."""
+
+import os
+import re
+import selectors
+import socket
+import threading
+import time
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from email.utils import formatdate
+from pathlib import Path
+from typing import get_args
+
+import pytest
+from click.testing import CliRunner
+
+from tests.support.http_client import fetch
+from tests.support.server import ANSWER_WITHIN_S, Server
+from tests.support.services import free_port
+from webapp.cli import main
+from webapp.cli.doctor import check_files, check_settings
+from webapp.cli.doctor_requests import FAULTS, check_clock
+from webapp.monitoring.health import Fault
+from webapp.settings import ServerSettings
+from webapp.store.opening import open_file
+from webapp.store.sql_classes import SqlClassStore
+from webapp.store.sql_logs import SqlLogStore
+
+Edit = Callable[[str], str]
+
+
+def appending(head: str) -> str:
+    """Add the client's address, as most proxies do."""
+    return re.sub(r"(X-Forwarded-For: [^\r]*)", r"\1, 198.51.100.7", head)
+
+
+def replacing(head: str) -> str:
+    """Replace what the client claims, as the proxies of the recipes do."""
+    return re.sub(r"X-Forwarded-For: [^\r]*", r"X-Forwarded-For: 198.51.100.7", head)
+
+
+class Proxy:
+    """A reverse proxy that changes the head of each request with ``edit``."""
+
+    def __init__(self) -> None:
+        self._listener = socket.create_server(("127.0.0.1", 0))
+        self.port = self._listener.getsockname()[1]
+        self.to_port = 0
+        self.edit: Edit = appending
+        threading.Thread(target=self._accept, daemon=True).start()
+
+    def _accept(self) -> None:
+        with suppress(OSError):
+            while True:
+                client, _ = self._listener.accept()
+                threading.Thread(target=self._forward, args=(client,), daemon=True).start()
+
+    def _forward(self, client: socket.socket) -> None:
+        with client, socket.create_connection(("127.0.0.1", self.to_port), ANSWER_WITHIN_S) as server:
+            head = b""
+            while b"\r\n\r\n" not in head:
+                head += client.recv(4096)
+            server.sendall(self.edit(head.decode()).encode())
+            with selectors.DefaultSelector() as ready, suppress(OSError):
+                ready.register(client, selectors.EVENT_READ, server)
+                ready.register(server, selectors.EVENT_READ, client)
+                while True:
+                    for key, _ in ready.select():
+                        assert isinstance(key.fileobj, socket.socket)
+                        if not (data := key.fileobj.recv(65_536)):
+                            return
+                        key.data.sendall(data)
+
+    def close(self) -> None:
+        self._listener.close()
+
+
+@pytest.fixture(scope="module")
+def proxy() -> Iterator[Proxy]:
+    proxy = Proxy()
+    yield proxy
+    proxy.close()
+
+
+@pytest.fixture(scope="module")
+def server(tmp_path_factory: pytest.TempPathFactory, proxy: Proxy) -> Iterator[Server]:
+    site = f"http://127.0.0.1:{proxy.port}/quorumscope"
+    with Server(tmp_path_factory.mktemp("data"), QUORUMSCOPE_SITE=site, QUORUMSCOPE_PROXIES="1") as server:
+        proxy.to_port = int(server.environment["PORT"])
+        yield server
+
+
+@pytest.fixture
+def doctor(server: Server) -> Callable[..., list[str]]:
+    """Run the command with the server's settings and others. Return what isn't OK."""
+
+    def run(**settings: str) -> list[str]:
+        done = CliRunner().invoke(main, ["doctor"], env=server.environment | settings)
+        lines = done.output.splitlines()
+        assert all(re.match(r"(OK|PROBLEM|UNKNOWN) +[A-Zh/]", line) for line in lines), done.output
+        assert done.exit_code == any(line.startswith("PROBLEM") for line in lines), done.output
+        return [line for line in lines if not line.startswith("OK")]
+
+    return run
+
+
+@pytest.mark.parametrize("edit", [appending, replacing])
+def test_a_healthy_site_has_no_problems(proxy: Proxy, doctor: Callable[..., list[str]], edit: Edit) -> None:
+    proxy.edit = edit
+    assert doctor() == []
+
+
+@pytest.mark.parametrize(
+    ("edit", "says"),
+    [
+        (lambda head: re.sub(r"Host: [^\r]*", "Host: localhost:1", head), "changes the Host header to localhost:1"),
+        (lambda head: re.sub("X-Forwarded-For: .*\n", "", head), "doesn't send the visitor's address"),
+        (lambda head: appending(appending(head)), "QUORUMSCOPE_PROXIES is 1, but the number of proxies is 2."),
+        (lambda head: appending(re.sub("Upgrade: .*\n", "", head)), "WebSockets don't get through (status 400)"),
+        (lambda head: head.replace("GET /", "GET /nowhere/"), "answers with the error 404"),
+        (lambda head: appending(head.replace("GET /quorumscope", "GET ")), "redirects visitors"),
+    ],
+)
+def test_faults_of_the_proxy(proxy: Proxy, doctor: Callable[..., list[str]], edit: Edit, says: str) -> None:
+    proxy.edit = edit
+    [line] = doctor()
+    assert line.startswith("PROBLEM")
+    assert says in line
+
+
+def test_the_server_behind_the_site_may_be_another_one(proxy: Proxy, doctor: Callable[..., list[str]]) -> None:
+    for path in ("/lessons", "/nowhere"):
+        proxy.edit = lambda head, path=path: head.replace("/doctor", path)
+        [line] = doctor()
+        assert line.startswith("UNKNOWN  Can't count the proxies")
+
+
+def test_faults_of_the_server(proxy: Proxy, doctor: Callable[..., list[str]], tmp_path: Path) -> None:
+    proxy.edit = appending
+    [down] = doctor(PORT=str(free_port()))
+    assert "No server answers at http://127.0.0.1:" in down
+    with socket.create_server(("127.0.0.1", 0)) as program:
+        threading.Thread(target=lambda: program.accept()[0].sendall(b"220 mail.example.org\r\n"), daemon=True).start()
+        [another] = doctor(PORT=str(program.getsockname()[1]))
+    assert "Another program answers at http://127.0.0.1:" in another
+    [other] = doctor(PORT=str(proxy.port), QUORUMSCOPE_SITE="", QUORUMSCOPE_LOG="json")
+    assert "The server runs with other values of QUORUMSCOPE_SITE, QUORUMSCOPE_LOG." in other
+    [nowhere] = doctor(QUORUMSCOPE_SITE=f"http://127.0.0.1:{free_port()}", QUORUMSCOPE_PROXIES="1")[1:]
+    assert "No proxy answers at" in nowhere
+    assert "Redis doesn't respond: " in doctor(REDIS_URL=f"redis://127.0.0.1:{free_port()}", DATABASE_URL="")[1]
+    assert doctor(PORT="0") == ["UNKNOWN  Can't find the server, because PORT is 0. Set PORT to the server's port."]
+
+    data = tmp_path / "data"
+    missing, proxies = doctor(QUORUMSCOPE_DATA=str(data))
+    assert f"PROBLEM  There is no database in {data}." in missing
+    assert proxies.startswith("UNKNOWN  Can't count the proxies")
+    assert not data.exists()
+    database = open_file(data / "rooms.sqlite3")
+    SqlClassStore(SqlLogStore(database)).secret("class keys")
+    database.close()
+    assert "doesn't know the database's secret. Restart it." in doctor(QUORUMSCOPE_DATA=str(data))[0]
+
+
+def test_faults_of_the_files(doctor: Callable[..., list[str]], server: Server, proxy: Proxy) -> None:
+    proxy.edit = appending
+    file = server.data_dir / "rooms.sqlite3"
+    mode = server.data_dir.stat().st_mode
+    file.chmod(0o644)
+    server.data_dir.chmod(0o777)
+    readable, writable = doctor()
+    assert f"Run: chmod 600 {file}" in readable
+    assert f"Run: chmod o-w {server.data_dir}" in writable
+    file.chmod(0o600)
+    server.data_dir.chmod(mode)
+    if os.geteuid() == 0:
+        os.chown(server.data_dir, 65534, 65534)
+        assert all(re.search(r"belongs to root, but its folder to \w+\..* Run: chown \w+ /", line) for line in doctor())
+        os.chown(server.data_dir, 0, 0)
+
+
+def test_a_full_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    open_file(tmp_path / "rooms.sqlite3").close()
+    monkeypatch.setattr("webapp.cli.doctor.FREE_MB_MIN", 1 << 40)
+    assert [finding.state for finding in check_files(ServerSettings(data_dir=tmp_path))] == ["OK", "PROBLEM"]
+
+
+def test_strangers_get_no_answer(server: Server) -> None:
+    assert fetch(server, "/doctor").status == 404
+
+
+@pytest.mark.parametrize(
+    ("settings", "says"),
+    [
+        (ServerSettings(accounts="password"), "Set QUORUMSCOPE_SITE to an address that starts with https://."),
+        (ServerSettings(accounts="oidc", site="http://q.example.org"), "QUORUMSCOPE_ACCOUNTS is oidc, but"),
+        (ServerSettings(worker="a"), "Set DATABASE_URL."),
+    ],
+)
+def test_settings_that_contradict_each_other(settings: ServerSettings, says: str) -> None:
+    [finding] = check_settings(settings)
+    assert finding.state == "PROBLEM"
+    assert says in finding.sentence
+
+
+def test_passwords_that_everyone_can_read(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    file = tmp_path / "site.env"
+    file.touch(0o644)
+    monkeypatch.setenv("QUORUMSCOPE_SETTINGS", str(file))
+    assert [finding.state for finding in check_settings(ServerSettings())] == ["OK"]
+    [finding] = check_settings(ServerSettings(database_url="postgresql://q:hunter2@db/q"))
+    assert finding.sentence.endswith(f"Run: chmod o-r {file}")
+
+
+def test_an_invalid_setting(doctor: Callable[..., list[str]]) -> None:
+    [line] = doctor(QUORUMSCOPE_ACOUNTS="password")
+    assert "There is no setting QUORUMSCOPE_ACOUNTS. Did you mean QUORUMSCOPE_ACCOUNTS?" in line
+
+
+def test_every_fault_of_readyz_is_explained() -> None:
+    assert set(FAULTS) == set(get_args(Fault))
+
+
+def test_clocks_may_differ_by_less_than_a_minute() -> None:
+    differences_s = {-90: "PROBLEM", -30: "OK", 30: "OK", 90: "PROBLEM"}
+    assert {s: check_clock(formatdate(time.time() + s, usegmt=True)).state for s in differences_s} == differences_s
+    assert check_clock(None).state == "UNKNOWN"

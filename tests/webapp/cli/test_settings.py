@@ -1,0 +1,297 @@
+"""The server refuses to start with a wrong setting. The error names it in one line and never shows a secret."""
+
+import errno
+import os
+import re
+import socket
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.support.server import CONSOLE
+from webapp.settings import SETTINGS, ServerSettings, SettingError, from_environment, read_settings
+
+FIELDS = {setting.variable: field for field, setting in SETTINGS.items()}
+
+RATES = [
+    f"QUORUMSCOPE_{name}"
+    for name in (
+        "ROOMS_MADE",
+        "MEGABYTES_STORED",
+        "COMMANDS",
+        "COMMANDS_OF_ADDRESS",
+        "KILOBYTES",
+        "REQUESTS",
+        "WRONG_CODES",
+    )
+]
+
+# Invalid values, and part of the error message.
+WRONG: list[tuple[str, str, str]] = [
+    ("PORT", "http", "whole number from 0 to 65535"),
+    ("PORT", "-1", "whole number"),
+    ("PORT", "65536", "whole number"),
+    ("PORT", "８０００", "whole number"),
+    ("QUORUMSCOPE_SITE", "quorum.example.org", "https://"),
+    ("QUORUMSCOPE_SITE", "https://school.example/quorumscope?lang=de", "https://school.example/quorumscope"),
+    ("QUORUMSCOPE_PROXIES", "many", "whole number from 0 to 5"),
+    ("QUORUMSCOPE_ASYNC", "threading", "eventlet or gevent"),
+    ("QUORUMSCOPE_WORKER", "ab", "one letter or digit"),
+    ("QUORUMSCOPE_WORKER", "-", "one letter or digit"),
+    ("QUORUMSCOPE_LESSONS", "/nowhere/at/all", "an existing folder"),
+    ("QUORUMSCOPE_TRANSLATIONS", "/nowhere/at/all", "LC_MESSAGES"),
+    ("QUORUMSCOPE_SLEEP_AFTER", "0", "from 1 to 86400"),
+    ("QUORUMSCOPE_KEEP_ROOMS", "for ever", "whole number"),
+    ("QUORUMSCOPE_KEEP_RUNS", "-3", "whole number"),
+    ("QUORUMSCOPE_KEEP_CLASSES", "1.5", "whole number"),
+    ("QUORUMSCOPE_CONTACT", "our office", "an e-mail address"),
+    ("QUORUMSCOPE_ACCOUNTS", "yes", "none or password or oidc"),
+    ("QUORUMSCOPE_SIGN_UP", "closed", "open or invited"),
+    ("QUORUMSCOPE_OIDC_ISSUER", "id.example.org", "the address of an OpenID provider"),
+    ("QUORUMSCOPE_OIDC_DOMAIN", "ada@school.example", "after the @"),
+    ("QUORUMSCOPE_OIDC_CLAIM", "teachers", "groups=teachers"),
+    ("QUORUMSCOPE_MEMORY", "1 GB", "whole number"),
+    ("QUORUMSCOPE_DISK_RESERVE", "2 GB", "whole number"),
+    ("QUORUMSCOPE_LOG", "xml", "plain or json"),
+    ("QUORUMSCOPE_METRICS", "true", "off or on"),
+    ("QUORUMSCOPE_CONNECTIONS", "all", "whole number"),
+    ("QUORUMSCOPE_REQUEST_TIMEOUT", "1.5", "whole number"),
+    *[(variable, "often", '"0" (no limit)') for variable in RATES],
+]
+
+# The error message must not contain these values.
+WRONG_SECRETS: list[tuple[str, str]] = [
+    ("DATABASE_URL", "mysql://owner:hunter2@db/quorum"),
+    ("DATABASE_URL", "hunter2"),
+    ("DATABASE_URL", "postgresql://owner:hunter2@db:port/quorum"),
+    ("DATABASE_URL", "postgresql://owner:hunter2@db"),
+    ("DATABASE_URL", "postgresql://[hunter2"),
+    ("REDIS_URL", "http://hunter2@cache"),
+    ("REDIS_URL", "redis://:hunter2@cache:port/0"),
+    ("REDIS_URL", "redis://"),
+]
+
+# ServerSettings that accept any text.
+ANYTHING = {
+    "HOST",
+    "QUORUMSCOPE_DATA",
+    "QUORUMSCOPE_OIDC_CLIENT_ID",
+    "QUORUMSCOPE_OIDC_CLIENT_SECRET",
+    "QUORUMSCOPE_RUNTIME",
+}
+
+
+@pytest.mark.parametrize(("variable", "value", "says"), WRONG)
+def test_an_invalid_setting_is_refused_and_the_error_says_what_is_allowed(variable: str, value: str, says: str) -> None:
+    with pytest.raises(SettingError) as refused:
+        from_environment({variable: value})
+    line = str(refused.value)
+    assert line.startswith(f"{variable} must be ")
+    assert says in line
+    assert repr(value) in line
+    assert "\n" not in line
+
+
+@pytest.mark.parametrize(("variable", "value"), WRONG_SECRETS)
+def test_an_invalid_secret_is_not_shown(variable: str, value: str) -> None:
+    with pytest.raises(SettingError) as refused:
+        from_environment({variable: value})
+    assert str(refused.value).startswith(f"{variable} must be an address such as ")
+    assert "hunter2" not in str(refused.value)
+
+
+def test_every_setting_is_tested_with_an_invalid_value_or_accepts_any_text() -> None:
+    assert {variable for variable, *_ in (*WRONG, *WRONG_SECRETS)} | ANYTHING == set(FIELDS)
+
+
+def test_every_field_has_its_own_variable() -> None:
+    assert sorted(FIELDS.values()) == sorted(ServerSettings.__struct_fields__)
+
+
+@pytest.mark.parametrize("variable", FIELDS)
+def test_a_default_can_also_be_set(variable: str) -> None:
+    default = getattr(ServerSettings(), FIELDS[variable])
+    given = {} if default is None else {variable: str(default)}
+    assert getattr(from_environment(given), FIELDS[variable]) == default
+
+
+@pytest.mark.parametrize(
+    ("variable", "value"),
+    [
+        ("DATABASE_URL", "postgres://owner:hunter2@db/quorum"),
+        ("DATABASE_URL", "postgresql://owner@[::1]:5433/quorum"),
+        ("REDIS_URL", "redis://cache"),
+        ("REDIS_URL", "rediss://:hunter2@cache:6380/2"),
+        ("REDIS_URL", "unix:///run/redis/redis.sock"),
+    ],
+)
+def test_an_address_can_have_several_forms(variable: str, value: str) -> None:
+    assert getattr(from_environment({variable: value}), FIELDS[variable]) == value
+
+
+def test_a_site_can_have_a_path() -> None:
+    for given, path in (("https://school.example/", ""), ("https://school.example/quorumscope/", "/quorumscope")):
+        settings = from_environment({"QUORUMSCOPE_SITE": given})
+        assert (settings.address, settings.path) == (f"https://school.example{path}", path)
+
+
+def test_empty_variables_count_as_unset() -> None:
+    assert from_environment(dict.fromkeys(FIELDS, "")) == ServerSettings()
+
+
+def test_a_limit_of_0_means_no_limit() -> None:
+    for variable in RATES:
+        assert getattr(from_environment({variable: "0"}), FIELDS[variable]) == ""
+
+
+@pytest.mark.parametrize(
+    ("given", "module", "extra"),
+    [
+        ({"QUORUMSCOPE_ASYNC": "gevent"}, "gevent", "gevent"),
+        ({"DATABASE_URL": "postgresql://owner@db/quorum"}, "pg8000", "postgresql"),
+        ({"REDIS_URL": "redis://cache"}, "redis", "redis"),
+        (
+            {"QUORUMSCOPE_ACCOUNTS": "oidc"}
+            | dict.fromkeys(("QUORUMSCOPE_OIDC_CLIENT_ID", "QUORUMSCOPE_OIDC_CLIENT_SECRET"), "quorum")
+            | {"QUORUMSCOPE_OIDC_ISSUER": "https://id.example.org"},
+            "authlib",
+            "oidc",
+        ),
+    ],
+)
+def test_if_a_library_is_missing_the_error_says_how_to_install_it(
+    given: dict[str, str], module: str, extra: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    from_environment(given)
+    monkeypatch.setitem(sys.modules, module, None)
+    with pytest.raises(SettingError, match=re.escape(f"pip install 'quorumscope[{extra}]'")):
+        from_environment(given)
+
+
+def test_openid_needs_all_of_its_settings() -> None:
+    given = {"QUORUMSCOPE_ACCOUNTS": "oidc", "QUORUMSCOPE_OIDC_ISSUER": "https://id.example.org"}
+    with pytest.raises(SettingError, match="QUORUMSCOPE_OIDC_CLIENT_ID must be set"):
+        from_environment(given)
+    given |= {"QUORUMSCOPE_OIDC_CLIENT_ID": "quorum"}
+    with pytest.raises(SettingError, match="QUORUMSCOPE_OIDC_CLIENT_SECRET must be set"):
+        from_environment(given)
+    assert from_environment(given | {"QUORUMSCOPE_OIDC_CLIENT_SECRET": "hunter2"}).oidc_client_secret == "hunter2"
+
+
+@pytest.mark.parametrize(
+    ("variable", "says"),
+    [
+        ("QUORUMSCOPE_ACOUNTS", "Did you mean QUORUMSCOPE_ACCOUNTS?"),
+        ("QUORUMSCOPE_HOST", "Did you mean HOST?"),
+        ("QUORUMSCOPE_DATABASE_URL", "Did you mean DATABASE_URL?"),
+        ("QUORUMSCOPE_SETTING", "Did you mean QUORUMSCOPE_SETTINGS?"),
+        ("QUORUMSCOPE_XYZZY", "docs/OPERATION.md lists all settings."),
+    ],
+)
+def test_a_misspelled_variable_is_refused_with_the_right_name(variable: str, says: str) -> None:
+    with pytest.raises(SettingError) as refused:
+        from_environment({variable: "1"})
+    assert str(refused.value) == f"There is no setting {variable}. {says}"
+
+
+def test_variables_that_kubernetes_sets_are_ignored() -> None:
+    """For services with the names quorumscope and quorumscope-a."""
+    names = (
+        "PORT",
+        "PORT_8000_TCP",
+        "PORT_8000_TCP_ADDR",
+        "SERVICE_HOST",
+        "SERVICE_PORT_HTTP",
+        "A_PORT",
+        "A_SERVICE_HOST",
+    )
+    assert from_environment({f"QUORUMSCOPE_{name}": "tcp://10.0.0.1:8000" for name in names}) == ServerSettings()
+
+
+def _from_file(path: Path, text: str, **environ: str) -> ServerSettings:
+    path.write_text(text)
+    return read_settings({"QUORUMSCOPE_SETTINGS": str(path)} | environ)
+
+
+def test_settings_come_from_a_file_too_and_the_environment_wins(tmp_path: Path) -> None:
+    text = """
+# A comment.
+PORT=8001
+QUORUMSCOPE_SITE="https://quorum.example.org"
+  QUORUMSCOPE_DATA=/srv/some data\t
+QUORUMSCOPE_OIDC_CLIENT_SECRET='a "#$\\ secret'
+QUORUMSCOPE_OIDC_CLIENT_ID=it's#1
+QUORUMSCOPE_LOG=json
+QUORUMSCOPE_METRICS=
+SOMETHING_ELSE=1
+"""
+    settings = _from_file(tmp_path / "site.env", text, PORT="8002", QUORUMSCOPE_LOG="")
+    assert settings == ServerSettings(
+        port=8002,
+        site="https://quorum.example.org",
+        data_dir=Path("/srv/some data"),
+        oidc_client_secret='a "#$\\ secret',
+        oidc_client_id="it's#1",
+    )
+
+
+@pytest.mark.parametrize(
+    "line", ["PORT", "PORT=8000 # the port", "A B=c", "A='b", 'A="b', "A='b' c", "A=b\\c", "export A=b"]
+)
+def test_a_line_that_systemd_and_docker_read_differently_is_refused(line: str, tmp_path: Path) -> None:
+    with pytest.raises(SettingError, match=r"site\.env, line 2: write NAME=value"):
+        _from_file(tmp_path / "site.env", f"HOST=::1\n{line}\n")
+
+
+def test_a_settings_file_must_be_readable_unless_systemd_has_read_it(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with pytest.raises(SettingError, match="which doesn't exist"):
+        read_settings({"QUORUMSCOPE_SETTINGS": str(tmp_path / "nothing")})
+    with pytest.raises(SettingError, match="Is a directory"):
+        read_settings({"QUORUMSCOPE_SETTINGS": str(tmp_path)})
+
+    def refuse(_path: Path) -> str:
+        raise PermissionError(errno.EACCES, "Permission denied")
+
+    # Tests may run as root, who can read every file.
+    monkeypatch.setattr(Path, "read_text", refuse)
+    with pytest.raises(SettingError, match=r"Permission denied\. Run the command as root\."):
+        read_settings({})
+    assert read_settings({"SYSTEMD_EXEC_PID": str(os.getpid()), "PORT": "1"}).port == 1
+
+
+def _serve(**settings: str) -> subprocess.CompletedProcess[str]:
+    """Run a server that can't start, and return its output. There's nothing to stop afterwards."""
+    return subprocess.run(
+        [str(CONSOLE), "serve"], env=os.environ | settings, capture_output=True, text=True, timeout=30, check=False
+    )
+
+
+def _is_one_line(done: subprocess.CompletedProcess[str], *says: str) -> None:
+    assert (done.returncode, done.stdout) == (2, ""), done.stderr
+    assert done.stderr.startswith("quorumscope: "), done.stderr
+    assert done.stderr.count("\n") == 1, done.stderr
+    for word in says:
+        assert word in done.stderr
+
+
+def test_an_invalid_setting_is_a_one_line_error() -> None:
+    done = _serve(REDIS_URL="http://hunter2@cache")
+    _is_one_line(done, "REDIS_URL must be")
+    assert "hunter2" not in done.stderr
+
+
+def test_a_port_in_use_is_a_one_line_error(tmp_path: Path) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as other:
+        port = other.getsockname()[1]
+        done = _serve(HOST="127.0.0.1", PORT=str(port), QUORUMSCOPE_DATA=str(tmp_path))
+    _is_one_line(done, f"cannot listen on 127.0.0.1:{port}", "in use")
+
+
+def test_an_unavailable_database_is_a_one_line_error() -> None:
+    done = _serve(HOST="127.0.0.1", PORT="0", DATABASE_URL="postgresql://owner:hunter2@127.0.0.1:1/quorum")
+    _is_one_line(done, "cannot use the database")
+    assert "hunter2" not in done.stderr

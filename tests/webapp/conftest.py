@@ -1,0 +1,3 @@
+from tests.support.fixtures import client, server, site
+
+__all__ = ["client", "server", "site"]

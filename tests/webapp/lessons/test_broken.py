@@ -1,0 +1,181 @@
+"""A broken lesson is rejected with the file, the line, and the reason."""
+
+import re
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from tests.support.lesson_skeleton import EXPERIMENT, PROSE
+from webapp.cli import main
+from webapp.lessons.checking import check
+from webapp.lessons.lesson import Lesson
+from webapp.lessons.library import Library
+from webapp.lessons.problems import BrokenLesson
+
+Change = Callable[[str], str]
+
+
+def replaced(before: str, after: str) -> Change:
+    def change(text: str) -> str:
+        assert before in text
+        return text.replace(before, after, 1)
+
+    return change
+
+
+def problems(folder: Path, prose: Change = str, experiment: Change = str) -> list[str]:
+    """Change the lesson that ``lessons new`` creates, and return its problems."""
+    (folder / "17-mine.html").write_text(prose(PROSE))
+    (folder / "17-mine.yaml").write_text(experiment(EXPERIMENT))
+    try:
+        return [str(problem) for problem in check(Lesson(folder / "17-mine.html"))]
+    except BrokenLesson as broken:
+        return [str(problem) for problem in broken.problems]
+
+
+def lines_of(found: list[str], reason: str) -> set[int]:
+    """Return the lines with this reason. There must be one, and every problem needs a file and a line."""
+    assert all(re.match(r"17-mine\.(yaml|html):\d+: .", problem) for problem in found), found
+    giving = [problem for problem in found if reason in problem]
+    assert giving, found
+    return {int(problem.split(":")[1]) for problem in giving}
+
+
+def line_of(text: str, part: str) -> int:
+    return text[: text.index(part)].count("\n") + 1
+
+
+def test_a_new_lesson_has_no_problems(tmp_path: Path) -> None:
+    assert problems(tmp_path) == []
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "reason"),
+    [
+        ("scenario:\n", "scenario: [\n", "expected"),
+        ("nodes: 3", "nodes: many", "Expected `int`, got `str`"),
+        ("nodes: 3", "nodes: 99", "Expected `int` <= 50"),
+        ("kind: why", "kind: what", "Invalid enum value 'what'"),
+        ("kind: why", "kind: why\n    viewed: stage", "Object contains unknown field `viewed`"),
+        ("latency: EVEN", "latency: ODD", "the scenario is invalid"),
+        ('right: "yes"', "right: perhaps", "right must be one of no, yes"),
+        ("proof: written", "proof: nothing-such", "unknown goal nothing-such"),
+        ("proof: written", "# no proof", "a prediction needs a proof"),
+        ("after: down}", "after: up}", "unknown goal up"),
+        ("where: {status: down}}", "where: {state: down}}", "node has no field state"),
+        ("where: {status: down}}", "where: {status: asleep}}", "not asleep"),
+        ("command: {type: crash, node: n1}", "command: {type: crash, node: n9}", "the simulation refuses this"),
+        ("command: {type: crash, node: n1}", "command: {type: restart, node: n1}", "the simulation refuses this"),
+        ("at_least: 2", "at_least: 3", "the scripts don't meet two-down: 2 of 3"),
+        ("of: acks, is: 2", "of: acks, is: 3", "acks is 2 when the scripts run"),
+        ("of: acks, is: 2", "of: acts, is: 2", "operation has no field acts"),
+        ("stated: {three: nodes}", "stated: {three: w}", "w is 2 when the scripts run"),
+        ("stated: {three: nodes}", "stated: {three: nodes, four: nodes}", "four"),
+        ("controls: [clients, nodes]", "controls: [clients, knobs]", "unknown control knobs"),
+        ("select: failed", "select: passed", "unknown goal passed"),
+        ("task: written", "task: wrote", "task must be one of down, written"),
+        ("[{command: {type: write, client: A, key: x, value: apple}}]", "[{command: {type: gossip}}]", "with nothing"),
+        ("until: down,", "until: written,", "the script looks like the mistake early"),
+        ("node: [n1, n2, n3]", "node: [n1, n2]", "this command isn't allowed in the puzzle"),
+        ("- {type: read, client: A, key: x}", "- {type: read, client: A}", "missing required field `key`"),
+        ("where: {type: read, outcome: fail}", "where: {type: read, outcome: ok}", "the script doesn't meet no-read"),
+        ("lasts_ms: 5", "lasts_ms: 0", "the simulation refuses this"),
+    ],
+)
+def test_problems_in_the_experiment(tmp_path: Path, before: str, after: str, reason: str) -> None:
+    (line,) = lines_of(problems(tmp_path, experiment=replaced(before, after)), reason)
+    # The line is where the change was, or close to it if the problem involves several lines.
+    assert abs(line - line_of(EXPERIMENT, before)) <= 8
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "reason"),
+    [
+        ("</section>", "</sections>", "mismatch"),
+        ("<h2>Why</h2>", "<h2>Why</h2> and more", "text in <section> must be"),
+        ("<h2>Try it</h2>", "<h4>Try it</h4>", "lessons can't contain <h4>"),
+        ("<h2>Try it</h2>", '<h2 onclick="alert(1)">Try it</h2>', "<h2> can't have the attribute onclick"),
+        *(
+            ("<h2>Try it</h2>", f'<h2><a href="{address}">Try it</a></h2>', "a link must start with https://")
+            for address in ("javascript:alert(1)", " JaVa&#9;script:alert(1)//https://", "data:text/html,x")
+        ),
+        ("<h2>Try it</h2>", "<script>alert(1)</script>", "lessons can't contain <script>"),
+        ('<section id="why">', '<section id="wherefore">', "but the HTML file has"),
+        ('data-choice="no"', 'data-choice="nay"', "the choices are no, yes, but the HTML file has nay, yes"),
+        ('data-task="down"', 'data-task="up"', "the tasks are down, written, but the HTML file has up, written"),
+        ('<p data-said="guess:no">You said no.</p>', "", "the choice no has no feedback"),
+        ('data-said="guess:no"', 'data-said="guess:maybe"', "unknown choice guess:maybe"),
+        ('<q-number of="acks"/>', '<q-number of="axe"/>', "unknown number axe"),
+        (
+            "You said no.",
+            "You said no, all of which is a thing that goes on and on and on until no listener can"
+            " remember where it began.",
+            "this sentence has",
+        ),
+        ("A second one does not.", "", "the explanation must have 3 sentences, not 2"),
+        ("Three copies", "Seven copies", "the number Seven has no source"),
+        ("Three copies", "3 copies", "the number 3 has no source"),
+        ("Three copies", '<q-term of="three">Three</q-term> copies', "the glossary has no term three"),
+        ("The write was OK with", "The write was &nbsp; OK with", "nbsp"),
+    ],
+)
+def test_problems_in_the_text(tmp_path: Path, before: str, after: str, reason: str) -> None:
+    assert lines_of(problems(tmp_path, prose=replaced(before, after)), reason)
+
+
+def test_the_structure_of_an_experiment_is_checked(tmp_path: Path) -> None:
+    steps = line_of(EXPERIMENT, "steps:")
+    found = problems(tmp_path, experiment=replaced("kind: number", "kind: why"))
+    assert f"17-mine.yaml:{steps}: a step of the kind number is missing" in found
+    (tmp_path / "17-mine.yaml").unlink()
+    found = problems(tmp_path, experiment=replaced("id: why\n    kind: why", "id: why\n    kind: claim"))
+    assert f"17-mine.yaml:{steps}: a step of the kind why is missing" in found
+
+
+def test_a_claim_must_hold_at_any_pace(tmp_path: Path) -> None:
+    found = problems(tmp_path, experiment=replaced("outcome: ok}", "outcome: ok, invoked_us: {max: 5000}}"))
+    assert lines_of(found, "at a slow learner's pace, the scripts don't meet written")
+    assert not any("hasty" in problem for problem in found)
+
+
+def test_a_lesson_from_an_older_version_is_still_valid() -> None:
+    (lesson,) = Library(Path(__file__).with_name("older"))
+    assert check(lesson) == []
+
+
+def test_two_lessons_cannot_have_the_same_slug(tmp_path: Path) -> None:
+    for number in (17, 18):
+        (tmp_path / f"{number}-mine.html").write_text(PROSE)
+        (tmp_path / f"{number}-mine.yaml").write_text(EXPERIMENT)
+    with pytest.raises(BrokenLesson, match=r"18-mine\.\w+:1: another lesson has the slug mine"):
+        Library(tmp_path)
+
+
+def test_the_command_creates_and_checks_a_lesson(tmp_path: Path) -> None:
+    run = CliRunner().invoke
+    made = run(main, ["lessons", "new", "17-mine", "--folder", str(tmp_path)])
+    assert made.exit_code == 0, made.output
+    checked = run(main, ["lessons", "check", str(tmp_path)])
+    assert checked.exit_code == 0
+    assert checked.output.startswith("17-mine: OK. Goals: 5, numbers: 2, digest: ")
+    path = tmp_path / "17-mine.yaml"
+    path.write_text(path.read_text().replace("is: 2", "is: 3"))
+    refused = run(main, ["lessons", "check", str(tmp_path / "17-mine.html")])
+    assert refused.exit_code == 1
+    assert refused.stderr == (f"17-mine.yaml:{line_of(EXPERIMENT, 'is: 2')}: acks is 2 when the scripts run\n")
+
+
+@pytest.mark.parametrize("name", ["mine", "1-mine", "17-Mine", "17-mine/other"])
+def test_an_invalid_name_is_refused_and_creates_nothing(tmp_path: Path, name: str) -> None:
+    refused = CliRunner().invoke(main, ["lessons", "new", name, "--folder", str(tmp_path)])
+    assert refused.exit_code == 2
+    assert list(tmp_path.iterdir()) == []
+
+
+def test_an_existing_lesson_is_not_overwritten(tmp_path: Path) -> None:
+    (tmp_path / "17-mine.html").write_text("mine")
+    refused = CliRunner().invoke(main, ["lessons", "new", "17-mine", "--folder", str(tmp_path)])
+    assert refused.exit_code == 2
+    assert (tmp_path / "17-mine.html").read_text() == "mine"

@@ -1,0 +1,65 @@
+"""Every built-in lesson is complete and correct, and matches its transcript."""
+
+import sys
+
+import pytest
+
+from engine import Simulation
+from tests.support.lesson_transcripts import FOLDER, transcript, transcript_of
+from webapp.lessons.checking import check
+from webapp.lessons.lesson import Lesson
+from webapp.lessons.library import built_in
+from webapp.lessons.prose import TERMS
+from webapp.lessons.script_run import begins_us
+from webapp.lessons.text_checks import terms_problems
+from webapp.rooms.scenarios import scenario_of, text_of
+
+RENEW = f"if it is meant, run `{sys.executable} -m tests.webapp.lessons.renew` and read the difference"
+
+LESSONS = list(built_in())
+
+each = pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.slug)
+
+
+def test_there_are_sixteen_in_order() -> None:
+    assert [lesson.number for lesson in LESSONS] == list(range(1, 17))
+    assert len({lesson.title for lesson in LESSONS}) == 16
+    assert {path.stem for path in FOLDER.glob("*.txt")} == {lesson.slug for lesson in LESSONS}, RENEW
+
+
+@each
+def test_lessons_are_complete_and_match_their_runs(lesson: Lesson) -> None:
+    assert [str(problem) for problem in check(lesson)] == []
+    assert lesson.experiment.stated or not any(step.numbers for step in lesson.experiment.steps)
+
+
+@each
+def test_transcripts_have_not_changed(lesson: Lesson) -> None:
+    golden = transcript_of(lesson.slug)
+    assert golden.exists(), f"there is no transcript: {RENEW}"
+    assert transcript(lesson).splitlines() == golden.read_text().splitlines(), RENEW
+
+
+@each
+def test_every_step_can_be_opened_and_shown(lesson: Lesson) -> None:
+    """A step's room contains the canonical run up to this step. “Show me” continues it."""
+    story, puzzle = lesson.experiment.story, lesson.experiment.puzzle
+    for place, step in enumerate(story.steps):
+        for show in (False, True):
+            opening = lesson.opening(step.id, show=show)
+            assert scenario_of(text_of(opening.scenario)) == opening.scenario
+            if step.kind == "puzzle":
+                assert opening.clock_us == begins_us(puzzle, 0)
+                continue
+            assert opening.clock_us == begins_us(story, place)
+            before = sum(len(earlier.script) for earlier in story.steps[: place + show])
+            assert len(opening.scenario.script) == before + len(story.scenario.prepared)
+    opening = lesson.opening(story.steps[-2].id, show=True)
+    simulation = Simulation(opening.scenario, opening.seed)
+    simulation.run_until(opening.scenario.ends_us)
+    assert simulation.digest() == lesson.run.digest
+
+
+def test_terms_are_explained_before_they_are_used() -> None:
+    assert [str(problem) for problem in terms_problems(LESSONS)] == []
+    assert set(built_in().introduced()) <= set(TERMS)

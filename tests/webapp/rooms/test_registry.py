@@ -1,0 +1,158 @@
+"""During a replay, others can request, leave, or fork the same room."""
+
+import gc
+import json
+import threading
+import urllib.request
+import weakref
+from pathlib import Path
+
+import pytest
+
+from engine.commands import Configure, Write
+from engine.outcomes import Refused
+from tests.support.clients import Client
+from tests.support.rooms import Site, busy_room
+from tests.support.server import Server
+from webapp.rooms.commands import Pause, SetSpeed, Step
+from webapp.rooms.frames import Frame
+from webapp.rooms.registry import BRANCHES_MAX
+from webapp.rooms.ticker import UNLOAD_AFTER_S
+
+
+def test_a_room_is_replayed_once_for_everyone_who_needs_it(site: Site) -> None:
+    room = busy_room(site)
+    site.rooms.close()
+    again = Site(site.path.parent)
+    slices: list[str] = []
+    second_replays = threading.Event()
+
+    def yield_control() -> None:
+        slices.append(threading.current_thread().name)
+        if second.name in slices:
+            second_replays.set()
+        if len(slices) == 1:
+            second.start()
+            second_replays.wait(0.3)
+
+    again.rooms.yield_control = yield_control
+    second = threading.Thread(target=lambda: again.rooms.peek(room), name="second")
+    first = again.rooms.peek(room)
+    second.join()
+    assert set(slices) == {threading.current_thread().name}
+    assert again.rooms.peek(room) == first
+
+
+def test_an_unloaded_room_frees_its_memory_without_garbage_collection(site: Site) -> None:
+    room = busy_room(site)
+    actors = [weakref.ref(actor) for actor in site.rooms.look_at(room).first.simulation._cluster.actors.values()]
+    gc.collect()
+    gc.disable()
+    try:
+        site.rooms.leave(room)
+        site.pass_time(UNLOAD_AFTER_S + 1, tick_s=1)
+        assert not site.rooms.is_loaded(room)
+        assert not any(actor() for actor in actors)
+    finally:
+        gc.enable()
+
+
+def test_people_who_left_before_the_room_was_loaded_are_not_viewers(site: Site) -> None:
+    room = site.rooms.open("five-masters", 1)
+    site.rooms.submit(room, "t", SetSpeed(1.0))
+
+    def gone(frame: Frame) -> None:
+        raise Refused("not_in_a_room")
+
+    with pytest.raises(Refused, match="not_in_a_room"):
+        site.rooms.join(room, gone)
+    before = site.keyframe(room)
+    site.pass_time(1)
+    assert site.keyframe(room) == before, "without viewers, the room is paused"
+
+
+def test_people_who_join_together_get_the_same_current_keyframe(site: Site) -> None:
+    room = busy_room(site)
+    shown: list[Frame] = []
+
+    def come() -> Frame:
+        site.rooms.join(room, shown.append)
+        return shown[-1]
+
+    first = come()
+    assert come() is first
+    site.rooms.submit(room, "teacher", Write("A", "x", "new"))
+    second = come()
+    assert (second.now_us, second.seq) == (first.now_us, first.seq + 1)
+    assert any(getattr(change.fields, "value", None) == "new" for change in second.changes)
+    site.pass_time(0.1)
+    third = come()
+    assert third.now_us > second.now_us
+    assert come() is third
+
+
+def test_two_parallel_forks_do_not_exceed_the_limit_of_branches(site: Site) -> None:
+    room = site.rooms.open("five-masters", 1)
+    for _ in range(BRANCHES_MAX - 2):
+        site.branch_trees.fork(room, "t", 0)
+    made: list[str] = []
+
+    def yield_control() -> None:
+        site.rooms.yield_control = lambda: None
+        made.append(site.branch_trees.fork(room, "other", 0))
+
+    site.rooms.yield_control = yield_control
+    with pytest.raises(Refused, match="too_many_branches"):
+        site.branch_trees.fork(room, "t", 0)
+    assert made
+    assert len(site.branch_trees.branches(room).branches) == BRANCHES_MAX
+
+
+def test_after_a_crash_an_unloaded_room_is_at_its_last_command(site: Site) -> None:
+    room = site.rooms.open("five-masters", 1)
+    site.rooms.submit(room, "t", Pause())
+    site.rooms.submit(room, "t", Write("A", "x", "one"))
+    for _ in range(5):
+        site.rooms.submit(room, "t", Step())
+    before = site.rooms.digest(room)
+    assert before.at_us > 0
+    # No clock position was stored, as after a kill.
+    after = Site(site.path.parent)
+    assert after.branch_trees.branches(room).branches[0].clock_us == before.at_us
+    assert after.rooms.digest(after.sharing.copy(room, None, "guest")) == before
+    assert after.rooms.log(room)[1] == site.rooms.log(room)[1]
+
+
+def test_a_connection_that_closes_during_a_replay_leaves_no_viewer(tmp_path: Path) -> None:
+    site = Site(tmp_path)
+    room = site.rooms.open("five-masters", 1)
+    site.rooms.join(room, lambda frame: None)
+    site.rooms.submit(room, "t", SetSpeed(1.0))
+    site.rooms.submit(room, "t", Configure(gossip_every_us=20))
+    site.pass_time(4)
+    site.rooms.close()
+    with Server(tmp_path) as server:
+        address = f"{server.address}socket.io/?EIO=4&transport=polling"
+
+        def post(text: str) -> bytes:
+            request = urllib.request.Request(f"{address}&sid={sid}", text.encode(), method="POST")
+            with urllib.request.urlopen(request, timeout=20) as response:
+                return bytes(response.read())
+
+        with urllib.request.urlopen(address, timeout=20) as response:
+            sid = json.loads(response.read()[1:])["sid"]
+        post("40")
+        joining = threading.Thread(target=post, args=("421" + json.dumps(["join", {"room": room}]),))
+        joining.start()
+        with Client(server) as other:
+            other.open()
+            post("1")
+            joining.join()
+            clocks = [other.ask("peek", {"room": room})["frame"]["now_us"]]
+            # The server keeps ticking, and another room continues.
+            other.do("set_speed", speed=1.0)
+            other.do("write", client="A", key="x", value="one")
+            other.until(lambda: any(operation["outcome"] == "ok" for operation in other.operations()))
+            clocks.append(other.ask("peek", {"room": room})["frame"]["now_us"])
+        assert clocks[0] == clocks[1], "a room without viewers is paused"
+        assert "Traceback" not in server.errors, server.errors

@@ -1,0 +1,184 @@
+"""The retention period deletes unused data and nothing else."""
+
+import logging
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from engine.commands import Crash
+from engine.outcomes import Refused
+from tests.support.rooms import busy_room
+from tests.webapp.classroom.test_state import School
+from webapp.retention import DAY_MS, ROOMS_AT_ONCE, Retention, Swept
+from webapp.rooms import snapshots
+from webapp.rooms.ticker import UNLOAD_AFTER_S
+from webapp.settings import ServerSettings
+
+
+class House:
+    """A school whose calendar the test controls."""
+
+    def __init__(self, folder: Path) -> None:
+        self.school = School(folder)
+        self.site = self.school.site
+        self.rests = 0
+        self.now_ms = self.site.store.now_ms()
+        self.site.store.clock_ns = lambda: self.now_ms * 1_000_000
+
+    def keeping(self, **days: int) -> Retention:
+        settings = ServerSettings(**days)
+        classes = self.school.classes
+        return Retention(
+            settings, self.site.store, classes.store, self.site.rooms, classes, self._rest, lambda: self.now_ms
+        )
+
+    def _rest(self, _seconds: float) -> None:
+        self.rests += 1
+
+    def pass_days(self, days: int) -> None:
+        """Unload everything, then let days pass."""
+        self.site.pass_time(UNLOAD_AFTER_S + 2, tick_s=1)
+        self.school.classes.tick()
+        self.now_ms += days * DAY_MS
+
+    def has(self, room: str) -> bool:
+        try:
+            self.site.rooms.row(room)
+        except Refused:
+            return False
+        return True
+
+
+@pytest.fixture
+def house(tmp_path: Path) -> Iterator[House]:
+    house = House(tmp_path)
+    yield house
+    house.school.close()
+
+
+def test_by_default_unused_data_is_kept_for_months(house: House) -> None:
+    room = house.site.rooms.open("five-masters", 1)
+    class_id, _, _ = house.school.open()
+    house.pass_days(180)
+    assert house.keeping().sweep() == Swept()
+    house.pass_days(1)
+    assert house.keeping(keep_rooms_days=0).sweep() == Swept()
+    assert house.keeping().sweep() == Swept(rooms=1)
+    assert not house.has(room)
+    house.pass_days(219)
+    assert house.keeping().sweep() == Swept()
+    house.pass_days(1)
+    assert house.keeping(keep_classes_days=0).sweep() == Swept()
+    assert house.keeping().sweep() == Swept(classes=1)
+    assert house.school.classes.store.class_row(class_id) is None
+
+
+def test_after_eight_days_the_snapshot_is_deleted_and_the_room_is_unchanged(
+    house: House, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(snapshots, "WORTH", 500)
+    site = house.site
+    old, recent = busy_room(site), busy_room(site)
+    digest = site.rooms.digest(old)
+    site.rooms.leave(old)
+    site.rooms.leave(recent)
+    house.pass_days(8)
+    site.rooms.peek(recent)
+    site.pass_time(UNLOAD_AFTER_S + 2, tick_s=1)
+    house.now_ms += 1
+    assert site.count("snapshots") == 2
+    assert house.keeping().sweep() == Swept()
+    assert site.store.snapshot(old, snapshots.MADE_BY) is None
+    assert site.store.snapshot(recent, snapshots.MADE_BY) is not None
+    assert site.rooms.digest(old) == digest
+
+
+def test_only_unused_rooms_are_deleted(house: House) -> None:
+    rooms = house.site.rooms
+    old, used, watched = (rooms.open("five-masters", 1) for _ in range(3))
+    rooms.join(watched, lambda frame: None)
+    house.pass_days(8)
+    rooms.peek(used)
+    house.pass_days(3)
+    assert house.keeping(keep_rooms_days=10).sweep() == Swept(rooms=1)
+    assert [house.has(room) for room in (old, used, watched)] == [False, True, True]
+    rooms.leave(watched)
+    house.pass_days(11)
+    assert house.keeping(keep_rooms_days=10).sweep() == Swept(rooms=2)
+    assert not house.has(watched)
+    assert house.site.count("rooms") == house.site.count("log") == 0
+
+
+def test_rooms_that_another_process_has_loaded_stay(house: House) -> None:
+    room = house.site.rooms.open("five-masters", 1)
+    house.site.rooms.load(room)
+    other = House(house.site.path.parent)
+    other.now_ms = house.now_ms + 12 * 3_600_000
+    assert other.keeping(keep_rooms_days=1).sweep() == Swept()
+    house.pass_days(2)
+    other.now_ms = house.now_ms
+    assert other.keeping(keep_rooms_days=1).sweep() == Swept(rooms=1)
+    other.school.close()
+
+
+def test_many_rooms_are_deleted_in_small_batches(house: House) -> None:
+    for _ in range(ROOMS_AT_ONCE * 2 + 1):
+        house.site.rooms.open("five-masters", 1)
+    house.pass_days(2)
+    assert house.keeping(keep_rooms_days=1).sweep() == Swept(rooms=ROOMS_AT_ONCE * 2 + 1)
+    assert house.rests == 3, "it yields after each batch"
+
+
+def test_a_branch_in_use_keeps_its_origin(house: House) -> None:
+    room = house.site.rooms.open("five-masters", 1)
+    house.site.rooms.submit(room, "t", Crash("n1"))
+    branch = house.site.branch_trees.fork(room, "t", 0)
+    house.pass_days(2)
+    house.site.rooms.peek(branch)
+    assert house.keeping(keep_rooms_days=1).sweep() == Swept()
+    house.pass_days(2)
+    assert house.keeping(keep_rooms_days=1).sweep() == Swept(rooms=2)
+
+
+def test_recordings_have_their_own_retention_period(house: House) -> None:
+    rooms = house.site.rooms
+    room = rooms.open("five-masters", 1)
+    row, entries = rooms.log(room)
+    house.site.sharing.seal("shared", row, entries)
+    house.pass_days(3)
+    assert house.keeping(keep_rooms_days=2).sweep() == Swept(rooms=1)
+    assert house.has("shared")
+    assert house.keeping(keep_runs_days=2).sweep() == Swept(runs=1)
+    assert not house.has("shared")
+
+
+def test_an_inactive_class_is_deleted_with_all_its_data(house: House, caplog: pytest.LogCaptureFixture) -> None:
+    quiet, _, _ = house.school.open()
+    stage = house.school.classes.state(quiet).stage
+    busy, owner, code = house.school.open()
+    house.pass_days(20)
+    assert house.keeping(keep_rooms_days=1).sweep() == Swept(), "its rooms are the class's"
+    house.school.classes.join(code, "Anna")
+    # In the school, no time has passed. So the other class is still loaded, and counts as used.
+    assert house.keeping(keep_classes_days=10).sweep() == Swept(classes=1)
+    assert not house.has(stage)
+    with pytest.raises(Refused, match="unknown_class"):
+        house.school.classes.state(quiet)
+    assert house.school.classes.state(busy).stage
+    assert owner.class_id == busy
+
+    house.pass_days(20)
+    house.now_ms += 40_000 * DAY_MS
+    keeping = house.keeping(keep_classes_days=10)
+
+    def stop(_seconds: float) -> None:
+        if house.site.count("classes") == 0:
+            raise InterruptedError
+
+    keeping._sleep = stop
+    caplog.set_level(logging.INFO)
+    with pytest.raises(InterruptedError):
+        keeping.for_ever()
+    assert house.site.count("rooms") == 0
+    assert busy not in caplog.text, "an id opens what it names"

@@ -1,0 +1,325 @@
+"""A server with low limits. Each limit says when to try again, and doesn't affect others.
+
+The server trusts a proxy's headers, so that each test can have its own address.
+"""
+
+import contextlib
+import http.client
+import itertools
+import json
+import select
+import time
+from collections.abc import Callable, Iterator
+from typing import Any
+from urllib.parse import urlsplit
+
+import pytest
+import websocket
+
+from tests.support.clients import Raw
+from tests.support.http_client import Answer
+from tests.support.server import ANSWER_WITHIN_S, Server
+from tests.webapp.rooms.test_link_codec import log
+
+_networks = itertools.count(1)
+
+# Short periods, so that a test can reach a limit and wait until it's over.
+LIMITS = {
+    "QUORUMSCOPE_PROXIES": "1",
+    "QUORUMSCOPE_CONNECTIONS": "5",
+    "QUORUMSCOPE_COMMANDS": "8/3 seconds",
+    "QUORUMSCOPE_COMMANDS_OF_ADDRESS": "12/3 seconds",
+    "QUORUMSCOPE_KILOBYTES": "20/3 seconds",
+    "QUORUMSCOPE_ROOMS_MADE": "4/3 seconds",
+    "QUORUMSCOPE_MEGABYTES_STORED": "1/minute",
+    "QUORUMSCOPE_REQUESTS": "10/3 seconds",
+    "QUORUMSCOPE_WRONG_CODES": "3/3 seconds",
+}
+
+
+@pytest.fixture(scope="module")
+def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
+    with Server(tmp_path_factory.mktemp("data"), **LIMITS) as server:
+        yield server
+        assert server.is_running, server.errors
+        assert server.stop() == 0
+        assert "Traceback" not in server.errors, server.errors
+
+
+class Network:
+    """An IP address, and the requests that come from it."""
+
+    def __init__(self, server: Server) -> None:
+        self.server = server
+        self.address = f"203.0.113.{next(_networks)}"
+        self.lines: list[Raw] = []
+
+    @property
+    def header(self) -> dict[str, str]:
+        return {"X-Forwarded-For": self.address}
+
+    def line(self) -> Raw:
+        self.lines.append(Raw(self.server, header=self.header))
+        return self.lines[-1]
+
+    def request(self, method: str, path: str, body: Any = None, accept: str = "*/*") -> Answer:
+        connection = http.client.HTTPConnection(urlsplit(self.server.address).netloc, timeout=ANSWER_WITHIN_S)
+        headers = self.header | {"Content-Type": "application/json", "Accept": accept}
+        with contextlib.closing(connection):
+            connection.request(method, path, None if body is None else json.dumps(body), headers)
+            answer = connection.getresponse()
+            return Answer(answer.status, {name.lower(): value for name, value in answer.headers.items()}, answer.read())
+
+
+@pytest.fixture
+def network(server: Server) -> Iterator[Callable[[], Network]]:
+    """Create networks with their own addresses, and close their connections."""
+    made: list[Network] = []
+
+    def make() -> Network:
+        made.append(Network(server))
+        return made[-1]
+
+    yield make
+    for one in made:
+        for line in one.lines:
+            line.close()
+
+
+def until_refused(ask: Callable[[], Any]) -> Any:
+    """Send requests until one is refused, and return the error."""
+    for _ in range(50):
+        answer = ask()
+        if not answer["accepted"]:
+            return answer["error"]
+    raise AssertionError("nothing was refused")
+
+
+def wait(retry_s: int) -> None:
+    assert 1 <= retry_s <= 3
+    time.sleep(retry_s + 0.1)
+
+
+def command(line: Raw, kind: str, **fields: Any) -> Any:
+    return line.ask("command", {"command": {"type": kind, **fields}})
+
+
+def test_a_client_over_the_limit_can_continue_after_retry_s(
+    network: Callable[[], Network],
+) -> None:
+    here = network()
+    fast, calm = here.line(), here.line()
+    room = fast.ask("open", {"seed": 1})["room"]
+    assert calm.ask("join", {"room": room})["accepted"]
+    error = until_refused(lambda: command(fast, "write", client="A", key="x", value="1"))
+    assert error["code"] == "too_fast"
+    assert "8 in 3 s" in error["sentence"]
+    assert f"again in {error['retry_s']} s" in error["sentence"]
+    # Refused requests changed nothing, and other viewers still get answers.
+    assert calm.ask("digest", {})["seq"] == 7
+    wait(error["retry_s"])
+    accepted = command(fast, "crash", node="n1")
+    assert (accepted["accepted"], accepted["seq"]) == (True, 8)
+
+
+def test_connections_of_one_address_share_a_limit(network: Callable[[], Network]) -> None:
+    here, elsewhere = network(), network()
+    room = here.line().ask("open", {})["room"]
+    lines = [here.lines[0], here.line(), here.line()]
+    turn = itertools.cycle(lines)
+    error = until_refused(lambda: next(turn).ask("join", {"room": room}))
+    assert error["code"] == "too_fast_together"
+    assert elsewhere.line().ask("join", {"room": room})["accepted"]
+    wait(error["retry_s"])
+    assert lines[0].ask("join", {"room": room})["accepted"]
+
+
+def test_large_bodies_are_refused_unread(network: Callable[[], Network]) -> None:
+    line = network().line()
+    assert line.ask("open", {})["accepted"]
+    error = line.ask("unpack", {"packed": "x" * 30_000})["error"]
+    assert error["code"] == "too_much"
+    assert line.ask("digest", {})["error"]["code"] == "too_much"
+    wait(error["retry_s"])
+    assert line.ask("digest", {})["seq"] == 0
+
+
+def test_too_many_new_rooms_are_refused_and_you_stay_in_your_room(
+    network: Callable[[], Network],
+) -> None:
+    here = network()
+    lines = [here.line(), here.line()]
+    made: list[str] = []
+
+    def make() -> Any:
+        answer = lines[len(made) % 2].ask("open", {})
+        made.append(answer.get("room"))
+        return answer
+
+    error = until_refused(make)
+    assert (error["code"], len(made)) == ("too_many_rooms", 5)
+    assert "limit is 4 in" in error["sentence"]
+    assert lines[0].ask("digest", {})["accepted"]
+    # The limit also applies to other ways of creating rooms.
+    for event, asked in (
+        ("copy", {"room": made[0]}),
+        ("fork", {"at_us": 0}),
+        ("lesson", {"slug": "one-leader", "step": "one-write"}),
+    ):
+        refusal = lines[0].ask(event, asked)["error"]
+        assert refusal["code"] == "too_many_rooms", event
+    told = here.request("POST", "/classes", {"title": "One more"})
+    assert (told.status, told.error["code"]) == (429, "too_many_rooms")
+    assert network().line().ask("open", {})["accepted"]
+    wait(error["retry_s"])
+    assert lines[0].ask("open", {})["accepted"]
+
+
+def test_copies_of_a_long_log_cost_what_they_store(network: Callable[[], Network]) -> None:
+    here = network().line()
+    room = here.ask("unpack", {"packed": log(*[{"type": "pause"}, {"type": "run"}] * 2_500)})["room"]
+    assert [here.ask("copy", {"room": room})["accepted"] for _ in range(2)] == [True, True]
+    assert here.ask("copy", {"room": room})["error"]["code"] == "too_much_stored"
+    assert here.ask("digest", {})["accepted"]
+    assert network().line().ask("copy", {"room": room})["accepted"]
+
+
+def test_each_address_has_a_limit_of_connections(server: Server, network: Callable[[], Network]) -> None:
+    here = network()
+    lines = [here.line() for _ in range(5)]
+    late = Raw(server, connect=False, header=here.header)
+    here.lines.append(late)
+    told = knock(late)
+    assert told.startswith("44")
+    error = json.loads(told[2:])["data"]
+    assert (error["code"], error["retry_s"]) == ("too_many_connections", 10)
+    assert "5 open pages" in error["sentence"]
+    assert lines[0].ask("open", {})["accepted"]
+    assert network().line().ask("open", {})["accepted"]
+    lines.pop().close()
+    deadline = time.monotonic() + ANSWER_WITHIN_S
+    while told.startswith("44"):
+        assert time.monotonic() < deadline
+        told = knock(late)
+    assert late.ask("open", {})["accepted"]
+
+
+def knock(line: Raw) -> str:
+    """Try to connect, and return the packet that accepts or refuses it."""
+    line.send("40")
+    while not (told := str(line.socket.recv())).startswith(("40", "44")):
+        pass
+    return told
+
+
+def test_connections_without_a_session_count(server: Server, network: Callable[[], Network]) -> None:
+    here = network()
+    for _ in range(10):
+        here.lines.append(Raw(server, connect=False, header=here.header))
+    with pytest.raises(websocket.WebSocketBadStatusException) as caught:
+        Raw(server, connect=False, header=here.header)
+    assert caught.value.status_code == 429
+    assert caught.value.resp_headers is not None
+    assert caught.value.resp_headers["retry-after"] == "10"
+    refused = here.request("GET", "/glossary")
+    assert (refused.status, refused.error["code"]) == (429, "too_many_connections")
+    assert here.request("GET", "/healthz").status == 200
+    assert network().line().ask("open", {})["accepted"]
+    here.lines.pop().close()
+    deadline = time.monotonic() + ANSWER_WITHIN_S
+    while here.request("GET", "/glossary").status == 429:
+        assert time.monotonic() < deadline
+
+
+def test_sessions_of_polling_clients_count(network: Callable[[], Network]) -> None:
+    here = network()
+    begun = [here.request("GET", "/socket.io/?EIO=4&transport=polling") for _ in range(6)]
+    assert [answer.status for answer in begun] == [200] * 5 + [429]
+    assert 10 < int(begun[-1].headers["retry-after"]) <= 20
+    assert network().request("GET", "/socket.io/?EIO=4&transport=polling").status == 200
+
+
+def test_pages_get_an_error_page_and_programs_get_json(network: Callable[[], Network]) -> None:
+    here = network()
+    statuses = [here.request("GET", "/glossary").status for _ in range(11)]
+    assert statuses == [200] * 10 + [429]
+    page = here.request("GET", "/glossary", accept="text/html")
+    assert page.status == 429
+    retry_s = int(page.headers["retry-after"])
+    assert f"Try again in {retry_s} s" in page.text
+    told = here.request("GET", "/r/nosuchroom/history")
+    assert (told.status, told.error["code"]) == (429, "too_many_requests")
+    assert told.error["retry_s"] == int(told.headers["retry-after"])
+    assert network().request("GET", "/glossary").status == 200
+    # Static files and the operator's pages have no limit.
+    style = page.text.partition('rel="stylesheet" href="')[2].partition('"')[0]
+    assert here.request("GET", style).status == 200
+    wait(told.error["retry_s"])
+    assert here.request("GET", "/glossary").status == 200
+
+
+def test_a_replaced_code_does_not_use_up_the_limits_of_the_network(network: Callable[[], Network]) -> None:
+    here = network()
+    one = json.loads(here.request("POST", "/classes", {"title": "Quorums"}).content)
+    teacher = here.line()
+    assert teacher.ask("enter", {"key": one["key"]})["accepted"]
+    assert teacher.ask("class", {"command": {"type": "new_code"}})["accepted"]
+    for _ in range(12):
+        told = here.request("POST", "/classes/find", {"code": one["code"]})
+        assert (told.status, told.error["code"]) == (410, "old_code")
+    assert here.request("GET", "/join").status == 200
+    assert here.request("POST", "/classes/find", {"code": "222222"}).error["code"] == "unknown_code"
+
+
+def test_people_in_a_class_have_their_own_allowance(network: Callable[[], Network]) -> None:
+    here = network()
+    one = json.loads(here.request("POST", "/classes", {"title": "Quorums"}).content)
+    lines = [here.line(), here.line()]
+    turn = itertools.cycle(lines)
+    assert until_refused(lambda: next(turn).ask("open", {}))["code"] in ("too_fast_together", "too_many_rooms")
+    while lines[0].ask("digest", {})["accepted"] or lines[1].ask("digest", {})["accepted"]:
+        pass
+    assert here.line().ask("enter", {"key": one["key"]})["accepted"]
+
+
+def test_rooms_of_groups_count(network: Callable[[], Network]) -> None:
+    here = network()
+    one = json.loads(here.request("POST", "/classes", {"title": "Quorums"}).content)
+    line = here.line()
+    assert line.ask("enter", {"key": one["key"]})["accepted"]
+    groups = {"command": {"type": "mode", "mode": "hands_on", "groups": 4}}
+    error = line.ask("class", groups)["error"]
+    assert error["code"] == "too_many_rooms"
+    # You can always return to the class cluster.
+    assert line.ask("class", {"command": {"type": "mode", "mode": "follow"}})["accepted"]
+    wait(error["retry_s"])
+    assert line.ask("class", groups)["accepted"]
+
+
+def test_join_codes_cannot_be_guessed_for_long(network: Callable[[], Network]) -> None:
+    teacher, guesser = network(), network()
+    one = json.loads(teacher.request("POST", "/classes", {"title": "Quorums"}).content)
+    right = {"code": one["code"]}
+    for _ in range(3):
+        wrong = guesser.request("POST", "/classes/find", {"code": "XXXXXX"})
+        assert (wrong.status, wrong.error["code"]) == (404, "unknown_code")
+    # Now even the right code is refused.
+    told = guesser.request("POST", "/classes/find", right)
+    assert (told.status, told.error["code"]) == (429, "too_many_guesses")
+    joining = guesser.request("POST", f"/classes/{one['class_id']}/members", right | {"name": "Ada"})
+    assert joining.status == 429
+    assert teacher.request("POST", "/classes/find", right).status == 200
+    wait(told.error["retry_s"])
+    assert guesser.request("POST", "/classes/find", right).status == 200
+
+
+def test_one_address_cannot_take_all_processes(server: Server, network: Callable[[], Network]) -> None:
+    here, elsewhere = network(), network()
+    with contextlib.ExitStack() as open_lines:
+        first, second = (http.client.HTTPConnection(urlsplit(server.address).netloc, timeout=20) for _ in range(2))
+        for connection in (first, second):
+            open_lines.callback(connection.close)
+            connection.request("GET", "/staleness?n=9&r=5&w=5&trials=1000000", headers=here.header)
+        assert b"progress" in first.getresponse().readline()
+        assert elsewhere.request("GET", "/scenarios/five-masters/history").status == 200
+        assert select.select([second.sock], [], [], 0)[0] == [], "the second one waits for the first"

@@ -1,0 +1,236 @@
+"""Rate limits per connection and address, with a fake clock and a real Redis."""
+
+import tempfile
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+
+import pytest
+
+from engine.outcomes import Refused
+from tests.support.services import Redis
+from webapp.limits.counters import Counters
+from webapp.limits.limits import Limits, network
+from webapp.settings import SETTINGS, ServerSettings
+
+HERE, ELSEWHERE = "192.0.2.1", "192.0.2.2"
+CLASS = range(500)
+
+
+class Clock:
+    def __init__(self) -> None:
+        self.now_s = 1_000_000.0
+
+    def __call__(self) -> float:
+        return self.now_s
+
+
+@pytest.fixture
+def clock() -> Clock:
+    return Clock()
+
+
+def refused(ask: Callable[[], object]) -> Refused:
+    with pytest.raises(Refused) as caught:
+        ask()
+    return caught.value
+
+
+def test_a_refusal_says_when_to_try_again(clock: Clock) -> None:
+    limits = Limits(ServerSettings(commands="3/10 seconds"), clock=clock)
+    for _ in range(3):
+        limits.asked("a", HERE, 100)
+    clock.now_s += 3.5
+    too_fast = refused(lambda: limits.asked("a", HERE, 100))
+    assert (too_fast.code, too_fast.facts["max"], too_fast.facts["within_s"]) == ("too_fast", 3, 10)
+    assert too_fast.facts["retry_s"] == 7
+    clock.now_s += 6.4
+    assert refused(lambda: limits.asked("a", HERE, 100)).facts["retry_s"] == 1
+    clock.now_s += 0.2
+    limits.asked("a", HERE, 100)
+
+
+def test_limits_do_not_affect_others(clock: Clock) -> None:
+    limits = Limits(ServerSettings(commands="3/second", commands_of_address="5/second"), clock=clock)
+    for _ in range(3):
+        limits.asked("a", HERE, 100)
+    for _ in range(100):
+        refused(lambda: limits.asked("a", HERE, 100))
+    for _ in range(2):
+        limits.asked("b", HERE, 100)
+    assert refused(lambda: limits.asked("b", HERE, 100)).code == "too_fast_together"
+    limits.asked("c", ELSEWHERE, 100)
+
+
+def test_every_window_of_a_limit_counts(clock: Clock) -> None:
+    limits = Limits(ServerSettings(commands="2/second;3/minute"), clock=clock)
+    for _ in range(2):
+        limits.asked("a", HERE, 100)
+    assert refused(lambda: limits.asked("a", HERE, 100)).facts["within_s"] == 1
+    clock.now_s += 1
+    limits.asked("a", HERE, 100)
+    assert refused(lambda: limits.asked("a", HERE, 100)).facts["within_s"] == 60
+
+
+def test_bytes_count(clock: Clock) -> None:
+    limits = Limits(ServerSettings(kilobytes="10/minute"), clock=clock)
+    limits.asked("a", HERE, 9_900)
+    too_much = refused(lambda: limits.asked("a", HERE, 101))
+    assert (too_much.code, too_much.facts["max"], too_much.facts["retry_s"]) == ("too_much", 10_000, 60)
+    limits.asked("b", HERE, 10_000)
+
+
+def test_a_client_that_ignores_refusals_floods_until_it_disconnects(clock: Clock) -> None:
+    limits = Limits(ServerSettings(commands="5/second"), clock=clock)
+    for _ in range(5):
+        limits.asked("a", HERE, 100)
+    for _ in range(10):
+        refused(lambda: limits.asked("a", HERE, 100))
+    assert not limits.floods("a")
+    refused(lambda: limits.asked("a", HERE, 100))
+    assert limits.floods("a")
+    assert not limits.floods("b")
+    limits.forget("a")
+    assert not limits.floods("a")
+    limits.asked("a", HERE, 100)
+
+
+def test_connections_and_requests_count_until_they_end(clock: Clock) -> None:
+    limits = Limits(ServerSettings(connections=2), clock=clock)
+    for begin, end, most, code in (
+        (limits.connected, limits.disconnected, 2, "too_many_connections"),
+        (limits.began, limits.ended, 4, "too_many_connections"),
+    ):
+        for _ in range(most):
+            begin(HERE)
+        one_more = refused(partial(begin, HERE))
+        assert (one_more.code, one_more.facts["max"]) == (code, most)
+        assert int(one_more.facts["retry_s"]) >= 1
+        begin(ELSEWHERE)
+        end(HERE)
+        begin(HERE)
+
+
+def test_only_wrong_codes_count(clock: Clock) -> None:
+    limits = Limits(ServerSettings(wrong_codes="2/minute"), clock=clock)
+    for _ in range(50):
+        limits.may_guess(HERE)
+    limits.missed(HERE)
+    limits.may_guess(HERE)
+    limits.missed(HERE)
+    assert refused(lambda: limits.may_guess(HERE)).facts["retry_s"] == 60
+    limits.may_guess(ELSEWHERE)
+    clock.now_s += 60
+    limits.may_guess(HERE)
+
+
+def test_an_ipv6_address_counts_for_its_network() -> None:
+    assert network("2001:db8:1:2:3::4") == network("2001:db8:1:2:ffff:ffff::") != network("2001:db8:1:3:3::4")
+    assert network("::ffff:192.0.2.1") == network(HERE) != network(ELSEWHERE)
+    # Not an IP address, as with Unix sockets.
+    assert network("") == ""
+    assert len(network("x" * 1_000)) == 64
+
+
+def test_zero_means_no_limit(clock: Clock) -> None:
+    read = {field: setting.parse("0") for field, setting in SETTINGS.items() if field in WITH_ZERO}
+    assert read.keys() == WITH_ZERO
+    limits = Limits(ServerSettings(**read), clock=clock)
+    for _ in range(10_000):
+        limits.connected(HERE)
+        limits.asked("a", HERE, 1_000_000)
+        limits.made(HERE)
+        limits.requested(HERE)
+        limits.began(HERE)
+        limits.polls(HERE)
+        limits.may_guess(HERE)
+        limits.missed(HERE)
+    assert not limits.floods("a")
+
+
+WITH_ZERO = {"connections", "rooms_made", "commands", "commands_of_address", "kilobytes", "requests", "wrong_codes"}
+
+
+def test_a_class_behind_one_address_reaches_no_limit(clock: Clock) -> None:
+    """Five hundred students share an address and stay within the limits.
+
+    They join within a minute, with ten requests each. Then they create copies, act every second, lose their
+    connections, and reconnect before the server notices.
+    """
+    limits = Limits(ServerSettings(), clock=clock)
+    for member in CLASS:
+        clock.now_s += 60 / len(CLASS)
+        for _ in range(10):
+            limits.requested(HERE)
+        limits.may_guess(HERE)
+        limits.made(HERE)
+        limits.connected(HERE)
+        come(limits, f"first-{member}")
+    for member in CLASS:
+        limits.made(HERE)
+        limits.asked(f"first-{member}", HERE, 150)
+        limits.requested(HERE)
+    for _ in range(60):
+        clock.now_s += 1
+        for member in CLASS:
+            limits.asked(f"first-{member}", HERE, 150)
+    clock.now_s += 1
+    for member in CLASS:
+        limits.connected(HERE)
+        come(limits, f"again-{member}")
+    for member in CLASS:
+        limits.disconnected(HERE)
+        limits.forget(f"first-{member}")
+
+
+def come(limits: Limits, connection: str) -> None:
+    """Connect, enter the class, and join the room."""
+    for _ in range(3):
+        limits.asked(connection, HERE, 300)
+
+
+def test_holding_down_a_key_reaches_no_limit(clock: Clock) -> None:
+    """Holding a key down stays within the limits.
+
+    A keyboard repeats 33 commands per second, for a minute. A teacher's page also reports its view ten times per
+    second.
+    """
+    limits = Limits(ServerSettings(), clock=clock)
+    for number in range(60 * 43):
+        clock.now_s += 1 / 43
+        limits.asked("teacher", HERE, 150 + number % 50)
+
+
+def test_many_addresses_do_not_fill_the_memory(clock: Clock) -> None:
+    counters = Counters(clock, entries_max=100)
+    for number in range(10_000):
+        counters.incr(f"address-{number}", 60)
+        assert len(counters) <= 100
+    # The latest addresses still count.
+    assert counters.incr("address-9999", 60) == 2
+    clock.now_s += 60
+    assert counters.get("address-9999") == 0
+    assert counters.incr("address-9999", 60) == 1
+
+
+@pytest.mark.deploy
+def test_processes_count_together_or_alone_without_redis() -> None:
+    with tempfile.TemporaryDirectory() as folder, Redis(Path(folder)) as redis:
+        settings = ServerSettings(rooms_made="4/hour", commands="1/hour", redis_url=redis.url)
+        one, other = Limits(settings), Limits(settings)
+        for _ in range(2):
+            one.made(HERE)
+            other.made(HERE)
+        for limits in (one, other):
+            too_many = refused(partial(limits.made, HERE))
+            assert too_many.code == "too_many_rooms"
+            assert 3_590 < int(too_many.facts["retry_s"]) <= 3_601
+        one.made(ELSEWHERE)
+        # A connection only belongs to one process.
+        one.asked("a", HERE, 100)
+        other.asked("a", HERE, 100)
+        redis.kill()
+        for _ in range(4):
+            one.made(HERE)
+        assert refused(lambda: one.made(HERE)).code == "too_many_rooms"
+        other.made(HERE)

@@ -1,0 +1,104 @@
+"""docs/OPERATION.md and the dashboard match the code."""
+
+import json
+import re
+from importlib import import_module
+
+import click
+
+from tests.support import ROOT
+from tests.webapp.server.monitoring.renew import HANDBOOK, names, renewed
+from webapp.cli import main
+from webapp.i18n.catalog import ENGLISH
+from webapp.monitoring.metrics import LIMITS, LOGGED, Metrics
+from webapp.settings import SETTINGS, SETTINGS_VARIABLE, ServerSettings
+from webapp.wire.error_codes import ALL_REFUSALS
+
+TEXT = HANDBOOK.read_text()
+DASHBOARD = json.loads((ROOT / "docs" / "operation" / "grafana.json").read_text())
+
+
+def test_the_table_of_metrics_is_up_to_date() -> None:
+    assert renewed(TEXT) == TEXT, "run `python -m tests.webapp.server.monitoring.renew`"
+
+
+def test_the_table_of_settings_is_complete() -> None:
+    table = TEXT.partition("| variable | default | what it does |\n|---|---|---|\n")[2].partition("\n\n")[0]
+    rows = [[cell.strip(" `") for cell in line.strip("|").split("|")] for line in table.splitlines()]
+    defaults = {field: getattr(ServerSettings(), field) for field in SETTINGS}
+    expected = [
+        (setting.variable, "" if defaults[field] is None else str(defaults[field]))
+        for field, setting in SETTINGS.items()
+    ]
+    assert [(variable, default) for variable, default, _ in rows] == expected
+    assert all(meaning.endswith(".") for *_, meaning in rows)
+
+
+def test_every_variable_in_the_docs_exists() -> None:
+    known = {setting.variable for setting in SETTINGS.values()} | {SETTINGS_VARIABLE}
+    assert set(re.findall(r"\b(?:QUORUMSCOPE_\w+|\w+_URL)\b", TEXT)) <= known
+
+
+def _is_limit(code: str) -> bool:
+    """Return True if a code means that something has reached a limit."""
+    sentence = ENGLISH.words[f"refused.{code}"]
+    return code in LIMITS or code.startswith("disk_") or ("{max}" in sentence and "{min}" not in sentence)
+
+
+def test_the_table_of_limits_is_complete() -> None:
+    table = TEXT.partition("| resource | limit | above it |\n")[2].partition("\n\n")[0]
+    codes = {code for line in table.splitlines() for code in re.findall(r"`(\w+)`", line.split("|")[3])}
+    assert {code for code in ALL_REFUSALS if _is_limit(code)} <= codes <= set(ALL_REFUSALS)
+    rates = {setting.variable for setting in SETTINGS.values() if setting.parse is SETTINGS["commands"].parse}
+    assert rates <= set(re.findall(r"`(QUORUMSCOPE_\w+)`", table))
+    constants = re.findall(r"\| ([\d,]+) \(`([\w.]+)\.(\w+)`\)", table)
+    assert len(constants) == table.count("(`") - table.count(".py`)")
+    for value, module, name in constants:
+        assert value == f"{getattr(import_module(module), name):,.0f}", name
+
+
+def _command(words: list[str]) -> click.Command:
+    context = click.Context(main)
+    found: click.Command = main
+    for word in words:
+        assert isinstance(found, click.Group), words
+        inner = found.get_command(context, word)
+        assert inner is not None, words
+        found = inner
+    return found
+
+
+def test_every_command_in_the_docs_exists_with_its_options() -> None:
+    named = re.findall(r"quorumscope ((?:[a-z]+(?:-[a-z]+)* ?)+)([^\n`#]*)", TEXT)
+    assert len(named) > 12
+    for words, rest in named:
+        command = _command(words.split())
+        options = {name for parameter in command.params for name in parameter.opts} | {"--help"}
+        assert set(re.findall(r"--[a-z]+", rest)) <= options, words
+
+
+def test_every_linked_file_exists() -> None:
+    links = re.findall(r"\]\(([^)#]+)\)", TEXT)
+    assert len(links) > 2
+    for link in links:
+        assert (HANDBOOK.parent / link).exists(), link
+
+
+def _queried() -> set[str]:
+    queries = [target["expr"] for panel in DASHBOARD["panels"] for target in panel["targets"]]
+    return {name for query in queries for name in re.findall(r"\b(?:quorumscope|process|python)_\w+", query)}
+
+
+def test_the_dashboard_shows_every_metric_of_ours() -> None:
+    known = {name for metric in Metrics().registry.collect() for name in names(metric)}
+    assert _queried() <= known
+    assert {name for name in known if name.startswith("quorumscope_")} <= _queried()
+
+
+def test_dashboard_panels_have_different_positions() -> None:
+    places = [(panel["gridPos"]["x"], panel["gridPos"]["y"]) for panel in DASHBOARD["panels"]]
+    assert len(set(places)) == len(places) > 8
+
+
+def test_limits_in_the_metrics_are_refusals() -> None:
+    assert LIMITS < LOGGED <= set(ALL_REFUSALS)

@@ -1,0 +1,35 @@
+"""A short run of ``python -m tests.webapp.server.security.fuzz``."""
+
+from pathlib import Path
+
+from tests.support.invalid_messages import EVENTS, Maker
+from tests.support.server import Server
+from tests.webapp.server.security.fuzz import GROWS_MB_MAX, WITHOUT_LIMITS, Fuzz, check_server, memory_mb
+from webapp.wire.error_codes import ALL_REFUSALS
+
+MESSAGES = 3_000
+
+
+def test_malicious_messages_get_answers_and_leave_the_server_unharmed(tmp_path: Path) -> None:
+    with Server(tmp_path, **WITHOUT_LIMITS) as server:
+        fuzz = Fuzz(server, seed=7)
+        fuzz.run(MESSAGES // 5)
+        before_mb = memory_mb(server)
+        fuzz.run(MESSAGES - MESSAGES // 5)
+        check_server(server)
+        assert memory_mb(server) - before_mb < GROWS_MB_MAX
+    # Many messages get past the format checks, and some are even accepted.
+    assert fuzz.answers["accepted"] > MESSAGES / 20
+    assert fuzz.answers["invalid"] > MESSAGES / 5
+    assert len(fuzz.answers.keys() & ALL_REFUSALS.keys()) > 20
+
+
+def test_equal_seeds_give_equal_messages_of_every_kind() -> None:
+    def made(seed: int) -> list[str | bytes]:
+        maker = Maker(seed)
+        return [maker.packet(number).data for number in range(2_000)]
+
+    assert made(3) == made(3) != made(4)
+    text = "\n".join(packet for packet in made(3) if isinstance(packet, str))
+    assert all(f'["{event}"' in text for event in EVENTS)
+    assert any(isinstance(packet, bytes) for packet in made(3))

@@ -1,0 +1,111 @@
+"""Random jobs that get past the check of their form. Over HTTP, few do, and a stream fails after its status 200."""
+
+import json
+import re
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any
+
+import msgspec
+import pytest
+from msgspec.inspect import type_info
+
+from engine import SCENARIOS
+from engine.checks.promises import PromiseName
+from engine.cluster.configuration import first_settings
+from engine.commands import Command, Configure, Mishandle, Read, Write
+from engine.counterexamples import InjectedFault, SearchSpace, find
+from engine.outcomes import Refused
+from engine.units import SECOND
+from tests.support.invalid_messages import ODD, Maker
+from webapp import jobs
+from webapp.challenges.catalog import BREAK, BUILD
+from webapp.histories.charts import charts_of
+from webapp.jobs.tasks import run_job
+
+WRITE, READ = Write("A", "x", "apple"), Read("B", "x")
+HISTORIES = (
+    "A: |--Wx1--|  |-Rx2-|\nB:   |--Wx2-->\nC: |Rx|",
+    "{:process 0 :type :invoke :f :cas :value [1 2]} {:process 0 :type :ok :f :cas :value [1 2]}"
+    "{:process 1 :type :invoke :f :read :value nil} {:process 1 :type :ok :f :read :value 3}",
+)
+ODD_TEXTS = [*(odd.decode() for odd in ODD if len(odd) < 500), "nil", "#{1}", "1/0", "#inst 1", "#uuid 1", "\\a", "1M"]
+
+
+def settings(maker: Maker) -> dict[str, Any]:
+    """Return a few settings, because many would almost always conflict."""
+    made = maker.valid(type_info(Configure))
+    return {name: one for name, one in made.items() if name != "type" and one is not None and maker.luck.random() < 0.3}
+
+
+def search(maker: Maker) -> jobs.Job:
+    space = maker.valid(type_info(SearchSpace)) | {"settings": settings(maker)}
+    return jobs.FindCounterexample(msgspec.convert(space, SearchSpace), runs_max=5)
+
+
+def promise(maker: Maker) -> jobs.Job:
+    space = SearchSpace(settings=Configure(**{"w": 1, "r": 1} | settings(maker)))
+    return jobs.BreakPromise(maker.valid(type_info(PromiseName)), first_settings(space.scenario((WRITE,))))
+
+
+def attack(maker: Maker) -> jobs.Job:
+    space = msgspec.to_builtins(maker.luck.choice(BREAK).space)
+    space["settings"] |= settings(maker)
+    space |= {name: one for name, one in maker.valid(type_info(SearchSpace)).items() if maker.luck.random() < 0.3}
+    fault = InjectedFault(maker.luck.choice(space["faults"] or ["loss"]), maker.luck.choice(("n1", "m1", "m4")), 0)
+    return jobs.PlayAttack(msgspec.convert(space, SearchSpace), (fault,) * maker.luck.randrange(2))
+
+
+def design(maker: Maker) -> jobs.Job:
+    challenge = maker.luck.choice(BUILD)
+    return jobs.AssessDesign(challenge.slug, {name: maker.luck.choice(of)[0] for name, of in challenge.prices.items()})
+
+
+def figure(maker: Maker) -> jobs.Job:
+    luck = maker.luck
+    pairs = " ".join(f"{name}={json.dumps(value)}" for name, value in settings(maker).items())
+    options = {"scenario": luck.choice(list(SCENARIOS)), "to": "10", "settings": pairs}
+    if luck.random() < 0.3:
+        options |= {"task": "Try it", "goal": f"operation {luck.choice(('value', 'round'))}={luck.choice(ODD_TEXTS)}"}
+    maker.known["message"] = ["m1", "m2"]
+    commands = [msgspec.to_builtins(READ), maker.valid(type_info(luck.choice((Command, Mishandle))))]
+    moves = [{"at_us": 0, "command": command} for command in commands[: luck.randrange(3)]]
+    return msgspec.convert({"request": {"options": options, "moves": moves}}, jobs.StreamFigure)
+
+
+def history(maker: Maker) -> jobs.Job:
+    words = re.findall(r":?\w+|\W", maker.luck.choice(HISTORIES))
+    words[maker.luck.randrange(len(words))] = maker.luck.choice(ODD_TEXTS)
+    return jobs.CheckHistories("".join(words))
+
+
+def read_until_a_search_is_slow(line: dict[str, Any]) -> None:
+    if "runs" in line:
+        raise Refused("busy")
+
+
+SAMPLES = [(search, 12), (attack, 12), (figure, 20), (history, 50)]
+LONG = [(search, 100), (promise, 25), (attack, 50), (design, 50), (figure, 300), (history, 1_000)]
+
+
+@pytest.mark.parametrize(("make", "count"), [*SAMPLES, *(pytest.param(*one, marks=pytest.mark.long) for one in LONG)])
+def test_a_job_is_answered_or_refused(make: Callable[[Maker], jobs.Job], count: int) -> None:
+    maker, answered = Maker(1), 0
+    for _ in range(count):
+        with suppress(Refused, msgspec.ValidationError):
+            msgspec.json.encode(run_job(make(maker), read_until_a_search_is_slow))
+            answered += 1
+    assert answered >= count // 4
+
+
+@pytest.mark.parametrize("value", [r'"\ud800"', r'"\\\ud800"', r"\ud800", "#inst 1", "#uuid 1"])
+def test_odd_values_in_a_jepsen_history(value: str) -> None:
+    charts, problems = charts_of(f"{{:process {value} :type :invoke :f :write :value {value}}}")
+    assert len(json.loads(msgspec.json.encode([*charts, *problems]))) == 1
+
+
+@pytest.mark.long
+def test_one_run_of_a_search_is_limited() -> None:
+    leader = Configure(strategy="leader", failover_us=SECOND // 100)
+    with pytest.raises(Refused, match="invalid"):
+        find(SearchSpace(nodes=50, settings=leader, operations=(WRITE,) * 80), runs_max=1)

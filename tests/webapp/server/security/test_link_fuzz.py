@@ -1,0 +1,161 @@
+"""Links, embedded clusters, challenges, and plans in which one part has grown as far as it can.
+
+Each reader must accept or refuse them, within limits for processor time and memory.
+"""
+
+import base64
+import json
+import random
+import time
+import tracemalloc
+import zlib
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from typing import Any
+
+import msgspec
+import pytest
+
+from engine import ENGINE_VERSION
+from engine.outcomes import Refused
+from tests.support.invalid_messages import ODD
+from webapp import jobs, text_validation
+from webapp.api.routing import JOB_BYTES_MAX, parse_json
+from webapp.challenges.catalog import BREAK
+from webapp.classroom.plan import ClassPlan
+from webapp.classroom.preparation import checked
+from webapp.jobs.tasks import run_job
+from webapp.lessons.library import built_in
+from webapp.rooms.figure import FigureRequest, figure_log
+from webapp.rooms.figure_options import parse_options
+from webapp.rooms.link_codec import blaming_lines, unpack
+from webapp.rooms.prepared_cluster import PreparedCluster, PreparedLog, describe
+from webapp.rooms.replay import replay
+from webapp.wire.protocol import Unpack, parse
+
+# Tracing memory makes everything several times as slow. Quadratic time would take minutes.
+SECONDS_MAX = 10
+BYTES_MAX = 100_000_000
+
+MARKS = "a" + "\u0301" * 200_000 + "\u0316" * 200_000
+# These are JSON already.
+GROWN = [
+    json.dumps(MARKS, ensure_ascii=False),
+    json.dumps("\u0f73" * 200_000, ensure_ascii=False),
+    *(json.dumps(piece * (900_000 // len(piece))) for piece in (" ", "a", "1", " then ", "a=[", " - at `$", "#")),
+    json.dumps({"k" * 400_000: {str(number): "" for number in range(40_000)}}),
+    *("[" * depth + "]" * depth for depth in (400, 700, 950, 400_000)),
+    *('{"a":' * depth + "1" + "}" * depth for depth in (400, 700, 950)),
+    json.dumps([[]] * 200_000),
+    "9" * 900_000,
+    "0." + "1" * 900_000,
+    "1e999999999",
+]
+VALUES = GROWN + [odd.decode() for odd in ODD if odd.isascii()]
+_HOLE = "\0hole"
+
+WRITE = {"type": "write", "client": "A", "key": "x", "value": "pear"}
+SCENARIO = {
+    "name": "own",
+    "title": "Own",
+    "claim": "It holds.",
+    "nodes": 5,
+    "settings": {"w": 2},
+    "script": [{"at_us": 0, "command": WRITE}],
+    "goals": [{"id": "done", "kind": "operation", "where": {"outcome": "ok"}}],
+}
+HEADER = {"quorumscope_log": 1, "engine_version": ENGINE_VERSION, "scenario": "five-masters", "seed": 1, "clock_us": 9}
+ENTRY = {"seq": 1, "at_us": 0, "actor": "a", "command": WRITE}
+FIGURE = {
+    "options": {"scenario": "five-masters", "to": "5", "settings": "w=1", "task": "Do it", "goal": "stale_read"},
+    "moves": [{"at_us": 0, "command": WRITE}],
+}
+ASK = {"type": "ask", "question": "What does B read?", "choices": ["apple", "pear"], "action": WRITE}
+PLAN = {
+    "quorumscope_plan": 1,
+    "title": "Quorums",
+    "items": [
+        {"kind": "note", "title": "Welcome", "caption": "Hello", "notes": "Wait", "minutes": 1},
+        {"kind": "question", "ask": ASK, "cluster": {"scenario": "five-masters"}},
+        {"kind": "lesson", "title": "Lesson", "slug": "one-leader"},
+    ],
+}
+
+
+def with_holes(value: Any) -> Iterator[Any]:
+    """Yield copies of a JSON value, each with a hole in another place. That includes a new field in each object."""
+    yield _HOLE
+    if isinstance(value, dict):
+        yield value | {"more": _HOLE}
+        for name, inner in value.items():
+            yield from (value | {name: each} for each in with_holes(inner))
+    elif isinstance(value, list):
+        for place, inner in enumerate(value):
+            yield from ([*value[:place], each, *value[place + 1 :]] for each in with_holes(inner))
+
+
+def read_link(*lines: str) -> None:
+    packed = base64.urlsafe_b64encode(zlib.compress("\n".join(lines).encode(), 1)).rstrip(b"=").decode()
+    row, entries = unpack(parse(Unpack, ({"packed": packed},)).packed)
+    PreparedLog(PreparedCluster(packed=packed))
+    with blaming_lines(entries) as numbered:
+        replay(row, numbered, work_max=1_000)
+
+
+def read_figure(text: str) -> None:
+    request = parse_json(text.encode(), FigureRequest)
+    figure_log(parse_options(request.options), request.moves)
+
+
+def read_challenge(text: str) -> None:
+    run_job(parse_json(text.encode()[:JOB_BYTES_MAX], jobs.PlayAttack), lambda _part: None)
+
+
+def read_plan(text: str) -> None:
+    checked(parse_json(text.encode(), ClassPlan), lambda slug: built_in().get(slug).experiment, describe)
+
+
+READERS: dict[str, tuple[Any, Callable[[str], None]]] = {
+    "header": (HEADER, read_link),
+    "entry": (ENTRY, lambda text: read_link(json.dumps(HEADER), text)),
+    "scenario": (SCENARIO, lambda text: read_link(json.dumps(HEADER | {"scenario": text}, ensure_ascii=False))),
+    "figure": (FIGURE, read_figure),
+    "challenge": (msgspec.to_builtins({"space": BREAK[0].space, "faults": BREAK[0].best}), read_challenge),
+    "plan": (PLAN, read_plan),
+}
+
+
+def check_cost(read: Callable[[], object], name: str) -> None:
+    tracemalloc.start()
+    try:
+        began_s = time.process_time()
+        with suppress(Refused):
+            read()
+        assert time.process_time() - began_s < SECONDS_MAX, name
+        assert tracemalloc.get_traced_memory()[1] < BYTES_MAX, name
+    finally:
+        tracemalloc.stop()
+
+
+@pytest.mark.parametrize("name", READERS)
+@pytest.mark.parametrize("count", [12, pytest.param(None, marks=pytest.mark.long)])
+def test_a_reader_accepts_or_refuses_within_its_limits(name: str, count: int | None) -> None:
+    valid, read = READERS[name]
+    read(json.dumps(valid))
+    cases = [(json.dumps(shape), value) for shape in with_holes(json.loads(json.dumps(valid))) for value in VALUES]
+    for shape, value in random.Random(1).sample(cases, count or len(cases)):
+        text = shape.replace(json.dumps(_HOLE), value)
+        check_cost(lambda: read(text), f"{shape} with {value[:40]}")  # noqa: B023 (it's called immediately)
+
+
+@pytest.mark.parametrize(
+    "read",
+    [
+        lambda: read_plan(json.dumps(PLAN | {"title": MARKS})),
+        lambda: text_validation.name("\u0f73" * 400_000, 20),
+        lambda: text_validation.each_text({"k" * 4_000_000: dict.fromkeys(map(str, range(50_000)))}, lambda a, _: a),
+    ],
+    ids=["marks in a plan", "marks in a name", "long path"],
+)
+def test_texts_take_linear_time(read: Callable[[], object]) -> None:
+    check_cost(read, "")

@@ -1,0 +1,268 @@
+"""Frames go directly to the sockets. A viewer who doesn't read them has a bounded backlog and delays no one else."""
+
+import itertools
+import json
+import queue
+import socket
+import time
+import urllib.request
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import suppress
+from typing import Any
+
+import pytest
+import websocket
+
+from tests.support.clients import Client, Raw
+from tests.support.server import UNLIMITED, Server
+from webapp.i18n.catalog import ENGLISH
+from webapp.rooms.clock import Pace
+from webapp.rooms.frames import Frame
+from webapp.stream.broadcast import ASK_BYTES, ASK_FRAMES, BACKLOG_BYTES, BACKLOG_FRAMES, Broadcaster
+from webapp.stream.direct_socket import framed
+from webapp.stream.viewer import Viewer
+
+
+class Line:
+    """A connection like Engine.IO's. Messages stay in the queue until the other side reads them."""
+
+    upgraded = True
+    closed = False
+
+    def __init__(self) -> None:
+        self.queue: queue.Queue[Any] = queue.Queue()
+        self.last = 0
+
+    def send(self, packet: Any) -> None:
+        self.queue.put(packet)
+
+    def read(self) -> tuple[list[int], list[int]]:
+        """Return the numbers of the frames, and the last number before each request for the viewer's position."""
+        frames, asked = [], []
+        for _ in range(self.queue.qsize()):
+            event, value = json.loads(self.queue.get().data[1:])
+            if event == "frame":
+                self.last = value["number"]
+                frames.append(self.last)
+            else:
+                assert event == "how_far"
+                asked.append(self.last)
+        return frames, asked
+
+
+class Counted:
+    def __init__(self) -> None:
+        self.behind = 0
+
+    def sent(self, size: int, straight: int, queued: int) -> None:
+        assert size > 0 and straight == 0
+
+    def fell_behind(self) -> None:
+        self.behind += 1
+
+
+def frame(number: int, whole: bool = False, weight: int = 0) -> Frame:
+    return Frame("room", "epoch" + "." * weight, number, whole, number, None, 0, Pace(), [], None)
+
+
+def watching(feeds: Broadcaster, sid: str) -> tuple[Viewer, Line]:
+    """Add a viewer who has a keyframe and gets the next frames."""
+    line = Line()
+    viewer = Viewer(sid, line, line.send, ENGLISH, "127.0.0.1", "")
+    viewer.room = "room"
+    feeds.send_keyframe(viewer, frame(0, whole=True))
+    feeds.join(viewer, "room")
+    return viewer, line
+
+
+def test_a_viewer_who_does_not_read_has_a_limited_backlog_and_later_gets_a_keyframe() -> None:
+    counted = Counted()
+    feeds = Broadcaster(counted)
+    (slow, its), (quick, other) = watching(feeds, "slow"), watching(feeds, "quick")
+    got = []
+    for number in range(1, 3 * BACKLOG_FRAMES):
+        feeds.publish(frame(number))
+        frames, asked = other.read()
+        got += frames
+        assert not any(feeds.seen(quick, "epoch", far) for far in asked)
+    assert got == list(range(3 * BACKLOG_FRAMES))
+    read, asked = its.read()
+    assert read == list(range(BACKLOG_FRAMES + 1))
+    assert (counted.behind, feeds.behind) == (1, 1)
+    # A viewer can't have read frames that weren't sent.
+    assert not feeds.seen(slow, "epoch", 3 * BACKLOG_FRAMES)
+    # It has read only some of them, or reports a position from before the room was reloaded.
+    assert [feeds.seen(slow, "epoch", far) for far in asked] == [False] * (len(asked) - 1) + [True]
+    assert not feeds.seen(slow, "other", read[-1])
+    feeds.send_keyframe(slow, frame(500, whole=True))
+    assert feeds.behind == 0
+    feeds.publish(frame(501))
+    assert its.read()[0] == [500, 501]
+
+
+def test_large_frames_count_toward_the_backlog_but_one_is_always_sent() -> None:
+    feeds = Broadcaster(Counted())
+    slow, its = watching(feeds, "slow")
+    for number in range(1, 6):
+        feeds.publish(frame(number, weight=BACKLOG_BYTES * 2 // 3))
+    read, asked = its.read()
+    assert read == [0, 1]
+    # However few frames it got, the server asks again, so the viewer can catch up.
+    assert asked[-1] == 1
+    assert feeds.seen(slow, slow.epoch, 1)
+    feeds.send_keyframe(slow, frame(5, whole=True))
+    feeds.publish(frame(6, weight=BACKLOG_BYTES * 2))
+    assert its.read()[0] == [5, 6]
+
+
+def test_a_viewer_who_reads_everything_is_never_behind() -> None:
+    feeds = Broadcaster(Counted())
+    one, its = watching(feeds, "one")
+    for number in range(1, 100):
+        feeds.publish(frame(number, weight=ASK_BYTES // 2))
+        for far in its.read()[1]:
+            assert not feeds.seen(one, one.epoch, far)
+    assert its.last == 99
+
+
+def test_viewers_who_join_together_are_asked_at_different_times() -> None:
+    feeds = Broadcaster(Counted())
+    people = [watching(feeds, str(number)) for number in range(100)]
+    for number in range(1, ASK_FRAMES + 2):
+        feeds.publish(frame(number))
+    asked = [its.read()[1] for _, its in people]
+    assert {len(times) for times in asked} == {1}
+    assert max(Counter(time for [time] in asked).values()) <= 100 // 7
+
+
+def test_viewers_who_left_get_no_more_frames() -> None:
+    feeds = Broadcaster(Counted())
+    one, its = watching(feeds, "one")
+    feeds.leave(one, "room")
+    feeds.publish(frame(1))
+    assert its.read()[0] == [0]
+    assert feeds.viewers(["room"]) == []
+
+
+@pytest.mark.parametrize("size", [0, 1, 125, 126, 127, 65_535, 65_536, 200_000])
+def test_messages_are_framed_like_the_protocol_says(size: int) -> None:
+    ours, theirs = socket.socketpair()
+    with ours, theirs:
+        text = ("ä" + "x" * size)[:size]
+        ours.sendall(framed(text)[:100_000])
+        reader = websocket.WebSocket()
+        reader.sock = theirs
+        ours.setblocking(False)
+        rest = framed(text)[100_000:]
+        sent = ours.send(rest) if rest else 0
+        assert sent == len(rest)
+        assert reader.recv() == text
+
+
+@pytest.fixture(scope="module")
+def measured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
+    with Server(tmp_path_factory.mktemp("data"), QUORUMSCOPE_METRICS="on", **UNLIMITED) as server:
+        yield server
+        assert "Traceback" not in server.errors, server.errors
+
+
+def metric(server: Server, name: str) -> float:
+    with urllib.request.urlopen(f"{server.address}metrics") as told:
+        return sum(
+            float(line.rpartition(" ")[2])
+            for line in told.read().decode().splitlines()
+            if line.startswith((f"{name} ", f"{name}{{"))
+        )
+
+
+def lively(raw: Raw) -> str:
+    """Create a room with changes in every tick, and return its ID."""
+    room = raw.ask("open", {"seed": 3})["room"]
+    for command in ({"type": "configure", "gossip_every_us": 1_000}, {"type": "set_speed", "speed": 0.1}):
+        assert raw.ask("command", {"command": command})["accepted"]
+    return str(room)
+
+
+def test_frames_go_straight_to_the_sockets(measured: Server) -> None:
+    """This relies on internals of the libraries. If they change, all frames would go through the queues."""
+    with Client(measured) as client:
+        client.open()
+        client.do("configure", gossip_every_us=1_000)
+        before = metric(measured, "quorumscope_frames_straight_total")
+        count = len(client.frames)
+        client.until(lambda: len(client.frames) >= count + 10)
+        assert metric(measured, "quorumscope_frames_straight_total") >= before + 9
+
+
+def test_requests_leave_nothing_for_the_garbage_collector(measured: Server) -> None:
+    """Garbage collection pauses the server for everyone."""
+    events = 2_000
+    with Raw(measured) as line:
+        epoch = "some other stay"
+        line.ask("open", {"seed": 1})
+        before = metric(measured, "python_gc_objects_collected_total")
+        for number in range(events):
+            line.send(f'42["seen",{json.dumps({"epoch": epoch, "number": number})}]')
+        assert line.ask("digest", {})["seq"] == 0
+        collected = metric(measured, "python_gc_objects_collected_total") - before
+    assert collected < events, "less than one object for each"
+
+
+@pytest.mark.long
+def test_only_the_viewer_who_stops_reading_falls_behind(measured: Server) -> None:
+    with Raw(measured, small=True) as slow, Client(measured) as other:
+        other.join(lively(slow))
+        fell = metric(measured, "quorumscope_fell_behind_total")
+        count = len(other.frames)
+        # One viewer reads nothing. The other still gets every frame.
+        for wanted in range(count, count + 2 * BACKLOG_FRAMES + 25, 25):
+            other.until(lambda wanted=wanted: len(other.frames) > wanted, 60)
+            # Without pongs, the server would close the connection after 20 s. On a busy machine, this takes longer.
+            slow.send("3")
+        other.world()
+        assert metric(measured, "quorumscope_fell_behind_total") >= fell + 1
+        frames = drained(slow)
+        numbers = [told["number"] for told in frames]
+        assert numbers == list(range(numbers[0], numbers[0] + len(numbers)))
+        assert len(numbers) <= BACKLOG_FRAMES + 1
+        slow.send("42" + json.dumps(["seen", {"epoch": frames[-1]["epoch"], "number": numbers[-1]}]))
+        found = next(told for told in frames_of(slow) if told["number"] > numbers[-1])
+        assert found["whole"]
+        assert found["number"] > numbers[-1] + BACKLOG_FRAMES // 2
+
+
+def test_a_client_that_keeps_asking_without_reading_is_disconnected(measured: Server) -> None:
+    """The server disconnects it immediately, and not only when its socket times out after 20 s."""
+    with Raw(measured, small=True) as hostile, Client(measured) as other:
+        other.join(lively(hostile))
+        assert metric(measured, "quorumscope_connections") == 2
+        deadline = time.monotonic() + 15
+        while metric(measured, "quorumscope_connections") == 2:
+            assert time.monotonic() < deadline, "it is still there"
+            with suppress(OSError, websocket.WebSocketException):
+                for _ in range(100):
+                    hostile.send('42["resync",{}]')
+        count = len(other.frames)
+        other.until(lambda: len(other.frames) > count + 10)
+
+
+def frames_of(raw: Raw) -> Iterator[dict[str, Any]]:
+    for _ in itertools.count():
+        raw._receive()
+        yield from (event[1] for event in raw.events if event[0] == "frame")
+        raw.events.clear()
+
+
+def drained(raw: Raw) -> list[dict[str, Any]]:
+    """Return all frames until no more arrive."""
+    raw.socket.settimeout(1.0)
+    frames: list[dict[str, Any]] = []
+    deadline = time.monotonic() + 20
+    try:
+        for one in frames_of(raw):
+            frames.append(one)
+            assert time.monotonic() < deadline, "they do not end"
+    except websocket.WebSocketTimeoutException:
+        raw.socket.settimeout(10.0)
+    return frames

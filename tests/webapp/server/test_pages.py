@@ -1,0 +1,268 @@
+"""The pages, the data for their scripts, and the size of a first visit."""
+
+import html
+import json
+import re
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+from urllib.parse import urljoin, urlsplit
+
+import msgspec
+import pytest
+from werkzeug.test import create_environ, run_wsgi_app
+
+from engine import SCENARIOS
+from engine.settings import Settings
+from tests.support import ROOT
+from tests.support.clients import Client
+from tests.support.http_client import fetch
+from tests.support.server import UNLIMITED, Server
+from webapp.app import create_app
+from webapp.http.room_pages import settings
+from webapp.http.static_files import ENCODINGS_MAX, Assets, StaticCache
+from webapp.settings import ServerSettings
+
+FIRST_LOAD_BYTES_MAX = 200_000
+
+Make = Callable[..., Client]
+
+# The test sends hundreds of commands, to make the log too long for a link.
+SETTINGS = UNLIMITED
+
+
+def boot(text: str) -> dict[str, Any]:
+    found = re.search(r'<script type="application/json" id="boot">(.*?)</script>', text, re.S)
+    assert found, text[:2000]
+    told: dict[str, Any] = json.loads(found[1])
+    return told
+
+
+def test_the_sandbox_gets_its_initial_data(server: Server) -> None:
+    told = boot(fetch(server, "/sandbox").text)
+    assert [told[name] for name in ("room", "scenario", "seed", "run")] == [None, "five-masters", None, None]
+    assert [one["name"] for one in told["scenarios"]] == list(SCENARIOS)
+    assert set(told["scenarios"][0]) == {"name", "title", "claim", "text", "ends_us"}
+    assert "LNKD-DISK" in told["profiles"]
+    assert told["words"]["app.name"] == "Quorumscope"
+    assert [one["name"] for one in told["settings"]] == [*Settings.__struct_fields__]
+
+
+def test_a_link_to_the_home_page_with_a_scenario_opens_it(server: Server) -> None:
+    told = boot(fetch(server, "/?scenario=overlap&seed=7&lang=en").text)
+    assert (told["scenario"], told["seed"]) == ("overlap", 7)
+
+
+def test_every_setting_has_a_control_in_the_order_of_the_source() -> None:
+    controls = {control.pop("name"): control for control in settings()}
+    assert controls["w"] == {"min": 1, "max": 50}
+    assert controls["sloppy"] == {"switch": True}
+    assert controls["versions"] == {"choices": ["counter", "ask", "clock", "vector"]}
+    assert controls["gossip_every_us"] == {"min": 0, "max": 60_000_000}
+    assert "WAN" in controls["latency"]["choices"]
+
+
+def test_the_privacy_page_fits_the_settings(tmp_path: Path) -> None:
+    def text(**settings: Any) -> str:
+        app, site = create_app(ServerSettings(data_dir=tmp_path, **settings), async_mode="threading")
+        shown = app.test_client().get("/privacy").text.partition("<main")[2]
+        site.close()
+        return shown
+
+    told = text()
+    assert "after 180 days without a visitor" in told
+    assert "after 400 days without activity" in told
+    assert "account" not in told
+    assert "in front of this one" not in told
+    told = text(keep_classes_days=0, accounts="password", proxies=1, contact="office@school.example")
+    assert "A class stays until its owner" in told
+    assert "a hash of its password" in told
+    assert "in front of this one" in told
+    assert 'href="mailto:office@school.example"' in told
+
+
+def test_a_scenario_has_an_address(server: Server) -> None:
+    told = boot(fetch(server, "/scenario/sleeping-node?seed=12").text)
+    assert (told["room"], told["scenario"], told["seed"]) == (None, "sleeping-node", 12)
+
+
+def test_a_recording_has_an_address_but_cannot_be_joined(server: Server, client: Make) -> None:
+    viewer = client()
+    room = viewer.open()
+    assert boot(fetch(server, f"/r/{room}").text)["room"] == room
+    assert boot(fetch(server, f"/run/{room}").text)["run"] == room
+    assert boot(fetch(server, "/run").text)["run"] == "packed"
+    viewer.fill_log()
+    run = viewer.ask("share", {})["run"]
+    assert run
+    assert boot(fetch(server, f"/r/{run}").text)["run"] == run
+
+
+@pytest.mark.parametrize(
+    "path", ["/nonsense", "/r/none", "/run/none", "/embed/none", "/scenario/none", "/static/1/no.js"]
+)
+def test_a_missing_page_shows_an_error_page(server: Server, path: str) -> None:
+    answer = fetch(server, path)
+    assert answer.status == 404
+    assert "<main" in answer.text
+
+
+def test_an_embedded_player_gets_its_parameters(server: Server, client: Make) -> None:
+    room = client().open()
+    asked = "speed=0.01&from=2.5&to=40&loop=1&view=both"
+    shown = {"speed": 0.01, "from": 2.5, "to": 40, "loop": True, "view": "both"}
+    for path, names in {
+        f"/embed/{room}": {"room": room, "scenario": None, "run": None},
+        "/embed/scenario/overlap": {"room": None, "scenario": "overlap", "run": None},
+        "/embed": {"room": None, "scenario": None, "run": "packed"},
+    }.items():
+        told = boot(fetch(server, f"{path}?{asked}").text)
+        assert {name: told[name] for name in names} == names
+        assert {name: told["embed"][name] for name in shown} == shown
+    usual = boot(fetch(server, "/embed").text)["embed"]
+    assert [usual[name] for name in shown] == [0.001, 0, None, False, "stage"]
+    assert "can only be watched" in fetch(server, f"/embed/{room}?controls=write").text
+
+
+@pytest.mark.parametrize(
+    ("path", "field"),
+    [
+        ("/embed?speed=0", "speed"),
+        ("/embed?speed=1.5", "speed"),
+        ("/embed?speed=nan", "speed"),
+        ("/embed?from=-1", "from"),
+        ("/embed?from=9&to=9", "to"),
+        ("/embed?loop=yes", "loop"),
+        ("/embed?view=%3Cscript%3E", "view"),
+        ("/embed/scenario/overlap?seed=-1", "seed"),
+        ("/embed?nonsense=1", "nonsense"),
+        ("/scenario/overlap?seed=1.5", "seed"),
+        ("/scenario/overlap?seed=9007199254740992", "seed"),
+    ],
+)
+def test_an_invalid_address_is_explained_in_a_sentence(server: Server, path: str, field: str) -> None:
+    answer = fetch(server, path)
+    assert answer.status == 400
+    (sentence,) = re.findall(r"<p>(This address .*?)</p>", answer.text)
+    assert field in html.unescape(sentence)
+    assert "<script>" not in answer.text
+
+
+def imports(source: str) -> list[str]:
+    return re.findall(r"""^(?:import(?:[\s\w*{},$]+from)?|export[\s\w*{},$]+from)\s*["']([^"']+)["']""", source, re.M)
+
+
+@pytest.mark.parametrize("address", ["/", "/sandbox"])
+def test_a_first_visit_is_small_and_loads_all_modules_in_parallel(server: Server, address: str) -> None:
+    page = fetch(server, address, accept="gzip")
+    (importmap,) = re.findall(r'<script type="importmap">(.*?)</script>', page.text)
+    libraries = json.loads(importmap)["imports"]
+    asked = {html.unescape(found) for found in re.findall(r'(?:href|src)="(/static/[^"]+)"', page.text)}
+    preloaded = set(re.findall(r'rel="modulepreload" href="([^"]+)"', page.text))
+    total, left, seen = len(page.body), sorted(asked), set[str]()
+    while left:
+        path = left.pop()
+        if path in seen:
+            continue
+        seen.add(path)
+        answer = fetch(server, path, accept="gzip")
+        assert answer.status == 200, path
+        total += len(answer.body)
+        if path.endswith(".js"):
+            found = [libraries.get(name) or urlsplit(urljoin(path, name)).path for name in imports(answer.text)]
+            assert set(found) <= preloaded, path
+            left += found
+    assert total <= FIRST_LOAD_BYTES_MAX, f"{total} bytes in {len(seen) + 1} answers"
+
+
+def test_a_page_has_the_words_of_its_lazy_parts_but_not_those_of_other_pages(server: Server) -> None:
+    words = boot(fetch(server, "/sandbox").text)["words"]
+    assert {"older.download", "note.setting"} <= words.keys()
+    assert not {"review.today", "privacy.title", "bakery.crash"} & words.keys()
+
+
+def test_pages_have_the_words_of_all_sentences_that_the_server_picks(server: Server) -> None:
+    python = "".join(file.read_text() for file in (ROOT / "webapp").rglob("*.py"))
+    picked = set(re.findall(r'\bSentence\(\s*f?"(\w+)\.', python))
+    assert "check" in picked
+    assert picked <= {code.partition(".")[0] for code in boot(fetch(server, "/glossary").text)["words"]}
+
+
+def test_versioned_files_are_cached_forever_and_others_are_not(server: Server) -> None:
+    (path,) = re.findall(r'href="(/static/[^"]+/css/tokens.css)"', fetch(server, "/").text)
+    kept = fetch(server, path)
+    assert kept.headers["cache-control"] == "public, max-age=31536000, immutable"
+    assert kept.headers["content-encoding"] == "br"
+    assert fetch(server, path, accept="identity").content == kept.content
+    other = fetch(server, re.sub("/static/[^/]+", "/static/older", path))
+    assert other.headers["cache-control"] == "no-cache"
+    assert other.content == kept.content
+
+
+def test_changed_files_get_new_addresses_and_modules_are_found_by_imports(tmp_path: Path) -> None:
+    (tmp_path / "js").mkdir()
+    (tmp_path / "vendor").mkdir()
+    (tmp_path / "vendor" / "d3-selection.js").write_text("export {};")
+    (tmp_path / "js" / "main.js").write_text(
+        '/** @import { A } from "./typed.js" */\nimport {\n  b,\n} from "./ui/b.js";\nexport * from "./c.js";\n'
+        'const later = () => import("./later.js");\n'
+    )
+    (tmp_path / "js" / "ui").mkdir()
+    (tmp_path / "js" / "ui" / "b.js").write_text('import "../c.js";\nimport { select } from "d3-selection";\n')
+    (tmp_path / "js" / "c.js").write_text('import { b } from "./ui/b.js";\n')
+    assets = Assets(tmp_path, look_every_s=0)
+    before = assets.version()
+    assert assets.modules("js/main.js") == ["js/main.js", "js/ui/b.js", "js/c.js", "vendor/d3-selection.js"]
+    (tmp_path / "js" / "c.js").write_text('export function c(x) {\n  return "./no.js";\n}\n')
+    assert assets.version() != before
+    assert assets.modules("js/c.js") == ["js/c.js"]
+
+
+class Answering:
+    """The application behind the cache of static files. It counts the requests that reach it."""
+
+    def __init__(self, kept: str) -> None:
+        self.asked: list[str] = []
+        self._kept = kept
+
+    def __call__(self, environ: dict, start_response: Callable) -> list[bytes]:
+        self.asked.append(environ["PATH_INFO"])
+        start_response("200 OK", [("Cache-Control", self._kept), ("ETag", str(len(self.asked)))])
+        return [environ["PATH_INFO"].encode(), b"!"]
+
+
+def got(ready: StaticCache, path: str, **headers: str) -> tuple[bytes, str]:
+    body, _, told = run_wsgi_app(ready, create_environ(path, headers=headers))
+    return b"".join(body), told["ETag"]
+
+
+def test_cached_files_are_served_whatever_the_spelling_of_the_path(tmp_path: Path) -> None:
+    (tmp_path / "js").mkdir()
+    (tmp_path / "js" / "main.js").write_text("export {};")
+    behind = Answering("public, immutable")
+    ready = StaticCache(behind, Assets(tmp_path, look_every_s=0))
+    path, other = "/static/v1/js/main.js", "/static/v1/js/./main.js"
+    assert [got(ready, path) for _ in range(3)] == [(f"{path}!".encode(), "1")] * 3
+    # Other spellings of the path and other encodings reach the application. Only the encodings are cached.
+    assert [got(ready, other)[1] for _ in range(2)] == ["2", "3"]
+    assert [got(ready, path, **{"Accept-Encoding": "br"})[1] for _ in range(2)] == ["4", "4"]
+    assert got(ready, path, Range="bytes=0-1")[1] == "5"
+    for number in range(20):
+        got(ready, path, **{"Accept-Encoding": f"own-{number}"})
+    assert len(ready._cached) == ENCODINGS_MAX
+    # Changed content has a new address and replaces the old entry.
+    assert got(ready, "/static/v2/js/main.js")[1] == got(ready, "/static/v2/js/main.js")[1]
+    assert len(ready._cached) == 1
+
+
+def test_uncacheable_responses_reach_the_application_each_time(tmp_path: Path) -> None:
+    (tmp_path / "main.js").write_text("")
+    behind = Answering("no-cache")
+    ready = StaticCache(behind, Assets(tmp_path, look_every_s=0))
+    assert [got(ready, path)[1] for path in ("/static/v1/main.js", "/static/v1/main.js", "/", "/")] == list("1234")
+
+
+def test_pages_are_compressed_and_tiny_files_are_not(server: Server) -> None:
+    assert "content-encoding" not in fetch(server, "/staleness?r=99").headers
+    assert fetch(server, "/").headers["content-encoding"] in ("br", "gzip")
+    assert msgspec.json.decode(fetch(server, "/staleness?r=99").content)["error"]["field"] == "r"

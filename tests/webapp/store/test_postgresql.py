@@ -1,0 +1,280 @@
+"""Problems that only a database server has: races, lost connections, restarts, and hangs."""
+
+import socket
+import subprocess
+import sys
+import threading
+from collections.abc import Iterator
+from contextlib import suppress
+
+import pytest
+from sqlalchemy import text
+
+from tests.support.services import Postgres
+from tests.webapp.store.conftest import NUMBERS
+from tests.webapp.store.test_both import entry, room
+from webapp.store.database import Database
+from webapp.store.log_store import DiskFull, SeqTaken, StoreFailed
+from webapp.store.migrations import HEAD
+from webapp.store.opening import migrate
+from webapp.store.sql_logs import SqlLogStore
+
+
+@pytest.fixture
+def url(postgres: Postgres) -> str:
+    """The URL of a migrated database."""
+    url = postgres.create(f"test_{next(NUMBERS)}")
+    database = Database(url)
+    migrate(database)
+    database.close()
+    return url
+
+
+@pytest.fixture
+def logs(url: str) -> Iterator[SqlLogStore]:
+    logs = SqlLogStore(Database(url))
+    yield logs
+    logs.close()
+
+
+def test_a_full_disk_has_its_own_error(logs: SqlLogStore) -> None:
+    logs.create(room("a"), take=True)
+    with logs.database.connect() as connection:
+        connection.exec_driver_sql(
+            "CREATE FUNCTION full_disk() RETURNS trigger LANGUAGE plpgsql AS "
+            "$$ BEGIN RAISE SQLSTATE '53100' USING MESSAGE = 'No space left on device'; END $$"
+        )
+        for table in ("log", "secrets"):
+            connection.exec_driver_sql(
+                f"CREATE TRIGGER full_disk BEFORE INSERT ON {table} EXECUTE FUNCTION full_disk()"
+            )
+    for write in (lambda: logs.append("a", entry(1)), logs.check):
+        with pytest.raises(DiskFull, match="No space left"):
+            write()
+    for table in ("log", "secrets"):
+        logs.database.execute(text(f"DROP TRIGGER full_disk ON {table}"))
+    logs.check()
+    logs.append("a", entry(1))
+
+
+def test_two_processes_that_compete_for_a_room_write_one_history(url: str, logs: SqlLogStore) -> None:
+    logs.create(room("a"))
+    accepted: list[tuple[int, str]] = []
+    faults = list[BaseException]()
+
+    def goes_on() -> bool:
+        """Return True until both processes have owned the room, or something else failed."""
+        return not faults and (len(accepted) < 90 or len({name for _, name in accepted}) < 3)
+
+    def race(name: str) -> None:
+        mine = SqlLogStore(Database(url))
+        try:
+            while goes_on():
+                mine.claim("a")
+                # Read after taking the room. New entries are this process's own until the other takes it.
+                seq = len(mine.entries("a"))
+                with suppress(SeqTaken):
+                    while goes_on():
+                        seq += 1
+                        mine.append("a", entry(seq, actor=name))
+                        accepted.append((seq, name))
+        except BaseException as fault:
+            faults.append(fault)
+        finally:
+            mine.close()
+
+    racers = [threading.Thread(target=race, args=(name,)) for name in ("one", "other", "third")]
+    for racer in racers:
+        racer.start()
+    for racer in racers:
+        racer.join(600)
+    assert faults == []
+    assert not any(racer.is_alive() for racer in racers)
+    log = logs.entries("a")
+    assert [each.seq for each in log] == list(range(1, len(log) + 1))
+    assert sorted(accepted) == [(each.seq, each.actor) for each in log], "each accepted one, and nothing else"
+    assert len({name for _, name in accepted}) == 3
+
+
+def test_a_former_owner_cannot_append_after_the_new_one_has_read_the_log(url: str, logs: SqlLogStore) -> None:
+    logs.create(room("a"), take=True)
+    other = SqlLogStore(Database(url))
+    outcome: list[str] = []
+
+    def append() -> None:
+        try:
+            logs.append("a", entry(1))
+            outcome.append("appended")
+        except SeqTaken:
+            outcome.append("taken")
+
+    with other.database.transaction() as connection:
+        # Like ``take``, but with an open transaction. The append has to wait, and then finds the new owner.
+        connection.exec_driver_sql("UPDATE rooms SET owner = 'other' WHERE id = 'a'")
+        appending = threading.Thread(target=append)
+        appending.start()
+        appending.join(0.5)
+        assert appending.is_alive(), outcome
+    appending.join(20)
+    other.close()
+    assert outcome == ["taken"]
+    assert logs.entries("a") == []
+
+
+def test_after_a_restart_of_the_database_the_next_call_works(postgres: Postgres, logs: SqlLogStore) -> None:
+    logs.create(room("a"), take=True)
+    logs.append("a", entry(1))
+    postgres.restart()
+    logs.append("a", entry(2))
+    postgres.kill()
+    with pytest.raises(StoreFailed):
+        logs.append("a", entry(3))
+    with pytest.raises(StoreFailed):
+        logs.entries("a")
+    postgres.start()
+    logs.append("a", entry(3))
+    assert [each.seq for each in logs.entries("a")] == [1, 2, 3]
+
+
+class Cut:
+    """A cut connection. The events are set when the request has started, and when its answer was held back."""
+
+    def __init__(self) -> None:
+        self.begun = threading.Event()
+        self.answered = threading.Event()
+
+
+class Cutting:
+    """A proxy to the database that forwards an append and cuts the connection before the answer."""
+
+    def __init__(self, port: int) -> None:
+        self._to = port
+        self.cut_at: bytes | None = None
+        self.cuts = 0
+        # If true, no one gets through after the cut.
+        self.shuts = False
+        self.is_shut = False
+        self._listener = socket.create_server(("127.0.0.1", 0))
+        self.port: int = self._listener.getsockname()[1]
+        threading.Thread(target=self._accept, daemon=True).start()
+
+    def _accept(self) -> None:
+        with suppress(OSError):
+            while True:
+                line, _ = self._listener.accept()
+                if self.is_shut:
+                    line.close()
+                    continue
+                there = socket.create_connection(("127.0.0.1", self._to))
+                cut = Cut()
+                threading.Thread(target=self._back, args=(there, line, cut), daemon=True).start()
+                threading.Thread(target=self._forth, args=(line, there, cut), daemon=True).start()
+
+    def _forth(self, line: socket.socket, there: socket.socket, cut: Cut) -> None:
+        with suppress(OSError):
+            sent = b""
+            while data := line.recv(65_536):
+                sent += data
+                # An Execute message: PostgreSQL runs what comes before it.
+                if self.cut_at is not None and self.cut_at in sent and b"E\0\0\0\t\0" in sent:
+                    cut.begun.set()
+                    there.sendall(data)
+                    # The database confirms the append, but the answer doesn't get through.
+                    assert cut.answered.wait(5)
+                    self.cut_at = None
+                    self.cuts += 1
+                    self.is_shut = self.shuts
+                    line.shutdown(socket.SHUT_RDWR)
+                    return
+                there.sendall(data)
+
+    def _back(self, there: socket.socket, line: socket.socket, cut: Cut) -> None:
+        with suppress(OSError):
+            while data := there.recv(65_536):
+                if cut.begun.is_set():
+                    cut.answered.set()
+                    return
+                line.sendall(data)
+        with suppress(OSError):
+            line.shutdown(socket.SHUT_RDWR)
+
+    def close(self) -> None:
+        self._listener.close()
+
+
+@pytest.fixture
+def way(postgres: Postgres) -> Iterator[Cutting]:
+    way = Cutting(postgres.port)
+    yield way
+    way.close()
+
+
+def test_an_append_without_an_answer_is_found_in_the_log(
+    postgres: Postgres, url: str, logs: SqlLogStore, way: Cutting
+) -> None:
+    far = SqlLogStore(Database(url.replace(f":{postgres.port}/", f":{way.port}/")))
+    far.create(room("a"), take=True)
+    far.append("a", entry(1))
+    way.cut_at = b"the one that is cut off"
+    far.append("a", entry(2, actor="the one that is cut off"))
+    assert way.cuts == 1
+    assert [each.seq for each in logs.entries("a")] == [1, 2]
+    # If the store can't ask the database, the outcome stays unknown.
+    way.cut_at, way.shuts = b"another one", True
+    with pytest.raises(StoreFailed):
+        far.append("a", entry(3, actor="another one"))
+    assert way.cuts == 2
+    way.is_shut = False
+    # The append was stored. So another entry with its seq is refused, and the next one isn't.
+    with pytest.raises(SeqTaken):
+        far.append("a", entry(3))
+    far.append("a", entry(4))
+    assert [each.actor for each in logs.entries("a")] == ["t", "the one that is cut off", "another one", "t"]
+    far.close()
+
+
+def test_a_hanging_database_does_not_block_forever(url: str, logs: SqlLogStore) -> None:
+    logs.create(room("a"), take=True)
+    other = Database(url, patient=True)
+    with other.transaction() as connection:
+        connection.exec_driver_sql("SELECT 1 FROM rooms WHERE id = 'a' FOR UPDATE")
+        with pytest.raises(StoreFailed, match="timeout"):
+            logs.append("a", entry(1))
+    other.close()
+    logs.append("a", entry(1))
+
+
+STARTS = "import sys; from webapp.store.database import Database; from webapp.store.opening import migrate;" \
+    " database = Database(sys.argv[1]); sys.stdin.readline(); migrate(database)"  # fmt: skip
+
+
+def test_two_processes_can_start_together_on_an_empty_database(postgres: Postgres) -> None:
+    url = postgres.create(f"test_{next(NUMBERS)}")
+    starting = [
+        subprocess.Popen([sys.executable, "-c", STARTS, url], stdin=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        for _ in range(2)
+    ]
+    for process in starting:
+        assert process.stdin is not None
+        process.stdin.write("now\n")
+        process.stdin.flush()
+    said = [process.communicate(timeout=60)[1] for process in starting]
+    assert [process.returncode for process in starting] == [0, 0], said
+    database = Database(url)
+    with database.connect() as connection:
+        assert connection.exec_driver_sql("SELECT version_num FROM alembic_version").scalars().all() == [HEAD]
+    database.close()
+
+
+@pytest.mark.parametrize(
+    ("url", "says"),
+    [
+        ("postgresql://user:hidden@host:port/name", "cannot be read"),
+        ("postgresql://user:hidden@127.0.0.1:1/name?sslmod=require", "sslmod"),
+        ("postgresql://user:hidden@127.0.0.1:1/name", "^the database cannot be reached$"),
+    ],
+)
+def test_an_invalid_address_is_refused_without_showing_the_password(url: str, says: str) -> None:
+    with pytest.raises(StoreFailed, match=says) as failed:
+        migrate(Database(url))
+    assert "hidden" not in str(failed.value)
