@@ -93,13 +93,15 @@ def _layer(script: Path) -> int:
         {"model"},
         {"draw"},
         {"app.js", "actions.js", "connection.js"},
-        {"linearizability", "panel"},
-        {"challenge"},
+        {"histories", "rooms"},
+        {"challenges", "static_site"},
         {"page.js", "parts.js"},
-        {"embed", "lesson"},
+        {"embed", "lessons"},
         {"classroom"},
-        {"pages"},
+        {"accounts"},
     )
+    if script.name.endswith("_page.js"):
+        return len(layers)
     return next(place for place, names in enumerate(layers) if script.relative_to(JS).parts[0] in names)
 
 

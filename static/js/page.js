@@ -36,7 +36,7 @@ export function openPage(boot, where, onRoom) {
       app.joined = joined;
       document.querySelector(".notice")?.remove();
       const { room, stopped } = joined;
-      if (stopped) void import("./panel/older_room.js").then(({ showStopped }) => app.joined === joined && showStopped(room, stopped));
+      if (stopped) void import("./rooms/older_room.js").then(({ showStopped }) => app.joined === joined && showStopped(room, stopped));
       app.redraw();
     },
     onBranches() {

@@ -6,18 +6,18 @@
 import { startDialog, startPops } from "./lib/dialogs.js";
 import { byId } from "./lib/dom.js";
 import { startTabs } from "./lib/tabs.js";
-import { ActiveFaults } from "./panel/active_faults.js";
-import { Branches } from "./panel/branches.js";
-import { ClientControls, WorkloadControls } from "./panel/clients.js";
-import { Inspector } from "./panel/inspector.js";
-import { startKeys } from "./panel/keys.js";
-import { Narration } from "./panel/narration.js";
-import { OperationCards } from "./panel/operations.js";
-import { startPresenting } from "./panel/presentation.js";
-import { SettingsControls } from "./panel/settings.js";
-import { TimeControls, Travel } from "./panel/time.js";
-import { Verdict } from "./panel/verdict.js";
-import { Stages, Views } from "./panel/views.js";
+import { ActiveFaults } from "./rooms/active_faults.js";
+import { Branches } from "./rooms/time/branches.js";
+import { ClientControls, WorkloadControls } from "./rooms/clients.js";
+import { Inspector } from "./rooms/inspector/inspector.js";
+import { startKeys } from "./rooms/inspector/keys.js";
+import { Narration } from "./rooms/analysis/narration.js";
+import { OperationCards } from "./rooms/analysis/operations.js";
+import { startPresenting } from "./rooms/presentation.js";
+import { SettingsControls } from "./rooms/settings/settings.js";
+import { TimeControls, Travel } from "./rooms/time/time.js";
+import { Verdict } from "./rooms/analysis/verdict.js";
+import { Stages, Views } from "./rooms/views.js";
 
 /** @param {App} app @returns {Part[]} */
 export function parts(app) {
@@ -26,15 +26,15 @@ export function parts(app) {
   const travel = new Travel(app);
   startKeys(app, travel);
   startPresenting(app);
-  const comparison = () => import("./panel/comparison.js");
+  const comparison = () => import("./rooms/analysis/comparison.js");
   onFirstDialog("compare-dialog", "open-compare", (dialog) => comparison().then(({ ComparisonDialog }) => new ComparisonDialog(app, dialog)));
-  onFirstDialog("share-dialog", "share", () => import("./panel/share.js").then(({ Share }) => new Share(app)));
-  onFirst(byId("choose", HTMLElement), "click", () => import("./panel/deliveries.js").then(({ Deliveries }) => app.add(new Deliveries(app))));
-  onFirst(byId("more-settings", HTMLElement), "toggle", () => import("./panel/more_settings.js").then(({ MoreSettings }) => app.add(new MoreSettings(app))));
-  onFirst(byId("open-tables", HTMLElement), "click", () => import("./panel/tables.js").then(({ Tables }) => app.add(new Tables(app))));
-  onFirst(document, "menu", () => import("./panel/menu.js").then(({ Menu }) => void new Menu(app)));
+  onFirstDialog("share-dialog", "share", () => import("./rooms/share.js").then(({ Share }) => new Share(app)));
+  onFirst(byId("choose", HTMLElement), "click", () => import("./rooms/time/deliveries.js").then(({ Deliveries }) => app.add(new Deliveries(app))));
+  onFirst(byId("more-settings", HTMLElement), "toggle", () => import("./rooms/settings/more_settings.js").then(({ MoreSettings }) => app.add(new MoreSettings(app))));
+  onFirst(byId("open-tables", HTMLElement), "click", () => import("./rooms/analysis/tables.js").then(({ Tables }) => app.add(new Tables(app))));
+  onFirst(document, "menu", () => import("./rooms/inspector/menu.js").then(({ Menu }) => void new Menu(app)));
   document.getElementById("make-challenge")?.addEventListener("click", async () => {
-    const { makerLink } = await import("./challenge/links.js");
+    const { makerLink } = await import("./challenges/links.js");
     if (app.view) location.assign(makerLink(app.view.scene.cluster));
   });
   new Views(app);
@@ -54,7 +54,7 @@ export function parts(app) {
     new WorkloadControls(app),
     onFirstView(app, ({ other }) => other !== null, () => comparison().then(({ Comparison }) => new Comparison(app))),
     new ActiveFaults(app),
-    onFirstView(app, () => !lab.hidden, () => import("./panel/staleness.js").then(({ Staleness }) => new Staleness(app))),
+    onFirstView(app, () => !lab.hidden, () => import("./rooms/analysis/staleness.js").then(({ Staleness }) => new Staleness(app))),
   ];
 }
 

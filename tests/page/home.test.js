@@ -1,7 +1,7 @@
 /** The home page: its story is true whatever the visitor clicks and when, and learners continue where they left off. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Progress } from "../../static/js/lesson/progress.js";
+import { Progress } from "../../static/js/lessons/progress.js";
 import { openPage, SERVER, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */

@@ -80,7 +80,7 @@ def show(template: str, refused: Refused | None = None, at: str = "", **values: 
         problem = {"field": refused.field, "sentence": reason, "at": at}
     return page(
         template,
-        "js/pages/account.js",
+        "js/accounts/account_page.js",
         {},
         token_field=FORM_TOKEN,
         form_token=form_token(),

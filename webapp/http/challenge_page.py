@@ -11,4 +11,6 @@ challenge_page = Blueprint("challenges", __name__)
 
 @challenge_page.get("/challenges")
 def challenges() -> str:
-    return page("challenges.html", "js/pages/challenges.js", {"challenges": msgspec.to_builtins(BREAK + BUILD)})
+    return page(
+        "challenges.html", "js/challenges/challenges_page.js", {"challenges": msgspec.to_builtins(BREAK + BUILD)}
+    )

@@ -79,7 +79,7 @@ def report_page(class_id: str) -> str:
         }
         for lesson in site().lessons
     ]
-    return page("report.html", "js/pages/report.js", {"class_id": class_id, "lessons": lessons})
+    return page("report.html", "js/classroom/report_page.js", {"class_id": class_id, "lessons": lessons})
 
 
 @class_documents.get("/class-run/<run_id>")
@@ -91,7 +91,9 @@ def replay_page(run_id: str) -> str:
         raise Refused("unknown_class")
     moments = msgspec.json.decode(found, type=Outline).moments
     with_texts = [msgspec.to_builtins(moment) | _texts_of(moment) for moment in moments]
-    return page("replay.html", "js/pages/replay.js", sandbox_boot(run=moments[0].room) | {"moments": with_texts})
+    return page(
+        "replay.html", "js/classroom/replay_page.js", sandbox_boot(run=moments[0].room) | {"moments": with_texts}
+    )
 
 
 def _texts_of(moment: KeyMoment) -> dict[str, Any]:

@@ -93,34 +93,34 @@ def waiting(wait: MustWait) -> tuple[Response, int]:
 def mine() -> str:
     """List the plans, classes, and sandboxes that this browser knows."""
     example = json.loads(EXAMPLE_PLAN.read_bytes())
-    return page("teach.html", "js/pages/teach.js", with_account({"title_max": TITLE_MAX, "example": example}))
+    return page("teach.html", "js/classroom/teach_page.js", with_account({"title_max": TITLE_MAX, "example": example}))
 
 
 @class_pages.get("/teach/<class_id>")
 @class_pages.get("/teach/<class_id>/lesson/<slug>")
 def teach(class_id: str, slug: str | None = None) -> str:
     """Show the teacher's page, with or without a lesson."""
-    return _class("class/teacher.html", "js/pages/teacher.js", class_id, slug)
+    return _class("class/teacher.html", "js/classroom/teacher_page.js", class_id, slug)
 
 
 @class_pages.get("/class/<class_id>")
 @class_pages.get("/class/<class_id>/lesson/<slug>")
 def attend(class_id: str, slug: str | None = None) -> str:
     """Show the student's page, with or without a lesson."""
-    return _class("class/student.html", "js/pages/student.js", class_id, slug)
+    return _class("class/student.html", "js/classroom/student_page.js", class_id, slug)
 
 
 @class_pages.get("/class/<class_id>/board")
 def board(class_id: str) -> str:
     """Show the page for the projector."""
-    return _class("class/board.html", "js/pages/board.js", class_id, None)
+    return _class("class/board.html", "js/classroom/board_page.js", class_id, None)
 
 
 @class_pages.get("/join")
 @class_pages.get("/join/<code>")
 def join(code: str = "") -> str:
     typed = as_typed(code)[:CODE_SHOWN_MAX]
-    return page("join.html", "js/pages/join.js", {"code": typed, "name_max": NAME_MAX}, code=typed)
+    return page("join.html", "js/classroom/join_page.js", {"code": typed, "name_max": NAME_MAX}, code=typed)
 
 
 @class_pages.get("/join/<code>/qr.svg")

@@ -47,12 +47,12 @@ def element() -> Response:
 
 @embed_pages.get("/examples")
 def examples() -> str:
-    return page("examples.html", "js/pages/examples.js", {})
+    return page("examples.html", "js/embed/examples_page.js", {})
 
 
 @embed_pages.get("/why-your-read-was-old")
 def essay() -> str:
-    return page("essay.html", "js/pages/glossary.js", {})
+    return page("essay.html", "js/lessons/glossary_page.js", {})
 
 
 def _options() -> FigureOptions:
@@ -61,4 +61,4 @@ def _options() -> FigureOptions:
 
 def _player(options: FigureOptions, **source: Any) -> str:
     boot = {"room": None, "scenario": None, "run": None, "embed": msgspec.to_builtins(options)}
-    return page("embed.html", "js/pages/embed.js", boot | source)
+    return page("embed.html", "js/embed/embed_page.js", boot | source)

@@ -19,4 +19,4 @@ def home() -> str | Response:
         return redirect(url_for("pages.scenario", name=name, seed=query.get("seed"), lang=query.get("lang")))
     lessons = [lesson_told(lesson) for lesson in site().lessons]
     boot = {"room": None, "scenario": BAKERY.scenario.name, "seed": None, "run": None, "lessons": lessons}
-    return page("home.html", "js/pages/home.js", boot)
+    return page("home.html", "js/rooms/home_page.js", boot)

@@ -20,7 +20,7 @@ lesson_pages = Blueprint("lessons", __name__)
 @lesson_pages.get("/lessons")
 def contents() -> str:
     lessons = [lesson_told(lesson) for lesson in site().lessons]
-    return page("contents.html", "js/pages/contents.js", {"lessons": lessons}, lessons=lessons)
+    return page("contents.html", "js/lessons/contents_page.js", {"lessons": lessons}, lessons=lessons)
 
 
 @lesson_pages.get("/lessons/<slug>")
@@ -45,13 +45,13 @@ def glossary() -> str:
     words, lessons = spoken().words, site().lessons
     first = {term: lesson_told(lessons.get(slug)) for term, slug in lessons.introduced().items()}
     terms = sorted(TERMS, key=lambda term: words[f"term.{term}.word"].casefold())
-    return page("glossary.html", "js/pages/glossary.js", {}, terms=terms, first=first)
+    return page("glossary.html", "js/lessons/glossary_page.js", {}, terms=terms, first=first)
 
 
 @lesson_pages.get("/linearizability")
 def linearizability() -> str:
     """Show the page for drawing and checking histories. The history is in the URL's fragment."""
-    return page("linearizability.html", "js/pages/linearizability.js", {})
+    return page("linearizability.html", "js/histories/linearizability_page.js", {})
 
 
 def _lesson(slug: str, *, embedded: bool) -> str:
@@ -62,7 +62,7 @@ def _lesson(slug: str, *, embedded: bool) -> str:
     told = lesson_boot(lesson)
     return page(
         "lesson.html",
-        "js/pages/lesson.js",
+        "js/lessons/lesson_page.js",
         sandbox_boot(scenario=None) | told.pop("boot"),
         next=lesson_told(following[0]) if following else None,
         embedded=embedded,

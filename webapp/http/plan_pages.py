@@ -35,7 +35,7 @@ def editor() -> str:
         "activities": {name: list(kind.variants) for name, kind in KINDS.items()},
         "limits": LIMITS | {"notes": NOTES_MAX, "items": ITEMS_MAX},
     }
-    return page("plan.html", "js/pages/plan.js", with_account(boot))
+    return page("plan.html", "js/classroom/plan_page.js", with_account(boot))
 
 
 @plan_pages.post("/plan/check")

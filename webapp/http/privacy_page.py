@@ -16,7 +16,7 @@ def privacy() -> str:
     contact = settings.contact
     return page(
         "privacy.html",
-        "js/pages/glossary.js",
+        "js/lessons/glossary_page.js",
         {},
         settings=settings,
         provider=urlsplit(settings.oidc_issuer or "").hostname,

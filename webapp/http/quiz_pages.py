@@ -38,6 +38,6 @@ def review() -> Response:
     if SERVERLESS in request.environ:
         # The browser sets these. Otherwise, each build would look like a new version.
         del quiz["next_seed"], quiz["wall_ms"]
-    response = make_response(page("review.html", "js/pages/review.js", {"review": quiz}))
+    response = make_response(page("review.html", "js/lessons/quiz_page.js", {"review": quiz}))
     response.headers["Cache-Control"] = "no-store"
     return response

@@ -103,7 +103,7 @@ def check_scenario(name: str) -> None:
 
 
 def _sandbox(**boot: Any) -> str:
-    return page("sandbox.html", "js/pages/sandbox.js", sandbox_boot(**boot))
+    return page("sandbox.html", "js/rooms/sandbox_page.js", sandbox_boot(**boot))
 
 
 def sandbox_boot(**boot: Any) -> dict[str, Any]:

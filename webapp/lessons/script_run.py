@@ -169,7 +169,7 @@ class _Player:
         return structs.replace(run, beside=beside[0] if beside else None)
 
     def take(self, step: LessonStep, think_s: float) -> None:
-        """Take a step by the same rules as the page (static/js/lesson/coach.js)."""
+        """Take a step by the same rules as the page (static/js/lessons/coach.js)."""
         for task in step.tasks:
             for number, move in enumerate(step.moves(task.id)):
                 if number and isinstance(move[0], Write | Read | Gossip):

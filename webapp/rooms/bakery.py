@@ -1,4 +1,4 @@
-"""The cluster on the home page. static/js/panel/bakery.js tells its story."""
+"""The cluster on the home page. static/js/rooms/bakery.js tells its story."""
 
 from engine import Scenario
 from engine.commands import Configure

@@ -1,4 +1,4 @@
-"""The recorded runs that pages play while Python starts (static/js/panel/preview.js)."""
+"""The recorded runs that pages play while Python starts (static/js/static_site/preview.js)."""
 
 import msgspec
 from msgspec import structs

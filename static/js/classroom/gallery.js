@@ -15,7 +15,7 @@ import { byId, tell } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
 import { Playhead } from "../model/playhead.js";
-import { titleOf, WORDS } from "../panel/verdict.js";
+import { titleOf, WORDS } from "../rooms/analysis/verdict.js";
 import { lessonResult } from "./lesson_result.js";
 import { hasGallery, studentClusters } from "./student_clusters.js";
 

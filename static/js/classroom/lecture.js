@@ -12,7 +12,7 @@
 import { html, nothing, render } from "lit";
 import { byId, tell } from "../lib/dom.js";
 import { say } from "../lib/words.js";
-import { hasModifier, isBusy, usedBy } from "../panel/keys.js";
+import { hasModifier, isBusy, usedBy } from "../rooms/inspector/keys.js";
 import { isInOtherLesson } from "./classroom.js";
 import { PollCard } from "./poll_asking.js";
 import { PollDialog } from "./poll_dialog.js";

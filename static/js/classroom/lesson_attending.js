@@ -3,15 +3,15 @@
  * class's question. Alone, in a copy, they continue at their own pace, and this browser stores their progress.
  *
  * @import { App, LessonPlan, LessonStep, Part } from "../app.js"
- * @import { Known } from "../lesson/progress.js"
+ * @import { Known } from "../lessons/progress.js"
  * @import { Joined, OwnView, PollView } from "../protocol.js"
  * @import { Classroom } from "./classroom.js"
  * @import { OwnAnswer } from "./own_answer.js"
  */
-import { Course } from "../lesson/course.js";
-import { Controls, Results, StepView } from "../lesson/experiment.js";
-import { Progress } from "../lesson/progress.js";
-import { startTerms } from "../lesson/terms.js";
+import { Course } from "../lessons/course.js";
+import { Controls, Results, StepView } from "../lessons/experiment.js";
+import { Progress } from "../lessons/progress.js";
+import { startTerms } from "../lessons/terms.js";
 import { byId, tell } from "../lib/dom.js";
 import { keep } from "../lib/storage.js";
 import { say } from "../lib/words.js";

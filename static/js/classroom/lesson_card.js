@@ -3,7 +3,7 @@
  *
  * @import { Classroom } from "./classroom.js"
  */
-import { Card } from "../lesson/card.js";
+import { Card } from "../lessons/card.js";
 import { tell } from "../lib/dom.js";
 import { say } from "../lib/words.js";
 

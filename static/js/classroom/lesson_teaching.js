@@ -6,10 +6,10 @@
  * @import { Move } from "./lecture.js"
  */
 import { html, render } from "lit";
-import { Course } from "../lesson/course.js";
-import { Controls, Results, StepView } from "../lesson/experiment.js";
-import { Progress } from "../lesson/progress.js";
-import { startTerms } from "../lesson/terms.js";
+import { Course } from "../lessons/course.js";
+import { Controls, Results, StepView } from "../lessons/experiment.js";
+import { Progress } from "../lessons/progress.js";
+import { startTerms } from "../lessons/terms.js";
 import { startDialog } from "../lib/dialogs.js";
 import { byId, tell } from "../lib/dom.js";
 import { say } from "../lib/words.js";

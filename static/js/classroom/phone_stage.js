@@ -4,7 +4,7 @@
  *
  * @import { App, Part, View } from "../app.js"
  * @import { Scene } from "../model/scene.js"
- * @import { Stages } from "../panel/views.js"
+ * @import { Stages } from "../rooms/views.js"
  */
 import { make, tell } from "../lib/dom.js";
 import { say } from "../lib/words.js";

@@ -2,7 +2,7 @@
  * The form for one item of a plan. It changes the item in place.
  *
  * @import { Boot, LessonTold } from "../app.js"
- * @import { Command } from "../lesson/moves.js"
+ * @import { Command } from "../lessons/moves.js"
  * @import { AskQuestion } from "../protocol.js"
  * @import { Cluster, Item } from "./plans.js"
  *
@@ -10,7 +10,7 @@
  * @typedef {{ nodes: string[], clients: string[], operations: { at_us: number, command: Command }[], preview: string }} Described
  */
 import { html, nothing } from "lit";
-import { labelOf } from "../lesson/moves.js";
+import { labelOf } from "../lessons/moves.js";
 import { keepLanguage, send } from "../lib/http.js";
 import { keptRooms } from "../lib/storage.js";
 import { milliseconds, say } from "../lib/words.js";

@@ -3,7 +3,7 @@
  * current question is next to it.
  *
  * @import { App, Part, View } from "../app.js"
- * @import { SpaceTime } from "../panel/spacetime.js"
+ * @import { SpaceTime } from "../rooms/time/spacetime.js"
  * @import { ClassView } from "../protocol.js"
  * @import { Classroom } from "./classroom.js"
  */
@@ -13,8 +13,8 @@ import { byId, tell } from "../lib/dom.js";
 import { shortUrl, urlOf } from "../lib/urls.js";
 import { milliseconds, say } from "../lib/words.js";
 import { lineText } from "../model/descriptions.js";
-import { headline, importantLines } from "../panel/narration.js";
-import { titleOf, WORDS } from "../panel/verdict.js";
+import { headline, importantLines } from "../rooms/analysis/narration.js";
+import { titleOf, WORDS } from "../rooms/analysis/verdict.js";
 import { forgetKey } from "./access_tokens.js";
 import { BoardText } from "./projector_text.js";
 import { Following } from "./shared_view.js";
@@ -214,7 +214,7 @@ class BoardStage {
 
   async load() {
     this.isLoading = true;
-    const { SpaceTime } = await import("../panel/spacetime.js");
+    const { SpaceTime } = await import("../rooms/time/spacetime.js");
     this.diagram = new SpaceTime(this.app);
     this.app.redraw();
   }

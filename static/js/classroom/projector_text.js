@@ -6,7 +6,7 @@
  * @import { Classroom } from "./classroom.js"
  */
 import { html, nothing, render } from "lit";
-import { showNumbers } from "../lesson/experiment.js";
+import { showNumbers } from "../lessons/experiment.js";
 import { byId, tell } from "../lib/dom.js";
 import { say } from "../lib/words.js";
 import { fetchProse } from "./lesson_prose.js";

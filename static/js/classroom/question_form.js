@@ -6,7 +6,7 @@
  *   actions: what the cluster can do to find out; null: that's already decided
  */
 import { html, live, nothing } from "lit";
-import { labelOf } from "../lesson/moves.js";
+import { labelOf } from "../lessons/moves.js";
 import { say } from "../lib/words.js";
 
 const KINDS = /** @type {const} */ (["choice", "number", "text", "node"]);

@@ -92,7 +92,7 @@ export class TeacherView {
  * A page that follows the teacher, as long as it's in the teacher's room. Students who explore on their own aren't
  * interrupted until they return, or the class changes its room or mode.
  *
- * The event `view` requests a view (panel/views.js).
+ * The event `view` requests a view (rooms/views.js).
  * @implements {Part}
  */
 export class Following {

@@ -10,8 +10,8 @@ import { Actions } from "../actions.js";
 import { byId } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
-import { VALUES } from "../panel/clients.js";
-import { actionsOffered, perform } from "../panel/thing_actions.js";
+import { VALUES } from "../rooms/clients.js";
+import { actionsOffered, perform } from "../rooms/inspector/thing_actions.js";
 
 /** The control that offers each of a node's actions. @type {Record<string, string>} */
 const NODE_ACTIONS = { crash: "crash", restart: "crash", cut_off: "partition", rejoin: "partition" };

@@ -9,7 +9,7 @@ import { byId, tell, toast } from "../lib/dom.js";
 import { keepLanguage } from "../lib/http.js";
 import { milliseconds, say } from "../lib/words.js";
 import { lineText } from "../model/descriptions.js";
-import { headline, importantLines } from "../panel/narration.js";
+import { headline, importantLines } from "../rooms/analysis/narration.js";
 import { notifyHost, onWatched } from "./host.js";
 
 /** While no message moves, show this much viewing time after an event and before the next one, and skip the rest. */

@@ -1,0 +1,178 @@
+/**
+ * Break it: the run pauses at each choice point, and the learner picks faults on the stage or with buttons. After each
+ * pick, the engine plays the whole run again, so the picture shows what the fault really does.
+ *
+ * @import { Board, Game } from "./game.js"
+ * @import { AttackResult, BreakChallenge, Fault } from "./model.js"
+ */
+import { html, nothing } from "lit";
+import { Playback } from "../draw/playback.js";
+import { make, toast } from "../lib/dom.js";
+import { say } from "../lib/words.js";
+import { messageName } from "../model/message_descriptions.js";
+import { Timeline } from "../model/timeline.js";
+import { sentenceText } from "../rooms/analysis/walkthrough.js";
+import { clusterChips, pips, stepText } from "./labels.js";
+import { judge } from "./model.js";
+
+/** How many faults the learner may use beyond par. */
+const SPARE_FAULTS = 2;
+
+/** @implements {Board} */
+export class AttackBoard {
+  /** @param {Game} game @param {BreakChallenge} challenge */
+  constructor(game, challenge) {
+    this.game = game;
+    this.challenge = challenge;
+    this.budget = challenge.best.length + SPARE_FAULTS;
+    /** The faults for each choice point so far. The last one is on screen. @type {Fault[][]} */
+    this.picks = [[]];
+    /** @type {AttackResult | null} */
+    this.result = null;
+    this.timeline = new Timeline();
+    this.box = make("div", "stage");
+    this.playback = new Playback(this.box, { onSelect: (_, id) => game.act(() => this.cycle(id)) });
+  }
+
+  /** The choice point on screen; undefined: they're all in the past. */
+  get point() {
+    return this.result?.points[this.picks.length - 1];
+  }
+
+  /** Its faults. A choice of how long to delay a message only confuses, unless the best solution needs it. */
+  get options() {
+    const all = this.point?.options ?? [];
+    const has = (/** @type {Fault[]} */ faults, /** @type {string} */ variant) => faults.some((fault) => this.variant(fault) === variant);
+    return has(all, "delay_end") && !has(this.challenge.best, "delay") ? all.filter((fault) => this.variant(fault) !== "delay") : all;
+  }
+
+  get at_us() {
+    return this.point?.at_us ?? this.result?.ends_us ?? 0;
+  }
+
+  start() {
+    return this.run([[]]);
+  }
+
+  /** @param {Fault[][]} picks */
+  async run(picks) {
+    const result = await judge(this.challenge, picks.flat());
+    Object.assign(this, { picks, result, timeline: new Timeline() });
+    this.timeline.take(result.changes);
+    this.playback.play(this.timeline, this.at_us, this.at_us);
+  }
+
+  /** @param {Fault} option */
+  isPicked(option) {
+    return this.picks.flat().some((fault) => isSame(fault, option));
+  }
+
+  /** Remove some of this point's faults, and add another. @param {(fault: Fault) => boolean} isRemoved @param {Fault} [added] */
+  async replace(isRemoved, added) {
+    const picks = this.picks.with(-1, (this.picks.at(-1) ?? []).filter((fault) => !isRemoved(fault)).concat(added ?? []));
+    if (picks.flat().length > this.budget) toast(say("challenges.spent"));
+    else await this.run(picks);
+  }
+
+  /** @param {Fault} option */
+  async toggle(option) {
+    if (this.options.some((one) => isSame(one, option))) await this.replace((fault) => excludes(option, fault), this.isPicked(option) ? undefined : option);
+  }
+
+  /** Give a node, client, or message its next fault, or none after the last. The longest delay is first. @param {string} target */
+  async cycle(target) {
+    const options = this.options.filter((option) => option.target === target).reverse();
+    const next = options[options.findLastIndex((option) => this.isPicked(option)) + 1];
+    if (options.length) await this.replace((fault) => fault.target === target || (next !== undefined && excludes(next, fault)), next);
+  }
+
+  /** Play to the next choice point or the end. Pressing again skips the animation. @param {boolean} toEnd */
+  advance(toEnd) {
+    const { result, at_us, game } = this;
+    if (!result || game.shown) return;
+    do this.picks.push([]);
+    while (toEnd && this.point);
+    const operation = this.point ? null : result.walkthrough.steps.findLast((step) => step.operation)?.operation;
+    this.playback.play(this.timeline, at_us, this.at_us, { operation, onEnd: () => this.point || game.finish(this.picks.flat(), result) });
+  }
+
+  async back() {
+    if (this.point && this.picks.length > 1) await this.run(this.picks.slice(0, -1));
+  }
+
+  rules() {
+    const { space, slug } = this.challenge;
+    const turn = this.game.shown ? null : this.point?.turn;
+    const cluster = this.timeline.at("cluster", "cluster", 0);
+    // All messages take equally long, so replies come in the order of the requests. Learners shouldn't have to guess it.
+    const first = this.result?.changes.find(({ fields }) => fields?.kind === "operation" && fields.type === "read" && fields.asked.length)?.fields;
+    const asksAll = first?.kind === "operation" && cluster?.strategy === "client" && cluster.read_from === "all";
+    return html`${clusterChips(cluster ?? {})}
+      <ol class="challenge-steps">${space.operations.map((operation, i) => html`<li aria-current=${i === turn ? "step" : nothing}>${stepText(operation)}</li>`)}</ol>
+      <p class="soft">${slug && say("challenges.cast")} ${asksAll ? say("challenges.order", { nodes: first.asked.join(", ") }) : nothing}</p>`;
+  }
+
+  picture() {
+    // Before the first step, there's only the write of the old value to report.
+    const steps = this.point?.turn || this.game.shown?.result.won === false ? this.result?.walkthrough.steps.slice(0, -1) : [];
+    const outcome = steps?.findLast(({ until_us, operation }) => operation && until_us <= this.at_us);
+    return html`<p class="caption" role="status" tabindex="-1">${this.question()} <span class="soft">${outcome?.sentences.map(sentenceText).join(" ")}</span></p>${this.box}`;
+  }
+
+  question() {
+    const { point } = this;
+    if (!point) return this.game.shown?.result.won ? sentenceText(this.game.shown.result.feedback) : "";
+    const operation = this.challenge.space.operations[point.turn];
+    if (!operation) return say("challenges.ask.after");
+    return say(point.options.some(isOfMessage) ? "challenges.ask.during" : "challenges.ask.before", { step: stepText(operation) });
+  }
+
+  controls() {
+    const { game, result, budget, options } = this;
+    const labelOf = (/** @type {Fault} */ option) => say(`challenges.option.${this.variant(option)}`, factsOf(option, result));
+    const button = (/** @type {Fault} */ option) =>
+      html`<button class="button" type="button" aria-pressed=${this.isPicked(option)} @click=${() => game.act(() => this.toggle(option))}>${factsOf(option, result).target}</button>`;
+    const group = (/** @type {string} */ label) =>
+      html`<div class="row" role="group" aria-label=${label}><strong aria-hidden="true">${label}</strong>${options.filter((option) => labelOf(option) === label).map(button)}</div>`;
+    const used = this.picks.flat().length;
+    return html`<div class="challenge-options">${[...new Set(options.map(labelOf))].map(group)}</div>
+      <p class="row challenge-budget">${pips(budget, used, this.challenge.best.length)} <span class="soft" role="status">${say("challenges.left", {}, budget - used)}</span></p>
+      <p class="row">
+        <button class="button" type="button" aria-disabled=${!this.point || this.picks.length === 1} @click=${() => game.act(() => this.back())}>${say("challenges.back")}</button>
+        ${game.button("challenges.finish", () => this.advance(true), "quiet")}
+        ${game.button("challenges.continue", () => this.advance(false), "primary")}
+      </p>`;
+  }
+
+  /** @param {Fault[]} faults @param {AttackResult} result */
+  moves(faults, result) {
+    return faults.map((fault) => say(`challenges.move.${this.variant(fault)}`, factsOf(fault, result)));
+  }
+
+  /** @param {Fault} fault */
+  variant({ kind, turn }) {
+    return kind === "delay" && turn === this.challenge.space.operations.length ? "delay_end" : kind;
+  }
+}
+
+/** @param {Fault} a @param {Fault} b */
+function isSame(a, b) {
+  return a.kind === b.kind && a.target === b.target && a.turn === b.turn;
+}
+
+/** @param {Fault} fault */
+function isOfMessage({ kind }) {
+  return kind === "loss" || kind === "delay";
+}
+
+/** Of one choice point: a message has only one fate, and a request goes to only one node. @param {Fault} a @param {Fault} b */
+function excludes(a, b) {
+  return isOfMessage(a) ? a.target === b.target : a.kind === b.kind && (a.kind === "reroute" || a.target === b.target);
+}
+
+/** Return the facts for a sentence about a fault. @param {Fault} fault @param {AttackResult | null} result */
+function factsOf({ target, turn }, result) {
+  const state = result?.changes.find(({ id }) => id === target)?.fields;
+  const message = state?.kind === "message" && { target: say("challenges.message", { source: state.source, target: state.target }), type: messageName(state.type) };
+  return { target, type: "", step: turn + 1, ...message };
+}

@@ -1,0 +1,32 @@
+/** The challenges page: the list, a challenge, or the teacher's form, as the link says. */
+import { Game } from "./game.js";
+import { readLink } from "./links.js";
+import { challengeList } from "./list.js";
+import { ChallengeMaker } from "./maker.js";
+import { byId, make } from "../lib/dom.js";
+import { show } from "../lib/templates.js";
+import { startReadingPage } from "../lib/theme.js";
+import { say } from "../lib/words.js";
+
+const { challenges } = startReadingPage();
+
+async function open() {
+  // Each view gets a new element, so that a late answer for the previous view changes nothing on screen.
+  const root = make("div");
+  byId("challenges", HTMLElement).replaceChildren(root);
+  try {
+    const { challenge, solution, cluster } = readLink(challenges);
+    if (challenge) await new Game(root, challenge, challenges).open(solution);
+    else if (cluster) new ChallengeMaker(root, cluster);
+    else show(challengeList(challenges), root);
+  } catch {
+    show(challengeList(challenges, say("challenges.bad_link")), root);
+  }
+  const heading = root.querySelector("h1");
+  if (!heading?.isConnected) return;
+  document.title = `${heading.textContent} · ${say("app.name")}`;
+  heading.focus();
+}
+
+addEventListener("hashchange", open);
+void open();

@@ -1,0 +1,83 @@
+/**
+ * Build it: the learner buys settings, and then watches the search attack them.
+ *
+ * @import { Board, Game } from "./game.js"
+ * @import { BuildChallenge, Design, Requirement } from "./model.js"
+ */
+import { html, live } from "lit";
+import { say } from "../lib/words.js";
+import { valueText } from "../rooms/settings/setting_fields.js";
+import { clusterChips, pips, settingName, settingNames, settingText } from "./labels.js";
+import { judge, parOf, priceOf } from "./model.js";
+
+const SIGNS = { met: "✓", failed: "✗", open: "○" };
+const QUORUMS = ["w", "r"];
+
+/** @implements {Board} */
+export class DesignBoard {
+  /** @param {Game} game @param {BuildChallenge} challenge */
+  constructor(game, challenge) {
+    this.game = game;
+    this.challenge = challenge;
+    /** @type {Design} */
+    this.design = Object.fromEntries(Object.entries(challenge.prices).map(([name, [cheapest]]) => [name, cheapest?.[0] ?? 0]));
+    this.isTesting = false;
+  }
+
+  /** The next attempt starts from the last one's settings. */
+  async start() {}
+
+  /** @param {string} name @param {unknown} value */
+  isTooLarge(name, value) {
+    return QUORUMS.includes(name) && Number(value) > Number(this.design.nodes ?? Infinity);
+  }
+
+  /** @param {string} name @param {Design[string]} value */
+  choose(name, value) {
+    this.design = { ...this.design, [name]: value };
+    for (const quorum of QUORUMS) if (this.isTooLarge(quorum, this.design[quorum])) this.design[quorum] = value;
+  }
+
+  async test() {
+    const { game, design } = this;
+    if (game.shown) return;
+    this.isTesting = true;
+    game.draw();
+    const result = await judge(this.challenge, design).finally(() => (this.isTesting = false));
+    await game.review(game.finish(design, result));
+    game.focus(".challenge-result");
+  }
+
+  rules() {
+    const { met = -1 } = /** @type {{ met?: number }} */ (this.game.shown?.result ?? {});
+    const row = (/** @type {Requirement} */ need, /** @type {number} */ place) => {
+      const state = place < met ? "met" : place === met ? "failed" : "open";
+      const text = need.kind === "safety" ? say(`challenges.requirement.${need.name}`) : say(`challenges.requirement.${need.operation}`, {}, need.crashes);
+      return html`<li data-state=${state}><span role="img" aria-label=${say(`challenges.state.${state}`)}>${SIGNS[state]}</span> ${text}</li>`;
+    };
+    return html`${clusterChips(this.challenge.fixed)}<ul class="challenge-requirements">${this.challenge.requirements.map(row)}</ul>`;
+  }
+
+  picture() {
+    const { prices } = this.challenge;
+    const settings = settingNames(prices).map((name) => html`<fieldset class="row">
+      <legend>${settingName(name)}</legend>
+      ${prices[name]?.map(([value, price]) => html`<label class="button">
+        <input type="radio" name=${name} value=${value} .checked=${live(this.design[name] === value)} ?disabled=${this.isTooLarge(name, value)} @change=${() => this.game.act(() => this.choose(name, value))}>
+        ${valueText({ name }, value || false)} <span class="soft">${say("challenges.score.build", {}, price)}</span>
+      </label>`)}
+    </fieldset>`);
+    return html`<p class="caption" tabindex="-1">${say("challenges.choose")}</p><div class="challenge-shop">${settings}</div>`;
+  }
+
+  controls() {
+    const [price, par] = [priceOf(this.challenge, this.design), parOf(this.challenge)];
+    return html`<p class="row challenge-budget">${pips(Math.max(price, par), price, par)} <strong role="status">${say("challenges.price", { price: say("challenges.score.build", {}, price) })}</strong></p>
+      ${this.game.button(this.isTesting ? "challenges.testing" : "challenges.test", () => this.test(), "primary")}`;
+  }
+
+  /** @param {Design} design */
+  moves(design) {
+    return settingNames(design).map((name) => settingText(name, design[name] || false));
+  }
+}

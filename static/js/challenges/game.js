@@ -1,0 +1,178 @@
+/**
+ * One challenge: its goal, the attempts, and how a solution compares with the best. The moves are up to its board.
+ *
+ * @import { Challenge, Result, Solution } from "./model.js"
+ *
+ * @typedef {{ whose: "yours" | "shared" | "best", solution: Solution, result: Result }} Attempt
+ *
+ * @typedef {object} Board where the learner makes an attempt. It passes it to `Game.finish`
+ * @property {() => Promise<void>} start begins an attempt
+ * @property {() => unknown} rules a template below the goal
+ * @property {() => unknown} picture
+ * @property {() => unknown} controls
+ * @property {(solution: any, result: any) => string[]} moves a solution in words
+ */
+import { html, nothing } from "lit";
+import { make, toast } from "../lib/dom.js";
+import { show } from "../lib/templates.js";
+import { say } from "../lib/words.js";
+import { sentenceText, WalkthroughPlayer } from "../rooms/analysis/walkthrough.js";
+import { AttackBoard } from "./attack_board.js";
+import { DesignBoard } from "./design_board.js";
+import { backLink, linkField } from "./labels.js";
+import { challengeLink } from "./links.js";
+import { judge, parOf, saveScore, suggestion, textOf } from "./model.js";
+
+export class Game {
+  /** @param {HTMLElement} root @param {Challenge} challenge @param {Challenge[]} all */
+  constructor(root, challenge, all) {
+    this.root = root;
+    this.challenge = challenge;
+    this.next = suggestion(all, challenge);
+    /** @type {Board} */
+    this.board = challenge.kind === "break" ? new AttackBoard(this, challenge) : new DesignBoard(this, challenge);
+    this.player = new WalkthroughPlayer(make("div"));
+    /** @type {Attempt[]} */
+    this.attempts = [];
+    /** The finished attempt on screen; null: the learner is playing. @type {Attempt | null} */
+    this.shown = null;
+    /** The solutions that are listed next to each other. @type {Attempt[]} */
+    this.compared = [];
+    this.isReplaying = false;
+    this.queue = Promise.resolve();
+  }
+
+  /** Show the challenge. Throws if the server refuses it. @param {Solution} [solution] from a link */
+  async open(solution) {
+    const { challenge } = this;
+    // Anyone can write a link, so its par has to be proven.
+    if (!challenge.slug && !(await judge(challenge, challenge.best)).won) throw new Error("the best solution doesn't win");
+    await this.board.start();
+    if (solution) await this.review({ whose: "shared", solution, result: await judge(challenge, solution) });
+    this.draw();
+  }
+
+  /** Handle input in order, even if it's faster than the server, and then draw. @param {() => unknown} action */
+  act(action) {
+    this.queue = this.queue.then(action).catch((error) => toast(error.message)).then(() => this.draw());
+  }
+
+  /** @param {string} code its label @param {() => unknown} action @param {string} [style] */
+  button(code, action, style = "") {
+    return html`<button class="button ${style}" type="button" @click=${() => this.act(action)}>${say(code)}</button>`;
+  }
+
+  /** Record the learner's attempt, and show its result. @param {Solution} solution @param {Result} result */
+  finish(solution, result) {
+    this.shown = { whose: "yours", solution, result };
+    this.isReplaying = false;
+    this.attempts.push(this.shown);
+    this.compared = result.won ? [this.shown] : [];
+    if (result.won) saveScore(this.challenge, result.score);
+    this.draw();
+    this.focus(".challenge-result");
+    return this.shown;
+  }
+
+  /** Replay an attempt step by step. @param {Attempt} attempt */
+  async review(attempt) {
+    this.shown = attempt;
+    if (!this.compared.includes(attempt)) this.compared = attempt.result.won ? [attempt] : [];
+    this.isReplaying = true;
+    this.draw();
+    await this.player.load(attempt.result.walkthrough);
+    this.player.root.scrollIntoView({ block: "nearest" });
+  }
+
+  async showBest() {
+    const solution = this.challenge.best;
+    /** @type {Attempt} */
+    const best = { whose: "best", solution, result: await judge(this.challenge, solution) };
+    this.compared = [...this.compared.filter(({ whose }) => whose !== "best"), best];
+    await this.review(best);
+  }
+
+  async retry() {
+    await this.board.start();
+    this.player.stop();
+    Object.assign(this, { shown: null, compared: [], isReplaying: false });
+    this.draw();
+    this.focus(".world > .caption");
+  }
+
+  /** @param {string} selector */
+  focus(selector) {
+    const element = /** @type {HTMLElement | null} */ (this.root.querySelector(selector));
+    element?.focus({ preventScroll: true });
+    element?.scrollIntoView({ block: "nearest" });
+  }
+
+  draw() {
+    const { challenge, board, shown } = this;
+    show(html`<div class="challenge">
+      <div class="card challenge-brief">
+        <p class="card-head">${backLink()} <strong>${say("challenges.par_of", { score: say(`challenges.score.${challenge.kind}`, {}, parOf(challenge)) })}</strong></p>
+        <h1 tabindex="-1">${textOf(challenge, "title")}</h1>
+        <p class="challenge-goal">${textOf(challenge, "goal")}</p>
+        ${board.rules()}
+      </div>
+      <div class="challenge-board">
+        <div class="world">${this.isReplaying ? this.player.root : board.picture()}</div>
+        <div class="card challenge-controls">${shown ? this.outcome(shown) : board.controls()}</div>
+      </div>
+      <div class="challenge-notes">${this.comparison()}${this.history()}</div>
+    </div>`, this.root);
+  }
+
+  /** @param {Attempt} attempt */
+  outcome({ whose, result: { won, score, feedback } }) {
+    const { challenge, next } = this;
+    const over = score - parOf(challenge);
+    const title = !won ? say(`challenges.result.lost.${challenge.kind}`) : say(over > 0 ? "challenges.result.over" : "challenges.result.par", {}, over);
+    const movesOn = next && won && this.attempts.some(({ result }) => result.won);
+    return html`<div class="challenge-result" role="status" tabindex="-1" data-won=${won}>
+        <h2><span aria-hidden="true">${won ? "✓" : "✗"}</span> ${whose === "yours" || !won ? title : say(`challenges.whose.${whose}`)}</h2>
+        <p>${(won && textOf(challenge, "takeaway")) || sentenceText(feedback)}</p>
+      </div>
+      <p class="row">
+        ${this.button(this.attempts.length ? "challenges.again" : "challenges.yourself", () => this.retry(), movesOn ? "" : "primary")}
+        ${movesOn ? html`<a class="button primary" href=${challengeLink(next)}>${say("challenges.next")}</a>` : nothing}
+      </p>`;
+  }
+
+  comparison() {
+    const [first] = this.compared;
+    if (!first) return nothing;
+    const side = (/** @type {Attempt} */ attempt) => html`<div>
+      <h2>${say(`challenges.whose.${attempt.whose}`)}</h2>
+      <p class="soft">${this.scoreText(attempt)}</p>
+      <ul>${this.board.moves(attempt.solution, attempt.result).map((move) => html`<li>${move}</li>`)}</ul>
+      ${this.button("challenges.replay", () => this.review(attempt))}
+    </div>`;
+    return html`<div class="card">
+      <div class="challenge-solutions">${this.compared.map(side)}</div>
+      ${this.compared.at(-1)?.whose === "best" ? nothing : this.button("challenges.compare", () => this.showBest())}
+      ${linkField(say("challenges.share"), challengeLink(this.challenge, first.solution))}
+    </div>`;
+  }
+
+  history() {
+    const { attempts } = this;
+    const hint = textOf(this.challenge, "hint");
+    const row = (/** @type {Attempt} */ attempt) => html`<li data-won=${attempt.result.won}>
+      <p><strong>${attempt.result.won ? "✓" : "✗"} ${this.scoreText(attempt)}</strong> <span class="soft">${this.board.moves(attempt.solution, attempt.result).join(" · ")}</span></p>
+      ${this.button("challenges.replay", () => this.review(attempt), "quiet")}
+    </li>`;
+    return html`<div class="card">
+      <h2>${say("challenges.attempts")}</h2>
+      ${attempts.length ? html`<ol class="challenge-attempts">${attempts.map(row)}</ol>` : html`<p class="soft">${say("challenges.no_attempts")}</p>`}
+      ${hint ? html`<details class="more"><summary>${say("challenges.hint")}</summary><p>${hint}</p></details>` : nothing}
+      ${attempts.length > 1 && !this.compared.length ? this.button("challenges.reveal", () => this.showBest()) : nothing}
+    </div>`;
+  }
+
+  /** @param {Attempt} attempt */
+  scoreText({ result }) {
+    return say(`challenges.score.${this.challenge.kind}`, {}, result.score);
+  }
+}

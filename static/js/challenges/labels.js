@@ -1,0 +1,60 @@
+/**
+ * Small pieces that the list, the game, and the teacher's form share.
+ *
+ * @import { Operation } from "./model.js"
+ */
+import { html } from "lit";
+import { copy } from "../lib/dom.js";
+import { say } from "../lib/words.js";
+import { nameOf, valueText } from "../rooms/settings/setting_fields.js";
+import { listLink } from "./links.js";
+
+const SIZES = ["nodes", "n", "w", "r"];
+/** The other settings that are worth a mention, unless they have these values. */
+const PLAIN = { strategy: "client", versions: "counter", write_to: "all", read_from: "all", read_repair: "off", follower_reads: false, sloppy: false, gossip_every_us: 0, failover_us: 0, retries: 0 };
+
+/** Return the names of some settings, in the order to show them. @param {object} settings */
+export function settingNames(settings) {
+  return [...new Set([...SIZES, ...Object.keys(settings)])].filter((name) => name in settings);
+}
+
+/** @param {string} name */
+export function settingName(name) {
+  return SIZES.includes(name) ? say(`challenges.size.${name}`) : nameOf(name);
+}
+
+/** @param {string} name @param {unknown} value */
+export function settingText(name, value) {
+  return name.length === 1 ? `${name} = ${value}` : say("challenges.setting", { name: settingName(name), value: valueText({ name }, value) });
+}
+
+/** @param {Record<string, any>} cluster some of its settings */
+export function clusterChips(cluster) {
+  const sizes = cluster.strategy === "leader" ? ["nodes", "w"] : [...(cluster.nodes === cluster.n ? [] : ["nodes"]), "n", "w", "r"];
+  const special = Object.entries(PLAIN).flatMap(([name, plain]) => (cluster[name] === plain ? [] : [name]));
+  return html`<ul class="cluster-chips">${[...sizes, ...special].filter((name) => name in cluster).map((name) => html`<li>${settingText(name, cluster[name])}</li>`)}</ul>`;
+}
+
+/** @param {Operation} operation */
+export function stepText({ type, client, value = "" }) {
+  return say(`challenges.step.${type}`, { client, value });
+}
+
+/** A row of circles. The filled ones beyond par have another color. @param {number} count @param {number} filled @param {number} par */
+export function pips(count, filled, par) {
+  return html`<span class="pips" aria-hidden="true">${Array.from({ length: count }, (_, i) => html`<i class=${i >= filled ? "" : i < par ? "filled" : "over"}></i>`)}</span>`;
+}
+
+export function backLink() {
+  return html`<a class="challenge-back" href=${listLink()}>${say("challenges.all")}</a>`;
+}
+
+/** @param {string} label @param {string} link */
+export function linkField(label, link) {
+  // Copying replaces the button's text, so it can't be a part of the template.
+  return html`<div><label class="soft" for="challenge-link">${label}</label>
+    <div class="copy-row">
+      <input id="challenge-link" readonly .value=${link}>
+      <button class="button" type="button" data-copy="challenge-link" .textContent=${say("share.copy")} @click=${(/** @type {{ target: HTMLButtonElement }} */ { target }) => copy(target)}></button>
+    </div></div>`;
+}

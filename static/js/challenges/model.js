@@ -1,0 +1,73 @@
+/**
+ * Challenges, their scores, and the learner's progress. The types mirror webapp/challenges.
+ *
+ * @import { Sentence, Walkthrough } from "../rooms/analysis/walkthrough.js"
+ * @import { Change } from "../protocol.js"
+ *
+ * @typedef {{ kind: string, target: string, turn: number }} Fault
+ * @typedef {{ type: string, client: string, key: string, value?: string }} Operation
+ * @typedef {{ nodes: number, settings: object, guarantee: string, operations: Operation[], old_value?: string | null, faults: string[] }} Space
+ * @typedef {Record<string, boolean | number | string>} Design
+ * @typedef {{ kind: "availability", operation: string, crashes: number } | { kind: "safety", name: string }} Requirement
+ *
+ * @typedef {{ kind: "break", slug: string, space: Space, best: Fault[], title?: string, story?: string }} BreakChallenge a
+ *   teacher's challenge has its own texts, and an empty slug
+ * @typedef {{ kind: "build", slug: string, fixed: Design, prices: Record<string, [Design[string], number][]>, requirements: Requirement[], best: Design }} BuildChallenge
+ * @typedef {BreakChallenge | BuildChallenge} Challenge
+ * @typedef {Fault[] | Design} Solution
+ *
+ * @typedef {{ won: boolean, score: number, feedback: Sentence, walkthrough: Walkthrough }} Result
+ * @typedef {{ at_us: number, turn: number, options: Fault[] }} ChoicePoint
+ * @typedef {Result & { points: ChoicePoint[], changes: Change[], ends_us: number }} AttackResult
+ */
+import { send } from "../lib/http.js";
+import { keep, recall } from "../lib/storage.js";
+import { say } from "../lib/words.js";
+import { SCORE } from "./scores.js";
+
+/**
+ * Run an attempt, and return its result. Throws an error with a sentence for the learner.
+ * @param {Challenge} challenge
+ * @param {Solution} solution
+ */
+export async function judge(challenge, solution) {
+  const answer = await (challenge.kind === "break"
+    ? send("challenges/attack", { space: challenge.space, faults: solution })
+    : send("challenges/design", { challenge: challenge.slug, design: solution }));
+  if (!answer.done) throw new Error(answer.error?.sentence ?? say("challenges.offline"));
+  return answer;
+}
+
+/** @param {Challenge} challenge @param {"title" | "goal" | "hint" | "takeaway"} part @returns {string} "": it has none */
+export function textOf(challenge, part) {
+  if (challenge.slug || challenge.kind === "build") return say(`challenge.${challenge.slug}.${part}`);
+  const { title = "", story = "", space } = challenge;
+  return { title: `${title}`, goal: `${story} ${say(`challenges.goal.${space.guarantee}`)}`, hint: "", takeaway: "" }[part];
+}
+
+/** @param {BuildChallenge} challenge @param {Design} design */
+export function priceOf({ prices }, design) {
+  return Object.entries(design).reduce((sum, [name, value]) => sum + (new Map(prices[name]).get(value) ?? 0), 0);
+}
+
+/** @param {Challenge} challenge */
+export function parOf(challenge) {
+  return challenge.kind === "break" ? challenge.best.length : priceOf(challenge, challenge.best);
+}
+
+/** Return the learner's lowest score, or Infinity if it's unsolved. @param {Challenge} challenge */
+export function scoreOf({ slug }) {
+  return Number(recall(SCORE + slug)) || Infinity;
+}
+
+/** @param {Challenge} challenge @param {number} score */
+export function saveScore(challenge, score) {
+  if (challenge.slug && score < scoreOf(challenge)) keep(SCORE + challenge.slug, String(score));
+}
+
+/** Suggest the next unsolved challenge, or else one that's over par. @param {Challenge[]} all @param {Challenge} [current] */
+export function suggestion(all, current) {
+  const place = current ? all.indexOf(current) : -1;
+  const others = [...all.slice(place + 1), ...all.slice(0, Math.max(place, 0))];
+  return others.find((one) => scoreOf(one) === Infinity) ?? others.find((one) => scoreOf(one) > parOf(one));
+}

@@ -1,0 +1,24 @@
+/** The projector's page of a class. */
+import { mountActivity } from "./activities/mount.js";
+import { openClass } from "./classroom.js";
+import { showOut, startBoard, startScreen } from "./projector.js";
+import { startPops } from "../lib/dialogs.js";
+import { byId } from "../lib/dom.js";
+import { startThemes } from "../lib/theme.js";
+import { say, useWords } from "../lib/words.js";
+import { Stages } from "../rooms/views.js";
+
+/** @type {import("../app.js").Boot} */
+const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
+useWords(boot.words);
+startPops();
+const opened = openClass(boot, ["viewer"]);
+if (opened) {
+  const { app, classroom } = opened;
+  mountActivity(classroom, "projector");
+  app.start([new Stages(app), ...startBoard(app, classroom)]);
+  startScreen();
+} else {
+  startThemes();
+  showOut(say("board.no_key"));
+}

@@ -1,0 +1,160 @@
+/** The page for joining a class with a code and a name. */
+import { html, render } from "lit";
+import { keepKey, keyTo, knownClasses } from "./access_tokens.js";
+import { byId, tell } from "../lib/dom.js";
+import { keepLanguage, send } from "../lib/http.js";
+import { JOINED_AS, keep, recall, REMOVED } from "../lib/storage.js";
+import { startReadingPage } from "../lib/theme.js";
+import { say } from "../lib/words.js";
+
+/** How many of the classes that this browser is already in to list, the newest first. */
+const KNOWN_SHOWN = 3;
+/** How often to ask again in the waiting room. */
+const ASK_EVERY_MS = 2000;
+/** Refusals that a student who has joined before can get past. */
+const FOR_NEWCOMERS = new Set(["name_taken", "class_locked", "class_full"]);
+/** Stores the request in the waiting room, so that a reload keeps its number. */
+const WAITING = "quorumscope.waiting";
+
+/** @typedef {{ code: string, name: string, returning: boolean, ticket?: string }} JoinRequest */
+
+startReadingPage();
+
+const form = byId("join", HTMLFormElement);
+const code = byId("join-code", HTMLInputElement);
+const name = byId("join-name", HTMLInputElement);
+const again = byId("join-again", HTMLButtonElement);
+let isAsking = false;
+
+form.addEventListener("submit", (event) => {
+  event.preventDefault();
+  void join(false);
+});
+again.addEventListener("click", () => void join(true));
+byId("join-cancel", HTMLButtonElement).addEventListener("click", () => {
+  keep(WAITING, null, true);
+  location.reload();
+});
+code.addEventListener("keydown", (event) => {
+  if (event.key !== "Enter" || event.isComposing || !code.value.trim() || name.value.trim()) return;
+  event.preventDefault();
+  name.focus();
+});
+for (const field of [code, name]) field.addEventListener("input", () => judge(field, ""));
+addEventListener("pageshow", (event) => {
+  if (event.persisted) isAsking = false;
+});
+offerKnown();
+showRemoval();
+(code.value ? name : code).focus();
+void resume();
+
+/** Continue to wait after a reload. Or return to the class, if the student has scanned its code again. */
+async function resume() {
+  /** @type {[string, JoinRequest] | null} */
+  const waiting = JSON.parse(recall(WAITING, true) ?? "null");
+  const hasJoined = [...knownClasses().values()].some(({ keys }) => keys.student);
+  const found = code.value && (waiting || hasJoined) ? (await send("classes/find", { code: code.value })).class_id : waiting?.[0];
+  if (!found || isAsking) return;
+  if (keyTo(found, ["student"])) enter(found);
+  else if (waiting && waiting[0] === found) {
+    isAsking = true;
+    ({ code: code.value, name: name.value } = waiting[1]);
+    await ask(...waiting);
+  }
+}
+
+/** @param {boolean} returning whether the student has joined under this name on another device */
+async function join(returning) {
+  const isComplete = [judge(name, name.value.trim() ? "" : say("join.name_wanted")), judge(code, code.value.trim() ? "" : say("join.code_wanted"))];
+  if (isAsking || isComplete.includes(false)) return;
+  // A second request would add a second member.
+  isAsking = true;
+  tell(byId("join-problem", HTMLElement), "");
+  const found = await send("classes/find", { code: code.value });
+  if ("error" in found) refuse(found.error);
+  else if (keyTo(found.class_id, ["student"])) enter(found.class_id);
+  else await ask(found.class_id, { code: code.value, name: name.value, returning });
+}
+
+/** Ask to join, and repeat the request while the student is in the waiting room. @param {string} id @param {JoinRequest} request */
+async function ask(id, request) {
+  const { key, error, number, ticket = request.ticket } = await send(`classes/${id}/members`, request);
+  if (key) {
+    keepKey(id, "student", key);
+    keep(JOINED_AS, request.name, true);
+    enter(id);
+  } else if (error || !ticket) refuse(error);
+  else {
+    // Without a connection, keep waiting.
+    if (number) showWaiting(number, request);
+    keep(WAITING, JSON.stringify([id, { ...request, ticket }]), true);
+    setTimeout(() => void ask(id, { ...request, ticket }), ASK_EVERY_MS);
+  }
+}
+
+/** Replace this page, or the Back button would lead into the class again. @param {string} id */
+function enter(id) {
+  keep(WAITING, null, true);
+  location.replace(keepLanguage(`class/${id}`));
+}
+
+/** @param {number} number @param {JoinRequest} request */
+function showWaiting(number, request) {
+  tell(byId("join-number", HTMLElement), String(number));
+  tell(byId("join-how", HTMLElement), say(request.returning ? "join.confirm" : "join.wait", { name: request.name }));
+  if (form.hidden) return;
+  form.hidden = true;
+  tell(byId("join-removed", HTMLElement), "");
+  const box = byId("join-waiting", HTMLElement);
+  box.hidden = false;
+  box.focus();
+}
+
+/** @param {import("../protocol.js").Error | null} error null: no answer */
+function refuse(error) {
+  isAsking = false;
+  keep(WAITING, null, true);
+  byId("join-waiting", HTMLElement).hidden = true;
+  if (form.hidden) {
+    form.hidden = false;
+    name.focus();
+  }
+  again.hidden = !FOR_NEWCOMERS.has(error?.code ?? "");
+  const sentence = error?.code === "name_taken" ? say("join.name_taken") : (error?.sentence ?? say("join.no_answer"));
+  if (error?.field === "code") judge(code, sentence);
+  else if (error?.field === "name") judge(name, sentence);
+  else tell(byId("join-problem", HTMLElement), sentence);
+}
+
+/**
+ * Show what's wrong with a field and focus it, or clear the message.
+ * @param {HTMLInputElement} field
+ * @param {string} problem
+ */
+function judge(field, problem) {
+  tell(byId(`${field.id}-problem`, HTMLElement), problem);
+  if (!problem) {
+    field.removeAttribute("aria-invalid");
+    return true;
+  }
+  field.setAttribute("aria-invalid", "true");
+  field.focus();
+  return false;
+}
+
+/** Tell students who were removed from a class what happened. */
+function showRemoval() {
+  const why = recall(REMOVED, true);
+  if (!why) return;
+  keep(REMOVED, null, true);
+  tell(byId("join-removed", HTMLElement), `${why} ${say("join.removed")}`);
+  name.value ||= recall(JOINED_AS, true) ?? "";
+}
+
+function offerKnown() {
+  const known = [...knownClasses()].filter(([, { keys }]) => keys.student).slice(0, KNOWN_SHOWN);
+  byId("join-known", HTMLElement).hidden = !known.length;
+  const item = (/** @type {[string, { title: string }]} */ [id, { title }]) => html`<li><a href=${keepLanguage(`class/${id}`)}>${say("join.back_to", { title: title || id })}</a></li>`;
+  render(known.map(item), byId("join-known-list", HTMLElement));
+}

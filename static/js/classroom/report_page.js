@@ -1,0 +1,315 @@
+/**
+ * A class report, for its teacher: the questions, members, and events.
+ *
+ * @typedef {object} Question (webapp/classroom/report.py)
+ * @property {string} id
+ * @property {string | null} lesson
+ * @property {string | null} step
+ * @property {string} question
+ * @property {string[]} choices
+ * @property {"open" | "closed" | "revealed"} phase
+ * @property {number} asked_ms
+ * @property {number[]} counts
+ * @property {number | null} right
+ * @property {number | null} right_share
+ * @property {number[] | null} first_counts
+ * @property {number | null} first_right_share
+ * @property {"understood" | "learned" | "not_understood" | null} understanding
+ * @property {number | null} mistake
+ * @property {{ member: string, choice: number, first_choice: number | null, right: boolean | null, at_ms: number }[]} answers
+ *
+ * @typedef {object} Member
+ * @property {string} id
+ * @property {string} name
+ * @property {boolean} removed
+ * @property {number} answered
+ * @property {number} judged
+ * @property {number} right
+ * @property {{ lesson: string, title: string, reached: number, steps: number, finished: boolean, watched: boolean }[]} studies
+ * @property {Record<string, number>} commands
+ *
+ * @typedef {object} Activity (webapp/classroom/activities/report.py)
+ * @property {string} kind
+ * @property {string} variant
+ * @property {{ members: string[], moves: number[], status: string, design: import("../protocol.js").Design | null }[]} groups
+ * @property {number | null} winner
+ *
+ * @typedef {object} Report
+ * @property {string} title
+ * @property {number} opened_ms
+ * @property {number} last_ms
+ * @property {boolean} ended
+ * @property {Question[]} questions
+ * @property {Member[]} members
+ * @property {Activity[]} activities
+ * @property {string[]} plan the titles of its items
+ * @property {{ at_ms: number, by: string, event: any }[]} timeline events as in the class log
+ *   (webapp/classroom/events.py)
+ *
+ * @typedef {{ slug: string, title: string, steps: Record<string, string> }} Lesson its title, and the headings of its steps
+ */
+import { html, nothing, render } from "lit";
+import { keyTo } from "./access_tokens.js";
+import { after, ask, fileName, moment, saveFile } from "./documents.js";
+import { lessonResult } from "./lesson_result.js";
+import { pollResults } from "./poll_results.js";
+import { startDialog } from "../lib/dialogs.js";
+import { byId, copy, tell, toast } from "../lib/dom.js";
+import { keepLanguage } from "../lib/http.js";
+import { startReadingPage } from "../lib/theme.js";
+import { urlOf } from "../lib/urls.js";
+import { isolated, say } from "../lib/words.js";
+
+/** How many names to list when several students join in a row. */
+const NAMES_MAX = 12;
+
+/** @type {{ class_id: string, lessons: Lesson[], words: Record<string, string> }} */
+const boot = startReadingPage();
+
+const id = boot.class_id;
+const key = keyTo(id, ["owner", "assistant"])?.key ?? "";
+/** Only the owner can export and delete the data of a student. */
+const isOwner = Boolean(keyTo(id, ["owner"]));
+const lessons = new Map(boot.lessons.map((lesson) => [lesson.slug, lesson]));
+const again = byId("report-again", HTMLButtonElement);
+let title = "";
+
+const deletion = startDialog("forget");
+/** The student in the dialog. */
+let forgetting = "";
+
+async function load() {
+  const note = byId("report-note", HTMLElement);
+  again.hidden = true;
+  tell(note, say("report.loading"));
+  /** @type {Report & { error?: { sentence: string } | null }} */
+  const report = await ask(`classes/${id}/report.json`, key);
+  again.hidden = !("error" in report);
+  tell(note, "error" in report ? (report.error?.sentence ?? say("teach.no_answer")) : "");
+  if ("error" in report) return;
+  title = report.title;
+  document.title = `${say("report.title")}: ${title} · ${say("app.name")}`;
+  tell(byId("report-class", HTMLElement), title);
+  const { questions, members, activities } = report;
+  render(facts(report), byId("report-facts", HTMLElement));
+  render(findings(questions), byId("report-findings", HTMLElement));
+  render(questions.length ? questions.map((question) => article(question, members)) : empty("report.no_questions"), byId("report-questions", HTMLElement));
+  render(activities.length ? activities.map((activity) => activityResults(activity, members)) : empty("report.no_activities"), byId("report-activities", HTMLElement));
+  render(members.length ? memberTable(members) : empty("report.no_members"), byId("report-members", HTMLElement));
+  render(eventsOf(report).map(({ at_ms, text }) => html`<li><span class="report-at">${after(at_ms - report.opened_ms)}</span><span>${text}</span></li>`), byId("report-timeline", HTMLElement));
+  byId("report", HTMLElement).hidden = false;
+}
+
+/** @param {string} code */
+function empty(code) {
+  return html`<p class="soft">${say(code)}</p>`;
+}
+
+/** @param {Report} report */
+function facts({ opened_ms, last_ms, members, questions, ended }) {
+  return [
+    [say("report.when"), moment(opened_ms)],
+    [say("report.lasted"), say("report.minutes", {}, Math.round((last_ms - opened_ms) / 60_000))],
+    [say("report.members"), members.length],
+    [say("report.questions"), questions.length],
+    [say("report.state"), say(`report.state.${ended ? "ended" : "open"}`)],
+  ].map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`);
+}
+
+/** Say what the class understood and what it didn't, the hardest question first. @param {Question[]} questions */
+function findings(questions) {
+  const judged = questions.filter(({ understanding }) => understanding).sort((a, b) => (a.right_share ?? 0) - (b.right_share ?? 0));
+  if (!judged.length) return empty("report.no_findings");
+  return ["not_understood", "learned", "understood"].map((level) => {
+    const found = judged.filter(({ understanding }) => understanding === level);
+    return found.length ? html`<div class="report-finding" data-level=${level}><h3>${say(`report.level.${level}`)}</h3><ul>${found.map(finding)}</ul></div>` : nothing;
+  });
+}
+
+/** @param {Question} question */
+function finding({ question, choices, counts, answers, right, right_share, first_right_share, mistake }) {
+  const [percent = 0, before = 0] = [right_share, first_right_share].map((share) => Math.round(100 * (share ?? 0)));
+  const facts = { percent, before, count: counts[right ?? 0] ?? 0, of: answers.length, answer: choices[right ?? 0] ?? "" };
+  return html`<li>
+    <strong>${question}</strong>
+    <p>${say(first_right_share === null ? "report.one_vote" : "report.two_votes", facts)}</p>
+    ${mistake === null ? nothing : html`<p>${say("report.mistake", { answer: choices[mistake] ?? "" }, counts[mistake])}</p>`}
+  </li>`;
+}
+
+/** @param {Question} question @param {Member[]} members */
+function article(question, members) {
+  const { answers, lesson, right, right_share, phase } = question;
+  const count = say("report.answered", { count: answers.length, of: members.length });
+  const judged = right_share !== null ? say("report.right_share", { percent: Math.round(100 * right_share) }) : right !== null ? "" : say(phase === "revealed" ? "report.nobody_said" : "report.not_revealed");
+  // Large classes have many answers, and few readers open them. Make the table on demand.
+  const open = (/** @type {{ target: HTMLDetailsElement }} */ { target }) => render(answerTable(question, members), /** @type {HTMLElement} */ (target.lastElementChild));
+  return html`<article class="report-question">
+    ${lesson === null ? nothing : html`<p class="soft">${say("report.of_lesson", { title: lessons.get(lesson)?.title ?? lesson })}</p>`}
+    ${pollResults({ ...question, slug: lesson, phase: "revealed", answers: answers.length }, question, count)}
+    <p class="soft">${judged}</p>
+    ${members.length ? html`<details class="report-who" @toggle=${open}><summary>${say("report.who")}</summary><div></div></details>` : nothing}
+  </article>`;
+}
+
+/** @param {Question} question @param {Member[]} members */
+function answerTable({ answers, choices, right, asked_ms, question, first_counts }, members) {
+  const isJudged = right !== null;
+  const given = new Map(answers.map((answer) => [answer.member, answer]));
+  const rows = members.map((member) => {
+    const answer = given.get(member.id);
+    const first = first_counts ? [choices[answer?.first_choice ?? -1] ?? say("report.no_answer")] : [];
+    if (!answer) return [member.name, ...first, say("report.no_answer"), ...(isJudged ? [""] : []), ""];
+    const word = answer.right === null ? "unknown" : answer.right ? "right" : "wrong";
+    return [member.name, ...first, choices[answer.choice], ...(isJudged ? [say(`report.judged.${word}`)] : []), after(answer.at_ms - asked_ms)];
+  });
+  const heads = [say("report.name"), ...(first_counts ? [say("report.first_vote")] : []), say("report.answer"), ...(isJudged ? [say("report.judged")] : []), say("report.when_answered")];
+  return table(`${say("report.who")}: ${question}`, heads, rows);
+}
+
+/** @param {Activity} activity @param {Member[]} members */
+function activityResults({ kind, variant, groups, winner }, members) {
+  const names = new Map(members.map(({ id, name }) => [id, isolated(name)]));
+  const title = `${say(`activity.${kind}`)} · ${say(`activity.variant.${variant}`)}`;
+  const rows = groups.map(({ members: team, moves, status, design }, place) => [
+    say(place + 1 === winner ? "report.winner" : "activity.group", { group: place + 1 }),
+    html`${say(`activity.status.${kind}.${status}`)} ${design ? html`<p class="soft">${say("report.design", { ...design, read_repair: say(`activity.design.${design.read_repair}`) })}</p>` : nothing}`,
+    team.map((member, seat) => say("report.player", { name: names.get(member) ?? "" }, moves[seat])).join(", "),
+  ]);
+  return html`<article class="report-question"><h3 class="poll-question">${title}</h3>${table(title, [say("report.group"), say("report.result"), say("report.members")], rows)}</article>`;
+}
+
+/** @param {Member[]} members */
+function memberTable(members) {
+  const taken = new Map(members.flatMap(({ studies }) => studies.map(({ lesson, title }) => [lesson, title])));
+  const heads = [say("report.name"), say("report.answers"), say("report.right_answers"), say("report.reads"), say("report.writes"), say("report.others"), ...taken.values(), ...(isOwner ? [say("report.data")] : [])];
+  const rows = members.map(({ id: member, name, removed, right, judged, answered, commands, studies }) => {
+    const { read = 0, write = 0 } = commands;
+    const others = Object.values(commands).reduce((sum, count) => sum + count, 0) - read - write;
+    const progress = [...taken.keys()].map((lesson) => {
+      const study = studies.find((one) => one.lesson === lesson);
+      if (!study) return "–";
+      return lessonResult(study) || say(study.reached < study.steps ? "report.progress_of" : "report.progress_last", { reached: study.reached, steps: study.steps });
+    });
+    return [removed ? say("report.removed", { name }) : name, answered, judged ? say("report.right_of", { right, count: judged }) : "–", read, write, others, ...progress, ...(isOwner ? [dataOf(member, name)] : [])];
+  });
+  return [table(say("report.members_table"), heads, rows), taken.size ? html`<p class="soft">${say("report.self_reported")}</p>` : nothing];
+}
+
+/** @param {string} member @param {string} name */
+function dataOf(member, name) {
+  const save = (/** @type {{ currentTarget: HTMLButtonElement }} */ { currentTarget }) => saveFile(currentTarget, `classes/${id}/members/${member}`, key, fileName(name, "student.json"));
+  const forget = () => {
+    forgetting = member;
+    tell(byId("forget-title", HTMLElement), say("report.forget_title", { name }));
+    tell(byId("forget-problem", HTMLElement), "");
+    deletion.showModal();
+  };
+  return html`<button class="button quiet" type="button" aria-label=${say("report.save_of", { name })} @click=${save}>${say("report.save")}</button>
+    <button class="button quiet" type="button" aria-haspopup="dialog" aria-label=${say("report.forget_of", { name })} @click=${forget}>${say("report.forget")}</button>`;
+}
+
+/** A table that scrolls sideways on a phone, also with the keyboard. @param {string} label @param {string[]} heads @param {unknown[][]} rows */
+function table(label, heads, rows) {
+  return html`<div class="report-table" tabindex="0" role="region" aria-label=${label}><table>
+    <thead><tr>${heads.map((text) => html`<th scope="col">${text}</th>`)}</tr></thead>
+    <tbody>${rows.map(([name, ...texts]) => html`<tr><th scope="row">${name}</th>${texts.map((text) => html`<td>${text}</td>`)}</tr>`)}</tbody>
+  </table></div>`;
+}
+
+/** Students who joined in a row share one entry. @param {Report} report */
+function eventsOf({ timeline, questions, plan }) {
+  const asked = new Map(questions.map(({ id, question }) => [id, question]));
+  /** Current names of the members. They can change during the class. @type {Map<string, string>} */
+  const names = new Map();
+  /** @type {{ at_ms: number, text: string, joined?: string[] }[]} */
+  const events = [];
+  for (const { at_ms, event } of timeline) {
+    if (event.type === "item") events.push({ at_ms, text: say("report.event.item", { number: event.place + 1, title: plan[event.place] ?? "" }) });
+    else if (event.type !== "joined") events.push({ at_ms, text: sentence(event, names.get(event.member) ?? "", asked) });
+    else {
+      if (!events.at(-1)?.joined) events.push({ at_ms, text: "", joined: [] });
+      events.at(-1)?.joined?.push(event.name);
+    }
+    if (event.type === "joined" || event.type === "renamed") names.set(event.member, event.name);
+  }
+  return events.map(({ at_ms, text, joined }) => {
+    if (!joined) return { at_ms, text };
+    const listed = joined.slice(0, NAMES_MAX).join(", ") + (joined.length > NAMES_MAX ? ", …" : "");
+    return { at_ms, text: say("report.event.joined", { names: listed }, joined.length) };
+  });
+}
+
+/** @param {any} event @param {string} name the member's @param {Map<string, string>} questions */
+function sentence(event, name, questions) {
+  const { type, on, slug, step } = event;
+  const lesson = lessons.get(slug);
+  switch (type) {
+    case "titled":
+      return say("report.event.titled", { title: event.title });
+    case "renamed":
+      return say("report.event.renamed", { before: name, name: event.name });
+    case "removed":
+      return say("report.event.removed", { name });
+    case "switched":
+      return event.rooms ? say("report.event.groups", { count: event.rooms.length }) : say(`report.event.switched.${event.mode}`);
+    case "called_back":
+      return say(`report.event.called_back.${on ? "on" : "off"}`, { name });
+    case "studied":
+      // The lesson may no longer exist.
+      return slug ? say("report.event.studied", { title: lesson?.title ?? slug, heading: lesson?.steps[step] ?? step }) : say("report.event.studied_no_more");
+    case "asked":
+      return say("report.event.asked", { question: questions.get(event.poll) ?? "" });
+    case "activity_started":
+      return say("report.event.activity", { title: say(`activity.${event.kind}`) });
+    case "locked":
+    case "frozen":
+      return say(`report.event.${type}.${on ? "on" : "off"}`);
+    default:
+      return say(`report.event.${type}`);
+  }
+}
+
+// The teacher's spreadsheet follows the computer's region, not the page's language.
+const decimal = (0.5).toLocaleString().includes(",") ? "comma" : "point";
+for (const [kind, query] of [["csv", `?decimal=${decimal}`], ["json", ""]]) {
+  const button = byId(`report-${kind}`, HTMLButtonElement);
+  button.addEventListener("click", () => void saveFile(button, `classes/${id}/report.${kind}${query}`, key, fileName(title, `report.${kind}`)));
+}
+
+const replay = byId("report-replay", HTMLButtonElement);
+replay.addEventListener("click", async () => {
+  replay.disabled = true;
+  const answer = await ask(`classes/${id}/replay`, key, "POST");
+  replay.disabled = false;
+  if ("error" in answer) {
+    toast(answer.error?.sentence ?? say("teach.no_answer"));
+    return;
+  }
+  const path = `class-run/${answer.id}`;
+  byId("report-address", HTMLInputElement).value = urlOf(path);
+  byId("report-open", HTMLAnchorElement).href = keepLanguage(path);
+  byId("report-shared", HTMLElement).hidden = false;
+  tell(byId("report-shared-said", HTMLElement), say("report.shared"));
+});
+
+byId("report-shared", HTMLElement).addEventListener("click", (event) => {
+  const button = /** @type {HTMLElement} */ (event.target).closest("button");
+  if (button?.dataset.copy) void copy(button);
+});
+const forgetYes = byId("forget-yes", HTMLButtonElement);
+forgetYes.addEventListener("click", async () => {
+  forgetYes.disabled = true;
+  const answer = await ask(`classes/${id}/members/${forgetting}`, key, "DELETE");
+  forgetYes.disabled = false;
+  if ("error" in answer) {
+    tell(byId("forget-problem", HTMLElement), answer.error?.sentence ?? say("teach.no_answer"));
+    return;
+  }
+  deletion.close();
+  void load();
+});
+again.addEventListener("click", () => void load());
+
+if (key) void load();
+else location.replace(keepLanguage("teach"));

@@ -1,0 +1,30 @@
+/** A student's page in a class. */
+import { mountActivity } from "./activities/mount.js";
+import { openClass } from "./classroom.js";
+import { startAttendingLesson } from "./lesson_attending.js";
+import { PhoneStage } from "./phone_stage.js";
+import { OwnAnswer } from "./own_answer.js";
+import { PollAnswering } from "./poll_answering.js";
+import { AssignedRoom } from "./student_room.js";
+import { showNoAccess, startAttending } from "./student_status.js";
+import { byId } from "../lib/dom.js";
+import { startThemes } from "../lib/theme.js";
+import { useWords } from "../lib/words.js";
+import { Stages } from "../rooms/views.js";
+import { parts } from "../parts.js";
+
+/** @type {import("../app.js").Boot} */
+const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
+useWords(boot.words);
+const opened = openClass(boot, ["student"]);
+if (opened) {
+  const { app, classroom } = opened;
+  mountActivity(classroom, "phone");
+  new AssignedRoom(app, classroom);
+  const pageParts = [...parts(app).map((part) => (part instanceof Stages ? new PhoneStage(app, part) : part)), ...startAttending(app, classroom)];
+  const answer = new OwnAnswer(classroom);
+  app.start([...pageParts, new PollAnswering(app, classroom, answer), ...startAttendingLesson(app, classroom, answer)]);
+} else {
+  startThemes();
+  showNoAccess(boot.class_id ?? "");
+}

@@ -1,0 +1,39 @@
+/** The teacher's plans, classes, and rooms that this browser knows. */
+import { AccountClasses, createClass, wantedBefore } from "./access_tokens.js";
+import { ClassList, drawRooms } from "./class_list.js";
+import { PlanList } from "./plans.js";
+import { byId, tell } from "../lib/dom.js";
+import { startReadingPage } from "../lib/theme.js";
+import { say } from "../lib/words.js";
+
+const boot = startReadingPage();
+
+const account = new AccountClasses(boot.accounts);
+const list = new ClassList(account);
+const plans = new PlanList(boot.example, boot.title_max);
+const name = byId("teach-name", HTMLInputElement);
+const start = byId("teach-start", HTMLButtonElement);
+const wanted = wantedBefore();
+if (wanted) {
+  name.value = wanted;
+  start.focus();
+}
+
+byId("teach-new", HTMLFormElement).addEventListener("submit", async (event) => {
+  event.preventDefault();
+  // A double click creates only one class.
+  if (start.disabled) return;
+  start.disabled = true;
+  const refusal = await createClass({ title: name.value.trim() || say("teach.named") });
+  start.disabled = false;
+  if (refusal) tell(byId("teach-problem", HTMLElement), refusal.sentence ?? say("teach.no_answer"));
+});
+
+// Update the list when the teacher returns from a class, or when another tab has created one.
+for (const event of ["pageshow", "storage"]) {
+  addEventListener(event, () => {
+    void account.load().then(() => list.load());
+    plans.draw();
+    drawRooms();
+  });
+}

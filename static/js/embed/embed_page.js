@@ -1,0 +1,48 @@
+/**
+ * The player for other pages. It plays a part of a run, with the controls that its address asks for (docs/EMBEDDING.md).
+ *
+ * @import { Boot, Part } from "../app.js"
+ * @import { Source } from "./figure.js"
+ */
+import { App } from "../app.js";
+import { givenOptions, loadFigure } from "./figure.js";
+import { followColors, notifyHost, untilVisible } from "./host.js";
+import { Player } from "./player.js";
+import { byId, tell } from "../lib/dom.js";
+import { say, useWords } from "../lib/words.js";
+import { Playhead } from "../model/playhead.js";
+import { Selection } from "../model/selection.js";
+import { Stages } from "../rooms/views.js";
+
+/** @type {Boot & Source} */
+const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
+useWords(boot.words);
+followColors(givenOptions(boot).theme);
+addEventListener("hashchange", () => location.reload());
+const main = byId("embed", HTMLElement);
+
+async function start() {
+  await untilVisible();
+  const figure = await loadFigure(boot, []);
+  const { view } = figure.options;
+  main.dataset.view = view;
+  byId("stages", HTMLElement).hidden = view === "spacetime";
+  byId("spacetime", HTMLElement).hidden = view === "stage";
+  const app = new App({ boot, playhead: new Playhead(), selection: new Selection(), connection: null, actions: null });
+  const { stopped } = figure.ending;
+  const player = new Player(app, figure, (moves) => loadFigure(boot, moves), stopped && (await import("../rooms/older_room.js")).stoppedText(stopped));
+  /** @type {Part[]} */
+  const parts = [player];
+  if ([...player.controls].some((name) => name !== "time" && name !== "open")) parts.push(new (await import("./controls.js")).FigureControls(app, player));
+  if (view !== "spacetime") parts.push(new Stages(app));
+  if (view !== "stage") parts.push(new (await import("../rooms/time/spacetime.js")).SpaceTime(app));
+  app.start(parts);
+  notifyHost("ready");
+}
+
+start().catch(({ message, cause }) => {
+  const text = cause?.code === "invalid" && cause.field ? say("embed.invalid", { option: cause.field, reason: message }) : say("embed.failed", { reason: message });
+  main.classList.add("failed");
+  tell(byId("caption", HTMLElement), text);
+  notifyHost("error", text);
+});

@@ -1,0 +1,134 @@
+/** The page "Is this history linearizable?": draw or paste a history, and see the checker's verdict. */
+import { html } from "lit";
+import { byId, toast } from "../lib/dom.js";
+import { show } from "../lib/templates.js";
+import { startReadingPage } from "../lib/theme.js";
+import { say } from "../lib/words.js";
+import { answer, choices, remark, tools } from "./cards.js";
+import { newChart } from "./chart.js";
+import { check } from "./checker.js";
+import { Editor } from "./editor.js";
+import { EXAMPLES } from "./examples.js";
+import { focusSelected, startInput } from "./input.js";
+import { BYTES_MAX, readFile, readLink, writeLink } from "./link.js";
+import { timelines } from "./timelines.js";
+
+// Wait for a pause before checking typed text, or updating the address. Safari limits how often a page may do the latter.
+const PAUSE_MS = 300;
+const PROBLEMS_MAX = 5;
+
+startReadingPage();
+
+const editor = new Editor(draw);
+const plot = byId("timelines", HTMLElement);
+const field = byId("history-text", HTMLTextAreaElement);
+const initialField = byId("history-initial", HTMLInputElement);
+const picker = byId("history-file", HTMLInputElement);
+const button = (/** @type {string} */ id) => byId(id, HTMLButtonElement);
+let addressTimer = 0;
+let drawnId = editor.chart.id;
+
+function draw() {
+  byId("answer", HTMLElement).classList.toggle("exercise", editor.guessFirst);
+  for (const [id, view] of Object.entries({ answer, timelines, tools, choices, remark })) show(view(editor), byId(id, HTMLElement));
+  show(editor.sheet.problems.slice(0, PROBLEMS_MAX).map((problem) => html`<p class="problem">${problem}</p>`), byId("problems", HTMLElement));
+  if (field.value !== editor.text) field.value = editor.text;
+  if (initialField.value !== editor.initial) initialField.value = editor.initial;
+  button("undo").disabled = !editor.past.length;
+  button("redo").disabled = !editor.future.length;
+  button("add-bar").hidden = button("add-chart").hidden = byId("history-keys", HTMLElement).hidden = !editor.isEditable;
+  if (drawnId !== editor.chart.id) scrollToProof();
+  drawnId = editor.chart.id;
+  clearTimeout(addressTimer);
+  addressTimer = window.setTimeout(updateAddress, PAUSE_MS);
+}
+
+function scrollToProof() {
+  const bars = /** @type {HTMLElement[]} */ ([...plot.querySelectorAll("[data-proof]")]);
+  if (bars.length) plot.scrollTo(bars[0].offsetLeft, Math.min(...bars.map((bar) => bar.offsetTop)));
+  else plot.scrollTo(0, 0);
+}
+
+async function updateAddress() {
+  const { text, initial, guessFirst, sheet } = editor;
+  // A chart that was left empty isn't in the text.
+  const number = sheet.charts.slice(0, sheet.number).filter(({ bars, verdict }) => bars.length || verdict).length;
+  const fragment = await writeLink({ text, initial, number, guessFirst });
+  if (text === editor.text) history.replaceState(null, "", `#${fragment}`);
+}
+
+async function openAddress() {
+  clearTimeout(addressTimer);
+  const link = await readLink(location.hash.slice(1)).catch(() => toast(say("history.bad_link")));
+  editor.guessFirst = link?.guessFirst ?? false;
+  if (typeof link?.text === "string") await editor.load(link.text, link);
+  editor.examples = (await examples).charts;
+  if (editor.text || editor.sheet.charts.length) draw();
+  else editor.open(editor.examples[0] ?? newChart());
+}
+
+/** @param {string} text */
+function openText(text, after_ms = 0) {
+  // Typing edits this history. Anything else is another one, which has its own initial value.
+  const initial = after_ms ? editor.initial : "";
+  if (new Blob([text]).size <= BYTES_MAX) return void editor.load(text, { initial, after_ms });
+  toast(say("history.too_long"));
+  draw();
+}
+
+/** @param {File | undefined} file */
+function openFile(file) {
+  if (file) readFile(file).then(openText, (error) => toast(say(error instanceof RangeError ? "history.too_long" : "history.bad_file")));
+}
+
+async function copyLink() {
+  await updateAddress();
+  try {
+    await navigator.clipboard.writeText(location.href);
+    toast(say(editor.guessFirst ? "history.copied_exercise" : "history.copied"));
+  } catch {
+    toast(say("history.copy_by_hand"));
+  }
+}
+
+const clicks = {
+  undo: () => editor.undo(),
+  redo: () => editor.redo(),
+  clear: () => editor.open(newChart()),
+  "copy-link": copyLink,
+  "open-file": () => picker.click(),
+  "add-chart": () => editor.addChart(),
+  "add-bar": () => {
+    editor.addBar();
+    focusSelected(plot)?.scrollIntoView({ block: "nearest", inline: "nearest" });
+  },
+};
+for (const [id, onClick] of Object.entries(clicks)) button(id).addEventListener("click", onClick);
+
+startInput(editor, plot);
+field.addEventListener("input", () => openText(field.value, PAUSE_MS));
+initialField.addEventListener("input", () => void editor.load(editor.text, { initial: initialField.value, after_ms: PAUSE_MS }));
+picker.addEventListener("change", () => {
+  openFile(picker.files?.[0]);
+  picker.value = "";
+});
+document.addEventListener("paste", ({ target, clipboardData }) => {
+  const text = clipboardData?.getData("text");
+  if (text && target !== field && target !== initialField) openText(text);
+});
+document.addEventListener("dragover", (event) => event.dataTransfer?.types.includes("Files") && event.preventDefault());
+document.addEventListener("drop", (event) => {
+  const file = event.dataTransfer?.files[0];
+  if (file) event.preventDefault();
+  openFile(file);
+});
+document.addEventListener("keydown", (event) => {
+  if (event.target === field || event.target === initialField || !(event.ctrlKey || event.metaKey) || event.key.toLowerCase() !== "z") return;
+  event.preventDefault();
+  if (event.shiftKey) editor.redo();
+  else editor.undo();
+});
+window.addEventListener("hashchange", openAddress);
+
+const examples = check(EXAMPLES);
+void openAddress();

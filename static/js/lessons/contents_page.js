@@ -1,0 +1,149 @@
+/**
+ * The table of contents: all lessons, and the learner's progress in them, which can be exported, imported, and reset.
+ *
+ * @typedef {{ slug: string, number: number, title: string, minutes: number, steps: number }} Lesson
+ */
+import { exportScores, importScores } from "../challenges/scores.js";
+import { nextLesson } from "./next_lesson.js";
+import { Progress, ProgressError } from "./progress.js";
+import { forgetReviews, reviewsKept, takeReviews } from "./quiz_record.js";
+import { startDialog } from "../lib/dialogs.js";
+import { byId, copy, download, make, tell } from "../lib/dom.js";
+import { engine } from "../lib/http.js";
+import { keptRooms } from "../lib/storage.js";
+import { startReadingPage } from "../lib/theme.js";
+import { urlOf } from "../lib/urls.js";
+import { say } from "../lib/words.js";
+
+const FILE = "quorumscope-progress.json";
+/** Far more than a complete progress file needs. Without a server, the file also has all rooms. */
+const BYTES_MAX = engine ? 200_000_000 : 1_000_000;
+const backup = () => import("../local/backup.js");
+
+/** @type {{ lessons: Lesson[] }} */
+const { lessons } = startReadingPage();
+const progress = Progress.load();
+
+function draw() {
+  for (const { slug, steps } of lessons) {
+    const { reached } = progress.lesson(slug);
+    const state = stateOf(slug);
+    const step = Math.min(reached + 1, steps);
+    const row = /** @type {HTMLElement} */ (rowOf(slug).querySelector(".lesson-state"));
+    row.dataset.state = state;
+    row.style.setProperty("--part", String(step / steps));
+    tell(/** @type {HTMLElement} */ (row.querySelector(".lesson-said")), say(`contents.state.${state}`, { step, steps }));
+  }
+  if (lessons.length) drawNext();
+  document.getElementById("sandboxes")?.replaceChildren(...keptRooms().map(sandboxItem));
+}
+
+/** @param {{ id: string, title: string }} room */
+function sandboxItem({ id, title }) {
+  const item = make("li");
+  item.append(Object.assign(make("a", "", title), { href: urlOf(`r/${id}`) }));
+  return item;
+}
+
+function drawNext() {
+  const { url, label, about } = nextLesson(progress, lessons);
+  const button = byId("go", HTMLAnchorElement);
+  button.href = url;
+  tell(button, label);
+  tell(byId("go-title", HTMLElement), about);
+}
+
+/** @param {string} slug */
+function stateOf(slug) {
+  const { step, finished } = progress.lesson(slug);
+  return finished ? "done" : step ? "begun" : "none";
+}
+
+/** @param {string} slug */
+function rowOf(slug) {
+  return /** @type {HTMLElement} */ (document.querySelector(`[data-lesson="${slug}"]`));
+}
+
+/** Say what was done with the progress, and draw it. @param {string} text @param {boolean} [isProblem] */
+function report(text, isProblem = false) {
+  tell(byId("progress-said", HTMLElement), isProblem ? "" : text);
+  tell(byId("progress-problem", HTMLElement), isProblem ? text : "");
+  draw();
+}
+
+async function exportProgress() {
+  const rooms = engine ? await (await backup()).exportRooms().catch(() => null) : {};
+  const all = { ...progress.all(), ...rooms, review: reviewsKept(), challenges: exportScores() };
+  download(new Blob([`${JSON.stringify(all, null, 2)}\n`], { type: "application/json" }), FILE);
+  report(say(rooms ? "contents.exported" : "local.no_database", { file: FILE }), !rooms);
+}
+
+/** @param {File} file */
+async function importProgress(file) {
+  if (file.size > BYTES_MAX) return report(say("contents.too_large"), true);
+  const reached = () => new Map([...progress.lessons].map(([slug, { reached, finished }]) => [slug, finished ? Infinity : reached]));
+  const before = reached();
+  const text = await file.text();
+  try {
+    progress.take(text);
+    const { review, challenges } = JSON.parse(text);
+    takeReviews(review);
+    importScores(challenges);
+  } catch (error) {
+    if (!(error instanceof ProgressError)) throw error;
+    return report(say(error.code), true);
+  }
+  const further = [...reached()].filter(([slug, place]) => place > (before.get(slug) ?? -1)).length;
+  const runs = engine ? await (await backup()).importRooms(JSON.parse(text)).catch(() => undefined) : 0;
+  if (typeof runs !== "number") return report(say(runs === null ? "local.damaged" : "local.no_database"), true);
+  return report(`${say("contents.taken", {}, further)}${runs ? ` ${say("local.imported", {}, runs)}` : ""}`);
+}
+
+function resetProgress() {
+  for (const slug of [...progress.lessons.keys()]) progress.reset(slug);
+  forgetReviews();
+  report(say("contents.forgotten"));
+}
+
+/** Show a lesson's link for a class, and its embed code for another page. @param {Lesson} lesson */
+function share({ slug, title }) {
+  const name = `${title} · ${say("app.name")}`.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
+  tell(byId("send-title", HTMLElement), title);
+  byId("send-address", HTMLInputElement).value = urlOf(`lessons/${slug}`);
+  byId("send-embed", HTMLTextAreaElement).value =
+    `<iframe src="${urlOf(`embed/lessons/${slug}`)}" width="100%" height="720" title="${name}" loading="lazy"></iframe>`;
+  sharing.showModal();
+}
+
+const sharing = startDialog("send");
+for (const button of /** @type {NodeListOf<HTMLButtonElement>} */ (sharing.querySelectorAll("[data-copy]"))) button.addEventListener("click", () => void copy(button));
+for (const lesson of lessons) {
+  const button = /** @type {HTMLButtonElement} */ (rowOf(lesson.slug).querySelector("[data-send]"));
+  button.hidden = false;
+  button.addEventListener("click", () => share(lesson));
+}
+
+const file = byId("progress-file", HTMLInputElement);
+file.addEventListener("change", async () => {
+  const [chosen] = file.files ?? [];
+  if (chosen) await importProgress(chosen);
+  // Allow choosing the same file again.
+  file.value = "";
+});
+const resetting = startDialog("forget", "progress-forget");
+byId("forget-yes", HTMLButtonElement).addEventListener("click", () => {
+  resetting.close();
+  resetProgress();
+});
+byId("progress-export", HTMLButtonElement).addEventListener("click", exportProgress);
+byId("progress-import", HTMLButtonElement).addEventListener("click", () => file.click());
+byId("progress", HTMLElement).hidden = false;
+
+draw();
+// The learner may have made progress in a lesson before coming back, or in another tab.
+for (const event of ["pageshow", "storage"]) {
+  addEventListener(event, () => {
+    progress.read();
+    draw();
+  });
+}

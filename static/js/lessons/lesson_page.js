@@ -1,0 +1,28 @@
+/** A lesson's page: the sandbox, with an experiment in its panel that introduces the controls one by one. */
+import { Card } from "./card.js";
+import { Course } from "./course.js";
+import { Controls, Results, StepView } from "./experiment.js";
+import { Progress } from "./progress.js";
+import { startTerms } from "./terms.js";
+import { byId } from "../lib/dom.js";
+import { useWords } from "../lib/words.js";
+import { openPage } from "../page.js";
+import { parts } from "../parts.js";
+
+/** @type {import("../app.js").Boot & { lesson: import("../app.js").LessonPlan }} */
+const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
+useWords(boot.words);
+
+const course = new Course(boot.lesson, Progress.load());
+course.goTo(course.placeOf(location.hash.slice(1)) ?? course.place);
+// A puzzle always starts from the beginning, because the page doesn't store how many actions were used.
+const room = course.step.kind === "puzzle" ? null : course.known.room;
+const where = { ...boot, room, study: { slug: course.slug, step: course.step.id } };
+course.onChange(() => (where.study.step = course.step.id));
+
+const app = openPage(boot, where, (_, { room }) => course.enter(room));
+const controls = new Controls(app, course);
+const usual = parts(app);
+const { coach } = new Card(app, course);
+startTerms(byId("prose", HTMLElement));
+app.start([...usual, new Results(app, course), coach, controls, new StepView(app, course)]);

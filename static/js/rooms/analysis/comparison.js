@@ -1,0 +1,184 @@
+/**
+ * Compare two clusters side by side: how they differ, their verdicts, and their costs so far. The other cluster is a branch,
+ * or repeats this run with other settings.
+ *
+ * @import { App, Part, Side, View } from "../../app.js"
+ * @import { Scene } from "../../model/scene.js"
+ * @import { ClusterState, ConfigureCommand } from "../../protocol.js"
+ *
+ * @typedef {Omit<ConfigureCommand, "type">} Settings
+ * @typedef {{ row: number, name: string, value: any }} Chosen a setting of the other cluster; `row` identifies its row
+ */
+import { html, keyed, live, repeat } from "lit";
+import { byId, make, tell } from "../../lib/dom.js";
+import { show } from "../../lib/templates.js";
+import { milliseconds, say } from "../../lib/words.js";
+import { staleText } from "../../model/descriptions.js";
+import { talliesOf } from "../../model/statistics.js";
+import { titlesOf } from "./comparison_titles.js";
+import { nameOf, settingField, valueText } from "../settings/setting_fields.js";
+
+/** @type {Record<string, string>} */
+const SIGNS = { ok: "✓", violated: "✗", unknown: "?" };
+
+/** @implements {Part} */
+export class Comparison {
+  everyMs = 200;
+
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    this.box = byId("sides", HTMLElement);
+    /** The narration is only about the first cluster, so this announces the stale reads of the other one. */
+    this.status = make("span", "unseen");
+    this.status.setAttribute("role", "status");
+    this.box.after(this.status);
+    byId("end-comparing", HTMLButtonElement).addEventListener("click", () => this.end());
+  }
+
+  end() {
+    const { app } = this;
+    if (app.beside) {
+      app.beside = null;
+      app.redraw();
+    } else {
+      void app.connection.command({ type: "compare", settings: null });
+    }
+    // The button is gone. Keyboard users continue at the time bar.
+    byId("where", HTMLButtonElement).focus();
+  }
+
+  /** @param {View} view */
+  draw({ other, scene, timeline, at_us }) {
+    this.box.hidden = !other;
+    if (!other) return tell(this.status, "");
+    const [latest = ""] = other.scene.operations.find(([, { type }]) => type === "read") ?? [];
+    const stale = other.scene.workload ? "" : staleText(other.timeline, latest, at_us);
+    tell(this.status, stale && `${other.title || titlesOf(scene.cluster, other.scene.cluster)[1]}. ${stale}`);
+    const [first, second] = this.titles(scene.cluster, other.scene.cluster, other.title);
+    show([side(first, { scene, timeline }, at_us), side(second, other, at_us)], /** @type {HTMLElement} */ (this.box.firstElementChild));
+  }
+
+  /**
+   * Return titles that say how the clusters differ or, for another branch, its name.
+   * @param {ClusterState} here
+   * @param {ClusterState} there
+   * @param {string} title
+   */
+  titles(here, there, title) {
+    if (title) return [say("sides.here"), title];
+    const clusters = /** @type {Record<string, any>[]} */ ([here, there]);
+    const differing = this.app.boot.settings.filter(({ name }) => clusters[0]?.[name] !== clusters[1]?.[name]);
+    if (!differing.length) return [say("sides.first"), say("sides.second")];
+    return clusters.map((cluster) => differing.map((setting) => `${nameOf(setting.name)}: ${valueText(setting, cluster[setting.name])}`).join(" · "));
+  }
+}
+
+/** @param {string | undefined} title @param {Pick<Side, "timeline"> & { scene: Scene }} cluster @param {number} at_us */
+function side(title, { scene: { verdict }, timeline }, at_us) {
+  const { messages, ok, fail, unknown, write_us, read_us } = talliesOf(timeline).by(at_us);
+  const costs = [say("sides.messages", {}, messages), say("sides.outcomes", { ok, fail, unknown })];
+  if (write_us !== null) costs.push(say("sides.write", { ms: milliseconds(write_us) }));
+  if (read_us !== null) costs.push(say("sides.read", { ms: milliseconds(read_us) }));
+  return html`<section class="side">
+    <h2>${title}</h2>
+    <p class="side-verdict" data-word=${verdict?.word ?? "none"}>${verdict ? `${SIGNS[verdict.word]} ${say(`check.${verdict.code}`, verdict.facts)}` : say("sides.no_verdict")}</p>
+    <p class="soft">${costs.join(" · ")}</p>
+  </section>`;
+}
+
+/** The dialog that starts a comparison: the same scenario, random seed, and commands from the start, but other settings. */
+export class ComparisonDialog {
+  /** @param {App} app @param {HTMLDialogElement} dialog */
+  constructor(app, dialog) {
+    this.app = app;
+    this.dialog = dialog;
+    this.error = byId("compare-error", HTMLElement);
+    this.form = byId("compare-form", HTMLFormElement);
+    /** @type {Chosen[]} */
+    this.chosen = [];
+    this.rows = 0;
+    byId("compare-more", HTMLButtonElement).addEventListener("click", () => {
+      this.add();
+      /** @type {HTMLElement | undefined} */ ([...this.form.querySelectorAll("select[data-which]")].at(-1))?.focus();
+    });
+    this.form.addEventListener("submit", (event) => {
+      event.preventDefault();
+      void this.start(Object.fromEntries(this.chosen.map(({ name, value }) => [name, value])));
+    });
+  }
+
+  /** Called when the dialog opens. */
+  open() {
+    const cluster = this.app.view?.scene.cluster;
+    if (!cluster) return;
+    tell(this.error, "");
+    const preset = (/** @type {[string, Settings]} */ [text, settings]) =>
+      html`<button class="button" type="button" data-preset=${Object.keys(settings).join()} @click=${() => void this.start(settings)}>${text}</button>`;
+    show(presets(cluster).map(preset), byId("compare-presets", HTMLElement));
+    if (!this.chosen.length) this.add();
+  }
+
+  /** Add a setting. It starts with this cluster's current value. */
+  add() {
+    const isFree = (/** @type {string} */ name) => name !== "strategy" && !this.chosen.some((other) => other.name === name);
+    const name = this.app.boot.settings.find((setting) => isFree(setting.name))?.name ?? "w";
+    this.chosen.push({ row: this.rows++, name, value: this.current(name) });
+    this.draw();
+  }
+
+  /** @param {string} name */
+  current(name) {
+    return /** @type {Record<string, any>} */ (this.app.view?.scene.cluster ?? {})[name];
+  }
+
+  draw() {
+    show(repeat(this.chosen, ({ row }) => row, (chosen) => this.row(chosen)), byId("compare-rows", HTMLElement));
+  }
+
+  /** @param {Chosen} chosen */
+  row(chosen) {
+    const { boot } = this.app;
+    const choose = (/** @type {{ target: HTMLSelectElement }} */ { target: { value: name } }) => {
+      Object.assign(chosen, { name, value: this.current(name) });
+      this.draw();
+    };
+    const remove = () => {
+      this.chosen = this.chosen.filter((other) => other !== chosen);
+      this.draw();
+      byId("compare-more", HTMLButtonElement).focus();
+    };
+    const onChange = (/** @type {any} */ value) => void (chosen.value = value);
+    const fields = boot.settings.filter(({ name }) => name === chosen.name).map((setting) => settingField(setting, boot, chosen.value, { label: nameOf(setting.name), onChange }));
+    return html`<div class="compare-row">
+      <select data-which aria-label=${say("compare.which")} @change=${choose}>
+        ${boot.settings.map(({ name }) => html`<option value=${name} .selected=${live(name === chosen.name)}>${nameOf(name)}</option>`)}
+      </select>
+      <span class="compare-value">${keyed(chosen.name, fields)}</span>
+      <button class="button quiet" type="button" @click=${remove}>${say("compare.remove")}</button>
+    </div>`;
+  }
+
+  /**
+   * Send this to the live room even from the past, because the other cluster repeats the whole run.
+   * @param {Settings} settings
+   */
+  async start(settings) {
+    tell(this.error, "");
+    const answer = await this.app.connection.command({ type: "compare", settings: { type: "configure", ...settings } });
+    if (answer && "error" in answer) tell(this.error, answer.error.sentence);
+    if (!answer || "error" in answer) return;
+    this.app.beside = null;
+    this.dialog.close();
+  }
+}
+
+/** Return common comparisons that make sense for this cluster. @param {ClusterState} cluster @returns {[text: string, settings: Settings][]} */
+function presets({ strategy, n, w }) {
+  const other = w === 1 ? Math.min(3, n) : 1;
+  return [
+    [say("compare.w_beside", { other, w }), { w: other }],
+    strategy === "leader" ? [say("compare.leaderless"), { strategy: "client" }] : [say("compare.leader"), { strategy: "leader" }],
+    strategy === "coordinator" ? [say("compare.client"), { strategy: "client" }] : [say("compare.coordinator"), { strategy: "coordinator" }],
+  ];
+}

@@ -1,0 +1,82 @@
+/**
+ * The latest operations as cards: each node's answer, the outcome, what it means, and what it cost.
+ *
+ * @import { App, Part, View } from "../../app.js"
+ * @import { Asking, Entry } from "../../model/quorums.js"
+ */
+import { html, repeat } from "lit";
+import { everyMsIn } from "../../app.js";
+import { byId } from "../../lib/dom.js";
+import { show } from "../../lib/templates.js";
+import { say } from "../../lib/words.js";
+import { cost, count, describe, means, outcomeOf, reason, sign, staleText, through, versionName, what } from "../../model/descriptions.js";
+import { asking, inOrder, winnerOf } from "../../model/quorums.js";
+import { isRushing } from "../../model/scene.js";
+import { messagesOf, roundTrips } from "../../model/statistics.js";
+
+const SHOWN = 8;
+
+/** @implements {Part} */
+export class OperationCards {
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    this.list = byId("operations", HTMLOListElement);
+  }
+
+  get everyMs() {
+    return everyMsIn(this.list);
+  }
+
+  /** @param {View} view */
+  draw(view) {
+    this.list.classList.toggle("rushing", isRushing(view));
+    show(repeat(entries(view), ([id]) => id, (entry) => this.card(view, entry)), this.list);
+  }
+
+  /** @param {View} view @param {Entry} entry */
+  card({ scene, timeline, at_us, selection }, [id, state]) {
+    const { type, client, siblings } = state;
+    const outcome = outcomeOf(timeline, id, state);
+    const { cluster } = scene;
+    const asked = asking(timeline, id, state, at_us);
+    const winner = winnerOf(state, asked);
+    const place = scene.clients.find((one) => one.id === client)?.state.place ?? 0;
+    const isSelected = selection.is("operation", id);
+    const price = cost(state, messagesOf(timeline, id, state, at_us), roundTrips(timeline, id, state, asked, cluster, at_us), cluster.strategy === "leader");
+    const select = () => (isSelected ? selection.clear() : selection.select("operation", id));
+    const explain = (/** @type {Event} */ event) => {
+      event.stopPropagation();
+      this.app.explain(id);
+    };
+    // Empty elements are hidden, so they may contain no spaces.
+    return html`<li class="operation who-${place % 2} ${outcome} ${isSelected ? "selected" : ""}" data-operation=${id} data-outcome=${outcome} @click=${select}>
+      <div class="head"><button class="what" type="button" aria-pressed=${isSelected}>${what(state)}</button><span class="outcome">${say(`operation.${outcome}`)}</span></div>
+      ${outcome !== state.outcome ? html`<p class="missed">${staleText(timeline, id, at_us)} <button class="why-button" type="button" @click=${explain}>${say("why.title")}</button></p>` : ""}
+      <div class="meter"><span class="answers">${answers(type, asked, winner)}</span><span class="count">${count(state, asked)}</span></div>
+      <p class="through">${through(state)}</p>
+      <ul class="siblings">${siblings.length > 1 ? siblings.map(({ value, version }) => html`<li>${value} ${versionName(version)}</li>`) : ""}</ul>
+      <p class="means">${means(state, asked, winner, scene.copies.get(id) ?? 0)}</p>
+      <p class="reason">${reason(state, asked)}</p>
+      <p class="cost">${price}</p>
+    </li>`;
+  }
+}
+
+/** Return the latest operations, and the selected one even if it's older. @param {View} view @returns {Entry[]} */
+function entries({ scene, timeline, at_us, selection }) {
+  const latest = scene.operations.slice(0, SHOWN);
+  const { kind, id = "" } = selection.thing ?? {};
+  const state = kind === "operation" && !latest.some(([one]) => one === id) && timeline.at("operation", id, at_us);
+  return state ? [...latest, [id, state]] : latest;
+}
+
+/** Return a box for each node that was contacted. @param {"write" | "read"} type @param {Asking} asked @param {string | null} winner */
+function answers(type, { asked, answers, round }, winner) {
+  return [...asked].sort(inOrder).map((node) => {
+    const own = answers.filter((one) => one.node === node);
+    const answer = (type === "read" ? own.find(({ says }) => says === "value") : undefined) ?? own.findLast((one) => one.round === round);
+    const text = describe(node, answer);
+    return html`<span class="answer ${answer?.says ?? "none"} ${winner === node ? "winner" : ""}" role="img" title=${text} aria-label=${text}>${node}${sign(answer)}</span>`;
+  });
+}

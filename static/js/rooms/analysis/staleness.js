@@ -1,0 +1,201 @@
+/**
+ * How likely stale reads are: the model's curve for the current settings, measurements of the cluster, and the map of r
+ * and w.
+ *
+ * @import { App, Part, View } from "../../app.js"
+ * @import { Cell, Measured } from "../../draw/charts.js"
+ * @import { ClusterState } from "../../protocol.js"
+ *
+ * @typedef {[ms: number, share: number, margin: number]} CurvePoint the share of fresh reads this long after the
+ *   commit, and its margin of error
+ */
+import { html } from "lit";
+import { Chart, HeatMap, percent, span } from "../../draw/charts.js";
+import { byId, tell } from "../../lib/dom.js";
+import { show } from "../../lib/templates.js";
+import { say } from "../../lib/words.js";
+import { lines } from "../../model/history.js";
+
+const TRIALS = 400_000;
+/** Wait this long after a change, because the user may still be moving a slider. */
+const SETTLE_MS = 600;
+/** Shortest time between two measurements of the cluster's reads. */
+const MEASURE_MS = 4000;
+
+/** @implements {Part} */
+export class Staleness {
+  everyMs = 250;
+
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    this.tab = byId("panel-lab", HTMLElement);
+    this.chart = new Chart(byId("staleness-chart", HTMLElement));
+    this.at = byId("staleness-at", HTMLInputElement);
+    this.progress = byId("staleness-progress", HTMLProgressElement);
+    this.work = byId("staleness-work", HTMLButtonElement);
+    this.map = new HeatMap(byId("staleness-map", HTMLTableElement), (r, w) => void app.actions.configure({ r, w }));
+    /** @type {CurvePoint[]} */
+    this.curve = [];
+    /** @type {Cell[]} */
+    this.cells = [];
+    /** @type {Measured[]} */
+    this.measured = [];
+    /** The settings of the current or requested curve. @type {ClusterState | null} */
+    this.cluster = null;
+    this.key = "";
+    /** @type {AbortController | null} */
+    this.working = null;
+    this.waiting = 0;
+    this.later = 0;
+    this.isMeasuring = false;
+    /** The last measurement: its room, the number of events by then, and its time. */
+    this.last = { room: "", turns: -1, wall_ms: -Infinity };
+    this.at.addEventListener("input", () => this.read());
+    this.chart.onPoint = (place) => {
+      this.at.value = String(place);
+      this.read();
+    };
+    this.work.addEventListener("click", () => (this.working ? this.stop() : void this.compute()));
+    byId("staleness-again", HTMLButtonElement).addEventListener("click", () => void this.measure());
+  }
+
+  /** @param {View} view */
+  draw({ scene: { cluster }, timeline, isLive }) {
+    if (this.tab.hidden) return;
+    const key = [cluster.latency, cluster.n, cluster.r, cluster.w, cluster.strategy, cluster.write_to, cluster.read_from].join();
+    if (key !== this.key) {
+      const isFirst = this.key === "";
+      this.key = key;
+      this.cluster = cluster;
+      tell(byId("staleness-about", HTMLElement), describe(cluster));
+      this.map.mark(cluster.r, cluster.w, cluster.n);
+      clearTimeout(this.waiting);
+      this.waiting = setTimeout(() => void this.compute(), isFirst ? 0 : SETTLE_MS);
+    }
+    if (this.isMeasuring) return;
+    const isNew = this.last.room !== this.app.run.room;
+    const isOld = isLive && this.last.turns !== timeline.turns.length;
+    if (isNew || (isOld && this.app.playhead.wall_ms() - this.last.wall_ms >= MEASURE_MS)) void this.measure();
+    // Measure again later, even if nothing else happens.
+    else if (isOld) this.comeBack();
+  }
+
+  comeBack() {
+    this.later ||= setTimeout(() => {
+      this.later = 0;
+      this.app.redraw();
+    }, MEASURE_MS / 4);
+  }
+
+  /** Request the curve and the map, and show results as they arrive. */
+  async compute() {
+    const { cluster } = this;
+    if (!cluster) return;
+    this.stop();
+    const working = new AbortController();
+    this.working = working;
+    this.showWork(0);
+    const { latency, n, r, w } = cluster;
+    /** @type {Cell[]} */
+    const cells = [];
+    try {
+      for await (const line of lines(`staleness?${new URLSearchParams({ latency, n: String(n), r: String(r), w: String(w), trials: String(TRIALS) })}`, { signal: working.signal })) {
+        if (working !== this.working) return;
+        if (line.error) throw new Error(line.error.sentence);
+        if (line.progress !== undefined) this.progress.value = line.progress;
+        if (line.cells) cells.push(...line.cells);
+        if (cells.length === n * n && cells !== this.cells) {
+          this.cells = cells;
+          this.map.draw(cells, n);
+          this.map.mark(r, w, n);
+        }
+        if (line.curve) this.showCurve(line);
+      }
+      this.working = null;
+      this.showWork(null);
+    } catch (error) {
+      if (working !== this.working) return;
+      this.working = null;
+      this.showWork(null, /** @type {Error} */ (error).message);
+    }
+  }
+
+  stop() {
+    const { working } = this;
+    if (!working) return;
+    this.working = null;
+    working.abort();
+    this.showWork(null, say("staleness.stopped"));
+  }
+
+  /** @param {number | null} progress null: nothing is being computed @param {string} [state] */
+  showWork(progress, state = "") {
+    this.progress.hidden = progress === null;
+    this.progress.value = progress ?? 0;
+    tell(this.work, say(progress === null ? "staleness.compute" : "staleness.stop"));
+    tell(byId("staleness-state", HTMLElement), state);
+  }
+
+  /** @param {{ curve: CurvePoint[], t_visibility_ms: number, read_ms: number, write_ms: number }} found */
+  showCurve({ curve, t_visibility_ms, read_ms, write_ms }) {
+    this.curve = curve;
+    this.at.max = String(curve.length - 1);
+    tell(byId("staleness-sum", HTMLElement), say("staleness.sum", { visible: span(t_visibility_ms), read: span(read_ms), write: span(write_ms) }));
+    const row = (/** @type {CurvePoint} */ [ms, share, margin]) => html`<tr><th scope="row">${span(ms)}</th><td>${percent(share)}</td><td>± ${percent(margin)}</td></tr>`;
+    show(curve.map(row), byId("staleness-rows", HTMLElement));
+    this.drawChart();
+  }
+
+  drawChart() {
+    if (!this.curve.length) return;
+    this.chart.draw(this.curve, this.measured);
+    this.read();
+  }
+
+  /** Show the curve's value at the slider's position. */
+  read() {
+    const place = Number(this.at.value);
+    const point = this.curve[place];
+    if (!point) return;
+    const [ms, share, margin] = point;
+    const text = say("staleness.reading", { at: span(ms), share: percent(share), margin: percent(margin) });
+    tell(byId("staleness-reading", HTMLElement), text);
+    this.at.setAttribute("aria-valuetext", text);
+    this.chart.point(place);
+  }
+
+  /** Measure how fresh the cluster's reads have been. */
+  async measure() {
+    const { run, timeline, playhead } = this.app;
+    this.isMeasuring = true;
+    this.last = { room: run.room, turns: timeline.turns.length, wall_ms: playhead.wall_ms() };
+    // This request needs only the measurements, so keep the model's part minimal.
+    const wanted = new URLSearchParams({ n: "1", r: "1", w: "1", trials: "1", room: run.room });
+    try {
+      for await (const line of lines(`staleness?${wanted}`)) {
+        if (line.error) throw new Error(line.error.sentence);
+        if (line.measured) this.showMeasured(line.measured);
+      }
+    } catch (error) {
+      tell(byId("staleness-measured", HTMLElement), /** @type {Error} */ (error).message);
+    }
+    this.isMeasuring = false;
+    this.comeBack();
+  }
+
+  /** @param {Measured[]} measured */
+  showMeasured(measured) {
+    this.measured = measured;
+    const fresh = measured.filter((read) => read.fresh).length;
+    tell(byId("staleness-measured", HTMLElement), measured.length ? say("staleness.measured", { fresh, count: measured.length }) : say("staleness.measured_none"));
+    this.drawChart();
+  }
+}
+
+/** Describe the settings, and where the model differs from the cluster. @param {ClusterState} cluster */
+function describe({ n, r, w, latency, strategy, write_to, read_from }) {
+  const about = say("staleness.about", { n, r, w, latency });
+  if (strategy === "leader") return `${about} ${say("staleness.led")}`;
+  return write_to === "all" && read_from === "all" ? about : `${about} ${say("staleness.not_all")}`;
+}

@@ -1,0 +1,103 @@
+/**
+ * Everything on the stage as tables, for screen readers and for people who prefer text.
+ *
+ * @import { App, Part, View } from "../../app.js"
+ * @import { Version } from "../../protocol.js"
+ */
+import { html, render } from "lit";
+import { startDialog } from "../../lib/dialogs.js";
+import { byId } from "../../lib/dom.js";
+import { isolated, milliseconds, say } from "../../lib/words.js";
+import { outcomeOf, what } from "../../model/descriptions.js";
+import { messageName } from "../../model/message_descriptions.js";
+import { coverageOf } from "./verdict.js";
+
+const OPERATIONS = 30;
+
+/** @implements {Part} */
+export class Tables {
+  everyMs = 500;
+
+  /** @param {App} app */
+  constructor(app) {
+    this.body = byId("tables-body", HTMLElement);
+    this.dialog = startDialog("tables", "open-tables", () => app.redraw());
+  }
+
+  /** @param {View} view */
+  draw(view) {
+    if (!this.dialog.open) return;
+    const { verdict } = view.scene;
+    const lead = verdict ? `${say(`check.${verdict.code}`, verdict.facts)} ${coverageOf(view)}` : "";
+    render(html`<p class="lead">${lead}</p>${[nodes(view), operations(view), messages(view)].map(table)}`, this.body);
+  }
+}
+
+/** @typedef {{ title: string, heads: string[], rows: string[][], none: string }} Table */
+
+/** @param {View} view @returns {Table} */
+function nodes({ scene }) {
+  return {
+    title: say("tables.nodes", { key: scene.key }),
+    heads: ["node", "state", "value", "version", "freshness", "hints"].map((head) => say(`tables.${head}`)),
+    rows: scene.nodes.map(({ id, state, record, behind, hints }) => [
+      id,
+      say(`tables.status.${state.status}`) + (state.role ? `, ${say(`tables.role.${state.role}`)}` : ""),
+      record ? [...record.siblings.map(({ value }) => value), ...(record.siblings.length ? [] : [record.value])].join(" | ") : "–",
+      version(record?.version),
+      record ? (behind ? say("node.behind", {}, behind) : say("node.newest")) : say("node.empty"),
+      String(hints),
+    ]),
+    none: "",
+  };
+}
+
+/** @param {View} view @returns {Table} */
+function operations({ scene, timeline }) {
+  return {
+    title: say("tables.operations"),
+    heads: ["operation", "what", "outcome", "value", "began", "took", "answers"].map((head) => say(`tables.${head}`)),
+    rows: scene.operations.slice(0, OPERATIONS).map(([id, operation]) => [
+      id,
+      what(operation),
+      say(`operation.${outcomeOf(timeline, id, operation)}`),
+      operation.value === null ? "–" : `${isolated(operation.value)} ${version(operation.version)}`,
+      `${milliseconds(operation.invoked_us)} ms`,
+      operation.responded_us === null ? "–" : `${milliseconds(operation.responded_us - operation.invoked_us)} ms`,
+      operation.answers.map(({ node, says }) => `${node} ${say(`tables.says.${says}`)}`).join(", ") || "–",
+    ]),
+    none: say("operations.none"),
+  };
+}
+
+/** @param {View} view @returns {Table} */
+function messages({ timeline, at_us }) {
+  return {
+    title: say("tables.messages"),
+    heads: ["message", "what", "from", "to", "sent", "due"].map((head) => say(`tables.${head}`)),
+    rows: timeline.inFlight(at_us).map(([id, message]) => [
+      id,
+      messageName(message.type) + (message.fate === "held" ? `, ${say("tables.held")}` : ""),
+      message.source,
+      message.target,
+      `${milliseconds(message.sent_us)} ms`,
+      message.fate === "held" ? "–" : `${milliseconds(message.due_us)} ms`,
+    ]),
+    none: say("tables.no_messages"),
+  };
+}
+
+/** @param {Version | null | undefined} held */
+function version(held) {
+  return held ? `v${held.counter}·${held.writer}` : "–";
+}
+
+/** @param {Table} found */
+function table({ title, heads, rows, none }) {
+  if (!rows.length) return html`<div class="tables-none"><strong>${title}</strong><p class="soft">${none}</p></div>`;
+  return html`<table class="table">
+    <caption>${title}</caption>
+    <thead><tr>${heads.map((head) => html`<th scope="col">${head}</th>`)}</tr></thead>
+    <tbody>${rows.map(([name, ...cells]) => html`<tr><th scope="row">${name}</th>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`)}</tbody>
+  </table>`;
+}

@@ -1,0 +1,100 @@
+/**
+ * The verdict at the moment on screen. It opens to show the reason, the operations that prove it, and a link to the
+ * moment.
+ *
+ * @import { App, Part, View } from "../../app.js"
+ * @import { VerdictState } from "../../protocol.js"
+ */
+import { html, nothing, render } from "lit";
+import { byId, tell } from "../../lib/dom.js";
+import { showTab } from "../../lib/tabs.js";
+import { milliseconds, say } from "../../lib/words.js";
+import { what } from "../../model/descriptions.js";
+import { talliesOf } from "../../model/statistics.js";
+
+/** @type {Record<VerdictState["word"], { sign: string, code: string }>} */
+export const WORDS = {
+  ok: { sign: "✓", code: "verdict.ok" },
+  violated: { sign: "✗", code: "verdict.violated" },
+  unknown: { sign: "?", code: "verdict.unknown" },
+};
+
+/** Return a verdict's title. Next to a stale read, "consistent" would be misleading. @param {VerdictState["word"]} word @param {Pick<View, "timeline" | "at_us">} view */
+export function titleOf(word, view) {
+  return say(isDespiteStale(word, view) ? "verdict.still" : WORDS[word].code);
+}
+
+/** Say how many operations the verdict covers. @param {Pick<View, "timeline" | "at_us">} view */
+export function coverageOf({ timeline, at_us }) {
+  const { ok, fail, unknown } = talliesOf(timeline).by(at_us);
+  return say("verdict.covered", {}, ok + fail + unknown);
+}
+
+/** @param {VerdictState["word"]} word @param {Pick<View, "timeline" | "at_us">} view */
+function isDespiteStale(word, { timeline, at_us }) {
+  return word === "ok" && timeline.all("stale_read", at_us).length > 0;
+}
+
+/** @implements {Part} */
+export class Verdict {
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    this.chip = byId("verdict", HTMLButtonElement);
+    this.box = byId("verdict-why", HTMLElement);
+    /** The live verdict, and its room. */
+    this.live = { room: "", word: "" };
+    this.box.addEventListener("toggle", () => this.chip.classList.remove("new"));
+  }
+
+  /** @param {View} view */
+  draw({ scene: { verdict }, timeline, at_us, isLive }) {
+    this.chip.hidden = !verdict;
+    if (!verdict) return;
+    const { word, code, facts, witness } = verdict;
+    const title = titleOf(word, { timeline, at_us });
+    const sentence = isDespiteStale(word, { timeline, at_us }) ? say("verdict.either_order") : say(`check.${code}`, facts);
+    this.chip.dataset.word = word;
+    render(html`<span class="sign" aria-hidden="true">${WORDS[word].sign}</span> <span class="text">${title}</span>`, this.chip);
+    const operation = (/** @type {string} */ id) => {
+      const state = timeline.at("operation", id, at_us);
+      const text = state ? `${what(state)} · ${milliseconds(state.invoked_us)} ms` : id;
+      return html`<li><button class="button" type="button" data-witness=${id} @click=${() => this.select(id)}>${text}</button></li>`;
+    };
+    render(html`
+      <h2 id="verdict-title">${title}</h2>
+      <p>${sentence}</p>
+      <p class="soft">${coverageOf({ timeline, at_us })} ${isLive ? "" : say("verdict.then")}</p>
+      ${witness.length ? html`<ul id="verdict-witness" aria-label=${say("verdict.witness")}>${witness.map(operation)}</ul>
+        <button class="button primary" id="verdict-go" type="button" @click=${() => this.goTo(witness[0] ?? "")}>${say("verdict.go")}</button>` : nothing}`, this.box);
+    if (isLive) this.announce(word, `${title}. ${sentence}`);
+  }
+
+  /** Announce a new violation once. @param {VerdictState["word"]} word @param {string} text */
+  announce(word, text) {
+    const { room } = this.app.run;
+    const isNew = word === "violated" && this.live.room === room && this.live.word !== "violated";
+    this.live = { room, word };
+    if (word === "violated" && !isNew) return;
+    this.chip.classList.toggle("new", isNew);
+    tell(byId("verdict-said", HTMLElement), isNew ? text : "");
+  }
+
+  /** Go to the moment at which the violating operation ended. @param {string} id */
+  goTo(id) {
+    const { app } = this;
+    const state = app.view && app.timeline.at("operation", id, app.view.at_us);
+    if (!state) return;
+    if (state.responded_us !== null) app.playhead.seek(state.responded_us);
+    this.select(id);
+    showTab("tab-story")?.focus();
+  }
+
+  /** @param {string} id */
+  select(id) {
+    this.box.hidePopover();
+    showTab("tab-story");
+    this.app.selection.select("operation", id);
+    this.app.redraw();
+  }
+}

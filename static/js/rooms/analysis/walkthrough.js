@@ -1,0 +1,99 @@
+/**
+ * A short run on its own stage, one step at a time. The server tells the steps (webapp/rooms/walkthrough.py).
+ *
+ * @import { Facts } from "../../lib/words.js"
+ * @import { Timeline } from "../../model/timeline.js"
+ *
+ * @typedef {{ code: string, facts: Facts, nodes: string[] }} Sentence
+ * @typedef {{ until_us: number, sentences: Sentence[], operation: string | null }} Step
+ * @typedef {{ packed: string, steps: Step[] }} Walkthrough
+ */
+import { html, nothing } from "lit";
+import { Playback } from "../../draw/playback.js";
+import { make } from "../../lib/dom.js";
+import { keepLanguage } from "../../lib/http.js";
+import { loadStyles } from "../../lib/styles.js";
+import { show } from "../../lib/templates.js";
+import { listed, say } from "../../lib/words.js";
+import { history } from "../../model/history.js";
+
+/** Longer lists of nodes are only counted. */
+const NAMED_MAX = 5;
+
+export class WalkthroughPlayer {
+  /** @param {HTMLElement} root */
+  constructor(root) {
+    this.root = root;
+    root.classList.add("walkthrough");
+    this.styled = loadStyles("walkthrough");
+    this.box = make("div", "stage");
+    // The sentences say everything that the picture shows.
+    this.box.inert = true;
+    this.playback = new Playback(this.box, null);
+    /** @type {(Walkthrough & { timeline: Timeline, ending: unknown }) | null} */
+    this.run = null;
+    this.place = 0;
+    root.addEventListener("keydown", (event) => {
+      const by = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
+      if (!by || event.altKey || event.metaKey) return;
+      event.preventDefault();
+      this.go(this.place + by);
+    });
+  }
+
+  /**
+   * Load a run, and play its first step. If it doesn't load, the player says so.
+   * @param {Walkthrough} walkthrough
+   * @param {unknown} [ending] a template to show with the last step
+   */
+  async load(walkthrough, ending = nothing) {
+    this.stop();
+    const loading = (this.loading = history("history", { method: "POST", body: walkthrough.packed }).catch(() => null));
+    const [found] = await Promise.all([loading, this.styled]);
+    if (this.loading !== loading) return;
+    if (!found) return show(html`<p class="caption" role="alert">${say("walkthrough.failed")}</p>`, this.root);
+    this.run = { ...walkthrough, timeline: found.timeline, ending };
+    this.go(0);
+    /** @type {HTMLElement | null} */ (this.root.querySelector(".walkthrough-next"))?.focus();
+  }
+
+  /** Stop playing, and show nothing. */
+  stop() {
+    this.run = this.loading = null;
+    this.playback.stop();
+    show(nothing, this.root);
+  }
+
+  /** Play a step, if it exists. @param {number} place from 0 */
+  go(place) {
+    const step = this.run?.steps[place];
+    if (!this.run || !step) return;
+    this.place = place;
+    const { steps, packed, ending, timeline } = this.run;
+    const isLast = place === steps.length - 1;
+    const dot = (/** @type {Step} */ _, /** @type {number} */ i) =>
+      html`<button type="button" aria-label=${say("walkthrough.step", { number: i + 1 }, steps.length)} aria-current=${i === place ? "step" : nothing} @click=${() => this.go(i)}></button>`;
+    show(
+      html`<p class="caption" role="status">${step.sentences.map(sentenceText).join(" ")}</p>
+        ${this.box}
+        <div class="walkthrough-ending">
+          ${isLast ? html`${ending} <a class="button" target="_blank" rel="noopener" href=${keepLanguage(`run#${packed}`)}>${say("walkthrough.open")}</a>` : nothing}
+        </div>
+        <div class="walkthrough-controls">
+          <button class="button" type="button" aria-disabled=${place === 0} @click=${() => this.go(place - 1)}>${say("walkthrough.back")}</button>
+          <div class="walkthrough-dots">${steps.map(dot)}</div>
+          <button class="button walkthrough-next ${isLast ? "" : "primary"}" type="button" @click=${() => this.go(isLast ? 0 : place + 1)}>${say(isLast ? "walkthrough.replay" : "walkthrough.next")}</button>
+        </div>`,
+      this.root,
+    );
+    this.playback.play(timeline, steps[place - 1]?.until_us ?? 0, step.until_us, step);
+  }
+}
+
+/** @param {Sentence} sentence */
+export function sentenceText({ code, facts, nodes }) {
+  const sorted = [...nodes].sort(new Intl.Collator("en", { numeric: true }).compare);
+  const named = nodes.length > NAMED_MAX ? say("walkthrough.nodes", {}, nodes.length) : listed(sorted);
+  const count = facts.count ?? facts.records;
+  return say(code, { nodes: named, ...facts, type: say(`message.${facts.type}`), reason: say(`reason.${facts.code}`) }, typeof count === "number" ? count : undefined);
+}

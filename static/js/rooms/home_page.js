@@ -1,0 +1,41 @@
+/** The home page: a cluster to break, and for returning visitors, a link to where they left off. */
+import { html } from "lit";
+import { nextLesson } from "../lessons/next_lesson.js";
+import { Progress } from "../lessons/progress.js";
+import { startPops } from "../lib/dialogs.js";
+import { byId, tell } from "../lib/dom.js";
+import { keptRooms } from "../lib/storage.js";
+import { show } from "../lib/templates.js";
+import { urlOf } from "../lib/urls.js";
+import { say, useWords } from "../lib/words.js";
+import { openPage } from "../page.js";
+import { Bakery } from "./bakery.js";
+
+/** @type {import("../app.js").Boot} */
+const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
+// The story has only one record, so the stage doesn't name its key.
+useWords({ ...boot.words, "operation.writing": boot.words["bakery.writing"] ?? "", "operation.reading": boot.words["bakery.reading"] ?? "" });
+startPops();
+
+const app = openPage(boot, boot, ({ joined, selection }, { room }) => {
+  if (room !== joined?.room) selection.clear();
+});
+app.start([new Bakery(app)]);
+
+function drawProgress() {
+  const { lessons = [] } = boot;
+  const progress = Progress.load();
+  const { url, label, about, isNew } = nextLesson(progress, lessons);
+  const [room] = keptRooms();
+  tell(byId("home-title", HTMLElement), say(isNew ? "home.title" : "home.welcome"));
+  const toLesson = isNew ? null : html`<span>${about}</span> <a class="button primary" href=${url}>${label}</a>`;
+  const toSandbox = room && html`<a href=${urlOf(`r/${room.id}`)}>${say("home.last_sandbox")}</a>`;
+  show([toLesson, toSandbox], byId("resume", HTMLElement));
+  Object.assign(byId("bakery-lesson", HTMLAnchorElement), { href: url, textContent: label });
+  const finished = lessons.filter(({ slug }) => progress.lesson(slug).finished).length;
+  tell(byId("about-lessons", HTMLElement), say(finished ? "home.lessons_finished" : "home.lessons_about", { finished }, lessons.length));
+}
+
+drawProgress();
+// The back button and other tabs may bring new progress.
+for (const event of ["pageshow", "storage"]) addEventListener(event, drawProgress);

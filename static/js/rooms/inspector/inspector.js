@@ -1,0 +1,154 @@
+/**
+ * The card for the selected thing: what it is, its details, and what the user can do with it.
+ *
+ * The details are in inspector_things.js and why.js, which are loaded when something is first selected. When the card
+ * opens, the focus stays on the stage until the user moves it with a key.
+ *
+ * @import { App, Part, View } from "../../app.js"
+ * @import { Thing } from "../../model/selection.js"
+ */
+import { selectedSide } from "../../app.js";
+import { byId, tell } from "../../lib/dom.js";
+import { show } from "../../lib/templates.js";
+import { say } from "../../lib/words.js";
+import { nameOf } from "../../model/descriptions.js";
+import { focusedThing, hasModifier, isBusy } from "./keys.js";
+
+/** Some actions open a section of the card: its name, and what to focus in it. */
+const SECTIONS = { links: { name: "links", target: ".link-rows button" }, clock: { name: "actions", target: ".skew input" } };
+
+/** @implements {Part} */
+export class Inspector {
+  everyMs = 100;
+
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    this.box = byId("inspector", HTMLElement);
+    this.title = byId("inspector-title", HTMLElement);
+    this.summary = byId("inspector-summary", HTMLElement);
+    this.past = byId("inspector-past", HTMLElement);
+    this.body = byId("inspector-body", HTMLElement);
+    /** @type {import("./why.js").Why | null} */
+    this.why = null;
+    /** @type {typeof import("./inspector_things.js").THINGS | null} */
+    this.things = null;
+    /** The names of the expanded sections. They stay expanded when the user selects another thing. @type {Set<string>} */
+    this.open = new Set();
+    /**
+     * What the user is doing with this thing: the disabled button whose explanation they're reading, and for a link, the
+     * direction that the sliders apply to, and the slider that they're moving.
+     * @type {{ explained?: string, way?: string, slider?: { fault: string, percent: string } }}
+     */
+    this.input = {};
+    /**
+     * Whether to keep the card closed, because the user is working with the list of deliveries and the card would push
+     * it away.
+     */
+    this.isQuiet = false;
+    /** In a lesson, the prose is above the card. */
+    this.isFirst = this.box.previousElementSibling === null;
+    /** Whether the card still has to scroll into view. */
+    this.isNew = false;
+    /** When the card was last drawn, in ms of wall-clock time, and the moment that it showed. */
+    this.drawn = { wall_ms: -Infinity, at_us: -1 };
+    app.selection.onChange((thing) => this.change(thing));
+    byId("inspector-close", HTMLButtonElement).addEventListener("click", () => this.close());
+    document.addEventListener("inspect", (event) => void this.enter(/** @type {CustomEvent} */ (event).detail?.part));
+    // Handle keys before the stage does: the first press selects, and the second one moves into the card.
+    document.addEventListener("keydown", (event) => this.press(event), { capture: true });
+    new ResizeObserver(([bar]) => {
+      const height_px = bar?.borderBoxSize[0]?.blockSize ?? 0;
+      document.documentElement.style.setProperty("--time-height", `${height_px}px`);
+    }).observe(/** @type {HTMLElement} */ (document.querySelector(".time")));
+  }
+
+  /** @param {Thing | null} thing */
+  change(thing) {
+    this.input = {};
+    this.isQuiet = thing?.kind === "message" && document.querySelector("#deliveries:is(:hover, :focus-within)") !== null;
+    if (thing) void this.load();
+    if (!thing || this.isQuiet) this.box.hidden = true;
+    // On a wide screen, the card is at the top of the panel, which may have been scrolled down.
+    else if (this.isFirst) byId("panel", HTMLElement).scrollTop = 0;
+    this.box.toggleAttribute("data-offered", thing?.isOffered === true);
+    this.isNew = thing !== null && !thing.isOffered;
+  }
+
+  async load() {
+    if (this.things) return;
+    const [{ THINGS }, { Why }] = await Promise.all([import("./inspector_things.js"), import("./why.js")]);
+    this.things = THINGS;
+    this.why ??= new Why(this.app);
+    this.app.redraw();
+  }
+
+  /** @param {View} view */
+  draw(view) {
+    this.drawn = { wall_ms: this.app.playhead.wall_ms(), at_us: view.at_us };
+    const { thing } = view.selection;
+    if (!thing || this.isQuiet || !this.things || !this.why) return;
+    const found = this.things[thing.kind](this, selectedSide(view), thing);
+    const isOperation = thing.kind === "operation";
+    this.box.dataset.kind = thing.kind;
+    tell(this.title, nameOf(thing));
+    tell(this.summary, found?.summary ?? say("inspector.not_there"));
+    this.past.hidden = view.isLive || isOperation || !this.app.can("arrange");
+    this.why.box.hidden = !isOperation || !found;
+    show(found?.body, this.body);
+    this.box.hidden = false;
+    this.why.draw(view);
+    if (this.isNew && !this.isFirst) this.box.scrollIntoView({ block: "nearest" });
+    this.isNew = false;
+  }
+
+  /** The clocks of nodes and clients keep running, even if nothing happens. @param {View} view */
+  move(view) {
+    const { wall_ms, at_us } = this.drawn;
+    const hasClock = ["node", "client"].includes(view.selection.thing?.kind ?? "");
+    if (hasClock && view.at_us !== at_us && this.app.playhead.wall_ms() - wall_ms >= this.everyMs) this.draw(view);
+  }
+
+  /** Draw the card immediately, because the user did something in it. */
+  redraw() {
+    if (this.app.view) this.draw(this.app.view);
+  }
+
+  /** @param {KeyboardEvent} event */
+  press(event) {
+    const { selection } = this.app;
+    if (!selection.thing || hasModifier(event) || isBusy(event.target)) return;
+    if (event.key === "Escape") {
+      // If a header menu is open, Escape closes that first.
+      if (!document.querySelector("details.pop[open]")) this.close();
+      return;
+    }
+    const on = focusedThing();
+    if (event.key !== "i" && !(event.key === "Enter" && on && selection.is(on.kind, on.id))) return;
+    event.preventDefault();
+    event.stopPropagation();
+    if (on) selection.select(on.kind, on.id);
+    void this.enter();
+  }
+
+  /** Move the focus into the card, or to one of its sections. @param {keyof typeof SECTIONS} [part] */
+  async enter(part) {
+    await this.load();
+    this.isQuiet = false;
+    if (part) this.open.add(SECTIONS[part].name);
+    this.redraw();
+    const target = part && this.body.querySelector(SECTIONS[part].target);
+    (target instanceof HTMLElement ? target : this.title).focus();
+    if (target instanceof HTMLInputElement) target.select();
+  }
+
+  /** Close the card, and return the focus to the thing on the stage. */
+  close() {
+    const { thing } = this.app.selection;
+    const wasInside = this.box.contains(document.activeElement);
+    this.app.selection.clear();
+    if (!wasInside || !thing) return;
+    const drawn = document.querySelector(`.stages [data-${thing.kind === "operation" ? "why" : thing.kind}="${CSS.escape(thing.id)}"]`);
+    /** @type {SVGElement | null} */ (drawn)?.focus();
+  }
+}

@@ -1,0 +1,335 @@
+/**
+ * What the inspector shows for each kind of thing. It's loaded when something is first selected.
+ *
+ * @import { App, View } from "../../app.js"
+ * @import { Thing } from "../../model/selection.js"
+ * @import { NodeState, RecordState } from "../../protocol.js"
+ * @import { Inspector } from "./inspector.js"
+ * @import { Action } from "./thing_actions.js"
+ *
+ * @typedef {{ summary: string, body?: unknown }} Details
+ */
+import { html, keyed, live, nothing, repeat } from "lit";
+import { merklePicture } from "../../draw/merkle_tree.js";
+import { facts, more, table, unlessTyped } from "../../lib/templates.js";
+import { milliseconds, say } from "../../lib/words.js";
+import { linkText, outcomeOf, versionName, what } from "../../model/descriptions.js";
+import { carries, messageName } from "../../model/message_descriptions.js";
+import { actorsOf, compare, endsOf, isParted, linksBetween } from "../../model/scene.js";
+import { MerkleTree } from "./merkle_tree.js";
+import { actionsOffered, perform, setLink } from "./thing_actions.js";
+
+/** The server's limit. */
+const SKEW_MAX_MS = 60_000;
+const FAULTS = /** @type {const} */ (["loss", "duplicate", "reorder"]);
+
+/**
+ * Return a thing's details; null: it doesn't exist at this moment.
+ * @type {Record<Thing["kind"], (card: Inspector, view: View, thing: Thing) => Details | null>}
+ */
+export const THINGS = { node, client, message, link, operation };
+
+/** @param {Inspector} card @param {View} view @param {Thing} thing */
+function node(card, view, thing) {
+  const { id } = thing;
+  const { scene } = view;
+  const state = scene.nodes.find((one) => one.id === id)?.state;
+  if (!state) return null;
+  const records = scene.records.filter((record) => record.node === id).sort(byKey);
+  const hints = scene.hints.filter(({ holder }) => holder === id);
+  const usesTree = scene.cluster.gossip_digest === "merkle";
+  return {
+    summary: nodeStatus(state),
+    body: html`
+      ${usesTree ? treeFigure(card.app, view, id) : nothing}
+      ${actions(card, view, thing, clockForm(card.app, id, state.skew_us))}
+      ${facts([{ name: say("inspector.clock"), text: clockText(view.at_us, state.skew_us) }])}
+      ${records.length ? recordTable(records, scene.records) : html`<p class="soft">${say("inspector.no_records")}</p>`}
+      ${hints.length ? more(card, "hints", say("inspector.hints_held", {}, hints.length), () => hintTable(hints)) : nothing}
+      ${links(card, view, id)}
+      ${more(card, "traffic", say("inspector.traffic"), () => traffic(view, id))}
+      ${more(card, "tree", say(usesTree ? "inspector.leaves" : "inspector.tree"), () => merkleTree(card.app, view, id))}`,
+  };
+}
+
+/** @param {Inspector} card @param {View} view @param {Thing} thing */
+function client(card, view, thing) {
+  const { id } = thing;
+  const found = view.scene.clients.find((one) => one.id === id);
+  if (!found) return null;
+  const { state, latest } = found;
+  const [operation, request] = latest ?? ["", null];
+  const outcome = request && say(`operation.${outcomeOf(view.timeline, operation, request)}`);
+  return {
+    summary: outcome ?? say("inspector.idle"),
+    body: html`
+      ${actions(card, view, thing, clockForm(card.app, id, state.skew_us))}
+      ${facts([
+        { name: say("inspector.latest"), text: request ? `${what(request)}: ${outcome}` : "", onClick: () => view.selection.select("operation", operation) },
+        { name: say("inspector.clock"), text: clockText(view.at_us, state.skew_us) },
+      ])}
+      ${links(card, view, id)}`,
+  };
+}
+
+/** @param {Inspector} card @param {View} view @param {Thing} thing */
+function message(card, view, thing) {
+  const { timeline, at_us, selection } = view;
+  const state = timeline.at("message", thing.id, at_us);
+  if (!state) return null;
+  const { type, operation, source, target, fate, due_us, bytes } = state;
+  const versions = timeline.versions("message", thing.id);
+  // When a held message is released, its `sent_us` moves forward. So take the time from the first version.
+  const { sent_us } = versions[0]?.fields;
+  const changed_us = timeline.changedAt("message", thing.id, at_us);
+  const at = (/** @type {number} */ us) => say("inspector.at", { ms: milliseconds(us) });
+  return {
+    summary: `${messageName(type)}, ${source} → ${target} · ${say(`fate.${fate}`, { target })}`,
+    body: html`
+      ${actions(card, view, thing)}
+      ${facts([
+        { name: say("inspector.carries"), text: carries(state) },
+        { name: say("inspector.sent"), text: at(sent_us) },
+        { name: say("inspector.due"), text: fate === "in_flight" ? at(due_us) : "" },
+        { name: say("inspector.ended"), text: fate === "in_flight" || fate === "held" ? "" : at(changed_us) },
+        { name: say("inspector.size"), text: say("inspector.size_bytes", { bytes }) },
+        { name: say("inspector.operation"), text: operation ?? "", onClick: () => operation && selection.select("operation", operation) },
+      ])}`,
+  };
+}
+
+/** @param {Inspector} card @param {View} view @param {Thing} thing */
+function link(card, view, thing) {
+  const [source, target] = endsOf(thing.id);
+  const actors = actorsOf(view.scene);
+  if (!actors.includes(source) || !actors.includes(target)) return null;
+  const { there, back } = linksBetween(view.scene, source, target);
+  return {
+    summary: say(!there && !back ? "link_state.whole" : isParted(view.scene.partition, source, target) ? "link_state.parted" : "link_state.not_whole"),
+    body: html`
+      ${facts([{ name: `${source} → ${target}`, text: linkText(there) }, { name: `${target} → ${source}`, text: linkText(back) }])}
+      ${actions(card, view, thing, faultSliders(card, view, thing.id))}`,
+  };
+}
+
+/** Quorums explain an operation, in why.js. @param {Inspector} _card @param {View} view @param {Thing} thing */
+function operation(_card, { timeline, at_us }, { id }) {
+  const state = timeline.at("operation", id, at_us);
+  return state && { summary: what(state) };
+}
+
+/**
+ * A thing's actions as buttons: the common ones in a row, the others in an expandable section with other settings.
+ * Disabled buttons stay focusable, so that everyone can find out why they're disabled.
+ * @param {Inspector} card @param {View} view @param {Thing} thing @param {unknown} [settings]
+ */
+function actions(card, view, thing, settings = nothing) {
+  const { app, input } = card;
+  // Links and clocks have their own sections.
+  const all = actionsOffered(app, thing, view).filter(({ opens }) => opens === undefined || opens === "value");
+  const row = (/** @type {Action["group"]} */ group) => {
+    const these = all.filter((action) => action.group === group);
+    if (!these.length) return nothing;
+    const name = say(`action.group.${group}`);
+    // A button that turns into its opposite (crash, restart) has the same key. So it keeps its position and the focus.
+    return html`<div class="action-row ${group}" role="group" aria-label=${name}>
+      ${group === "speed" ? html`<span class="row-name">${name}</span>` : nothing}
+      ${repeat(these, ({ code, key }) => (group === "main" && key ? key : code), (action) => button(app, thing, action))}
+    </div>`;
+  };
+  /**
+   * Explain a disabled button while the pointer is on it, or while it has the keyboard focus. A clicked button isn't
+   * enough: its explanation would disappear during the next click, and move the page under the pointer.
+   */
+  const explain = (/** @type {Event} */ { type, target, currentTarget }) => {
+    if (type.startsWith("focus") && /** @type {Element} */ (currentTarget).matches(":hover")) return;
+    const at = type === "pointerover" ? /** @type {Element} */ (target) : document.activeElement?.closest(":focus-visible");
+    const explained = /** @type {HTMLElement | null} */ (at?.closest("[aria-disabled]"))?.dataset.action;
+    if (explained === input.explained) return;
+    input.explained = explained;
+    card.redraw();
+  };
+  const hasMore = app.can("break") && (settings !== nothing || all.some(({ group }) => group !== "main"));
+  return html`<div class="actions asks" @pointerover=${explain} @pointerleave=${explain} @focusin=${explain} @focusout=${explain}>
+    ${row("main")}
+    <p class="why-not" role="status">${all.find(({ code }) => code === input.explained)?.why}</p>
+    ${hasMore ? more(card, "actions", say("action.more"), () => html`${row("speed")}${row("network")}${row("rest")}${settings}`) : nothing}
+  </div>`;
+}
+
+/** @param {App} app @param {Thing} thing @param {Action} action */
+function button(app, thing, action) {
+  const { code, label, key, why, pressed } = action;
+  return html`<button class="button small" type="button" data-action=${code} title=${why ?? (key ? say("action.key", { key }) : nothing)}
+    aria-disabled=${why ? "true" : nothing} aria-description=${why ?? nothing} aria-pressed=${pressed ?? nothing} aria-keyshortcuts=${key ?? nothing}
+    @click=${() => void perform(app, thing, action)}>${label}</button>`;
+}
+
+/** The clock skew of a node or client, as a number that the user can set. @param {App} app @param {string} actor @param {number} skew_us */
+function clockForm(app, actor, skew_us) {
+  const submit = (/** @type {SubmitEvent} */ event) => {
+    event.preventDefault();
+    const { value } = /** @type {HTMLInputElement} */ (/** @type {HTMLFormElement} */ (event.target).elements[0]);
+    void app.actions.send({ type: "skew", actor, skew_us: Math.round(Number(value) * 1000) });
+  };
+  return keyed(actor, html`<form class="skew" @submit=${submit}>
+    <label>${say("inspector.skew")} <input type="number" min=${-SKEW_MAX_MS} max=${SKEW_MAX_MS} step="any" required ${unlessTyped(String(skew_us / 1000))}> ${say("inspector.ms")}</label>
+    <button class="button small">${say("inspector.set")}</button>
+  </form>`);
+}
+
+/** The probabilities of a link's faults. @param {Inspector} card @param {View} view @param {string} id */
+function faultSliders(card, { scene }, id) {
+  const { input } = card;
+  const [source, target] = endsOf(id);
+  const both = [{ from: source, to: target }, { from: target, to: source }];
+  const ways = both.filter(({ from }) => (input.way ?? from) === from);
+  const change = (/** @type {Partial<Inspector["input"]>} */ changed) => {
+    Object.assign(input, changed);
+    card.redraw();
+  };
+  const send = async (/** @type {string} */ fault, /** @type {string} */ percent) => {
+    for (const { from, to } of ways) {
+      const answer = await card.app.actions.send(setLink(scene, from, to, { [fault]: Number(percent) / 100 }));
+      if (!answer || "error" in answer) return;
+    }
+  };
+  const slider = (/** @type {typeof FAULTS[number]} */ fault) => {
+    const share = Math.max(...ways.map(({ from, to }) => linksBetween(scene, from, to).there?.[fault] ?? 0));
+    // Frames don't move a slider that the user is moving.
+    const percent = input.slider?.fault === fault ? input.slider.percent : String(Math.round(share * 100));
+    return html`<label class="setting"><span>${say(`inspector.${fault}`)}</span>
+      <input type="range" min="0" max="100" step="5" data-fault=${fault} aria-valuetext="${percent}%" .value=${live(percent)}
+        @input=${(/** @type {ChangeEvent} */ { target: { value } }) => change({ slider: { fault, percent: value } })}
+        @change=${(/** @type {ChangeEvent} */ { target: { value } }) => { delete input.slider; void send(fault, value); }}>
+      <output>${percent}%</output></label>`;
+  };
+  return html`<div class="sliders">
+    <label class="way">${say("inspector.way")} ${keyed(id, html`<select @change=${(/** @type {ChangeEvent} */ { target: { value } }) => change({ way: value || undefined })}>
+      <option value="">${say("inspector.both_ways")}</option>${both.map(({ from, to }) => html`<option value=${from}>${from} → ${to}</option>`)}
+    </select>`)}</label>
+    ${FAULTS.map(slider)}
+  </div>`;
+}
+
+/** @typedef {{ target: HTMLInputElement | HTMLSelectElement }} ChangeEvent */
+
+/** The links of a node or client. Each row shows a link's faults and opens its card. @param {Inspector} card @param {View} view @param {string} id */
+function links(card, { scene, selection }, id) {
+  const rows = actorsOf(scene).filter((other) => other !== id).map((other) => ({ other, faults: faultsBetween(scene, id, other) }));
+  const open = (/** @type {string} */ other) => {
+    selection.select("link", `${id}>${other}`);
+    void card.enter();
+  };
+  return more(card, "links", say("inspector.links_broken", { all: rows.length }, rows.filter(({ faults }) => faults).length), () => html`
+    <ul class="link-rows">${repeat(rows, ({ other }) => other, ({ other, faults }) => html`<li class=${faults ? "broken" : ""}>
+      <button class="to" type="button" data-to=${other} @click=${() => open(other)}><span class="who">${id} ⇄ ${other}</span><span class="how">${faults || say("link_state.whole")}</span></button>
+    </li>`)}</ul>`);
+}
+
+/** Describe both directions of a link; "": no faults. @param {View["scene"]} scene @param {string} id @param {string} other */
+function faultsBetween(scene, id, other) {
+  const { there, back } = linksBetween(scene, id, other);
+  if (there?.cut && back?.cut) return say("link_state.cut_both");
+  return [there && `→ ${linkText(there)}`, back && `← ${linkText(back)}`].filter(Boolean).join(", ");
+}
+
+/** @param {RecordState[]} records @param {RecordState[]} all those of all nodes */
+function recordTable(records, all) {
+  const rows = records.map(({ key, value, version, siblings }) => {
+    const newer = new Set(all.filter((other) => other.key === key && compare(other.version, version) > 0).map((other) => versionName(other.version))).size;
+    const values = siblings.length ? siblings : [{ value, version }];
+    return [
+      key,
+      values.map((one) => one.value).join(" / "),
+      values.map((one) => versionName(one.version)).join(" / "),
+      newer ? say("inspector.newer_exist", {}, newer) : say("inspector.newest"),
+    ];
+  });
+  return table(say("inspector.records"), [say("inspector.key"), say("inspector.value"), say("inspector.version"), say("inspector.freshness")], rows, { isTitled: true });
+}
+
+/** @param {View["scene"]["hints"]} hints */
+function hintTable(hints) {
+  const rows = hints.map(({ target, key, value, version }) => [say("inspector.hint", { key, target }), value, versionName(version)]);
+  return table(say("inspector.hints"), [say("inspector.hint_for"), say("inspector.value"), say("inspector.version")], rows);
+}
+
+/** How many messages of each type a node has sent and received. @param {View} view @param {string} id */
+function traffic({ timeline, at_us }, id) {
+  /** @type {Map<string, { sent: number, received: number }>} */
+  const types = new Map();
+  const bytes = { sent: 0, received: 0 };
+  for (const { versions, from_us, until_us } of timeline.flights) {
+    if (from_us > at_us) break;
+    const { type, source, target, bytes: size } = versions[0]?.fields;
+    const isReceived = target === id && until_us <= at_us && versions.at(-1)?.fields?.fate === "delivered";
+    if (source !== id && !isReceived) continue;
+    const way = source === id ? "sent" : "received";
+    const counts = types.get(type) ?? { sent: 0, received: 0 };
+    types.set(type, counts);
+    counts[way] += 1;
+    bytes[way] += size;
+  }
+  const rows = [...types].map(([type, { sent, received }]) => [messageName(type), sent, received]);
+  return html`
+    ${rows.length ? table(say("inspector.traffic"), [say("inspector.type"), say("inspector.sent"), say("inspector.received")], rows) : nothing}
+    <p class="soft">${say("inspector.bytes", bytes)} ${timeline.from_us > 0 ? say("inspector.since", { ms: milliseconds(timeline.from_us) }) : ""}</p>`;
+}
+
+/** @type {MerkleTree | null} */
+let tree = null;
+
+/** @param {App} app @param {View} view @param {string} id */
+function treeOf(app, view, id) {
+  tree ??= new MerkleTree(app);
+  tree.follow(view, id);
+  return tree;
+}
+
+/** The tree with the path to the selected key, or to another one if the node doesn't have it. @param {App} app @param {View} view @param {string} id */
+function treeFigure(app, view, id) {
+  const { answer, problem } = treeOf(app, view, id);
+  const leaves = answer?.node === id ? answer.merkle_leaves : null;
+  const selected = leaves?.find(({ keys }) => keys.includes(view.scene.key));
+  const leaf = selected ?? leaves?.[0];
+  const key = selected ? view.scene.key : (leaf?.keys[0] ?? "");
+  const text = leaf ? say("inspector.tree_means", { key }) : say(leaves ? "inspector.tree_empty" : "inspector.asking");
+  return html`<figure class="merkle">
+    ${answer && leaf ? merklePicture(answer, leaf, key) : nothing}
+    <figcaption><b>${say("inspector.tree")}</b> ${problem || text}</figcaption>
+  </figure>`;
+}
+
+/** @param {App} app @param {View} view @param {string} id */
+function merkleTree(app, view, id) {
+  const { answer, problem } = treeOf(app, view, id);
+  const rows = answer?.merkle_leaves.map(({ leaf, hash, keys }) => [leaf, hash, keys.join(", ")]) ?? [];
+  return html`
+    <p class="soft">${problem}</p>
+    ${answer ? facts([
+      { name: say("inspector.root"), text: answer.merkle_root },
+      { name: say("inspector.key_count"), text: String(answer.keys) },
+      { name: say("inspector.log"), text: String(answer.log ?? "") },
+      { name: say("inspector.believes"), text: answer.leader ?? "" },
+    ]) : nothing}
+    ${rows.length ? table(say("inspector.leaves"), [say("inspector.leaf"), say("inspector.hash"), say("inspector.keys")], rows) : nothing}`;
+}
+
+/** Sort k2 before k10. @param {RecordState} a @param {RecordState} b */
+function byKey({ key: a }, { key: b }) {
+  return a.length - b.length || (a < b ? -1 : 1);
+}
+
+/** @param {NodeState} state */
+function nodeStatus({ status, role, term, slow }) {
+  const parts = [say(`inspector.${status}`), role && say(`inspector.${role}`, { term: term ?? 0 }), slow > 1 && say("inspector.slow", { factor: slow })];
+  return parts.filter(Boolean).join(" · ");
+}
+
+/** Say what a clock shows. @param {number} at_us @param {number} skew_us */
+function clockText(at_us, skew_us) {
+  const reads = say("inspector.reads", { ms: milliseconds(Math.max(0, at_us + skew_us)) });
+  if (skew_us === 0) return reads;
+  return `${reads}, ${say(skew_us > 0 ? "inspector.ahead" : "inspector.behind_clock", { by_us: Math.abs(skew_us) })}`;
+}

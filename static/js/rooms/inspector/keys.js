@@ -1,0 +1,144 @@
+/**
+ * The keyboard shortcuts of the page, and of the things on the stage. The help lists both.
+ *
+ * Shortcuts are off while the user types, while a dialog or menu is open, and for keys that the focused element uses.
+ * Users can turn off all single-character shortcuts, as WCAG 2.1.4 requires.
+ *
+ * @import { App } from "../../app.js"
+ * @import { Thing } from "../../model/selection.js"
+ * @import { Travel } from "../time/time.js"
+ */
+import { startDialog } from "../../lib/dialogs.js";
+import { byId } from "../../lib/dom.js";
+import { keep, recall } from "../../lib/storage.js";
+import { showTab } from "../../lib/tabs.js";
+
+/** Two presses make it ten times faster. */
+const FASTER = 10 ** 0.5;
+const SWITCH = "single-keys";
+
+/**
+ * All shortcuts of the page: the browser's names of the keys, the code of the help text, and the action. `shift`:
+ * whether Shift must be pressed; undefined: either way.
+ * @type {readonly { keys: string[], shift?: boolean, code: string, press: (page: { app: App, travel: Travel }) => void }[]}
+ */
+const PAGE_KEYS = [
+  { keys: [" "], code: "keys.run", press: ({ travel }) => travel.toggle() },
+  { keys: ["ArrowRight"], shift: false, code: "keys.forward", press: ({ travel }) => travel.forward() },
+  { keys: ["ArrowLeft"], shift: false, code: "keys.back", press: ({ travel }) => travel.back() },
+  { keys: ["ArrowRight"], shift: true, code: "keys.turn_forward", press: ({ travel }) => travel.turnForward() },
+  { keys: ["ArrowLeft"], shift: true, code: "keys.turn_back", press: ({ travel }) => travel.turnBack() },
+  { keys: ["PageDown"], code: "keys.turn_forward", press: ({ travel }) => travel.turnForward() },
+  { keys: ["PageUp"], code: "keys.turn_back", press: ({ travel }) => travel.turnBack() },
+  { keys: ["Home"], code: "keys.first", press: ({ travel }) => travel.first() },
+  { keys: ["End"], code: "keys.live", press: ({ travel }) => travel.live() },
+  { keys: ["+", "="], code: "keys.faster", press: ({ app, travel }) => speed(app, travel, FASTER) },
+  { keys: ["-"], code: "keys.slower", press: ({ app, travel }) => speed(app, travel, 1 / FASTER) },
+  { keys: ["b"], code: "keys.branches", press: ({ app }) => app.can("arrange") && byId("branches", HTMLButtonElement).click() },
+  { keys: ["1"], code: "keys.tab_1", press: () => showTab("tab-act") },
+  { keys: ["2"], code: "keys.tab_2", press: () => showTab("tab-story") },
+  { keys: ["3"], code: "keys.tab_3", press: () => showTab("tab-lab") },
+  { keys: ["v"], code: "keys.view", press: nextView },
+  { keys: ["p"], code: "keys.present", press: () => document.dispatchEvent(new CustomEvent("present")) },
+  { keys: ["?"], code: "keys.help", press: () => byId("open-keys", HTMLButtonElement).click() },
+];
+
+/**
+ * The shortcuts of the focused or selected thing, with the codes of their actions (thing_actions.js). They don't overlap
+ * with those of the page.
+ * @type {Record<Thing["kind"] | "any", Record<string, string>>}
+ */
+const THING_KEYS = {
+  any: { i: "inspect", m: "menu" },
+  node: { c: "crash", x: "crash_lost", f: "freeze", s: "slow", g: "gossip", o: "cut_off", l: "promote" },
+  client: { w: "write", r: "read", o: "cut_off" },
+  message: { h: "hold", d: "drop", u: "duplicate", n: "deliver" },
+  link: { c: "cut_both", ">": "cut_there", "<": "cut_back" },
+  operation: {},
+};
+
+/** @param {App} app @param {Travel} travel */
+export function startKeys(app, travel) {
+  const root = document.documentElement;
+  root.dataset.keys = recall(SWITCH) === "off" ? "off" : "on";
+  // Run before all other key handlers.
+  addEventListener("keydown", (event) => root.dataset.keys === "off" && isCharacter(event) && !isBusy(event.target) && event.stopPropagation(), true);
+  document.addEventListener("keydown", (event) => {
+    if (event.defaultPrevented || hasModifier(event) || isBusy(event.target)) return;
+    const thing = focusedThing() ?? app.selection.thing;
+    if (thing && pressOn(app, thing, event.key)) {
+      event.preventDefault();
+      return;
+    }
+    const found = PAGE_KEYS.find(({ keys, shift }) => keys.includes(event.key) && (shift ?? event.shiftKey) === event.shiftKey);
+    if (!found || usedBy(event.target, event.key)) return;
+    event.preventDefault();
+    found.press({ app, travel });
+  });
+  startDialog("keys-dialog", "open-keys", () => void import("./keys_help.js").then(({ showKeys }) => showKeys(PAGE_KEYS, THING_KEYS)));
+  const field = byId("single-keys", HTMLInputElement);
+  field.checked = root.dataset.keys === "on";
+  field.addEventListener("change", () => {
+    root.dataset.keys = field.checked ? "on" : "off";
+    keep(SWITCH, root.dataset.keys);
+  });
+}
+
+/** Press a key on a thing, and return true if it has that shortcut. @param {App} app @param {Thing} thing @param {string} key */
+function pressOn(app, thing, key) {
+  if (key === "m") {
+    const { left, top, width, height } = (document.activeElement ?? document.body).getBoundingClientRect();
+    document.dispatchEvent(new CustomEvent("menu", { detail: { ...thing, at: { x: left + width / 2, y: top + height / 2 } } }));
+    return true;
+  }
+  if (!(key in THING_KEYS[thing.kind])) return false;
+  void import("./thing_actions.js").then(({ performKey }) => performKey(app, thing, key));
+  return true;
+}
+
+/** Return the focused thing in the picture, if any. @returns {Thing | null} */
+export function focusedThing() {
+  const found = document.activeElement?.closest(":is(.stages, .spacetime) :is([data-node], [data-client], [data-message], [data-link])");
+  const data = /** @type {SVGElement | null} */ (found)?.dataset ?? {};
+  const kind = /** @type {const} */ (["node", "client", "message", "link"]).find((one) => data[one]);
+  return kind ? { kind, id: data[kind] ?? "" } : null;
+}
+
+/**
+ * Return true if shortcuts are off, because the user is typing, or a dialog or menu is open.
+ * @param {EventTarget | null} target
+ */
+export function isBusy(target) {
+  if (document.querySelector("dialog[open], [role=menu]:not([hidden])")) return true;
+  const typed = "select, textarea, [contenteditable], input:not([type=range], [type=checkbox], [type=radio], [type=button])";
+  return target instanceof HTMLElement && target.closest(typed) !== null;
+}
+
+/** @param {KeyboardEvent} event */
+export function hasModifier({ ctrlKey, metaKey, altKey }) {
+  return ctrlKey || metaKey || altKey;
+}
+
+/** @param {KeyboardEvent} event */
+function isCharacter(event) {
+  return event.key.length === 1 && event.key !== " " && !hasModifier(event);
+}
+
+/** Return true if the focused element uses a key itself. @param {EventTarget | null} target @param {string} key */
+export function usedBy(target, key) {
+  if (!(target instanceof Element) || target.id === "scrub") return false;
+  if (key === " ") return target.closest("button, summary, a, input, [role=button], [role=option], [role=tab]") !== null && !target.matches("input[type=range]");
+  if (/^(Arrow|Home|End|Page)/.test(key) && target.closest("input, [role=radiogroup], [role=tablist], [role=tree], [role=grid]")) return true;
+  return /^(Home|End|Page)/.test(key) && target.closest("[role=log], [tabindex='0'][role=region]") !== null;
+}
+
+/** @param {App} app @param {Travel} travel @param {number} factor */
+function speed({ playhead, boot }, travel, factor) {
+  const wanted = Math.min(boot.speed.max, Math.max(boot.speed.min, playhead.speed * factor));
+  travel.setSpeed(Number(wanted.toPrecision(3)));
+}
+
+function nextView() {
+  const views = /** @type {HTMLInputElement[]} */ ([...byId("views", HTMLElement).querySelectorAll("input")]);
+  views[(views.findIndex((view) => view.checked) + 1) % views.length]?.click();
+}

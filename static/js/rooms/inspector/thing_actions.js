@@ -1,0 +1,282 @@
+/**
+ * What the user can do with each thing. The inspector, the context menu, and the keyboard all offer these actions.
+ *
+ * To add one, add it to its thing's list, and its label to words/en/inspector.json (`action.CODE`). If it has a key,
+ * list that in keys.js. `powerFor` decides who sees it in a class. An action that isn't possible right now says why.
+ * Actions that a thing never has aren't listed.
+ *
+ * @import { App, Power, View } from "../../app.js"
+ * @import { Scene } from "../../model/scene.js"
+ * @import { Thing } from "../../model/selection.js"
+ * @import { LinkState, RoomCommand } from "../../protocol.js"
+ *
+ * @typedef {object} Action
+ * @property {string} code unique among a thing's actions
+ * @property {string} label
+ * @property {"main" | "speed" | "network" | "rest"} group `main` is always visible, the others are under *More
+ *   actions*; `rest` is everything that isn't about speed or the network
+ * @property {RoomCommand[]} commands
+ * @property {string} [key] its keyboard shortcut
+ * @property {string} [why] why it isn't possible right now
+ * @property {boolean} [pressed] in a group of alternatives: whether this one applies
+ * @property {"value" | "links" | "clock"} [opens] the part of the page for the details
+ */
+import { toast } from "../../lib/dom.js";
+import { showTab } from "../../lib/tabs.js";
+import { say } from "../../lib/words.js";
+import { actorsOf, cutLinks, endsOf, isParted, linksBetween } from "../../model/scene.js";
+
+const SLOW_FACTORS = [1, 3, 10];
+/** The message loss of a link that's made lossy with one click. */
+const LOSS = 0.3;
+/** The most groups of a partition. */
+const GROUPS = 10;
+
+/** @type {Record<Thing["kind"], (id: string, view: View) => Action[]>} */
+const ACTIONS = { node, client, message, link, operation: () => [] };
+
+/**
+ * Return the actions that this user may see. While input is paused, they're all disabled.
+ * @param {App} app
+ * @param {Thing} thing
+ * @param {View} view
+ */
+export function actionsOffered(app, { kind, id }, view) {
+  const isOthers = kind === "client" && app.own !== null && app.own !== id;
+  const offered = ACTIONS[kind](id, view).filter(({ code }) => app.can(powerFor(code)) && !(isOthers && powerFor(code) === "operate"));
+  return app.held === null ? offered : offered.map((action) => ({ ...action, why: app.held ?? undefined }));
+}
+
+/** @param {string} code @returns {Power} */
+function powerFor(code) {
+  if (code === "write" || code === "read") return "operate";
+  return code === "remove" ? "arrange" : "break";
+}
+
+/**
+ * Run an action's commands one after another, until one is refused. If the action is disabled, say why.
+ * @param {App} app
+ * @param {Thing} thing
+ * @param {Action} action
+ */
+export async function perform(app, thing, { why, opens, commands }) {
+  if (why) {
+    toast(why);
+    return;
+  }
+  if (opens === "value") focusValue(thing.id);
+  else if (opens) {
+    app.selection.select(thing.kind, thing.id);
+    document.dispatchEvent(new CustomEvent("inspect", { detail: { part: opens } }));
+  }
+  // If the first command starts a branch, the others apply to it.
+  for (const command of commands) {
+    const answer = await app.actions.send(command);
+    if (!answer || "error" in answer) return;
+  }
+}
+
+/** Run the action that has this shortcut, if the thing has one. @param {App} app @param {Thing} thing @param {string} pressed */
+export function performKey(app, thing, pressed) {
+  const action = app.view && actionsOffered(app, thing, app.view).find(({ key }) => key === pressed);
+  if (action) void perform(app, thing, action);
+}
+
+/** Focus the field for a client's next value. @param {string} client */
+function focusValue(client) {
+  showTab("tab-act");
+  const own = document.querySelector(`#panel-act [data-client="${client}"] input:not([type=hidden])`);
+  /** @type {HTMLElement | null} */ (own ?? document.querySelector("#clients input"))?.focus();
+}
+
+/** Fill in what most actions have in common. @param {string} code @param {Partial<Action>} details @returns {Action} */
+function offer(code, details) {
+  return { code, label: say(`action.${code}`), group: "main", commands: [], ...details };
+}
+
+/** @param {string} id @param {View} view @returns {Action[]} */
+function node(id, { scene }) {
+  const found = scene.nodes.find((one) => one.id === id);
+  if (!found) return [];
+  const { status, role, slow } = found.state;
+  const { strategy, nodes, n, w, r } = scene.cluster;
+  const isLeader = strategy === "leader" && role === "leader";
+  const needed = strategy === "leader" ? Math.max(w, r) : n;
+  const nextFactor = SLOW_FACTORS[(SLOW_FACTORS.indexOf(slow) + 1) % SLOW_FACTORS.length];
+  /** Say why a node in one of these states can't do something. @param {(typeof status)[]} states */
+  const unless = (...states) => (states.includes(status) ? say(status === "down" ? "refused.node_down" : `refused.${status}`, { node: id }) : undefined);
+  return [
+    status === "down"
+      ? offer("restart", { key: "c", commands: [{ type: "restart", node: id }] })
+      : offer("crash", { key: "c", commands: [{ type: "crash", node: id }] }),
+    status === "frozen"
+      ? offer("thaw", { key: "f", commands: [{ type: "thaw", node: id }] })
+      : offer("freeze", { key: "f", why: unless("down"), commands: [{ type: "freeze", node: id }] }),
+    offer("gossip", { key: "g", why: unless("down", "frozen"), commands: [{ type: "gossip", node: id }] }),
+    isolation(id, scene),
+    ...(strategy === "leader"
+      ? [offer("promote", {
+          key: "l",
+          why: unless("down", "frozen", "leaving", "joining") ?? (isLeader ? say("refused.already_leader", { node: id }) : undefined),
+          commands: [{ type: "promote", node: id }],
+        })]
+      : []),
+    ...SLOW_FACTORS.map((factor) =>
+      offer(`slow_${factor}`, {
+        label: say(factor === 1 ? "action.slow_1" : "action.slow", { factor }),
+        group: "speed",
+        pressed: slow === factor,
+        key: factor === nextFactor ? "s" : undefined,
+        commands: [{ type: "slow", node: id, factor }],
+      }),
+    ),
+    cutOneWay("cut_out", id, scene),
+    cutOneWay("cut_in", id, scene),
+    ...sections(),
+    offer("crash_lost", { group: "rest", key: "x", why: unless("down"), commands: [{ type: "crash", node: id, disk: "lost" }] }),
+    offer("wipe", { group: "rest", why: unless("frozen", "leaving"), commands: [{ type: "wipe", node: id }] }),
+    offer("remove", {
+      group: "rest",
+      why: unless("leaving") ?? (isLeader ? say("refused.leads", { node: id }) : nodes <= needed ? say("refused.too_few_nodes", { needed }) : undefined),
+      commands: [{ type: "remove_node", node: id }],
+    }),
+  ];
+}
+
+/** @param {string} id @param {View} view @returns {Action[]} */
+function client(id, { scene }) {
+  if (!scene.clients.some((one) => one.id === id)) return [];
+  const { key } = scene;
+  return [
+    offer("write", { label: say("action.write", { key }), key: "w", opens: "value" }),
+    offer("read", { label: say("action.read", { key }), key: "r", commands: [{ type: "read", client: id, key }] }),
+    isolation(id, scene),
+    ...sections(),
+  ];
+}
+
+/** The inspector has sections for these. */
+function sections() {
+  return [offer("links", { group: "network", opens: "links" }), offer("clock", { group: "network", opens: "clock" })];
+}
+
+/** @param {string} id @param {View} view @returns {Action[]} */
+function message(id, { timeline, at_us }) {
+  const state = timeline.at("message", id, at_us);
+  if (!state) return [];
+  const why = state.fate === "in_flight" || state.fate === "held" ? undefined : say("action.why.over");
+  return [
+    state.fate === "held"
+      ? offer("release", { key: "h", commands: [{ type: "release", message: id }] })
+      : offer("hold", { key: "h", why, commands: [{ type: "hold", message: id }] }),
+    offer("deliver", { key: "n", why, commands: [{ type: "deliver", message: id }] }),
+    offer("drop", { key: "d", why, commands: [{ type: "drop", message: id }] }),
+    offer("duplicate", { key: "u", why, commands: [{ type: "duplicate", message: id }] }),
+  ];
+}
+
+/** @param {string} id @param {View} view @returns {Action[]} */
+function link(id, { scene }) {
+  const [source, target] = endsOf(id);
+  const actors = actorsOf(scene);
+  if (!actors.includes(source) || !actors.includes(target)) return [];
+  const { there, back } = linksBetween(scene, source, target);
+  const parted = isParted(scene.partition, source, target) ? say("action.why.parted") : undefined;
+  const isCut = Boolean(there?.cut && back?.cut);
+  const isLossy = Boolean(there?.loss || back?.loss);
+  const isFaulty = [there, back].some((state) => state && state.loss + state.duplicate + state.reorder > 0);
+  const bothWays = (/** @type {Partial<Faults>} */ change) => [setLink(scene, source, target, change), setLink(scene, target, source, change)];
+  const oneWay = (/** @type {string} */ code, /** @type {string} */ key, /** @type {string} */ from, /** @type {string} */ to, /** @type {LinkState | null} */ state) =>
+    offer(code, {
+      label: say(state?.cut ? "action.mend_one" : "action.cut_one", { source: from, target: to }),
+      key,
+      why: parted,
+      commands: [setLink(scene, from, to, { cut: !state?.cut })],
+    });
+  return [
+    ...(parted ? [offer("unite", { commands: [partition([])] })] : []),
+    oneWay("cut_there", ">", source, target, there),
+    oneWay("cut_back", "<", target, source, back),
+    offer("cut_both", { label: say(isCut ? "action.mend_both" : "action.cut_both"), key: "c", why: parted, commands: bothWays({ cut: !isCut }) }),
+    offer("lossy", {
+      label: say(isLossy ? "action.not_lossy" : "action.lossy", { percent: LOSS * 100 }),
+      group: "rest",
+      commands: bothWays({ loss: isLossy ? 0 : LOSS }),
+    }),
+    offer("whole", {
+      why: !there && !back ? say("action.why.whole") : isFaulty ? undefined : parted,
+      commands: [{ type: "link", source, target }, { type: "link", source: target, target: source }],
+    }),
+  ];
+}
+
+/** @typedef {Pick<LinkState, "cut" | "loss" | "duplicate" | "reorder">} Faults */
+
+/**
+ * Return a command that changes one direction of a link and keeps its other faults. If a partition cuts the link, that
+ * doesn't become a cut of this link alone.
+ * @param {Scene} scene
+ * @param {string} source
+ * @param {string} target
+ * @param {Partial<Faults>} change
+ * @returns {RoomCommand}
+ */
+export function setLink(scene, source, target, change) {
+  const state = linksBetween(scene, source, target).there;
+  const own = isParted(scene.partition, source, target) ? { cut: false } : {};
+  const { cut = false, loss = 0, duplicate = 0, reorder = 0 } = { ...state, ...own, ...change };
+  return { type: "link", source, target, cut, loss, duplicate, reorder };
+}
+
+/** Cut all links of a node that lead one way. @param {"cut_out" | "cut_in"} code @param {string} id @param {Scene} scene */
+function cutOneWay(code, id, scene) {
+  const commands = actorsOf(scene).filter((other) => other !== id).flatMap((other) => {
+    const [source, target] = code === "cut_out" ? [id, other] : [other, id];
+    return linksBetween(scene, source, target).there?.cut ? [] : [setLink(scene, source, target, { cut: true })];
+  });
+  return offer(code, { group: "network", why: commands.length ? undefined : say("action.why.cut_already"), commands });
+}
+
+/** Isolate a node or client from all others, or reconnect it. @param {string} id @param {Scene} scene */
+function isolation(id, scene) {
+  const others = actorsOf(scene).filter((other) => other !== id);
+  const cut = cutLinks(scene);
+  if (!others.length || others.some((other) => !cut.has(`${id}>${other}`) || !cut.has(`${other}>${id}`))) {
+    return offer("cut_off", { key: "o", commands: [partition(groupsWithout(scene, id))] });
+  }
+  const groups = scene.partition;
+  const own = scene.links.filter(({ cut, source, target }) => cut && (source === id || target === id) && !isParted(groups, source, target));
+  return offer("rejoin", {
+    key: "o",
+    commands: [...(groups.length ? [partition(groupsWith(groups, id))] : []), ...own.map(({ source, target }) => setLink(scene, source, target, { cut: false }))],
+  });
+}
+
+/** @param {readonly (readonly string[])[]} groups @returns {RoomCommand} */
+function partition(groups) {
+  return { type: "partition", groups: groups.map((group) => [...group]) };
+}
+
+/**
+ * Return the partition's groups after isolating one more node or client. Those already isolated stay that way, if the
+ * partition includes all nodes and clients.
+ * @param {Scene} scene
+ * @param {string} id
+ */
+function groupsWithout(scene, id) {
+  const others = actorsOf(scene).filter((actor) => actor !== id);
+  const groups = scene.partition.map((group) => group.filter((member) => member !== id)).filter(({ length }) => length);
+  const isComplete = others.every((actor) => groups.flat().includes(actor));
+  return [[id], ...(isComplete && groups.length < GROUPS ? groups : [others])];
+}
+
+/**
+ * Return the groups after moving a node or client to the largest one; []: the partition is healed.
+ * @param {readonly string[][]} groups
+ * @param {string} id
+ */
+function groupsWith(groups, id) {
+  const rest = groups.map((group) => group.filter((member) => member !== id)).filter(({ length }) => length);
+  const largest = rest.reduce((most, group) => (group.length > most.length ? group : most), /** @type {string[]} */ ([]));
+  return rest.length < 2 ? [] : rest.map((group) => (group === largest ? [...group, id] : group));
+}

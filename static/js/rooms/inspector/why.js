@@ -1,0 +1,202 @@
+/**
+ * Why an operation had its outcome: the two quorums, the nodes in both, and the reply that the read returned.
+ *
+ * @import { App, View } from "../../app.js"
+ * @import { Asking, Overlap, Pair } from "../../model/quorums.js"
+ * @import { OperationState } from "../../protocol.js"
+ */
+import { html, live, nothing, render, repeat } from "lit";
+import { selectedSide } from "../../app.js";
+import { drawOverlap } from "../../draw/quorum_overlap.js";
+import { byId } from "../../lib/dom.js";
+import { say } from "../../lib/words.js";
+import { reason, staleText, valuesOf, what } from "../../model/descriptions.js";
+import { asking, isMissed, overlap, pairs, stillHas, winnerOf } from "../../model/quorums.js";
+import { explainWrite, list } from "../../model/write_outcome.js";
+
+/** The inspector draws this together with its heading, so both are always about the same operation. */
+export class Why {
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    this.box = byId("why", HTMLElement);
+    this.box.classList.add("why");
+    /** The operation that's explained. */
+    this.operation = "";
+    /** The operation that the user chose to compare with. By default, it's the most useful one. */
+    this.chosen = "";
+    /** What the picture shows. */
+    this.drawn = "";
+  }
+
+  /** @param {View} both */
+  draw(both) {
+    const view = selectedSide(both);
+    const { thing } = view.selection;
+    if (thing?.kind !== "operation") return;
+    const { id } = thing;
+    const isAnother = id !== this.operation;
+    this.operation = id;
+    if (isAnother) this.chosen = "";
+    const state = view.timeline.at("operation", id, view.at_us);
+    const found = state ? pairs(view.timeline, id, state, view.at_us) : [];
+    const pair = found.find((one) => other(one, id)[0] === this.chosen) ?? found[0];
+    const shown = pair && overlap(view.timeline, pair, view.at_us);
+    const stale = staleText(view.timeline, id, view.at_us);
+    const alone = state?.type === "write" ? "why.no_read" : stale ? "why.long_ago" : "why.no_write";
+    const sentences = [
+      ...(state ? ownOutcome(view, id, state, pair) : []),
+      ...(pair && shown ? explain(view, pair, shown) : [say(alone)]),
+      stale && view.scene.verdict?.word === "ok" ? say("verdict.either_order") : "",
+    ].filter(Boolean);
+    render(html`${stale ? html`<p class="missed">${stale}</p>` : nothing}
+      <h3>${say("why.title")}</h3>
+      <div class="why-told">${sentences.map((sentence) => html`<p>${sentence}</p>`)}</div>
+      <div class="why-picture" ?hidden=${!shown}><svg></svg></div>
+      ${pair && found.length > 1 ? this.choice(found, id, pair) : nothing}`, this.box);
+    if (pair && shown) this.drawPicture(view, pair, shown);
+    if (isAnother && !thing.isOffered) this.box.parentElement?.scrollIntoView({ block: "nearest" });
+  }
+
+  /** The operations to compare with. @param {Pair[]} found @param {string} id @param {Pair} shown */
+  choice(found, id, shown) {
+    const choose = (/** @type {{ target: HTMLSelectElement }} */ { target }) => {
+      this.chosen = target.value;
+      this.app.redraw();
+    };
+    const option = (/** @type {Pair} */ pair) => {
+      const [name, state] = other(pair, id);
+      return html`<option value=${name} .selected=${live(pair === shown)}>${what(state)} (${name}): ${relationName(pair)}</option>`;
+    };
+    return html`<label class="why-choice"><span>${say(other(shown, id)[1].type === "read" ? "why.with_read" : "why.with_write")}</span>
+      <select @change=${choose}>${repeat(found, (pair) => other(pair, id)[0], option)}</select></label>`;
+  }
+
+  /** @param {View} view @param {Pair} pair @param {Overlap} shown */
+  drawPicture({ scene, timeline, at_us }, { write: [writeId, write], read: [readId, read] }, shown) {
+    const writer = asking(timeline, writeId, write, at_us).by;
+    const reader = asking(timeline, readId, read, at_us).by;
+    const drawn = JSON.stringify([writeId, readId, writer, reader, shown]);
+    if (drawn === this.drawn) return;
+    this.drawn = drawn;
+    const place = (/** @type {string} */ id) => scene.clients.find((client) => client.id === id)?.state.place ?? 0;
+    const names = (/** @type {"ack" | "reply"} */ side) =>
+      shown.columns.filter((column) => column[side] === "counted" || column[side] === "late").map(({ node }) => node).join(", ") || say("why.nobody");
+    drawOverlap(/** @type {SVGSVGElement} */ (this.box.querySelector("svg")), shown, {
+      write: writer ? say("why.acknowledged_to", { operation: writeId, node: writer }) : say("why.acknowledged", { operation: writeId }),
+      read: reader ? say("why.answered_to", { operation: readId, node: reader }) : say("why.answered", { operation: readId }),
+      whole: say("why.picture", { acks: names("ack"), replies: names("reply"), both: shown.both.join(", ") || say("why.nobody") }),
+      both: say("why.both_word"),
+      late: say("why.late"),
+      down: say("why.down"),
+      won: say("why.won"),
+      nothing: say("why.nothing"),
+    }, { write: place(write.client), read: place(read.client) });
+  }
+}
+
+/** Say how the selected operation itself ended. @param {View} view @param {string} id @param {OperationState} state @param {Pair | undefined} pair */
+function ownOutcome({ timeline, at_us }, id, state, pair) {
+  if (state.type === "read") return [reason(state, asking(timeline, id, state, at_us))];
+  return [...explainWrite(timeline, id, state, at_us), pair ? say("why.next_read", { client: pair.read[1].client, operation: pair.read[0] }) : ""];
+}
+
+/** @param {View} view @param {Pair} pair @param {Overlap} shown */
+function explain(view, pair, shown) {
+  const { timeline, at_us } = view;
+  const { write: [writeId, write], read: [readId, read] } = pair;
+  const gets = asking(timeline, readId, read, at_us);
+  const winner = winnerOf(read, gets);
+  return [
+    relationText(pair, winner, shown.r),
+    reasonText(view, pair, shown),
+    winner && !stillHas(timeline, winner, read, at_us) ? say("why.since", { winner, value: valuesOf(read) }) : "",
+    shown.forgot.length ? say("why.forgot", { nodes: list(shown.forgot) }) : "",
+    unheardOutcome(asking(timeline, writeId, write, at_us), write, writeId),
+    unheardOutcome(gets, read, readId),
+  ];
+}
+
+/** Return the other operation of a pair. @param {Pair} pair @param {string} id */
+function other({ write, read }, id) {
+  return write[0] === id ? read : write;
+}
+
+/** @param {Pair} pair */
+function relationName({ relation }) {
+  return {
+    saw: say("why.saw_it"),
+    missed: say("why.missed_it"),
+    outranked: say("why.missed_it"),
+    inversion: say("why.missed_it"),
+    concurrent: say("why.saw_not"),
+    newer: say("why.saw_newer"),
+    beside: say("why.saw_not"),
+    other: say("why.saw_not"),
+    pending: say("operation.pending"),
+    unanswered: say("operation.fail"),
+  }[relation];
+}
+
+/** Say what the read did with the write. @param {Pair} pair @param {string | null} winner @param {number} r */
+function relationText({ write: [, write], read: [, read], relation }, winner, r) {
+  const facts = { value: valuesOf(read), written: write.value ?? "", own: write.version?.counter ?? 0, counter: read.version?.counter ?? 0, winner: winner ?? "" };
+  switch (relation) {
+    case "saw":
+      return say(read.siblings.length > 1 ? "why.saw_beside" : r === 1 ? "why.saw_alone" : "why.saw", facts);
+    case "missed":
+      return read.value === null ? say("why.missed_nothing") : say("why.missed", facts);
+    case "outranked":
+      return say("why.outranked", facts);
+    case "inversion":
+      return say("why.inversion", facts);
+    case "concurrent":
+      return say("why.concurrent", facts);
+    case "newer":
+      return say("why.newer", facts);
+    case "beside":
+      return say("why.beside");
+    case "other":
+      return say("why.other", facts);
+    case "pending":
+      return say("why.pending");
+    case "unanswered":
+      return say("why.unanswered");
+  }
+}
+
+/**
+ * Explain why this could happen, or had to.
+ * @param {View} view @param {Pair} pair @param {Overlap} shown
+ */
+function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, promised, shifted }) {
+  const { write: [, write], read: [, read], relation } = pair;
+  const facts = { n, w, r, nodes: list(both), node: read.via ?? "", leader: write.version?.writer ?? "" };
+  if (cluster.strategy === "leader") {
+    if (read.outcome !== "ok") return "";
+    const leads = timeline.at("node", facts.node, read.responded_us ?? 0)?.role === "leader";
+    if (leads && isMissed(pair) && facts.leader && facts.leader !== facts.node) return say("why.other_leader", facts);
+    return say(both.length || relation === "saw" ? "why.led_both" : "why.led_none", facts);
+  }
+  if (relation === "unanswered") return read.outcome === "fail" ? say("why.no_quorum", facts) : "";
+  if (relation === "pending" && w + r <= n) return "";
+  if (relation === "outranked" || relation === "concurrent") return say(cluster.versions === "clock" ? "why.by_clock" : "why.by_version");
+  if (relation === "saw" && write.outcome === "fail") return say("why.not_undone");
+  if (shifted) return say(both.length ? "why.shifted_both" : "why.shifted_none", facts);
+  if (!promised) return say(both.length ? "why.unpromised_both" : "why.unpromised_none", facts);
+  const least = w + r - n;
+  if (both.length) return least > 0 ? say("why.had_to", facts, least) : say("why.lucky", facts);
+  return say(least > 0 ? "why.not_yet" : "why.none", facts);
+}
+
+/**
+ * Explain how the coordinator's outcome differs from what the client knows.
+ * @param {Asking} asked
+ * @param {OperationState} state
+ * @param {string} id
+ */
+function unheardOutcome({ by, outcome }, state, id) {
+  if (!by || outcome === state.outcome) return "";
+  const facts = { node: by, operation: id, client: state.client, outcome: say(`operation.${outcome}`) };
+  return outcome === "pending" ? say("why.undecided", facts) : say("why.unheard", facts);
+}

@@ -1,0 +1,39 @@
+/** The sandbox page. */
+import { byId } from "../lib/dom.js";
+import { keepLanguage } from "../lib/http.js";
+import { keepRoom, recall, WANTED } from "../lib/storage.js";
+import { currentPath } from "../lib/urls.js";
+import { say, useWords } from "../lib/words.js";
+import { openPage } from "../page.js";
+import { Scenarios } from "./settings/scenarios.js";
+import { parts } from "../parts.js";
+
+/** @type {import("../app.js").Boot} */
+const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
+useWords(boot.words);
+
+const app = openPage(boot, boot, ({ joined }, { room, title }) => {
+  keepRoom({ id: room, title });
+  const path = `r/${room}`;
+  if (joined === null) history.replaceState(null, "", keepLanguage(path));
+  // After back or forward, the address is already right.
+  else if (currentPath() !== path) history.pushState(null, "", keepLanguage(path));
+});
+
+// Back and forward switch between branches.
+addEventListener("popstate", () => {
+  const room = currentPath().match(/^r\/([\w-]+)$/)?.[1];
+  if (!room || room === app.connection.room) return;
+  app.leave();
+  void app.connection.go(room);
+});
+
+app.start([...parts(app), new Scenarios(app)]);
+const classEntry = () => import("../classroom/class_entry.js");
+document.getElementById("class-start")?.addEventListener("click", () => void classEntry().then(({ startClass }) => startClass(app)));
+if (recall(WANTED, true) !== null) void classEntry().then(({ goOn }) => goOn());
+document.getElementById("class-join")?.addEventListener("submit", (event) => {
+  event.preventDefault();
+  void classEntry().then(({ joinClass }) => joinClass());
+});
+document.title = say("app.name");

@@ -1,0 +1,147 @@
+/**
+ * The guarantees card below n, w, and r. The engine decides what it says (engine/checks/promises.py).
+ *
+ * @import { App } from "../../app.js"
+ * @import { ClusterState } from "../../protocol.js"
+ * @import { CounterexampleDialog } from "../analysis/counterexample.js"
+ *
+ * @typedef {{ name: string, holds: "yes" | "no" | "unproven", reason: string, count: number }} Row
+ * @typedef {{ promises: Row[], replies: number }} Answer
+ */
+import { html, keyed, nothing } from "lit";
+import { byId } from "../../lib/dom.js";
+import { fetchAnswer } from "../../lib/http.js";
+import { loadStyles } from "../../lib/styles.js";
+import { share, show } from "../../lib/templates.js";
+import { say } from "../../lib/words.js";
+import { lines } from "../../model/history.js";
+
+const SIGNS = { yes: "✓", no: "✗", unproven: "?" };
+
+export class GuaranteesCard {
+  /** @param {App} app @param {boolean} isLinked whether to scroll to the card once it has its rows */
+  constructor(app, isLinked) {
+    this.app = app;
+    this.isLinked = isLinked;
+    this.root = byId("guarantees", HTMLElement);
+    this.styled = loadStyles("guarantees");
+    /** The latest settings, as URL parameters. */
+    this.query = "";
+    /** What's on screen. Without `promises`, the request has failed. @type {(Partial<Answer> & { cluster: ClusterState }) | null} */
+    this.shown = null;
+    /** The latest search. `stop` is null once it has ended. @type {{ name: string, text: string, stop: AbortController | null } | null} */
+    this.search = null;
+    /** @type {CounterexampleDialog | null} */
+    this.counterexample = null;
+    this.isWithheld = false;
+    app.classroom?.on(["class"], () => app.redraw());
+  }
+
+  /** Show the guarantees of these settings. @param {ClusterState} cluster */
+  update(cluster) {
+    const isWithheld = wouldSpoil(this.app);
+    const query = queryOf(this.app, cluster);
+    if (query === this.query && isWithheld === this.isWithheld) return;
+    this.isWithheld = isWithheld;
+    this.query = query;
+    this.cancel();
+    if (isWithheld) this.counterexample?.dialog.close();
+    else void this.load(cluster);
+  }
+
+  /** @param {ClusterState} cluster */
+  async load(cluster) {
+    const { query } = this;
+    const [answer] = await Promise.all([fetchAnswer(`guarantees?${query}`, {}), this.styled]);
+    if (query !== this.query) return;
+    this.shown = { ...answer, cluster };
+    this.render();
+    if (this.isLinked) this.root.scrollIntoView({ block: "center" });
+    this.isLinked = false;
+  }
+
+  cancel() {
+    this.search?.stop?.abort();
+    this.search = null;
+    this.render();
+  }
+
+  /** Find a run that breaks a promise, and play it. @param {Row} row @param {ClusterState} cluster */
+  async showMe(row, cluster) {
+    this.cancel();
+    const stop = new AbortController();
+    const report = (/** @type {string} */ text, isOver = false) => {
+      if (stop.signal.aborted) return;
+      this.search = { name: row.name, text, stop: isOver ? null : stop };
+      this.render();
+    };
+    report(say("guarantees.searching", {}, 0));
+    try {
+      const { CounterexampleDialog } = await import("../analysis/counterexample.js");
+      this.counterexample ??= new CounterexampleDialog(this.app);
+      let last;
+      for await (last of lines(`guarantees/counterexample?promise=${row.name}&${queryOf(this.app, cluster)}`, { signal: stop.signal })) {
+        if (last.runs) report(say("guarantees.searching", {}, last.runs));
+      }
+      if (!last.done) return report(last.error?.sentence ?? say("walkthrough.failed"), true);
+      report(last.broken ? "" : say("guarantees.not_found", {}, last.runs), true);
+      if (last.broken && !stop.signal.aborted) this.counterexample.open(row, cluster, last);
+    } catch (error) {
+      // The server's refusals have a sentence, but network errors don't.
+      report(error instanceof TypeError ? say("walkthrough.failed") : /** @type {Error} */ (error).message, true);
+    }
+  }
+
+  render() {
+    show(this.isWithheld ? html`<p class="soft">${say("guarantees.withheld")}</p>` : this.content(), this.root);
+  }
+
+  content() {
+    if (!this.shown) return nothing;
+    const { cluster, promises, replies = 0 } = this.shown;
+    if (!promises) return html`<p class="row soft">${say("guarantees.offline")} <button class="button" type="button" @click=${() => this.load(cluster)}>${say("guarantees.retry")}</button></p>`;
+    return html`${cluster.strategy === "leader" ? html`<p class="soft">${say("guarantees.leader")}</p>` : overlapPicture(cluster, replies)}
+      <ul class="promises" aria-label=${say("guarantees.title")}>${promises.map((row) => this.row(row, cluster))}</ul>
+      <p class="soft">${say("guarantees.fine_print")}</p>`;
+  }
+
+  /** @param {Row} row @param {ClusterState} cluster */
+  row(row, cluster) {
+    const { name, holds, reason, count } = row;
+    const search = this.search?.name === name ? this.search : null;
+    const label = say(search?.stop ? "guarantees.cancel" : holds === "no" ? "guarantees.show" : "guarantees.search");
+    const press = () => (search?.stop ? this.cancel() : this.showMe(row, cluster));
+    return html`<li data-promise=${name} data-holds=${holds}>
+      ${keyed(holds, html`<span class="promise-sign" aria-hidden="true">${SIGNS[holds]}</span>`)}
+      <div aria-live="polite" aria-busy=${Boolean(search?.stop)}>
+        <strong id="promise-${name}">${say(`guarantees.${holds}.${name}`, {}, count)}</strong>
+        <span class="soft">${search?.text || say(`guarantees.why.${reason}`, {}, count)}</span>
+      </div>
+      ${holds === "yes" ? nothing : html`<button class="button" type="button" aria-describedby="promise-${name}" @click=${press}>${label}</button>`}
+    </li>`;
+  }
+}
+
+/** Return true while the card could give away the answer to a lesson's question, a poll, or a class activity. @param {App} app */
+function wouldSpoil({ hasOpenQuestion, classroom }) {
+  const { poll, activity } = classroom?.seen ?? {};
+  return hasOpenQuestion || Boolean(poll && poll.phase !== "revealed") || Boolean(activity && activity.phase !== "replay");
+}
+
+/** @param {App} app @param {Record<string, any>} cluster */
+function queryOf({ boot }, cluster) {
+  return ["nodes", ...boot.settings.map(({ name }) => name)].map((name) => `${name}=${encodeURIComponent(cluster[name])}`).join("&");
+}
+
+/** The worst case: a write counts replicas from the left, and a read from the right. @param {ClusterState} cluster @param {number} r */
+function overlapPicture({ n, w }, r) {
+  const sign = w + r > n ? ">" : "≤";
+  return html`<div class="overlap" id="overlap">
+    <div class="overlap-picture" aria-hidden="true">
+      <b class="who-0" ${share((100 * w) / n)}>${say("guarantees.write")}</b>
+      <div>${Array.from({ length: n }, (_, i) => html`<i class=${i < w && i >= n - r ? "both" : ""}></i>`)}</div>
+      <b class="who-1" ${share((100 * r) / n)}>${say("guarantees.read")}</b>
+    </div>
+    <p><span class="soft">${`w + r ${sign} n`}</span> <strong>${`${w} + ${r} ${sign} ${n}`}</strong></p>
+  </div>`;
+}

@@ -1,0 +1,56 @@
+/**
+ * Names, values, and input fields of settings.
+ *
+ * @import { Boot } from "../../app.js"
+ *
+ * @typedef {Boot["settings"][number]} Setting
+ */
+import { html, live, nothing } from "lit";
+import { unlessTyped } from "../../lib/templates.js";
+import { say } from "../../lib/words.js";
+
+/** Settings that aren't in the list of all settings. @type {Record<string, string>} */
+const SHORT = { n: "compare.n", w: "compare.w", r: "compare.r", gossip_every_us: "compare.gossip_every_us" };
+
+/** @param {string} name */
+export function nameOf(name) {
+  return say(SHORT[name] ?? `setting.${name}`);
+}
+
+/** Return a value as it's shown: times are in milliseconds. @param {Setting} setting @param {any} value */
+export function valueText({ name }, value) {
+  if (typeof value === "boolean") return say(value ? "settings.on" : "settings.off");
+  if (typeof value === "number") return String(isTime(name) ? value / 1000 : value);
+  return name === "latency" ? value : say(`setting.${name}.is_${value}`);
+}
+
+/**
+ * An input field for a setting. It has a type and a range, so that the browser explains invalid input.
+ * @param {Setting} setting
+ * @param {Boot} boot
+ * @param {any} value
+ * @param {{ id?: string, label?: string, description?: string, onChange: (value: any, field: HTMLInputElement) => void }} options
+ *   `description`: the ID of the element that describes the field
+ */
+export function settingField(setting, boot, value, { id = "", label = "", description = "", onChange }) {
+  const { name, min = 0, max = 0 } = setting;
+  const choices = name === "latency" ? boot.profiles : setting.choices;
+  const text = (/** @type {number} */ number) => valueText(setting, number);
+  const change = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
+    const number = Number(target.value);
+    onChange(choices ? target.value : setting.switch ? target.checked : isTime(name) ? Math.round(number * 1000) : number, target);
+  };
+  if (choices) {
+    return html`<select id=${id || nothing} aria-label=${label || nothing} aria-describedby=${description || nothing} @change=${change}>
+      ${choices.map((choice) => html`<option value=${choice} .selected=${live(choice === value)}>${valueText(setting, choice)}</option>`)}
+    </select>`;
+  }
+  if (setting.switch) return html`<input type="checkbox" id=${id || nothing} aria-label=${label || nothing} aria-describedby=${description || nothing} .checked=${live(value)} @change=${change}>`;
+  return html`<input type="number" required min=${text(min)} max=${text(max)} step=${isTime(name) ? "any" : "1"} id=${id || nothing}
+    aria-label=${label || nothing} aria-describedby=${description || nothing} ${unlessTyped(text(value))} @change=${change}>`;
+}
+
+/** @param {string} name */
+function isTime(name) {
+  return name.endsWith("_us");
+}

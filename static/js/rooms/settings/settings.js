@@ -1,0 +1,104 @@
+/**
+ * The most important settings: n, w, and r with their guarantees, and gossip.
+ *
+ * @import { App, Part, View } from "../../app.js"
+ * @import { ClusterState } from "../../protocol.js"
+ *
+ * @typedef {Record<"n" | "w" | "r", number>} Quorum
+ */
+import { byId, tell } from "../../lib/dom.js";
+import { say } from "../../lib/words.js";
+
+/** The interval of automatic gossip. It's long enough to follow at normal speed. */
+const GOSSIP_EVERY_US = 20_000;
+const NAMES = /** @type {const} */ (["n", "w", "r"]);
+
+/** @implements {Part} */
+export class SettingsControls {
+  /** @param {App} app */
+  constructor(app) {
+    const { actions } = app;
+    this.app = app;
+    this.sliders = NAMES.map((name) => byId(`set-${name}`, HTMLInputElement));
+    this.reset = byId("quorum-was", HTMLButtonElement);
+    this.gossipRun = byId("gossip-run", HTMLInputElement);
+    this.gossip_every_us = GOSSIP_EVERY_US;
+    /** The run's first values. @type {Quorum} */
+    this.first = { n: 0, w: 0, r: 0 };
+    /** @type {ClusterState | null} */
+    this.cluster = null;
+    /** @type {Promise<import("./guarantees.js").GuaranteesCard> | null} */
+    this.card = null;
+    // The address changes before the card has loaded.
+    this.isLinked = location.hash === "#guarantees";
+    /** Whether the user is moving a slider. Frames don't change it. */
+    this.isHeld = false;
+    /** How many requests are waiting for an answer. Until then, the sliders keep their new values. */
+    this.pending = 0;
+    /** When the last change takes effect, and in which room. The picture shows it slightly later. */
+    this.due = { at_us: 0, room: "" };
+    for (const [i, slider] of this.sliders.entries()) {
+      slider.addEventListener("input", () => {
+        this.isHeld = true;
+        this.show(this.chosen(NAMES[i]));
+      });
+      slider.addEventListener("change", async () => {
+        this.isHeld = false;
+        this.pending += 1;
+        const { room } = app.run;
+        const answer = await actions.configure(this.chosen(NAMES[i]));
+        this.pending -= 1;
+        this.due = { at_us: answer?.at_us ?? 0, room };
+        // The picture may have passed that moment before the answer arrived.
+        app.redraw();
+      });
+    }
+    this.reset.addEventListener("click", () => {
+      // Move the focus before the button disappears.
+      this.sliders[0]?.focus();
+      void actions.configure(this.first);
+    });
+    byId("gossip", HTMLButtonElement).addEventListener("click", () => void actions.gossip());
+    this.gossipRun.addEventListener("change", () => void actions.configure({ gossip_every_us: this.gossipRun.checked ? this.gossip_every_us : 0 }));
+  }
+
+  /** Return the values of the sliders. Lowering n also lowers w and r, which can't be larger. @param {keyof Quorum} [moved] @returns {Quorum} */
+  chosen(moved) {
+    const [n, w, r] = /** @type {[number, number, number]} */ (this.sliders.map(({ value }) => Number(value)));
+    return moved === "n" ? { n, w: Math.min(w, n), r: Math.min(r, n) } : { n: Math.max(n, w, r), w, r };
+  }
+
+  /** @param {View} view */
+  draw({ scene: { cluster }, timeline, at_us, isLive }) {
+    this.cluster = cluster;
+    if (this.isHeld || this.pending > 0 || (isLive && this.app.run.room === this.due.room && at_us < this.due.at_us)) return;
+    this.due.at_us = 0;
+    const { n, w, r, nodes, strategy, gossip_every_us } = cluster;
+    const first = timeline.versions("cluster", "cluster")[0]?.fields ?? cluster;
+    this.first = { n: first.n, w: first.w, r: first.r };
+    for (const [i, slider] of this.sliders.entries()) {
+      slider.max = String(nodes);
+      // With a leader, all nodes are replicas, and r has no effect.
+      /** @type {HTMLElement} */ (slider.parentElement).hidden = strategy === "leader" && NAMES[i] !== "w";
+    }
+    this.show({ n, w, r });
+    this.reset.hidden = strategy === "leader" || (first.n === n && first.w === w && first.r === r);
+    tell(this.reset, say("quorum.was", this.first));
+    this.gossipRun.checked = gossip_every_us > 0;
+    if (gossip_every_us > 0) this.gossip_every_us = gossip_every_us;
+    tell(byId("gossip-every", HTMLElement), gossip_every_us > 0 ? say("gossip.every", { ms: gossip_every_us / 1000 }) : "");
+  }
+
+  /** @param {Quorum} quorum */
+  show(quorum) {
+    for (const [i, name] of NAMES.entries()) {
+      const [slider, value] = [/** @type {HTMLInputElement} */ (this.sliders[i]), String(quorum[name])];
+      if (slider.value !== value) slider.value = value;
+      tell(byId(`show-${name}`, HTMLElement), value);
+    }
+    const { cluster } = this;
+    if (!cluster || this.app.introduced?.has("quorum") === false) return;
+    this.card ??= import("./guarantees.js").then(({ GuaranteesCard }) => new GuaranteesCard(this.app, this.isLinked));
+    void this.card.then((card) => card.update({ ...cluster, ...quorum }));
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * The number of branches, and the button for their tree. The tree's code is loaded when it's opened.
+ *
+ * @import { App, Part } from "../../app.js"
+ * @import { Branch } from "../../protocol.js"
+ */
+import { startDialog } from "../../lib/dialogs.js";
+import { byId, tell } from "../../lib/dom.js";
+import { milliseconds, say } from "../../lib/words.js";
+
+/** In a class, this refusal means that the class has moved on to another room. */
+const ELSEWHERE = new Set(["not_your_room"]);
+
+/** @implements {Part} */
+export class Branches {
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    /** @type {Branch[]} */
+    this.branches = [];
+    this.room = "";
+    /** @type {import("./branch_tree.js").BranchTree | null} */
+    this.tree = null;
+    byId("branch-off", HTMLButtonElement).addEventListener("click", async () => {
+      const answer = await app.actions.fork();
+      if (answer && "room" in answer) this.dialog.close();
+    });
+    this.dialog = startDialog("branches-dialog", "branches", () => void this.open());
+    document.addEventListener("branches", () => void this.ask());
+  }
+
+  async open() {
+    tell(byId("branch-off", HTMLElement), say("branches.off", { ms: milliseconds(this.app.playhead.now()) }));
+    const { BranchTree } = await import("./branch_tree.js");
+    this.tree ??= new BranchTree(this.app, this.dialog);
+    this.tree.show(this.branches);
+    await this.ask();
+  }
+
+  async ask() {
+    if (!this.app.can("arrange")) return;
+    const answer = await this.app.connection.ask("branches", {}, ELSEWHERE);
+    if (!answer || "error" in answer) return;
+    this.branches = answer.branches;
+    tell(byId("branch-count", HTMLElement), String(this.branches.length));
+    byId("branches", HTMLElement).setAttribute("aria-label", say("branches.count", {}, this.branches.length));
+    if (this.dialog.open) this.tree?.show(this.branches);
+  }
+
+  draw() {
+    const room = this.app.joined?.room ?? "";
+    if (room === this.room || !this.app.can("arrange")) return;
+    this.room = room;
+    void this.ask();
+  }
+}

@@ -1,0 +1,141 @@
+/**
+ * The visible part of the space-time diagram. It follows the playhead until the user scrolls. Dragging moves the
+ * playhead.
+ *
+ * @import { App } from "../../app.js"
+ * @import { TimeScale } from "../../draw/spacetime/layout.js"
+ */
+import { LABELS } from "../../draw/spacetime/diagram.js";
+import { make } from "../../lib/dom.js";
+import { say } from "../../lib/words.js";
+
+/** The playhead's position while it's followed, as a share of the visible width. */
+const FOLLOWED = 0.72;
+/** Smaller scroll distances are rounding errors, in pixels. */
+const ROUNDING = 2;
+
+export class SpaceTimeScroll {
+  /** @param {App} app @param {() => TimeScale} scale @param {() => void} onResize */
+  constructor(app, scale, onResize) {
+    this.app = app;
+    this.scale = scale;
+    this.box = make("div", "st-scroll");
+    this.box.setAttribute("role", "figure");
+    this.button = make("button", "button quiet st-follow", say("spacetime.follow"));
+    this.button.type = "button";
+    this.button.hidden = true;
+    this.button.addEventListener("click", () => this.setFollowing(true));
+    this.following = true;
+    this.wasLive = true;
+    this.isMoving = false;
+    this.dragging = false;
+    this.left = 0;
+    this.head = 0;
+    this.width = 0;
+    this.height = 0;
+    this.box.addEventListener("scroll", () => this.scrolled());
+    new ResizeObserver(([entry]) => {
+      this.width = Math.max(0, (entry?.contentRect.width ?? 0) - LABELS);
+      this.height = entry?.contentRect.height ?? 0;
+      onResize();
+      app.redraw();
+    }).observe(this.box);
+  }
+
+  scrolled() {
+    const { scrollLeft } = this.box;
+    if (Math.abs(scrollLeft - this.left) < ROUNDING) return;
+    this.left = scrollLeft;
+    this.setFollowing(false);
+  }
+
+  /** @param {boolean} on */
+  setFollowing(on) {
+    this.following = on;
+    this.button.hidden = on;
+    this.head = -1;
+  }
+
+  /** Return the part to draw, in pixels of the scale. It moves in steps. */
+  window() {
+    const half = Math.max(200, this.width / 2);
+    const from = Math.max(0, Math.floor(this.left / half - 1) * half);
+    return { from, to: from + 2 * half + Math.max(400, this.width) };
+  }
+
+  /** @param {number} x the playhead's position @param {boolean} isLive @param {boolean} isMoving */
+  follow(x, isLive, isMoving) {
+    if (isLive && !this.wasLive) this.setFollowing(true);
+    this.wasLive = isLive;
+    if (!this.following || this.dragging || x === this.head) return;
+    this.head = x;
+    const place = x - this.left;
+    // Scroll only if the playhead leaves the visible part: while it's paused, or with reduced motion.
+    const isSeen = place > 0.05 * this.width && place < 0.9 * this.width;
+    if (isSeen && (!isMoving || this.app.calm.matches)) return;
+    this.goTo(x - (isMoving && this.app.calm.matches ? 0.2 : FOLLOWED) * this.width);
+  }
+
+  /** @param {number} left */
+  goTo(left) {
+    const whole = Math.round(Math.max(0, left));
+    if (whole === this.left) return;
+    this.left = whole;
+    this.box.scrollLeft = whole;
+  }
+
+  /**
+   * Scroll to a position, or to a range, of which at least the start will be visible.
+   * @param {number} from @param {number} to
+   */
+  show(from, to = from) {
+    const margin = 0.08 * this.width;
+    if (from - this.left > margin && to - this.left < this.width - margin) return;
+    this.setFollowing(false);
+    this.goTo(Math.min((from + to - this.width) / 2, from - margin));
+  }
+
+  /** Keep the same moment in view while the scale changes. @param {() => void} change */
+  keepMoment(change) {
+    const at_us = this.scale().time(this.left);
+    change();
+    if (!this.following) this.goTo(this.scale().x(at_us));
+    this.head = -1;
+  }
+
+  // Pointer
+
+  /** @param {HTMLElement} plane @param {HTMLElement} ruler */
+  listen(plane, ruler) {
+    let began = { x: 0, y: 0 };
+    /** @param {PointerEvent} event */
+    const seek = (event) => this.seek(event.clientX - plane.getBoundingClientRect().left - LABELS);
+    plane.addEventListener("pointerdown", (event) => {
+      const target = /** @type {Element} */ (event.target);
+      if (event.button !== 0 || target.closest("[data-flight], [data-op], button")) return;
+      began = { x: event.clientX, y: event.clientY };
+      // Below the axis, dragging a finger scrolls, and a tap moves the playhead.
+      if (event.pointerType !== "mouse" && !ruler.contains(target)) return;
+      this.dragging = true;
+      plane.setPointerCapture(event.pointerId);
+      seek(event);
+    });
+    plane.addEventListener("pointermove", (event) => this.dragging && seek(event));
+    plane.addEventListener("pointerup", (event) => {
+      const target = /** @type {Element} */ (event.target);
+      const still = Math.hypot(event.clientX - began.x, event.clientY - began.y) < 8;
+      if (!this.dragging && event.pointerType !== "mouse" && still && !target.closest("[data-flight], [data-op], button")) seek(event);
+      this.dragging = false;
+    });
+    plane.addEventListener("pointercancel", () => (this.dragging = false));
+  }
+
+  /** Move the playhead to the pointer. At the end of the run, it goes live. @param {number} x */
+  seek(x) {
+    const { playhead, timeline, canAct } = this.app;
+    const at_us = this.scale().time(x);
+    const present_us = playhead.present();
+    if (canAct && at_us >= Math.min(present_us, this.scale().last_us)) playhead.goLive();
+    else playhead.seek(Math.max(timeline.from_us, Math.min(at_us, present_us)));
+  }
+}

@@ -1,0 +1,253 @@
+/**
+ * The time bar, and moving through time. In the past, this moves only this page's playhead. Live, it runs, pauses, or steps
+ * the room's clock for everyone, without starting a branch. Users who can't control the clock can pause their own picture.
+ *
+ * @import { App, Part, View } from "../../app.js"
+ * @import { Timeline } from "../../model/timeline.js"
+ * @import { RoomCommand } from "../../protocol.js"
+ */
+import { byId, tell } from "../../lib/dom.js";
+import { milliseconds, say } from "../../lib/words.js";
+import { talliesOf } from "../../model/statistics.js";
+
+/** How often to update the scrubber's range, in ms of wall-clock time. */
+const EXTEND_MS = 250;
+/** How often to update the clock while time runs, in ms of wall-clock time. */
+const CLOCK_MS = 80;
+/** The strip's width in SVG units. */
+const WIDE = 1000;
+
+/** @implements {Part} */
+export class TimeControls {
+  everyMs = 0;
+
+  /** @param {App} app @param {Travel} travel */
+  constructor(app, travel) {
+    this.app = app;
+    this.travel = travel;
+    this.where = byId("where", HTMLButtonElement);
+    this.scrub = byId("scrub", HTMLInputElement);
+    this.speed = byId("speed", HTMLInputElement);
+    this.marks = ["fail", "unknown", "violated"].map((word) => /** @type {SVGPathElement} */ (document.querySelector(`#marks .${word}`)));
+    this.now_us = -1;
+    this.read_ms = -Infinity;
+    /** What the scrubber and the strip show. */
+    this.made = { from_us: -1, to_us: -1, size: -1, timeline: /** @type {Timeline | null} */ (null) };
+    this.extended_ms = -Infinity;
+    /** The slider that the user is moving. Nothing else changes it. @type {HTMLInputElement | null} */
+    this.held = null;
+    this.listen();
+    this.startSpeed(app.boot.speed);
+  }
+
+  listen() {
+    const { travel } = this;
+    const buttons = /** @type {const} */ ({ run: "toggle", step: "forward", back: "back", "turn-back": "turnBack", "turn-on": "turnForward", where: "live" });
+    for (const [id, move] of Object.entries(buttons)) byId(id, HTMLButtonElement).addEventListener("click", () => travel[move]());
+    this.scrub.addEventListener("pointerdown", () => {
+      if (this.app.view) this.extend(this.app.view);
+      this.held = this.scrub;
+    });
+    for (const end of ["pointerup", "pointercancel", "change"]) {
+      this.scrub.addEventListener(end, () => {
+        this.held = null;
+        this.extended_ms = -Infinity;
+      });
+    }
+    this.scrub.addEventListener("input", () => {
+      const at_us = Number(this.scrub.value);
+      // Sliders round their value. One microsecond is less than a pixel.
+      if (at_us > Number(this.scrub.max) - 1) travel.live();
+      else travel.standAt(at_us);
+    });
+  }
+
+  /** @param {{ min: number, max: number, default: number }} speeds */
+  startSpeed(speeds) {
+    this.speed.min = String(Math.log10(speeds.min));
+    this.speed.max = String(Math.log10(speeds.max));
+    this.speed.value = String(Math.log10(speeds.default));
+    this.speed.addEventListener("input", () => {
+      this.held = this.speed;
+      this.read(this.chosen);
+    });
+    this.speed.addEventListener("change", async () => {
+      // Hold the slider until the server has changed the speed, or it would jump back.
+      await this.travel.setSpeed(this.chosen);
+      if (this.held === this.speed) this.held = null;
+    });
+    this.read(speeds.default);
+  }
+
+  /** The slider's speed, rounded to three digits. */
+  get chosen() {
+    return Number((10 ** Number(this.speed.value)).toPrecision(3));
+  }
+
+  /** @param {number} speed */
+  read(speed) {
+    const reading = speed >= 1 ? say("time.real") : say("time.reading", { seconds: Number((0.001 / speed).toPrecision(2)) });
+    this.shownSpeed = speed;
+    tell(byId("reading", HTMLElement), reading);
+    this.speed.setAttribute("aria-valuetext", reading);
+  }
+
+  /** @param {View} view */
+  draw({ isLive, isMoving }) {
+    tell(byId("run", HTMLElement), say(isMoving ? "time.pause" : "time.run"));
+    // Only some users may control the room's clock.
+    const looks = isLive && !this.app.can("arrange");
+    byId("step", HTMLButtonElement).disabled = looks;
+    const bar = this.where.closest(".time");
+    bar?.toggleAttribute("data-looks", looks);
+    bar?.toggleAttribute("data-stands", looks && !isMoving);
+    const where = isLive ? "live" : "past";
+    if (this.where.dataset.where === where) return;
+    this.where.dataset.where = where;
+    const text = say(isLive ? "time.live" : "time.past");
+    tell(this.where, text);
+    this.where.setAttribute("aria-label", isLive ? text : `${text}: ${say("time.back_to_live")}`);
+    this.where.title = isLive ? "" : say("time.back_to_live");
+  }
+
+  /** @param {View} view */
+  move(view) {
+    const { playhead } = this.app;
+    const { at_us, isLive, isMoving } = view;
+    if (this.held !== this.speed && playhead.speed !== this.shownSpeed) {
+      this.speed.value = String(Math.log10(playhead.speed));
+      this.read(playhead.speed);
+    }
+    const wall_ms = playhead.wall_ms();
+    if (wall_ms - this.extended_ms >= EXTEND_MS && !this.held) {
+      this.extended_ms = wall_ms;
+      this.extend(view);
+      this.speak(view);
+    }
+    // No one can read a faster clock, and each update costs a layout.
+    if (at_us === this.now_us || (isMoving && wall_ms - this.read_ms < CLOCK_MS)) return;
+    this.read_ms = wall_ms;
+    this.now_us = at_us;
+    tell(byId("clock", HTMLElement), say("time.now", { ms: milliseconds(at_us) }));
+    if (!isLive && this.held !== this.scrub) this.scrub.value = String(at_us);
+    if (!isMoving) this.speak(view);
+  }
+
+  /** Describe the scrubber's position for screen readers, but not in every frame. @param {View} view */
+  speak({ at_us, isLive }) {
+    const text = say(isLive ? "time.at_live" : "time.at_past", { ms: milliseconds(at_us) });
+    if (this.scrub.getAttribute("aria-valuetext") !== text) this.scrub.setAttribute("aria-valuetext", text);
+  }
+
+  /** The scrubber's range is the whole run, even if parts of it aren't loaded. @param {View} view */
+  extend({ at_us, isLive }) {
+    const { starts_us: from_us, timeline } = this.app.run;
+    const to_us = Math.max(this.app.playhead.present(), from_us + 1);
+    const { made } = this;
+    if (made.timeline === timeline && made.from_us === from_us && made.to_us === to_us && made.size === timeline.size) {
+      if (isLive) this.scrub.value = String(to_us);
+      return;
+    }
+    this.made = { timeline, from_us, to_us, size: timeline.size };
+    this.scrub.min = String(from_us);
+    this.scrub.max = String(to_us);
+    this.scrub.value = String(isLive ? to_us : at_us);
+    this.mark(timeline, from_us, to_us);
+  }
+
+  /** Draw a tick for each operation that wasn't OK, each violation, and each stale read. @param {Timeline} timeline @param {number} from_us @param {number} to_us */
+  mark(timeline, from_us, to_us) {
+    const place = (/** @type {number} */ at_us) => (((at_us - from_us) / (to_us - from_us)) * WIDE).toFixed(1);
+    const isShown = (/** @type {{ at_us: number }} */ { at_us }) => at_us >= from_us && at_us <= to_us;
+    const endings = talliesOf(timeline).follow().endings.filter(isShown);
+    const violations = timeline.versions("verdict", "verdict").filter(({ fields }, i, all) => fields?.word === "violated" && all[i - 1]?.fields?.word !== "violated");
+    violations.push(...timeline.ids("stale_read").flatMap((id) => timeline.versions("stale_read", id)));
+    const lines = [
+      endings.filter(({ outcome }) => outcome === "fail").map(({ at_us }) => `M${place(at_us)} 0V10`),
+      endings.filter(({ outcome }) => outcome === "unknown").map(({ at_us }) => `M${place(at_us)} 5V10`),
+      [...new Set(violations.filter(isShown).map(({ at_us }) => `M${place(at_us)} 0V10`))],
+    ];
+    for (const [i, path] of this.marks.entries()) {
+      const d = lines[i]?.join("") ?? "";
+      if (path.getAttribute("d") !== d) path.setAttribute("d", d);
+    }
+  }
+}
+
+export class Travel {
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+  }
+
+  /** Run or pause. */
+  toggle() {
+    const { playhead } = this.app;
+    if (playhead.isLive && this.app.can("arrange")) this.ask({ type: playhead.pace.running ? "pause" : "run" });
+    else if (playhead.isMoving) playhead.stand();
+    else if (!playhead.isLive) playhead.play();
+  }
+
+  /** Go to the next change. Live, the room takes a step. */
+  forward() {
+    const { playhead, timeline } = this.app;
+    if (playhead.isLive) this.ask({ type: "step" });
+    else this.goTo(timeline.momentAfter(playhead.now()));
+  }
+
+  back() {
+    const { playhead, timeline } = this.app;
+    this.standAt(timeline.momentBefore(playhead.now()) ?? this.beforeStretch());
+  }
+
+  /** Go to the next start or end of an operation. */
+  turnForward() {
+    const { playhead, timeline } = this.app;
+    if (!playhead.isLive) this.goTo(timeline.turnAfter(playhead.now()));
+  }
+
+  turnBack() {
+    const { playhead, timeline } = this.app;
+    this.standAt(timeline.turnBefore(playhead.now()) ?? this.beforeStretch());
+  }
+
+  /** Return the last moment before the loaded part; null: there is none. */
+  beforeStretch() {
+    const { stretch, run } = this.app;
+    return stretch.from_us > run.starts_us ? stretch.from_us - 1 : null;
+  }
+
+  first() {
+    this.standAt(this.app.run.starts_us);
+  }
+
+  live() {
+    this.app.playhead.goLive();
+  }
+
+  /** Set the speed in virtual seconds per second of wall-clock time. Resolves once it applies. @param {number} speed */
+  async setSpeed(speed) {
+    const { playhead } = this.app;
+    if (playhead.isLive) await this.ask({ type: "set_speed", speed });
+    else playhead.setSpeed(speed);
+  }
+
+  /** Go to a later moment; null, or a moment that hasn't happened yet: go live. @param {number | null} at_us */
+  goTo(at_us) {
+    const { until_us } = this.app.stretch;
+    if (at_us === null && until_us < Infinity) this.app.playhead.seek(until_us + 1);
+    else if (at_us === null || at_us >= this.app.playhead.present()) this.live();
+    else this.app.playhead.seek(at_us);
+  }
+
+  /** @param {number | null} at_us null: there's no earlier moment */
+  standAt(at_us) {
+    if (at_us !== null) this.app.playhead.seek(at_us);
+  }
+
+  /** @param {RoomCommand} command */
+  async ask(command) {
+    // Otherwise the command would be sent after reconnecting, when it may no longer be wanted.
+    if (document.documentElement.dataset.line === "up" && this.app.can("arrange") && this.app.held === null) await this.app.connection.command(command);
+  }
+}

@@ -1,0 +1,147 @@
+/**
+ * The stage, the space-time diagram, or both, as the user chooses. A comparison cluster has a second stage. The diagram is
+ * loaded when it's first needed.
+ *
+ * @import { App, Part, View } from "../app.js"
+ */
+import { Stage } from "../draw/stage.js";
+import { byId, make, tell } from "../lib/dom.js";
+import { keep, recall } from "../lib/storage.js";
+import { say } from "../lib/words.js";
+
+const VIEWS = ["stage", "spacetime", "both"];
+const KEPT = "view";
+
+export class Views {
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    this.group = byId("views", HTMLElement);
+    this.stages = byId("stages", HTMLElement);
+    this.box = byId("spacetime", HTMLElement);
+    this.chosen = "stage";
+    this.isLoading = false;
+    this.group.addEventListener("change", () => this.choose(this.field(":checked").value));
+    // A lesson sets the view for each step, until the learner chooses another.
+    document.addEventListener("view", (event) => this.show(/** @type {CustomEvent} */ (event).detail ?? this.chosen));
+    const kept = app.introduced ? null : recall(KEPT);
+    if (kept && VIEWS.includes(kept)) this.choose(kept);
+  }
+
+  /** @param {string} which */
+  field(which) {
+    return /** @type {HTMLInputElement} */ (this.group.querySelector(`input${which}`));
+  }
+
+  /** @param {string} view */
+  choose(view) {
+    this.chosen = view;
+    if (!this.app.introduced) keep(KEPT, view);
+    this.show(view);
+  }
+
+  /** @param {string} view */
+  show(view) {
+    this.field(`[value=${view}]`).checked = true;
+    this.stages.hidden = view === "spacetime";
+    this.box.hidden = view === "stage";
+    /** @type {HTMLElement} */ (this.group.parentElement).dataset.view = view;
+    if (view !== "stage" && !this.isLoading) void this.load();
+    this.app.redraw();
+  }
+
+  async load() {
+    this.isLoading = true;
+    const { SpaceTime } = await import("./time/spacetime.js");
+    const diagram = new SpaceTime(this.app);
+    this.app.add({ draw: (view) => this.box.hidden || diagram.draw(view), move: (view) => this.box.hidden || diagram.move(view) });
+  }
+}
+
+/** How long to mark a lost message, in viewing time. */
+const FADE_US = 600_000;
+/** From this speed on (virtual seconds per second), the marks would only flicker. */
+const FASTEST_FADE = 0.05;
+
+/** @implements {Part} */
+export class Stages {
+  everyMs = 0;
+
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    this.row = byId("stages", HTMLElement);
+    /** @type {import("../draw/stage.js").Handlers} */
+    this.handlers = {
+      onSelect: (kind, id) => app.selection.select(kind, id),
+      onNothing: () => app.selection.clear(),
+      onMenu: (kind, id, at) => document.dispatchEvent(new CustomEvent("menu", { detail: { kind, id, at } })),
+      onStroke: (groups) => app.can("break") && app.held === null && void app.actions.send({ type: "partition", groups }),
+      onResize: () => app.redraw(),
+    };
+    this.first = this.stageIn(byId("stage", HTMLElement), false);
+    /** @type {Stage | null} */
+    this.second = null;
+    this.hasWaited = false;
+    /** @type {[HTMLElement, HTMLElement]} */
+    this.titles = [make("p", "stage-title"), make("p", "stage-title")];
+    /** Loaded with the first comparison. @type {typeof import("./analysis/comparison_titles.js").titlesOf | null} */
+    this.titlesOf = null;
+  }
+
+  /** @param {HTMLElement} box @param {boolean} isOther */
+  stageIn(box, isOther) {
+    // A player or a projector has no inspector.
+    return new Stage(box, document.getElementById("inspector") ? { ...this.handlers, onWhy: (id) => this.app.explain(id, isOther) } : this.handlers);
+  }
+
+  /** @param {View} view */
+  draw(view) {
+    this.row.classList.toggle("paused", !view.isMoving);
+    const { other } = view;
+    if (other && !this.second) this.open();
+    if (!other && this.second) this.close();
+    this.first.draw(view);
+    if (!other) return;
+    this.second?.draw({ ...view, ...other });
+    const titles = other.title ? [say("stage.this"), other.title] : this.titlesOf?.(view.scene.cluster, other.scene.cluster);
+    for (const [i, title] of this.titles.entries()) tell(title, titles?.[i] ?? "");
+  }
+
+  /** @param {View} view */
+  move(view) {
+    // With many messages, don't draw the dots in the same frame as everything else.
+    const { isCrowded } = this.first.messages;
+    this.app.isCrowded = isCrowded;
+    this.hasWaited = this.app.isFresh && isCrowded && !this.hasWaited;
+    if (this.hasWaited) return;
+    const { speed } = this.app.playhead;
+    const fade_us = speed <= FASTEST_FADE ? FADE_US * speed : 0;
+    this.first.move(view, fade_us);
+    if (view.other) this.second?.move({ ...view, ...view.other }, fade_us);
+  }
+
+  open() {
+    void import("./analysis/comparison_titles.js").then(({ titlesOf }) => {
+      this.titlesOf = titlesOf;
+      this.app.redraw();
+    });
+    const box = make("div", "stage");
+    box.id = "stage-other";
+    box.setAttribute("role", "group");
+    box.setAttribute("aria-label", say("compare.other"));
+    box.append(this.titles[1]);
+    byId("stage", HTMLElement).append(this.titles[0]);
+    this.row.append(box);
+    this.row.classList.add("two");
+    this.second = this.stageIn(box, true);
+    this.app.redraw();
+  }
+
+  close() {
+    this.row.querySelector("#stage-other")?.remove();
+    this.titles[0].remove();
+    this.row.classList.remove("two");
+    this.second = null;
+  }
+}
