@@ -106,7 +106,7 @@ def _layer(script: Path) -> int:
 
 
 def test_styles_avoid_what_webkit_ignores() -> None:
-    ignored = r"text-decoration: [\w-]+ [^;]+;|(?<!-webkit-user-select: none;) user-select:"
+    ignored = r"text-decoration: [\w-]+ [^;]+;|(?<!-webkit-user-select: none;)\n +user-select:"
     styles = (ROOT / "static" / "css").glob("*.css")
     assert [(path.name, hit) for path in styles for hit in re.findall(ignored, path.read_text())] == []
 

@@ -18,7 +18,10 @@ export class Actions {
     this.forking = null;
     /** Whether commands in the past start a branch. If not, the page returns to live and sends them there. */
     this.forks = true;
-    /** Decides whether to send a command. Lessons replace it. @type {(command: RoomCommand, send: () => Promise<any>) => Promise<any>} */
+    /**
+     * Decides whether to send a command. Lessons replace it.
+     * @type {(command: RoomCommand, send: () => Promise<any>) => Promise<any>}
+     */
     this.supervise = (_command, send) => send();
   }
 
@@ -29,7 +32,8 @@ export class Actions {
 
   /** @param {RoomCommand} command @returns {Promise<any>} */
   deliver(command) {
-    if (this.forking) return this.forking.then((answer) => (answer && "room" in answer ? this.connection.command(command) : answer));
+    if (this.forking)
+      return this.forking.then((answer) => (answer && "room" in answer ? this.connection.command(command) : answer));
     if (!this.forks) this.playhead.goLive();
     return this.playhead.isLive ? this.connection.command(command) : this.fork(command);
   }

@@ -25,11 +25,13 @@
  * @property {LessonPlan} [lesson]
  * @property {string} [class_id]
  * @property {boolean} [audience] whether viewers of a class may connect to any worker
- * @property {Record<"title" | "name" | "question" | "choice" | "choices" | "answer" | "comment" | "groups", number>} [limits]
+ * @property {Record<"title" | "name" | "question" | "choice" | "choices" | "answer" | "comment" | "groups", number>}
+ *   [limits]
  *   the longest texts in a class, and the most choices and groups
  * @property {LessonTold[]} [lessons] lessons that a class can take
  *
- * @typedef {{ slug: string, number: number, title: string, claim: string, minutes: number, steps: number, first: string }} LessonTold
+ * @typedef {{ slug: string, number: number, title: string, claim: string, minutes: number, steps: number,
+ *   first: string }} LessonTold
  *   `first`: the ID of its first step
  *
  * @typedef {object} LessonPlan the page's lesson, without its prose
@@ -45,7 +47,8 @@
  * @property {string | null} [proof] the goal that settles a prediction
  * @property {string[]} proofs other goals that later steps rely on
  * @property {Record<string, RoomCommand[][]>} moves for each task, what each press of its button sends
- * @property {{ id: string, at_least: number, until: string | null }[]} near typical mistakes: measures that count them. Their
+ * @property {{ id: string, at_least: number, until: string | null }[]} near typical mistakes: measures that count them.
+ *   Their
  *   texts are shown until a goal is met
  * @property {boolean} stops whether time stops when all tasks are done
  * @property {boolean} stopped whether time is stopped when the step begins
@@ -102,7 +105,18 @@ const CROWDED_MS = 150;
  */
 const STILL_MS = 1000;
 const RESTING_MS = 100;
-const WAKING = ["pointerdown", "pointermove", "keydown", "input", "change", "wheel", "focusin", "resize", "hashchange", "popstate"];
+const WAKING = [
+  "pointerdown",
+  "pointermove",
+  "keydown",
+  "input",
+  "change",
+  "wheel",
+  "focusin",
+  "resize",
+  "hashchange",
+  "popstate",
+];
 
 /** Return how often to draw a part in this element. @param {Element} element */
 export function everyMsIn(element) {
@@ -178,7 +192,13 @@ export class App {
     this.changed_ms = -Infinity;
     /** @type {ReturnType<typeof setTimeout> | null} the timer that wakes an idle picture */
     this.resting = null;
-    this.drawn = { changes: -1, timeline: /** @type {Timeline | null} */ (null), other: /** @type {Timeline | null} */ (null), isLive: true, isMoving: false };
+    this.drawn = {
+      changes: -1,
+      timeline: /** @type {Timeline | null} */ (null),
+      other: /** @type {Timeline | null} */ (null),
+      isLive: true,
+      isMoving: false,
+    };
     this.calm = matchMedia("(prefers-reduced-motion: reduce)");
     selection.onChange(() => this.redraw());
     playhead.moved = () => this.wake();
@@ -215,7 +235,11 @@ export class App {
     this.wake();
   }
 
-  /** Open the explanation of an operation, and move the focus there. @param {string} id @param {boolean} [isOther] in the comparison cluster */
+  /**
+   * Open the explanation of an operation, and move the focus there.
+   * @param {string} id
+   * @param {boolean} [isOther] in the comparison cluster
+   */
   explain(id, isOther = false) {
     this.selection.change({ kind: "operation", id, isOther });
     document.dispatchEvent(new CustomEvent("inspect"));
@@ -301,13 +325,22 @@ export class App {
     }
     let at_us = playhead.now();
     // With reduced motion, show steps: the picture changes only when something has happened.
-    if (this.calm.matches && playhead.isMoving) at_us = Math.max(timeline.from_us, timeline.momentBefore(at_us + 1) ?? at_us);
+    if (this.calm.matches && playhead.isMoving)
+      at_us = Math.max(timeline.from_us, timeline.momentBefore(at_us + 1) ?? at_us);
     const changes = timeline.changesBy(at_us);
     const { isLive, isMoving } = playhead;
     const { drawn, other } = this;
-    const isSame = timeline === drawn.timeline && (other?.timeline ?? null) === drawn.other && isLive === drawn.isLive && isMoving === drawn.isMoving;
+    const isSame =
+      timeline === drawn.timeline &&
+      (other?.timeline ?? null) === drawn.other &&
+      isLive === drawn.isLive &&
+      isMoving === drawn.isMoving;
     const wall_ms = playhead.wall_ms();
-    const isSoon = isMoving && drawn.changes >= 0 && changes > drawn.changes && wall_ms - this.made_ms < (this.isCrowded ? CROWDED_MS : SCENE_MS);
+    const isSoon =
+      isMoving &&
+      drawn.changes >= 0 &&
+      changes > drawn.changes &&
+      wall_ms - this.made_ms < (this.isCrowded ? CROWDED_MS : SCENE_MS);
     if (this.view && isSame && (changes === drawn.changes || isSoon)) {
       this.view.at_us = at_us;
       if (this.view.other && this.view.other.timeline.changesBy(at_us) !== this.otherChanges) this.redraw();
@@ -321,7 +354,15 @@ export class App {
     this.drawn = { changes, timeline, other: other?.timeline ?? null, isLive, isMoving };
     this.made_ms = wall_ms;
     this.isFresh = true;
-    this.view = { at_us, isLive, isMoving, timeline, scene, other: other && beside ? { ...other, scene: beside } : null, selection };
+    this.view = {
+      at_us,
+      isLive,
+      isMoving,
+      timeline,
+      scene,
+      other: other && beside ? { ...other, scene: beside } : null,
+      selection,
+    };
     for (const part of this.parts) this.due.add(part);
     return this.view;
   }

@@ -49,7 +49,15 @@ export class Connection {
     const { pathname } = new URL(urlOf("socket.io/"));
     // Socket.IO randomizes the delay, so that not all clients reconnect at the same time.
     /** @type {ReturnType<typeof io>} */
-    this.socket = /** @type {any} */ (engine?.socket()) ?? io({ path: pathname, query: this.route(), transports: ["websocket", "polling"], reconnectionDelay: 400, reconnectionDelayMax: 1600 });
+    this.socket =
+      /** @type {any} */ (engine?.socket()) ??
+      io({
+        path: pathname,
+        query: this.route(),
+        transports: ["websocket", "polling"],
+        reconnectionDelay: 400,
+        reconnectionDelayMax: 1600,
+      });
     this.listen();
   }
 
@@ -73,7 +81,8 @@ export class Connection {
     const { classroom } = this.where;
     if (classroom) {
       classroom.line = this;
-      for (const what of /** @type {const} */ (["class", "seat", "look", "roster", "agenda", "out"])) this.socket.on(what, (/** @type {any} */ value) => classroom.take(what, value));
+      for (const what of /** @type {const} */ (["class", "seat", "look", "roster", "agenda", "out"]))
+        this.socket.on(what, (/** @type {any} */ value) => classroom.take(what, value));
     }
     this.socket.on("error", (/** @type {Refusal} */ refusal) => this.listeners.onRefused(refusal));
   }
@@ -101,7 +110,9 @@ export class Connection {
     if (study) return this.study(study);
     if (this.room) return this.join("join", { room: this.room });
     if (run === "packed") return this.join("unpack", { packed: location.hash.replace(/^#(run=)?/, "") });
-    return run ? this.join("copy", { room: run }) : this.join("open", seed === null ? { scenario } : { scenario, seed });
+    return run
+      ? this.join("copy", { room: run })
+      : this.join("open", seed === null ? { scenario } : { scenario, seed });
   }
 
   /** Enter a class, and join the room that the class assigns. @param {Classroom} classroom */
@@ -111,7 +122,8 @@ export class Connection {
     if (answer?.accepted) classroom.take("entered", answer);
     if (SHUT.has(answer?.error?.code)) classroom.take("out", answer.error);
     // An update of the class may have led to another room before this answer.
-    else if (answer && !answer.error && this.room && this.room === room) await this.join("join", { room: this.room }, ELSEWHERE);
+    else if (answer && !answer.error && this.room && this.room === room)
+      await this.join("join", { room: this.room }, ELSEWHERE);
     return answer;
   }
 
@@ -122,7 +134,9 @@ export class Connection {
   async study(lesson) {
     const answer = this.room ? await this.join("join", { room: this.room }, GONE) : null;
     const isOther = answer && "room" in answer && answer.scenario !== `lesson-${lesson.slug}`;
-    return !this.room || isOther || GONE.has(answer?.error?.code) ? this.join("lesson", { ...lesson, show: false }) : answer;
+    return !this.room || isOther || GONE.has(answer?.error?.code)
+      ? this.join("lesson", { ...lesson, show: false })
+      : answer;
   }
 
   /**

@@ -36,7 +36,10 @@ export function openPage(boot, where, onRoom) {
       app.joined = joined;
       document.querySelector(".notice")?.remove();
       const { room, stopped } = joined;
-      if (stopped) void import("./rooms/older_room.js").then(({ showStopped }) => app.joined === joined && showStopped(room, stopped));
+      if (stopped)
+        void import("./rooms/older_room.js").then(
+          ({ showStopped }) => app.joined === joined && showStopped(room, stopped),
+        );
       app.redraw();
     },
     onBranches() {
@@ -56,7 +59,13 @@ export function openPage(boot, where, onRoom) {
   });
   const { classroom } = where;
   useKey(classroom?.key ?? null);
-  const app = new App({ boot, connection, actions: new Actions(connection, playhead), playhead, selection: new Selection() });
+  const app = new App({
+    boot,
+    connection,
+    actions: new Actions(connection, playhead),
+    playhead,
+    selection: new Selection(),
+  });
   app.classroom = classroom ?? null;
   // For exploring in the browser's console.
   Object.assign(window, { quorumscope: app });

@@ -27,11 +27,19 @@ export function parts(app) {
   startKeys(app, travel);
   startPresenting(app);
   const comparison = () => import("./rooms/analysis/comparison.js");
-  onFirstDialog("compare-dialog", "open-compare", (dialog) => comparison().then(({ ComparisonDialog }) => new ComparisonDialog(app, dialog)));
+  onFirstDialog("compare-dialog", "open-compare", (dialog) =>
+    comparison().then(({ ComparisonDialog }) => new ComparisonDialog(app, dialog)),
+  );
   onFirstDialog("share-dialog", "share", () => import("./rooms/share.js").then(({ Share }) => new Share(app)));
-  onFirst(byId("choose", HTMLElement), "click", () => import("./rooms/time/deliveries.js").then(({ Deliveries }) => app.add(new Deliveries(app))));
-  onFirst(byId("more-settings", HTMLElement), "toggle", () => import("./rooms/settings/more_settings.js").then(({ MoreSettings }) => app.add(new MoreSettings(app))));
-  onFirst(byId("open-tables", HTMLElement), "click", () => import("./rooms/analysis/tables.js").then(({ Tables }) => app.add(new Tables(app))));
+  onFirst(byId("choose", HTMLElement), "click", () =>
+    import("./rooms/time/deliveries.js").then(({ Deliveries }) => app.add(new Deliveries(app))),
+  );
+  onFirst(byId("more-settings", HTMLElement), "toggle", () =>
+    import("./rooms/settings/more_settings.js").then(({ MoreSettings }) => app.add(new MoreSettings(app))),
+  );
+  onFirst(byId("open-tables", HTMLElement), "click", () =>
+    import("./rooms/analysis/tables.js").then(({ Tables }) => app.add(new Tables(app))),
+  );
   onFirst(document, "menu", () => import("./rooms/inspector/menu.js").then(({ Menu }) => void new Menu(app)));
   document.getElementById("make-challenge")?.addEventListener("click", async () => {
     const { makerLink } = await import("./challenges/links.js");
@@ -52,9 +60,17 @@ export function parts(app) {
     new ClientControls(app),
     new SettingsControls(app),
     new WorkloadControls(app),
-    onFirstView(app, ({ other }) => other !== null, () => comparison().then(({ Comparison }) => new Comparison(app))),
+    onFirstView(
+      app,
+      ({ other }) => other !== null,
+      () => comparison().then(({ Comparison }) => new Comparison(app)),
+    ),
     new ActiveFaults(app),
-    onFirstView(app, () => !lab.hidden, () => import("./rooms/analysis/staleness.js").then(({ Staleness }) => new Staleness(app))),
+    onFirstView(
+      app,
+      () => !lab.hidden,
+      () => import("./rooms/analysis/staleness.js").then(({ Staleness }) => new Staleness(app)),
+    ),
   ];
 }
 
@@ -77,10 +93,17 @@ function onFirstView(app, needsIt, load) {
   };
 }
 
-/** Load a part when it's first used, then repeat the event for it. @param {EventTarget} target @param {string} type @param {() => Promise<void>} load */
+/**
+ * Load a part when it's first used, then repeat the event for it.
+ * @param {EventTarget} target
+ * @param {string} type
+ * @param {() => Promise<void>} load
+ */
 function onFirst(target, type, load) {
   const first = (/** @type {Event} */ event) =>
-    void load().then(() => target.dispatchEvent(new CustomEvent(type, { detail: /** @type {CustomEvent} */ (event).detail })));
+    void load().then(() =>
+      target.dispatchEvent(new CustomEvent(type, { detail: /** @type {CustomEvent} */ (event).detail })),
+    );
   target.addEventListener(type, first, { once: true });
 }
 

@@ -24,7 +24,7 @@ STAMPED_FILES = ("package-lock.json", "hatch_build.py")
 
 PACKAGES = ("engine", "quorumscope", "webapp")
 FOLDERS = (*PACKAGES, ".ci", ".github", "docs", "requirements", "static", "templates", "tests")
-AT_THE_TOP = ("*.md", "*.json", "*.toml", ".gitignore", ".npmrc", "hatch_build.py", "LICENSE", "Makefile")
+AT_THE_TOP = ("*.md", "*.json*", "*.toml", ".gitignore", ".npmrc", "hatch_build.py", "LICENSE", "Makefile")
 NOT_OURS = {".DS_Store", ".env", "__pycache__", "vendor"}
 
 # Trust the same certificates as the system, for networks with a proxy.

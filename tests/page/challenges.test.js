@@ -88,9 +88,13 @@ test("a teacher makes a challenge from a sandbox, and a student solves it", asyn
 
   const student = await open(page.one("#challenge-link").value);
   assert.equal(student.text("h1"), "<b>Größe</b>");
-  const made = JSON.parse(Buffer.from(new URLSearchParams(new URL(page.one("#challenge-link").value).hash.slice(1)).get("custom"), "base64"));
+  const made = JSON.parse(
+    Buffer.from(new URLSearchParams(new URL(page.one("#challenge-link").value).hash.slice(1)).get("custom"), "base64"),
+  );
   for (const best of [{ length: 20000 }, Array(7).fill(made.best[0]), []]) {
-    const forged = await open(`challenges#custom=${encodeURIComponent(Buffer.from(JSON.stringify({ ...made, best })).toString("base64"))}`);
+    const forged = await open(
+      `challenges#custom=${encodeURIComponent(Buffer.from(JSON.stringify({ ...made, best })).toString("base64"))}`,
+    );
     await forged.says(".problem", "Couldn’t open");
   }
   await attempt(student, "n2");

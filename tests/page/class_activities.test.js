@@ -36,7 +36,10 @@ test("a node that lies meets the consequence one message later", async () => {
   await does(teacher, "activity_next");
   for (const other of others) await other.does("activity_answer", { step: 2, reply: "correct" });
   await tap("Say apple, v1");
-  await mia.says(".node-inbox", "Ben reads apple. That’s stale. He heard from Tom, Lea, and you, and no one said pear.");
+  await mia.says(
+    ".node-inbox",
+    "Ben reads apple. That’s stale. He heard from Tom, Lea, and you, and no one said pear.",
+  );
   for (let step = 2; step < 7; step++) await does(teacher, "activity_next");
   await mia.says(".node-inbox", "agreed on 1 of 2 answers");
   await board.says("#activity", "Ben got a stale read in 1 group.");
@@ -78,11 +81,21 @@ test("a group shares its design, and sees which need it missed", async () => {
 });
 
 test("the report has each group's results", async () => {
-  const report = await openPage(`teach/${week.id}/report`, { profile: teacher, isReady: (page) => page.all("#report-activities article").length });
+  const report = await openPage(`teach/${week.id}/report`, {
+    profile: teacher,
+    isReady: (page) => page.all("#report-activities article").length,
+  });
   assert.deepEqual(report.texts("#report-activities tbody th"), ["Group 1", "Group 1 (winner)", "Group 1"]);
   const results = ["Stale read", "Broke it", "Customer unhappy w = 1, r = 2, read repair: Off"];
-  const teams = ["Mia (2 moves), Tom (2 moves), Lea (2 moves)", "Mia (4 moves), Tom (no moves), Lea (no moves)", "Mia (1 move), Tom (1 move), Lea (no moves)"];
-  assert.deepEqual(report.texts("#report-activities td"), results.flatMap((result, i) => [result, teams[i]]));
+  const teams = [
+    "Mia (2 moves), Tom (2 moves), Lea (2 moves)",
+    "Mia (4 moves), Tom (no moves), Lea (no moves)",
+    "Mia (1 move), Tom (1 move), Lea (no moves)",
+  ];
+  assert.deepEqual(
+    report.texts("#report-activities td"),
+    results.flatMap((result, i) => [result, teams[i]]),
+  );
 });
 
 test("the dialog starts another variant", async () => {
@@ -94,11 +107,19 @@ test("the dialog starts another variant", async () => {
 test("a class that is in a lesson sees the replay, then gets its cluster back (long)", async () => {
   await does(teacher, "activity_end");
   void teacher.app.classroom.do({ type: "lesson", slug: "tune-w-r-n" });
-  await until(() => [teacher, mia].every((page) => page.app?.boot.lesson && isInClass(page) && page.app.joined?.scenario.includes("tune-w-r-n")));
+  await until(() =>
+    [teacher, mia].every(
+      (page) => page.app?.boot.lesson && isInClass(page) && page.app.joined?.scenario.includes("tune-w-r-n"),
+    ),
+  );
   const { stage } = teacher.app.classroom.seen;
   await start("Break it");
   await teacher.press("#lecture-other[aria-disabled=false]", "Show replay");
-  await until(() => [teacher, board, mia].every((page) => page.app.joined?.title === "Break it" && page.app.run.timeline.at("record", "n1/x", Infinity)));
+  await until(() =>
+    [teacher, board, mia].every(
+      (page) => page.app.joined?.title === "Break it" && page.app.run.timeline.at("record", "n1/x", Infinity),
+    ),
+  );
   await teacher.press("#lecture-other[aria-disabled=false]", "End activity");
   await until(() => [teacher, board, mia].every((page) => page.app.run.room === stage));
 });

@@ -23,26 +23,54 @@ test("a report shows the answers, members, and events, and can be replayed witho
   const stage = teacher.app.classroom.seen.stage;
   void teacher.app.classroom.do({ type: "lesson", slug: "one-leader" });
   // The lesson brings its own cluster.
-  await until(() => teacher.window.location.pathname.endsWith("/lesson/one-leader") && isInClass(teacher) && teacher.app.classroom.seen.stage !== stage);
+  await until(
+    () =>
+      teacher.window.location.pathname.endsWith("/lesson/one-leader") &&
+      isInClass(teacher) &&
+      teacher.app.classroom.seen.stage !== stage,
+  );
 
   await teacher.goto(`teach/${week.id}/report`, (page) => page.all("#report").length);
   assert.equal(teacher.text("#report-class"), "Quorums");
   assert.match(teacher.text("#report-facts"), /Members ?2/);
   assert.match(teacher.text(".report-question"), /100% of the answers are right/);
   assert.deepEqual(teacher.texts(".report-question .poll-text"), ["apple", "nothing"]);
-  assert.match(teacher.text("#report-findings"), /^Understood right away ?What will Robin read\? 1 of 1 got it right \(100%\): apple$/);
+  assert.match(
+    teacher.text("#report-findings"),
+    /^Understood right away ?What will Robin read\? 1 of 1 got it right \(100%\): apple$/,
+  );
   teacher.one(".report-who").open = true;
   await until(() => teacher.all(".report-who tbody tr").length === 2);
   const cells = (/** @type {string} */ rows) => teacher.all(rows).map((row) => [...row.children].map(textOf));
-  assert.deepEqual(cells(".report-who tbody tr").map((row) => row.slice(0, 3)), [["Robin", "apple", "Right"], ["Kimberly", "No answer", ""]]);
-  assert.deepEqual(cells("#report-members tbody tr").map((row) => row.slice(0, 6)), [["Robin", "1", "1 of 1", "0", "1", "0"], ["Kimberly", "0", "–", "0", "0", "0"]]);
+  assert.deepEqual(
+    cells(".report-who tbody tr").map((row) => row.slice(0, 3)),
+    [
+      ["Robin", "apple", "Right"],
+      ["Kimberly", "No answer", ""],
+    ],
+  );
+  assert.deepEqual(
+    cells("#report-members tbody tr").map((row) => row.slice(0, 6)),
+    [
+      ["Robin", "1", "1 of 1", "0", "1", "0"],
+      ["Kimberly", "0", "–", "0", "0", "0"],
+    ],
+  );
   assert.match(teacher.text("#report-timeline"), /2 joined: Robin, Kimberly\./);
 
   await teacher.press("#report-replay");
   const address = await until(() => teacher.all("#report-address")[0]?.value);
   const visitor = await openPage(address);
   const chapters = visitor.texts(".chapter-words");
-  const wanted = ["class starts", "Question", "results are shown", "Students work together", "Students watch", "Lesson: One leader", "another cluster"];
+  const wanted = [
+    "class starts",
+    "Question",
+    "results are shown",
+    "Students work together",
+    "Students watch",
+    "Lesson: One leader",
+    "another cluster",
+  ];
   assert.equal(chapters.length, wanted.length);
   wanted.forEach((text, i) => assert.ok(chapters[i].includes(text), `${chapters[i]}: ${text}`));
   assert.match(visitor.texts(".chapter-poll")[0], /What will student-1 read\?/);
@@ -50,7 +78,8 @@ test("a report shows the answers, members, and events, and can be replayed witho
 
   // Each run of the class is copied once.
   const first = visitor.app.run.room;
-  const isAt = (/** @type {number} */ place) => visitor.all(".chapter-go")[place].getAttribute("aria-current") === "step";
+  const isAt = (/** @type {number} */ place) =>
+    visitor.all(".chapter-go")[place].getAttribute("aria-current") === "step";
   visitor.all(".chapter-go")[6].click();
   await until(() => visitor.app.run.room !== first && !visitor.app.playhead.isLive && isAt(6));
   visitor.all(".chapter-go")[4].click();
@@ -68,7 +97,10 @@ test("the list shows a teacher's classes and rooms, and deletes them permanently
   const student = await week.student("Zerberine");
   // A class with another owner. This browser's token no longer works.
   const classes = JSON.parse(page.localStorage.getItem("quorumscope.classes") ?? "[]");
-  page.localStorage.setItem("quorumscope.classes", JSON.stringify([...classes, ["gone", { title: "Gone", keys: { owner: "nonsense" } }]]));
+  page.localStorage.setItem(
+    "quorumscope.classes",
+    JSON.stringify([...classes, ["gone", { title: "Gone", keys: { owner: "nonsense" } }]]),
+  );
 
   const list = await openPage("teach", { profile: page, isReady: isLoaded });
   const [mine, gone] = list.all(".class-card");
@@ -86,7 +118,10 @@ test("the list shows a teacher's classes and rooms, and deletes them permanently
 
   // Delete the data of one student. The others reconnect.
   await week.join("Kimberly");
-  const report = await openPage(`teach/${id}/report`, { profile: page, isReady: (one) => one.all("#report-members button").length === 4 });
+  const report = await openPage(`teach/${id}/report`, {
+    profile: page,
+    isReady: (one) => one.all("#report-members button").length === 4,
+  });
   await report.press("[aria-label='Delete the data of Kimberly']");
   await report.press("#forget-yes");
   await until(() => report.text("#report-members").includes("student-2 (removed)"));

@@ -9,7 +9,8 @@ import { until } from "../support/page/page.js";
 const week = await newClass();
 const teacher = await week.teacher();
 const stage = teacher.app.run.room;
-const tile = (/** @type {string} */ name) => `[data-tile="${teacher.app.classroom.rows.find((/** @type {any} */ one) => one.name === name).id}"]`;
+const tile = (/** @type {string} */ name) =>
+  `[data-tile="${teacher.app.classroom.rows.find((/** @type {any} */ one) => one.name === name).id}"]`;
 const isIn = (/** @type {Page} */ page, /** @type {string} */ room) => until(() => page.app.run.room === room);
 
 /** The rooms whose pictures the page has requested. @type {string[]} */
@@ -128,7 +129,9 @@ test("pictures are requested in turns, and groups have one tile each", async () 
   for (const student of students) await student.does("take_place");
   // A group with a raised hand comes first.
   await until(() => teacher.texts(".tile-name").sort().join() === "Group 1,Group 2");
-  await until(() => teacher.texts(".tile-state").join(", ").split(", ").sort().join() === "Anna,Ben,Chidi,Dana,Ela,Finn");
+  await until(
+    () => teacher.texts(".tile-state").join(", ").split(", ").sort().join() === "Anna,Ben,Chidi,Dana,Ela,Finn",
+  );
   await teacher.press("[data-tile=group-1] .tile-open");
   await teacher.says("#visit-where", "You’re looking at group 1");
   assert.deepEqual(teacher.all("#visit-call"), []);

@@ -13,7 +13,9 @@ const isAnna = (/** @type {Page} */ page) => until(() => isInClass(page) && page
 
 /** Ask to join in a browser without data. @param {string} name */
 async function scan(name) {
-  const page = await openPage(`join/${week.code}`, { isReady: ({ document }) => document.activeElement?.id === "join-name" });
+  const page = await openPage(`join/${week.code}`, {
+    isReady: ({ document }) => document.activeElement?.id === "join-name",
+  });
   await page.fill("#join-name", name);
   await page.press("#join-go");
   return page;

@@ -13,9 +13,24 @@ const anna = await week.student("Anna");
 const ben = await week.student("Ben");
 
 /** Wait until the page shows the lesson and its cluster. @param {Page} page */
-const arrives = (page) => until(() => page.window.location.pathname.endsWith(`/lesson/${LESSON}`) && isInClass(page) && page.app.joined.scenario === `lesson-${LESSON}` && page.app.joined.room === page.app.run.room);
-const isAt = (/** @type {Page} */ page, /** @type {string} */ step) => until(() => page.all(".step").map(({ dataset }) => dataset.step).join() === step);
-const judged = (/** @type {Page} */ page, /** @type {string} */ choice) => page.document.querySelector(`[data-step=guess] input[value=${choice}]`).closest(".choice").dataset.judged ?? "";
+const arrives = (page) =>
+  until(
+    () =>
+      page.window.location.pathname.endsWith(`/lesson/${LESSON}`) &&
+      isInClass(page) &&
+      page.app.joined.scenario === `lesson-${LESSON}` &&
+      page.app.joined.room === page.app.run.room,
+  );
+const isAt = (/** @type {Page} */ page, /** @type {string} */ step) =>
+  until(
+    () =>
+      page
+        .all(".step")
+        .map(({ dataset }) => dataset.step)
+        .join() === step,
+  );
+const judged = (/** @type {Page} */ page, /** @type {string} */ choice) =>
+  page.document.querySelector(`[data-step=guess] input[value=${choice}]`).closest(".choice").dataset.judged ?? "";
 
 test("the class takes a lesson together", async () => {
   await teacher.press("#class-take-lesson");
@@ -71,13 +86,15 @@ test("the class takes a lesson together", async () => {
   await until(() => teacher.app.run.room === anna.app.run.room);
   assert.equal(teacher.localStorage.getItem("quorumscope.progress"), null);
   await teacher.press("#class-leave-lesson");
-  for (const page of [teacher, anna, ben]) await until(() => !page.window.location.pathname.includes("lesson") && isInClass(page));
+  for (const page of [teacher, anna, ben])
+    await until(() => !page.window.location.pathname.includes("lesson") && isInClass(page));
 });
 
 test("students take a lesson at their own pace", async () => {
   // When the lesson starts, they have copies of another cluster.
   await does(teacher, "mode", { mode: "own_copy" });
-  for (const page of [anna, ben]) await until(() => page.app.classroom.seat.room !== teacher.app.classroom.seen.stage && isInClass(page));
+  for (const page of [anna, ben])
+    await until(() => page.app.classroom.seat.room !== teacher.app.classroom.seen.stage && isInClass(page));
   await teacher.press("#class-take-lesson");
   await teacher.press(`#take-lesson-list [data-slug=${LESSON}]`);
   for (const page of [teacher, anna, ben]) await arrives(page);
@@ -110,7 +127,10 @@ test("students take a lesson at their own pace", async () => {
   }
   await ben.press(".options [aria-label='Restart n2']");
   // On another device, he's at the same step, and has used the same actions. That's also true after a reload.
-  await until(() => ben.app.classroom.seat.progress.place === 9 && ben.app.run.timeline.at("node", "n2", Infinity).status === "up");
+  await until(
+    () =>
+      ben.app.classroom.seat.progress.place === 9 && ben.app.run.timeline.at("node", "n2", Infinity).status === "up",
+  );
   const laptop = await week.open(`class/${week.id}/lesson/${LESSON}#student=${ben.app.classroom.key}`);
   await laptop.says(".slots", "Restart n2");
   laptop.close();
@@ -147,7 +167,13 @@ test("watching the teacher's solution doesn't finish the lesson", async () => {
   // The server answers in order, so it has any report of hers now.
   await does(anna, "hand", { up: true });
   await until(() => teacher.app.classroom.rows.some(({ hand }) => hand != null));
-  assert.equal(teacher.app.classroom.rows.filter(({ finished }) => finished).map(({ name }) => name).join(), "Ben");
+  assert.equal(
+    teacher.app.classroom.rows
+      .filter(({ finished }) => finished)
+      .map(({ name }) => name)
+      .join(),
+    "Ben",
+  );
   await teacher.says("#progress-rows", "Watched the solution");
 
   // Nor does a copy of the solved cluster, also after a reload.
@@ -159,11 +185,18 @@ test("watching the teacher's solution doesn't finish the lesson", async () => {
   await teacher.says("#progress-said", "1 of 2 has finished. 1 has reached step 10. Watched the solution: 1.");
 });
 
-/** Return the words on the progress board, once the server has everything that a student has reported. @param {Page} student */
+/**
+ * Return the words on the progress board, once the server has everything that a student has reported.
+ * @param {Page} student
+ */
 async function results(student) {
   const up = !student.app.classroom.seat.hand;
   await does(student, "hand", { up });
-  await until(() => teacher.app.classroom.rows.some(({ id, hand }) => id === student.app.classroom.seat.member && (hand !== null) === up));
+  await until(() =>
+    teacher.app.classroom.rows.some(
+      ({ id, hand }) => id === student.app.classroom.seat.member && (hand !== null) === up,
+    ),
+  );
   return teacher.texts("#progress-rows .progress-words");
 }
 
@@ -199,7 +232,15 @@ test("“Show me” doesn't finish the lesson, and the report says who solved th
 
 test("the progress summary is accurate", () => {
   const { classroom } = teacher.app;
-  const row = (/** @type {number | null} */ step, finished = false, id = Math.random()) => ({ id: String(id), name: "", here: true, slug: step === null ? null : LESSON, place: step, reached: step, finished });
+  const row = (/** @type {number | null} */ step, finished = false, id = Math.random()) => ({
+    id: String(id),
+    name: "",
+    here: true,
+    slug: step === null ? null : LESSON,
+    place: step,
+    reached: step,
+    finished,
+  });
   /** @type {[string, (number | null)[], number][]} */
   const cases = [
     ["No students yet.", [], 0],
@@ -232,7 +273,8 @@ for (const groups of [1, 2]) {
     const cleo = await lab.open(`class/${lab.id}/lesson/who-fans-out#student=${await lab.join("Cleo")}`);
     await does(owner, "mode", { mode: "hands_on", hands: "nodes", groups });
     await until(() => cleo.app.classroom.seat.mode === "hands_on" && cleo.app.classroom.seat.room && isInClass(cleo));
-    for (let i = 0; i < 6; i++) assert((await cleo.app.actions.send({ type: i % 2 ? "restart" : "crash", node: "n3" })).accepted);
+    for (let i = 0; i < 6; i++)
+      assert((await cleo.app.actions.send({ type: i % 2 ? "restart" : "crash", node: "n3" })).accepted);
     for (const step of ["fuse", "puzzle"]) {
       const { room } = cleo.app.run;
       await owner.press(`[data-dot=${step}]`);
@@ -240,7 +282,10 @@ for (const groups of [1, 2]) {
       await until(() => cleo.app.run.room !== room && cleo.app.playhead.pace.running);
     }
     await cleo.gone(".slots, .puzzle [role=status]");
-    const fault = cleo.app.boot.lesson.steps.at(-1).allowed.flat().find((/** @type {any} */ { type }) => type === "crash");
+    const fault = cleo.app.boot.lesson.steps
+      .at(-1)
+      .allowed.flat()
+      .find((/** @type {any} */ { type }) => type === "crash");
     assert((await cleo.app.actions.send(fault)).accepted);
   });
 }

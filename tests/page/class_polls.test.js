@@ -12,14 +12,18 @@ await teacher.command({ type: "set_speed", speed: 0.1 });
 const anna = await week.student("Anna");
 const ben = await week.student("Ben");
 const { actions } = teacher.app;
-const copies = (/** @type {string} */ value) => until(() => teacher.scene.records.filter((/** @type {any} */ record) => record.value === value).length === 5);
+const copies = (/** @type {string} */ value) =>
+  until(() => teacher.scene.records.filter((/** @type {any} */ record) => record.value === value).length === 5);
 const next = (/** @type {string} */ label) => teacher.press("#lecture-next[aria-disabled=false]", label);
-const choose = (/** @type {Page} */ page, /** @type {number} */ choice) => page.press(`#poll-choices input[value='${choice}']`);
+const choose = (/** @type {Page} */ page, /** @type {number} */ choice) =>
+  page.press(`#poll-choices input[value='${choice}']`);
 
 /** Each choice's text, marks, and number of answers, after the reveal. @param {Page} page */
 async function results(page) {
   await until(() => page.all(".poll-picture[data-phase=revealed]").length);
-  return page.all(".poll-choice").map((row) => [".poll-text", ".poll-marks", ".poll-number"].map((part) => textOf(row.querySelector(part))));
+  return page
+    .all(".poll-choice")
+    .map((row) => [".poll-text", ".poll-marks", ".poll-number"].map((part) => textOf(row.querySelector(part))));
 }
 
 async function offered() {
@@ -30,24 +34,43 @@ async function offered() {
 }
 
 test("the suggested questions fit the run", async () => {
-  assert.deepEqual(await offered(), [["No value", "It fails"], ["OK", "FAIL"], ["n1", "n2", "n3", "n4", "n5"], ["A", "B", "C", "D"]]);
+  assert.deepEqual(await offered(), [
+    ["No value", "It fails"],
+    ["OK", "FAIL"],
+    ["n1", "n2", "n3", "n4", "n5"],
+    ["A", "B", "C", "D"],
+  ]);
   const crowded = await offeredFor(12);
   assert.deepEqual(crowded[0].choices, ["“v0”", "“v1”", "“v2”", "“v3”", "Another value", "It fails"]);
   assert.equal(crowded[2].choices.length, 12);
 });
 
-/** The questions for a run in which each node has a different value. @param {number} count @returns {Promise<{ question: string, choices: string[] }[]>} */
+/**
+ * The questions for a run in which each node has a different value.
+ * @param {number} count
+ * @returns {Promise<{ question: string, choices: string[] }[]>}
+ */
 async function offeredFor(count) {
   const { view, boot } = teacher.app;
   const { scene } = view;
   const [one] = scene.nodes;
-  const nodes = Array.from({ length: count }, (_, i) => ({ ...one, id: `n${i}`, behind: i, record: { ...one.record, value: `v${i}` } }));
+  const nodes = Array.from({ length: count }, (_, i) => ({
+    ...one,
+    id: `n${i}`,
+    behind: i,
+    record: { ...one.record, value: `v${i}` },
+  }));
   teacher.app.view = { ...view, scene: { ...scene, nodes, records: [], operations: [] } };
   await teacher.press("#poll-ask");
-  const asked = teacher.all("#poll-quick button").map((button) => ({ question: textOf(button.querySelector("strong")), choices: textOf(button.querySelector("span")).split(" · ") }));
+  const asked = teacher.all("#poll-quick button").map((button) => ({
+    question: textOf(button.querySelector("strong")),
+    choices: textOf(button.querySelector("span")).split(" · "),
+  }));
   await teacher.press("#poll-dialog [data-close]");
   teacher.app.view = view;
-  assert.ok(asked.every(({ question, choices }) => question.includes("Which node") || choices.length <= boot.limits.choices));
+  assert.ok(
+    asked.every(({ question, choices }) => question.includes("Which node") || choices.length <= boot.limits.choices),
+  );
   return asked;
 }
 
@@ -75,7 +98,8 @@ test("the class predicts a read, and the run settles it", async () => {
 
   // Only the teacher has the counts before the results, and the right answer is another step.
   await teacher.says(".poll-number", "1 · 50%");
-  for (const page of [anna, ben]) assert.deepEqual([page.app.classroom.seen.poll.tally, page.app.classroom.roster], [null, null]);
+  for (const page of [anna, ben])
+    assert.deepEqual([page.app.classroom.seen.poll.tally, page.app.classroom.roster], [null, null]);
   await next("Show results");
   await anna.gone("#poll-choices input");
   await next("Run it");
@@ -86,8 +110,14 @@ test("the class predicts a read, and the run settles it", async () => {
   await anna.says("#poll-note", "You called it.");
   await ben.says("#poll-note", "Not this time.");
   assert.deepEqual(ben.all("#stage [data-answer=right]"), []);
-  assert.deepEqual(await results(teacher), [["“apple”", "Right", "1 · 50%"], ["It fails", "", "1 · 50%"]]);
-  assert.deepEqual(await results(ben), [["“apple”", "Right", "1 · 50%"], ["It fails", "Your answer", "1 · 50%"]]);
+  assert.deepEqual(await results(teacher), [
+    ["“apple”", "Right", "1 · 50%"],
+    ["It fails", "", "1 · 50%"],
+  ]);
+  assert.deepEqual(await results(ben), [
+    ["“apple”", "Right", "1 · 50%"],
+    ["It fails", "Your answer", "1 · 50%"],
+  ]);
   const cleo = await week.student("Cleo");
   assert.deepEqual((await results(cleo))[0], ["“apple”", "Right", "1 · 50%"]);
   await until(() => teacher.all("#poll-put-away").length);
@@ -145,7 +175,10 @@ test("students vote twice on a number, and learn if an answer came too late", as
 
   await does(teacher, "ask", { question: "Quick?", choices: ["Yes", "No"], seconds: 1 });
   await anna.says("#poll-timer", "Time’s up");
-  assert.deepEqual(anna.all("#poll-choices input").map(({ disabled }) => disabled), [true, true]);
+  assert.deepEqual(
+    anna.all("#poll-choices input").map(({ disabled }) => disabled),
+    [true, true],
+  );
   await teacher.press("#poll-put-away");
   await teacher.gone("#poll-asking");
 });
@@ -169,7 +202,8 @@ test("a page that opened after the question suggests no answer", async () => {
 
 test("a lesson asks its own question (long)", async () => {
   void teacher.app.classroom.do({ type: "lesson", slug: "read-by-majority", step: "guess" });
-  for (const page of [teacher, anna]) await until(() => page.window.location.pathname.endsWith("/lesson/read-by-majority") && isInClass(page));
+  for (const page of [teacher, anna])
+    await until(() => page.window.location.pathname.endsWith("/lesson/read-by-majority") && isInClass(page));
   await teacher.says("#poll-count", /^None of \d answered yet$/);
   assert.deepEqual(anna.all("#poll-answers"), []);
   await anna.press("#prose [data-step=guess] input[value=old]");

@@ -7,7 +7,9 @@ import { openPage, SERVER, until } from "../support/page/page.js";
 const week = await newClass();
 const teacher = await week.teacher();
 const { key } = await does(teacher, "invite", { link: "viewer" });
-const board = await openPage(`class/${week.id}/board#viewer=${key}`, { isReady: (page) => page.all("#code-letters").length });
+const board = await openPage(`class/${week.id}/board#viewer=${key}`, {
+  isReady: (page) => page.all("#code-letters").length,
+});
 
 test("the join page shows errors next to their field", async () => {
   assert.equal(board.text("#code-letters"), week.code);

@@ -11,9 +11,11 @@ const teacher = await week.teacher();
 await teacher.command({ type: "set_speed", speed: 0.1 });
 const anna = await week.student("Anna");
 const ben = await week.student("Ben");
-const holds = (/** @type {Page} */ page, /** @type {string} */ value) => until(() => page.scene.records.filter((/** @type {any} */ record) => record.value === value).length === 5);
+const holds = (/** @type {Page} */ page, /** @type {string} */ value) =>
+  until(() => page.scene.records.filter((/** @type {any} */ record) => record.value === value).length === 5);
 const pastOf = (/** @type {Page} */ { app }) => app.playhead.past && Math.floor(app.playhead.past.at_us);
-const follows = (/** @type {Page} */ page) => until(() => page.app.run.room === teacher.app.run.room && pastOf(page) === pastOf(teacher));
+const follows = (/** @type {Page} */ page) =>
+  until(() => page.app.run.room === teacher.app.run.room && pastOf(page) === pastOf(teacher));
 const memberOf = (/** @type {Page} */ { app }) => app.classroom.seat.member;
 
 test("students see what the teacher sees, until they explore on their own", async () => {
@@ -43,7 +45,9 @@ test("students see what the teacher sees, until they explore on their own", asyn
 test("a student can raise their hand, change their name, and dismiss a message", async () => {
   await anna.press("#hand");
   await until(() => anna.one("#hand").getAttribute("aria-pressed") === "true");
-  await until(() => teacher.app.classroom.rows.some((/** @type {any} */ { name, hand }) => name === "Anna" && hand !== null));
+  await until(() =>
+    teacher.app.classroom.rows.some((/** @type {any} */ { name, hand }) => name === "Anna" && hand !== null),
+  );
   await anna.press("#me");
   await anna.fill("#me-field", "ben");
   await anna.press("#me-form button");
@@ -94,13 +98,19 @@ test("after a lost connection, students see the current state and count once", a
   await until(() => teacher.app.classroom.rows.some((/** @type {any} */ { name, here }) => name === "Anna B" && !here));
   await does(teacher, "mode", { mode: "own_copy" });
   anna.app.connection.socket.connect();
-  await until(() => anna.app.classroom.seat.answer === 1 && anna.app.classroom.seat.mode === "own_copy" && isInClass(anna));
+  await until(
+    () => anna.app.classroom.seat.answer === 1 && anna.app.classroom.seat.mode === "own_copy" && isInClass(anna),
+  );
 
   // A second tab is the same member in the same copy.
   const tab = await openPage(`class/${week.id}`, { profile: anna, isReady: isInClass });
   await until(() => tab.app.run.room === anna.app.run.room);
   await until(() => tab.one("#poll-choices input[value='1']").checked);
-  await until(() => teacher.app.classroom.rows.map((/** @type {any} */ { name, here }) => `${name} ${here}`).join() === "Anna B true,Ben true");
+  await until(
+    () =>
+      teacher.app.classroom.rows.map((/** @type {any} */ { name, here }) => `${name} ${here}`).join() ===
+      "Anna B true,Ben true",
+  );
   const copy = anna.app.run.room;
   await does(teacher, "call_back", { member: memberOf(anna), on: true });
   await anna.says("#attend-title", "Your teacher brought you back");
@@ -119,7 +129,9 @@ test("students without access learn why", async () => {
   // The next person at a shared computer becomes a new member.
   await anna.press("#me");
   await anna.press("#me-leave");
-  await until(() => anna.window.location.href === `${SERVER}join/${week.code}` && anna.document.activeElement?.id === "join-name");
+  await until(
+    () => anna.window.location.href === `${SERVER}join/${week.code}` && anna.document.activeElement?.id === "join-name",
+  );
   await anna.goto(`class/${week.id}`, isOut);
 
   // A temporary server error doesn't remove a student from the class.

@@ -15,7 +15,8 @@ async function answerPrompt(text) {
 }
 
 /** @param {string} name */
-const row = (name) => `#members-list .member[data-member="${page.app.classroom.rows.find((/** @type {any} */ one) => one.name === name).id}"]`;
+const row = (name) =>
+  `#members-list .member[data-member="${page.app.classroom.rows.find((/** @type {any} */ one) => one.name === name).id}"]`;
 
 test("the header names the class and counts who is here", async () => {
   await page.reads("#class-code", week.code);
@@ -31,7 +32,8 @@ test("the header names the class and counts who is here", async () => {
 });
 
 test("a mode has options, and starts for all students together", async () => {
-  const isIn = (/** @type {string} */ mode) => until(() => page.one(`#class-mode [data-mode=${mode}]`).getAttribute("aria-pressed") === "true");
+  const isIn = (/** @type {string} */ mode) =>
+    until(() => page.one(`#class-mode [data-mode=${mode}]`).getAttribute("aria-pressed") === "true");
   const ben = await week.member("Ben");
   await page.press("#class-mode [data-mode=hands_on]");
   await page.press("#plan-no");
@@ -44,7 +46,13 @@ test("a mode has options, and starts for all students together", async () => {
   await isIn("hands_on");
   await page.says("#class-does", /2 groups/);
   for (const each of [anna, ben]) await each.does("take_place");
-  await until(() => page.app.classroom.rows.map(({ group }) => group).sort().join() === "1,2");
+  await until(
+    () =>
+      page.app.classroom.rows
+        .map(({ group }) => group)
+        .sort()
+        .join() === "1,2",
+  );
 
   await page.press("#class-freeze");
   await page.press("#class-thaw");
@@ -137,9 +145,18 @@ test("in a large class, only the rows of changed members are redrawn", () => {
   const rows = Array.from({ length: 300 }, (_, i) => ({ ...row, id: `m${i}`, name: `Student ${i}` }));
   classroom.take("roster", { rows });
   const observer = new page.window.MutationObserver(() => {});
-  observer.observe(page.one("#members-list"), { attributes: true, characterData: true, childList: true, subtree: true });
+  observer.observe(page.one("#members-list"), {
+    attributes: true,
+    characterData: true,
+    childList: true,
+    subtree: true,
+  });
   classroom.take("roster", { rows: rows.map((one) => (one.id === "m7" ? { ...one, here: !one.here } : one)) });
-  const changed = observer.takeRecords().map((/** @type {any} */ { target }) => (target.closest ? target : target.parentElement).closest("li").dataset.member);
+  const changed = observer
+    .takeRecords()
+    .map(
+      (/** @type {any} */ { target }) => (target.closest ? target : target.parentElement).closest("li").dataset.member,
+    );
   assert.deepEqual([...new Set(changed)], ["m7"]);
 });
 
@@ -148,7 +165,12 @@ test("a new code can also remove everyone who joined at the same time", async ()
   const bot = await week.member("Bot");
   const { classroom } = page.app;
   const last = await until(() => classroom.rows.find((/** @type {any} */ { name }) => name === "Bot"));
-  const earlier = ["Ben", "Chiara"].map((name, i) => ({ ...last, id: `m${i + 2}`, name, joined_ms: last.joined_ms - 240_000 }));
+  const earlier = ["Ben", "Chiara"].map((name, i) => ({
+    ...last,
+    id: `m${i + 2}`,
+    name,
+    joined_ms: last.joined_ms - 240_000,
+  }));
   const bots = Array.from({ length: 25 }, (_, i) => ({ ...last, id: i ? `m${900 + i}` : last.id }));
   classroom.take("roster", { rows: [...earlier, ...bots] });
   page.document.querySelector("[data-new-code]").click();
@@ -158,7 +180,11 @@ test("a new code can also remove everyone who joined at the same time", async ()
   assert.match(all, /^27 students/);
   assert.deepEqual(others, []);
   await page.press("#prompt-go");
-  await until(() => page.text("#class-code") !== week.code && classroom.rows.map((/** @type {any} */ { name }) => name).join() === "Ben,Chiara");
+  await until(
+    () =>
+      page.text("#class-code") !== week.code &&
+      classroom.rows.map((/** @type {any} */ { name }) => name).join() === "Ben,Chiara",
+  );
   await assert.rejects(bot.does("hand", { up: true }));
   week.code = page.text("#class-code");
   // Without an attack, no one is removed unless the teacher says so.
@@ -189,7 +215,10 @@ test("assistants join with a link that the owner can replace", async () => {
   // An invalid link, or someone else's, doesn't replace the assistant's token.
   const key = assistant.app.classroom.key;
   for (const other of [(await newClass()).key, "%"]) {
-    await openPage(`teach/${week.id}#assistant=${other}`, { profile: assistant, isReady: ({ app }) => app?.classroom?.seat });
+    await openPage(`teach/${week.id}#assistant=${other}`, {
+      profile: assistant,
+      isReady: ({ app }) => app?.classroom?.seat,
+    });
     const again = await openPage(`teach/${week.id}`, { profile: assistant });
     assert.equal(again.app.classroom.key, key);
   }

@@ -34,10 +34,16 @@ test("however fast the teacher looks around, the class gets ten updates per seco
     app.selection.select("node", id);
     await draw();
   }
-  assert.deepEqual(reported.map(({ id }) => id), ["n1"]);
+  assert.deepEqual(
+    reported.map(({ id }) => id),
+    ["n1"],
+  );
   now_ms += 100;
   await draw();
-  assert.deepEqual(reported.map(({ id }) => id), ["n1", "n3"]);
+  assert.deepEqual(
+    reported.map(({ id }) => id),
+    ["n1", "n3"],
+  );
 
   // While the past plays, latecomers get the current position.
   reported.length = 0;
@@ -118,7 +124,11 @@ test("a page enters its room only once", async () => {
   await does(owner, "show", { board: "stage" });
   const { key } = await does(owner, "invite", { link: "viewer" });
   const student = await other.join("Anna");
-  for (const path of [`teach/${other.id}#owner=${other.key}`, `class/${other.id}#student=${student}`, `class/${other.id}/board#viewer=${key}`]) {
+  for (const path of [
+    `teach/${other.id}#owner=${other.key}`,
+    `class/${other.id}#student=${student}`,
+    `class/${other.id}/board#viewer=${key}`,
+  ]) {
     sent = [];
     const opened = await other.open(path);
     await until(() => opened.app.joined?.room === opened.app.run.room);

@@ -8,12 +8,19 @@ import { pass } from "../support/page/virtual_time.js";
 
 const SLUG = "new-old-inversion";
 const read = (/** @type {string} */ client) => ({ type: "read", client, key: "x" });
-const write = (/** @type {string} */ client, /** @type {string} */ value) => ({ type: "write", client, key: "x", value });
+const write = (/** @type {string} */ client, /** @type {string} */ value) => ({
+  type: "write",
+  client,
+  key: "x",
+  value,
+});
 
 /** Open a lesson at a step. @param {string} step @param {number} reached */
 async function openAt(step, reached, slug = SLUG) {
   const known = { step, reached, room: null, answers: {}, hints: {}, done: [], finished: false };
-  const page = await openPage(`lessons/${slug}`, { saved: { "quorumscope.progress": JSON.stringify({ version: 1, lessons: { [slug]: known } }) } });
+  const page = await openPage(`lessons/${slug}`, {
+    saved: { "quorumscope.progress": JSON.stringify({ version: 1, lessons: { [slug]: known } }) },
+  });
   await pass(page.app, 0);
   return page;
 }
@@ -110,7 +117,12 @@ test("a puzzle allows only some actions, and can start over", async () => {
   await page.says(".won", "Not one crash!");
   await page.says(".next", "the wind is picking up");
   await page.says(".solved", "The solution Press “Start over” to solve it yourself.");
-  assert.deepEqual(Object.values(JSON.parse(page.localStorage.getItem("quorumscope.progress")).lessons).map(({ finished, watched }) => [finished, watched]), [[false, true]]);
+  assert.deepEqual(
+    Object.values(JSON.parse(page.localStorage.getItem("quorumscope.progress")).lessons).map(
+      ({ finished, watched }) => [finished, watched],
+    ),
+    [[false, true]],
+  );
 });
 
 /** @param {Page} page */

@@ -5,7 +5,16 @@ import { openPage, SERVER, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
 
-const FIVE = { step: "write", reached: 2, room: null, answers: {}, hints: {}, done: [], finished: false, watched: false };
+const FIVE = {
+  step: "write",
+  reached: 2,
+  room: null,
+  answers: {},
+  hints: {},
+  done: [],
+  finished: false,
+  watched: false,
+};
 const DONE = { ...FIVE, finished: true };
 const STATE = "[data-lesson=five-masters] .lesson-state";
 
@@ -39,7 +48,10 @@ test("each lesson shows your progress, and the list says where to continue", asy
 
 test("progress can be exported, reset, and imported", async () => {
   const review = { version: 1, taken: 2, best: 7, lessons: { "five-masters": { right: 3, asked: 4 } } };
-  const page = await openContents({ "quorumscope.progress": file({ "five-masters": DONE }), "quorumscope.review": JSON.stringify(review) });
+  const page = await openContents({
+    "quorumscope.progress": file({ "five-masters": DONE }),
+    "quorumscope.review": JSON.stringify(review),
+  });
   /** @type {Blob[]} */
   const exported = [];
   page.window.URL.createObjectURL = (/** @type {Blob} */ blob) => `#${exported.push(blob)}`;
@@ -64,7 +76,11 @@ test("progress can be exported, reset, and imported", async () => {
 });
 
 test("an invalid file changes nothing", async () => {
-  const many = (/** @type {string} */ name, /** @type {number} */ count) => file({ ...Object.fromEntries(Array.from({ length: count }, (_, i) => [`${name}-${i}`, FIVE])), "five-masters": DONE });
+  const many = (/** @type {string} */ name, /** @type {number} */ count) =>
+    file({
+      ...Object.fromEntries(Array.from({ length: count }, (_, i) => [`${name}-${i}`, FIVE])),
+      "five-masters": DONE,
+    });
   const page = await openContents({ "quorumscope.progress": many("old", 400) });
   const other = "This file doesn’t contain lesson progress.";
   for (const [text, reason] of [
@@ -95,7 +111,10 @@ test("a lesson can be shared and embedded", async () => {
   const page = await openContents();
   page.one("[data-lesson=five-masters] [data-send]").click();
   assert.equal(page.one("#send-address").value, `${SERVER}lessons/five-masters`);
-  assert.match(page.one("#send-embed").value, new RegExp(`^<iframe src="${SERVER}embed/lessons/five-masters" .*title="Five nodes, no leader · Quorumscope"`));
+  assert.match(
+    page.one("#send-embed").value,
+    new RegExp(`^<iframe src="${SERVER}embed/lessons/five-masters" .*title="Five nodes, no leader · Quorumscope"`),
+  );
 });
 
 /** @param {string} [query] @param {object} [kept] results from earlier visits */
@@ -119,7 +138,9 @@ const localDay = (now = new Date()) => Date.UTC(now.getFullYear(), now.getMonth(
 async function solve(page, number) {
   await page.says("#place", new RegExp(`uestion ${number} `));
   const choice = page.all("#choices input")[0].value;
-  const { correct } = await (await fetch(`${SERVER}lessons/review/answer?seed=5&number=${number}&choice=${choice}`)).json();
+  const { correct } = await (
+    await fetch(`${SERVER}lessons/review/answer?seed=5&number=${number}&choice=${choice}`)
+  ).json();
   page.one(`#choices input[value="${correct}"]`).click();
   page.one("#go").click();
   await page.says(".review-verdict", "That’s right.");
@@ -157,14 +178,20 @@ test("a quiz: ten questions, their answers, and the score", async () => {
 });
 
 test("streaks grow, the result is ready to share, and a second try doesn't change it", async () => {
-  const page = await openQuiz("?seed=5&beat=7", { days: { last: localDay() - 1, count: 4 }, recent: [{ seed: 5, given: answers("+-+++-++") }] });
+  const page = await openQuiz("?seed=5&beat=7", {
+    days: { last: localDay() - 1, count: 4 },
+    recent: [{ seed: 5, given: answers("+-+++-++") }],
+  });
   assert.deepEqual(page.texts("#badges li"), ["2 in a row", "Score to beat: 7 of 10", "4-day streak", "Quiz 5"]);
   await solve(page, 9);
   await page.reads("#streak", "3 in a row");
   await solve(page, 10);
   await page.says("#duel", "You beat");
   assert.deepEqual(page.texts(".review-statistics dd"), ["4", "5", "8/10", "3/16"]);
-  assert.deepEqual(page.one("#shared").value.split("\n").slice(1), ["✓✗✓✓✓✗✓✓✓✓", `${SERVER}lessons/review?seed=5&beat=8`]);
+  assert.deepEqual(page.one("#shared").value.split("\n").slice(1), [
+    "✓✗✓✓✓✗✓✓✓✓",
+    `${SERVER}lessons/review?seed=5&beat=8`,
+  ]);
   const before = resultsOf(page);
   page.one("#missed").click();
   await solve(page, 2);
@@ -174,8 +201,14 @@ test("streaks grow, the result is ready to share, and a second try doesn't chang
 });
 
 test("a day counts once, and a day without a quiz ends the streak (long)", async () => {
-  for (const [ago, after] of [[0, 4], [2, 1]]) {
-    const page = await openQuiz("?seed=5", { days: { last: localDay() - ago, count: 4 }, recent: [{ seed: 5, given: answers("---------") }] });
+  for (const [ago, after] of [
+    [0, 4],
+    [2, 1],
+  ]) {
+    const page = await openQuiz("?seed=5", {
+      days: { last: localDay() - ago, count: 4 },
+      recent: [{ seed: 5, given: answers("---------") }],
+    });
     assert.deepEqual(page.texts("#days"), ago ? [] : ["4-day streak"]);
     await solve(page, 10);
     await page.reads("#days", `${after}-day streak`);

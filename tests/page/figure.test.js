@@ -44,5 +44,8 @@ test("the player skips five minutes in which nothing happens (long)", async () =
 
 test("a wrong option is named", async () => {
   const page = await openFigure({ view: "ring" });
-  assert.match(page.text("#caption"), /^Check this cluster’s “view”.*“ring” is unknown. Choose from stage, spacetime, both/);
+  assert.match(
+    page.text("#caption"),
+    /^Check this cluster’s “view”.*“ring” is unknown. Choose from stage, spacetime, both/,
+  );
 });

@@ -15,7 +15,14 @@ test("Show me plays a stale read, then the same faults with a fix that the room 
   await page.press(".walkthrough-dots :last-child");
   await page.says(CAPTION, "That read is stale");
   // All replies arrive in the same moment, but only the first one counts.
-  await until(() => page.all("#counterexample .quorum-mark").map(({ dataset }) => dataset.part).sort().join() === "late,read,wrote");
+  await until(
+    () =>
+      page
+        .all("#counterexample .quorum-mark")
+        .map(({ dataset }) => dataset.part)
+        .sort()
+        .join() === "late,read,wrote",
+  );
   const room = await openPage(page.one(".walkthrough-ending a").href);
   assert.equal(room.scene.cluster.w, 1);
   await until(() => room.app.timeline.at("stale_read", "op3", Infinity));
@@ -38,8 +45,18 @@ test("the card follows a slider before it's released", async () => {
 
 test("a lesson withholds the card during its puzzle", async () => {
   const { steps } = (await openPage("lessons/tune-w-r-n")).app.boot.lesson;
-  const progress = { step: steps.at(-2).id, reached: steps.length - 1, room: null, answers: {}, hints: {}, done: [], finished: false };
-  const lesson = await openPage("lessons/tune-w-r-n", { saved: { "quorumscope.progress": JSON.stringify({ version: 1, lessons: { "tune-w-r-n": progress } }) } });
+  const progress = {
+    step: steps.at(-2).id,
+    reached: steps.length - 1,
+    room: null,
+    answers: {},
+    hints: {},
+    done: [],
+    finished: false,
+  };
+  const lesson = await openPage("lessons/tune-w-r-n", {
+    saved: { "quorumscope.progress": JSON.stringify({ version: 1, lessons: { "tune-w-r-n": progress } }) },
+  });
   await lesson.says(FRESH, "Reads");
   await lesson.press("#lesson-next");
   await lesson.says("#guarantees", "hidden for now");

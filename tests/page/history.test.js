@@ -8,7 +8,9 @@ const write = { type: "write", client: "A", key: "x", value: "pear" };
 /** @param {any} app @returns {object} every version of everything in the page's timeline */
 function course({ run: { timeline } }) {
   const { kinds, notes, invoked, turns } = timeline;
-  return JSON.parse(JSON.stringify({ notes, invoked, turns, kinds: [...kinds].map(([kind, all]) => [kind, Object.fromEntries(all)]) }));
+  return JSON.parse(
+    JSON.stringify({ notes, invoked, turns, kinds: [...kinds].map(([kind, all]) => [kind, Object.fromEntries(all)]) }),
+  );
 }
 
 /** Wait until the page knows the run from its start. @param {import("../support/page/page.js").Page} page */
@@ -46,7 +48,12 @@ test("a history that doesn’t arrive is requested again, and nothing is lost or
 });
 
 test("a past that the page has dropped is loaded again, or stays unknown", async () => {
-  const page = await openPage(await runAt(200, [[0, write], [150, { type: "read", client: "A", key: "x" }]]));
+  const page = await openPage(
+    await runAt(200, [
+      [0, write],
+      [150, { type: "read", client: "A", key: "x" }],
+    ]),
+  );
   await known(page);
   const versions = () => Array.from(page.scene.nodes, (/** @type {any} */ node) => node.record?.version.counter ?? 0);
   page.app.run.timeline.forget(100_000);
@@ -77,7 +84,11 @@ test("two quick clicks in the past start one branch", async () => {
   await until(() => !page.app.playhead.isLive && page.all("form[data-client=B] [data-do=write]").length);
   for (const client of "AB") page.one(`form[data-client=${client}] [data-do=write]`).click();
   // The branch may also have the write at the beginning.
-  const clients = () => page.app.run.timeline.all("operation", Infinity).map(([, { client }]) => client).join("");
+  const clients = () =>
+    page.app.run.timeline
+      .all("operation", Infinity)
+      .map(([, { client }]) => client)
+      .join("");
   await until(() => page.app.joined?.room !== room && /^A+B$/.test(clients()));
   await page.says("#branch-count", /^2$/);
 });
@@ -96,11 +107,19 @@ test("a new branch doesn’t interrupt renaming", async () => {
   assert.equal(page.document.activeElement, field);
   assert.equal(field.value, "half a na");
   await page.fill("#branch-tree input", "half a name");
-  await until(() => page.all("#branch-tree article[aria-label='half a name']").length && page.all("#branch-tree article").length === 2);
+  await until(
+    () =>
+      page.all("#branch-tree article[aria-label='half a name']").length &&
+      page.all("#branch-tree article").length === 2,
+  );
 });
 
 test("a link without a run says so, and you can still leave the page", async () => {
-  for (const [packed, reason] of [["", "Invalid request"], ["#nothing", "Couldn’t replay this run"], [`#${"A".repeat(70_000)}`, "Invalid request"]]) {
+  for (const [packed, reason] of [
+    ["", "Invalid request"],
+    ["#nothing", "Couldn’t replay this run"],
+    [`#${"A".repeat(70_000)}`, "Invalid request"],
+  ]) {
     const page = await openPage(`run${packed}`, { isReady: (opened) => opened.texts("#link").includes("Unavailable") });
     await page.says("#caption", reason ?? "");
     if (packed) continue;
@@ -112,7 +131,12 @@ test("a link without a run says so, and you can still leave the page", async () 
 
 test("a part that fails doesn’t stop the page", async () => {
   const page = await openPage();
-  page.app.add({ everyMs: 0, draw: () => { throw new Error("on purpose"); } });
+  page.app.add({
+    everyMs: 0,
+    draw: () => {
+      throw new Error("on purpose");
+    },
+  });
   await page.command({ type: "crash", node: "n1" });
   await page.says("#conditions-list button", "n1 is down");
   await until(() => page.errors.length);

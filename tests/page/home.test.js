@@ -56,10 +56,18 @@ test("the story waits for a slow visitor, and survives a lost connection (long)"
 test("learners continue the lesson that they worked on last", async () => {
   const page = await openPage("", { saved: { "quorumscope.rooms": JSON.stringify([{ id: "mine", title: "Mine" }]) } });
   const links = (/** @type {string} */ selector) => page.all(selector).map(({ href }) => href.replace(SERVER, ""));
-  assert.deepEqual(links("nav a"), ["lessons", "scenario/smallest-quorums#guarantees", "sandbox", "challenges", "linearizability", "teach"]);
+  assert.deepEqual(links("nav a"), [
+    "lessons",
+    "scenario/smallest-quorums#guarantees",
+    "sandbox",
+    "challenges",
+    "linearizability",
+    "teach",
+  ]);
   assert.deepEqual(links("#resume a"), ["r/mine"]);
   const progress = new Progress(page.localStorage);
-  for (const slug of ["sleeping-node", "five-masters", "sleeping-node", "no-longer-there"]) progress.change(slug, () => ({ step: "start" }));
+  for (const slug of ["sleeping-node", "five-masters", "sleeping-node", "no-longer-there"])
+    progress.change(slug, () => ({ step: "start" }));
   progress.change("one-leader", () => ({ step: "end", finished: true }));
   page.window.dispatchEvent(new page.window.Event("storage"));
   await page.reads("h1", "Welcome back");
@@ -74,7 +82,12 @@ function click(page, node) {
   page.one(`g.node[data-node=${node}]`).dispatchEvent(new page.window.MouseEvent("click", { bubbles: true }));
 }
 
-/** Play from the crash to the end, and compare the story with the run. @param {Page} page @param {string} node @param {number} reads */
+/**
+ * Play from the crash to the end, and compare the story with the run.
+ * @param {Page} page
+ * @param {string} node
+ * @param {number} reads
+ */
 async function finish(page, node, reads) {
   await page.press(NEXT, `Restart ${node}`);
   await page.reads(NEXT, "Why?");
@@ -84,7 +97,8 @@ async function finish(page, node, reads) {
   assert.deepEqual([read.outcome, ...read.asked], ["ok", node]);
   assert.notEqual(read.value, "plum");
   await page.reads("#caption", `Cleo ordered plum. She gets ${read.value}.`);
-  for (const { id, state, record } of page.scene.nodes) assert.deepEqual([state.status, record.value], ["up", id === node ? read.value : "plum"]);
+  for (const { id, state, record } of page.scene.nodes)
+    assert.deepEqual([state.status, record.value], ["up", id === node ? read.value : "plum"]);
   await page.press(NEXT, "Why?");
   await page.says("#caption", `${node} missed the new order`);
   assert.deepEqual(page.texts(".toast"), []);

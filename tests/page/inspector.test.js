@@ -6,13 +6,22 @@ import { pass } from "../support/page/virtual_time.js";
 const SUMMARY = "#inspector-summary";
 const sandbox = await openPage();
 
-/** @param {import("../support/page/page.js").Page} page @param {string} kind @param {string} id @param {string} [title] */
+/**
+ * @param {import("../support/page/page.js").Page} page
+ * @param {string} kind
+ * @param {string} id
+ * @param {string} [title]
+ */
 async function select(page, kind, id, title = id) {
   page.app.selection.select(kind, id);
   await page.says("#inspector-title", title);
 }
 
-/** Expand a section, unless it's open already. @param {import("../support/page/page.js").Page} page @param {string} title */
+/**
+ * Expand a section, unless it's open already.
+ * @param {import("../support/page/page.js").Page} page
+ * @param {string} title
+ */
 async function expand(page, title) {
   const summary = await until(() => page.all("#inspector summary").find((one) => textOf(one).includes(title)));
   if (!summary.parentElement.open) summary.click();
@@ -50,7 +59,10 @@ test("a node can be frozen, slowed down, wiped, and crashed", async () => {
   const page = sandbox;
   await select(page, "node", "n2");
   const gossip = page.one("[data-action=gossip]");
-  assert.deepEqual(["aria-disabled", "aria-description", "aria-pressed"].filter((name) => gossip.hasAttribute(name)), []);
+  assert.deepEqual(
+    ["aria-disabled", "aria-description", "aria-pressed"].filter((name) => gossip.hasAttribute(name)),
+    [],
+  );
   await act(page, "freeze");
   await page.says(SUMMARY, "frozen: incoming messages wait");
   // A disabled button keeps the focus, and says why it's disabled.

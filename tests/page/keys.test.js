@@ -5,7 +5,12 @@ import { openPage, runAt, textOf, until } from "../support/page/page.js";
 const page = await openPage();
 const conditions = "#conditions-list button";
 
-/** Press keys while a thing on the stage has the focus. @param {string} kind @param {string} id @param {string[]} keys */
+/**
+ * Press keys while a thing on the stage has the focus.
+ * @param {string} kind
+ * @param {string} id
+ * @param {string[]} keys
+ */
 function pressOn(kind, id, ...keys) {
   page.one(`#stage g.${kind}[data-${kind}=${id}]`).focus();
   for (const key of keys) page.key(key);
@@ -13,7 +18,9 @@ function pressOn(kind, id, ...keys) {
 
 /** @param {string} id @param {string} status */
 function nodeIs(id, status) {
-  return until(() => page.scene.nodes.some((/** @type {any} */ node) => node.id === id && node.state.status === status));
+  return until(() =>
+    page.scene.nodes.some((/** @type {any} */ node) => node.id === id && node.state.status === status),
+  );
 }
 
 test("a node can be controlled with the keyboard", async () => {

@@ -8,13 +8,23 @@ import { pass } from "../support/page/virtual_time.js";
 
 const LESSON = "lessons/five-masters";
 const KEY = "quorumscope.progress";
-const AT_WRITE = { step: "write", reached: 1, room: null, answers: { guess: "no" }, hints: {}, done: [], finished: false };
+const AT_WRITE = {
+  step: "write",
+  reached: 1,
+  room: null,
+  answers: { guess: "no" },
+  hints: {},
+  done: [],
+  finished: false,
+};
 
 /** The saved progress in the lesson. @param {Page} page @returns {any} */
 const saved = (page) => JSON.parse(page.localStorage.getItem(KEY) ?? "{}").lessons["five-masters"];
 
 /** Progress from an earlier visit. @param {object} progress @param {string} [slug] @returns {Record<string, string>} */
-const earlier = (progress, slug = "five-masters") => ({ [KEY]: JSON.stringify({ version: 1, lessons: { [slug]: { ...AT_WRITE, ...progress } } }) });
+const earlier = (progress, slug = "five-masters") => ({
+  [KEY]: JSON.stringify({ version: 1, lessons: { [slug]: { ...AT_WRITE, ...progress } } }),
+});
 
 /** @param {Page} page */
 const step = (page) => page.one(".step").dataset.step;
@@ -35,11 +45,13 @@ async function act(page, command) {
 }
 
 /** Another room than before, once the page shows it. @param {Page} page @param {string} before */
-const anotherRoom = (page, before) => until(() => page.app.run.room === page.app.joined.room && page.app.run.room !== before);
+const anotherRoom = (page, before) =>
+  until(() => page.app.run.room === page.app.joined.room && page.app.run.room !== before);
 
 test("a lesson introduces its steps and controls one by one, and continues where the learner left off", async () => {
   const page = await openPage(LESSON);
-  const isIntroduced = (/** @type {string} */ control) => page.one(control).closest("[data-control]").hasAttribute("data-in");
+  const isIntroduced = (/** @type {string} */ control) =>
+    page.one(control).closest("[data-control]").hasAttribute("data-in");
   assert.equal(page.document.title, "Five nodes, no leader · Quorumscope");
   assert(!isIntroduced("#clients"));
   assert.equal(page.all("#lesson-dots [href]").length, 1);
@@ -67,7 +79,9 @@ test("an answer that the lesson no longer has can be given again", async () => {
 });
 
 test("a step starts again if its room is gone, and the address can't open steps that the learner hasn't reached", async () => {
-  const page = await openPage(`${LESSON}#puzzle`, { saved: earlier({ room: "there-is-none", step: "change", reached: 4 }) });
+  const page = await openPage(`${LESSON}#puzzle`, {
+    saved: earlier({ room: "there-is-none", step: "change", reached: 4 }),
+  });
   assert.deepEqual([step(page), page.window.location.hash], ["change", "#change"]);
   await until(() => seen(page, "n1").includes("down"));
   await page.gone(".toast");
@@ -135,7 +149,8 @@ test("a double click counts once", async () => {
     return ask.call(connection, event, ...more);
   };
   const doubleClick = (/** @type {string} */ button) => {
-    for (const detail of [1, 2]) page.one(button).dispatchEvent(new page.window.MouseEvent("click", { bubbles: true, detail }));
+    for (const detail of [1, 2])
+      page.one(button).dispatchEvent(new page.window.MouseEvent("click", { bubbles: true, detail }));
   };
   doubleClick("#lesson-next");
   assert.equal(step(page), "write");
@@ -151,7 +166,10 @@ test("a double click counts once", async () => {
 
 test("saved rooms of other lessons are ignored, and tabs of one lesson keep all progress", async () => {
   const other = await openPage("lessons/one-leader");
-  const page = await openPage(LESSON, { saved: earlier({ room: other.app.joined.room }), isReady: ({ app }) => app?.joined?.scenario === "lesson-five-masters" });
+  const page = await openPage(LESSON, {
+    saved: earlier({ room: other.app.joined.room }),
+    isReady: ({ app }) => app?.joined?.scenario === "lesson-five-masters",
+  });
   assert.equal(step(page), "write");
   assert.equal(saved(page).room, page.app.joined.room);
   const tab = await openPage(LESSON, { profile: page });
@@ -176,7 +194,10 @@ test("a lesson works without storage", async () => {
 
 test("a lesson embedded in another page links only to its full page", async () => {
   const page = await openPage(`embed/${LESSON}`);
-  assert.deepEqual(page.all("a[href]:not(.dot, .skip)").map((link) => [link.textContent, link.href]), [["Open full page", `${SERVER}lessons/five-masters`]]);
+  assert.deepEqual(
+    page.all("a[href]:not(.dot, .skip)").map((link) => [link.textContent, link.href]),
+    [["Open full page", `${SERVER}lessons/five-masters`]],
+  );
 });
 
 test("a term's definition opens in place", async () => {
@@ -197,19 +218,26 @@ test("a term's definition opens in place", async () => {
 });
 
 test("the picture shows all values that a read returned", async () => {
-  const page = await openPage("lessons/leader-or-leaderless", { saved: earlier({ step: "answers", reached: 2 }, "leader-or-leaderless") });
-  const outcomes = () => page.all("g.client[data-client=A]").map((client) => client.getAttribute("aria-label").split("✓ ").at(-1));
+  const page = await openPage("lessons/leader-or-leaderless", {
+    saved: earlier({ step: "answers", reached: 2 }, "leader-or-leaderless"),
+  });
+  const outcomes = () =>
+    page.all("g.client[data-client=A]").map((client) => client.getAttribute("aria-label").split("✓ ").at(-1));
   await until(() => outcomes().join() === "OK: pear,OK: plum / pear");
 });
 
 test("nodes that a write doesn't reach are still replicas", async () => {
-  const page = await openPage("lessons/gossip-at-scale", { saved: earlier({ step: "spread", reached: 2 }, "gossip-at-scale") });
+  const page = await openPage("lessons/gossip-at-scale", {
+    saved: earlier({ step: "spread", reached: 2 }, "gossip-at-scale"),
+  });
   await act(page, { type: "write", client: "A", key: "x", value: "apple" });
   await until(() => page.all("#stage g.node").every((node) => /newest|no value/.test(node.getAttribute("aria-label"))));
 });
 
 test("a slider does a task just like its button, and goes back when the step starts over", async () => {
-  const page = await openPage("lessons/version-numbers", { saved: earlier({ step: "change", reached: 6 }, "version-numbers") });
+  const page = await openPage("lessons/version-numbers", {
+    saved: earlier({ step: "change", reached: 6 }, "version-numbers"),
+  });
   await page.reads("#show-r", "3");
   await page.fill("#set-r", "1");
   await page.says("#lesson-do", "Read as B");

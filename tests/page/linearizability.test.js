@@ -4,11 +4,18 @@ import { test } from "node:test";
 import { openPage, until } from "../support/page/page.js";
 
 const TEXT = "#history-text";
-const open = (fragment = "") => openPage(`linearizability${fragment}`, { isReady: (page) => page.all(".chart-bar").length });
+const open = (fragment = "") =>
+  openPage(`linearizability${fragment}`, { isReady: (page) => page.all(".chart-bar").length });
 
 test("pasted JSON can be edited as a drawing, and Undo brings it back", async () => {
   const page = await open();
-  const json = JSON.stringify({ id: "mine", ops: [{ client: 0, op: "w", value: 7, start: 0, end: 500 }, { client: 1, op: "r", value: null, start: 600, end: 900 }] });
+  const json = JSON.stringify({
+    id: "mine",
+    ops: [
+      { client: 0, op: "w", value: 7, start: 0, end: 500 },
+      { client: 1, op: "r", value: null, start: 600, end: 900 },
+    ],
+  });
   await page.fill(TEXT, json);
   await page.says("#answer", "Client 1 read x and got nothing");
   await page.press(".chart-bar", "read nothing");

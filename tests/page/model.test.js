@@ -12,15 +12,26 @@ import { changesOf, timelineOf } from "../support/page/runs.js";
 function visible(timeline, at_us) {
   const { nodes, clients, records, partition, links, hints } = sceneAt(timeline, at_us, "x");
   const sorted = (states) => states.map((state) => JSON.stringify(state)).sort();
-  return { nodes, clients: clients.map(({ id, state }) => [id, state]), partition, records: sorted(records), links: sorted(links), hints: sorted(hints) };
+  return {
+    nodes,
+    clients: clients.map(({ id, state }) => [id, state]),
+    partition,
+    records: sorted(records),
+    links: sorted(links),
+    hints: sorted(hints),
+  };
 }
 
 /** A timeline that starts with a snapshot, like that of a viewer who joins at this moment. */
 function joinedAt(changes, at_us) {
   const state = new Map();
-  for (const change of changes) if (change.at_us <= at_us && change.kind !== "note") state.set(`${change.kind} ${change.id}`, change);
+  for (const change of changes)
+    if (change.at_us <= at_us && change.kind !== "note") state.set(`${change.kind} ${change.id}`, change);
   const timeline = new Timeline();
-  timeline.begin([...state.values()].filter(({ fields }) => fields), at_us);
+  timeline.begin(
+    [...state.values()].filter(({ fields }) => fields),
+    at_us,
+  );
   timeline.take(changes.filter((change) => change.at_us > at_us));
   return timeline;
 }
@@ -30,16 +41,28 @@ test("latecomers see what everyone else sees, and a partition stays visible unti
   const all = new Timeline();
   all.take(changes);
   const [cut_us, healed_us] = all.versions("partition", "partition").map(({ at_us }) => at_us);
-  const groups = [["A", "n1", "n2", "n3"], ["B", "n4", "n5"]];
-  for (const [at_us, expected] of [[cut_us - 1, []], [cut_us, groups], [healed_us - 1, groups], [healed_us, []]]) {
+  const groups = [
+    ["A", "n1", "n2", "n3"],
+    ["B", "n4", "n5"],
+  ];
+  for (const [at_us, expected] of [
+    [cut_us - 1, []],
+    [cut_us, groups],
+    [healed_us - 1, groups],
+    [healed_us, []],
+  ]) {
     const { partition, links } = sceneAt(all, at_us, "x");
-    assert.deepEqual(partition.map((group) => [...group].sort()), expected);
+    assert.deepEqual(
+      partition.map((group) => [...group].sort()),
+      expected,
+    );
     // Both directions between the 4 actors on one side and the 3 on the other.
     assert.equal(links.filter(({ cut }) => cut).length, expected.length ? 2 * 4 * 3 : 0);
   }
   const joined_us = (cut_us + healed_us) / 2;
   const late = joinedAt(changes, joined_us);
-  for (const at_us of all.moments.filter((moment) => moment >= joined_us)) assert.deepEqual(visible(late, at_us), visible(all, at_us));
+  for (const at_us of all.moments.filter((moment) => moment >= joined_us))
+    assert.deepEqual(visible(late, at_us), visible(all, at_us));
 });
 
 test("the timeline knows what was in flight at any moment, and forgets only the past", () => {
@@ -49,7 +72,8 @@ test("the timeline knows what was in flight at any moment, and forgets only the 
   const moments = [...new Set(timeline.moments)];
   const inFlight = (at_us) => {
     const last = new Map();
-    for (const { kind, id, fields, at_us: changed_us } of changes) if (kind === "message" && changed_us <= at_us) last.set(id, fields);
+    for (const { kind, id, fields, at_us: changed_us } of changes)
+      if (kind === "message" && changed_us <= at_us) last.set(id, fields);
     return [...last].filter(([, state]) => state?.fate === "in_flight" || state?.fate === "held");
   };
   for (const at_us of moments) assert.deepEqual(timeline.inFlight(at_us), inFlight(at_us));
@@ -71,7 +95,8 @@ test("the timeline knows what was in flight at any moment, and forgets only the 
 test("the playhead follows the server, but is never ahead of it", () => {
   let wall_ms = 1000;
   const playhead = new Playhead(() => wall_ms);
-  const frame = (now_us, more = {}) => playhead.take({ now_us, whole: false, quiet_until_us: null, pace: { running: true, speed: 0.01 }, ...more });
+  const frame = (now_us, more = {}) =>
+    playhead.take({ now_us, whole: false, quiet_until_us: null, pace: { running: true, speed: 0.01 }, ...more });
   frame(0, { whole: true });
   let last_us = playhead.now();
   for (let i = 1; i <= 50; i++) {
@@ -119,11 +144,18 @@ test("the past plays until it's live", () => {
 });
 
 test("w + r > n means that a node is in both quorums, and otherwise a read can miss the write", () => {
-  for (const [scenario, relation] of [["overlap", "saw"], ["just-misses", "missed"]]) {
+  for (const [scenario, relation] of [
+    ["overlap", "saw"],
+    ["just-misses", "missed"],
+  ]) {
     const timeline = timelineOf(scenario);
     const { until_us } = timeline;
-    const reads = timeline.operationsBy(until_us, 100).filter(([, { type, outcome }]) => type === "read" && outcome === "ok");
-    const found = reads.flatMap(([id, read]) => pairs(timeline, id, read, until_us)).filter((pair) => pair.relation === relation);
+    const reads = timeline
+      .operationsBy(until_us, 100)
+      .filter(([, { type, outcome }]) => type === "read" && outcome === "ok");
+    const found = reads
+      .flatMap(([id, read]) => pairs(timeline, id, read, until_us))
+      .filter((pair) => pair.relation === relation);
     assert.ok(found.length > 0, scenario);
     for (const pair of found) {
       const { both, promised, n, w, r } = overlap(timeline, pair, until_us);
@@ -139,8 +171,13 @@ test("totals and quorums agree with the operations", () => {
   for (const at_us of [5000, 15_000, timeline.until_us]) {
     const operations = timeline.operationsBy(at_us, 1000);
     const tally = talliesOf(timeline).by(at_us);
-    for (const outcome of ["ok", "fail", "unknown"]) assert.equal(tally[outcome], operations.filter(([, state]) => state.outcome === outcome).length);
+    for (const outcome of ["ok", "fail", "unknown"])
+      assert.equal(tally[outcome], operations.filter(([, state]) => state.outcome === outcome).length);
     assert.equal(tally.messages, timeline.flights.filter(({ from_us }) => from_us <= at_us).length);
-    for (const [id, state] of operations) assert.equal(counted(asking(timeline, id, state, at_us), state.type).length >= state.needed, state.outcome === "ok");
+    for (const [id, state] of operations)
+      assert.equal(
+        counted(asking(timeline, id, state, at_us), state.type).length >= state.needed,
+        state.outcome === "ok",
+      );
   }
 });

@@ -56,9 +56,19 @@ test("an unknown room has a way out", async () => {
 function world(page) {
   if (page.all("#log").length === 0) page.one("#tab-story").click();
   const { due, drawn, run, view, playhead } = page.app;
-  if (run.waiting || due.size > 0 || drawn.changes < 0 || view.at_us !== playhead.limit_us) return `${page.app.joined.room} isn't drawn yet ${Math.random()}`;
-  const messages = page.all("g.message").map(({ dataset, attributes }) => `${dataset.message} ${attributes.transform?.value}`);
+  if (run.waiting || due.size > 0 || drawn.changes < 0 || view.at_us !== playhead.limit_us)
+    return `${page.app.joined.room} isn't drawn yet ${Math.random()}`;
+  const messages = page
+    .all("g.message")
+    .map(({ dataset, attributes }) => `${dataset.message} ${attributes.transform?.value}`);
   const settings = ["n", "w", "r"].map((name) => page.document.querySelector(`#set-${name}`).value);
   const operations = page.scene.operations.map(([/** @type {string} */ id]) => id);
-  return JSON.stringify([messages.sort(), settings, operations, ...["#clock", "g.node", "g.client", "#operations li", "#log li", "#run", "#reading"].map((part) => page.document.querySelectorAll(part)).map((parts) => [...parts].map((part) => part.textContent))]);
+  return JSON.stringify([
+    messages.sort(),
+    settings,
+    operations,
+    ...["#clock", "g.node", "g.client", "#operations li", "#log li", "#run", "#reading"]
+      .map((part) => page.document.querySelectorAll(part))
+      .map((parts) => [...parts].map((part) => part.textContent)),
+  ]);
 }

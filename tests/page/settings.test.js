@@ -69,7 +69,8 @@ test("an invalid value is explained and reset", async () => {
 });
 
 test("automatic gossip updates a node that missed a write", async () => {
-  const versions = () => page.scene.nodes.map(({ id }) => page.scene.records.find(({ node }) => node === id)?.version.counter ?? 0).join("");
+  const versions = () =>
+    page.scene.nodes.map(({ id }) => page.scene.records.find(({ node }) => node === id)?.version.counter ?? 0).join("");
   await page.command({ type: "crash", node: "n5" });
   await page.press("form[data-client=A] [data-do=write]");
   await until(() => latest()?.outcome === "ok" && page.app.timeline.inFlight(page.scene.at_us).length === 0);
@@ -134,7 +135,11 @@ test("a coordinator can be chosen", async () => {
   await until(() => other.scene.operations.some(([, { client, via }]) => client === "B" && via === "n3"));
 });
 
-/** Change one of the cluster's other settings, and wait until it applies. @param {string} name @param {string | boolean} value */
+/**
+ * Change one of the cluster's other settings, and wait until it applies.
+ * @param {string} name
+ * @param {string | boolean} value
+ */
 async function setting(name, value) {
   const field = await until(() => page.all(`#setting-${name}`)[0]);
   if (typeof value === "boolean") {

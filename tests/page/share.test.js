@@ -112,7 +112,9 @@ test("a room can be embedded, too, and an invalid run shows an error", async () 
   const page = await written();
   const player = await openPlayer(`embed/${page.app.joined.room}?speed=0.1`);
   await until(() => player.one("g.node[data-node=n1]").getAttribute("aria-label").includes("apple"));
-  const failed = await openPage("embed#nonsense", { isReady: (page) => page.texts("#caption").some((text) => text.startsWith("Couldn’t show this run:")) });
+  const failed = await openPage("embed#nonsense", {
+    isReady: (page) => page.texts("#caption").some((text) => text.startsWith("Couldn’t show this run:")),
+  });
   assert.equal(failed.one("#play").disabled, true);
 });
 

@@ -65,7 +65,13 @@ test("an event's past is everything from which messages lead to it", () => {
   for (const { until_us, versions } of delivered) {
     const { target } = versions[0].fields;
     const past = pastOf(timeline, target, until_us);
-    assert.deepEqual(timeline.flights.filter((flight) => isMessageIn(flight, past)).map(({ id }) => id).sort(), reach(target, until_us, new Set()));
+    assert.deepEqual(
+      timeline.flights
+        .filter((flight) => isMessageIn(flight, past))
+        .map(({ id }) => id)
+        .sort(),
+      reach(target, until_us, new Set()),
+    );
   }
 });
 
@@ -90,14 +96,20 @@ test("operations, messages, and a partition are drawn", () => {
   assert.deepEqual(texts(".st-name"), ["A", "B", "n1", "n2", "n3", "n4", "n5"]);
   const scale = new TimeScale(0);
   scale.extend([timeline]);
-  const lanes = new Map([...svg.querySelectorAll(".st-name")].map((name) => [name.textContent, Number(name.getAttribute("y"))]));
+  const lanes = new Map(
+    [...svg.querySelectorAll(".st-name")].map((name) => [name.textContent, Number(name.getAttribute("y"))]),
+  );
   const marks = [...svg.querySelectorAll("[data-flight]")];
   assert.equal(marks.length, timeline.flights.length);
   for (const mark of marks) {
     const flight = timeline.flights[timeline.flightOf.get(mark.dataset.flight)];
     const { source, target, sent_us } = sent(flight);
     const isLost = flight.versions.at(-1).fields.fate === "lost";
-    const [x1, y1, ...rest] = mark.querySelector(".st-line").getAttribute("d").match(/-?[\d.]+/g).map(Number);
+    const [x1, y1, ...rest] = mark
+      .querySelector(".st-line")
+      .getAttribute("d")
+      .match(/-?[\d.]+/g)
+      .map(Number);
     const [x2, y2] = rest.slice(-2);
     const expected = [scale.x(sent_us), lanes.get(source), scale.x(flight.until_us), isLost ? y2 : lanes.get(target)];
     for (const [i, at] of [x1, y1, x2, y2].entries()) assert.ok(Math.abs(at - expected[i]) < 0.2, mark.outerHTML);
@@ -120,12 +132,28 @@ test("many messages become thin lines, and then bars", () => {
   const layer = document.createElementNS("http://www.w3.org/2000/svg", "g");
   const marks = new MessageMarks(layer);
   const lanes = layLanes(timeline, new Map(), 0, 0);
-  const window = { scale: new TimeScale(0), lanes, from: 0, to: 2000, now_us: 1e6, selected: null, clientOf: () => "A", key: "" };
+  const window = {
+    scale: new TimeScale(0),
+    lanes,
+    from: 0,
+    to: 2000,
+    now_us: 1e6,
+    selected: null,
+    clientOf: () => "A",
+    key: "",
+  };
   const counts = [HAIRS, HAIRS + 1, CROWD + 1].map((count) => {
-    marks.draw(Array.from({ length: count }, (_, i) => ({ ...timeline.flights[0], id: `m${i}` })), window);
+    marks.draw(
+      Array.from({ length: count }, (_, i) => ({ ...timeline.flights[0], id: `m${i}` })),
+      window,
+    );
     return [".st-message", ".st-hair", ".st-crowd"].map((name) => layer.querySelectorAll(name).length);
   });
-  assert.deepEqual(counts, [[HAIRS, 0, 0], [0, 1, 0], [0, 0, lanes.list.length]]);
+  assert.deepEqual(counts, [
+    [HAIRS, 0, 0],
+    [0, 1, 0],
+    [0, 0, lanes.list.length],
+  ]);
 });
 
 test("the arrow keys move between events, and Enter goes there", async () => {
@@ -167,7 +195,13 @@ test("the operations that prove a violation are marked", async () => {
 
 test("a held message has a level segment", async () => {
   const write = { type: "write", client: "A", key: "x", value: "apple" };
-  const page = await openDiagram(await runAt(6, [[0, write], [0.3, { type: "hold", message: "m1" }], [3, { type: "release", message: "m1" }]]));
+  const page = await openDiagram(
+    await runAt(6, [
+      [0, write],
+      [0.3, { type: "hold", message: "m1" }],
+      [3, { type: "release", message: "m1" }],
+    ]),
+  );
   await until(() => page.all("[data-flight=m1].delivered .st-stay").length === 1);
   assert.equal(page.all(".st-stay").length, 1);
 });

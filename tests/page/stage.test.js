@@ -5,7 +5,13 @@ import { layOut } from "../../static/js/draw/geometry.js";
 import { openPage, runAt, until } from "../support/page/page.js";
 
 const WRITE = { type: "write", client: "A", key: "x", value: "apple" };
-const CUT = { type: "partition", groups: [["A", "n4", "n5"], ["B", "n1", "n2", "n3"]] };
+const CUT = {
+  type: "partition",
+  groups: [
+    ["A", "n4", "n5"],
+    ["B", "n1", "n2", "n3"],
+  ],
+};
 
 const name = (element) => element.getAttribute("aria-label");
 const description = (element) => element.getAttribute("aria-description");
@@ -26,7 +32,16 @@ test("a narrow layout has the height of its stage", () => {
 });
 
 test("every cluster fits, on any screen", () => {
-  const sizes = [[1280, 800], [900, 480], [760, 400], [640, 360], [820, 700], [375, 420], [320, 400], [390, 274]];
+  const sizes = [
+    [1280, 800],
+    [900, 480],
+    [760, 400],
+    [640, 360],
+    [820, 700],
+    [375, 420],
+    [320, 400],
+    [390, 274],
+  ];
   for (const [width, height] of sizes) {
     for (const nodes of [1, 2, 3, 5, 9, 20, 50]) {
       for (const clients of [1, 2, 4, 9, 26]) {
@@ -40,7 +55,8 @@ test("every cluster fits, on any screen", () => {
           assert.ok(x - r >= 0 && x + r <= width && y - r >= 0 && y + r <= height, `${about}: ${x} ${y} is outside`);
         }
         for (const [i, a] of circles.entries()) {
-          for (const b of circles.slice(i + 1)) assert.ok(Math.hypot(a.x - b.x, a.y - b.y) >= a.r + b.r, `${about}: nodes overlap`);
+          for (const b of circles.slice(i + 1))
+            assert.ok(Math.hypot(a.x - b.x, a.y - b.y) >= a.r + b.r, `${about}: nodes overlap`);
           for (const b of squares) {
             const away = Math.hypot(Math.max(0, Math.abs(a.x - b.x) - b.r), Math.max(0, Math.abs(a.y - b.y) - b.r));
             assert.ok(away >= a.r, `${about}: a client covers a node`);
@@ -52,8 +68,18 @@ test("every cluster fits, on any screen", () => {
 });
 
 test("the status of each node, and its part in an operation", async () => {
-  const faults = [{ type: "crash", node: "n2" }, { type: "freeze", node: "n3" }, { type: "slow", node: "n4", factor: 3 }, { type: "skew", actor: "n5", skew_us: 5000 }, { type: "skew", actor: "B", skew_us: -250_000 }];
-  const page = await openStage(8, [[0, WRITE], [3, { type: "read", client: "B", key: "x" }], ...faults.map((fault) => [6, fault])]);
+  const faults = [
+    { type: "crash", node: "n2" },
+    { type: "freeze", node: "n3" },
+    { type: "slow", node: "n4", factor: 3 },
+    { type: "skew", actor: "n5", skew_us: 5000 },
+    { type: "skew", actor: "B", skew_us: -250_000 },
+  ];
+  const page = await openStage(8, [
+    [0, WRITE],
+    [3, { type: "read", client: "B", key: "x" }],
+    ...faults.map((fault) => [6, fault]),
+  ]);
   const nodes = page.all("#stage .node");
   assert.deepEqual(nodes.slice(0, 3).map(name), ["n1 apple v1·A newest", "n2 apple v1·A down", "n3 apple v1·A frozen"]);
   assert.deepEqual(nodes.map(description), [
@@ -63,7 +89,10 @@ test("the status of each node, and its part in an operation", async () => {
     "n4 is up. Its messages take 3 times as long.",
     "n5 is up. Its clock is off by +5 ms.",
   ]);
-  assert.deepEqual(nodes.map(({ dataset }) => dataset.status), ["up", "down", "frozen", "up", "up"]);
+  assert.deepEqual(
+    nodes.map(({ dataset }) => dataset.status),
+    ["up", "down", "frozen", "up", "up"],
+  );
   assert.deepEqual(page.texts("#stage .badge-mark"), ["slow ×3", "+5 ms", "−250 ms"]);
 
   // The read got the write from a node that's in both quorums.
@@ -74,31 +103,62 @@ test("the status of each node, and its part in an operation", async () => {
 });
 
 test("leaders, hints, and siblings are marked", async () => {
-  const led = await openStage(20, [[0, { type: "configure", strategy: "leader" }], [1, WRITE]]);
+  const led = await openStage(20, [
+    [0, { type: "configure", strategy: "leader" }],
+    [1, WRITE],
+  ]);
   assert.equal(led.all("#stage .badge-mark.leader").length, 1);
-  assert.deepEqual(led.all("#stage .node").slice(0, 2).map(description), ["n1 is up. It’s the leader in term 1.", "n2 is up. It’s a follower in term 1."]);
+  assert.deepEqual(led.all("#stage .node").slice(0, 2).map(description), [
+    "n1 is up. It’s the leader in term 1.",
+    "n2 is up. It’s a follower in term 1.",
+  ]);
 
   const sloppy = { type: "configure", n: 3, w: 2, r: 2, sloppy: true };
-  const hinted = await openStage(40, [[0, sloppy], [0, { type: "crash", node: "n2" }], [0, { type: "crash", node: "n3" }], [1, WRITE]]);
-  assert.match(description(hinted.all("#stage .node:has(.badge-mark.hints)")[0]), /It stores 1 hint for another node\./);
+  const hinted = await openStage(40, [
+    [0, sloppy],
+    [0, { type: "crash", node: "n2" }],
+    [0, { type: "crash", node: "n3" }],
+    [1, WRITE],
+  ]);
+  assert.match(
+    description(hinted.all("#stage .node:has(.badge-mark.hints)")[0]),
+    /It stores 1 hint for another node\./,
+  );
 
-  const split = await openStage(30, [[0, { type: "configure", versions: "vector", w: 1 }], [1, WRITE], [1, { ...WRITE, client: "B", value: "pear" }]]);
+  const split = await openStage(30, [
+    [0, { type: "configure", versions: "vector", w: 1 }],
+    [1, WRITE],
+    [1, { ...WRITE, client: "B", value: "pear" }],
+  ]);
   assert.deepEqual(split.texts("#stage .node.split .value"), Array(5).fill("apple / pear"));
 });
 
 test("a partition is one line, and a faulty link is one arrow", async () => {
-  const page = await openStage(3, [[0, CUT], [1, { type: "link", source: "n1", target: "n2", loss: 0.3 }], [1, { type: "link", source: "n3", target: "B", cut: true }]]);
+  const page = await openStage(3, [
+    [0, CUT],
+    [1, { type: "link", source: "n1", target: "n2", loss: 0.3 }],
+    [1, { type: "link", source: "n3", target: "B", cut: true }],
+  ]);
   assert.deepEqual([page.all("#stage .cut-line").length, page.all("#stage .island").length], [1, 2]);
-  assert.deepEqual(page.all("#stage [data-link]").map(name).sort(), ["Link from n1 to n2: 30% lost", "Link from n3 to B: cut"]);
+  assert.deepEqual(page.all("#stage [data-link]").map(name).sort(), [
+    "Link from n1 to n2: 30% lost",
+    "Link from n3 to B: cut",
+  ]);
   page.one("#stage [data-link='n3>B']").focus();
   page.key("Enter");
   await until(() => isPressed(page.one("#stage [data-link='n3>B']")));
-  const healed = await openStage(3, [[0, CUT], [2, { type: "heal" }]]);
+  const healed = await openStage(3, [
+    [0, CUT],
+    [2, { type: "heal" }],
+  ]);
   assert.equal(healed.all("#stage :is(.cut-line, .island, [data-link])").length, 0);
 });
 
 test("everything can be selected with the keyboard", async () => {
-  const page = await openStage(0.3, [[0, WRITE], [0.2, { type: "hold", message: "m1" }]]);
+  const page = await openStage(0.3, [
+    [0, WRITE],
+    [0.2, { type: "hold", message: "m1" }],
+  ]);
   const menus = [];
   page.document.addEventListener("menu", ({ detail: { kind, id } }) => menus.push(`${kind} ${id}`));
   assert.equal(name(page.one("[data-message=m1]")), "m1, put request, A to n2, held 1");
@@ -156,14 +216,25 @@ test("home replicas, long versions, a message to oneself, and titles of a compar
   ]);
   await until(() => page.texts(".stage-title").join() === "Last write wins,Version vectors");
   await page.says("#caption", /^First cluster · /);
-  const homes = page.all("#stage .node").filter((node) => node.querySelector(".home") && /home replica/.test(description(node)));
+  const homes = page
+    .all("#stage .node")
+    .filter((node) => node.querySelector(".home") && /home replica/.test(description(node)));
   assert.equal(homes.length, 3);
-  assert.deepEqual(homes.map(({ dataset }) => dataset.node), page.all("#stage .message").map(({ dataset }) => dataset.target).sort());
+  assert.deepEqual(
+    homes.map(({ dataset }) => dataset.node),
+    page
+      .all("#stage .message")
+      .map(({ dataset }) => dataset.target)
+      .sort(),
+  );
   const own = page.one("#stage .message[data-source=n1][data-target=n1]");
   const width = Number(own.querySelector("rect").getAttribute("width"));
   assert.equal(own.textContent, "5500");
   const x = (element) => parseFloat(element.getAttribute("transform").slice("translate(".length));
-  assert.ok(Math.abs(x(own) - x(page.one("#stage [data-node=n1]"))) - width / 2 > Number(page.one("#stage [data-node=n1] .body").getAttribute("r")));
+  assert.ok(
+    Math.abs(x(own) - x(page.one("#stage [data-node=n1]"))) - width / 2 >
+      Number(page.one("#stage [data-node=n1] .body").getAttribute("r")),
+  );
 });
 
 test("a client shows the value of another run that differs in nothing else (long)", async () => {

@@ -19,9 +19,17 @@ test("the curve can be read at any time after a write, and as a table", async ()
 
 test("the cluster's reads appear on the curve", async () => {
   await page.says("#staleness-measured", "No reads to measure yet");
-  for (const [client, action] of [["A", "write"], ["B", "read"], ["B", "read"]]) {
+  for (const [client, action] of [
+    ["A", "write"],
+    ["B", "read"],
+    ["B", "read"],
+  ]) {
     await page.command({ type: action, client, key: "x", ...(action === "write" && { value: "apple" }) });
-    await until(() => page.scene.operations[0]?.[1].type === action && page.scene.operations.every(([, { outcome }]) => outcome === "ok"));
+    await until(
+      () =>
+        page.scene.operations[0]?.[1].type === action &&
+        page.scene.operations.every(([, { outcome }]) => outcome === "ok"),
+    );
   }
   await page.press("#staleness-again");
   await page.says("#staleness-measured", "In this cluster, 2 of 2 reads were fresh.");

@@ -4,11 +4,18 @@ import { test } from "node:test";
 import { sceneAt } from "../../static/js/model/scene.js";
 import { openPage, runAt, textOf, until } from "../support/page/page.js";
 
-/** Open a run after everything has happened, and show its operations. @param {string} scenario @param {[number, object][]} [commands] */
+/**
+ * Open a run after everything has happened, and show its operations.
+ * @param {string} scenario
+ * @param {[number, object][]} [commands]
+ */
 async function ended(scenario, commands = []) {
   const page = await openPage(await runAt(500, commands, { scenario }));
   await page.press("#tab-story");
-  await until(() => page.all("#operations li").length && !page.app.run.waiting && page.app.drawn.changes >= 0 && !page.app.due.size);
+  await until(
+    () =>
+      page.all("#operations li").length && !page.app.run.waiting && page.app.drawn.changes >= 0 && !page.app.due.size,
+  );
   return page;
 }
 
@@ -128,11 +135,13 @@ test("a write that fails may surface", async () => {
 });
 
 test("a joining node is shown everywhere, also as tables", async () => {
-  const page = await openPage(await runAt(11, [
-    [0, { type: "configure", n: 3, w: 2, r: 2, latency: "EVEN" }],
-    [1, { type: "write", client: "A", key: "x", value: "apple" }],
-    [10, { type: "add_node" }],
-  ]));
+  const page = await openPage(
+    await runAt(11, [
+      [0, { type: "configure", n: 3, w: 2, r: 2, latency: "EVEN" }],
+      [1, { type: "write", client: "A", key: "x", value: "apple" }],
+      [10, { type: "add_node" }],
+    ]),
+  );
   assert.match(page.one("#stage g.node[data-node=n6]").getAttribute("aria-description"), /^n6 is joining/);
   await page.press("#conditions-list button", "n6 is joining");
   await page.says("#inspector-summary", "joining: gets its data before it answers reads");
@@ -187,17 +196,35 @@ test("the explanation fits what happened (long)", async () => {
     await page.says("#why p", text);
     return page;
   };
-  await explained(await ended("new-old-inversion"), "op4", "missed this write of pear, although an earlier read had returned it");
+  await explained(
+    await ended("new-old-inversion"),
+    "op4",
+    "missed this write of pear, although an earlier read had returned it",
+  );
   await explained(await ended("leader-dies"), "op3", "But another leader, n2, answered the read");
   await explained(await ended("skewed-clock"), "op2", "pear was written later and got OK, but it’s lost");
 
-  const [write, read] = [{ type: "write", client: "A", key: "x", value: "fig" }, { type: "read", client: "B", key: "x" }];
+  const [write, read] = [
+    { type: "write", client: "A", key: "x", value: "fig" },
+    { type: "read", client: "B", key: "x" },
+  ];
   const others = (at_ms, type) => ["n2", "n3", "n4", "n5"].map((node) => [at_ms, { type, node }]);
-  const failed = await ended("five-masters", [[0, { type: "configure", w: 1, latency: "EVEN" }], ...others(0, "crash"), [1, write], [9, read]]);
+  const failed = await ended("five-masters", [
+    [0, { type: "configure", w: 1, latency: "EVEN" }],
+    ...others(0, "crash"),
+    [1, write],
+    [9, read],
+  ]);
   await explained(failed, "op2", "A read needs its whole quorum (r = 3)");
   assert.doesNotMatch(failed.text("#why"), /luck/);
 
-  const page = await ended("five-masters", [[0, { type: "configure", r: 5, latency: "EVEN" }], ...others(0, "crash"), [1, write], ...others(5, "restart"), [9, read]]);
+  const page = await ended("five-masters", [
+    [0, { type: "configure", r: 5, latency: "EVEN" }],
+    ...others(0, "crash"),
+    [1, write],
+    ...others(5, "restart"),
+    [9, read],
+  ]);
   await explained(page, "op2", "That doesn’t remove it from the nodes that stored it");
   assert.match(page.text("[data-quorum=n1]"), /★/);
   await page.command({ type: "wipe", node: "n1" });
@@ -220,7 +247,11 @@ test("a stale read of the comparison cluster is explained by that cluster (long)
   await page.says("#why .missed", "B got x = apple");
 });
 
-/** Select an operation, and return its explanation as soon as the card has its heading. @param {import("../support/page/page.js").Page} page @param {string} id */
+/**
+ * Select an operation, and return its explanation as soon as the card has its heading.
+ * @param {import("../support/page/page.js").Page} page
+ * @param {string} id
+ */
 async function whyOf(page, id) {
   page.app.explain(id);
   await page.says("#inspector-title", id);
@@ -232,7 +263,16 @@ const FIG = { type: "write", client: "A", key: "x", value: "fig" };
 test("concurrent writes can cause a stale read in a linearizable run", async () => {
   const page = await ended("five-masters", [
     [0, { type: "configure", w: 1, r: 1, versions: "clock", latency: "EVEN" }],
-    [0, { type: "partition", groups: [["A", "n1", "n2", "n3"], ["B", "n4", "n5"]] }],
+    [
+      0,
+      {
+        type: "partition",
+        groups: [
+          ["A", "n1", "n2", "n3"],
+          ["B", "n4", "n5"],
+        ],
+      },
+    ],
     [1, FIG],
     [2, { ...FIG, client: "B", value: "pear" }],
     [9, { type: "read", client: "A", key: "x" }],
@@ -240,20 +280,37 @@ test("concurrent writes can cause a stale read in a linearizable run", async () 
   assert.equal(textIn(page, "op3", ".outcome"), "Stale");
   await page.says("#verdict", "Still linearizable");
   assert.match(await whyOf(page, "op3"), /^The read missed .* in either order/);
-  assert.match(await whyOf(page, "op1"), /^The write is OK.* A was cut off from n4 and n5. n1, n2, and n3 have fig now. On n4 and n5, it lost to a higher version: pear/);
+  assert.match(
+    await whyOf(page, "op1"),
+    /^The write is OK.* A was cut off from n4 and n5. n1, n2, and n3 have fig now. On n4 and n5, it lost to a higher version: pear/,
+  );
 });
 
 test("a write's explanation begins with its own outcome (long)", async () => {
-  const failed = await ended("five-masters", [[0, { type: "configure", w: 4, latency: "EVEN", timeout_us: 50_000 }], [0, { type: "crash", node: "n1" }], [0, { type: "freeze", node: "n2" }], [1, FIG]]);
+  const failed = await ended("five-masters", [
+    [0, { type: "configure", w: 4, latency: "EVEN", timeout_us: 50_000 }],
+    [0, { type: "crash", node: "n1" }],
+    [0, { type: "freeze", node: "n2" }],
+    [1, FIG],
+  ]);
   assert.match(await whyOf(failed, "op1"), /^The write failed .* 3 of the 4 needed. n1 was down. n2 was frozen./);
-  assert.match(await whyOf(await ended("coordinator-dies"), "op2"), /^The outcome is UNKNOWN because A got no answer from n1/);
+  assert.match(
+    await whyOf(await ended("coordinator-dies"), "op2"),
+    /^The outcome is UNKNOWN because A got no answer from n1/,
+  );
 });
 
 test("with a leader, the page doesn't talk about read quorums (long)", async () => {
-  const page = await ended("stale-follower", [[100, { type: "configure", w: 2 }], [101, FIG]]);
+  const page = await ended("stale-follower", [
+    [100, { type: "configure", w: 2 }],
+    [101, FIG],
+  ]);
   await page.says("#log li", "The leader now waits until 2 nodes have a write");
   assert.match(page.one("#stage [data-node=n1]").getAttribute("aria-label"), /leader$/);
-  assert.match(await whyOf(page, page.scene.operations.find(([, { value }]) => value === "fig")[0]), /^The write is OK. It needed 2 nodes, and n1.* n\d acknowledged it/);
+  assert.match(
+    await whyOf(page, page.scene.operations.find(([, { value }]) => value === "fig")[0]),
+    /^The write is OK. It needed 2 nodes, and n1.* n\d acknowledged it/,
+  );
 });
 
 test("a read that went back isn't called stale (long)", async () => {
@@ -261,10 +318,18 @@ test("a read that went back isn't called stale (long)", async () => {
   assert.equal(textIn(page, "op4", ".outcome"), "Went back");
   await page.says("#stage .stale-tag", "Went back");
   const workload = [0, { type: "workload", rate: 500, read_share: 0.8, keys: 1 }];
-  const busy = await ended("five-masters", [[0, { type: "configure", w: 1, r: 1, versions: "clock", latency: "LNKD-DISK" }], workload, [200, { type: "configure", w: 5 }]]);
+  const busy = await ended("five-masters", [
+    [0, { type: "configure", w: 1, r: 1, versions: "clock", latency: "LNKD-DISK" }],
+    workload,
+    [200, { type: "configure", w: 5 }],
+  ]);
   const { timeline } = busy.app;
   await until(() => timeline.from_us === 0);
   const isTagged = (at_us) => sceneAt(timeline, at_us, "x").clients.some(({ staleRead }) => staleRead);
-  assert.ok(timeline.all("stale_read", 500_000).some(([, { reason, known_us }]) => reason === "inversion" && known_us > 200_000));
+  assert.ok(
+    timeline
+      .all("stale_read", 500_000)
+      .some(([, { reason, known_us }]) => reason === "inversion" && known_us > 200_000),
+  );
   assert.deepEqual([199_000, 500_000].map(isTagged), [true, false]);
 });

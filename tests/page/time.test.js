@@ -81,7 +81,12 @@ test("playing the past to its end goes live", async () => {
 });
 
 test("the speed says how long a millisecond takes", async () => {
-  for (const [log10, text] of [["-3", "1 ms takes 1 s"], ["-2", "1 ms takes 0.1 s"], ["-4", "1 ms takes 10 s"], ["0", "real time"]]) {
+  for (const [log10, text] of [
+    ["-3", "1 ms takes 1 s"],
+    ["-2", "1 ms takes 0.1 s"],
+    ["-4", "1 ms takes 10 s"],
+    ["0", "real time"],
+  ]) {
     await page.fill("#speed", /** @type {string} */ (log10));
     await page.says("#reading", /** @type {string} */ (text));
   }
@@ -106,7 +111,9 @@ test("a paused room takes single steps, and is shown at its exact time", async (
 
 test("failed operations are marked above the scrubber", async () => {
   const down = ["n1", "n2", "n3"].map((node) => /** @type {[number, object]} */ ([0, { type: "crash", node }]));
-  const other = await openPage(await runAt(500, [...down, [1, { type: "write", client: "A", key: "x", value: "apple" }]]));
+  const other = await openPage(
+    await runAt(500, [...down, [1, { type: "write", client: "A", key: "x", value: "apple" }]]),
+  );
   await until(() => /^M[\d.]+ 0V10$/.test(other.document.querySelector("#marks .fail").getAttribute("d")));
 });
 

@@ -1,6 +1,6 @@
 /**
- * Everything is translated. These pages are in the test language, which has ⟦brackets⟧ around each text (tests/support/pseudo.py).
- * tests/browser/test_language.py checks whether longer texts fit.
+ * Everything is translated. These pages are in the test language, which has ⟦brackets⟧ around each text
+ * (tests/support/pseudo.py). tests/browser/test_language.py checks whether longer texts fit.
  */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -12,12 +12,22 @@ import { openPage, runAt, SERVER, until } from "../support/page/page.js";
 
 const ATTRIBUTES = ["aria-label", "aria-description", "aria-valuetext", "title", "placeholder", "alt"];
 /** Names and symbols that are the same in every language. */
-const SAME = /\b(?:n\d+|op\d+|m\d+|LNKD-DISK|LNKD-SSD|YMMR|WAN|EVEN|UNIFORM|EXPONENTIAL|PARETO|GIF|PNG|SVG|JSON|[0-9a-f]{8,})\b/g;
+const SAME =
+  /\b(?:n\d+|op\d+|m\d+|LNKD-DISK|LNKD-SSD|YMMR|WAN|EVEN|UNIFORM|EXPONENTIAL|PARETO|GIF|PNG|SVG|JSON|[0-9a-f]{8,})\b/g;
 /** Words that clients write in the lessons and in these tests. */
-const VALUES = new Set(JSON.stringify(JSON.parse(execFileSync(process.env.PYTHON ?? "python", ["-m", "tests.support.page.scripts"], { encoding: "utf8" }))).match(/(?<="value":")[^"]+/g)?.flatMap((value) => value.split(" ")));
+const VALUES = new Set(
+  JSON.stringify(
+    JSON.parse(
+      execFileSync(process.env.PYTHON ?? "python", ["-m", "tests.support.page.scripts"], { encoding: "utf8" }),
+    ),
+  )
+    .match(/(?<="value":")[^"]+/g)
+    ?.flatMap((value) => value.split(" ")),
+);
 
 /** @param {string} path */
-const inTestLanguage = (path) => path.replace(/(\?)?(#|$)/, (_, query, hash) => `${query ? "&" : "?"}lang=en-XA${hash}`);
+const inTestLanguage = (path) =>
+  path.replace(/(\?)?(#|$)/, (_, query, hash) => `${query ? "&" : "?"}lang=en-XA${hash}`);
 
 /** Check all texts that someone can see or hear, now or later. @param {any} document @param {string} where */
 function assertTranslated(document, where) {
@@ -27,7 +37,11 @@ function assertTranslated(document, where) {
     if (element.closest("script, style, noscript, code, [translate=no]")) continue;
     for (const node of element.childNodes) if (node.nodeType === 3) texts.push(node.data);
   }
-  const isEnglish = (/** @type {string} */ text) => outside(text).replace(SAME, " ").match(/[A-Za-z]{3,}/g)?.some((word) => !VALUES.has(word));
+  const isEnglish = (/** @type {string} */ text) =>
+    outside(text)
+      .replace(SAME, " ")
+      .match(/[A-Za-z]{3,}/g)
+      ?.some((word) => !VALUES.has(word));
   assert.deepEqual([...new Set(texts.map((text) => text.trim()).filter(isEnglish))], [], where);
 }
 
@@ -40,9 +54,19 @@ function outside(text) {
 test("the text of every page is translated", async () => {
   const { window } = await openPage(inTestLanguage("lessons"), { isReady: (page) => page.all("#progress").length > 0 });
   assertTranslated(window.document, "lessons");
-  const lessons = [...window.document.querySelectorAll("[data-lesson]")].map(({ dataset }) => `lessons/${dataset.lesson}`);
+  const lessons = [...window.document.querySelectorAll("[data-lesson]")].map(
+    ({ dataset }) => `lessons/${dataset.lesson}`,
+  );
   assert.equal(lessons.length, 16);
-  for (const path of [...lessons, "glossary", "linearizability", "privacy", "lessons/review", "embed/scenario/overlap", "r/none"]) {
+  for (const path of [
+    ...lessons,
+    "glossary",
+    "linearizability",
+    "privacy",
+    "lessons/review",
+    "embed/scenario/overlap",
+    "r/none",
+  ]) {
     const html = await (await fetch(SERVER + inTestLanguage(path))).text();
     assertTranslated(new window.DOMParser().parseFromString(html, "text/html"), path);
   }
@@ -78,7 +102,15 @@ test("the sandbox is translated in every state (long)", async () => {
     assertTranslated(page.document, state);
   };
   const message = page.all("#stage g.message")[0].dataset.message;
-  for (const [kind, id] of [["node", "n2"], ["node", "n3"], ["client", "A"], ["link", "A>n5"], ["message", message], ["operation", "op2"], ["operation", "op3"]]) {
+  for (const [kind, id] of [
+    ["node", "n2"],
+    ["node", "n3"],
+    ["client", "A"],
+    ["link", "A>n5"],
+    ["message", message],
+    ["operation", "op2"],
+    ["operation", "op3"],
+  ]) {
     page.app.selection.select(kind, id);
     await until(() => page.all(kind === "operation" ? "#why p" : "#inspector-title").length);
     await check(`${kind} ${id}`);
@@ -95,7 +127,9 @@ test("the sandbox is translated in every state (long)", async () => {
   ]) {
     if (control.startsWith("#")) page.document.querySelector(control).click();
     else page.document.body.dispatchEvent(new page.window.KeyboardEvent("keydown", { key: control, bubbles: true }));
-    await until(() => page.document.querySelector(content)).catch(() => assert.fail(`${control} doesn't show ${content}`));
+    await until(() => page.document.querySelector(content)).catch(() =>
+      assert.fail(`${control} doesn't show ${content}`),
+    );
     await check(control);
     page.document.querySelector("dialog[open]")?.close();
   }
@@ -116,7 +150,10 @@ test("a scenario and its verdict are translated", async () => {
 
 test("numbers use the plural forms of the language", () => {
   useWords({ x: "{count} plików", "x.one": "{count} plik", "x.few": "{count} pliki", "x.zero": "nic" }, "pl");
-  assert.deepEqual([0, 1, 3, 5, 22].map((count) => say("x", { count })), ["nic", "1 plik", "3 pliki", "5 plików", "22 pliki"]);
+  assert.deepEqual(
+    [0, 1, 3, 5, 22].map((count) => say("x", { count })),
+    ["nic", "1 plik", "3 pliki", "5 plików", "22 pliki"],
+  );
 });
 
 test("Hebrew and Arabic names can't change the order of the words around them", () => {

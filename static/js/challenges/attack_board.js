@@ -42,8 +42,11 @@ export class AttackBoard {
   /** Its faults. A choice of how long to delay a message only confuses, unless the best solution needs it. */
   get options() {
     const all = this.point?.options ?? [];
-    const has = (/** @type {Fault[]} */ faults, /** @type {string} */ variant) => faults.some((fault) => this.variant(fault) === variant);
-    return has(all, "delay_end") && !has(this.challenge.best, "delay") ? all.filter((fault) => this.variant(fault) !== "delay") : all;
+    const has = (/** @type {Fault[]} */ faults, /** @type {string} */ variant) =>
+      faults.some((fault) => this.variant(fault) === variant);
+    return has(all, "delay_end") && !has(this.challenge.best, "delay")
+      ? all.filter((fault) => this.variant(fault) !== "delay")
+      : all;
   }
 
   get at_us() {
@@ -67,23 +70,35 @@ export class AttackBoard {
     return this.picks.flat().some((fault) => isSame(fault, option));
   }
 
-  /** Remove some of this point's faults, and add another. @param {(fault: Fault) => boolean} isRemoved @param {Fault} [added] */
+  /**
+   * Remove some of this point's faults, and add another.
+   * @param {(fault: Fault) => boolean} isRemoved
+   * @param {Fault} [added]
+   */
   async replace(isRemoved, added) {
-    const picks = this.picks.with(-1, (this.picks.at(-1) ?? []).filter((fault) => !isRemoved(fault)).concat(added ?? []));
+    const picks = this.picks.with(
+      -1,
+      (this.picks.at(-1) ?? []).filter((fault) => !isRemoved(fault)).concat(added ?? []),
+    );
     if (picks.flat().length > this.budget) toast(say("challenges.spent"));
     else await this.run(picks);
   }
 
   /** @param {Fault} option */
   async toggle(option) {
-    if (this.options.some((one) => isSame(one, option))) await this.replace((fault) => excludes(option, fault), this.isPicked(option) ? undefined : option);
+    if (this.options.some((one) => isSame(one, option)))
+      await this.replace((fault) => excludes(option, fault), this.isPicked(option) ? undefined : option);
   }
 
-  /** Give a node, client, or message its next fault, or none after the last. The longest delay is first. @param {string} target */
+  /**
+   * Give a node, client, or message its next fault, or none after the last. The longest delay is first.
+   * @param {string} target
+   */
   async cycle(target) {
     const options = this.options.filter((option) => option.target === target).reverse();
     const next = options[options.findLastIndex((option) => this.isPicked(option)) + 1];
-    if (options.length) await this.replace((fault) => fault.target === target || (next !== undefined && excludes(next, fault)), next);
+    if (options.length)
+      await this.replace((fault) => fault.target === target || (next !== undefined && excludes(next, fault)), next);
   }
 
   /** Play to the next choice point or the end. Pressing again skips the animation. @param {boolean} toEnd */
@@ -93,7 +108,10 @@ export class AttackBoard {
     do this.picks.push([]);
     while (toEnd && this.point);
     const operation = this.point ? null : result.walkthrough.steps.findLast((step) => step.operation)?.operation;
-    this.playback.play(this.timeline, at_us, this.at_us, { operation, onEnd: () => this.point || game.finish(this.picks.flat(), result) });
+    this.playback.play(this.timeline, at_us, this.at_us, {
+      operation,
+      onEnd: () => this.point || game.finish(this.picks.flat(), result),
+    });
   }
 
   async back() {
@@ -104,8 +122,11 @@ export class AttackBoard {
     const { space, slug } = this.challenge;
     const turn = this.game.shown ? null : this.point?.turn;
     const cluster = this.timeline.at("cluster", "cluster", 0);
-    // All messages take equally long, so replies come in the order of the requests. Learners shouldn't have to guess it.
-    const first = this.result?.changes.find(({ fields }) => fields?.kind === "operation" && fields.type === "read" && fields.asked.length)?.fields;
+    // All messages take equally long, so replies come in the order of the requests. Learners shouldn't have to guess
+    // it.
+    const first = this.result?.changes.find(
+      ({ fields }) => fields?.kind === "operation" && fields.type === "read" && fields.asked.length,
+    )?.fields;
     const asksAll = first?.kind === "operation" && cluster?.strategy === "client" && cluster.read_from === "all";
     return html`${clusterChips(cluster ?? {})}
       <ol class="challenge-steps">${space.operations.map((operation, i) => html`<li aria-current=${i === turn ? "step" : nothing}>${stepText(operation)}</li>`)}</ol>
@@ -114,7 +135,8 @@ export class AttackBoard {
 
   picture() {
     // Before the first step, there's only the write of the old value to report.
-    const steps = this.point?.turn || this.game.shown?.result.won === false ? this.result?.walkthrough.steps.slice(0, -1) : [];
+    const steps =
+      this.point?.turn || this.game.shown?.result.won === false ? this.result?.walkthrough.steps.slice(0, -1) : [];
     const outcome = steps?.findLast(({ until_us, operation }) => operation && until_us <= this.at_us);
     return html`<p class="caption" role="status" tabindex="-1">${this.question()} <span class="soft">${outcome?.sentences.map(sentenceText).join(" ")}</span></p>${this.box}`;
   }
@@ -124,12 +146,15 @@ export class AttackBoard {
     if (!point) return this.game.shown?.result.won ? sentenceText(this.game.shown.result.feedback) : "";
     const operation = this.challenge.space.operations[point.turn];
     if (!operation) return say("challenges.ask.after");
-    return say(point.options.some(isOfMessage) ? "challenges.ask.during" : "challenges.ask.before", { step: stepText(operation) });
+    return say(point.options.some(isOfMessage) ? "challenges.ask.during" : "challenges.ask.before", {
+      step: stepText(operation),
+    });
   }
 
   controls() {
     const { game, result, budget, options } = this;
-    const labelOf = (/** @type {Fault} */ option) => say(`challenges.option.${this.variant(option)}`, factsOf(option, result));
+    const labelOf = (/** @type {Fault} */ option) =>
+      say(`challenges.option.${this.variant(option)}`, factsOf(option, result));
     const button = (/** @type {Fault} */ option) =>
       html`<button class="button" type="button" aria-pressed=${this.isPicked(option)} @click=${() => game.act(() => this.toggle(option))}>${factsOf(option, result).target}</button>`;
     const group = (/** @type {string} */ label) =>
@@ -165,7 +190,11 @@ function isOfMessage({ kind }) {
   return kind === "loss" || kind === "delay";
 }
 
-/** Of one choice point: a message has only one fate, and a request goes to only one node. @param {Fault} a @param {Fault} b */
+/**
+ * Of one choice point: a message has only one fate, and a request goes to only one node.
+ * @param {Fault} a
+ * @param {Fault} b
+ */
 function excludes(a, b) {
   return isOfMessage(a) ? a.target === b.target : a.kind === b.kind && (a.kind === "reroute" || a.target === b.target);
 }
@@ -173,6 +202,9 @@ function excludes(a, b) {
 /** Return the facts for a sentence about a fault. @param {Fault} fault @param {AttackResult | null} result */
 function factsOf({ target, turn }, result) {
   const state = result?.changes.find(({ id }) => id === target)?.fields;
-  const message = state?.kind === "message" && { target: say("challenges.message", { source: state.source, target: state.target }), type: messageName(state.type) };
+  const message = state?.kind === "message" && {
+    target: say("challenges.message", { source: state.source, target: state.target }),
+    type: messageName(state.type),
+  };
   return { target, type: "", step: turn + 1, ...message };
 }

@@ -20,7 +20,9 @@ export class DesignBoard {
     this.game = game;
     this.challenge = challenge;
     /** @type {Design} */
-    this.design = Object.fromEntries(Object.entries(challenge.prices).map(([name, [cheapest]]) => [name, cheapest?.[0] ?? 0]));
+    this.design = Object.fromEntries(
+      Object.entries(challenge.prices).map(([name, [cheapest]]) => [name, cheapest?.[0] ?? 0]),
+    );
     this.isTesting = false;
   }
 
@@ -52,7 +54,10 @@ export class DesignBoard {
     const { met = -1 } = /** @type {{ met?: number }} */ (this.game.shown?.result ?? {});
     const row = (/** @type {Requirement} */ need, /** @type {number} */ place) => {
       const state = place < met ? "met" : place === met ? "failed" : "open";
-      const text = need.kind === "safety" ? say(`challenges.requirement.${need.name}`) : say(`challenges.requirement.${need.operation}`, {}, need.crashes);
+      const text =
+        need.kind === "safety"
+          ? say(`challenges.requirement.${need.name}`)
+          : say(`challenges.requirement.${need.operation}`, {}, need.crashes);
       return html`<li data-state=${state}><span role="img" aria-label=${say(`challenges.state.${state}`)}>${SIGNS[state]}</span> ${text}</li>`;
     };
     return html`${clusterChips(this.challenge.fixed)}<ul class="challenge-requirements">${this.challenge.requirements.map(row)}</ul>`;
@@ -60,13 +65,17 @@ export class DesignBoard {
 
   picture() {
     const { prices } = this.challenge;
-    const settings = settingNames(prices).map((name) => html`<fieldset class="row">
+    const settings = settingNames(prices).map(
+      (name) => html`<fieldset class="row">
       <legend>${settingName(name)}</legend>
-      ${prices[name]?.map(([value, price]) => html`<label class="button">
+      ${prices[name]?.map(
+        ([value, price]) => html`<label class="button">
         <input type="radio" name=${name} value=${value} .checked=${live(this.design[name] === value)} ?disabled=${this.isTooLarge(name, value)} @change=${() => this.game.act(() => this.choose(name, value))}>
         ${valueText({ name }, value || false)} <span class="soft">${say("challenges.score.build", {}, price)}</span>
-      </label>`)}
-    </fieldset>`);
+      </label>`,
+      )}
+    </fieldset>`,
+    );
     return html`<p class="caption" tabindex="-1">${say("challenges.choose")}</p><div class="challenge-shop">${settings}</div>`;
   }
 

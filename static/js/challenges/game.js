@@ -46,7 +46,8 @@ export class Game {
   async open(solution) {
     const { challenge } = this;
     // Anyone can write a link, so its par has to be proven.
-    if (!challenge.slug && !(await judge(challenge, challenge.best)).won) throw new Error("the best solution doesn't win");
+    if (!challenge.slug && !(await judge(challenge, challenge.best)).won)
+      throw new Error("the best solution doesn't win");
     await this.board.start();
     if (solution) await this.review({ whose: "shared", solution, result: await judge(challenge, solution) });
     this.draw();
@@ -54,7 +55,10 @@ export class Game {
 
   /** Handle input in order, even if it's faster than the server, and then draw. @param {() => unknown} action */
   act(action) {
-    this.queue = this.queue.then(action).catch((error) => toast(error.message)).then(() => this.draw());
+    this.queue = this.queue
+      .then(action)
+      .catch((error) => toast(error.message))
+      .then(() => this.draw());
   }
 
   /** @param {string} code its label @param {() => unknown} action @param {string} [style] */
@@ -109,7 +113,8 @@ export class Game {
 
   draw() {
     const { challenge, board, shown } = this;
-    show(html`<div class="challenge">
+    show(
+      html`<div class="challenge">
       <div class="card challenge-brief">
         <p class="card-head">${backLink()} <strong>${say("challenges.par_of", { score: say(`challenges.score.${challenge.kind}`, {}, parOf(challenge)) })}</strong></p>
         <h1 tabindex="-1">${textOf(challenge, "title")}</h1>
@@ -121,14 +126,18 @@ export class Game {
         <div class="card challenge-controls">${shown ? this.outcome(shown) : board.controls()}</div>
       </div>
       <div class="challenge-notes">${this.comparison()}${this.history()}</div>
-    </div>`, this.root);
+    </div>`,
+      this.root,
+    );
   }
 
   /** @param {Attempt} attempt */
   outcome({ whose, result: { won, score, feedback } }) {
     const { challenge, next } = this;
     const over = score - parOf(challenge);
-    const title = !won ? say(`challenges.result.lost.${challenge.kind}`) : say(over > 0 ? "challenges.result.over" : "challenges.result.par", {}, over);
+    const title = !won
+      ? say(`challenges.result.lost.${challenge.kind}`)
+      : say(over > 0 ? "challenges.result.over" : "challenges.result.par", {}, over);
     const movesOn = next && won && this.attempts.some(({ result }) => result.won);
     return html`<div class="challenge-result" role="status" tabindex="-1" data-won=${won}>
         <h2><span aria-hidden="true">${won ? "✓" : "✗"}</span> ${whose === "yours" || !won ? title : say(`challenges.whose.${whose}`)}</h2>

@@ -11,7 +11,18 @@ import { listLink } from "./links.js";
 
 const SIZES = ["nodes", "n", "w", "r"];
 /** The other settings that are worth a mention, unless they have these values. */
-const PLAIN = { strategy: "client", versions: "counter", write_to: "all", read_from: "all", read_repair: "off", follower_reads: false, sloppy: false, gossip_every_us: 0, failover_us: 0, retries: 0 };
+const PLAIN = {
+  strategy: "client",
+  versions: "counter",
+  write_to: "all",
+  read_from: "all",
+  read_repair: "off",
+  follower_reads: false,
+  sloppy: false,
+  gossip_every_us: 0,
+  failover_us: 0,
+  retries: 0,
+};
 
 /** Return the names of some settings, in the order to show them. @param {object} settings */
 export function settingNames(settings) {
@@ -25,12 +36,15 @@ export function settingName(name) {
 
 /** @param {string} name @param {unknown} value */
 export function settingText(name, value) {
-  return name.length === 1 ? `${name} = ${value}` : say("challenges.setting", { name: settingName(name), value: valueText({ name }, value) });
+  return name.length === 1
+    ? `${name} = ${value}`
+    : say("challenges.setting", { name: settingName(name), value: valueText({ name }, value) });
 }
 
 /** @param {Record<string, any>} cluster some of its settings */
 export function clusterChips(cluster) {
-  const sizes = cluster.strategy === "leader" ? ["nodes", "w"] : [...(cluster.nodes === cluster.n ? [] : ["nodes"]), "n", "w", "r"];
+  const sizes =
+    cluster.strategy === "leader" ? ["nodes", "w"] : [...(cluster.nodes === cluster.n ? [] : ["nodes"]), "n", "w", "r"];
   const special = Object.entries(PLAIN).flatMap(([name, plain]) => (cluster[name] === plain ? [] : [name]));
   return html`<ul class="cluster-chips">${[...sizes, ...special].filter((name) => name in cluster).map((name) => html`<li>${settingText(name, cluster[name])}</li>`)}</ul>`;
 }
@@ -40,7 +54,12 @@ export function stepText({ type, client, value = "" }) {
   return say(`challenges.step.${type}`, { client, value });
 }
 
-/** A row of circles. The filled ones beyond par have another color. @param {number} count @param {number} filled @param {number} par */
+/**
+ * A row of circles. The filled ones beyond par have another color.
+ * @param {number} count
+ * @param {number} filled
+ * @param {number} par
+ */
 export function pips(count, filled, par) {
   return html`<span class="pips" aria-hidden="true">${Array.from({ length: count }, (_, i) => html`<i class=${i >= filled ? "" : i < par ? "filled" : "over"}></i>`)}</span>`;
 }

@@ -40,7 +40,8 @@ export function readLink(builtIn) {
   if (!play && !custom) return {};
   const challenge = custom ? { ...decode(custom), kind: "break", slug: "" } : builtIn.find(({ slug }) => slug === play);
   if (!challenge) throw new Error(`unknown challenge: ${play}`);
-  if (custom && !(Array.isArray(challenge.best) && challenge.best.length <= FAULTS_MAX)) throw new Error("invalid solution");
+  if (custom && !(Array.isArray(challenge.best) && challenge.best.length <= FAULTS_MAX))
+    throw new Error("invalid solution");
   return { challenge, solution: solution && decode(solution) };
 }
 

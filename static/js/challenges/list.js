@@ -22,10 +22,12 @@ export function challengeList(all, problem = "") {
     <p class="lead">${say("challenges.about")}</p>
     ${problem ? html`<p class="problem" role="alert">${problem}</p>` : nothing}
     <div class="card challenge-next">
-      ${next
-        ? html`<div><p class="soft">${say("challenges.next")} · ${say("challenges.progress", { solved, total: all.length })}</p><h2>${textOf(next, "title")}</h2><p>${textOf(next, "goal")}</p></div>
+      ${
+        next
+          ? html`<div><p class="soft">${say("challenges.next")} · ${say("challenges.progress", { solved, total: all.length })}</p><h2>${textOf(next, "title")}</h2><p>${textOf(next, "goal")}</p></div>
           <a class="button primary" href=${challengeLink(next)}>${say("challenges.play")}</a>`
-        : html`<h2>${say("challenges.all_done")}</h2>`}
+          : html`<h2>${say("challenges.all_done")}</h2>`
+      }
     </div>
     <div class="challenge-columns">${["break", "build"].map(column)}</div>
     <p class="go"><a class="button" href=${makerLink({ nodes: 3, n: 3, w: 1, r: 1 })}>${say("challenges.make.title")}</a></p>

@@ -48,18 +48,40 @@ export class ChallengeMaker {
     const data = new FormData(form);
     // Without a latency profile, every message takes 1 ms, so messages travel in waves that are easy to pick from.
     const { nodes, kind: _kind, overlap: _overlap, latency: _latency, ...settings } = this.cluster;
-    const operations = data.getAll("step").flatMap((action, turn) => (action ? [operationOf(String(action), turn)] : []));
-    const space = { nodes, settings, operations, old_value: OLD_VALUE, guarantee: String(data.get("guarantee")), faults: data.getAll("fault").map(String) };
+    const operations = data
+      .getAll("step")
+      .flatMap((action, turn) => (action ? [operationOf(String(action), turn)] : []));
+    const space = {
+      nodes,
+      settings,
+      operations,
+      old_value: OLD_VALUE,
+      guarantee: String(data.get("guarantee")),
+      faults: data.getAll("fault").map(String),
+    };
     /** @type {BreakChallenge} */
-    const challenge = { kind: "break", slug: "", title: String(data.get("title")), story: String(data.get("story")), space, best: [] };
+    const challenge = {
+      kind: "break",
+      slug: "",
+      title: String(data.get("title")),
+      story: String(data.get("story")),
+      space,
+      best: [],
+    };
     this.draw(say("challenges.make.searching", { runs: 0 }));
     if ((await judge(challenge, [])).won) return this.draw(say("challenges.make.trivial"));
-    for await (const line of lines("search", { method: "POST", body: JSON.stringify({ space, faults_max: FAULTS_MAX }) })) {
+    for await (const line of lines("search", {
+      method: "POST",
+      body: JSON.stringify({ space, faults_max: FAULTS_MAX }),
+    })) {
       if (line.error) throw new Error(line.error.sentence);
       // Make sure that the solution's run isn't too long to play.
       const par = line.faults && (await judge(challenge, line.faults)).score;
       if (revision !== this.revision || !this.root.isConnected) return;
-      this.draw(say(`challenges.make.${line.status ?? "searching"}`, { ...line, par }), par && challengeLink({ ...challenge, best: line.faults }));
+      this.draw(
+        say(`challenges.make.${line.status ?? "searching"}`, { ...line, par }),
+        par && challengeLink({ ...challenge, best: line.faults }),
+      );
     }
   }
 
@@ -72,11 +94,15 @@ export class ChallengeMaker {
       this.revision += 1;
       this.draw();
     };
-    const step = (/** @type {string} */ _, /** @type {number} */ turn) => html`<select name="step" aria-label=${say("challenges.make.step", { step: turn + 1 })} ?required=${turn === 0}>
+    const step = (
+      /** @type {string} */ _,
+      /** @type {number} */ turn,
+    ) => html`<select name="step" aria-label=${say("challenges.make.step", { step: turn + 1 })} ?required=${turn === 0}>
       <option value="">${say("challenges.make.no_step")}</option>
       ${ACTIONS.map((action) => html`<option value=${action}>${stepText(operationOf(action, turn))}</option>`)}
     </select>`;
-    show(html`<form class="reading challenge-maker" @submit=${submit} @input=${edit}>
+    show(
+      html`<form class="reading challenge-maker" @submit=${submit} @input=${edit}>
       <div>${backLink()}<h1 tabindex="-1">${say("challenges.make.title")}</h1></div>
       <fieldset><legend>${say("challenges.make.cluster")}</legend>${clusterChips(this.cluster)}<p class="soft">${say("challenges.make.about")}</p></fieldset>
       <label>${say("challenges.make.name")} <input name="title" required maxlength="60"></label>
@@ -92,7 +118,9 @@ export class ChallengeMaker {
       </fieldset>
       <p class="row"><button class="button primary" type="submit">${say("challenges.make.submit")}</button> <span role="status">${status}</span></p>
       ${link ? html`${linkField(say("challenges.make.link"), link)}<p><a class="button" href=${link}>${say("challenges.play")}</a></p>` : nothing}
-    </form>`, this.root);
+    </form>`,
+      this.root,
+    );
   }
 }
 

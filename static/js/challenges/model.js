@@ -6,13 +6,17 @@
  *
  * @typedef {{ kind: string, target: string, turn: number }} Fault
  * @typedef {{ type: string, client: string, key: string, value?: string }} Operation
- * @typedef {{ nodes: number, settings: object, guarantee: string, operations: Operation[], old_value?: string | null, faults: string[] }} Space
+ * @typedef {{ nodes: number, settings: object, guarantee: string, operations: Operation[], old_value?: string | null,
+ *   faults: string[] }} Space
  * @typedef {Record<string, boolean | number | string>} Design
- * @typedef {{ kind: "availability", operation: string, crashes: number } | { kind: "safety", name: string }} Requirement
+ * @typedef {{ kind: "availability", operation: string, crashes: number } | { kind: "safety", name: string }}
+ *   Requirement
  *
- * @typedef {{ kind: "break", slug: string, space: Space, best: Fault[], title?: string, story?: string }} BreakChallenge a
+ * @typedef {{ kind: "break", slug: string, space: Space, best: Fault[], title?: string, story?: string }}
+ *   BreakChallenge a
  *   teacher's challenge has its own texts, and an empty slug
- * @typedef {{ kind: "build", slug: string, fixed: Design, prices: Record<string, [Design[string], number][]>, requirements: Requirement[], best: Design }} BuildChallenge
+ * @typedef {{ kind: "build", slug: string, fixed: Design, prices: Record<string, [Design[string], number][]>,
+ *   requirements: Requirement[], best: Design }} BuildChallenge
  * @typedef {BreakChallenge | BuildChallenge} Challenge
  * @typedef {Fault[] | Design} Solution
  *
@@ -38,11 +42,17 @@ export async function judge(challenge, solution) {
   return answer;
 }
 
-/** @param {Challenge} challenge @param {"title" | "goal" | "hint" | "takeaway"} part @returns {string} "": it has none */
+/**
+ * @param {Challenge} challenge
+ * @param {"title" | "goal" | "hint" | "takeaway"} part
+ * @returns {string} "": it has none
+ */
 export function textOf(challenge, part) {
   if (challenge.slug || challenge.kind === "build") return say(`challenge.${challenge.slug}.${part}`);
   const { title = "", story = "", space } = challenge;
-  return { title: `${title}`, goal: `${story} ${say(`challenges.goal.${space.guarantee}`)}`, hint: "", takeaway: "" }[part];
+  return { title: `${title}`, goal: `${story} ${say(`challenges.goal.${space.guarantee}`)}`, hint: "", takeaway: "" }[
+    part
+  ];
 }
 
 /** @param {BuildChallenge} challenge @param {Design} design */
@@ -65,7 +75,11 @@ export function saveScore(challenge, score) {
   if (challenge.slug && score < scoreOf(challenge)) keep(SCORE + challenge.slug, String(score));
 }
 
-/** Suggest the next unsolved challenge, or else one that's over par. @param {Challenge[]} all @param {Challenge} [current] */
+/**
+ * Suggest the next unsolved challenge, or else one that's over par.
+ * @param {Challenge[]} all
+ * @param {Challenge} [current]
+ */
 export function suggestion(all, current) {
   const place = current ? all.indexOf(current) : -1;
   const others = [...all.slice(place + 1), ...all.slice(0, Math.max(place, 0))];

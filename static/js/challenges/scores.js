@@ -9,7 +9,9 @@ const SCORES_MAX = 500;
 export function exportScores() {
   try {
     const names = Object.keys(localStorage).filter((name) => name.startsWith(SCORE));
-    return names.length ? Object.fromEntries(names.map((name) => [name.slice(SCORE.length), Number(recall(name))])) : undefined;
+    return names.length
+      ? Object.fromEntries(names.map((name) => [name.slice(SCORE.length), Number(recall(name))]))
+      : undefined;
   } catch {
     return undefined;
   }
@@ -19,6 +21,7 @@ export function exportScores() {
 export function importScores(scores) {
   for (const [slug, score] of Object.entries(scores ?? {}).slice(0, SCORES_MAX)) {
     const best = Number(recall(SCORE + slug)) || Infinity;
-    if (/^[\w-]{1,64}$/.test(slug) && typeof score === "number" && score > 0 && score < best) keep(SCORE + slug, String(score));
+    if (/^[\w-]{1,64}$/.test(slug) && typeof score === "number" && score > 0 && score < best)
+      keep(SCORE + slug, String(score));
   }
 }

@@ -24,7 +24,12 @@ const ROLES = /** @type {const} */ (["owner", "assistant", "student", "viewer"])
 export function knownClasses() {
   try {
     const stored = JSON.parse(recall(CLASSES) ?? "[]");
-    return new Map(stored.filter((/** @type {any} */ entry) => typeof entry?.[0] === "string" && typeof entry[1]?.keys === "object" && entry[1].keys));
+    return new Map(
+      stored.filter(
+        (/** @type {any} */ entry) =>
+          typeof entry?.[0] === "string" && typeof entry[1]?.keys === "object" && entry[1].keys,
+      ),
+    );
   } catch {
     return new Map();
   }
@@ -88,7 +93,10 @@ export async function createClass(wanted) {
   keepKey(class_id, "owner", key, wanted.title);
   if (account) {
     const before = fromAccount();
-    keep(FROM_ACCOUNT, JSON.stringify({ account, classes: [class_id, ...(before.account === account ? before.classes : [])] }));
+    keep(
+      FROM_ACCOUNT,
+      JSON.stringify({ account, classes: [class_id, ...(before.account === account ? before.classes : [])] }),
+    );
   }
   location.assign(keepLanguage(`teach/${class_id}`));
   return null;
@@ -147,7 +155,9 @@ export async function keepAccountTokens() {
   if (!("account" in answer)) return false;
   keepTokens(answer);
   keep(FROM_ACCOUNT, null);
-  return answer.classes.every((/** @type {{ id: string, key: string }} */ { id, key }) => keyTo(id, ["owner"])?.key === key);
+  return answer.classes.every(
+    (/** @type {{ id: string, key: string }} */ { id, key }) => keyTo(id, ["owner"])?.key === key,
+  );
 }
 
 /** @returns {Promise<any>} AccountTokens, or an error */

@@ -1,6 +1,6 @@
 /**
- * How the teacher runs the class: its name and code in the header, and a card that sets what students do, whether they're
- * paused, and what the projector shows.
+ * How the teacher runs the class: its name and code in the header, and a card that sets what students do, whether
+ * they're paused, and what the projector shows.
  *
  * @import { App } from "../app.js"
  * @import { ClassView } from "../protocol.js"
@@ -25,9 +25,17 @@ export function startControls(app, classroom, prompt) {
   const end = byId("class-end", HTMLButtonElement);
   end.addEventListener("click", () => {
     closePops();
-    prompt.ask({ title: say("classroom.end_title"), hint: say("classroom.end_hint"), go: say("classroom.end_go"), command: () => ({ type: "end" }) });
+    prompt.ask({
+      title: say("classroom.end_title"),
+      hint: say("classroom.end_hint"),
+      go: say("classroom.end_go"),
+      command: () => ({ type: "end" }),
+    });
   });
-  classroom.on(["class", "seat"], () => (end.hidden = classroom.seat?.role !== "owner" || classroom.seen?.ended !== false));
+  classroom.on(
+    ["class", "seat"],
+    () => (end.hidden = classroom.seat?.role !== "owner" || classroom.seen?.ended !== false),
+  );
   byId("class-out", HTMLDialogElement).addEventListener("cancel", (event) => event.preventDefault());
   classroom.on(["out"], () => leave(classroom));
 }
@@ -62,7 +70,8 @@ function startHeader(app, classroom, prompt) {
     });
   };
   for (const button of [title, openRename]) button.addEventListener("click", rename);
-  for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll("[data-report]"))) link.href = keepLanguage(`teach/${classroom.id}/report`);
+  for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll("[data-report]")))
+    link.href = keepLanguage(`teach/${classroom.id}/report`);
 
   classroom.on(["class", "roster"], () => {
     const { seen, rows } = classroom;
@@ -79,14 +88,18 @@ function startHeader(app, classroom, prompt) {
     tell(byId("class-here", HTMLElement), say("classroom.here", {}, here));
     tell(byId("class-hands-count", HTMLElement), String(hands));
     byId("class-hands", HTMLElement).hidden = hands === 0;
-    byId("class-people", HTMLElement).setAttribute("aria-label", hands ? say("classroom.people_hands", { here }, hands) : say("classroom.people", {}, here));
+    byId("class-people", HTMLElement).setAttribute(
+      "aria-label",
+      hands ? say("classroom.people_hands", { here }, hands) : say("classroom.people", {}, here),
+    );
   });
   // Announce each raised hand once.
   classroom.on(["roster"], () => {
     const rows = classroom.rows.filter(({ hand }) => hand !== null);
     const news = rows.filter(({ id }) => raised && !raised.has(id));
     raised = new Set(rows.map(({ id }) => id));
-    if (news.length) tell(byId("class-said", HTMLElement), news.map(({ name }) => say("classroom.hand_rose", { name })).join(" "));
+    if (news.length)
+      tell(byId("class-said", HTMLElement), news.map(({ name }) => say("classroom.hand_rose", { name })).join(" "));
   });
 }
 
@@ -105,16 +118,30 @@ class ModeCard {
     /** The mode that the teacher is setting up. @type {"hands_on" | "own_copy" | null} */
     this.plan = null;
     this.isStarting = false;
-    options(this.groups, Array.from({ length: app.boot.limits?.groups ?? 1 }, (_, i) => [String(i + 1), say("classroom.groups_of", {}, i + 1)]));
-    for (const button of this.modes) button.addEventListener("click", () => this.choose(/** @type {ClassView["mode"]} */ (button.dataset.mode)));
-    for (const button of this.boards) button.addEventListener("click", () => void classroom.do({ type: "show", board: /** @type {ClassView["board"]} */ (button.dataset.board) }));
+    options(
+      this.groups,
+      Array.from({ length: app.boot.limits?.groups ?? 1 }, (_, i) => [
+        String(i + 1),
+        say("classroom.groups_of", {}, i + 1),
+      ]),
+    );
+    for (const button of this.modes)
+      button.addEventListener("click", () => this.choose(/** @type {ClassView["mode"]} */ (button.dataset.mode)));
+    for (const button of this.boards)
+      button.addEventListener(
+        "click",
+        () => void classroom.do({ type: "show", board: /** @type {ClassView["board"]} */ (button.dataset.board) }),
+      );
     this.form.addEventListener("submit", (event) => {
       event.preventDefault();
       void this.start();
     });
     byId("plan-no", HTMLButtonElement).addEventListener("click", () => this.cancel());
     this.freeze.addEventListener("click", () => void classroom.do({ type: "freeze", on: !classroom.seen?.frozen }));
-    byId("class-thaw", HTMLButtonElement).addEventListener("click", () => void classroom.do({ type: "freeze", on: false }));
+    byId("class-thaw", HTMLButtonElement).addEventListener(
+      "click",
+      () => void classroom.do({ type: "freeze", on: false }),
+    );
     this.lock.addEventListener("click", () => void classroom.do({ type: "lock", on: !classroom.seen?.locked }));
     classroom.on(["class"], () => this.show());
     classroom.on(["roster"], () => this.plan && this.show());
@@ -147,7 +174,9 @@ class ModeCard {
     const hands = this.hands.value === "nodes" ? "nodes" : "clients";
     this.isStarting = true;
     const answer = await this.classroom.do(
-      mode === "hands_on" ? { type: "mode", mode, groups: Number(this.groups.value), hands } : { type: "mode", mode, fresh: isNew || !this.hasCopies },
+      mode === "hands_on"
+        ? { type: "mode", mode, groups: Number(this.groups.value), hands }
+        : { type: "mode", mode, fresh: isNew || !this.hasCopies },
     );
     this.isStarting = false;
     if (!answer) toast(say("classroom.no_answer"));
@@ -181,7 +210,11 @@ class ModeCard {
     const isPlaying = seen.activity?.replay === null && !seen.poll;
     const does = isPlaying ? "activity" : mode === "hands_on" ? `${groups > 1 ? "groups" : "hands"}_${hands}` : mode;
     tell(byId("class-does", HTMLElement), say(`classroom.does.${does}`, { groups }));
-    for (const button of this.boards) tell(button, say(`classroom.shows.${isPlaying && button.dataset.board === "stage" ? "activity" : button.dataset.board}`));
+    for (const button of this.boards)
+      tell(
+        button,
+        say(`classroom.shows.${isPlaying && button.dataset.board === "stage" ? "activity" : button.dataset.board}`),
+      );
     this.form.hidden = plan === null;
     if (plan === null) return;
     tell(byId("class-plan-title", HTMLElement), say(`classroom.plan.${plan}`));

@@ -51,10 +51,16 @@ export class ClassList {
     this.again = byId("teach-again", HTMLButtonElement);
     this.again.addEventListener("click", () => void this.load());
     this.deletion = startDialog("delete");
-    byId("delete-yes", HTMLButtonElement).addEventListener("click", (event) => void this.delete(/** @type {HTMLButtonElement} */ (event.target)));
+    byId("delete-yes", HTMLButtonElement).addEventListener(
+      "click",
+      (event) => void this.delete(/** @type {HTMLButtonElement} */ (event.target)),
+    );
     /** The class in the deletion dialog. @type {{ listed: Listed, key: string } | null} */
     this.deleting = null;
-    /** The rooms of each class whose list was opened; a string: why there are none. @type {Map<string, ClassRoom[] | string>} */
+    /**
+     * The rooms of each class whose list was opened; a string: why there are none.
+     * @type {Map<string, ClassRoom[] | string>}
+     */
     this.rooms = new Map();
     /** The result of the latest action. */
     this.news = "";
@@ -89,7 +95,10 @@ export class ClassList {
         const one = /** @type {Listed | { error: Refusal }} */ (listed[i]);
         return "error" in one ? this.lostCard(mine, one.error) : this.card(one, mine.key);
       };
-      render(repeat(known, ({ id }) => id, card), this.list);
+      render(
+        repeat(known, ({ id }) => id, card),
+        this.list,
+      );
     };
     this.draw();
     tell(this.note, known.length ? this.news : `${this.news} ${say("teach.none")}`.trim());
@@ -149,7 +158,8 @@ export class ClassList {
   /** @param {Listed} listed @param {string} key */
   async addToAccount({ id, title }, key) {
     const answer = await ask(`classes/${id}/account`, key, "POST");
-    this.news = "error" in answer ? (answer.error?.sentence ?? say("teach.no_answer")) : say("account.taken_in", { title });
+    this.news =
+      "error" in answer ? (answer.error?.sentence ?? say("teach.no_answer")) : say("account.taken_in", { title });
     await this.account.load();
     await this.load();
     // The focused button is gone.
@@ -161,8 +171,15 @@ export class ClassList {
     const { title, members, rooms, runs } = listed;
     this.deleting = { listed, key };
     tell(byId("delete-title", HTMLElement), say("teach.delete_title", { title }));
-    const lost = [say("teach.delete_members", {}, members), say("teach.delete_rooms", {}, rooms), ...(runs ? [say("teach.delete_runs", {}, runs)] : [])];
-    render(lost.map((text) => html`<li>${text}</li>`), byId("delete-list", HTMLElement));
+    const lost = [
+      say("teach.delete_members", {}, members),
+      say("teach.delete_rooms", {}, rooms),
+      ...(runs ? [say("teach.delete_runs", {}, runs)] : []),
+    ];
+    render(
+      lost.map((text) => html`<li>${text}</li>`),
+      byId("delete-list", HTMLElement),
+    );
     tell(byId("delete-problem", HTMLElement), "");
     this.deletion.showModal();
   }
@@ -206,7 +223,11 @@ function head(title, state) {
   return html`<div class="class-head"><h2>${title}</h2><span class="class-state" data-state=${state}>${say(`teach.state.${state}`)}</span></div>`;
 }
 
-/** @param {string} code @param {string} label what the button is about, for screen readers @param {(event: any) => unknown} act */
+/**
+ * @param {string} code
+ * @param {string} label what the button is about, for screen readers
+ * @param {(event: any) => unknown} act
+ */
 function button(code, label, act) {
   return html`<button class="button quiet" type="button" aria-label=${label} @click=${act}>${say(code)}</button>`;
 }
@@ -229,14 +250,22 @@ export function drawRooms() {
     forgetRoom(id);
     drawRooms();
     // The next row, if any, has moved up.
-    (list.querySelectorAll("button")[Math.min(place, rooms.length - 2)] ?? byId("teach-rooms-title", HTMLElement)).focus();
+    (
+      list.querySelectorAll("button")[Math.min(place, rooms.length - 2)] ?? byId("teach-rooms-title", HTMLElement)
+    ).focus();
   };
   tell(byId("teach-rooms-note", HTMLElement), say(rooms.length ? "teach.rooms_about" : "teach.rooms_none"));
   list.hidden = !rooms.length;
-  const row = (/** @type {{ id: string, title: string }} */ { id, title }, /** @type {number} */ place) => html`<li class="room-row">
+  const row = (
+    /** @type {{ id: string, title: string }} */ { id, title },
+    /** @type {number} */ place,
+  ) => html`<li class="room-row">
     <a class="room-what" href=${keepLanguage(`r/${id}`)}>${title}</a>
     <code class="soft">${id}</code>
     ${button("teach.forget", say("teach.forget_room", { title }), () => forget(id, place))}
   </li>`;
-  render(repeat(rooms, ({ id }) => id, row), list);
+  render(
+    repeat(rooms, ({ id }) => id, row),
+    list,
+  );
 }

@@ -76,7 +76,17 @@ export function isInOtherLesson({ boot }, { seen }) {
 }
 
 /** Errors in typed text. They appear only next to their field. */
-export const TYPED = new Set(["empty_text", "long_text", "hidden_text", "name_signs", "name_taken", "unknown_number", "same_choices", "few_choices", "not_a_number"]);
+export const TYPED = new Set([
+  "empty_text",
+  "long_text",
+  "hidden_text",
+  "name_signs",
+  "name_taken",
+  "unknown_number",
+  "same_choices",
+  "few_choices",
+  "not_a_number",
+]);
 
 /** The class, as the server last described it. Other parts listen for its changes. */
 export class Classroom {

@@ -24,7 +24,10 @@ export async function saveFile(button, path, key, name) {
   try {
     const answer = await fetchFrom(path, withKey(key));
     if (answer.ok) {
-      const link = Object.assign(document.createElement("a"), { href: URL.createObjectURL(await answer.blob()), download: name });
+      const link = Object.assign(document.createElement("a"), {
+        href: URL.createObjectURL(await answer.blob()),
+        download: name,
+      });
       link.click();
       setTimeout(() => URL.revokeObjectURL(link.href), REVOKE_AFTER_MS);
     } else toast((await answer.json()).error.sentence);
@@ -41,7 +44,9 @@ export function fileName(title, kind) {
 
 /** Format a date and time. @param {number} ms since 1970 */
 export function moment(ms) {
-  return new Intl.DateTimeFormat(document.documentElement.lang, { dateStyle: "medium", timeStyle: "short" }).format(new Date(ms));
+  return new Intl.DateTimeFormat(document.documentElement.lang, { dateStyle: "medium", timeStyle: "short" }).format(
+    new Date(ms),
+  );
 }
 
 /** Format a date. @param {number} ms */

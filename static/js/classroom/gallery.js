@@ -94,14 +94,23 @@ export class Gallery {
     tell(none, say(`wall.none.${kind}`));
     none.hidden = clusters.length > 0;
     const before = this.tiles;
-    this.tiles = new Map(clusters.map((cluster) => [cluster.id, before.get(cluster.id)?.about(cluster) ?? new Tile(cluster)]));
+    this.tiles = new Map(
+      clusters.map((cluster) => [cluster.id, before.get(cluster.id)?.about(cluster) ?? new Tile(cluster)]),
+    );
     this.drawTiles();
     // Observing an element again does nothing.
     for (const item of this.list.children) this.viewport.observe(item);
   }
 
   drawTiles() {
-    show(repeat(this.tiles, ([id]) => id, ([, tile]) => this.tile(tile)), this.list);
+    show(
+      repeat(
+        this.tiles,
+        ([id]) => id,
+        ([, tile]) => this.tile(tile),
+      ),
+      this.list,
+    );
   }
 
   /** @param {Tile} tile */
@@ -111,7 +120,12 @@ export class Gallery {
     const found = picture?.view?.scene.verdict;
     // In a lesson, a check mark would look like a solved task.
     const verdict = study && found?.word === "ok" ? null : found;
-    const classes = ["tile", ...(isHere ? [] : ["away"]), ...(hand === null ? [] : ["raised"]), ...(isOnStage ? ["staged"] : [])];
+    const classes = [
+      "tile",
+      ...(isHere ? [] : ["away"]),
+      ...(hand === null ? [] : ["raised"]),
+      ...(isOnStage ? ["staged"] : []),
+    ];
     return html`<li class=${classes.join(" ")} data-tile=${id}>
       <button class="tile-open" type="button" @click=${() => this.visiting.visit(room, true)}>
         <div class="tile-picture">${picture?.box ?? nothing}</div>
@@ -139,7 +153,7 @@ export class Gallery {
     this.open(true);
     const tile = [...this.tiles.values()].find(({ cluster }) => cluster.room === room);
     const button = tile && this.list.querySelector(`[data-tile="${CSS.escape(tile.cluster.id)}"] button`);
-    (/** @type {HTMLElement | null | undefined} */ (button) ?? this.galleryButton).focus();
+    /** @type {HTMLElement | null} */ (button ?? this.galleryButton)?.focus();
   }
 
   move() {
@@ -152,7 +166,13 @@ export class Gallery {
       if (!tile.isInSight) continue;
       tile.picture?.move();
       const every_ms = tile.cluster.isHere ? SAME_EVERY_MS : STILL_EVERY_MS;
-      if (isMyTurn && !tile.isLoading && now_ms - tile.requested_ms >= every_ms && tile.requested_ms < (next?.requested_ms ?? Infinity)) next = tile;
+      if (
+        isMyTurn &&
+        !tile.isLoading &&
+        now_ms - tile.requested_ms >= every_ms &&
+        tile.requested_ms < (next?.requested_ms ?? Infinity)
+      )
+        next = tile;
     }
     if (next) void this.load(next, now_ms);
   }
@@ -204,7 +224,8 @@ function states({ group, rows, isOnStage, study }) {
   if (!row) return onStage;
   const away = row.here ? [] : [say("wall.away")];
   const follows = row.called_back ? [say("wall.follows")] : [];
-  const progress = study === null ? [] : [lessonResult(study) || say("wall.step", { step: study.place + 1, steps: study.steps })];
+  const progress =
+    study === null ? [] : [lessonResult(study) || say("wall.step", { step: study.place + 1, steps: study.steps })];
   return [...onStage, ...away, ...follows, ...progress];
 }
 

@@ -112,7 +112,12 @@ export class Projector {
   }
 }
 
-/** Return the path of an access link. @param {string} id @param {"owner" | "assistant" | "viewer"} link @param {string} key */
+/**
+ * Return the path of an access link.
+ * @param {string} id
+ * @param {"owner" | "assistant" | "viewer"} link
+ * @param {string} key
+ */
 function accessPath(id, link, key) {
   return `${link === "viewer" ? `class/${id}/board` : `teach/${id}`}#${link}=${encodeURIComponent(key)}`;
 }

@@ -54,7 +54,8 @@ async function resume() {
   /** @type {[string, JoinRequest] | null} */
   const waiting = JSON.parse(recall(WAITING, true) ?? "null");
   const hasJoined = [...knownClasses().values()].some(({ keys }) => keys.student);
-  const found = code.value && (waiting || hasJoined) ? (await send("classes/find", { code: code.value })).class_id : waiting?.[0];
+  const found =
+    code.value && (waiting || hasJoined) ? (await send("classes/find", { code: code.value })).class_id : waiting?.[0];
   if (!found || isAsking) return;
   if (keyTo(found, ["student"])) enter(found);
   else if (waiting && waiting[0] === found) {
@@ -66,7 +67,10 @@ async function resume() {
 
 /** @param {boolean} returning whether the student has joined under this name on another device */
 async function join(returning) {
-  const isComplete = [judge(name, name.value.trim() ? "" : say("join.name_wanted")), judge(code, code.value.trim() ? "" : say("join.code_wanted"))];
+  const isComplete = [
+    judge(name, name.value.trim() ? "" : say("join.name_wanted")),
+    judge(code, code.value.trim() ? "" : say("join.code_wanted")),
+  ];
   if (isAsking || isComplete.includes(false)) return;
   // A second request would add a second member.
   isAsking = true;
@@ -77,7 +81,11 @@ async function join(returning) {
   else await ask(found.class_id, { code: code.value, name: name.value, returning });
 }
 
-/** Ask to join, and repeat the request while the student is in the waiting room. @param {string} id @param {JoinRequest} request */
+/**
+ * Ask to join, and repeat the request while the student is in the waiting room.
+ * @param {string} id
+ * @param {JoinRequest} request
+ */
 async function ask(id, request) {
   const { key, error, number, ticket = request.ticket } = await send(`classes/${id}/members`, request);
   if (key) {
@@ -155,6 +163,7 @@ function showRemoval() {
 function offerKnown() {
   const known = [...knownClasses()].filter(([, { keys }]) => keys.student).slice(0, KNOWN_SHOWN);
   byId("join-known", HTMLElement).hidden = !known.length;
-  const item = (/** @type {[string, { title: string }]} */ [id, { title }]) => html`<li><a href=${keepLanguage(`class/${id}`)}>${say("join.back_to", { title: title || id })}</a></li>`;
+  const item = (/** @type {[string, { title: string }]} */ [id, { title }]) =>
+    html`<li><a href=${keepLanguage(`class/${id}`)}>${say("join.back_to", { title: title || id })}</a></li>`;
   render(known.map(item), byId("join-known-list", HTMLElement));
 }

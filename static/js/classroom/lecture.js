@@ -19,7 +19,9 @@ import { PollDialog } from "./poll_dialog.js";
 import { isOpen, markPicture } from "./poll_steps.js";
 
 const MINUTE_MS = 60_000;
-/** How long the buttons ignore presses after one has worked. A second one that fast can't be meant for the new label. */
+/**
+ * How long the buttons ignore presses after one has worked. A second one that fast can't be meant for the new label.
+ */
 const REST_MS = 500;
 /** A presenter's remote sends Page Down and Page Up. @type {Record<string, "next" | "back">} */
 const KEYS = { " ": "next", ArrowRight: "next", PageDown: "next", PageUp: "back" };
@@ -33,17 +35,33 @@ export class Lecture {
     this.lesson = lesson;
     this.poll = new PollCard(app, classroom);
     new PollDialog(app, classroom);
-    this.buttons = { back: byId("lecture-back", HTMLElement), next: byId("lecture-next", HTMLElement), other: byId("lecture-other", HTMLElement) };
+    this.buttons = {
+      back: byId("lecture-back", HTMLElement),
+      next: byId("lecture-next", HTMLElement),
+      other: byId("lecture-other", HTMLElement),
+    };
     /** How many presses are in progress or were made a moment ago. */
     this.resting = 0;
     this.minute = 0;
     /** The item that the list has scrolled to. */
     this.listed = -1;
-    /** The button that has the focus only because it was clicked. Space must not press it again. @type {Element | null} */
+    /**
+     * The button that has the focus only because it was clicked. Space must not press it again.
+     * @type {Element | null}
+     */
     this.clicked = null;
-    for (const name of /** @type {const} */ (["back", "next", "other"])) this.buttons[name].addEventListener("click", ({ detail }) => void (detail > 1 || this.press(name)));
-    byId("agenda-again", HTMLElement).addEventListener("click", ({ detail }) => void (detail > 1 || classroom.do({ type: "item", place: classroom.seen?.item?.place ?? 0, again: true })));
-    addEventListener("pointerdown", ({ target }) => (this.clicked = target instanceof Element ? target.closest("button") : null), true);
+    for (const name of /** @type {const} */ (["back", "next", "other"]))
+      this.buttons[name].addEventListener("click", ({ detail }) => void (detail > 1 || this.press(name)));
+    byId("agenda-again", HTMLElement).addEventListener(
+      "click",
+      ({ detail }) =>
+        void (detail > 1 || classroom.do({ type: "item", place: classroom.seen?.item?.place ?? 0, again: true })),
+    );
+    addEventListener(
+      "pointerdown",
+      ({ target }) => (this.clicked = target instanceof Element ? target.closest("button") : null),
+      true,
+    );
     document.addEventListener("keydown", (event) => this.key(event), true);
     classroom.on(["class", "agenda", "entered"], () => this.show());
     classroom.on(["roster"], () => this.move());
@@ -67,7 +85,11 @@ export class Lecture {
     const name = KEYS[key];
     const poll = this.classroom.seen?.poll;
     // In the picture, the arrow steps through the run. That would end a vote.
-    const isInPicture = key === "ArrowRight" && !(poll && !poll.tally) && target instanceof Element && target.closest(".world, .time") !== null;
+    const isInPicture =
+      key === "ArrowRight" &&
+      !(poll && !poll.tally) &&
+      target instanceof Element &&
+      target.closest(".world, .time") !== null;
     const isFree = key.startsWith("Page") || target === this.clicked || !(usedBy(target, key) || isInPicture);
     if (key === "q") byId("poll-ask", HTMLElement).click();
     // If nothing comes next, these keys control time, as in the sandbox.
@@ -110,8 +132,8 @@ export class Lecture {
   }
 
   /**
-   * Return what comes next, and an alternative. Until students have had their turn, the large button waits, and only the
-   * small one continues.
+   * Return what comes next, and an alternative. Until students have had their turn, the large button waits, and only
+   * the small one continues.
    * @param {ClassView} seen
    * @returns {(Move | undefined)[]}
    */
@@ -129,24 +151,45 @@ export class Lecture {
       if (!step && kind !== "question") return [this.command(say("polls.put_away"), { type: "put_away" })];
     }
     const { playhead } = app;
-    const watch = activity?.replay != null && playhead.pace.running && playhead.limit_us !== Infinity ? { label: say("lesson.watch"), go: null } : undefined;
+    const watch =
+      activity?.replay != null && playhead.pace.running && playhead.limit_us !== Infinity
+        ? { label: say("lesson.watch"), go: null }
+        : undefined;
     if (activity && (activity.next !== "end" || kind !== "activity")) {
-      const advance = this.command(say(`activity.next.${activity.phase === "intro" ? "first" : activity.next}`), { type: "activity_next", step: activity.step });
-      return activity.is_waiting ? [{ label: say(`activity.waiting.${activity.kind}`), go: null }, advance] : watch ? [watch, advance] : [advance];
+      const advance = this.command(say(`activity.next.${activity.phase === "intro" ? "first" : activity.next}`), {
+        type: "activity_next",
+        step: activity.step,
+      });
+      return activity.is_waiting
+        ? [{ label: say(`activity.waiting.${activity.kind}`), go: null }, advance]
+        : watch
+          ? [watch, advance]
+          : [advance];
     }
     if (lesson?.next) return [lesson.next];
-    const end = item && classroom.seat?.role === "owner" ? { label: say("classroom.end"), go: () => byId("class-end", HTMLElement).click() } : undefined;
+    const end =
+      item && classroom.seat?.role === "owner"
+        ? { label: say("classroom.end"), go: () => byId("class-end", HTMLElement).click() }
+        : undefined;
     const onward = this.toItem((item?.place ?? -1) + 1) ?? end;
-    if (lesson?.puzzle) return lesson.isUnsolved ? [{ label: say("lecture.unsolved"), go: null }, lesson.puzzle] : [lesson.puzzle, onward];
+    if (lesson?.puzzle)
+      return lesson.isUnsolved
+        ? [{ label: say("lecture.unsolved"), go: null }, lesson.puzzle]
+        : [lesson.puzzle, onward];
     if (watch) return [watch, onward];
     const isPaused = kind === "cluster" && app.run.room === stage && !playhead.pace.running;
-    return isPaused ? [{ label: say("lecture.run"), go: () => app.connection.command({ type: "run" }) }, onward] : [onward];
+    return isPaused
+      ? [{ label: say("lecture.run"), go: () => app.connection.command({ type: "run" }) }, onward]
+      : [onward];
   }
 
   /** @param {number} place */
   toItem(place) {
     const item = this.classroom.agenda[place];
-    return item && this.command(say(place ? "lecture.next" : "lecture.start", { title: item.title }), { type: "item", place });
+    return (
+      item &&
+      this.command(say(place ? "lecture.next" : "lecture.start", { title: item.title }), { type: "item", place })
+    );
   }
 
   /** @param {string} label @param {ClassCommand} command @returns {Move} */
@@ -204,10 +247,14 @@ export class Lecture {
     const now_ms = this.classroom.now_ms();
     this.minute = Math.floor(now_ms / MINUTE_MS);
     if (!now_ms) return;
-    tell(byId("lecture-clock", HTMLElement), new Date(now_ms).toLocaleTimeString(document.documentElement.lang, { timeStyle: "short" }));
+    tell(
+      byId("lecture-clock", HTMLElement),
+      new Date(now_ms).toLocaleTimeString(document.documentElement.lang, { timeStyle: "short" }),
+    );
     if (!seen?.item || !agenda.some(({ minutes }) => minutes)) return;
     const { place, began_ms, since_ms } = seen.item;
-    const due_ms = (/** @type {number} */ items) => agenda.slice(0, items).reduce((sum, { minutes }) => sum + minutes * MINUTE_MS, began_ms);
+    const due_ms = (/** @type {number} */ items) =>
+      agenda.slice(0, items).reduce((sum, { minutes }) => sum + minutes * MINUTE_MS, began_ms);
     const late = Math.trunc(Math.max(since_ms - due_ms(place), now_ms - due_ms(place + 1)) / MINUTE_MS);
     const pace = byId("lecture-pace", HTMLElement);
     pace.dataset.pace = late > 0 ? "behind" : late < 0 ? "ahead" : "on_time";

@@ -61,7 +61,10 @@ class AttendedLesson {
     if (!seen || !seat || seen.slug !== this.lesson.slug) return;
     const course = (this.course ??= new AttendedCourse(this.lesson, this.loadProgress(seat), this.own));
     const before = course.place;
-    const at = Math.max(0, course.steps.findIndex(({ id }) => id === seen.step));
+    const at = Math.max(
+      0,
+      course.steps.findIndex(({ id }) => id === seen.step),
+    );
     if (seat.mode !== "own_copy") {
       this.isAlone = false;
       course.goTogether(at);
@@ -85,7 +88,13 @@ class AttendedLesson {
     const { slug, steps } = this.lesson;
     const { place = -1, reached = 0, finished = false, watched = false } = seat.progress ?? {};
     const step = steps[place]?.id;
-    if (step && reached >= progress.lesson(slug).reached) progress.change(slug, (known) => ({ step, reached, finished: finished || known.finished, watched: watched || known.watched }));
+    if (step && reached >= progress.lesson(slug).reached)
+      progress.change(slug, (known) => ({
+        step,
+        reached,
+        finished: finished || known.finished,
+        watched: watched || known.watched,
+      }));
     return progress;
   }
 
@@ -97,10 +106,13 @@ class AttendedLesson {
   /** @param {AttendedCourse} course */
   start(course) {
     const { app, classroom } = this;
-    const controls = new Controls(app, course, () => (classroom.seen && classroom.seat ? controlsFor(classroom.seen, classroom.seat) : null));
+    const controls = new Controls(app, course, () =>
+      classroom.seen && classroom.seat ? controlsFor(classroom.seen, classroom.seat) : null,
+    );
     this.card = new AttendingCard(app, course);
     startTerms(byId("prose", HTMLElement));
-    for (const part of [new Results(app, course), this.card.coach, controls, new AttendingView(app, course)]) app.add(part);
+    for (const part of [new Results(app, course), this.card.coach, controls, new AttendingView(app, course)])
+      app.add(part);
     course.onChange(() => void this.report());
   }
 
@@ -139,8 +151,10 @@ class AttendedLesson {
   /** @param {AttendedCourse} course */
   progress({ slug, place, reached, known, steps }) {
     const { finished, watched } = known;
-    if (this.isAlone) return JSON.stringify({ slug, place, reached: finished ? steps.length - 1 : reached, finished, watched });
-    if (finished) return JSON.stringify({ slug, place: steps.length - 1, reached: steps.length - 1, finished, watched });
+    if (this.isAlone)
+      return JSON.stringify({ slug, place, reached: finished ? steps.length - 1 : reached, finished, watched });
+    if (finished)
+      return JSON.stringify({ slug, place: steps.length - 1, reached: steps.length - 1, finished, watched });
     // Following the class isn't progress, but students who have worked solo may have seen the solution since.
     const solo = this.classroom.seat?.progress;
     return solo && watched ? JSON.stringify({ slug, ...solo, watched }) : this.reported;
@@ -207,7 +221,9 @@ class AttendedCourse extends Course {
 
   /** @override @param {number} place */
   stands(place) {
-    return this.together === null ? super.stands(place) : !this.poll(this.steps[place]?.id ?? "") || !isOpen(this.classroom);
+    return this.together === null
+      ? super.stands(place)
+      : !this.poll(this.steps[place]?.id ?? "") || !isOpen(this.classroom);
   }
 
   /** @override @param {LessonStep} step @param {string} choice @returns {"right" | "wrong" | ""} */
@@ -261,7 +277,9 @@ class AttendingCard extends ClassCard {
 
   /** The page comes without the feedback to answers. Load what belongs to the current step. */
   async loadFeedback() {
-    const missing = /** @type {NodeListOf<HTMLElement>} */ (this.sections[this.course.place]?.querySelectorAll("[data-said]:empty") ?? []);
+    const missing = /** @type {NodeListOf<HTMLElement>} */ (
+      this.sections[this.course.place]?.querySelectorAll("[data-said]:empty") ?? []
+    );
     if (!missing.length || this.isLoading) return;
     this.isLoading = true;
     // Without a connection, try again with the next change.
@@ -315,7 +333,10 @@ class AttendingCard extends ClassCard {
     this.return.hidden = !this.attended.isBehind;
     this.help.again.hidden = this.isTogether;
     if (!this.isTogether) {
-      tell(byId("lesson-with", HTMLElement), isLast && isDone && this.course.known.finished ? say("class_lesson.finished") : "");
+      tell(
+        byId("lesson-with", HTMLElement),
+        isLast && isDone && this.course.known.finished ? say("class_lesson.finished") : "",
+      );
       return;
     }
     this.follow();
@@ -339,7 +360,8 @@ class AttendingCard extends ClassCard {
     const { attended } = this;
     const poll = attended.poll(attended.step.id);
     if (!poll || poll.phase === "discuss") return "";
-    if (poll.phase !== "open") return say(attended.own.final === null ? "class_lesson.closed_without" : "class_lesson.closed");
+    if (poll.phase !== "open")
+      return say(attended.own.final === null ? "class_lesson.closed_without" : "class_lesson.closed");
     if (attended.own.unsent.length) return say("class_lesson.sending");
     return say(attended.own.choice === null ? "class_lesson.choose" : "class_lesson.sent");
   }

@@ -17,7 +17,8 @@ export class ClassCard extends Card {
     const { activeElement } = document;
     const isLost = activeElement !== document.body && activeElement?.checkVisibility() === false;
     this.arrive(isLost);
-    const title = (this.isWaiting ? this.waiting : this.sections[this.course.place]?.querySelector("h2"))?.textContent ?? "";
+    const title =
+      (this.isWaiting ? this.waiting : this.sections[this.course.place]?.querySelector("h2"))?.textContent ?? "";
     this.help.said.textContent = say("class_lesson.at_step", { place: this.course.place + 1, title });
   }
 

@@ -1,7 +1,10 @@
 /** How a student ended a lesson, in the same words on all of the teacher's pages. */
 import { say } from "../lib/words.js";
 
-/** Return "" if they have neither finished nor seen the solution. @param {{ finished: boolean, watched: boolean }} progress */
+/**
+ * Return "" if they have neither finished nor seen the solution.
+ * @param {{ finished: boolean, watched: boolean }} progress
+ */
 export function lessonResult({ finished, watched }) {
   if (!finished && !watched) return "";
   return say(`class_lesson.state.${!finished ? "watched" : watched ? "finished_after" : "finished"}`);

@@ -50,7 +50,11 @@ export class TaughtLesson {
     // If students do the tasks, the teacher only moves on.
     if (this.classroom.seen?.mode === "follow" && card.mayBegin) {
       if (card.isWaiting) return { label: say("lesson.watch"), go: null };
-      if (!coach.button.hidden) return { label: coach.button.textContent ?? "", go: coach.button.getAttribute("aria-disabled") === "true" ? null : () => coach.press() };
+      if (!coach.button.hidden)
+        return {
+          label: coach.button.textContent ?? "",
+          go: coach.button.getAttribute("aria-disabled") === "true" ? null : () => coach.press(),
+        };
     }
     return { label: say("lecture.next_step"), go: () => card.take(course.place + 1) };
   }
@@ -61,14 +65,25 @@ export class TaughtLesson {
     if (!card?.mayBegin || course.step.kind !== "puzzle" || course.isDone) return undefined;
     const { coach } = card;
     if (coach.beginning || coach.isShowing) return { label: say("lesson.watch"), go: null };
-    if (classroom.seen?.mode === "follow") return { label: say("lecture.try_puzzle"), go: () => classroom.do({ type: "mode", mode: "own_copy", fresh: true }) };
-    return { label: say("lecture.solve_puzzle"), go: () => classroom.do({ type: "mode", mode: "follow" }).then(() => coach.begin(true)) };
+    if (classroom.seen?.mode === "follow")
+      return {
+        label: say("lecture.try_puzzle"),
+        go: () => classroom.do({ type: "mode", mode: "own_copy", fresh: true }),
+      };
+    return {
+      label: say("lecture.solve_puzzle"),
+      go: () => classroom.do({ type: "mode", mode: "follow" }).then(() => coach.begin(true)),
+    };
   }
 
   /** Whether students are working on the puzzle, and none of them has solved it. */
   get isUnsolved() {
     const { seen, rows } = this.classroom;
-    return Boolean(seen?.here) && seen?.mode !== "follow" && !rows.some(({ slug, finished }) => finished && slug === this.course.slug);
+    return (
+      Boolean(seen?.here) &&
+      seen?.mode !== "follow" &&
+      !rows.some(({ slug, finished }) => finished && slug === this.course.slug)
+    );
   }
 
   /** @returns {Move | undefined} */
@@ -89,13 +104,22 @@ export class TaughtLesson {
     const { course, app } = this;
     const { seen } = this.classroom;
     if (seen?.slug !== course.slug) return;
-    const place = Math.max(0, course.steps.findIndex(({ id }) => id === seen.step));
+    const place = Math.max(
+      0,
+      course.steps.findIndex(({ id }) => id === seen.step),
+    );
     const isNews = place !== course.place;
     if (isNews) course.goTo(place);
     if (this.card === null) {
       this.card = new TeachingCard(app, course);
       startTerms(byId("prose", HTMLElement));
-      for (const part of [new Results(app, course), this.card.coach, new Controls(app, course), new StepView(app, course)]) app.add(part);
+      for (const part of [
+        new Results(app, course),
+        this.card.coach,
+        new Controls(app, course),
+        new StepView(app, course),
+      ])
+        app.add(part);
     } else if (isNews) this.card.arriveWithClass();
     else course.tell();
   }
@@ -103,11 +127,13 @@ export class TaughtLesson {
   move() {
     const { app, classroom, course } = this;
     const { joined } = app;
-    if (this.hasLooked || !this.card || !joined || joined.room !== classroom.seen?.stage || classroom.seen.activity) return;
+    if (this.hasLooked || !this.card || !joined || joined.room !== classroom.seen?.stage || classroom.seen.activity)
+      return;
     this.hasLooked = true;
     // The class needs the lesson's cluster, however it got to the lesson.
     const isOther = joined.scenario !== `lesson-${course.slug}`;
-    if (isOther && classroom.seat?.role === "owner" && !classroom.seen.ended) void beginOnStage(app, classroom, course.slug, course.step.id);
+    if (isOther && classroom.seat?.role === "owner" && !classroom.seen.ended)
+      void beginOnStage(app, classroom, course.slug, course.step.id);
   }
 }
 
@@ -174,7 +200,9 @@ class TeachingCard extends ClassCard {
     if (!this.mayBegin) this.help.row.hidden = true;
     const isAsked = seen?.poll?.slug === this.course.slug && seen.poll.step === step.id && seen.poll.phase === "open";
     const isAlone = seen?.mode === "own_copy";
-    this.noteWith(step.kind === "predict" && isAlone ? say("class_lesson.each_alone") : isAsked ? say("class_lesson.asked") : "");
+    this.noteWith(
+      step.kind === "predict" && isAlone ? say("class_lesson.each_alone") : isAsked ? say("class_lesson.asked") : "",
+    );
     tell(byId("lesson-with", HTMLElement), place === steps.length - 1 ? say("class_lesson.last") : "");
   }
 }

@@ -17,7 +17,12 @@ import { lessonResult } from "./lesson_result.js";
 import { Overview } from "./overview.js";
 
 export class Members {
-  /** @param {App} app @param {Classroom} classroom @param {Prompt} prompt @param {(member: string) => void} visit opens a member's room */
+  /**
+   * @param {App} app
+   * @param {Classroom} classroom
+   * @param {Prompt} prompt
+   * @param {(member: string) => void} visit opens a member's room
+   */
   constructor(app, classroom, prompt, visit) {
     this.app = app;
     this.classroom = classroom;
@@ -57,18 +62,30 @@ export class Members {
     const found = all.filter(({ name }) => name.toLowerCase().includes(wanted));
     const here = rows.filter((row) => row.here).length;
     tell(byId("members-sum", HTMLElement), rows.length ? say("members.sum", { here, away: rows.length - here }) : "");
-    tell(byId("members-none", HTMLElement), !rows.length ? say("members.none") : found.length ? "" : say("members.not_found"));
+    tell(
+      byId("members-none", HTMLElement),
+      !rows.length ? say("members.none") : found.length ? "" : say("members.not_found"),
+    );
     // Don't mark the first hand if it's the only one.
     const first = all[1]?.hand == null ? undefined : all[0];
     const hadFocus = this.list.contains(document.activeElement);
-    show(repeat(found, ({ id }) => id, (row) => this.row(row, seen, row === first)), this.list);
+    show(
+      repeat(
+        found,
+        ({ id }) => id,
+        (row) => this.row(row, seen, row === first),
+      ),
+      this.list,
+    );
     // The focused button may be gone.
     if (hadFocus && !this.list.contains(document.activeElement)) this.focus(this.open);
   }
 
   /** @param {string} member */
   focus(member) {
-    /** @type {HTMLElement | null} */ (this.list.querySelector(`[data-member="${CSS.escape(member)}"] .member-name`))?.focus();
+    /** @type {HTMLElement | null} */ (
+      this.list.querySelector(`[data-member="${CSS.escape(member)}"] .member-name`)
+    )?.focus();
   }
 
   /** @param {Row} row @param {ClassView} seen @param {boolean} isFirst whether this hand has been raised the longest */
@@ -125,7 +142,12 @@ export class Members {
     const all = [
       [true, "say", say("members.say"), () => prompt.write({ name, members: [id] })],
       [hasCopy || (mode === "hands_on" && groups > 1 && row.room !== null), "open", say("members.open"), visit],
-      [hasCopy, "call_back", say(called_back ? "members.let_go" : "members.call_back"), () => void classroom.do({ type: "call_back", member: id, on: !called_back })],
+      [
+        hasCopy,
+        "call_back",
+        say(called_back ? "members.let_go" : "members.call_back"),
+        () => void classroom.do({ type: "call_back", member: id, on: !called_back }),
+      ],
       [true, "rename", say("members.rename"), rename],
       [true, "remove", say("members.remove"), remove],
     ];
@@ -152,8 +174,10 @@ function whereabouts(row, { mode, slug, poll }) {
   const texts = row.here ? [] : [say("members.away")];
   if (mode === "own_copy" && row.called_back) texts.push(say("members.back"));
   else if (mode === "own_copy" && row.copy) texts.push(say("members.copy"));
-  else if (mode === "hands_on" && client) texts.push(group === null ? say("members.client", { client }) : say("members.group", { group, client }));
-  if (slug !== null && row.slug === slug) texts.push(lessonResult(row) || say("members.step", { place: row.place + 1, steps: row.steps }));
+  else if (mode === "hands_on" && client)
+    texts.push(group === null ? say("members.client", { client }) : say("members.group", { group, client }));
+  if (slug !== null && row.slug === slug)
+    texts.push(lessonResult(row) || say("members.step", { place: row.place + 1, steps: row.steps }));
   if (poll && row.answered) texts.push(say("members.answered"));
   return texts;
 }

@@ -5,7 +5,8 @@
  * @import { Classroom } from "./classroom.js"
  * @import { Prompt } from "./prompt.js"
  *
- * @typedef {{ first: string, since_ms: number, count: number }} Joins everyone who joined since then; `first`: the first
+ * @typedef {{ first: string, since_ms: number, count: number }} Joins everyone who joined since then; `first`: the
+ *   first
  *   of them
  */
 import { say } from "../lib/words.js";
@@ -20,12 +21,19 @@ const JUMP_MS = 2000;
 /** @param {Classroom} classroom @param {Prompt} prompt */
 export function askForNewCode(classroom, prompt) {
   const { jump, spans } = recentJoins(classroom.rows);
-  const option = (/** @type {Joins} */ { first, since_ms, count }) => /** @type {[string, string]} */ ([first, say("new_code.since", { time: timeOf(since_ms) }, count)]);
+  const option = (/** @type {Joins} */ { first, since_ms, count }) =>
+    /** @type {[string, string]} */ ([first, say("new_code.since", { time: timeOf(since_ms) }, count)]);
   const joins = jump ? [jump, ...spans.filter(({ first }) => first !== jump.first)] : spans;
   prompt.ask({
     title: say("new_code.title"),
     hint: say(jump ? "new_code.hint_jump" : "new_code.hint"),
-    ...(joins.length > 0 && { choice: { label: say("new_code.remove"), options: [["", say("new_code.no_one")], ...joins.map(option)], value: jump?.first ?? "" } }),
+    ...(joins.length > 0 && {
+      choice: {
+        label: say("new_code.remove"),
+        options: [["", say("new_code.no_one")], ...joins.map(option)],
+        value: jump?.first ?? "",
+      },
+    }),
     go: say("new_code.go"),
     command: (_, first) => ({ type: "new_code", first: first || null }),
   });
@@ -43,7 +51,9 @@ export function recentJoins(rows) {
   };
   const latest_ms = rows.at(-1)?.joined_ms ?? 0;
   const places = SPANS.map((minutes) => rows.findIndex(({ joined_ms }) => joined_ms > latest_ms - minutes * MINUTE_MS));
-  const jump = rows.findIndex(({ joined_ms }, place) => (rows[place + JUMP - 1]?.joined_ms ?? Infinity) - joined_ms < JUMP_MS);
+  const jump = rows.findIndex(
+    ({ joined_ms }, place) => (rows[place + JUMP - 1]?.joined_ms ?? Infinity) - joined_ms < JUMP_MS,
+  );
   return { jump: from(jump)[0] ?? null, spans: [...new Set(places)].flatMap(from) };
 }
 

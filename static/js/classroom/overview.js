@@ -27,9 +27,17 @@ export class Overview {
     const { seen, rows, roster } = this.classroom;
     const { needs = [], waiting = [] } = roster ?? {};
     this.box.hidden = !seen || seen.ended || rows.length + waiting.length === 0;
-    const counted = seen?.poll ? "answered" : seen?.mode === "own_copy" && seen.slug && !seen.activity ? "finished" : "here";
-    const isFilled = (/** @type {RosterRow} */ row) => row[counted] && (counted !== "finished" || row.slug === seen?.slug);
-    tell(byId("overview-sum", HTMLElement), say(`overview.${counted}`, { some: rows.filter(isFilled).length, of: rows.length }));
+    const counted = seen?.poll
+      ? "answered"
+      : seen?.mode === "own_copy" && seen.slug && !seen.activity
+        ? "finished"
+        : "here";
+    const isFilled = (/** @type {RosterRow} */ row) =>
+      row[counted] && (counted !== "finished" || row.slug === seen?.slug);
+    tell(
+      byId("overview-sum", HTMLElement),
+      say(`overview.${counted}`, { some: rows.filter(isFilled).length, of: rows.length }),
+    );
     tell(byId("overview-said", HTMLElement), waiting.length ? say("overview.waiting", {}, waiting.length) : "");
     const kinds = new Map(needs.map(({ member, kind }) => [member, kind]));
     const members = new Map(rows.map((row) => [row.id, row]));
@@ -39,7 +47,9 @@ export class Overview {
     };
     const counts = Object.entries(SIGNS).map(([kind, sign]) => {
       const count = needs.filter((need) => need.kind === kind).length;
-      return count ? html`<span><span class="square" data-need=${kind} aria-hidden="true">${sign}</span> ${say(`overview.count.${kind}`, {}, count)}</span>` : nothing;
+      return count
+        ? html`<span><span class="square" data-need=${kind} aria-hidden="true">${sign}</span> ${say(`overview.count.${kind}`, {}, count)}</span>`
+        : nothing;
     });
     // Requests for a student's name need a look at each one.
     const newcomers = waiting.filter(({ member }) => member === null);
@@ -48,8 +58,16 @@ export class Overview {
       <p class="overview-counts" ?hidden=${!needs.length}>${counts}</p>
       <button class="button small" type="button" ?hidden=${newcomers.length < 2} @click=${() => this.answer(newcomers, true)}>${say("overview.admit_all", {}, newcomers.length)}</button>
       <ul class="overview-list" ?hidden=${!needs.length && !waiting.length}>
-        ${repeat(waiting, ({ number }) => number, (request) => this.request(request, members.get(request.member ?? "")))}
-        ${repeat(needs, ({ member }) => member, (need) => this.need(need, /** @type {RosterRow} */ (members.get(need.member))))}
+        ${repeat(
+          waiting,
+          ({ number }) => number,
+          (request) => this.request(request, members.get(request.member ?? "")),
+        )}
+        ${repeat(
+          needs,
+          ({ member }) => member,
+          (need) => this.need(need, /** @type {RosterRow} */ (members.get(need.member))),
+        )}
       </ul>`;
     show(content, byId("overview-content", HTMLElement));
   }
@@ -62,7 +80,9 @@ export class Overview {
   /** @param {PendingJoin} request @param {RosterRow | undefined} row the student who they say they are */
   request(request, row) {
     const { name, number } = request;
-    const why = say(!row ? "overview.newcomer" : row.here ? "overview.second_device" : "overview.returning", { number });
+    const why = say(!row ? "overview.newcomer" : row.here ? "overview.second_device" : "overview.returning", {
+      number,
+    });
     return html`<li data-need="waiting">
       <span class="overview-who"><strong>${name}</strong> <span class="soft">${why}</span></span>
       <span class="row">${action(say("overview.admit"), name, () => this.answer([request], true))}${action(say("overview.decline"), name, () => this.answer([request], false))}</span>
@@ -71,7 +91,10 @@ export class Overview {
 
   /** @param {StudentNeed} need @param {RosterRow} row */
   need({ member, kind, amount, cause }, { name, reached, answered }) {
-    const why = kind === "offline" && answered ? say("overview.answer_counts") : say(`overview.need.${kind}${cause ? `.${cause}` : ""}`, { step: reached + 1 }, amount);
+    const why =
+      kind === "offline" && answered
+        ? say("overview.answer_counts")
+        : say(`overview.need.${kind}${cause ? `.${cause}` : ""}`, { step: reached + 1 }, amount);
     return html`<li data-need=${kind}>
       <button class="overview-who" type="button" aria-haspopup="dialog" @click=${() => this.open(member)}><strong>${name}</strong> <span class="soft">${why}</span></button>
       ${kind === "hand" ? action(say("members.lower"), name, () => void this.classroom.do({ type: "lower_hand", member })) : nothing}

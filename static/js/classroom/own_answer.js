@@ -1,5 +1,6 @@
 /**
- * A student's answers. The browser stores each one until the server has it, so it survives a lost connection and a reload.
+ * A student's answers. The browser stores each one until the server has it, so it survives a lost connection and a
+ * reload.
  *
  * @import { AnswerQuestion } from "../protocol.js"
  * @import { Classroom } from "./classroom.js"
@@ -51,7 +52,9 @@ export class OwnAnswer {
 
   /** The answer in the current vote: the one being sent, or the one that the server has. */
   get choice() {
-    return [...this.unsent, this.confirmed].find((one) => this.isCurrent(one))?.choice ?? this.classroom.seat?.answer ?? null;
+    return (
+      [...this.unsent, this.confirmed].find((one) => this.isCurrent(one))?.choice ?? this.classroom.seat?.answer ?? null
+    );
   }
 
   /** The answer that counts. After a second vote without one, that's the first. */
@@ -71,7 +74,10 @@ export class OwnAnswer {
     const poll = this.classroom.seen?.poll;
     if (!poll || !isOpen(this.classroom)) return this.tell();
     this.refused = null;
-    this.store([...this.unsent.filter((one) => !this.isCurrent(one)), { type: "answer", poll: poll.id, vote: poll.vote, choice }]);
+    this.store([
+      ...this.unsent.filter((one) => !this.isCurrent(one)),
+      { type: "answer", poll: poll.id, vote: poll.vote, choice },
+    ]);
   }
 
   /** @param {AnswerQuestion[]} unsent */
@@ -103,7 +109,11 @@ export class OwnAnswer {
     const { answer: latest, first_answer } = this.classroom.seat ?? {};
     const isKnown = command.choice === (command.vote === 1 ? first_answer : latest);
     if (!error) this.confirmed = command;
-    else if (!isKnown) this.refused = { poll: command.poll, sentence: error.code === "poll_closed" ? say("polls.note.late") : error.sentence };
+    else if (!isKnown)
+      this.refused = {
+        poll: command.poll,
+        sentence: error.code === "poll_closed" ? say("polls.note.late") : error.sentence,
+      };
     this.store(this.unsent.filter((one) => one !== command));
   }
 }

@@ -40,10 +40,19 @@ export class PhoneStage {
     const { scene, other } = view;
     const isCrowded = this.narrow.matches && scene.clients.length > CLIENTS_FIT;
     this.button.hidden = !isCrowded || this.stages.row.hidden;
-    tell(this.button, this.showsAll ? say("student.few_clients") : say("student.all_clients", {}, scene.clients.length));
+    tell(
+      this.button,
+      this.showsAll ? say("student.few_clients") : say("student.all_clients", {}, scene.clients.length),
+    );
     const shown = [...(this.app.own ? [this.app.own] : activeClients(scene)), view.selection.thing?.id];
-    const reduce = (/** @type {Scene} */ whole) => ({ ...whole, clients: whole.clients.filter(({ id }) => shown.includes(id)) });
-    this.reduced = isCrowded && !this.showsAll ? { scene: reduce(scene), other: other && { ...other, scene: reduce(other.scene) } } : {};
+    const reduce = (/** @type {Scene} */ whole) => ({
+      ...whole,
+      clients: whole.clients.filter(({ id }) => shown.includes(id)),
+    });
+    this.reduced =
+      isCrowded && !this.showsAll
+        ? { scene: reduce(scene), other: other && { ...other, scene: reduce(other.scene) } }
+        : {};
     this.stages.draw({ ...view, ...this.reduced });
   }
 
@@ -53,7 +62,10 @@ export class PhoneStage {
   }
 }
 
-/** Return the clients that acted last. In a workload, they'd change all the time, so take the first ones. @param {Scene} scene */
+/**
+ * Return the clients that acted last. In a workload, they'd change all the time, so take the first ones.
+ * @param {Scene} scene
+ */
 function activeClients({ operations, clients, workload }) {
   const latest = workload ? [] : operations.map(([, { client }]) => client);
   return [...new Set([...latest, ...clients.map(({ id }) => id)])].slice(0, WATCHED);

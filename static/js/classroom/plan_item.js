@@ -6,15 +6,25 @@
  * @import { AskQuestion } from "../protocol.js"
  * @import { Cluster, Item } from "./plans.js"
  *
- * @typedef {{ scenarios: Boot["scenarios"], lessons: LessonTold[], activities: Record<string, string[]>, limits: Record<string, number> }} Catalog
- * @typedef {{ nodes: string[], clients: string[], operations: { at_us: number, command: Command }[], preview: string }} Described
+ * @typedef {{ scenarios: Boot["scenarios"], lessons: LessonTold[], activities: Record<string, string[]>,
+ *   limits: Record<string, number> }} Catalog
+ * @typedef {{ nodes: string[], clients: string[], operations: { at_us: number, command: Command }[], preview: string }}
+ *   Described
  */
 import { html, nothing } from "lit";
 import { labelOf } from "../lessons/moves.js";
 import { keepLanguage, send } from "../lib/http.js";
 import { keptRooms } from "../lib/storage.js";
 import { milliseconds, say } from "../lib/words.js";
-import { actionsOf, linesField, option, questionFields, secondVoteField, selectField, textField } from "./question_form.js";
+import {
+  actionsOf,
+  linesField,
+  option,
+  questionFields,
+  secondVoteField,
+  selectField,
+  textField,
+} from "./question_form.js";
 
 /** @param {Item["kind"]} kind @param {Catalog} catalog @returns {Item} */
 export function newItem(kind, { scenarios: [scenario], lessons: [lesson], activities }) {
@@ -74,7 +84,8 @@ export class ItemForm {
   draw() {
     const { item } = this;
     const { limits } = this.catalog;
-    const minutes = (/** @type {any} */ { target }) => this.set({ minutes: Math.max(0, Math.min(600, Math.round(Number(target.value)))) });
+    const minutes = (/** @type {any} */ { target }) =>
+      this.set({ minutes: Math.max(0, Math.min(600, Math.round(Number(target.value)))) });
     return html`
       ${item.kind === "lesson" ? this.lessonFields() : item.kind === "activity" ? this.activityFields() : item.kind === "note" ? nothing : this.clusterFields()}
       ${item.ask ? this.askFields(item.ask) : textField("title", say("plan.item_title"), item.title, limits.question, (title) => this.set({ title }))}
@@ -104,8 +115,20 @@ export class ItemForm {
     const { activity = "", variant } = this.item;
     const variants = activities[activity] ?? [];
     return html`<div class="form-row">
-      ${selectField("activity", say("plan.kind.activity"), Object.keys(activities).map((one) => option(one, say(`activity.${one}`))), activity, (one) => this.set({ activity: one, variant: null, title: say(`activity.${one}`) }))}
-      ${selectField("variant", say("plan.variant"), variants.map((one) => option(one, say(`activity.variant.${one}`))), variant ?? variants[0] ?? "", (one) => this.set({ variant: one }))}
+      ${selectField(
+        "activity",
+        say("plan.kind.activity"),
+        Object.keys(activities).map((one) => option(one, say(`activity.${one}`))),
+        activity,
+        (one) => this.set({ activity: one, variant: null, title: say(`activity.${one}`) }),
+      )}
+      ${selectField(
+        "variant",
+        say("plan.variant"),
+        variants.map((one) => option(one, say(`activity.variant.${one}`))),
+        variant ?? variants[0] ?? "",
+        (one) => this.set({ variant: one }),
+      )}
     </div>
     <p>${say(`activity.about.${activity}`)}</p>`;
   }
@@ -117,11 +140,16 @@ export class ItemForm {
       ...(item.ask ? [option("same", say("plan.source.same"))] : []),
       ...(cluster?.packed ? [option("packed", say("plan.source.packed"))] : []),
       option("link", say("plan.source.link")),
-      ...keptRooms().map(({ id, title }, place) => option(`room ${id}`, say(place ? "plan.source.room" : "plan.source.latest", { title, id }))),
+      ...keptRooms().map(({ id, title }, place) =>
+        option(`room ${id}`, say(place ? "plan.source.room" : "plan.source.latest", { title, id })),
+      ),
       ...this.catalog.scenarios.map(({ name, title }) => option(`scenario ${name}`, title)),
     ];
-    const source = link !== null ? "link" : !cluster ? "same" : cluster.packed ? "packed" : `scenario ${cluster.scenario}`;
-    const moments = (described?.operations ?? []).map(({ at_us, command }, place) => option(place, say("plan.before", { move: labelOf([command]), ms: milliseconds(at_us) })));
+    const source =
+      link !== null ? "link" : !cluster ? "same" : cluster.packed ? "packed" : `scenario ${cluster.scenario}`;
+    const moments = (described?.operations ?? []).map(({ at_us, command }, place) =>
+      option(place, say("plan.before", { move: labelOf([command]), ms: milliseconds(at_us) })),
+    );
     const whole = option(null, say(cluster?.packed ? "plan.at_end" : "plan.at_start"));
     return html`<div class="form-row">
         ${selectField("scenario", say("plan.kind.cluster"), sources, source, (chosen) => this.choose(chosen))}
@@ -136,9 +164,11 @@ export class ItemForm {
   choose(chosen) {
     const [kind = "", id] = chosen.split(" ");
     const { item, catalog } = this;
-    const titleOf = (/** @type {string | undefined} */ name) => catalog.scenarios.find((one) => one.name === name)?.title;
+    const titleOf = (/** @type {string | undefined} */ name) =>
+      catalog.scenarios.find((one) => one.name === name)?.title;
     this.link = kind === "link" ? "" : null;
-    if (item.title && item.title === titleOf(item.cluster?.scenario)) item.title = titleOf(id) ?? keptRooms().find((room) => room.id === id)?.title ?? say("plan.kind.cluster");
+    if (item.title && item.title === titleOf(item.cluster?.scenario))
+      item.title = titleOf(id) ?? keptRooms().find((room) => room.id === id)?.title ?? say("plan.kind.cluster");
     if (id || kind === "same") void this.load(id ? { [kind]: id } : null);
     else this.onChange();
   }

@@ -45,7 +45,9 @@ start.addEventListener("click", async () => {
   if (refusal) refuse(refusal);
 });
 // Another tab may have changed this plan, or opened a sandbox for it.
-addEventListener("storage", () => (JSON.stringify(storedPlans().get(id) ?? plan) === JSON.stringify(plan) ? draw() : load()));
+addEventListener("storage", () =>
+  JSON.stringify(storedPlans().get(id) ?? plan) === JSON.stringify(plan) ? draw() : load(),
+);
 load();
 
 function load() {
@@ -100,7 +102,9 @@ function button(label, onClick, isOff = false) {
 function draw() {
   const { items } = plan;
   const isFull = items.length >= boot.limits.items;
-  const row = (/** @type {Item} */ item) => html`<li><button type="button" aria-current=${item === form?.item} @click=${() => select(item, "h2")}>
+  const row = (
+    /** @type {Item} */ item,
+  ) => html`<li><button type="button" aria-current=${item === form?.item} @click=${() => select(item, "h2")}>
     <strong>${item.title || item.ask?.question || say("plan.untitled")}</strong>
     <span>${say(`plan.kind.${item.kind}`)} · ${say("plan.minutes", { minutes: item.minutes ?? 0 })}</span>
   </button></li>`;

@@ -31,7 +31,9 @@ const NAME = "quorumscope.plans";
 /** Return all plans by ID. @returns {Map<string, Plan>} */
 export function storedPlans() {
   try {
-    return new Map(JSON.parse(recall(NAME) ?? "[]").filter((/** @type {any} */ entry) => Array.isArray(entry?.[1]?.items)));
+    return new Map(
+      JSON.parse(recall(NAME) ?? "[]").filter((/** @type {any} */ entry) => Array.isArray(entry?.[1]?.items)),
+    );
   } catch {
     return new Map();
   }
@@ -61,11 +63,18 @@ export function summaryOf({ items }) {
   return say("plan.summary", { minutes: items.reduce((sum, { minutes = 0 }) => sum + minutes, 0) }, items.length);
 }
 
-/** Say what's wrong with a plan, and in which item and field. @param {{ sentence?: string, field?: string } | null} refusal */
+/**
+ * Say what's wrong with a plan, and in which item and field.
+ * @param {{ sentence?: string, field?: string } | null} refusal
+ */
 export function problemOf(refusal) {
   const sentence = refusal?.sentence ?? say("teach.no_answer");
   const [, place, field = ""] = refusal?.field?.match(/^items\[(\d+)\](?:\.ask)?\.?(\w*)/) ?? [];
-  return { place: Number(place), field, text: place ? say("plan.problem", { number: Number(place) + 1, sentence }) : sentence };
+  return {
+    place: Number(place),
+    field,
+    text: place ? say("plan.problem", { number: Number(place) + 1, sentence }) : sentence,
+  };
 }
 
 export class PlanList {
@@ -82,7 +91,11 @@ export class PlanList {
     file.addEventListener("change", async () => {
       const body = (await file.files?.[0]?.text()) ?? "";
       file.value = "";
-      const answer = await fetchAnswer("plan/check", { method: "POST", headers: { "Content-Type": "application/json" }, body });
+      const answer = await fetchAnswer("plan/check", {
+        method: "POST",
+        headers: { "Content-Type": "application/json" },
+        body,
+      });
       if ("error" in answer) tell(this.problem, say("plan.not_imported", { reason: problemOf(answer.error).text }));
       else this.open(answer);
     });
@@ -113,7 +126,8 @@ export class PlanList {
   }
 
   draw() {
-    const button = (/** @type {string} */ code, /** @type {() => unknown} */ onClick, kind = "quiet") => html`<button class="button ${kind}" type="button" @click=${onClick}>${say(code)}</button>`;
+    const button = (/** @type {string} */ code, /** @type {() => unknown} */ onClick, kind = "quiet") =>
+      html`<button class="button ${kind}" type="button" @click=${onClick}>${say(code)}</button>`;
     const row = (/** @type {[string, Plan]} */ [id, plan]) =>
       this.deleted.has(id)
         ? html`<li class="row">${say("plan.deleted", { title: plan.title })} ${button("plan.undo", () => this.toggle(id, plan), "")}</li>`
@@ -127,7 +141,9 @@ export class PlanList {
               ${button("plan.export", () => exportPlan(plan))} ${button("plan.delete", () => this.toggle(id, plan))}
             </div>
           </li>`;
-    const all = [...new Map([...storedPlans(), ...this.deleted])].sort(([, a], [, b]) => a.title.localeCompare(b.title, undefined, { numeric: true }));
+    const all = [...new Map([...storedPlans(), ...this.deleted])].sort(([, a], [, b]) =>
+      a.title.localeCompare(b.title, undefined, { numeric: true }),
+    );
     show(all.map(row), byId("plans", HTMLElement));
   }
 }

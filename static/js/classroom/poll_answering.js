@@ -26,14 +26,22 @@ export class PollAnswering {
     answer.listeners.push(() => this.show());
     classroom.on(["class", "seat"], () => this.show());
     startTimer(classroom, () => answer.tell());
-    for (const type of ["click", "keydown"]) byId("stage", HTMLElement).addEventListener(type, (event) => this.pickNode(event), true);
+    for (const type of ["click", "keydown"])
+      byId("stage", HTMLElement).addEventListener(type, (event) => this.pickNode(event), true);
   }
 
   /** While the question asks for a node, a tap on one answers it, and doesn't select it. @param {Event} event */
   pickNode(event) {
     const poll = this.classroom.seen?.poll;
-    if (poll?.kind !== "node" || !isOpen(this.classroom) || (event instanceof KeyboardEvent && !["Enter", " "].includes(event.key))) return;
-    const choice = poll.choices.indexOf(/** @type {Element} */ (event.target).closest("[data-node]")?.getAttribute("data-node") ?? "");
+    if (
+      poll?.kind !== "node" ||
+      !isOpen(this.classroom) ||
+      (event instanceof KeyboardEvent && !["Enter", " "].includes(event.key))
+    )
+      return;
+    const choice = poll.choices.indexOf(
+      /** @type {Element} */ (event.target).closest("[data-node]")?.getAttribute("data-node") ?? "",
+    );
     if (choice < 0) return;
     event.stopPropagation();
     event.preventDefault();
@@ -63,7 +71,8 @@ export class PollAnswering {
     document.body.classList.toggle("votes", !this.card.hidden && seat?.mode === "follow");
     if (!poll || !seat) return;
     const texts = pollTexts(poll, document.getElementById("prose"));
-    const textOf = (/** @type {number | string | null} */ given) => (typeof given === "number" ? texts.choices[given] : given) ?? "";
+    const textOf = (/** @type {number | string | null} */ given) =>
+      (typeof given === "number" ? texts.choices[given] : given) ?? "";
     const own = textOf(this.answer.final);
     const first = poll.vote > 1 ? textOf(seat.first_answer) : "";
     const isInProse = this.isInProse(poll);
@@ -79,15 +88,25 @@ export class PollAnswering {
     tell(byId("poll-count", HTMLElement), answered(poll, seen?.here ?? 0));
     // The prose has its own note.
     const isElsewhere = isInProse && poll.phase === "open" && !this.answer.hasFailed;
-    tell(byId("poll-note", HTMLElement), isElsewhere ? "" : `${this.noteOn(poll, own, textOf(poll.tally?.right ?? null))} ${poll.explanation}`.trim());
+    tell(
+      byId("poll-note", HTMLElement),
+      isElsewhere ? "" : `${this.noteOn(poll, own, textOf(poll.tally?.right ?? null))} ${poll.explanation}`.trim(),
+    );
     this.announce(poll, texts);
   }
 
-  /** @param {PollView} poll @param {PollTexts} texts @param {string} first the student's first vote, during the second */
+  /**
+   * @param {PollView} poll
+   * @param {PollTexts} texts
+   * @param {string} first the student's first vote, during the second
+   */
   fields(poll, { question, choices }, first) {
     const { answer } = this;
     const isClosed = !isOpen(this.classroom);
-    const choice = (/** @type {string} */ text, /** @type {number} */ place) => html`<label class="choice" data-letter=${poll.kind === "node" ? nothing : letter(place)}>
+    const choice = (
+      /** @type {string} */ text,
+      /** @type {number} */ place,
+    ) => html`<label class="choice" data-letter=${poll.kind === "node" ? nothing : letter(place)}>
       <input type="radio" name="poll-choice" value=${place} .checked=${live(place === answer.final)} ?disabled=${isClosed} @change=${() => answer.choose(place)}><span>${text}</span>
       ${text === first ? html`<small>${say("polls.first")}</small>` : nothing}
     </label>`;
@@ -111,8 +130,10 @@ export class PollAnswering {
     const { unsent, hasFailed, refused } = this.answer;
     if (unsent.length) return say(hasFailed ? "polls.note.waiting" : "polls.note.sending");
     if (refused?.poll === id && phase !== "revealed") return refused.sentence;
-    if (isOpen(this.classroom) && !own && vote > 1 && this.classroom.seat?.first_answer != null) return say("polls.note.again");
-    if (isOpen(this.classroom)) return say(own ? "polls.note.sent" : kind === "node" ? "polls.note.node" : "polls.note.choose");
+    if (isOpen(this.classroom) && !own && vote > 1 && this.classroom.seat?.first_answer != null)
+      return say("polls.note.again");
+    if (isOpen(this.classroom))
+      return say(own ? "polls.note.sent" : kind === "node" ? "polls.note.node" : "polls.note.choose");
     if (phase === "open") return say("polls.time_up");
     if (phase === "discuss") return "";
     if (phase === "closed" && predicts) return say("polls.note.closed");
@@ -120,12 +141,17 @@ export class PollAnswering {
     return say(!right || !own ? "polls.note.shown" : own === right ? "polls.note.right" : "polls.note.wrong");
   }
 
-  /** Announce the steps in which students have something to do, and bring the card into view. @param {PollView} poll @param {PollTexts} texts */
+  /**
+   * Announce the steps in which students have something to do, and bring the card into view.
+   * @param {PollView} poll
+   * @param {PollTexts} texts
+   */
   announce(poll, { question }) {
     const step = stepOf(poll);
     if (`${poll.id} ${step}` === this.announced) return;
     this.announced = `${poll.id} ${step}`;
-    const said = poll.phase === "open" ? say(`polls.said.${step}`, { question }) : step === "discuss" ? say("polls.talk") : "";
+    const said =
+      poll.phase === "open" ? say(`polls.said.${step}`, { question }) : step === "discuss" ? say("polls.talk") : "";
     tell(byId("poll-said", HTMLElement), said);
     // On a phone, the details of a node would cover the choices.
     if (said && !this.app.selection.thing?.isOffered) this.app.selection.clear();

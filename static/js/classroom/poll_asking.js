@@ -72,7 +72,8 @@ export class PollCard {
     const isRunning = poll?.phase === "closed" && poll.action !== null;
     this.isPending = isRunning && app.run.timeline.operationsBy(Infinity, 1)[0]?.[1].outcome === "pending";
     const isPrepared = this.classroom.seen?.item?.room === app.run.room && !app.boot.lesson;
-    if (isRunning && wasPending && !this.isPending && isPrepared) void app.connection.ask("command", { command: { type: "pause" } }, new Set(["already_paused"]));
+    if (isRunning && wasPending && !this.isPending && isPrepared)
+      void app.connection.ask("command", { command: { type: "pause" } }, new Set(["already_paused"]));
   }
 
   draw() {
@@ -85,21 +86,34 @@ export class PollCard {
     this.show();
   }
 
-  /** Return what the teacher can do next, the usual step first; none: the question is over. @param {PollView} poll @returns {Move[]} */
+  /**
+   * Return what the teacher can do next, the usual step first; none: the question is over.
+   * @param {PollView} poll
+   * @returns {Move[]}
+   */
   moves(poll) {
-    const move = (/** @type {string} */ code, /** @type {ClassCommand} */ command) => ({ label: say(`polls.next.${code}`), go: () => this.classroom.do(command) });
+    const move = (/** @type {string} */ code, /** @type {ClassCommand} */ command) => ({
+      label: say(`polls.next.${code}`),
+      go: () => this.classroom.do(command),
+    });
     const results = move("results", { type: "results" });
     const review = hasReview(poll) ? move("review", { type: "close" }) : null;
     const skip = review ?? move("skip", { type: "results" });
     const reveal = move("reveal", { type: "reveal", right: this.overruled || null });
     const hasAnswer = poll.predicts || this.overruled || this.classroom.roster?.tally?.right != null;
     return {
-      vote: poll.second_vote ? [move("end", { type: "discuss" }), skip] : [review ?? results, move("discuss", { type: "discuss" })],
+      vote: poll.second_vote
+        ? [move("end", { type: "discuss" }), skip]
+        : [review ?? results, move("discuss", { type: "discuss" })],
       discuss: [move("again", { type: "vote_again" }), skip],
       again: [review ?? move("compare", { type: "results" })],
       review: [results],
       results: poll.predicts ? [move("run", { type: "find_out" }), reveal] : hasAnswer ? [reveal] : [],
-      run: this.isPending ? [{ label: say("lesson.watch"), go: null }, reveal] : poll.tally ? [reveal] : [reveal, results],
+      run: this.isPending
+        ? [{ label: say("lesson.watch"), go: null }, reveal]
+        : poll.tally
+          ? [reveal]
+          : [reveal, results],
       answer: [],
     }[stepOf(poll)];
   }
@@ -111,26 +125,48 @@ export class PollCard {
     const tally = classroom.roster?.tally ?? poll.tally;
     const step = stepOf(poll);
     const isTwice = poll.vote > 1 || step === "discuss" || (step === "vote" && poll.second_vote);
-    const steps = ["vote", ...(isTwice ? ["discuss", "again"] : []), ...(hasReview(poll) ? ["review"] : []), "results", ...(poll.predicts ? ["run"] : []), "answer"];
+    const steps = [
+      "vote",
+      ...(isTwice ? ["discuss", "again"] : []),
+      ...(hasReview(poll) ? ["review"] : []),
+      "results",
+      ...(poll.predicts ? ["run"] : []),
+      "answer",
+    ];
     const texts = pollTexts({ ...poll, tally }, document.getElementById("prose"));
     const right = this.overruled ?? texts.choices[tally?.right ?? -1] ?? "";
     const place = texts.choices.indexOf(right);
     const judged = tally && { ...tally, right: place < 0 ? null : place };
     // While a lesson runs, its text needs the space.
     this.card.toggleAttribute("data-brief", poll.slug !== null && step === "run");
-    render(steps.map((one) => html`<li aria-current=${one === step ? "step" : nothing}>${say(`polls.step.${one}`)}</li>`), byId("poll-steps", HTMLElement));
+    render(
+      steps.map((one) => html`<li aria-current=${one === step ? "step" : nothing}>${say(`polls.step.${one}`)}</li>`),
+      byId("poll-steps", HTMLElement),
+    );
     const sees = say(`polls.sees.${step === "answer" ? "all" : poll.tally ? "results" : "question"}`);
-    const hide = (/** @type {string} */ choice) => html`<button class="button quiet small" type="button" aria-label="${say("polls.hide")}: ${choice}" @click=${() => this.hide(choice)}>${say("polls.hide")}</button>`;
-    const unhide = tally?.hidden ? html`<button class="button quiet small" type="button" @click=${() => this.hide(null)}>${say("polls.unhide", {}, tally.hidden)}</button>` : nothing;
-    render([pollResults({ ...poll, ...judged }, texts, sees, null, poll.kind === "text" ? hide : undefined), unhide], byId("poll-asked-picture", HTMLElement));
+    const hide = (/** @type {string} */ choice) =>
+      html`<button class="button quiet small" type="button" aria-label="${say("polls.hide")}: ${choice}" @click=${() => this.hide(choice)}>${say("polls.hide")}</button>`;
+    const unhide = tally?.hidden
+      ? html`<button class="button quiet small" type="button" @click=${() => this.hide(null)}>${say("polls.unhide", {}, tally.hidden)}</button>`
+      : nothing;
+    render(
+      [pollResults({ ...poll, ...judged }, texts, sees, null, poll.kind === "text" ? hide : undefined), unhide],
+      byId("poll-asked-picture", HTMLElement),
+    );
     tell(byId("poll-count", HTMLElement), this.count(poll));
     const { sentence = "", choice } = this.proposed ?? {};
     // The first few answers say little about the class.
     const isEarly = poll.phase === "open" && 2 * poll.answers < (classroom.seen?.here ?? 0);
-    const remark = choice === null ? say("polls.settled_none", { sentence }) : sentence || (judged && !isEarly ? advice(judged, step) : "");
+    const remark =
+      choice === null
+        ? say("polls.settled_none", { sentence })
+        : sentence || (judged && !isEarly ? advice(judged, step) : "");
     tell(byId("poll-advice", HTMLElement), `${remark} ${poll.explanation}`.trim());
     // A lesson knows its right answers.
-    render(poll.slug === null && !["open", "discuss"].includes(poll.phase) ? this.judge(poll, right) : nothing, byId("poll-judge", HTMLElement));
+    render(
+      poll.slug === null && !["open", "discuss"].includes(poll.phase) ? this.judge(poll, right) : nothing,
+      byId("poll-judge", HTMLElement),
+    );
   }
 
   /** @param {string | null} choice null: show all answers again */
@@ -140,13 +176,20 @@ export class PollCard {
     void this.classroom.do({ type: "hide_answer", choice });
   }
 
-  /** The field for the right answer. If the class already sees one, a change corrects it. @param {PollView} poll @param {string} right */
+  /**
+   * The field for the right answer. If the class already sees one, a change corrects it.
+   * @param {PollView} poll
+   * @param {string} right
+   */
   judge(poll, right) {
     const mark = (/** @type {string} */ text) => {
       this.marked = text;
       this.show();
     };
-    const options = [...(right ? [] : [option("", say("polls.nobody_knows"))]), ...poll.choices.map((one) => option(one))];
+    const options = [
+      ...(right ? [] : [option("", say("polls.nobody_knows"))]),
+      ...poll.choices.map((one) => option(one)),
+    ];
     return html`<div @change=${() => poll.phase === "revealed" && this.classroom.do({ type: "reveal", right: this.marked || null })}>
       ${isTyped(poll) ? textField("right", say("polls.which"), right, this.app.boot.limits?.answer, mark) : selectField("right", say("polls.which"), options, right, mark)}
     </div>`;
@@ -161,7 +204,10 @@ export class PollCard {
   }
 }
 
-/** Whether the teacher reads the final answers before the class does. Closing a prediction would start its run. @param {PollView} poll */
+/**
+ * Whether the teacher reads the final answers before the class does. Closing a prediction would start its run.
+ * @param {PollView} poll
+ */
 function hasReview({ kind, predicts }) {
   return kind === "text" && !predicts;
 }
@@ -170,6 +216,14 @@ function hasReview({ kind, predicts }) {
 function advice({ counts, total, first_counts, first_total, right }, step) {
   if (right === null || !total) return "";
   const percent = Math.round((100 * (counts[right] ?? 0)) / total);
-  if (first_counts) return say("polls.advice.change", { percent, before: Math.round((100 * (first_counts[right] ?? 0)) / (first_total || 1)) });
-  return step === "vote" ? say(`polls.advice.${percent < WORTH_TALKING.from ? "few" : percent > WORTH_TALKING.to ? "most" : "some"}`, { percent }) : "";
+  if (first_counts)
+    return say("polls.advice.change", {
+      percent,
+      before: Math.round((100 * (first_counts[right] ?? 0)) / (first_total || 1)),
+    });
+  return step === "vote"
+    ? say(`polls.advice.${percent < WORTH_TALKING.from ? "few" : percent > WORTH_TALKING.to ? "most" : "some"}`, {
+        percent,
+      })
+    : "";
 }

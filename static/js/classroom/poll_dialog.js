@@ -33,19 +33,41 @@ export class PollDialog {
       event.preventDefault();
       void this.ask(this.draft);
     });
-    this.form.addEventListener("keydown", ({ key, ctrlKey, metaKey }) => key === "Enter" && (ctrlKey || metaKey) && this.ask(this.draft));
+    this.form.addEventListener(
+      "keydown",
+      ({ key, ctrlKey, metaKey }) => key === "Enter" && (ctrlKey || metaKey) && this.ask(this.draft),
+    );
   }
 
   /** @param {AskQuestion} draft */
   edit(draft) {
     this.draft = draft;
     tell(this.problem, "");
-    const { view, boot: { limits } } = this.app;
+    const {
+      view,
+      boot: { limits },
+    } = this.app;
     if (!view || !limits) return;
     const { scene } = view;
-    const context = { limits, nodes: scene.nodes.map(({ id }) => id), actions: actionsOf(scene.clients.map(({ id }) => id), scene.key, newValue(scene)) };
-    render(keyed(this.asked, questionFields(draft, context, (changed) => this.edit(changed))), byId("poll-fields", HTMLElement));
-    const offer = (/** @type {Question} */ question) => html`<li><button class="scenario-item" type="button" @click=${() => this.ask({ ...this.blank, ...question })}>
+    const context = {
+      limits,
+      nodes: scene.nodes.map(({ id }) => id),
+      actions: actionsOf(
+        scene.clients.map(({ id }) => id),
+        scene.key,
+        newValue(scene),
+      ),
+    };
+    render(
+      keyed(
+        this.asked,
+        questionFields(draft, context, (changed) => this.edit(changed)),
+      ),
+      byId("poll-fields", HTMLElement),
+    );
+    const offer = (
+      /** @type {Question} */ question,
+    ) => html`<li><button class="scenario-item" type="button" @click=${() => this.ask({ ...this.blank, ...question })}>
       <strong>${question.question}</strong><span>${(question.choices ?? context.nodes).join(" · ")}</span>
     </button></li>`;
     render(quickQuestions(view, limits.choices).map(offer), byId("poll-quick", HTMLElement));

@@ -26,11 +26,29 @@ export function quickQuestions({ scene }, most) {
   // An operation can end as UNKNOWN only if a node coordinates it.
   const unanswered = cluster.strategy === "client" ? [] : ["unknown"];
   const read = /** @type {const} */ ({ type: "read", client: scene.clients.at(-1)?.id ?? "", key });
-  const write = /** @type {const} */ ({ type: "write", client: scene.clients[0]?.id ?? "", key, value: newValue(scene) });
+  const write = /** @type {const} */ ({
+    type: "write",
+    client: scene.clients[0]?.id ?? "",
+    key,
+    value: newValue(scene),
+  });
   return [
-    { question: say("polls.ask.read", { key }), action: read, choices: [...found(scene, most - 1 - unanswered.length), ...["fail", ...unanswered].map((word) => say(`polls.read.${word}`))] },
-    { question: say("polls.ask.write", { key }), action: write, choices: ["ok", "fail", ...unanswered].map((word) => say(`polls.write.${word}`)) },
-    ...(scene.nodes.length > 1 ? [{ question: say("polls.ask.node", { key }), action: write, kind: /** @type {const} */ ("node") }] : []),
+    {
+      question: say("polls.ask.read", { key }),
+      action: read,
+      choices: [
+        ...found(scene, most - 1 - unanswered.length),
+        ...["fail", ...unanswered].map((word) => say(`polls.read.${word}`)),
+      ],
+    },
+    {
+      question: say("polls.ask.write", { key }),
+      action: write,
+      choices: ["ok", "fail", ...unanswered].map((word) => say(`polls.write.${word}`)),
+    },
+    ...(scene.nodes.length > 1
+      ? [{ question: say("polls.ask.node", { key }), action: write, kind: /** @type {const} */ ("node") }]
+      : []),
     { question: say("polls.ask.letters"), choices: LETTERS },
   ];
 }
@@ -38,7 +56,8 @@ export function quickQuestions({ scene }, most) {
 /** Return a value that no node has, so that the class can follow its write. @param {View["scene"]} scene */
 export function newValue({ records }) {
   let value = say("polls.value");
-  for (let number = 2; records.some((record) => record.value === value); number++) value = `${say("polls.value")} ${number}`;
+  for (let number = 2; records.some((record) => record.value === value); number++)
+    value = `${say("polls.value")} ${number}`;
   return value;
 }
 
@@ -48,11 +67,18 @@ export function newValue({ records }) {
  * @param {number} most
  */
 function found({ key, nodes, records, operations, cluster }, most) {
-  const writes = operations.filter(([, { type, key: of, outcome }]) => type === "write" && of === key && outcome === "pending").map(([, { value }]) => value);
+  const writes = operations
+    .filter(([, { type, key: of, outcome }]) => type === "write" && of === key && outcome === "pending")
+    .map(([, { value }]) => value);
   const stored = [...nodes].sort((a, b) => a.behind - b.behind).map(({ record }) => record?.value ?? null);
-  const beside = records.filter((record) => record.key === key).flatMap((record) => record.siblings.map(({ value }) => value));
+  const beside = records
+    .filter((record) => record.key === key)
+    .flatMap((record) => record.siblings.map(({ value }) => value));
   const values = [...new Set([...writes, ...stored, ...beside].filter((value) => value !== null))];
-  const others = [...(cluster.versions === "vector" && values.length > 1 ? [say("polls.read.several")] : []), ...(stored.includes(null) ? [say("polls.read.nothing")] : [])];
+  const others = [
+    ...(cluster.versions === "vector" && values.length > 1 ? [say("polls.read.several")] : []),
+    ...(stored.includes(null) ? [say("polls.read.nothing")] : []),
+  ];
   const room = most - others.length;
   const named = values.map((value) => say("polls.read.value", { value }));
   return [...(named.length > room ? [...named.slice(0, room - 1), say("polls.read.another")] : named), ...others];
@@ -66,10 +92,14 @@ function found({ key, nodes, records, operations, cluster }, most) {
  * @returns {Proposal | null}
  */
 export function proposal(poll, timeline, { before, at_us }) {
-  const ended = timeline.operationsBy(Infinity, LOOKED_THROUGH).filter(([id, { invoked_us, outcome }]) => !before.has(id) && invoked_us >= at_us && outcome !== "pending");
+  const ended = timeline
+    .operationsBy(Infinity, LOOKED_THROUGH)
+    .filter(([id, { invoked_us, outcome }]) => !before.has(id) && invoked_us >= at_us && outcome !== "pending");
   /** @param {"read" | "write" | "node"} about @param {"read" | "write"} type */
   const latest = (about, type) => {
-    const own = ended.filter(([, state]) => state.type === type && poll.question === say(`polls.ask.${about}`, { key: state.key }));
+    const own = ended.filter(
+      ([, state]) => state.type === type && poll.question === say(`polls.ask.${about}`, { key: state.key }),
+    );
     return own[0] && { id: own[0][0], state: own[0][1], count: own.length };
   };
   const read = latest("read", "read");
@@ -81,7 +111,13 @@ export function proposal(poll, timeline, { before, at_us }) {
   return spread && node ? settled(poll, "node", node, spread.state.key, spread.count) : null;
 }
 
-/** @param {PollView} poll @param {"read" | "write" | "node"} about @param {string} result @param {string} key @param {number} count */
+/**
+ * @param {PollView} poll
+ * @param {"read" | "write" | "node"} about
+ * @param {string} result
+ * @param {string} key
+ * @param {number} count
+ */
 function settled(poll, about, result, key, count) {
   return { choice: placeOf(poll, result), sentence: say(`polls.settled.${about}`, { key, result }, count) };
 }

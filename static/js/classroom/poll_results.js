@@ -13,30 +13,50 @@ import { say } from "../lib/words.js";
 const NODES_LISTED = 6;
 
 /**
- * @param {{ id: string, phase: string, counts?: number[] | null, first_counts?: number[] | null, total?: number, first_total?: number,
- *   right?: number | null, kind?: string, [more: string]: unknown }} poll a question with the fields of its PollTally, if it has one
+ * @param {{ id: string, phase: string, counts?: number[] | null, first_counts?: number[] | null, total?: number,
+ *   first_total?: number,
+ *   right?: number | null, kind?: string, [more: string]: unknown }} poll a question with the fields of its PollTally,
+ *   if it has one
  * @param {PollTexts} texts
  * @param {string} count a line below the question, such as how many have answered
  * @param {number | null} [own] the user's own choice
  * @param {(text: string) => unknown} [action] a button for each answer that isn't the right one
  */
-export function pollResults({ id, phase, kind = "choice", counts, first_counts, total = sum(counts), first_total = sum(first_counts), right = null }, texts, count, own = null, action) {
+export function pollResults(
+  {
+    id,
+    phase,
+    kind = "choice",
+    counts,
+    first_counts,
+    total = sum(counts),
+    first_total = sum(first_counts),
+    right = null,
+  },
+  texts,
+  count,
+  own = null,
+  action,
+) {
   const choice = (/** @type {string} */ text, /** @type {number} */ i) => {
     const percent = Math.round((100 * (counts?.[i] ?? 0)) / (total || 1));
     const before = Math.round((100 * (first_counts?.[i] ?? 0)) / (first_total || 1));
     // In a large cluster, list only the nodes that matter.
-    if (kind === "node" && texts.choices.length > NODES_LISTED && !counts?.[i] && !first_counts?.[i] && i !== right) return nothing;
+    if (kind === "node" && texts.choices.length > NODES_LISTED && !counts?.[i] && !first_counts?.[i] && i !== right)
+      return nothing;
     const marks = [...(right === i ? [say("polls.right")] : []), ...(own === i ? [say("polls.yours")] : [])];
     return html`<li class="poll-choice" data-judged=${right === null ? "" : right === i ? "right" : "other"}>
       <span class="poll-label" data-letter=${kind === "choice" ? letter(i) : nothing}>
         <span><span class="poll-text">${text}</span> <span class="poll-marks">${marks.map((mark) => html`<span class="poll-mark">${mark}</span>`)}</span></span>
         ${i === right ? nothing : action?.(text)}
       </span>
-      ${counts
-        ? html`<span class="poll-number">${first_counts ? say("polls.change", { before, percent }) : say("polls.number", { count: counts[i] ?? 0, percent })}</span>
+      ${
+        counts
+          ? html`<span class="poll-number">${first_counts ? say("polls.change", { before, percent }) : say("polls.number", { count: counts[i] ?? 0, percent })}</span>
             ${first_counts ? html`<span class="poll-first" ${share(before)}></span>` : nothing}
             <span class="poll-track"><span class="poll-bar" ${share(percent)}></span></span>`
-        : nothing}
+          : nothing
+      }
     </li>`;
   };
   const others = total - sum(counts);
@@ -66,7 +86,9 @@ export function isTyped({ kind }) {
  * @param {number} here
  */
 export function answered({ answers, phase, tally }, here) {
-  return phase === "open" ? say("polls.answers", { here }, answers) : say("polls.answers_in", {}, tally?.total ?? answers);
+  return phase === "open"
+    ? say("polls.answers", { here }, answers)
+    : say("polls.answers_in", {}, tally?.total ?? answers);
 }
 
 /**
@@ -77,12 +99,16 @@ export function answered({ answers, phase, tally }, here) {
  * @returns {PollTexts}
  */
 export function pollTexts(poll, prose) {
-  if (poll.slug === null) return { question: poll.question, choices: [...(isTyped(poll) ? (poll.tally ?? poll) : poll).choices] };
+  if (poll.slug === null)
+    return { question: poll.question, choices: [...(isTyped(poll) ? (poll.tally ?? poll) : poll).choices] };
   const section = prose?.querySelector(`[data-step="${CSS.escape(poll.step ?? "")}"]`);
   const fields = /** @type {HTMLInputElement[]} */ ([...(section?.querySelectorAll("input[type=radio]") ?? [])]);
   const texts = new Map(fields.map((field) => [field.value, textOf(field.closest("label"))]));
   // Without the prose, show letters. They have the same order.
-  return { question: textOf(section?.querySelector("h2")) || say("polls.of_lesson"), choices: poll.choices.map((id, i) => texts.get(id) || letter(i)) };
+  return {
+    question: textOf(section?.querySelector("h2")) || say("polls.of_lesson"),
+    choices: poll.choices.map((id, i) => texts.get(id) || letter(i)),
+  };
 }
 
 /** Choices have small letters, because clients have capitals. @param {number} place */
@@ -93,7 +119,9 @@ export function letter(place) {
 /** Return the settings that most answers depend on, or "" until the cluster has arrived. @param {App} app */
 export function clusterFacts({ view }) {
   const { nodes = 0, n = 0, w = 0, r = 0, strategy, read_from } = view?.scene.cluster ?? {};
-  return nodes ? say(`board.facts.${strategy === "leader" ? "leader" : "quorum"}`, { n, w, r: read_from === "one" ? 1 : r }, nodes) : "";
+  return nodes
+    ? say(`board.facts.${strategy === "leader" ? "leader" : "quorum"}`, { n, w, r: read_from === "one" ? 1 : r }, nodes)
+    : "";
 }
 
 /**
@@ -102,6 +130,7 @@ export function clusterFacts({ view }) {
  */
 export function textOf(element) {
   const copy = /** @type {Element | undefined} */ (element?.cloneNode(true));
-  for (const value of copy?.querySelectorAll("q-value") ?? []) value.textContent = say("polls.read.value", { value: value.textContent ?? "" });
+  for (const value of copy?.querySelectorAll("q-value") ?? [])
+    value.textContent = say("polls.read.value", { value: value.textContent ?? "" });
   return (copy?.textContent ?? "").trim().replace(/\s+/g, " ");
 }

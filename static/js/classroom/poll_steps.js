@@ -7,7 +7,13 @@
 import { byId, tell } from "../lib/dom.js";
 import { say } from "../lib/words.js";
 
-const STEPS = /** @type {const} */ ({ open: "vote", discuss: "discuss", results: "results", closed: "run", revealed: "answer" });
+const STEPS = /** @type {const} */ ({
+  open: "vote",
+  discuss: "discuss",
+  results: "results",
+  closed: "run",
+  revealed: "answer",
+});
 
 /** @param {PollView} poll */
 export function stepOf({ phase, vote, predicts, tally }) {
@@ -18,7 +24,9 @@ export function stepOf({ phase, vote, predicts, tally }) {
 /** Return the heading that the class sees above a question. @param {PollView} poll */
 export function headingOf(poll) {
   const step = stepOf(poll);
-  return say(`polls.heading.${step === "vote" && poll.second_vote ? "first" : step === "results" && poll.vote > 1 ? "both" : step}`);
+  return say(
+    `polls.heading.${step === "vote" && poll.second_vote ? "first" : step === "results" && poll.vote > 1 ? "both" : step}`,
+  );
 }
 
 /** Whether students can choose an answer now. @param {Classroom} classroom */
@@ -39,7 +47,10 @@ export function startTimer(classroom, onEnd) {
     if (!ends_ms || timer.hidden) return;
     const left_ms = ends_ms - classroom.now_ms();
     const seconds = Math.ceil(left_ms / 1000);
-    tell(timer, seconds > 0 ? `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}` : say("polls.time_up"));
+    tell(
+      timer,
+      seconds > 0 ? `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}` : say("polls.time_up"),
+    );
     if (seconds > 0) next = setTimeout(tick, (left_ms % 1000) + 1);
     else onEnd?.();
   };

@@ -28,7 +28,9 @@ import { lessonResult } from "./lesson_result.js";
  */
 function standings(rows, slug) {
   const rank = { none: 0, begun: 1, finished: 2 };
-  return rows.map((row) => standing(row, slug)).sort((a, b) => rank[b.state] - rank[a.state] || b.reached - a.reached || b.place - a.place);
+  return rows
+    .map((row) => standing(row, slug))
+    .sort((a, b) => rank[b.state] - rank[a.state] || b.reached - a.reached || b.place - a.place);
 }
 
 /** @param {RosterRow} row @param {string | null} slug @returns {Standing} */
@@ -48,7 +50,15 @@ export function summary(all) {
   if (finished === all.length) return [say("class_lesson.all_finished", {}, finished), ...help].join(" ");
   return [
     say("class_lesson.finished_of", { of: all.length }, finished),
-    ...(begun.length ? [whereabouts(begun.map(({ reached }) => reached + 1), all.length - finished, finished > 0)] : []),
+    ...(begun.length
+      ? [
+          whereabouts(
+            begun.map(({ reached }) => reached + 1),
+            all.length - finished,
+            finished > 0,
+          ),
+        ]
+      : []),
     ...(none ? [say("class_lesson.not_begun", {}, none)] : []),
     ...help,
   ].join(" ");
@@ -95,13 +105,23 @@ export class ProgressBoard {
     tell(byId("progress-said", HTMLElement), isAlone ? summary(all) : this.together(seen, all));
     byId("progress-key", HTMLElement).hidden = !isAlone || !all.length;
     const poll = pollOf(seen);
-    render(repeat(all, ({ row }) => row.id, (one) => (isAlone ? this.aloneRow(one) : togetherRow(one, poll))), byId("progress-rows", HTMLElement));
+    render(
+      repeat(
+        all,
+        ({ row }) => row.id,
+        (one) => (isAlone ? this.aloneRow(one) : togetherRow(one, poll)),
+      ),
+      byId("progress-rows", HTMLElement),
+    );
   }
 
   /** @param {ClassView} seen @param {Standing[]} all */
   together(seen, all) {
     if (!all.length) return say("class_lesson.nobody");
-    const here = say("class_lesson.together", { step: this.steps.findIndex(({ id }) => id === seen.step) + 1, of: this.steps.length });
+    const here = say("class_lesson.together", {
+      step: this.steps.findIndex(({ id }) => id === seen.step) + 1,
+      of: this.steps.length,
+    });
     if (!pollOf(seen)) return here;
     return `${here} ${say("class_lesson.answered_of", { of: all.length }, all.filter(({ row }) => row.answered).length)}`;
   }
@@ -113,7 +133,10 @@ export class ProgressBoard {
       const isDone = state === "finished" || (state === "begun" && i < reached);
       return html`<span class="progress-mark" data-is=${state === "begun" && i === place ? "here" : isDone ? "done" : "ahead"}></span>`;
     });
-    const text = state === "none" ? say("class_lesson.state.none") : lessonResult(row) || say("class_lesson.step_of", { step: place + 1, steps });
+    const text =
+      state === "none"
+        ? say("class_lesson.state.none")
+        : lessonResult(row) || say("class_lesson.step_of", { step: place + 1, steps });
     return memberRow(row, state, marks, row.called_back ? say("class_lesson.called_back") : text);
   }
 }
@@ -121,7 +144,9 @@ export class ProgressBoard {
 /** @param {Standing} standing @param {ReturnType<typeof pollOf>} poll */
 function togetherRow({ row, state }, poll) {
   if (!poll) return memberRow(row, "", nothing, state === "none" ? "" : lessonResult(row));
-  const text = say(row.answered ? "class_lesson.answered" : poll.phase === "open" ? "class_lesson.not_yet" : "class_lesson.no_answer");
+  const text = say(
+    row.answered ? "class_lesson.answered" : poll.phase === "open" ? "class_lesson.not_yet" : "class_lesson.no_answer",
+  );
   return memberRow(row, row.answered ? "answered" : "open", nothing, text);
 }
 

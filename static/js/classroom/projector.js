@@ -1,6 +1,6 @@
 /**
- * What the projector shows: the join code, or the class cluster at the moment and with the selection of the teacher. The
- * current question is next to it.
+ * What the projector shows: the join code, or the class cluster at the moment and with the selection of the teacher.
+ * The current question is next to it.
  *
  * @import { App, Part, View } from "../app.js"
  * @import { SpaceTime } from "../rooms/time/spacetime.js"
@@ -50,7 +50,8 @@ function showMode({ ended, frozen, mode, groups }) {
   if (ended) tell(text, say("board.ended"));
   else if (frozen) tell(text, say("board.frozen"));
   else if (mode === "own_copy") tell(text, say("board.mode.own_copy"));
-  else if (mode === "hands_on") tell(text, groups > 1 ? say("board.mode.groups", {}, groups) : say("board.mode.together"));
+  else if (mode === "hands_on")
+    tell(text, groups > 1 ? say("board.mode.groups", {}, groups) : say("board.mode.together"));
   else tell(text, "");
 }
 
@@ -80,7 +81,10 @@ class BoardCode {
     for (const id of ["code-count", "board-count"]) tell(byId(id, HTMLElement), say("board.here", {}, here));
     if (!isOpen) return;
     const parts = code.match(new RegExp(`.{1,${PART}}`, "g")) ?? [];
-    render(parts.map((part) => html`<span>${part}</span>`), byId("code-letters", HTMLElement));
+    render(
+      parts.map((part) => html`<span>${part}</span>`),
+      byId("code-letters", HTMLElement),
+    );
     tell(byId("board-corner-code", HTMLElement), code);
     const picture = byId("code-qr", HTMLImageElement);
     const source = urlOf(`join/${encodeURIComponent(code)}/qr.svg`);
@@ -88,7 +92,11 @@ class BoardCode {
   }
 }
 
-/** Explain why the projector has nothing to show. @param {string} why @param {boolean} [hasOther] whether another access token would help */
+/**
+ * Explain why the projector has nothing to show.
+ * @param {string} why
+ * @param {boolean} [hasOther] whether another access token would help
+ */
 export function showOut(why, hasOther = true) {
   byId("link", HTMLElement).hidden = true;
   byId("board-main", HTMLElement).hidden = true;

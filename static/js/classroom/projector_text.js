@@ -51,10 +51,12 @@ export class BoardText {
     const lesson = app.boot.lessons?.find(({ slug }) => slug === seen.slug);
     const found = this.prose(seen.slug)?.querySelector(`[data-step="${CSS.escape(seen.step ?? "")}"]`) ?? null;
     // A step must not tell a result before the run does.
-    const section = app.run.timeline.at("goal", found?.getAttribute("data-awaits") ?? "", Infinity)?.done_us === null ? null : found;
+    const section =
+      app.run.timeline.at("goal", found?.getAttribute("data-awaits") ?? "", Infinity)?.done_us === null ? null : found;
     tell(byId("board-lesson", HTMLElement), lesson?.title ?? "");
     // The steps that answer a lesson's question take its place.
-    this.question.hidden = !poll || (poll.slug !== null && poll.phase === "closed" && poll.step !== seen.step && section !== null);
+    this.question.hidden =
+      !poll || (poll.slug !== null && poll.phase === "closed" && poll.step !== seen.step && section !== null);
     this.step.hidden = !section || !this.question.hidden || seen.board !== "stage" || seen.activity !== null;
     if (section && section !== this.section) {
       this.section = section;
@@ -64,15 +66,20 @@ export class BoardText {
       fit(this.step);
     }
     showNumbers(this.step, app.run);
-    const isMet = (/** @type {string | null} */ goal) => app.run.timeline.at("goal", goal ?? "", Infinity)?.done_us != null;
-    for (const task of this.step.querySelectorAll("[data-task]")) task.classList.toggle("met", isMet(task.getAttribute("data-task")));
+    const isMet = (/** @type {string | null} */ goal) =>
+      app.run.timeline.at("goal", goal ?? "", Infinity)?.done_us != null;
+    for (const task of this.step.querySelectorAll("[data-task]"))
+      task.classList.toggle("met", isMet(task.getAttribute("data-task")));
     const solution = this.step.querySelector(".won");
     const isSolved = section?.getAttribute("data-goals")?.split(" ").every(isMet) ?? false;
     if (solution?.hasAttribute("hidden") === isSolved) {
       solution.toggleAttribute("hidden");
       fit(this.step);
     }
-    const story = poll?.slug && poll.step === seen.step ? [...(section?.querySelectorAll("p:not([hidden])") ?? [])].map(textOf).join(" ") : "";
+    const story =
+      poll?.slug && poll.step === seen.step
+        ? [...(section?.querySelectorAll("p:not([hidden])") ?? [])].map(textOf).join(" ")
+        : "";
     const right = poll && pollTexts(poll, this.prose(poll.slug)).choices[poll.tally?.right ?? -1];
     const context = byId("board-context", HTMLElement);
     context.toggleAttribute("data-answer", Boolean(right));
@@ -81,7 +88,11 @@ export class BoardText {
     markPicture(poll);
   }
 
-  /** Say why the class is looking at this cluster. @param {ClassView} seen @param {string} [lesson] what its lesson is about */
+  /**
+   * Say why the class is looking at this cluster.
+   * @param {ClassView} seen
+   * @param {string} [lesson] what its lesson is about
+   */
   about({ item, stage, poll, activity }, lesson) {
     const { joined, boot } = this.app;
     const planned = item?.room === stage ? item : null;
@@ -89,7 +100,9 @@ export class BoardText {
     if (planned?.caption || lesson) return planned?.caption || (lesson ?? "");
     // A scenario's claim would give the answer away.
     if (poll) return poll.predicts && !["closed", "revealed"].includes(poll.phase) ? say("board.waits") : "";
-    return planned?.title || (boot.scenarios.find(({ name }) => name === joined?.scenario)?.claim ?? joined?.title ?? "");
+    return (
+      planned?.title || (boot.scenarios.find(({ name }) => name === joined?.scenario)?.claim ?? joined?.title ?? "")
+    );
   }
 
   /** @param {PollView} poll @param {number} here */

@@ -83,7 +83,11 @@ export class Prompt {
     const { question } = this;
     if (!question || this.go.disabled) return;
     this.go.disabled = true;
-    const answer = await this.classroom.line?.ask("class", { command: question.command(this.field.value, this.choice.value) }, TYPED);
+    const answer = await this.classroom.line?.ask(
+      "class",
+      { command: question.command(this.field.value, this.choice.value) },
+      TYPED,
+    );
     this.go.disabled = false;
     if (!answer) this.showProblem(say("classroom.no_answer"));
     else if ("error" in answer) this.showProblem(answer.error.sentence);

@@ -2,7 +2,8 @@
  * The fields of a question, in class and in a plan. Render them with `keyed`, because text fields keep their text.
  *
  * @import { AskQuestion } from "../protocol.js"
- * @typedef {{ limits: Record<string, number>, nodes: readonly string[], actions: NonNullable<AskQuestion["action"]>[] | null }} Context
+ * @typedef {{ limits: Record<string, number>, nodes: readonly string[], actions: NonNullable<AskQuestion["action"]>[] |
+ *   null }} Context
  *   actions: what the cluster can do to find out; null: that's already decided
  */
 import { html, live, nothing } from "lit";
@@ -19,31 +20,64 @@ export function questionFields(ask, { limits, nodes, actions }, onChange) {
   const listed = kind === "node" ? nodes : kind === "choice" ? choices : [];
   const rightText = String((typeof right === "number" ? listed[right] : null) ?? right ?? "");
   const setChoices = (/** @type {string} */ text) => {
-    const lines = text.normalize().split("\n").map((line) => line.trim().replace(/\s+/g, " ")).filter(Boolean);
+    const lines = text
+      .normalize()
+      .split("\n")
+      .map((line) => line.trim().replace(/\s+/g, " "))
+      .filter(Boolean);
     // The right answer stays marked while its text is edited.
     const edited = lines.length === choices.length ? lines[choices.indexOf(rightText)] : null;
     set({ choices: lines, right: lines.includes(rightText) ? rightText : (edited ?? null) });
   };
-  const timers = [...new Set([...SECONDS, seconds ?? 60])].map((one) => option(one, say("polls.seconds", { seconds: one })));
+  const timers = [...new Set([...SECONDS, seconds ?? 60])].map((one) =>
+    option(one, say("polls.seconds", { seconds: one })),
+  );
   const runs = new Map([...(actions ?? []), ...(action ? [action] : [])].map((one) => [labelOf([one]), one]));
-  const runOptions = [option("time", say("polls.runs.time")), ...[...runs.keys()].map((label) => option(label)), option("none", say("polls.runs.none"))];
+  const runOptions = [
+    option("time", say("polls.runs.time")),
+    ...[...runs.keys()].map((label) => option(label)),
+    option("none", say("polls.runs.none")),
+  ];
   return html`
     ${textField("question", say("polls.question"), ask.question, limits.question, (question) => set({ question }))}
-    ${selectField("kind", say("polls.answer_with"), KINDS.map((one) => option(one, say(`polls.kind.${one}`))), kind, (chosen) => set({ kind: chosen, right: null, predicts: chosen !== "text" }))}
+    ${selectField(
+      "kind",
+      say("polls.answer_with"),
+      KINDS.map((one) => option(one, say(`polls.kind.${one}`))),
+      kind,
+      (chosen) => set({ kind: chosen, right: null, predicts: chosen !== "text" }),
+    )}
     ${kind === "choice" ? linesField("choices", say("polls.choices", { max: limits.choices ?? 0 }), choices.join("\n"), undefined, setChoices) : nothing}
     <div class="form-row">
-      ${kind === "choice" || listed.length
-        ? selectField("right", say("polls.which"), [option("", say("polls.nobody_knows")), ...listed.map((one) => option(one))], rightText, (text) => set({ right: text || null }))
-        : textField("right", say("polls.which"), rightText, limits.answer, (text) => set({ right: text || null }))}
+      ${
+        kind === "choice" || listed.length
+          ? selectField(
+              "right",
+              say("polls.which"),
+              [option("", say("polls.nobody_knows")), ...listed.map((one) => option(one))],
+              rightText,
+              (text) => set({ right: text || null }),
+            )
+          : textField("right", say("polls.which"), rightText, limits.answer, (text) => set({ right: text || null }))
+      }
       ${selectField("seconds", say("polls.timer"), [option(null, say("polls.no_timer")), ...timers], seconds, (chosen) => set({ seconds: chosen }))}
       ${actions ? selectField("action", say("polls.runs"), runOptions, !predicts ? "none" : action ? labelOf([action]) : "time", (chosen) => set({ predicts: chosen !== "none", action: runs.get(chosen) ?? null })) : nothing}
     </div>
     ${secondVoteField(ask.second_vote, (second_vote) => set({ second_vote }))}`;
 }
 
-/** Return a read and a write for the first two clients. @param {string[]} clients @param {string} key @param {string} value @returns {NonNullable<Context["actions"]>} */
+/**
+ * Return a read and a write for the first two clients.
+ * @param {string[]} clients
+ * @param {string} key
+ * @param {string} value
+ * @returns {NonNullable<Context["actions"]>}
+ */
 export function actionsOf(clients, key, value) {
-  return clients.slice(0, 2).flatMap((client) => [{ type: "read", client, key }, { type: "write", client, key, value }]);
+  return clients.slice(0, 2).flatMap((client) => [
+    { type: "read", client, key },
+    { type: "write", client, key, value },
+  ]);
 }
 
 /** @param {boolean | undefined} isOn @param {(isOn: boolean) => void} onChange */
@@ -51,7 +85,10 @@ export function secondVoteField(isOn, onChange) {
   return html`<label class="check"><input type="checkbox" name="second_vote" .checked=${isOn ?? false} @change=${() => onChange(!isOn)}>${say("polls.second_vote")}</label>`;
 }
 
-/** @typedef {(name: string, label: string, text: string | undefined, max: number | undefined, onInput: (text: string) => void) => unknown} TextField */
+/**
+ * @typedef {(name: string, label: string, text: string | undefined, max: number | undefined, onInput: (text: string) =>
+ *   void) => unknown} TextField
+ */
 
 /** @type {TextField} */
 export function textField(name, label, text, max, onInput) {
@@ -68,9 +105,17 @@ export function option(value, text = String(value)) {
   return { value, text };
 }
 
-/** @template T @param {string} name @param {string} label @param {{ value: T, text: string }[]} options @param {T} chosen @param {(value: T) => void} onChange */
+/**
+ * @template T
+ * @param {string} name
+ * @param {string} label
+ * @param {{ value: T, text: string }[]} options
+ * @param {T} chosen
+ * @param {(value: T) => void} onChange
+ */
 export function selectField(name, label, options, chosen, onChange) {
-  const change = (/** @type {{ target: HTMLSelectElement }} */ { target }) => onChange(/** @type {T} */ (options[target.selectedIndex]?.value));
+  const change = (/** @type {{ target: HTMLSelectElement }} */ { target }) =>
+    onChange(/** @type {T} */ (options[target.selectedIndex]?.value));
   return html`<label class="form-field">${label}<select name=${name} @change=${change}>
     ${options.map(({ value, text }) => html`<option value=${String(value)} .selected=${live(value === chosen)}>${text}</option>`)}
   </select></label>`;

@@ -1,6 +1,6 @@
 /**
- * A replay of a class: its moments, and the class cluster at the chosen one, in a copy that the viewer can change. Anyone
- * with the link can watch it.
+ * A replay of a class: its moments, and the class cluster at the chosen one, in a copy that the viewer can change.
+ * Anyone with the link can watch it.
  *
  * @import { App, Boot, Part, View } from "../app.js"
  *
@@ -13,7 +13,8 @@
  * @property {number} [groups]
  * @property {string} [title] the lesson's
  * @property {string} [heading] the step's
- * @property {{ question: string, choices: string[], slug: string | null, step: string | null, counts: number[] | null, right: number | null }} [poll]
+ * @property {{ question: string, choices: string[], slug: string | null, step: string | null, counts: number[] | null,
+ *   right: number | null }} [poll]
  */
 import { html, nothing, render } from "lit";
 import { after } from "./documents.js";
@@ -80,7 +81,9 @@ class Moments {
   draw({ at_us }) {
     const chosen = this.moments[this.chosen];
     const isAtChosen = chosen?.room === this.run && chosen.at_us === at_us;
-    const now = isAtChosen ? this.chosen : this.moments.findLastIndex((moment) => moment.room === this.run && moment.at_us <= at_us);
+    const now = isAtChosen
+      ? this.chosen
+      : this.moments.findLastIndex((moment) => moment.room === this.run && moment.at_us <= at_us);
     const row = (/** @type {Moment} */ moment, /** @type {number} */ place) => html`<li class="chapter">
       <button class="chapter-go" type="button" aria-current=${place === now ? "step" : nothing} @click=${() => this.go(place)}>
         <span class="chapter-at">${after(moment.after_ms)}</span>
@@ -94,7 +97,8 @@ class Moments {
 
 /** @param {Moment} moment */
 function label({ kind, mode, groups = 1, title }) {
-  if (kind === "mode") return mode === "hands_on" && groups > 1 ? say("replay.groups", { count: groups }) : say(`replay.mode.${mode}`);
+  if (kind === "mode")
+    return mode === "hands_on" && groups > 1 ? say("replay.groups", { count: groups }) : say(`replay.mode.${mode}`);
   if (kind === "lesson") return title ? say("replay.lesson", { title }) : say("replay.lesson_left");
   return say(`replay.${kind}`);
 }

@@ -16,7 +16,8 @@
  * @property {number | null} first_right_share
  * @property {"understood" | "learned" | "not_understood" | null} understanding
  * @property {number | null} mistake
- * @property {{ member: string, choice: number, first_choice: number | null, right: boolean | null, at_ms: number }[]} answers
+ * @property {{ member: string, choice: number, first_choice: number | null, right: boolean | null, at_ms: number }[]}
+ *   answers
  *
  * @typedef {object} Member
  * @property {string} id
@@ -25,13 +26,15 @@
  * @property {number} answered
  * @property {number} judged
  * @property {number} right
- * @property {{ lesson: string, title: string, reached: number, steps: number, finished: boolean, watched: boolean }[]} studies
+ * @property {{ lesson: string, title: string, reached: number, steps: number, finished: boolean, watched: boolean }[]}
+ *   studies
  * @property {Record<string, number>} commands
  *
  * @typedef {object} Activity (webapp/classroom/activities/report.py)
  * @property {string} kind
  * @property {string} variant
- * @property {{ members: string[], moves: number[], status: string, design: import("../protocol.js").Design | null }[]} groups
+ * @property {{ members: string[], moves: number[], status: string, design: import("../protocol.js").Design | null }[]}
+ *   groups
  * @property {number | null} winner
  *
  * @typedef {object} Report
@@ -46,7 +49,8 @@
  * @property {{ at_ms: number, by: string, event: any }[]} timeline events as in the class log
  *   (webapp/classroom/events.py)
  *
- * @typedef {{ slug: string, title: string, steps: Record<string, string> }} Lesson its title, and the headings of its steps
+ * @typedef {{ slug: string, title: string, steps: Record<string, string> }} Lesson its title, and the headings of its
+ *   steps
  */
 import { html, nothing, render } from "lit";
 import { keyTo } from "./access_tokens.js";
@@ -93,10 +97,24 @@ async function load() {
   const { questions, members, activities } = report;
   render(facts(report), byId("report-facts", HTMLElement));
   render(findings(questions), byId("report-findings", HTMLElement));
-  render(questions.length ? questions.map((question) => article(question, members)) : empty("report.no_questions"), byId("report-questions", HTMLElement));
-  render(activities.length ? activities.map((activity) => activityResults(activity, members)) : empty("report.no_activities"), byId("report-activities", HTMLElement));
+  render(
+    questions.length ? questions.map((question) => article(question, members)) : empty("report.no_questions"),
+    byId("report-questions", HTMLElement),
+  );
+  render(
+    activities.length
+      ? activities.map((activity) => activityResults(activity, members))
+      : empty("report.no_activities"),
+    byId("report-activities", HTMLElement),
+  );
   render(members.length ? memberTable(members) : empty("report.no_members"), byId("report-members", HTMLElement));
-  render(eventsOf(report).map(({ at_ms, text }) => html`<li><span class="report-at">${after(at_ms - report.opened_ms)}</span><span>${text}</span></li>`), byId("report-timeline", HTMLElement));
+  render(
+    eventsOf(report).map(
+      ({ at_ms, text }) =>
+        html`<li><span class="report-at">${after(at_ms - report.opened_ms)}</span><span>${text}</span></li>`,
+    ),
+    byId("report-timeline", HTMLElement),
+  );
   byId("report", HTMLElement).hidden = false;
 }
 
@@ -118,18 +136,28 @@ function facts({ opened_ms, last_ms, members, questions, ended }) {
 
 /** Say what the class understood and what it didn't, the hardest question first. @param {Question[]} questions */
 function findings(questions) {
-  const judged = questions.filter(({ understanding }) => understanding).sort((a, b) => (a.right_share ?? 0) - (b.right_share ?? 0));
+  const judged = questions
+    .filter(({ understanding }) => understanding)
+    .sort((a, b) => (a.right_share ?? 0) - (b.right_share ?? 0));
   if (!judged.length) return empty("report.no_findings");
   return ["not_understood", "learned", "understood"].map((level) => {
     const found = judged.filter(({ understanding }) => understanding === level);
-    return found.length ? html`<div class="report-finding" data-level=${level}><h3>${say(`report.level.${level}`)}</h3><ul>${found.map(finding)}</ul></div>` : nothing;
+    return found.length
+      ? html`<div class="report-finding" data-level=${level}><h3>${say(`report.level.${level}`)}</h3><ul>${found.map(finding)}</ul></div>`
+      : nothing;
   });
 }
 
 /** @param {Question} question */
 function finding({ question, choices, counts, answers, right, right_share, first_right_share, mistake }) {
   const [percent = 0, before = 0] = [right_share, first_right_share].map((share) => Math.round(100 * (share ?? 0)));
-  const facts = { percent, before, count: counts[right ?? 0] ?? 0, of: answers.length, answer: choices[right ?? 0] ?? "" };
+  const facts = {
+    percent,
+    before,
+    count: counts[right ?? 0] ?? 0,
+    of: answers.length,
+    answer: choices[right ?? 0] ?? "",
+  };
   return html`<li>
     <strong>${question}</strong>
     <p>${say(first_right_share === null ? "report.one_vote" : "report.two_votes", facts)}</p>
@@ -141,9 +169,15 @@ function finding({ question, choices, counts, answers, right, right_share, first
 function article(question, members) {
   const { answers, lesson, right, right_share, phase } = question;
   const count = say("report.answered", { count: answers.length, of: members.length });
-  const judged = right_share !== null ? say("report.right_share", { percent: Math.round(100 * right_share) }) : right !== null ? "" : say(phase === "revealed" ? "report.nobody_said" : "report.not_revealed");
+  const judged =
+    right_share !== null
+      ? say("report.right_share", { percent: Math.round(100 * right_share) })
+      : right !== null
+        ? ""
+        : say(phase === "revealed" ? "report.nobody_said" : "report.not_revealed");
   // Large classes have many answers, and few readers open them. Make the table on demand.
-  const open = (/** @type {{ target: HTMLDetailsElement }} */ { target }) => render(answerTable(question, members), /** @type {HTMLElement} */ (target.lastElementChild));
+  const open = (/** @type {{ target: HTMLDetailsElement }} */ { target }) =>
+    render(answerTable(question, members), /** @type {HTMLElement} */ (target.lastElementChild));
   return html`<article class="report-question">
     ${lesson === null ? nothing : html`<p class="soft">${say("report.of_lesson", { title: lessons.get(lesson)?.title ?? lesson })}</p>`}
     ${pollResults({ ...question, slug: lesson, phase: "revealed", answers: answers.length }, question, count)}
@@ -161,9 +195,21 @@ function answerTable({ answers, choices, right, asked_ms, question, first_counts
     const first = first_counts ? [choices[answer?.first_choice ?? -1] ?? say("report.no_answer")] : [];
     if (!answer) return [member.name, ...first, say("report.no_answer"), ...(isJudged ? [""] : []), ""];
     const word = answer.right === null ? "unknown" : answer.right ? "right" : "wrong";
-    return [member.name, ...first, choices[answer.choice], ...(isJudged ? [say(`report.judged.${word}`)] : []), after(answer.at_ms - asked_ms)];
+    return [
+      member.name,
+      ...first,
+      choices[answer.choice],
+      ...(isJudged ? [say(`report.judged.${word}`)] : []),
+      after(answer.at_ms - asked_ms),
+    ];
   });
-  const heads = [say("report.name"), ...(first_counts ? [say("report.first_vote")] : []), say("report.answer"), ...(isJudged ? [say("report.judged")] : []), say("report.when_answered")];
+  const heads = [
+    say("report.name"),
+    ...(first_counts ? [say("report.first_vote")] : []),
+    say("report.answer"),
+    ...(isJudged ? [say("report.judged")] : []),
+    say("report.when_answered"),
+  ];
   return table(`${say("report.who")}: ${question}`, heads, rows);
 }
 
@@ -182,23 +228,51 @@ function activityResults({ kind, variant, groups, winner }, members) {
 /** @param {Member[]} members */
 function memberTable(members) {
   const taken = new Map(members.flatMap(({ studies }) => studies.map(({ lesson, title }) => [lesson, title])));
-  const heads = [say("report.name"), say("report.answers"), say("report.right_answers"), say("report.reads"), say("report.writes"), say("report.others"), ...taken.values(), ...(isOwner ? [say("report.data")] : [])];
+  const heads = [
+    say("report.name"),
+    say("report.answers"),
+    say("report.right_answers"),
+    say("report.reads"),
+    say("report.writes"),
+    say("report.others"),
+    ...taken.values(),
+    ...(isOwner ? [say("report.data")] : []),
+  ];
   const rows = members.map(({ id: member, name, removed, right, judged, answered, commands, studies }) => {
     const { read = 0, write = 0 } = commands;
     const others = Object.values(commands).reduce((sum, count) => sum + count, 0) - read - write;
     const progress = [...taken.keys()].map((lesson) => {
       const study = studies.find((one) => one.lesson === lesson);
       if (!study) return "–";
-      return lessonResult(study) || say(study.reached < study.steps ? "report.progress_of" : "report.progress_last", { reached: study.reached, steps: study.steps });
+      return (
+        lessonResult(study) ||
+        say(study.reached < study.steps ? "report.progress_of" : "report.progress_last", {
+          reached: study.reached,
+          steps: study.steps,
+        })
+      );
     });
-    return [removed ? say("report.removed", { name }) : name, answered, judged ? say("report.right_of", { right, count: judged }) : "–", read, write, others, ...progress, ...(isOwner ? [dataOf(member, name)] : [])];
+    return [
+      removed ? say("report.removed", { name }) : name,
+      answered,
+      judged ? say("report.right_of", { right, count: judged }) : "–",
+      read,
+      write,
+      others,
+      ...progress,
+      ...(isOwner ? [dataOf(member, name)] : []),
+    ];
   });
-  return [table(say("report.members_table"), heads, rows), taken.size ? html`<p class="soft">${say("report.self_reported")}</p>` : nothing];
+  return [
+    table(say("report.members_table"), heads, rows),
+    taken.size ? html`<p class="soft">${say("report.self_reported")}</p>` : nothing,
+  ];
 }
 
 /** @param {string} member @param {string} name */
 function dataOf(member, name) {
-  const save = (/** @type {{ currentTarget: HTMLButtonElement }} */ { currentTarget }) => saveFile(currentTarget, `classes/${id}/members/${member}`, key, fileName(name, "student.json"));
+  const save = (/** @type {{ currentTarget: HTMLButtonElement }} */ { currentTarget }) =>
+    saveFile(currentTarget, `classes/${id}/members/${member}`, key, fileName(name, "student.json"));
   const forget = () => {
     forgetting = member;
     tell(byId("forget-title", HTMLElement), say("report.forget_title", { name }));
@@ -209,7 +283,12 @@ function dataOf(member, name) {
     <button class="button quiet" type="button" aria-haspopup="dialog" aria-label=${say("report.forget_of", { name })} @click=${forget}>${say("report.forget")}</button>`;
 }
 
-/** A table that scrolls sideways on a phone, also with the keyboard. @param {string} label @param {string[]} heads @param {unknown[][]} rows */
+/**
+ * A table that scrolls sideways on a phone, also with the keyboard.
+ * @param {string} label
+ * @param {string[]} heads
+ * @param {unknown[][]} rows
+ */
 function table(label, heads, rows) {
   return html`<div class="report-table" tabindex="0" role="region" aria-label=${label}><table>
     <thead><tr>${heads.map((text) => html`<th scope="col">${text}</th>`)}</tr></thead>
@@ -225,8 +304,13 @@ function eventsOf({ timeline, questions, plan }) {
   /** @type {{ at_ms: number, text: string, joined?: string[] }[]} */
   const events = [];
   for (const { at_ms, event } of timeline) {
-    if (event.type === "item") events.push({ at_ms, text: say("report.event.item", { number: event.place + 1, title: plan[event.place] ?? "" }) });
-    else if (event.type !== "joined") events.push({ at_ms, text: sentence(event, names.get(event.member) ?? "", asked) });
+    if (event.type === "item")
+      events.push({
+        at_ms,
+        text: say("report.event.item", { number: event.place + 1, title: plan[event.place] ?? "" }),
+      });
+    else if (event.type !== "joined")
+      events.push({ at_ms, text: sentence(event, names.get(event.member) ?? "", asked) });
     else {
       if (!events.at(-1)?.joined) events.push({ at_ms, text: "", joined: [] });
       events.at(-1)?.joined?.push(event.name);
@@ -252,12 +336,16 @@ function sentence(event, name, questions) {
     case "removed":
       return say("report.event.removed", { name });
     case "switched":
-      return event.rooms ? say("report.event.groups", { count: event.rooms.length }) : say(`report.event.switched.${event.mode}`);
+      return event.rooms
+        ? say("report.event.groups", { count: event.rooms.length })
+        : say(`report.event.switched.${event.mode}`);
     case "called_back":
       return say(`report.event.called_back.${on ? "on" : "off"}`, { name });
     case "studied":
       // The lesson may no longer exist.
-      return slug ? say("report.event.studied", { title: lesson?.title ?? slug, heading: lesson?.steps[step] ?? step }) : say("report.event.studied_no_more");
+      return slug
+        ? say("report.event.studied", { title: lesson?.title ?? slug, heading: lesson?.steps[step] ?? step })
+        : say("report.event.studied_no_more");
     case "asked":
       return say("report.event.asked", { question: questions.get(event.poll) ?? "" });
     case "activity_started":
@@ -272,9 +360,15 @@ function sentence(event, name, questions) {
 
 // The teacher's spreadsheet follows the computer's region, not the page's language.
 const decimal = (0.5).toLocaleString().includes(",") ? "comma" : "point";
-for (const [kind, query] of [["csv", `?decimal=${decimal}`], ["json", ""]]) {
+for (const [kind, query] of [
+  ["csv", `?decimal=${decimal}`],
+  ["json", ""],
+]) {
   const button = byId(`report-${kind}`, HTMLButtonElement);
-  button.addEventListener("click", () => void saveFile(button, `classes/${id}/report.${kind}${query}`, key, fileName(title, `report.${kind}`)));
+  button.addEventListener(
+    "click",
+    () => void saveFile(button, `classes/${id}/report.${kind}${query}`, key, fileName(title, `report.${kind}`)),
+  );
 }
 
 const replay = byId("report-replay", HTMLButtonElement);

@@ -1,6 +1,6 @@
 /**
- * What the teacher sees, the class sees: the moment, the selection, the key, and the view. The teacher's page reports it,
- * and the students' and the projector's pages follow.
+ * What the teacher sees, the class sees: the moment, the selection, the key, and the view. The teacher's page reports
+ * it, and the students' and the projector's pages follow.
  *
  * @import { App, Part } from "../app.js"
  * @import { Joined, ShareView, TeacherView as Shared } from "../protocol.js"
@@ -59,7 +59,11 @@ export class TeacherView {
     const report = JSON.stringify(look);
     const isDue = Boolean(look.speed) && since_ms >= PLAYING_EVERY_MS;
     // An assistant who joins doesn't change what the students see.
-    if (classroom.seat?.role === "assistant" && classroom.look?.room === this.stage && app.joined !== this.reported_in) {
+    if (
+      classroom.seat?.role === "assistant" &&
+      classroom.look?.room === this.stage &&
+      app.joined !== this.reported_in
+    ) {
       this.reported = report;
       this.reported_in = app.joined;
     }
@@ -75,7 +79,9 @@ export class TeacherView {
     const { playhead, selection, key } = this.app;
     const { past } = playhead;
     const thing = selection.thing;
-    const view = /** @type {ShareView["view"]} */ (/** @type {HTMLElement | null} */ (document.querySelector(".world"))?.dataset.view ?? "stage");
+    const view = /** @type {ShareView["view"]} */ (
+      /** @type {HTMLElement | null} */ (document.querySelector(".world"))?.dataset.view ?? "stage"
+    );
     return {
       type: "look",
       at_us: past && Math.max(0, Math.floor(past.at_us)),
@@ -182,7 +188,9 @@ export class Following {
     if (!before) return true;
     // The page can't show moments that were deleted. It starts later.
     if (past) return past.at_us !== run.starts_us || before.at_us >= past.at_us;
-    return !before.playing || before.at_us + (playhead.wall_ms() - before.wall_ms) * before.speed * 1000 < playhead.present();
+    return (
+      !before.playing || before.at_us + (playhead.wall_ms() - before.wall_ms) * before.speed * 1000 < playhead.present()
+    );
   }
 
   /** @param {boolean} isFresh whatever the page shows now */
@@ -198,7 +206,8 @@ export class Following {
     if (look.kind !== before?.kind || look.id !== before?.id || isFresh) this.select(look);
     app.key = look.key ?? "x";
     const view = look.view ?? "stage";
-    if (seen && (isFresh || view !== (before?.view ?? "stage"))) document.dispatchEvent(new CustomEvent("view", { detail: view }));
+    if (seen && (isFresh || view !== (before?.view ?? "stage")))
+      document.dispatchEvent(new CustomEvent("view", { detail: view }));
     this.isApplying = false;
     app.redraw();
   }

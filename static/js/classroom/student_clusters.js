@@ -35,7 +35,10 @@ export function studentClusters(seen, rows) {
   const clusters = seen.mode === "own_copy" ? copies(seen, rows) : groups(seen, rows);
   const names = new Intl.Collator(document.documentElement.lang, { numeric: true });
   const name = (/** @type {StudentCluster} */ { rows: [row] }) => row?.name ?? "";
-  return clusters.sort((a, b) => (a.hand ?? Infinity) - (b.hand ?? Infinity) || (a.group ?? 0) - (b.group ?? 0) || names.compare(name(a), name(b)));
+  return clusters.sort(
+    (a, b) =>
+      (a.hand ?? Infinity) - (b.hand ?? Infinity) || (a.group ?? 0) - (b.group ?? 0) || names.compare(name(a), name(b)),
+  );
 }
 
 /** @param {ClassView} seen @param {RosterRow[]} rows @returns {StudentCluster[]} */
@@ -43,7 +46,18 @@ function copies(seen, rows) {
   return rows.flatMap((row) => {
     if (row.copy === null) return [];
     const { id, copy: room, hand } = row;
-    return [{ id, room, group: null, rows: [row], hand, isHere: row.here && !row.called_back, isOnStage: room === seen.stage, study: row.slug !== null && row.slug === seen.slug ? row : null }];
+    return [
+      {
+        id,
+        room,
+        group: null,
+        rows: [row],
+        hand,
+        isHere: row.here && !row.called_back,
+        isOnStage: room === seen.stage,
+        study: row.slug !== null && row.slug === seen.slug ? row : null,
+      },
+    ];
   });
 }
 
@@ -51,12 +65,22 @@ function copies(seen, rows) {
 function groups(seen, rows) {
   /** @type {Map<number, RosterRow[]>} */
   const found = new Map();
-  for (const row of rows) if (row.group !== null && row.room !== null) found.set(row.group, [...(found.get(row.group) ?? []), row]);
+  for (const row of rows)
+    if (row.group !== null && row.room !== null) found.set(row.group, [...(found.get(row.group) ?? []), row]);
   return [...found].map(([group, members]) => {
     const hands = members.flatMap(({ hand }) => hand ?? []);
     const room = members[0]?.room ?? "";
     const hand = hands.length ? Math.min(...hands) : null;
-    return { id: `group-${group}`, room, group, rows: members, hand, isHere: members.some(({ here }) => here), isOnStage: room === seen.stage, study: null };
+    return {
+      id: `group-${group}`,
+      room,
+      group,
+      rows: members,
+      hand,
+      isHere: members.some(({ here }) => here),
+      isOnStage: room === seen.stage,
+      study: null,
+    };
   });
 }
 
@@ -81,7 +105,10 @@ export class Visiting {
     this.onBack = () => undefined;
     this.onGo = () => {};
     this.putOn.addEventListener("click", () => void classroom.do({ type: "stage", room: this.room }));
-    this.takeOff.addEventListener("click", () => void classroom.do({ type: "stage", room: classroom.seen?.origin ?? "" }));
+    this.takeOff.addEventListener(
+      "click",
+      () => void classroom.do({ type: "stage", room: classroom.seen?.origin ?? "" }),
+    );
     this.message.addEventListener("click", () => {
       const { owners } = this;
       if (owners) prompt.write({ name: nameOf(owners), members: owners.rows.map(({ id }) => id) });
@@ -112,10 +139,15 @@ export class Visiting {
   }
 
   draw() {
-    const focused = this.bar.contains(document.activeElement) ? /** @type {HTMLElement} */ (document.activeElement) : null;
+    const focused = this.bar.contains(document.activeElement)
+      ? /** @type {HTMLElement} */ (document.activeElement)
+      : null;
     this.show();
     // The button that was clicked may be hidden now.
-    if (focused?.closest("[hidden]")) /** @type {HTMLElement | null} */ (document.querySelector(this.bar.hidden ? "#wall-choice [aria-pressed=true]" : "#visit button:not([hidden])"))?.focus();
+    if (focused?.closest("[hidden]"))
+      /** @type {HTMLElement | null} */ (
+        document.querySelector(this.bar.hidden ? "#wall-choice [aria-pressed=true]" : "#visit button:not([hidden])")
+      )?.focus();
   }
 
   show() {
@@ -123,7 +155,8 @@ export class Visiting {
     const { owners, isOnStage } = this;
     const isReturning = !isOnStage && this.app.connection.room === seen?.stage;
     // For the class cluster, show the bar only if it's a student's.
-    this.bar.hidden = !seen || this.room === "" || isReturning || (isOnStage && (!owners || seen.origin === seen.stage));
+    this.bar.hidden =
+      !seen || this.room === "" || isReturning || (isOnStage && (!owners || seen.origin === seen.stage));
     if (this.bar.hidden || !seen) return;
     tell(this.where, sentence(owners, isOnStage));
     const [row] = owners?.rows ?? [];

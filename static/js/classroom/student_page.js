@@ -21,7 +21,10 @@ if (opened) {
   const { app, classroom } = opened;
   mountActivity(classroom, "phone");
   new AssignedRoom(app, classroom);
-  const pageParts = [...parts(app).map((part) => (part instanceof Stages ? new PhoneStage(app, part) : part)), ...startAttending(app, classroom)];
+  const pageParts = [
+    ...parts(app).map((part) => (part instanceof Stages ? new PhoneStage(app, part) : part)),
+    ...startAttending(app, classroom),
+  ];
   const answer = new OwnAnswer(classroom);
   app.start([...pageParts, new PollAnswering(app, classroom, answer), ...startAttendingLesson(app, classroom, answer)]);
 } else {

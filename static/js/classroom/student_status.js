@@ -1,6 +1,6 @@
 /**
- * A student's own status in the class: where they are, what they can do, and the teacher's message. If there's nothing to
- * see, it says why, and where to go next.
+ * A student's own status in the class: where they are, what they can do, and the teacher's message. If there's nothing
+ * to see, it says why, and where to go next.
  *
  * @import { App, Part } from "../app.js"
  * @import { ClassView, OwnView } from "../protocol.js"
@@ -102,7 +102,9 @@ function stateOf(seen, seat, isExploring) {
   }
   if (isExploring) return ["wanders", say("student.wander"), say("student.wander_hint")];
   if (seen.board === "note" && seen.item) return ["note", seen.item.title, seen.item.caption];
-  return seat.called_back ? ["called", say("student.called"), say("student.called_hint")] : ["follows", say("student.follow"), say("student.follow_hint")];
+  return seat.called_back
+    ? ["called", say("student.called"), say("student.called_hint")]
+    : ["follows", say("student.follow"), say("student.follow_hint")];
 }
 
 /** The student's name and raised hand, in the header. @param {App} app @param {Classroom} classroom */

@@ -56,8 +56,11 @@ export class Batches {
 
   /** @param {string} kind @param {MessageState} state @returns {Batch} */
   enter(kind, { operation, role }) {
-    const dot = (/** @type {string} */ name, /** @type {number} */ wider) => mark("path", { class: name, "stroke-width": 2 * this.radius + wider });
-    const elements = !operation ? [mark("path", { class: "shape" })] : [dot("dots", LINE), ...(role === "reply" ? [dot("dots inner", -LINE)] : [])];
+    const dot = (/** @type {string} */ name, /** @type {number} */ wider) =>
+      mark("path", { class: name, "stroke-width": 2 * this.radius + wider });
+    const elements = !operation
+      ? [mark("path", { class: "shape" })]
+      : [dot("dots", LINE), ...(role === "reply" ? [dot("dots inner", -LINE)] : [])];
     this.layer.appendChild(mark("g", { class: `crowd-mark ${kind}` })).append(...elements);
     return { elements, text: "", isDrawn: false };
   }

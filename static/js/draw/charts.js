@@ -29,7 +29,11 @@ const LINE = 14;
 export class Chart {
   /** @param {HTMLElement} box */
   constructor(box) {
-    this.svg = select(box).append("svg").attr("viewBox", `0 0 ${WIDTH} ${HEIGHT}`).attr("role", "img").attr("aria-label", say("staleness.chart"));
+    this.svg = select(box)
+      .append("svg")
+      .attr("viewBox", `0 0 ${WIDTH} ${HEIGHT}`)
+      .attr("role", "img")
+      .attr("aria-label", say("staleness.chart"));
     /** Called with the point of the curve under the pointer. @type {(place: number) => void} */
     this.onPoint = () => {};
     /** @type {readonly (readonly [ms: number, share: number, margin: number])[]} */
@@ -38,7 +42,12 @@ export class Chart {
     this.least = 0;
     this.svg.on("pointermove pointerdown", (/** @type {PointerEvent} */ event) => {
       const at = (event.offsetX / /** @type {SVGSVGElement} */ (this.svg.node()).clientWidth) * WIDTH;
-      this.onPoint(nearest(this.curve.map(([ms]) => this.x(ms)), at));
+      this.onPoint(
+        nearest(
+          this.curve.map(([ms]) => this.x(ms)),
+          at,
+        ),
+      );
     });
   }
 
@@ -53,7 +62,10 @@ export class Chart {
     return HEIGHT - MARGIN.bottom - (HEIGHT - MARGIN.top - MARGIN.bottom) * part;
   }
 
-  /** @param {readonly (readonly [ms: number, share: number, margin: number])[]} curve @param {readonly Measured[]} measured */
+  /**
+   * @param {readonly (readonly [ms: number, share: number, margin: number])[]} curve
+   * @param {readonly Measured[]} measured
+   */
   draw(curve, measured) {
     this.curve = curve;
     this.last_ms = curve.at(-1)?.[0] || 1;
@@ -64,11 +76,20 @@ export class Chart {
     this.axes();
     const upper = curve.map(([ms, share, margin]) => `${this.x(ms)} ${this.y(share + margin)}`);
     const lower = curve.map(([ms, share, margin]) => `${this.x(ms)} ${this.y(share - margin)}`).reverse();
-    this.svg.append("path").attr("class", "band").attr("d", `M${[...upper, ...lower].join("L")}Z`);
-    this.svg.append("path").attr("class", "curve").attr("d", `M${curve.map(([ms, share]) => `${this.x(ms)} ${this.y(share)}`).join("L")}`);
+    this.svg
+      .append("path")
+      .attr("class", "band")
+      .attr("d", `M${[...upper, ...lower].join("L")}Z`);
+    this.svg
+      .append("path")
+      .attr("class", "curve")
+      .attr("d", `M${curve.map(([ms, share]) => `${this.x(ms)} ${this.y(share)}`).join("L")}`);
     for (const bin of bins) this.bin(bin);
     this.mark = this.svg.append("g").attr("class", "reading-mark");
-    this.mark.append("line").attr("y1", MARGIN.top).attr("y2", HEIGHT - MARGIN.bottom);
+    this.mark
+      .append("line")
+      .attr("y1", MARGIN.top)
+      .attr("y2", HEIGHT - MARGIN.bottom);
     this.mark.append("circle").attr("r", 4);
   }
 
@@ -77,32 +98,75 @@ export class Chart {
     const right = WIDTH - MARGIN.right;
     const foot = HEIGHT - MARGIN.bottom;
     for (const share of shareTicks(this.least)) {
-      svg.append("line").attr("class", "grid").attr("x1", MARGIN.left).attr("x2", right).attr("y1", this.y(share)).attr("y2", this.y(share));
-      svg.append("text").attr("class", "tick end").attr("x", MARGIN.left - 6).attr("y", this.y(share) + 4).text(`${Math.round(share * 100)}%`);
+      svg
+        .append("line")
+        .attr("class", "grid")
+        .attr("x1", MARGIN.left)
+        .attr("x2", right)
+        .attr("y1", this.y(share))
+        .attr("y2", this.y(share));
+      svg
+        .append("text")
+        .attr("class", "tick end")
+        .attr("x", MARGIN.left - 6)
+        .attr("y", this.y(share) + 4)
+        .text(`${Math.round(share * 100)}%`);
     }
     for (const ms of timeTicks(this.last_ms, (time_ms) => this.x(time_ms))) {
-      svg.append("line").attr("class", "grid").attr("x1", this.x(ms)).attr("x2", this.x(ms)).attr("y1", foot).attr("y2", foot + 4);
-      svg.append("text").attr("class", "tick").attr("x", this.x(ms)).attr("y", foot + 16).text(String(ms));
+      svg
+        .append("line")
+        .attr("class", "grid")
+        .attr("x1", this.x(ms))
+        .attr("x2", this.x(ms))
+        .attr("y1", foot)
+        .attr("y2", foot + 4);
+      svg
+        .append("text")
+        .attr("class", "tick")
+        .attr("x", this.x(ms))
+        .attr("y", foot + 16)
+        .text(String(ms));
     }
     const about = wrap(say("staleness.axis_time"), right - MARGIN.left, AXIS);
     svg.attr("viewBox", `0 0 ${WIDTH} ${HEIGHT + (about.length - 1) * LINE}`);
     for (const [place, line] of about.entries()) {
-      svg.append("text").attr("class", "axis").attr("x", (MARGIN.left + right) / 2).attr("y", HEIGHT - 6 + place * LINE).text(line);
+      svg
+        .append("text")
+        .attr("class", "axis")
+        .attr("x", (MARGIN.left + right) / 2)
+        .attr("y", HEIGHT - 6 + place * LINE)
+        .text(line);
     }
   }
 
   /** @param {Bin} bin */
   bin({ ms, count, share, low, high }) {
-    const group = this.svg.append("g").attr("class", "measured").attr("transform", `translate(${this.x(ms)} 0)`);
+    const group = this.svg
+      .append("g")
+      .attr("class", "measured")
+      .attr("transform", `translate(${this.x(ms)} 0)`);
     group.append("line").attr("y1", this.y(low)).attr("y2", this.y(high));
-    group.append("rect").attr("x", -4).attr("y", this.y(share) - 4).attr("width", 8).attr("height", 8);
-    group.append("text").attr("x", ms > this.last_ms * 0.9 ? -8 : 8).attr("class", ms > this.last_ms * 0.9 ? "end" : "start").attr("y", this.y(share) + (share > 0.97 ? 14 : 4)).text(`${count}`);
+    group
+      .append("rect")
+      .attr("x", -4)
+      .attr("y", this.y(share) - 4)
+      .attr("width", 8)
+      .attr("height", 8);
+    group
+      .append("text")
+      .attr("x", ms > this.last_ms * 0.9 ? -8 : 8)
+      .attr("class", ms > this.last_ms * 0.9 ? "end" : "start")
+      .attr("y", this.y(share) + (share > 0.97 ? 14 : 4))
+      .text(`${count}`);
   }
 
   /** Mark a point on the curve. @param {number} place */
   point(place) {
     const [ms, share] = this.curve[place] ?? [0, 0];
-    this.mark?.attr("transform", `translate(${this.x(ms)} 0)`).select("circle").attr("cy", this.y(share));
+    this.mark
+      ?.attr("transform", `translate(${this.x(ms)} 0)`)
+      .select("circle")
+      .attr("cy", this.y(share));
   }
 }
 
@@ -118,7 +182,9 @@ function binned(measured, last_ms) {
     bin.count += 1;
     bin.fresh += Number(fresh);
   }
-  return bins.filter(Boolean).map(({ ms, count, fresh }) => ({ ms: ms / count, count, share: fresh / count, ...wilson(fresh, count) }));
+  return bins
+    .filter(Boolean)
+    .map(({ ms, count, fresh }) => ({ ms: ms / count, count, share: fresh / count, ...wilson(fresh, count) }));
 }
 
 /**
@@ -159,7 +225,8 @@ function timeTicks(last_ms, x) {
 /** @param {number[]} places @param {number} at */
 function nearest(places, at) {
   let best = 0;
-  for (const [place, x] of places.entries()) if (Math.abs(x - at) < Math.abs(/** @type {number} */ (places[best]) - at)) best = place;
+  for (const [place, x] of places.entries())
+    if (Math.abs(x - at) < Math.abs(/** @type {number} */ (places[best]) - at)) best = place;
   return best;
 }
 
@@ -204,12 +271,17 @@ export class HeatMap {
   /** @param {Cell[]} cells @param {number} n */
   draw(cells, n) {
     const held = this.buttons.flat().find((one) => one === document.activeElement)?.dataset;
-    const most = { read_ms: Math.max(...cells.map(({ read_ms }) => read_ms)), write_ms: Math.max(...cells.map(({ write_ms }) => write_ms)) };
+    const most = {
+      read_ms: Math.max(...cells.map(({ read_ms }) => read_ms)),
+      write_ms: Math.max(...cells.map(({ write_ms }) => write_ms)),
+    };
     const counts = Array.from({ length: n }, (_, place) => place + 1);
     const head = element("tr");
     head.append(element("td"), ...counts.map((r) => Object.assign(element("th", `r = ${r}`), { scope: "col" })));
     this.head.replaceChildren(head);
-    this.buttons = counts.map((w) => counts.map((r) => button(/** @type {Cell} */ (cells.find((cell) => cell.r === r && cell.w === w)), most, n)));
+    this.buttons = counts.map((w) =>
+      counts.map((r) => button(/** @type {Cell} */ (cells.find((cell) => cell.r === r && cell.w === w)), most, n)),
+    );
     this.body.replaceChildren(
       ...this.buttons.map((buttons, place) => {
         const row = element("tr");
@@ -244,7 +316,10 @@ export class HeatMap {
     if (!r || !w || !steps) return;
     event.preventDefault();
     event.stopPropagation();
-    const next = this.buttons[Number(w) - 1 + /** @type {number} */ (steps[0])]?.[Number(r) - 1 + /** @type {number} */ (steps[1])];
+    const next =
+      this.buttons[Number(w) - 1 + /** @type {number} */ (steps[0])]?.[
+        Number(r) - 1 + /** @type {number} */ (steps[1])
+      ];
     if (!next) return;
     for (const one of this.buttons.flat()) one.tabIndex = one === next ? 0 : -1;
     next.focus();

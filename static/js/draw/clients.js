@@ -22,7 +22,10 @@ const fontSizes = new WeakMap();
 
 /** @type {Mark} */
 export function drawClients(layer, { scene, timeline, layout, selection }) {
-  const clients = scene.clients.map((client) => ({ ...client, word: client.latest ? outcomeOf(timeline, ...client.latest) : "none" }));
+  const clients = scene.clients.map((client) => ({
+    ...client,
+    word: client.latest ? outcomeOf(timeline, ...client.latest) : "none",
+  }));
   const groups = layer
     .selectAll("g.client")
     .data(clients, (client) => /** @type {SceneClient} */ (client).id)
@@ -36,10 +39,27 @@ export function drawClients(layer, { scene, timeline, layout, selection }) {
       return group;
     });
   const seats = [layout.client, layout.meter, layout.narrow];
-  const moved = changed(groups, ({ id, state }) => [seats, state, selection.is("client", id), layout.clients[state.place]]);
+  const moved = changed(groups, ({ id, state }) => [
+    seats,
+    state,
+    selection.is("client", id),
+    layout.clients[state.place],
+  ]);
   if (!moved.empty()) place(moved, layout, selection);
   if (layout.meter === "none") return;
-  const progressed = changed(groups, (client) => [seats, layout.width, what(client), outcome(client), client.latest?.[1].have, client.latest?.[1].needed, client.latest?.[1].via], "meter");
+  const progressed = changed(
+    groups,
+    (client) => [
+      seats,
+      layout.width,
+      what(client),
+      outcome(client),
+      client.latest?.[1].have,
+      client.latest?.[1].needed,
+      client.latest?.[1].via,
+    ],
+    "meter",
+  );
   if (!progressed.empty()) drawProgress(progressed, layout);
 }
 
@@ -52,12 +72,19 @@ function isLeft(client) {
 function place(groups, layout, selection) {
   const size = layout.client;
   groups
-    .attr("class", (client) => `client who-${client.state.place % 2}${selection.is("client", client.id) ? " selected" : ""}${size < 24 ? " snug" : ""}`)
+    .attr(
+      "class",
+      (client) =>
+        `client who-${client.state.place % 2}${selection.is("client", client.id) ? " selected" : ""}${size < 24 ? " snug" : ""}`,
+    )
     .attr("transform", (client) => {
       const { x, y } = /** @type {Point} */ (layout.clients[client.state.place]);
       return `translate(${x} ${y})`;
     });
-  for (const [name, half] of /** @type {[string, number][]} */ ([["body", size], ["halo", size + 6]])) {
+  for (const [name, half] of /** @type {[string, number][]} */ ([
+    ["body", size],
+    ["halo", size + 6],
+  ])) {
     groups
       .select(`rect.${name}`)
       .attr("x", -half)
@@ -68,20 +95,33 @@ function place(groups, layout, selection) {
   }
   if (layout.meter === "none") return;
   groups
-    .attr("aria-description", (client) => (client.state.skew_us ? say("node.clock", { skew: ahead(client.state.skew_us) }) : null))
+    .attr("aria-description", (client) =>
+      client.state.skew_us ? say("node.clock", { skew: ahead(client.state.skew_us) }) : null,
+    )
     .attr("aria-pressed", (client) => String(selection.is("client", client.id)));
-  groups.select("text.name").attr("dy", "0.35em").text((client) => client.id);
+  groups
+    .select("text.name")
+    .attr("dy", "0.35em")
+    .text((client) => client.id);
   const isBelow = layout.meter === "below";
   // Below the client and away from the ring, where no messages pass.
   const anchor = (/** @type {SceneClient} */ client) => (layout.narrow ? "middle" : isLeft(client) ? "end" : "start");
-  const side = (/** @type {SceneClient} */ client) => (layout.narrow ? 0 : (isLeft(client) ? -1 : 1) * (isBelow ? -meterAt(client, layout).inward : size + 7));
-  groups.select("text.what").attr("x", side).attr("y", size + 20).style("text-anchor", anchor);
-  groups.select("g.pips").attr("transform", (client) => `translate(${side(client)} ${size + 26})`);
+  const side = (/** @type {SceneClient} */ client) =>
+    layout.narrow ? 0 : (isLeft(client) ? -1 : 1) * (isBelow ? -meterAt(client, layout).inward : size + 7);
   groups
-    .select("text.outcome")
+    .select("text.what")
     .attr("x", side)
+    .attr("y", size + 20)
     .style("text-anchor", anchor);
-  drawBadges(groups.select("g.badges"), ({ state }) => (state.skew_us ? [{ name: "skew", turn: 0, mark: CLOCK, text: ahead(state.skew_us) }] : []), size, isBelow, false);
+  groups.select("g.pips").attr("transform", (client) => `translate(${side(client)} ${size + 26})`);
+  groups.select("text.outcome").attr("x", side).style("text-anchor", anchor);
+  drawBadges(
+    groups.select("g.badges"),
+    ({ state }) => (state.skew_us ? [{ name: "skew", turn: 0, mark: CLOCK, text: ahead(state.skew_us) }] : []),
+    size,
+    isBelow,
+    false,
+  );
 }
 
 /**
@@ -104,9 +144,12 @@ function meterAt(client, layout) {
 function drawProgress(groups, layout) {
   const isBelow = layout.meter === "below";
   // The text is larger in presentation mode.
-  const size = fontSizes.get(layout) ?? parseFloat(getComputedStyle(/** @type {Element} */ (groups.select("text.what").node())).fontSize);
+  const size =
+    fontSizes.get(layout) ??
+    parseFloat(getComputedStyle(/** @type {Element} */ (groups.select("text.what").node())).fontSize);
   if (size) fontSizes.set(layout, size);
-  const fitted = (/** @type {string} */ text, /** @type {SceneClient} */ client) => fit(text, meterAt(client, layout).room, size);
+  const fitted = (/** @type {string} */ text, /** @type {SceneClient} */ client) =>
+    fit(text, meterAt(client, layout).room, size);
   // If there's too little room, the values that a read returned matter more than the word.
   const result = (/** @type {SceneClient} */ client) => {
     const [text, operation] = [outcome(client), client.latest?.[1]];
@@ -116,7 +159,13 @@ function drawProgress(groups, layout) {
   groups.select("text.what").text((client) => (isBelow ? fitted(what(client), client) : ""));
   groups
     .select("text.outcome")
-    .attr("y", ({ latest }) => (isBelow ? layout.client + 37 + (latest?.[1].via ? 0 : PIP + GAP) : layout.meter === "mark" ? layout.client + 13 : 4))
+    .attr("y", ({ latest }) =>
+      isBelow
+        ? layout.client + 37 + (latest?.[1].via ? 0 : PIP + GAP)
+        : layout.meter === "mark"
+          ? layout.client + 13
+          : 4,
+    )
     .attr("data-outcome", ({ word }) => word)
     .text((client) => (isBelow ? result(client) : short(client)));
   callByTexts(groups, (client) => [client.id, what(client), outcome(client)]);
@@ -139,7 +188,11 @@ function drawPips(groups, centred) {
       const step = Math.min(PIP + GAP, 112 / operation.needed);
       const width = operation.needed * step - GAP;
       const start = centred ? -width / 2 : isLeft(client) ? -width : 0;
-      return Array.from({ length: operation.needed }, (_, i) => ({ full: i < have, x: start + i * step, width: Math.max(1.5, step - GAP) }));
+      return Array.from({ length: operation.needed }, (_, i) => ({
+        full: i < have,
+        x: start + i * step,
+        width: Math.max(1.5, step - GAP),
+      }));
     })
     .join("rect")
     .attr("x", (pip) => pip.x)

@@ -9,8 +9,22 @@ import { Stage } from "./stage.js";
 
 /** CSS properties that elements inherit. */
 const INHERITED = [
-  "visibility", "fill", "fill-opacity", "stroke", "stroke-width", "stroke-opacity", "stroke-dasharray", "stroke-linecap", "paint-order",
-  "marker-end", "font-family", "font-size", "font-weight", "text-anchor", "dominant-baseline", "letter-spacing",
+  "visibility",
+  "fill",
+  "fill-opacity",
+  "stroke",
+  "stroke-width",
+  "stroke-opacity",
+  "stroke-dasharray",
+  "stroke-linecap",
+  "paint-order",
+  "marker-end",
+  "font-family",
+  "font-size",
+  "font-weight",
+  "text-anchor",
+  "dominant-baseline",
+  "letter-spacing",
 ];
 /** CSS properties that elements don't inherit, with their defaults. @type {Record<string, string>} */
 const OWN = { display: "inline", opacity: "1" };
@@ -31,10 +45,12 @@ function standalone(svg, title = "") {
   const copy = /** @type {SVGSVGElement} */ (svg.cloneNode(true));
   const copies = [...copy.querySelectorAll("*")];
   dress(svg, copy, null);
-  for (const [place, original] of [...svg.querySelectorAll("*")].entries()) dress(original, /** @type {Element} */ (copies[place]), original.parentElement);
+  for (const [place, original] of [...svg.querySelectorAll("*")].entries())
+    dress(original, /** @type {Element} */ (copies[place]), original.parentElement);
   for (const element of copy.querySelectorAll(`${NOT_SHOWN}, [display="none"]`)) element.remove();
   const ground = document.createElementNS("http://www.w3.org/2000/svg", "rect");
-  for (const [name, value] of Object.entries({ width: "100%", height: "100%", fill: surface(), stroke: "none" })) ground.setAttribute(name, value);
+  for (const [name, value] of Object.entries({ width: "100%", height: "100%", fill: surface(), stroke: "none" }))
+    ground.setAttribute(name, value);
   copy.prepend(ground);
   if (title) {
     const name = document.createElementNS("http://www.w3.org/2000/svg", "title");
@@ -57,7 +73,8 @@ function dress(original, copy, parent) {
   const style = getComputedStyle(original);
   const above = parent && getComputedStyle(parent);
   for (const { name } of [...copy.attributes]) {
-    if (/^(class|style|tabindex|role|aria-|data-(?!hit))/.test(name) && !copy.matches(NOT_SHOWN)) copy.removeAttribute(name);
+    if (/^(class|style|tabindex|role|aria-|data-(?!hit))/.test(name) && !copy.matches(NOT_SHOWN))
+      copy.removeAttribute(name);
   }
   for (const property of INHERITED) {
     const value = style.getPropertyValue(property);
@@ -104,7 +121,9 @@ export async function raster({ text, width, height }, scale = 2) {
 
 /** @param {HTMLCanvasElement} canvas @returns {Promise<Blob>} */
 export function png(canvas) {
-  return new Promise((resolve, reject) => canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new Error("no picture"))), "image/png"));
+  return new Promise((resolve, reject) =>
+    canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new Error("no picture"))), "image/png"),
+  );
 }
 
 /** @param {string} look the CSS class of the drawing @param {{ width: number, height: number }} [size] */
@@ -120,7 +139,12 @@ function darkroom(look, size) {
 
 /** A stage for pictures of any moment of a run. */
 export class Studio {
-  /** @param {Timeline} timeline @param {string} key @param {{ width: number, height: number }} size @param {Selection} selection */
+  /**
+   * @param {Timeline} timeline
+   * @param {string} key
+   * @param {{ width: number, height: number }} size
+   * @param {Selection} selection
+   */
   constructor(timeline, key, size, selection) {
     this.timeline = timeline;
     this.key = key;

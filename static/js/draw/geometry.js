@@ -42,7 +42,11 @@ const COMPACT = 13;
 const SMALL_CLIENT = 16;
 
 /**
- * @param {number} width @param {number} height @param {number} nodeCount @param {number} clientCount @param {boolean} [small] a thumbnail
+ * @param {number} width
+ * @param {number} height
+ * @param {number} nodeCount
+ * @param {number} clientCount
+ * @param {boolean} [small] a thumbnail
  * @returns {Layout}
  */
 export function layOut(width, height, nodeCount, clientCount, small = false) {
@@ -54,7 +58,12 @@ export function layOut(width, height, nodeCount, clientCount, small = false) {
   const free = height - (row ? row.space : squat ? -6 : 8);
   // Three or five nodes leave the bottom of the ring empty, so it can be larger.
   const stretch = squat && (nodeCount === 3 || nodeCount === 5) ? 1.08 : 1;
-  const found = ringIn(width / 2 - (squat ? 2 * SMALL_CLIENT + 14 : narrow ? 10 : 150), ((free - LABEL) / 2 - 10) * stretch, squat && nodeCount > 4 ? Math.min(base, 32) : base, nodeCount);
+  const found = ringIn(
+    width / 2 - (squat ? 2 * SMALL_CLIENT + 14 : narrow ? 10 : 150),
+    ((free - LABEL) / 2 - 10) * stretch,
+    squat && nodeCount > 4 ? Math.min(base, 32) : base,
+    nodeCount,
+  );
   const { node } = found;
   const detail = node >= FULL ? "full" : node >= COMPACT ? "compact" : "dots";
   // The names of the smallest nodes are outside the ring, if they don't overlap there.
@@ -74,7 +83,10 @@ export function layOut(width, height, nodeCount, clientCount, small = false) {
     named,
     dot: clamp(node * 0.3, 5, narrow ? 8 : 10),
     nodes: Array.from({ length: nodeCount }, (_, seat) => onRing(centre, ring, seat / nodeCount)),
-    ...(row ?? (squat ? clientsAtEdges(width, centre, clientCount) : columnsBeside(width, height, centre, ring, node, nodeCount, clientCount))),
+    ...(row ??
+      (squat
+        ? clientsAtEdges(width, centre, clientCount)
+        : columnsBeside(width, height, centre, ring, node, nodeCount, clientCount))),
   };
 }
 
@@ -87,7 +99,13 @@ export function enlarged({ width, height }, letter) {
   return Math.max(1, Math.min(letter / LARGE_LETTER, width / ROOMY.width, height / ROOMY.height));
 }
 
-/** @param {number} width @param {number} height @param {number} nodeCount @param {number} clientCount @returns {Layout} */
+/**
+ * @param {number} width
+ * @param {number} height
+ * @param {number} nodeCount
+ * @param {number} clientCount
+ * @returns {Layout}
+ */
 function thumbnail(width, height, nodeCount, clientCount) {
   const centre = { x: width / 2, y: height / 2 };
   const base = Math.min(width, height) * 0.11;
@@ -130,7 +148,12 @@ function ringIn(acrossHalf, downHalf, base, count, least = 60) {
     ring = Math.max(least, Math.min(acrossHalf, downHalf) - node);
     const apart = chord(ring, count);
     const labelled = (apart - LABEL - 4) / 2;
-    node = Math.min(base, labelled >= FULL || least === 0 ? Math.max(2, labelled, least === 0 ? apart * 0.4 : 0) : clamp((apart - 6) / 2, 5, FULL - 1));
+    node = Math.min(
+      base,
+      labelled >= FULL || least === 0
+        ? Math.max(2, labelled, least === 0 ? apart * 0.4 : 0)
+        : clamp((apart - 6) / 2, 5, FULL - 1),
+    );
   }
   return { ring, node };
 }
@@ -145,7 +168,8 @@ function ringIn(acrossHalf, downHalf, base, count, least = 60) {
 function rowsBelow(width, height, count) {
   if (height >= LOW && count <= Math.floor(width / 118)) {
     const client = 20;
-    const x = (/** @type {number} */ place) => (count === 2 ? (place === 0 ? 58 : width - 58) : ((place + 0.5) * width) / count);
+    const x = (/** @type {number} */ place) =>
+      count === 2 ? (place === 0 ? 58 : width - 58) : ((place + 0.5) * width) / count;
     const clients = Array.from({ length: count }, (_, place) => ({ x: x(place), y: height - METER - client }));
     return { space: METER + 2 * client + 4, client, meter: "below", clients };
   }
@@ -205,8 +229,12 @@ function columnsBeside(width, height, centre, ring, node, nodeCount, count) {
   gap.y = Math.min(gap.y, height - client - METER);
   const isFree = [0, 1].every((step) => {
     const { x, y } = onRing(centre, ring, (Math.floor(nodeCount / 4) + step) / nodeCount);
-    const isBesideLabel = Math.abs(x - gap.x) > client + LETTERS.x || Math.abs(y + node + LETTERS.below - gap.y) > client + LETTERS.y;
-    return isBesideLabel && Math.hypot(Math.max(0, Math.abs(x - gap.x) - client), Math.max(0, Math.abs(y - gap.y) - client)) > node + 10;
+    const isBesideLabel =
+      Math.abs(x - gap.x) > client + LETTERS.x || Math.abs(y + node + LETTERS.below - gap.y) > client + LETTERS.y;
+    return (
+      isBesideLabel &&
+      Math.hypot(Math.max(0, Math.abs(x - gap.x) - client), Math.max(0, Math.abs(y - gap.y) - client)) > node + 10
+    );
   });
   // A single row can be close to a wide enough gap in the ring. A column needs more distance.
   const clear = Math.min(width / 2 + ring + node + client + 20, width - client - 76);
@@ -216,7 +244,10 @@ function columnsBeside(width, height, centre, ring, node, nodeCount, count) {
   // Farther away, place a single row halfway down to the gap. At a node's height, that node would hide the others.
   const level = rows < 2 && nodeCount > 1 ? (centre.y + gap.y) / 2 : centre.y - ((rows - 1) * pitch + below) / 2;
   const top = isInGap ? gap.y : clamp(level, client + 6, height - (rows - 1) * pitch - client - below);
-  const clients = Array.from({ length: count }, (_, place) => ({ x: place % 2 === 0 ? width - x : x, y: top + Math.floor(place / 2) * pitch }));
+  const clients = Array.from({ length: count }, (_, place) => ({
+    x: place % 2 === 0 ? width - x : x,
+    y: top + Math.floor(place / 2) * pitch,
+  }));
   return { client, meter: full ? "below" : "beside", clients };
 }
 
@@ -243,7 +274,12 @@ export function edgeToEdge(a, ra, b, rb) {
   return { from: between(a, b, ra / length), to: between(a, b, 1 - rb / length) };
 }
 
-/** Return the point on a line segment that's nearest to another point. @param {Point} point @param {Point} a @param {Point} b */
+/**
+ * Return the point on a line segment that's nearest to another point.
+ * @param {Point} point
+ * @param {Point} a
+ * @param {Point} b
+ */
 export function footOn(point, a, b) {
   const [dx, dy] = [b.x - a.x, b.y - a.y];
   return between(a, b, clamp(((point.x - a.x) * dx + (point.y - a.y) * dy) / (dx * dx + dy * dy || 1), 0, 1));
@@ -256,7 +292,8 @@ export function distance(a, b) {
 
 /** Return true if two line segments cross. @param {Point} a @param {Point} b @param {Point} c @param {Point} d */
 export function cross(a, b, c, d) {
-  const side = (/** @type {Point} */ p, /** @type {Point} */ q, /** @type {Point} */ r) => (q.x - p.x) * (r.y - p.y) - (q.y - p.y) * (r.x - p.x);
+  const side = (/** @type {Point} */ p, /** @type {Point} */ q, /** @type {Point} */ r) =>
+    (q.x - p.x) * (r.y - p.y) - (q.y - p.y) * (r.x - p.x);
   return side(a, b, c) > 0 !== side(a, b, d) > 0 && side(c, d, a) > 0 !== side(c, d, b) > 0;
 }
 
@@ -294,7 +331,10 @@ export function around(points, away) {
   if (!only) return "";
   const arc = `A${away} ${away} 0 0 1 `;
   if (points.length === 1) {
-    const [a, b] = [{ x: only.x - away, y: only.y }, { x: only.x + away, y: only.y }];
+    const [a, b] = [
+      { x: only.x - away, y: only.y },
+      { x: only.x + away, y: only.y },
+    ];
     return `M${told(a)}${arc}${told(b)}${arc}${told(a)}z`;
   }
   const edges = points.map((a, i) => {

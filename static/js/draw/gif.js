@@ -31,7 +31,12 @@ export async function gif(timeline, key, { from_us, to_us, speed }, onProgress, 
     for (let frame = 0; frame <= frames; frame++) {
       if (!isWanted()) return null;
       const canvas = await raster(studio.at(from_us + ((to_us - from_us) * frame) / frames, true), 1);
-      const { data } = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d")).getImageData(0, 0, canvas.width, canvas.height);
+      const { data } = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d")).getImageData(
+        0,
+        0,
+        canvas.width,
+        canvas.height,
+      );
       const palette = quantize(data, COLOURS);
       const delay = frame === frames ? HOLD_MS : 1000 / FRAMES_PER_S;
       encoder.writeFrame(applyPalette(data, palette), canvas.width, canvas.height, { palette, delay });

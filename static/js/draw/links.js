@@ -42,7 +42,11 @@ export function drawLinks(layer, picture) {
   const others = changed(groups, (line) => [line, withLabel]);
   if (others.empty()) return;
   others
-    .attr("class", ({ state, selected }) => `link-mark ${state ? (state.cut ? "cut" : "lossy") : "whole"}${selected ? " selected" : ""}`)
+    .attr(
+      "class",
+      ({ state, selected }) =>
+        `link-mark ${state ? (state.cut ? "cut" : "lossy") : "whole"}${selected ? " selected" : ""}`,
+    )
     .attr("tabindex", ({ state }) => (isSmall ? null : state ? 0 : -1))
     .attr("aria-label", (line) => (isSmall ? null : name(line)))
     .attr("aria-pressed", ({ selected }) => (isSmall ? null : String(selected)));
@@ -71,7 +75,13 @@ function linesOf({ scene, places, selection }) {
     const back = faulty.has(`${target}>${source}`) || selection.is("link", `${target}>${source}`);
     const { from, to } = edgeToEdge(a.point, a.radius + 3, b.point, b.radius + 3);
     const ends = state || back ? aside(from, to, back ? APART / 2 : 0) : { from, to };
-    lines.set(id, { id, state, ...ends, selected: selection.is("link", id), isParted: isParted(scene.groups, source, target) });
+    lines.set(id, {
+      id,
+      state,
+      ...ends,
+      selected: selection.is("link", id),
+      isParted: isParted(scene.groups, source, target),
+    });
   };
   for (const { source, target, cut, loss, duplicate, reorder } of scene.links) {
     if (!cut || loss || duplicate || reorder || !isParted(scene.groups, source, target)) add(source, target);

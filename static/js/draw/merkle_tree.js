@@ -21,8 +21,12 @@ const PITCH = (WIDTH - WIDE - 4) / (CHILDREN - 1);
 export function merklePicture({ merkle_root, merkle_branches }, { leaf }, key) {
   const path = leaf.toString(CHILDREN).padStart(LEVELS, "0");
   const svg = mark("svg", { viewBox: `0 -2 ${WIDTH} ${LEVELS * ROW + HIGH + 20}`, role: "img" });
-  const box = (/** @type {number} */ x, /** @type {number} */ y, /** @type {number} */ width, /** @type {string} */ kind) =>
-    mark("rect", { class: kind, x: x - width / 2, y, width, height: HIGH, rx: 4 });
+  const box = (
+    /** @type {number} */ x,
+    /** @type {number} */ y,
+    /** @type {number} */ width,
+    /** @type {string} */ kind,
+  ) => mark("rect", { class: kind, x: x - width / 2, y, width, height: HIGH, rx: 4 });
   const hashes = [];
   let x = WIDTH / 2;
   for (let level = 0; level <= LEVELS; level++) {
@@ -31,16 +35,23 @@ export function merklePicture({ merkle_root, merkle_branches }, { leaf }, key) {
     svg.append(box(x, y, WIDE, "open"), mark("text", { class: "hash", x, y: y + 13 }, hashes.at(-1)));
     if (level === LEVELS) break;
     const open = parseInt(path.charAt(level), CHILDREN);
-    const middle = (/** @type {number} */ child) => (child + 0.5) * PITCH + ((Math.sign(child - open) + 1) / 2) * (WIDE + 4 - PITCH);
+    const middle = (/** @type {number} */ child) =>
+      (child + 0.5) * PITCH + ((Math.sign(child - open) + 1) / 2) * (WIDE + 4 - PITCH);
     for (let child = 0; child < CHILDREN; child++) {
       const kind = child === open ? "open" : branch + child.toString(CHILDREN) in merkle_branches ? "used" : "unused";
-      const line = mark("path", { class: kind, d: `M${x} ${y + HIGH}v${(ROW - HIGH) / 2}H${middle(child)}V${y + ROW}` });
+      const line = mark("path", {
+        class: kind,
+        d: `M${x} ${y + HIGH}v${(ROW - HIGH) / 2}H${middle(child)}V${y + ROW}`,
+      });
       if (child === open) svg.append(line);
       else svg.prepend(line, box(middle(child), y + ROW, PITCH - 4, kind));
     }
     x = middle(open);
   }
-  svg.append(mark("text", { class: "root", x: (WIDTH - WIDE) / 2 - 6, y: 13 }, say("inspector.root")), mark("text", { x, y: LEVELS * ROW + HIGH + 14 }, fit(key, WIDE, 12)));
+  svg.append(
+    mark("text", { class: "root", x: (WIDTH - WIDE) / 2 - 6, y: 13 }, say("inspector.root")),
+    mark("text", { x, y: LEVELS * ROW + HIGH + 14 }, fit(key, WIDE, 12)),
+  );
   svg.setAttribute("aria-label", say("inspector.tree_path", { key, hashes: hashes.join(", ") }));
   return svg;
 }

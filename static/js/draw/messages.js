@@ -66,7 +66,8 @@ export class Messages {
     const isLaidOut = places === this.places;
     this.places = places;
     const hasWorkload = scene.workload !== null;
-    if (layout.dot !== this.radius || hasWorkload !== this.hasWorkload) for (const dot of this.dots.values()) this.erase(dot);
+    if (layout.dot !== this.radius || hasWorkload !== this.hasWorkload)
+      for (const dot of this.dots.values()) this.erase(dot);
     this.radius = layout.dot;
     this.hasWorkload = hasWorkload;
     this.round += 1;
@@ -116,7 +117,16 @@ export class Messages {
     if (!places.has(state.source) || !places.has(state.target)) return null;
     const origin = { x: 0, y: 0 };
     /** @type {Dot} */
-    const dot = { id, state, family: familyOf(state, places), from: origin, to: origin, at: { x: 0, y: 0 }, round: 0, drawn: null };
+    const dot = {
+      id,
+      state,
+      family: familyOf(state, places),
+      from: origin,
+      to: origin,
+      at: { x: 0, y: 0 },
+      round: 0,
+      drawn: null,
+    };
     this.layOut(dot, places);
     this.dots.set(id, dot);
     return dot;
@@ -132,7 +142,13 @@ export class Messages {
   show(message) {
     const { id, state, family } = message;
     const { type, source, target, role } = state;
-    const dot = mark("g", { class: `message ${role} ${family}`, "data-message": id, "data-type": type, "data-source": source, "data-target": target });
+    const dot = mark("g", {
+      class: `message ${role} ${family}`,
+      "data-message": id,
+      "data-type": type,
+      "data-source": source,
+      "data-target": target,
+    });
     const path = mark("line", { class: `path ${family}` });
     const width = pillWidth(state);
     const isBlank = this.isSmall || (this.hasWorkload && width > 0);
@@ -157,11 +173,15 @@ export class Messages {
     set(dot, { "data-sent-us": sent_us, "data-due-us": due_us });
     toggle(dot, "held", isHeld);
     dot.querySelector(".bars")?.remove();
-    if (isHeld) dot.append(mark("path", { class: "bars", d: `M-2.5 ${-this.radius - 4}v-7M2.5 ${-this.radius - 4}v-7` }));
+    if (isHeld)
+      dot.append(mark("path", { class: "bars", d: `M-2.5 ${-this.radius - 4}v-7M2.5 ${-this.radius - 4}v-7` }));
     if (this.isSmall) return;
     const facts = { message: id, type: type.replaceAll("_", " "), source, target };
     // The name contains the dot's text, so that voice control finds it.
-    dot.setAttribute("aria-label", `${isHeld ? say("stage.message.held", facts) : say("stage.message", facts)} ${contents(state)}`);
+    dot.setAttribute(
+      "aria-label",
+      `${isHeld ? say("stage.message.held", facts) : say("stage.message", facts)} ${contents(state)}`,
+    );
   }
 
   /** @param {Dot} dot */
@@ -173,7 +193,9 @@ export class Messages {
     this.makeStop();
     // After the last message, focus its target.
     const { target } = dot.state;
-    const next = this.stop?.drawn?.dot ?? this.layer.ownerSVGElement?.querySelector(`:is([data-node="${target}"], [data-client="${target}"])`);
+    const next =
+      this.stop?.drawn?.dot ??
+      this.layer.ownerSVGElement?.querySelector(`:is([data-node="${target}"], [data-client="${target}"])`);
     /** @type {SVGElement | null | undefined} */ (next)?.focus();
   }
 
@@ -193,7 +215,8 @@ export class Messages {
    */
   markLost({ timeline, at_us, places }, fade_us, isCalm) {
     const flights = fade_us > 0 ? timeline.flightsBetween(at_us - fade_us, at_us) : [];
-    const isLost = (/** @type {Flight} */ { until_us, versions }) => until_us <= at_us && versions.at(-1)?.fields?.fate === "lost" && pathOf(versions.at(-1)?.fields, places);
+    const isLost = (/** @type {Flight} */ { until_us, versions }) =>
+      until_us <= at_us && versions.at(-1)?.fields?.fate === "lost" && pathOf(versions.at(-1)?.fields, places);
     const lost = flights.filter(isLost).slice(-LOST_MAX);
     while (this.lost.childElementCount > lost.length) this.lost.lastElementChild?.remove();
     for (const [i, { id, versions, until_us }] of lost.entries()) {
@@ -203,11 +226,14 @@ export class Messages {
       const { from, to } = /** @type {{ from: Point, to: Point }} */ (pathOf(state, places));
       const { x, y } = between(from, to, progress(state, ended_us, ended_us));
       const age = (at_us - until_us) / fade_us;
-      set(this.lost.children[i] ?? this.lost.appendChild(mark("path", { class: "ending", d: "M-5 -5 5 5M-5 5 5 -5" })), {
-        "data-lost": id,
-        transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})`,
-        opacity: isCalm ? 1 : (1 - age * age).toFixed(2),
-      });
+      set(
+        this.lost.children[i] ?? this.lost.appendChild(mark("path", { class: "ending", d: "M-5 -5 5 5M-5 5 5 -5" })),
+        {
+          "data-lost": id,
+          transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})`,
+          opacity: isCalm ? 1 : (1 - age * age).toFixed(2),
+        },
+      );
     }
   }
 
@@ -254,7 +280,11 @@ export class Messages {
   /** Return the link whose path is nearest to a point. @param {Point} point @param {number} reach */
   linkNear(point, reach) {
     if (this.dots.size > PATHS_MAX) return undefined;
-    const found = nearest([...this.dots.values()].filter(({ state }) => state.source !== state.target), ({ from, to }) => distance(point, footOn(point, from, to)), reach);
+    const found = nearest(
+      [...this.dots.values()].filter(({ state }) => state.source !== state.target),
+      ({ from, to }) => distance(point, footOn(point, from, to)),
+      reach,
+    );
     return found && `${found.state.source}>${found.state.target}`;
   }
 }
@@ -278,7 +308,11 @@ function versionAt(versions, at_us) {
   return versions[countUntil(versions, at_us, (known) => known.at_us) - 1];
 }
 
-/** Return a message's path, from edge to edge; null: one end is gone. @param {MessageState} state @param {Places} places */
+/**
+ * Return a message's path, from edge to edge; null: one end is gone.
+ * @param {MessageState} state
+ * @param {Places} places
+ */
 function pathOf(state, places) {
   const { source, target, role } = state;
   const [a, b] = [places.get(source), places.get(target)];
@@ -296,7 +330,10 @@ function trace({ from, to }, path) {
   set(path, { x1: from.x.toFixed(1), y1: from.y.toFixed(1), x2: to.x.toFixed(1), y2: to.y.toFixed(1) });
 }
 
-/** Return how wide a message must be for a long version, such as a clock time; 0: a dot is enough. @param {MessageState} state */
+/**
+ * Return how wide a message must be for a long version, such as a clock time; 0: a dot is enough.
+ * @param {MessageState} state
+ */
 function pillWidth(state) {
   const { length } = contents(state);
   return state.version && length > 2 ? length * 8 + 8 : 0;
@@ -307,7 +344,14 @@ function shapeOf({ operation }, radius, width) {
   if (width) return mark("rect", { class: "shape", x: -width / 2, y: -8, width, height: 16, rx: operation ? 8 : 0 });
   if (operation) return mark("circle", { class: "shape", r: radius });
   const side = radius * 1.7;
-  return mark("rect", { class: "shape", x: -side / 2, y: -side / 2, width: side, height: side, transform: "rotate(45)" });
+  return mark("rect", {
+    class: "shape",
+    x: -side / 2,
+    y: -side / 2,
+    width: side,
+    height: side,
+    transform: "rotate(45)",
+  });
 }
 
 /** Return whose color a message has: its client's, or gossip's. @param {MessageState} state @param {Places} places */
@@ -342,7 +386,12 @@ function contents({ type, role, version, count }) {
   }
 }
 
-/** Toggle a class, but touch the element only if it changes. @param {Element} element @param {string} name @param {boolean} on */
+/**
+ * Toggle a class, but touch the element only if it changes.
+ * @param {Element} element
+ * @param {string} name
+ * @param {boolean} on
+ */
 function toggle(element, name, on) {
   if (element.classList.contains(name) !== on) element.classList.toggle(name, on);
 }

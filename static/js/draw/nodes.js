@@ -57,7 +57,11 @@ function update(groups, layout, selection) {
   const isSnug = layout.narrow || radius < SNUG;
   const snug = isSnug ? " snug" : "";
   groups
-    .attr("class", (node) => `node ${node.state.status} ${freshness(node)}${isSplit(node) ? " split" : ""}${selection.is("node", node.id) ? " selected" : ""}${snug}`)
+    .attr(
+      "class",
+      (node) =>
+        `node ${node.state.status} ${freshness(node)}${isSplit(node) ? " split" : ""}${selection.is("node", node.id) ? " selected" : ""}${snug}`,
+    )
     .attr("data-status", (node) => node.state.status)
     .attr("data-version", (node) => node.record?.version.counter ?? 0)
     .attr("transform", ({ seat }) => {
@@ -66,21 +70,30 @@ function update(groups, layout, selection) {
     });
   groups.selectAll("circle").attr("r", radius);
   groups.select("circle.halo").attr("r", radius + (isFull ? 7 : 4));
-  groups.select("circle.stack").attr("cx", radius * 0.12).attr("cy", -radius * 0.12);
+  groups
+    .select("circle.stack")
+    .attr("cx", radius * 0.12)
+    .attr("cy", -radius * 0.12);
   groups.select("path.sign").attr("d", (node) => sign(node.state.status, radius));
   if (detail === "small") return;
   groups
     .attr("aria-description", (node) => description(node))
     .attr("aria-pressed", (node) => String(selection.is("node", node.id)));
-  const outward = (/** @type {SceneNode} */ { seat }) => onRing({ x: 0, y: 0 }, radius + 10, seat / layout.nodes.length);
+  const outward = (/** @type {SceneNode} */ { seat }) =>
+    onRing({ x: 0, y: 0 }, radius + 10, seat / layout.nodes.length);
   groups
     .select("text.name")
     .attr("x", (node) => (detail === "dots" ? outward(node).x : 0))
-    .attr("y", (node) => (detail === "dots" ? outward(node).y + 3 : isFull || isSplit(node) ? -radius * 0.45 : hasValue ? -4 : -1))
+    .attr("y", (node) =>
+      detail === "dots" ? outward(node).y + 3 : isFull || isSplit(node) ? -radius * 0.45 : hasValue ? -4 : -1,
+    )
     .text((node) => (named ? node.id : ""));
   // Siblings take two lines. In a small node, they matter more than their versions.
   const isStacked = (/** @type {SceneNode} */ node) => isSplit(node) && detail !== "dots";
-  const lines = (/** @type {SceneNode} */ node) => (isStacked(node) ? siblingLines(node, radius) : [hasValue ? fit(value(node), radius * 1.85, !isFull ? 11 : isSnug ? 13 : 16) : ""]);
+  const lines = (/** @type {SceneNode} */ node) =>
+    isStacked(node)
+      ? siblingLines(node, radius)
+      : [hasValue ? fit(value(node), radius * 1.85, !isFull ? 11 : isSnug ? 13 : 16) : ""];
   groups
     .select("text.value")
     .classed("stacked", isStacked)
@@ -94,15 +107,32 @@ function update(groups, layout, selection) {
   groups
     .select("text.version")
     .attr("y", (node) => (isFull && !isSplit(node) ? radius * 0.52 : detail === "dots" ? 3 : radius * 0.6))
-    .text((node) => (isStacked(node) && isSnug ? "" : isFull ? fit(version(node), radius * 1.7, 12) : named && !hasValue && node.record ? String(node.record.version.counter) : ""));
+    .text((node) =>
+      isStacked(node) && isSnug
+        ? ""
+        : isFull
+          ? fit(version(node), radius * 1.7, 12)
+          : named && !hasValue && node.record
+            ? String(node.record.version.counter)
+            : "",
+    );
   // The text may be wider than the node, but not leave the picture.
   const room = (/** @type {SceneNode} */ { seat }) => {
     const { x } = /** @type {Point} */ (layout.nodes[seat]);
     return 2 * Math.min(x, layout.width - x);
   };
-  groups.select("text.label").attr("y", radius + 16).text((node) => (isFull ? fit(label(node), room(node), isSnug ? 11 : 12) : ""));
+  groups
+    .select("text.label")
+    .attr("y", radius + 16)
+    .text((node) => (isFull ? fit(label(node), room(node), isSnug ? 11 : 12) : ""));
   drawBadges(groups.select("g.badges"), badges, radius, isFull, layout.centre.x - layout.ring - radius > BADGE_ROOM);
-  callByTexts(groups, (node) => [node.id, value(node), version(node), label(node), node.state.role === "leader" ? say("node.leads") : ""]);
+  callByTexts(groups, (node) => [
+    node.id,
+    value(node),
+    version(node),
+    label(node),
+    node.state.role === "leader" ? say("node.leads") : "",
+  ]);
 }
 
 /**
@@ -111,7 +141,8 @@ function update(groups, layout, selection) {
  * @param {string} status @param {number} radius
  */
 function sign(status, radius) {
-  if (status === "frozen") return `M${-radius * 0.3} ${-radius * 0.55}V${radius * 0.55}M${radius * 0.3} ${-radius * 0.55}V${radius * 0.55}`;
+  if (status === "frozen")
+    return `M${-radius * 0.3} ${-radius * 0.55}V${radius * 0.55}M${radius * 0.3} ${-radius * 0.55}V${radius * 0.55}`;
   const size = radius * 0.2;
   const [base, tip] = status === "joining" ? [radius, radius - 1.6 * size] : [radius - 1.6 * size, radius];
   return status === "joining" || status === "leaving" ? `M${-size} ${base}H${size}L0 ${tip}Z` : null;
@@ -128,7 +159,8 @@ function badges({ state, hints, replica }) {
   if (replica) found.push({ name: "home", turn: 0, mark: HOUSE, text: "" });
   if (hints) found.push({ name: "hints", turn: 0.13, mark: ENVELOPE, text: String(hints) });
   if (state.skew_us) found.push({ name: "skew", turn: 0.37, mark: CLOCK, text: ahead(state.skew_us) });
-  if (state.slow !== 1) found.push({ name: "slow", turn: 0.63, mark: null, text: say("node.slow", { factor: state.slow }) });
+  if (state.slow !== 1)
+    found.push({ name: "slow", turn: 0.63, mark: null, text: say("node.slow", { factor: state.slow }) });
   return found;
 }
 
@@ -157,7 +189,10 @@ function value({ record }) {
 function siblingLines({ record }, radius) {
   const [first = "", second = "", ...rest] = record?.siblings.map((sibling) => sibling.value) ?? [];
   const width = Math.max(32, radius * 1.6);
-  return [`${fit(first, width, 11)} / `, rest.length ? `${fit(second, width - 12, 11)} +${rest.length}` : fit(second, width, 11)];
+  return [
+    `${fit(first, width, 11)} / `,
+    rest.length ? `${fit(second, width - 12, 11)} +${rest.length}` : fit(second, width, 11),
+  ];
 }
 
 /** @param {SceneNode} node */
@@ -209,13 +244,18 @@ export function drawBadges(layers, badgesOf, radius, withText, isOutside) {
     .data(badgesOf, (badge) => /** @type {Badge} */ (badge).name)
     .join((enter) => {
       const group = enter.append("g").attr("class", (badge) => `badge-mark ${badge.name}`);
-      group.append("rect").attr("height", HIGH).attr("y", -HIGH / 2).attr("rx", HIGH / 2);
+      group
+        .append("rect")
+        .attr("height", HIGH)
+        .attr("y", -HIGH / 2)
+        .attr("rx", HIGH / 2);
       group.append("path").attr("stroke-linejoin", "round");
       appendTexts(group, ["says"]);
       group.select("text").attr("dy", "0.36em");
       return group;
     });
-  const wide = (/** @type {Badge} */ badge) => (badge.mark ? 19 : 0) + (withText || !badge.mark ? badge.text.length * LETTER : 0) + 8;
+  const wide = (/** @type {Badge} */ badge) =>
+    (badge.mark ? 19 : 0) + (withText || !badge.mark ? badge.text.length * LETTER : 0) + 8;
   groups.attr("transform", (badge) => {
     const edge = onRing({ x: 0, y: 0 }, radius, badge.turn);
     const x = edge.x + (isOutside ? Math.sign(Math.round(edge.x)) * Math.max(0, wide(badge) / 2 - 9) : 0);
@@ -223,7 +263,10 @@ export function drawBadges(layers, badgesOf, radius, withText, isOutside) {
     const y = badge.turn === 0 ? edge.y - 3 : edge.y;
     return `translate(${x.toFixed(1)} ${y.toFixed(1)})${withText ? "" : " scale(0.7)"}`;
   });
-  groups.select("rect").attr("x", (badge) => -wide(badge) / 2).attr("width", wide);
+  groups
+    .select("rect")
+    .attr("x", (badge) => -wide(badge) / 2)
+    .attr("width", wide);
   groups
     .select("path")
     .attr("d", (badge) => badge.mark ?? "")

@@ -12,9 +12,14 @@ import { changed } from "./svg.js";
 /** Space between a node or client and the edge of its area. */
 const MARGIN = 12;
 
-/** @typedef {{ id: number, members: Place[], points: Point[], path: string, reach: number, isLargest: boolean }} Piece */
+/**
+ * @typedef {{ id: number, members: Place[], points: Point[], path: string, reach: number, isLargest: boolean }} Piece
+ */
 
-/** What each layer shows. Finding the line takes long. @type {WeakMap<Layer, { groups: string[][], places: Places }>} */
+/**
+ * What each layer shows. Finding the line takes long.
+ * @type {WeakMap<Layer, { groups: string[][], places: Places }>}
+ */
 const shown = new WeakMap();
 
 /** @type {Mark} */
@@ -76,8 +81,12 @@ function lineBetween(one, other, layout) {
   for (const [a, b] of facing(one.points, other.points)) {
     const middle = between(a, b, 0.5);
     const length = distance(a, b) || 1;
-    const ahead = (/** @type {Point} */ { x, y }) => ((x - middle.x) * (b.x - a.x) + (y - middle.y) * (b.y - a.y)) / length;
-    const room = Math.min(...one.members.map(({ point, radius }) => -ahead(point) - radius), ...other.members.map(({ point, radius }) => ahead(point) - radius));
+    const ahead = (/** @type {Point} */ { x, y }) =>
+      ((x - middle.x) * (b.x - a.x) + (y - middle.y) * (b.y - a.y)) / length;
+    const room = Math.min(
+      ...one.members.map(({ point, radius }) => -ahead(point) - radius),
+      ...other.members.map(({ point, radius }) => ahead(point) - radius),
+    );
     if (room > (best?.room ?? 0)) best = { a, b, room };
   }
   return best && across(best.a, best.b, layout);
@@ -96,7 +105,8 @@ function across(a, b, { width, height, ring }) {
    * @param {number} from @param {number} by @param {number} end
    */
   const until = (from, by, end) => (by > 0 ? (end - 8 - from) / by : by < 0 ? (8 - from) / by : Infinity);
-  const reach = (/** @type {number} */ way) => Math.max(0, Math.min(ring * 1.5, until(middle.x, dx * way, width), until(middle.y, dy * way, height))) * way;
+  const reach = (/** @type {number} */ way) =>
+    Math.max(0, Math.min(ring * 1.5, until(middle.x, dx * way, width), until(middle.y, dy * way, height))) * way;
   const along = (/** @type {number} */ by) => ({ x: middle.x + dx * by, y: middle.y + dy * by });
   return [along(reach(-1)), along(reach(1))];
 }
@@ -109,7 +119,8 @@ function across(a, b, { width, height, ring }) {
 function facing(some, others) {
   /** @type {[Point, Point][]} */
   const pairs = some.flatMap((a) => others.map((b) => /** @type {[Point, Point]} */ ([a, b])));
-  const next = (/** @type {Point[]} */ all, /** @type {number} */ i) => /** @type {Point} */ (all[(i + 1) % all.length]);
+  const next = (/** @type {Point[]} */ all, /** @type {number} */ i) =>
+    /** @type {Point} */ (all[(i + 1) % all.length]);
   for (const a of some) for (const [i, start] of others.entries()) pairs.push([a, footOn(a, start, next(others, i))]);
   for (const b of others) for (const [i, start] of some.entries()) pairs.push([footOn(b, start, next(some, i)), b]);
   return pairs;

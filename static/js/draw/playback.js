@@ -40,7 +40,12 @@ export class Playback {
     const moments = [];
     // Skip the wait for the first event if nothing moves.
     const moves = timeline.inFlight(from_us).some(([, { fate }]) => fate === "in_flight");
-    for (let at_us = moves ? from_us : timeline.momentAfter(from_us); at_us != null && at_us < until_us; at_us = timeline.momentAfter(at_us)) moments.push(at_us);
+    for (
+      let at_us = moves ? from_us : timeline.momentAfter(from_us);
+      at_us != null && at_us < until_us;
+      at_us = timeline.momentAfter(at_us)
+    )
+      moments.push(at_us);
     const hop_ms = Math.min(HOP_MS, STEP_MAX_MS / moments.length);
     const selection = new Selection();
     /** @type {number | undefined} */

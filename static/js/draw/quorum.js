@@ -22,7 +22,14 @@ const WIDTH_MIN = 280;
 
 /** @type {Mark} */
 export function drawQuorum(layer, picture) {
-  const { scene, timeline, at_us, selection: { thing }, places, layout } = picture;
+  const {
+    scene,
+    timeline,
+    at_us,
+    selection: { thing },
+    places,
+    layout,
+  } = picture;
   const withTag = layout.detail === "full" && layout.width >= WIDTH_MIN;
   const parts = thing?.kind === "operation" ? partsIn(timeline, thing.id, at_us) : new Map();
   const marks = [...parts].flatMap(([node, { part, wins }]) => {
@@ -42,7 +49,8 @@ export function drawQuorum(layer, picture) {
     });
   const others = changed(groups, (mark) => [mark, withTag, places.size]);
   if (others.empty()) return;
-  const text = (/** @type {{ part: Part, wins: boolean }} */ { part, wins }) => (TAGS[part] || say("stage.quorum.late")) + (wins ? " ★" : "");
+  const text = (/** @type {{ part: Part, wins: boolean }} */ { part, wins }) =>
+    (TAGS[part] || say("stage.quorum.late")) + (wins ? " ★" : "");
   const wide = (/** @type {{ part: Part, wins: boolean }} */ mark) => text(mark).length * 7 + 12;
   others
     .attr("class", ({ part }) => `quorum-mark ${part}`)
@@ -57,20 +65,29 @@ export function drawQuorum(layer, picture) {
       return `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
     })
     .attr("display", withTag ? null : "none");
-  others.select("g.tag rect").attr("x", (mark) => -wide(mark) / 2).attr("width", wide);
+  others
+    .select("g.tag rect")
+    .attr("x", (mark) => -wide(mark) / 2)
+    .attr("width", wide);
   others.select("g.tag text").text(text);
 }
 
 /**
  * Return where a node's tag fits: outside the ring, and clear of other things and the text below them.
- * @param {Picture} picture @param {{ place: Place, hasHints: boolean }} mark @param {number} half half of the tag's width
+ * @param {Picture} picture
+ * @param {{ place: Place, hasHints: boolean }} mark
+ * @param {number} half half of the tag's width
  */
 function tagSpot({ layout, places }, { place: { point, radius, inward }, hasHints }, half) {
   const spots = TURNS.slice(hasHints && inward < 0 ? 1 : 0).map((turn) => {
     const edge = onRing(point, radius + 11, -inward * turn);
     const wanted = edge.x - inward * Math.sign(turn) * (half - 3);
     const x = Math.max(half + 2, Math.min(layout.width - half - 2, wanted));
-    const gaps = [...places.values()].map((one) => (one.point === point ? -Math.abs(x - wanted) : Math.max(Math.abs(one.point.x - x) - half, Math.abs(one.point.y + 9 - edge.y) - 18) - one.radius));
+    const gaps = [...places.values()].map((one) =>
+      one.point === point
+        ? -Math.abs(x - wanted)
+        : Math.max(Math.abs(one.point.x - x) - half, Math.abs(one.point.y + 9 - edge.y) - 18) - one.radius,
+    );
     return { x: x - point.x, y: edge.y - point.y, room: Math.min(...gaps) };
   });
   return spots.reduce((best, spot) => (spot.room > best.room ? spot : best));

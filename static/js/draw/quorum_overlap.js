@@ -45,38 +45,79 @@ export function drawOverlap(box, { columns }, labels, who) {
   const lower = upper + 2 * radius + 22;
   const bottom = lower + radius + 36;
   const x = (/** @type {number} */ place) => left + step * (place + 0.5);
-  const svg = select(box).attr("viewBox", `0 0 ${width} ${bottom + titles.read.length * LABEL}`).attr("role", "img").attr("aria-label", labels.whole);
+  const svg = select(box)
+    .attr("viewBox", `0 0 ${width} ${bottom + titles.read.length * LABEL}`)
+    .attr("role", "img")
+    .attr("aria-label", labels.whole);
   svg.style("min-width", `${width}px`).selectAll("*").remove();
   for (const [place, line] of titles.write.entries()) title(line, (place + 1) * LABEL - 4);
   for (const [place, line] of titles.read.entries()) title(line, bottom + (place + 1) * LABEL - 5);
   for (const [place, column] of columns.entries()) {
-    const group = svg.append("g").attr("class", `column${column.both ? " both" : ""}`).attr("transform", `translate(${x(place)} 0)`);
+    const group = svg
+      .append("g")
+      .attr("class", `column${column.both ? " both" : ""}`)
+      .attr("transform", `translate(${x(place)} 0)`);
     if (column.both) {
       const half = radius + 5;
-      group.append("rect").attr("class", "capsule").attr("x", -half).attr("width", 2 * half).attr("y", upper - half).attr("height", lower - upper + 2 * half).attr("rx", half);
+      group
+        .append("rect")
+        .attr("class", "capsule")
+        .attr("x", -half)
+        .attr("width", 2 * half)
+        .attr("y", upper - half)
+        .attr("height", lower - upper + 2 * half)
+        .attr("rx", half);
     }
     node(group, column.node, upper, column.ack, `who-${who.write % 2}`);
     node(group, column.node, lower, column.reply, `who-${who.read % 2}`);
     text(group, fit(between(column), step, BETWEEN), upper + radius + 15, column.both ? "both-word" : "soft");
     text(group, under(column), lower + radius + 18, "version");
     if (column.won) {
-      group.append("circle").attr("class", "won").attr("cy", lower).attr("r", radius + 2.5);
+      group
+        .append("circle")
+        .attr("class", "won")
+        .attr("cy", lower)
+        .attr("r", radius + 2.5);
       text(group, labels.won, lower + radius + 31, "won-word");
     }
   }
 
   /** @param {string} words @param {number} y */
   function title(words, y) {
-    svg.append("text").attr("class", "row-title").attr("x", width / 2).attr("y", y).text(words);
+    svg
+      .append("text")
+      .attr("class", "row-title")
+      .attr("x", width / 2)
+      .attr("y", y)
+      .text(words);
   }
 
-  /** @param {import("d3-selection").Selection<SVGGElement, unknown, null, undefined>} group @param {string} name @param {number} y @param {Column["ack"]} part @param {string} colour */
+  /**
+   * @param {import("d3-selection").Selection<SVGGElement, unknown, null, undefined>} group
+   * @param {string} name
+   * @param {number} y
+   * @param {Column["ack"]} part
+   * @param {string} colour
+   */
   function node(group, name, y, part, colour) {
-    group.append("circle").attr("class", `member ${part ?? "out"} ${colour}`).attr("cy", y).attr("r", radius);
-    group.append("text").attr("class", `name ${part ?? "out"} ${colour}`).attr("y", y + 4).text(name);
+    group
+      .append("circle")
+      .attr("class", `member ${part ?? "out"} ${colour}`)
+      .attr("cy", y)
+      .attr("r", radius);
+    group
+      .append("text")
+      .attr("class", `name ${part ?? "out"} ${colour}`)
+      .attr("y", y + 4)
+      .text(name);
   }
 
-  /** @param {import("d3-selection").Selection<SVGGElement, unknown, null, undefined>} group @param {string} words @param {number} y @param {string} kind */
+  /**
+   * @param {import("d3-selection").Selection<SVGGElement, unknown, null, undefined>} group
+   * @param {string} words
+   * @param {number} y
+   * @param {string} kind
+   */
   function text(group, words, y, kind) {
     if (words) group.append("text").attr("class", kind).attr("y", y).text(words);
   }

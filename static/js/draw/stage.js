@@ -16,7 +16,8 @@
  * @typedef {Drawn<SVGGElement, unknown, null, undefined>} Layer
  * @typedef {(layer: Layer, picture: Picture) => void} Mark draws into its layer, or updates what's there
  *
- * @typedef {{ point: Point, radius: number, who: number | null, inward: number }} Place radius: from its center to its edge; who: a
+ * @typedef {{ point: Point, radius: number, who: number | null, inward: number }} Place radius: from its center to its
+ *   edge; who: a
  *   client's color, 0 or 1; null: a node; inward: 1 if the middle of the stage is to its right, otherwise -1
  * @typedef {Map<string, Place>} Places by the name of the node or client
  *
@@ -28,7 +29,8 @@
  * @property {(groups: [string[], string[]]) => void} [onStroke] the user drew a line across the ring, with these groups
  *   on its sides; missing: there are no lines
  * @property {() => void} [onResize]
- * @property {(operation: string) => void} [onWhy] the user asks why a read was stale; missing: the page can't explain it
+ * @property {(operation: string) => void} [onWhy] the user asks why a read was stale; missing: the page can't explain
+ *   it
  */
 import { select } from "d3-selection";
 import { actorsOf } from "../model/scene.js";
@@ -82,8 +84,12 @@ export class Stage {
     this.calm = matchMedia("(prefers-reduced-motion: reduce)");
     this.svg = mark("svg", isSmall ? { class: "small", "aria-hidden": "true" } : { role: "group" });
     addPatterns(this.svg);
-    this.layers = new Map(Object.keys(MARKS).map((name) => [name, select(this.svg.appendChild(mark("g", { class: name })))]));
-    const [paths, moving] = ["paths", "moving"].map((name) => /** @type {SVGGElement} */ (this.layers.get(name)?.node()));
+    this.layers = new Map(
+      Object.keys(MARKS).map((name) => [name, select(this.svg.appendChild(mark("g", { class: name })))]),
+    );
+    const [paths, moving] = ["paths", "moving"].map(
+      (name) => /** @type {SVGGElement} */ (this.layers.get(name)?.node()),
+    );
     this.messages = new Messages(/** @type {SVGGElement} */ (paths), /** @type {SVGGElement} */ (moving), isSmall);
     box.append(this.svg);
     if (handlers && !isSmall) new StageInput(this, handlers);
@@ -116,7 +122,17 @@ export class Stage {
   /** @param {Shown} shown @returns {Picture} */
   picture({ scene, timeline, at_us, isMoving, selection }) {
     const layout = this.layOut(scene);
-    return { scene, timeline, at_us, isMoving, selection, layout, places: this.places, isSmall: this.isSmall, canExplain: this.canExplain };
+    return {
+      scene,
+      timeline,
+      at_us,
+      isMoving,
+      selection,
+      layout,
+      places: this.places,
+      isSmall: this.isSmall,
+      canExplain: this.canExplain,
+    };
   }
 
   /** Return the layout. Compute it again if the size, the nodes, or the clients have changed. @param {Scene} scene */
@@ -142,7 +158,14 @@ export class Stage {
 function drawRing(layer, { layout }) {
   if (layer.datum() === layout) return;
   const { centre, ring } = layout;
-  layer.datum(layout).selectAll("circle").data([ring]).join("circle").attr("cx", centre.x).attr("cy", centre.y).attr("r", ring);
+  layer
+    .datum(layout)
+    .selectAll("circle")
+    .data([ring])
+    .join("circle")
+    .attr("cx", centre.x)
+    .attr("cy", centre.y)
+    .attr("r", ring);
 }
 
 /** @type {WeakMap<Scene, string>} */
@@ -157,8 +180,17 @@ function rosterOf(scene) {
 
 /** @param {Layout} layout @param {Scene} scene @returns {Places} */
 function placesIn(layout, { nodes, clients }) {
-  /** @param {string} id @param {Point | undefined} point @param {number} radius @param {number | null} who @returns {[string, Place]} */
-  const place = (id, point = layout.centre, radius, who) => [id, { point, radius, who, inward: point.x < layout.centre.x + 1 ? 1 : -1 }];
+  /**
+   * @param {string} id
+   * @param {Point | undefined} point
+   * @param {number} radius
+   * @param {number | null} who
+   * @returns {[string, Place]}
+   */
+  const place = (id, point = layout.centre, radius, who) => [
+    id,
+    { point, radius, who, inward: point.x < layout.centre.x + 1 ? 1 : -1 },
+  ];
   return new Map([
     ...nodes.map(({ id, seat }) => place(id, layout.nodes[seat], layout.node, null)),
     ...clients.map(({ id, state }, i) => place(id, layout.clients[i], layout.client, state.place % 2)),
@@ -174,9 +206,23 @@ let count = 0;
  */
 function addPatterns(svg) {
   const [hatch, arrow] = [`hatch-${(count += 1)}`, `arrow-${count}`];
-  const pattern = mark("pattern", { id: hatch, width: 8, height: 8, patternUnits: "userSpaceOnUse", patternTransform: "rotate(45)" });
+  const pattern = mark("pattern", {
+    id: hatch,
+    width: 8,
+    height: 8,
+    patternUnits: "userSpaceOnUse",
+    patternTransform: "rotate(45)",
+  });
   pattern.append(mark("rect", { class: "hatch", width: 2, height: 8 }));
-  const marker = mark("marker", { id: arrow, viewBox: "0 0 10 10", refX: 9, refY: 5, markerWidth: 7, markerHeight: 7, orient: "auto" });
+  const marker = mark("marker", {
+    id: arrow,
+    viewBox: "0 0 10 10",
+    refX: 9,
+    refY: 5,
+    markerWidth: 7,
+    markerHeight: 7,
+    orient: "auto",
+  });
   marker.append(mark("path", { d: "M1 1 9 5 1 9z", class: "arrowhead" }));
   svg.appendChild(mark("defs")).append(pattern, marker);
   svg.style.setProperty("--hatch", `url(#${hatch})`);

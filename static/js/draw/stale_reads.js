@@ -1,6 +1,6 @@
 /**
- * Stale reads: a dashed frame around the client, a line from the node that gave it the old value, and a tag that leads to
- * the explanation. During a workload, these would flash, so there's only a tag that stays.
+ * Stale reads: a dashed frame around the client, a line from the node that gave it the old value, and a tag that leads
+ * to the explanation. During a workload, these would flash, so there's only a tag that stays.
  *
  * @import { Entry } from "../model/quorums.js"
  * @import { Point } from "./geometry.js"
@@ -27,15 +27,34 @@ export function drawStaleReads(layer, picture) {
     const label = isNow ? say(`operation.${outcomeOf(timeline, ...latest)}`) : say("stale.earlier");
     return [{ id, place, read, label, isNow, source: isNow ? sourceOf(picture, latest) : undefined }];
   });
-  const groups = layer.selectAll("g.stale-read").data(reads, (one) => /** @type {{ id: string }} */ (one).id).join("g").attr("class", "stale-read");
+  const groups = layer
+    .selectAll("g.stale-read")
+    .data(reads, (one) => /** @type {{ id: string }} */ (one).id)
+    .join("g")
+    .attr("class", "stale-read");
   // A tag that stays is the same element for each new read, so it keeps the focus and doesn't lose a click.
-  changed(groups, ({ place, label, source }) => [place, label, source]).each(function ({ place, label, source, isNow }) {
-    /** @type {Element} */ (this).replaceChildren(...(isNow ? frame(picture, place, source) : []), ...(picture.isSmall ? [] : [tag(picture, place, label, isNow)]));
+  changed(groups, ({ place, label, source }) => [place, label, source]).each(function ({
+    place,
+    label,
+    source,
+    isNow,
+  }) {
+    /** @type {Element} */ (this).replaceChildren(
+      ...(isNow ? frame(picture, place, source) : []),
+      ...(picture.isSmall ? [] : [tag(picture, place, label, isNow)]),
+    );
   });
-  groups.select(".stale-tag").attr("data-why", ({ read }) => read).attr("aria-description", ({ read, isNow }) => (isNow ? staleText(timeline, read, at_us) : null));
+  groups
+    .select(".stale-tag")
+    .attr("data-why", ({ read }) => read)
+    .attr("aria-description", ({ read, isNow }) => (isNow ? staleText(timeline, read, at_us) : null));
 }
 
-/** Return the node that gave a read its value, until that node has another one. @param {Picture} picture @param {Entry} read */
+/**
+ * Return the node that gave a read its value, until that node has another one.
+ * @param {Picture} picture
+ * @param {Entry} read
+ */
 function sourceOf({ timeline, at_us, places }, [id, read]) {
   const node = winnerOf(read, asking(timeline, id, read, at_us));
   return node && stillHas(timeline, node, read, at_us) ? places.get(node) : undefined;
@@ -44,14 +63,25 @@ function sourceOf({ timeline, at_us, places }, [id, read]) {
 /** @param {Picture} picture @param {Place} client @param {Place | undefined} node */
 function frame({ isSmall }, { point, radius }, node) {
   const half = radius + (isSmall ? 2 : FRAME);
-  const box = mark("rect", { class: "stale-frame", x: point.x - half, y: point.y - half, width: 2 * half, height: 2 * half, rx: half * 0.35 });
+  const box = mark("rect", {
+    class: "stale-frame",
+    x: point.x - half,
+    y: point.y - half,
+    width: 2 * half,
+    height: 2 * half,
+    rx: half * 0.35,
+  });
   if (!node || isSmall) return [box];
   const { from, to } = edgeToEdge(node.point, node.radius + 3, point, half * 1.25);
   const turn = (Math.atan2(point.y - node.point.y, point.x - node.point.x) * 180) / Math.PI;
   return [
     box,
     mark("path", { class: "stale-from", d: `M${from.x} ${from.y}L${to.x} ${to.y}` }),
-    mark("path", { class: "stale-tip", d: "M-9 -6 1 0 -9 6z", transform: `translate(${to.x} ${to.y}) rotate(${turn})` }),
+    mark("path", {
+      class: "stale-tip",
+      d: "M-9 -6 1 0 -9 6z",
+      transform: `translate(${to.x} ${to.y}) rotate(${turn})`,
+    }),
   ];
 }
 
@@ -60,12 +90,20 @@ function tag(picture, client, label, isNow) {
   const { canExplain, layout } = picture;
   const lines = [label, ...(canExplain ? [say("why.title")] : [])];
   const size = layout.narrow || !isNow ? 12 : 16;
-  const half = { x: Math.max(...lines.map(({ length }) => length)) * size * 0.33 + 6, y: lines.length * size * 0.6 + 5 };
+  const half = {
+    x: Math.max(...lines.map(({ length }) => length)) * size * 0.33 + 6,
+    y: lines.length * size * 0.6 + 5,
+  };
   const { x, y } = freeSpot(picture, client, half);
-  const group = mark("g", { class: `stale-tag${isNow ? "" : " earlier"}`, transform: `translate(${x} ${y})`, "font-size": size });
+  const group = mark("g", {
+    class: `stale-tag${isNow ? "" : " earlier"}`,
+    transform: `translate(${x} ${y})`,
+    "font-size": size,
+  });
   if (canExplain) set(group, { role: "button", tabindex: 0 });
   group.append(mark("rect", { x: -half.x, y: -half.y, width: 2 * half.x, height: 2 * half.y, rx: 7 }));
-  for (const [i, line] of lines.entries()) group.append(mark("text", { y: (i - (lines.length - 1) / 2) * size * 1.2, dy: "0.33em" }, line), " ");
+  for (const [i, line] of lines.entries())
+    group.append(mark("text", { y: (i - (lines.length - 1) / 2) * size * 1.2, dy: "0.33em" }, line), " ");
   return group;
 }
 
@@ -81,7 +119,9 @@ function freeSpot({ layout, places }, { point, radius }, half) {
   const spots = [[across, 0], ...(isBelowRing ? [[-across, 0]] : []), [0, -down], [0, down]].map(([dx = 0, dy = 0]) => {
     const x = Math.max(half.x + 1, Math.min(layout.width - half.x - 1, point.x + dx));
     const y = Math.max(half.y + 1, Math.min(layout.height - half.y - 1, point.y + dy));
-    const gaps = [...places.values()].map((one) => Math.max(Math.abs(one.point.x - x) - half.x, Math.abs(one.point.y - y) - half.y) - one.radius);
+    const gaps = [...places.values()].map(
+      (one) => Math.max(Math.abs(one.point.x - x) - half.x, Math.abs(one.point.y - y) - half.y) - one.radius,
+    );
     return { x, y, room: Math.min(FRAME + 2, ...gaps) };
   });
   return spots.reduce((best, spot) => (spot.room > best.room ? spot : best));

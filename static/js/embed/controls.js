@@ -27,18 +27,23 @@ export class FigureControls {
     this.box = byId("controls", HTMLElement);
     app.actions = new Actions(app.connection, app.playhead);
     // A line across the stage is a command, too.
-    app.actions.supervise = async (command) => (command.type === "partition" && !this.has.has("partition") ? null : player.act(command));
+    app.actions.supervise = async (command) =>
+      command.type === "partition" && !this.has.has("partition") ? null : player.act(command);
   }
 
   /** @param {View} view */
   draw(view) {
-    const { has, app: { actions } } = this;
+    const {
+      has,
+      app: { actions },
+    } = this;
     const { scene } = view;
     const [writer = "", reader = writer] = scene.clients.map(({ id }) => id);
     const latest = scene.operations.find(([, { type }]) => type === "write")?.[1].value ?? "";
     const value = VALUES[(VALUES.indexOf(latest) + 1) % VALUES.length] ?? "";
     const controls = [
-      has.has("write") && button(say("move.write", { value, client: writer }), () => actions.write(writer, scene.key, value)),
+      has.has("write") &&
+        button(say("move.write", { value, client: writer }), () => actions.write(writer, scene.key, value)),
       has.has("read") && button(say("move.read", { client: reader }), () => actions.read(reader, scene.key)),
       (has.has("crash") || has.has("partition")) && this.nodeControls(view),
       has.has("partition") && button(say("move.heal"), () => actions.send({ type: "heal" })),
@@ -53,7 +58,10 @@ export class FigureControls {
   nodeControls(view) {
     const { app } = this;
     const nodes = view.scene.nodes.map(({ id }) => id);
-    const thing = /** @type {const} */ ({ kind: "node", id: nodes.find((id) => app.selection.is("node", id)) ?? nodes[0] ?? "" });
+    const thing = /** @type {const} */ ({
+      kind: "node",
+      id: nodes.find((id) => app.selection.is("node", id)) ?? nodes[0] ?? "",
+    });
     const offered = actionsOffered(app, thing, view).filter(({ code }) => this.has.has(NODE_ACTIONS[code] ?? ""));
     return html`<span class="node-controls">
       ${choice(say("embed.node"), nodes, thing.id, (id) => app.selection.select("node", id))}
@@ -64,7 +72,9 @@ export class FigureControls {
   /** @param {"w" | "r"} name @param {Scene} scene */
   quorum(name, { cluster }) {
     const sizes = Array.from({ length: cluster.n }, (_, place) => String(place + 1));
-    return choice(`${name} =`, sizes, String(cluster[name]), (size) => this.app.actions.configure({ [name]: Number(size) }));
+    return choice(`${name} =`, sizes, String(cluster[name]), (size) =>
+      this.app.actions.configure({ [name]: Number(size) }),
+    );
   }
 }
 
@@ -73,7 +83,12 @@ function button(label, onClick) {
   return html`<button class="button" type="button" @click=${onClick}>${label}</button>`;
 }
 
-/** @param {string} label @param {string[]} values @param {string} chosen @param {(value: string) => unknown} onChoose */
+/**
+ * @param {string} label
+ * @param {string[]} values
+ * @param {string} chosen
+ * @param {(value: string) => unknown} onChoose
+ */
 function choice(label, values, chosen, onChoose) {
   const change = (/** @type {{ target: HTMLSelectElement }} */ { target }) => onChoose(target.value);
   return html`<label>${label} <select @change=${change}>${values.map((value) => html`<option value=${value} .selected=${live(value === chosen)}>${value}</option>`)}</select></label>`;

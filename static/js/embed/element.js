@@ -6,7 +6,8 @@
  */
 (() => {
   if (customElements.get("quorum-scope")) return;
-  if (!(document.currentScript instanceof HTMLScriptElement)) throw new Error('Load quorum-scope.js without type="module".');
+  if (!(document.currentScript instanceof HTMLScriptElement))
+    throw new Error('Load quorum-scope.js without type="module".');
 
   const PLAYER = new URL("../embed", document.currentScript.src);
   const HEIGHT = { min: 240, usual: 480 };
@@ -46,7 +47,11 @@
       const { signal } = this.#listening;
       addEventListener("message", (event) => this.#receive(event), { signal });
       matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => this.#sendColors(), { signal });
-      addEventListener("transitionend", ({ target }) => target instanceof Node && target.contains(this) && this.#sendColors(), { signal });
+      addEventListener(
+        "transitionend",
+        ({ target }) => target instanceof Node && target.contains(this) && this.#sendColors(),
+        { signal },
+      );
       // Pages usually switch their theme with an attribute of an ancestor.
       for (const element of ancestors(this)) this.#attributes.observe(element, { attributes: true });
       this.#viewport.observe(this);
@@ -71,7 +76,9 @@
       if (this.#frame?.src === url.href) return this.#sendColors();
       // A copy of this element also has a copy of its frame.
       this.querySelector(":scope > [slot=player]")?.remove();
-      const title = this.title || ["Quorumscope", this.getAttribute("task") ?? this.getAttribute("scenario")].filter(Boolean).join(": ");
+      const title =
+        this.title ||
+        ["Quorumscope", this.getAttribute("task") ?? this.getAttribute("scenario")].filter(Boolean).join(": ");
       this.#frame = Object.assign(document.createElement("iframe"), { src: url.href, slot: "player", title });
       this.append(this.#frame);
     }
@@ -91,7 +98,8 @@
       const { quorumscope: type, detail } = data ?? {};
       if (type === "hello") this.#sendColors();
       if (type === "error") console.error(`<quorum-scope>: ${detail}`, this);
-      if (["ready", "done", "error"].includes(type)) this.dispatchEvent(new CustomEvent(`quorum-${type}`, { bubbles: true, composed: true, detail }));
+      if (["ready", "done", "error"].includes(type))
+        this.dispatchEvent(new CustomEvent(`quorum-${type}`, { bubbles: true, composed: true, detail }));
     }
   }
 

@@ -1,5 +1,6 @@
 /**
- * The player for other pages. It plays a part of a run, with the controls that its address asks for (docs/EMBEDDING.md).
+ * The player for other pages. It plays a part of a run, with the controls that its address asks for
+ * (docs/EMBEDDING.md).
  *
  * @import { Boot, Part } from "../app.js"
  * @import { Source } from "./figure.js"
@@ -30,10 +31,16 @@ async function start() {
   byId("spacetime", HTMLElement).hidden = view === "stage";
   const app = new App({ boot, playhead: new Playhead(), selection: new Selection(), connection: null, actions: null });
   const { stopped } = figure.ending;
-  const player = new Player(app, figure, (moves) => loadFigure(boot, moves), stopped && (await import("../rooms/older_room.js")).stoppedText(stopped));
+  const player = new Player(
+    app,
+    figure,
+    (moves) => loadFigure(boot, moves),
+    stopped && (await import("../rooms/older_room.js")).stoppedText(stopped),
+  );
   /** @type {Part[]} */
   const parts = [player];
-  if ([...player.controls].some((name) => name !== "time" && name !== "open")) parts.push(new (await import("./controls.js")).FigureControls(app, player));
+  if ([...player.controls].some((name) => name !== "time" && name !== "open"))
+    parts.push(new (await import("./controls.js")).FigureControls(app, player));
   if (view !== "spacetime") parts.push(new Stages(app));
   if (view !== "stage") parts.push(new (await import("../rooms/time/spacetime.js")).SpaceTime(app));
   app.start(parts);
@@ -41,7 +48,10 @@ async function start() {
 }
 
 start().catch(({ message, cause }) => {
-  const text = cause?.code === "invalid" && cause.field ? say("embed.invalid", { option: cause.field, reason: message }) : say("embed.failed", { reason: message });
+  const text =
+    cause?.code === "invalid" && cause.field
+      ? say("embed.invalid", { option: cause.field, reason: message })
+      : say("embed.failed", { reason: message });
   main.classList.add("failed");
   tell(byId("caption", HTMLElement), text);
   notifyHost("error", text);

@@ -23,10 +23,12 @@ function drawCode() {
   for (const section of document.querySelectorAll(".example")) {
     const example = /** @type {Element} */ (section.querySelector("quorum-scope"));
     const title = section.querySelector("h2")?.textContent ?? "";
-    byId(`${section.id}-code`, HTMLTextAreaElement).value = format.value === "iframe" ? frameCode(example, title) : scriptCode(example);
+    byId(`${section.id}-code`, HTMLTextAreaElement).value =
+      format.value === "iframe" ? frameCode(example, title) : scriptCode(example);
   }
 }
 
 drawCode();
 format.addEventListener("change", drawCode);
-for (const button of document.querySelectorAll("[data-copy]")) button.addEventListener("click", () => void copy(/** @type {HTMLButtonElement} */ (button)));
+for (const button of document.querySelectorAll("[data-copy]"))
+  button.addEventListener("click", () => void copy(/** @type {HTMLButtonElement} */ (button)));

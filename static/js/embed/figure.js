@@ -6,7 +6,8 @@
  * @import { Timeline } from "../model/timeline.js"
  * @import { RoomCommand } from "../protocol.js"
  *
- * @typedef {{ from: number, to: number | null, speed: number, paused: boolean, loop: boolean, view: string, controls: string, task: string }} Options
+ * @typedef {{ from: number, to: number | null, speed: number, paused: boolean, loop: boolean, view: string,
+ *   controls: string, task: string }} Options
  *   what the author chose, checked and with defaults; times are in ms
  * @typedef {{ room: string | null, scenario: string | null, embed: Options }} Source what the page's path says
  * @typedef {{ at_us: number, command: RoomCommand }} Move
@@ -24,20 +25,43 @@
 import { history } from "../model/history.js";
 import { withSharedEngine } from "./shared_engine.js";
 
-/** Return the options in the page's address. Its fragment has more of them, or a packed run. @param {Source} source @returns {Record<string, string>} */
+/**
+ * Return the options in the page's address. Its fragment has more of them, or a packed run.
+ * @param {Source} source
+ * @returns {Record<string, string>}
+ */
 export function givenOptions({ scenario }) {
   const fragment = location.hash.slice(1);
-  const given = new URLSearchParams(`${location.search}&${fragment && !fragment.includes("=") ? "run=" : ""}${fragment}`);
+  const given = new URLSearchParams(
+    `${location.search}&${fragment && !fragment.includes("=") ? "run=" : ""}${fragment}`,
+  );
   given.delete("lang");
   return { ...(scenario && { scenario }), ...Object.fromEntries(given) };
 }
 
-/** Load the run. Throws an error whose `cause` is the refusal, if there is one. @param {Source} source @param {Move[]} moves @returns {Promise<Figure>} */
+/**
+ * Load the run. Throws an error whose `cause` is the refusal, if there is one.
+ * @param {Source} source
+ * @param {Move[]} moves
+ * @returns {Promise<Figure>}
+ */
 export async function loadFigure(source, moves) {
-  const request = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ options: givenOptions(source), moves }) };
-  const found = await withSharedEngine(() => (source.room ? history(`r/${source.room}/history`) : history("figure", request)));
+  const request = {
+    method: "POST",
+    headers: { "Content-Type": "application/json" },
+    body: JSON.stringify({ options: givenOptions(source), moves }),
+  };
+  const found = await withSharedEngine(() =>
+    source.room ? history(`r/${source.room}/history`) : history("figure", request),
+  );
   if (!found) throw new Error("the run was cut short");
-  const { at_us, scenario, seed, packed, options = source.embed } = /** @type {Ending & { packed?: string | null, options?: Options }} */ (found.ending);
+  const {
+    at_us,
+    scenario,
+    seed,
+    packed,
+    options = source.embed,
+  } = /** @type {Ending & { packed?: string | null, options?: Options }} */ (found.ending);
   const to_us = moves.length || options.to === null ? at_us : Math.min(at_us, options.to * 1000);
   const copy = source.room ? `run/${source.room}` : packed ? `run#${packed}` : `scenario/${scenario}?seed=${seed}`;
   return { ...found, options, moves, from_us: Math.min(options.from * 1000, to_us), to_us, copy };

@@ -1,7 +1,11 @@
 /** The page around the player: its colors, what it gets to know, and whether it shows the player. */
 import { byId } from "../lib/dom.js";
 
-/** Send an event to the page. Any site may listen. @param {"hello" | "ready" | "done" | "error"} type @param {string} [detail] */
+/**
+ * Send an event to the page. Any site may listen.
+ * @param {"hello" | "ready" | "done" | "error"} type
+ * @param {string} [detail]
+ */
 export function notifyHost(type, detail) {
   if (parent !== window) parent.postMessage({ quorumscope: type, detail }, "*");
 }
@@ -15,7 +19,8 @@ export function followColors(theme = "auto") {
   }
   addEventListener("message", ({ source, data }) => {
     if (source !== parent || data?.quorumscope !== "colors") return;
-    for (const name of ["color", "background", "accent"]) root.style.setProperty(`--host-${name}`, CSS.supports("color", data[name]) ? data[name] : "");
+    for (const name of ["color", "background", "accent"])
+      root.style.setProperty(`--host-${name}`, CSS.supports("color", data[name]) ? data[name] : "");
     root.classList.add("hosted");
     // The style sheet converts the text's color to oklab(lightness a b).
     const lightness = parseFloat(getComputedStyle(root).color.replace("oklab(", ""));
@@ -29,7 +34,10 @@ export function untilVisible() {
   return new Promise((resolve) => observe(document.body, (isVisible) => isVisible && resolve()));
 }
 
-/** Report whether someone can watch: the player's middle is on screen, in a visible tab. @param {(isWatched: boolean) => void} listener */
+/**
+ * Report whether someone can watch: the player's middle is on screen, in a visible tab.
+ * @param {(isWatched: boolean) => void} listener
+ */
 export function onWatched(listener) {
   let isOnScreen = false;
   const report = () => listener(isOnScreen && !document.hidden);

@@ -78,7 +78,18 @@ export class Player {
     run.timeline = figure.timeline;
     run.twin = figure.twin;
     const pace = { running: false, speed: this.options.speed };
-    playhead.take({ room: "", epoch: "", number: 0, seq: 0, whole: true, now_us: this.to_us, quiet_until_us: null, pace, changes: [], twin: null });
+    playhead.take({
+      room: "",
+      epoch: "",
+      number: 0,
+      seq: 0,
+      whole: true,
+      now_us: this.to_us,
+      quiet_until_us: null,
+      pace,
+      changes: [],
+      twin: null,
+    });
     playhead.stop_us = this.to_us;
     playhead.seek(at_us);
     Object.assign(this.scrub, { min: String(this.from_us), max: String(this.to_us) });
@@ -110,7 +121,10 @@ export class Player {
       // After everything on screen: operations at the same microsecond would count as concurrent.
       const at_us = Math.floor(playhead.now()) + 1;
       try {
-        this.show(await this.replay([...this.figure.moves.filter((move) => move.at_us < at_us), { at_us, command }]), at_us);
+        this.show(
+          await this.replay([...this.figure.moves.filter((move) => move.at_us < at_us), { at_us, command }]),
+          at_us,
+        );
       } catch (error) {
         toast(/** @type {Error} */ (error).message);
         if (isMoving) playhead.play();
@@ -134,11 +148,18 @@ export class Player {
   key(event) {
     const { playhead, timeline } = this.app;
     const target = /** @type {HTMLElement} */ (event.target);
-    if (event.altKey || event.ctrlKey || event.metaKey || target.closest("input, select, button, a, [role=button], .spacetime")) return;
+    if (
+      event.altKey ||
+      event.ctrlKey ||
+      event.metaKey ||
+      target.closest("input, select, button, a, [role=button], .spacetime")
+    )
+      return;
     const at_us = playhead.now();
     if (event.key === " ") this.toggle();
     else if (event.key === "ArrowRight") playhead.seek(Math.min(timeline.momentAfter(at_us) ?? this.to_us, this.to_us));
-    else if (event.key === "ArrowLeft") playhead.seek(Math.max(timeline.momentBefore(at_us) ?? this.from_us, this.from_us));
+    else if (event.key === "ArrowLeft")
+      playhead.seek(Math.max(timeline.momentBefore(at_us) ?? this.from_us, this.from_us));
     else return;
     event.preventDefault();
   }
@@ -159,7 +180,10 @@ export class Player {
     const line = headline(timeline, importantLines(view));
     // Only the player that the reader is using may interrupt a screen reader.
     this.caption.setAttribute("aria-live", document.hasFocus() ? "polite" : "off");
-    tell(this.caption, (stopped && at_us >= stopped.at_us && this.stoppedText) || (line ? lineText(timeline, line) : title));
+    tell(
+      this.caption,
+      (stopped && at_us >= stopped.at_us && this.stoppedText) || (line ? lineText(timeline, line) : title),
+    );
     const isDone = typeof timeline.at("goal", "task", at_us)?.done_us === "number";
     if (isDone && !this.task.classList.contains("done")) notifyHost("done");
     this.task.classList.toggle("done", isDone);
@@ -193,6 +217,7 @@ export class Player {
     const next_us = Math.min(this.to_us, ...timelines.map((one) => one.momentAfter(at_us) ?? Infinity));
     const now_us = this.app.playhead.now();
     if (now_us < last_us + idle_us || now_us >= next_us - idle_us) return;
-    if (!timelines.some((one) => one.inFlight(at_us).some(([, { fate }]) => fate === "in_flight"))) this.play(next_us - idle_us);
+    if (!timelines.some((one) => one.inFlight(at_us).some(([, { fate }]) => fate === "in_flight")))
+      this.play(next_us - idle_us);
   }
 }

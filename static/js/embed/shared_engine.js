@@ -22,8 +22,13 @@ export function withSharedEngine(request) {
   if (lender === window) return request();
   return new Promise((resolve, reject) => {
     const answered = new AbortController();
-    lender.addEventListener("pagehide", () => resolve(withSharedEngine(request)), { once: true, signal: answered.signal });
-    void request().then(resolve, reject).finally(() => answered.abort());
+    lender.addEventListener("pagehide", () => resolve(withSharedEngine(request)), {
+      once: true,
+      signal: answered.signal,
+    });
+    void request()
+      .then(resolve, reject)
+      .finally(() => answered.abort());
   });
 }
 

@@ -13,39 +13,62 @@ const VALUES = ["0", "1", "2", "3", "4"];
 const SIGNS = { ok: "✓", violated: "✗", unknown: "?" };
 
 /** @param {string} text @param {() => void} onClick */
-const button = (text, onClick, look = "") => html`<button class="button ${look}" type="button" @click=${onClick}>${text}</button>`;
+const button = (text, onClick, look = "") =>
+  html`<button class="button ${look}" type="button" @click=${onClick}>${text}</button>`;
 
 /** Answer the page's question, or say why there's no answer. @param {Editor} editor */
 export function answer(editor) {
   const { chart, verdict, sheet, loading } = editor;
-  const plain = (/** @type {string} */ title, /** @type {unknown} */ detail = "") => html`<p class="history-word">${title}</p><p>${detail}</p>`;
+  const plain = (/** @type {string} */ title, /** @type {unknown} */ detail = "") =>
+    html`<p class="history-word">${title}</p><p>${detail}</p>`;
   if (loading) return plain(say("history.checking"));
   const error = sheet.error || (!verdict && chart.bars.length ? editor.checker.error : "");
-  if (error) return plain(say("history.not_checked"), html`${error} ${button(say("history.retry"), () => editor.retry())}`);
-  if (!chart.bars.length && !verdict) return sheet.problems.length ? plain(say("history.unreadable"), sheet.problems[0]) : plain(say("history.empty"), say("history.empty_hint"));
+  if (error)
+    return plain(say("history.not_checked"), html`${error} ${button(say("history.retry"), () => editor.retry())}`);
+  if (!chart.bars.length && !verdict)
+    return sheet.problems.length
+      ? plain(say("history.unreadable"), sheet.problems[0])
+      : plain(say("history.empty"), say("history.empty_hint"));
   if (!verdict) return plain(say("history.checking"));
   const start = sheet.initial ? `${say("history.starts_with", { value: sheet.initial })} ` : "";
-  if (editor.isAsking) return plain(say("history.ask"), [start, button(say("history.yes"), () => editor.guess("ok"), "guess"), button(say("history.no"), () => editor.guess("violated"), "guess")]);
+  if (editor.isAsking)
+    return plain(say("history.ask"), [
+      start,
+      button(say("history.yes"), () => editor.guess("ok"), "guess"),
+      button(say("history.no"), () => editor.guess("violated"), "guess"),
+    ]);
   return html`<p class="history-word" data-word=${verdict.word}><span aria-hidden="true">${SIGNS[verdict.word]}</span> ${say(`history.verdict.${verdict.word}`)}</p>
     <p class="soft">${start}${covered(verdict)}</p>
     ${warnings(editor, verdict)}${reason(chart, verdict)}${verdict.arrows.length ? nothing : otherInitial(editor, verdict)}
     ${editor.guessFirst ? feedback(editor) : nothing}`;
 }
 
-/** Say what the verdict leaves out. This comes first, so that no one has to scroll to it. @param {Editor} editor @param {Verdict} verdict */
+/**
+ * Say what the verdict leaves out. This comes first, so that no one has to scroll to it.
+ * @param {Editor} editor
+ * @param {Verdict} verdict
+ */
 function warnings({ sheet }, { notes }) {
-  const texts = notes.filter(({ code }) => code !== "other_initial").map(({ code, facts }) => say(`check.note.${code}`, facts));
+  const texts = notes
+    .filter(({ code }) => code !== "other_initial")
+    .map(({ code, facts }) => say(`check.note.${code}`, facts));
   if (sheet.problems.length) texts.unshift(say("history.partly", { problem: sheet.problems[0] }));
   return texts.map((text) => html`<p class="problem">${text}</p>`);
 }
 
 /** @param {Verdict} verdict */
 function covered({ coverage: { operations, failed, unanswered } }) {
-  const some = [failed ? say("history.covered_failed", {}, failed) : "", unanswered ? say("history.covered_unanswered", {}, unanswered) : ""];
+  const some = [
+    failed ? say("history.covered_failed", {}, failed) : "",
+    unanswered ? say("history.covered_unanswered", {}, unanswered) : "",
+  ];
   return [say("history.covered", {}, operations), ...some].filter(Boolean).join(" ");
 }
 
-/** If a violation is about the order of two written values, another initial value is a side remark, next to its field. @param {Editor} editor */
+/**
+ * If a violation is about the order of two written values, another initial value is a side remark, next to its field.
+ * @param {Editor} editor
+ */
 export function remark(editor) {
   return editor.verdict?.arrows.length && !editor.isAsking ? otherInitial(editor, editor.verdict) : nothing;
 }
@@ -61,7 +84,8 @@ function otherInitial(editor, { notes }) {
 /** @param {Chart} chart @param {Verdict} verdict */
 function reason(chart, { order, code, facts }) {
   if (!order.length) return html`<p>${say(`check.${code}`, facts)}</p>`;
-  const step = (/** @type {Bar} */ bar) => html`<li class=${lookOf(bar)}><small>${chart.lanes[bar.lane]}:</small> ${labelOf(chart, bar)}</li>`;
+  const step = (/** @type {Bar} */ bar) =>
+    html`<li class=${lookOf(bar)}><small>${chart.lanes[bar.lane]}:</small> ${labelOf(chart, bar)}</li>`;
   return html`<ol class="history-order" aria-label=${say("history.order")}>${order.map((index) => step(chart.bars[index]))}</ol>`;
 }
 
@@ -70,7 +94,9 @@ function feedback(editor) {
   const { chart, choices, guesses } = editor;
   const guess = guesses.get(chart.id);
   const place = choices.findIndex(({ id }) => id === chart.id);
-  const next = [...choices.slice(place + 1), ...choices.slice(0, Math.max(0, place))].find(({ id }) => !guesses.has(id));
+  const next = [...choices.slice(place + 1), ...choices.slice(0, Math.max(0, place))].find(
+    ({ id }) => !guesses.has(id),
+  );
   return html`<p class="history-feedback">
     ${guess?.chart === chart ? say(guess.isRight ? "history.right" : "history.wrong") : nothing}
     ${next ? button(say("history.next"), () => editor.open(next), "primary") : nothing}
@@ -83,9 +109,16 @@ export function tools(editor) {
   if (!editor.isEditable) return html`<p class="soft">${about(editor).join(" ")}</p>`;
   if (!selected) return html`<p class="soft">${say("history.hint")}</p>`;
   const { kind, value, start, end } = selected;
-  const choice = (/** @type {string} */ text, /** @type {boolean} */ isOn, /** @type {Partial<Bar>} */ fields, look = "") =>
+  const choice = (
+    /** @type {string} */ text,
+    /** @type {boolean} */ isOn,
+    /** @type {Partial<Bar>} */ fields,
+    look = "",
+  ) =>
     html`<button class="button ${look}" type="button" aria-pressed=${isOn} @click=${() => editor.change(fields)}>${text}</button>`;
-  const values = [...new Set([...VALUES, ...chart.bars.map((bar) => bar.value).filter(Boolean), ...(kind === "read" ? [""] : [])])];
+  const values = [
+    ...new Set([...VALUES, ...chart.bars.map((bar) => bar.value).filter(Boolean), ...(kind === "read" ? [""] : [])]),
+  ];
   return html`
     <div role="group" aria-label=${say("history.operation")}>${["write", "read"].map((one) => choice(say(`history.make.${one}`), one === kind, { kind: one }))}</div>
     <div role="group" aria-label=${say("history.value")}>${values.map((one) => choice(valueName(one), one === value, { value: one }, lookOf({ kind: one === value ? "write" : "read", value: one })))}</div>
@@ -96,9 +129,21 @@ export function tools(editor) {
 
 /** Return sentences about a history that can't be edited. @param {Editor} editor */
 function about({ chart, selected, verdict, isAsking }) {
-  if (selected) return [say("history.source", { label: labelOf(chart, selected), client: chart.lanes[selected.lane], source: selected.source })];
+  if (selected)
+    return [
+      say("history.source", {
+        label: labelOf(chart, selected),
+        client: chart.lanes[selected.lane],
+        source: selected.source,
+      }),
+    ];
   const violated = isAsking ? [] : (verdict?.violated ?? []);
-  const counts = { shown: chart.bars.length, total: (verdict?.coverage.operations ?? chart.bars.length + chart.omitted).toLocaleString(document.documentElement.lang) };
+  const counts = {
+    shown: chart.bars.length,
+    total: (verdict?.coverage.operations ?? chart.bars.length + chart.omitted).toLocaleString(
+      document.documentElement.lang,
+    ),
+  };
   return [
     chart.omitted ? say(violated.length ? "history.excerpt_proof" : "history.excerpt", counts) : "",
     violated.length > 1 ? say("history.violated_keys", { keys: violated.join(", ") }) : "",
@@ -114,7 +159,9 @@ export function choices(editor) {
     const guess = guesses.get(chart.id);
     if (guess) return html`<small>${say(guess.isRight ? "history.was_right" : "history.was_wrong")}</small>`;
     const word = !guessFirst && all !== examples && editor.checker.verdict(chart)?.word;
-    return word ? html`<b role="img" data-word=${word} aria-label=${say(`history.mark.${word}`)}>${SIGNS[word]}</b>` : nothing;
+    return word
+      ? html`<b role="img" data-word=${word} aria-label=${say(`history.mark.${word}`)}>${SIGNS[word]}</b>`
+      : nothing;
   };
   const choice = (/** @type {Chart} */ chart, /** @type {number} */ index) =>
     html`<li><button type="button" aria-current=${chart.id === editor.chart.id} @click=${() => editor.open(chart)}>

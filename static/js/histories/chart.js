@@ -1,12 +1,14 @@
 /**
- * A history as bars on the clients' timelines, and the ways to change it. Charts are immutable. Times are the columns of a
- * text drawing, so what you see is exactly what's checked. webapp/histories/charts.py describes the fields.
+ * A history as bars on the clients' timelines, and the ways to change it. Charts are immutable. Times are the columns
+ * of a text drawing, so what you see is exactly what's checked. webapp/histories/charts.py describes the fields.
  *
  * @import { Facts } from "../lib/words.js"
- * @typedef {{ lane: number, kind: string, key: string, value: string, expected: string, start: number, end: number | null, source: string }} Bar
+ * @typedef {{ lane: number, kind: string, key: string, value: string, expected: string, start: number, end: number |
+ *   null, source: string }} Bar
  * @typedef {{ operations: number, failed: number, unanswered: number }} Coverage
  * @typedef {{ code: string, facts: Facts }} Note
- * @typedef {{ word: "ok" | "violated" | "unknown", code: string, facts: Facts, witness: number[], arrows: number[][], order: number[], violated: string[], coverage: Coverage, notes: Note[] }} Verdict
+ * @typedef {{ word: "ok" | "violated" | "unknown", code: string, facts: Facts, witness: number[], arrows: number[][],
+ *   order: number[], violated: string[], coverage: Coverage, notes: Note[] }} Verdict
  * @typedef {"whole" | "start" | "end"} Grip the part of a bar that moves
  *
  * @typedef {object} Chart
@@ -27,11 +29,25 @@ const COLUMNS_MAX = 120;
 const COLUMNS_MIN = 32;
 export const NEW_WIDTH = 6;
 
-/** Complete a chart from the server. Without one, return an empty chart. @param {Partial<Chart>} [known] @returns {Chart} */
+/**
+ * Complete a chart from the server. Without one, return an empty chart.
+ * @param {Partial<Chart>} [known]
+ * @returns {Chart}
+ */
 export function newChart(known = {}) {
   const { bars = [] } = known;
   const columns = Math.max(COLUMNS_MIN, ...bars.map((bar) => (bar.end ?? bar.start + leastWidth(bar)) + 3));
-  return { name: "", lanes: ["A", "B"], omitted: 0, is_drawable: true, verdict: null, ...known, id: Symbol(), bars, columns };
+  return {
+    name: "",
+    lanes: ["A", "B"],
+    omitted: 0,
+    is_drawable: true,
+    verdict: null,
+    ...known,
+    id: Symbol(),
+    bars,
+    columns,
+  };
 }
 
 /** Return a chart as a text drawing, without its title. @param {Chart} chart */
@@ -51,7 +67,9 @@ export function drawingOf({ lanes, bars }) {
 /** Return charts as one text. Empty ones are left out. @param {Chart[]} charts */
 export function textOf(charts) {
   const drawn = charts.filter(({ bars }) => bars.length);
-  return drawn.map((chart) => `${chart.name || drawn.length > 1 ? `# ${chart.name}\n` : ""}${drawingOf(chart)}`).join("");
+  return drawn
+    .map((chart) => `${chart.name || drawn.length > 1 ? `# ${chart.name}\n` : ""}${drawingOf(chart)}`)
+    .join("");
 }
 
 /**
@@ -74,10 +92,25 @@ function newClient(lanes) {
   return [..."ABCDEFGHIJKLMNOPQRSTUVWXYZ"].find((name) => !lanes.includes(name)) ?? `C${lanes.length + 1}`;
 }
 
-/** Return a write for an empty chart, and otherwise a read of the latest write. @param {Chart} chart @param {number} lane @param {number} start @returns {Bar} */
+/**
+ * Return a write for an empty chart, and otherwise a read of the latest write.
+ * @param {Chart} chart
+ * @param {number} lane
+ * @param {number} start
+ * @returns {Bar}
+ */
 export function newBar({ bars }, lane, start) {
   const write = bars.filter(({ kind }) => kind === "write").at(-1);
-  return widened({ lane, kind: write ? "read" : "write", key: write?.key ?? "x", value: write?.value ?? "1", expected: "", start, end: start + NEW_WIDTH, source: "" });
+  return widened({
+    lane,
+    kind: write ? "read" : "write",
+    key: write?.key ?? "x",
+    value: write?.value ?? "1",
+    expected: "",
+    start,
+    end: start + NEW_WIDTH,
+    source: "",
+  });
 }
 
 /** Make a bar long enough for its text. @param {Bar} bar @returns {Bar} */
@@ -90,12 +123,20 @@ function leastWidth({ key, value }) {
   return key.length + value.length + 2;
 }
 
-/** Whether a chart has room for a bar in place of the old one. A client does one thing at a time. @param {Chart} chart @param {Bar | null} old @param {Bar} bar */
+/**
+ * Whether a chart has room for a bar in place of the old one. A client does one thing at a time.
+ * @param {Chart} chart
+ * @param {Bar | null} old
+ * @param {Bar} bar
+ */
 export function fits({ bars }, old, bar) {
   const others = bars.filter((one) => one !== old);
   const last = bar.end ?? bar.start + leastWidth(bar);
-  const isApart = (/** @type {Bar} */ one) => one.lane !== bar.lane || (one.end ?? Infinity) < bar.start || (bar.end ?? Infinity) < one.start;
-  return others.length < BARS_MAX && last - bar.start >= leastWidth(bar) && last <= COLUMNS_MAX && others.every(isApart);
+  const isApart = (/** @type {Bar} */ one) =>
+    one.lane !== bar.lane || (one.end ?? Infinity) < bar.start || (bar.end ?? Infinity) < one.start;
+  return (
+    others.length < BARS_MAX && last - bar.start >= leastWidth(bar) && last <= COLUMNS_MAX && others.every(isApart)
+  );
 }
 
 /**
@@ -109,7 +150,11 @@ export function fits({ bars }, old, bar) {
 export function positions(chart, old, bar, grip) {
   const all = Array.from({ length: chart.columns + 1 }, (_, column) => {
     if (grip === "end") return { ...bar, end: column === chart.columns ? null : column };
-    return { ...bar, start: column, end: grip === "start" || bar.end === null ? bar.end : bar.end - bar.start + column };
+    return {
+      ...bar,
+      start: column,
+      end: grip === "start" || bar.end === null ? bar.end : bar.end - bar.start + column,
+    };
   });
   return all.filter((one) => (one.end ?? one.start + leastWidth(one)) < chart.columns && fits(chart, old, one));
 }
@@ -128,5 +173,7 @@ export function columnOf({ columns }, { start, end }, grip) {
  */
 export function nearest(chart, old, bar, grip, column = columnOf(chart, bar, grip)) {
   const distance = (/** @type {Bar} */ one) => Math.abs(columnOf(chart, one, grip) - column);
-  return positions(chart, old, bar, grip).sort((one, other) => distance(one) - distance(other)).at(0);
+  return positions(chart, old, bar, grip)
+    .sort((one, other) => distance(one) - distance(other))
+    .at(0);
 }

@@ -13,11 +13,15 @@ const CACHED_MAX = 5000;
  * Check the histories in a text of any format.
  * @param {string} text
  * @param {string} [initial] the value that all keys begin with, as it was typed
- * @returns {Promise<{ charts: Chart[], problems: string[], error: string }>} problems: what's wrong with the text; error: why the request failed, or ""
+ * @returns {Promise<{ charts: Chart[], problems: string[], error: string }>} problems: what's wrong with the text;
+ *   error: why the request failed, or ""
  */
 export async function check(text, initial = "") {
   if (!text.trim()) return { charts: [newChart()], problems: [], error: "" };
-  const answer = await fetchAnswer(`linearizability/check${initial ? `?${new URLSearchParams({ initial })}` : ""}`, { method: "POST", body: text });
+  const answer = await fetchAnswer(`linearizability/check${initial ? `?${new URLSearchParams({ initial })}` : ""}`, {
+    method: "POST",
+    body: text,
+  });
   if (!answer.charts) return { charts: [], problems: [], error: answer.error?.sentence ?? say("history.no_answer") };
   const problem = (/** @type {any} */ { line, code, facts, count }) => {
     const reason = `${say(`check.refused.${code}`, facts)}${count > 1 ? ` ${say("history.repeated", { count })}` : ""}`;
@@ -26,7 +30,9 @@ export async function check(text, initial = "") {
   return { charts: answer.charts.map(newChart), problems: answer.problems.map(problem), error: "" };
 }
 
-/** The verdicts on edited charts. It sends one request at a time, so a slow server never gets a backlog from this page. */
+/**
+ * The verdicts on edited charts. It sends one request at a time, so a slow server never gets a backlog from this page.
+ */
 export class Checker {
   /** Why the latest request failed, or "". */
   error = "";
@@ -49,7 +55,10 @@ export class Checker {
     return chart.verdict ?? this.#verdicts.get(`${this.initial}\n${drawingOf(chart)}`) ?? null;
   }
 
-  /** Get the verdicts on these charts in one request. It replaces any request that hasn't been sent yet. @param {Chart[]} charts */
+  /**
+   * Get the verdicts on these charts in one request. It replaces any request that hasn't been sent yet.
+   * @param {Chart[]} charts
+   */
   async request(charts) {
     this.#wanted = charts;
     if (this.#isBusy) return;
@@ -62,7 +71,10 @@ export class Checker {
     const answer = await check(textOf(missing), initial);
     this.#isBusy = false;
     this.error = answer.problems[0] ?? answer.error;
-    if (!this.error) missing.forEach((chart, index) => this.#verdicts.set(`${initial}\n${drawingOf(chart)}`, answer.charts[index].verdict));
+    if (!this.error)
+      missing.forEach((chart, index) =>
+        this.#verdicts.set(`${initial}\n${drawingOf(chart)}`, answer.charts[index].verdict),
+      );
     if (this.#wanted !== charts) void this.request(this.#wanted);
     this.#onAnswer();
   }

@@ -81,7 +81,8 @@ export class Editor {
   /**
    * Check a text, and show it unless something else has happened by then.
    * @param {string} text
-   * @param {{ initial?: string, number?: number, after_ms?: number }} [options] after_ms: how long to wait for more typing
+   * @param {{ initial?: string, number?: number, after_ms?: number }} [options] after_ms: how long to wait for more
+   *   typing
    */
   async load(text, { initial = this.initial, number = this.sheet.number, after_ms = 0 } = {}) {
     const loading = (this.loading = { text, initial });
@@ -89,7 +90,8 @@ export class Editor {
     await new Promise((resolve) => setTimeout(resolve, after_ms));
     if (this.loading !== loading) return;
     const answer = await check(text, initial);
-    if (this.loading === loading) this.#commit({ ...answer, text, initial, number: answer.charts[number] ? number : 0 });
+    if (this.loading === loading)
+      this.#commit({ ...answer, text, initial, number: answer.charts[number] ? number : 0 });
   }
 
   retry() {
@@ -108,12 +110,22 @@ export class Editor {
     this.#commit(sheetOf([...this.sheet.charts, newChart()], this.sheet.charts.length, this.sheet.initial));
   }
 
-  /** Select a bar. With a grip, also check all of its positions, so that moving it needs no more requests. @param {Bar | null} bar @param {Grip | null} [grip] */
+  /**
+   * Select a bar. With a grip, also check all of its positions, so that moving it needs no more requests.
+   * @param {Bar | null} bar
+   * @param {Grip | null} [grip]
+   */
   select(bar, grip = null) {
     const { chart } = this;
     this.selected = bar;
     this.grip = grip;
-    this.alternatives = bar && grip ? positions(chart, bar, bar, grip).map((one) => ({ column: columnOf(chart, one, grip), chart: replaced(chart, bar, one) })) : [];
+    this.alternatives =
+      bar && grip
+        ? positions(chart, bar, bar, grip).map((one) => ({
+            column: columnOf(chart, one, grip),
+            chart: replaced(chart, bar, one),
+          }))
+        : [];
     void this.checker.request([chart, ...this.alternatives.map((one) => one.chart)]);
     this.onChange();
   }
@@ -133,7 +145,10 @@ export class Editor {
     else this.#show(sheet, bar, grip);
   }
 
-  /** Change the selected bar. If it doesn't fit anymore, move it to the nearest free place. @param {Partial<Bar>} fields */
+  /**
+   * Change the selected bar. If it doesn't fit anymore, move it to the nearest free place.
+   * @param {Partial<Bar>} fields
+   */
   change(fields) {
     const { chart, selected } = this;
     if (!selected) return;
@@ -145,9 +160,15 @@ export class Editor {
   /** Add a bar after the last one of the client that's free first. */
   addBar() {
     const { chart } = this;
-    const last = (/** @type {number} */ lane) => Math.max(-1, ...chart.bars.filter((bar) => bar.lane === lane).map(({ end }) => end ?? Infinity));
-    const bars = chart.lanes.map((_, lane) => newBar(chart, lane, last(lane) + 2)).sort((one, other) => one.start - other.start);
-    this.#place(null, [...bars, newBar(chart, chart.lanes.length, 1)].find((bar) => fits(chart, null, bar)));
+    const last = (/** @type {number} */ lane) =>
+      Math.max(-1, ...chart.bars.filter((bar) => bar.lane === lane).map(({ end }) => end ?? Infinity));
+    const bars = chart.lanes
+      .map((_, lane) => newBar(chart, lane, last(lane) + 2))
+      .sort((one, other) => one.start - other.start);
+    this.#place(
+      null,
+      [...bars, newBar(chart, chart.lanes.length, 1)].find((bar) => fits(chart, null, bar)),
+    );
   }
 
   undo() {

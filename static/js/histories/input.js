@@ -3,7 +3,8 @@
  *
  * @import { Bar, Chart, Grip } from "./chart.js"
  * @import { Editor, Sheet } from "./editor.js"
- * @typedef {{ x: number, y: number, sheet: Sheet, chart: Chart, old: Bar | null, grip: Grip, lane: number, column: number }} Drag how it began
+ * @typedef {{ x: number, y: number, sheet: Sheet, chart: Chart, old: Bar | null, grip: Grip, lane: number,
+ *   column: number }} Drag how it began
  */
 import { columnOf, nearest, NEW_WIDTH, newBar, positions } from "./chart.js";
 
@@ -14,11 +15,15 @@ const SLOP_PX = 5;
 export function startInput(editor, root) {
   /** @type {Drag | null} */
   let drag = null;
-  const barAt = (/** @type {Event} */ { target }) => editor.chart.bars[Number(/** @type {Element} */ (target).closest("[data-bar]")?.getAttribute("data-bar") ?? -1)] ?? null;
+  const barAt = (/** @type {Event} */ { target }) =>
+    editor.chart.bars[Number(/** @type {Element} */ (target).closest("[data-bar]")?.getAttribute("data-bar") ?? -1)] ??
+    null;
 
   /** @param {PointerEvent} event */
   function placeOf({ clientX, clientY }) {
-    const { left, top, width, height } = /** @type {Element} */ (root.querySelector(".chart-line")).getBoundingClientRect();
+    const { left, top, width, height } = /** @type {Element} */ (
+      root.querySelector(".chart-line")
+    ).getBoundingClientRect();
     return { column: ((clientX - left) / width) * editor.chart.columns, lane: Math.floor((clientY - top) / height) };
   }
 
@@ -70,7 +75,8 @@ export function startInput(editor, root) {
   root.addEventListener("keydown", (event) => {
     if (event.key === "Escape") return cancel();
     const bar = barAt(event);
-    const action = bar && editor.isEditable && !drag && !event.ctrlKey && !event.metaKey && actionOf(editor, bar, event);
+    const action =
+      bar && editor.isEditable && !drag && !event.ctrlKey && !event.metaKey && actionOf(editor, bar, event);
     if (!action) return;
     event.preventDefault();
     if (bar !== editor.selected) editor.select(bar);
@@ -79,34 +85,54 @@ export function startInput(editor, root) {
   });
 }
 
-/** Move the focus to the selected bar, and return its element. Without one, focus the timelines. @param {HTMLElement} root */
+/**
+ * Move the focus to the selected bar, and return its element. Without one, focus the timelines.
+ * @param {HTMLElement} root
+ */
 export function focusSelected(root) {
   const element = /** @type {HTMLElement | null} */ (root.querySelector('[aria-current="true"]'));
   (element ?? root).focus({ preventScroll: true });
   return element;
 }
 
-/** Return the bar for the pointer's position, if there's room for it. @param {Drag} drag @param {{ column: number, lane: number }} now @returns {{ bar?: Bar, grip: Grip }} */
+/**
+ * Return the bar for the pointer's position, if there's room for it.
+ * @param {Drag} drag
+ * @param {{ column: number, lane: number }} now
+ * @returns {{ bar?: Bar, grip: Grip }}
+ */
 function dragged({ chart, old, grip, lane, column }, now) {
   if (old) {
     const to = grip === "whole" ? Math.max(0, Math.min(chart.lanes.length, now.lane)) : old.lane;
-    return { bar: nearest(chart, old, { ...old, lane: to }, grip, columnOf(chart, old, grip) + now.column - column), grip };
+    return {
+      bar: nearest(chart, old, { ...old, lane: to }, grip, columnOf(chart, old, grip) + now.column - column),
+      grip,
+    };
   }
   const side = now.column < column ? "start" : "end";
   const bar = newBar(chart, lane, Math.round(column) - (side === "start" ? NEW_WIDTH : 0));
   return { bar: nearest(chart, null, bar, side, now.column), grip: side };
 }
 
-/** Return what a key does to a bar, if anything. @param {Editor} editor @param {Bar} bar @param {KeyboardEvent} event @returns {(() => unknown) | undefined} */
+/**
+ * Return what a key does to a bar, if anything.
+ * @param {Editor} editor
+ * @param {Bar} bar
+ * @param {KeyboardEvent} event
+ * @returns {(() => unknown) | undefined}
+ */
 function actionOf(editor, bar, { key, shiftKey, altKey }) {
   const { chart } = editor;
   const grip = shiftKey ? "end" : altKey ? "start" : "whole";
   const step = (/** @type {1 | -1} */ direction) => {
-    const ahead = positions(chart, bar, bar, grip).filter((one) => direction * (columnOf(chart, one, grip) - columnOf(chart, bar, grip)) > 0);
+    const ahead = positions(chart, bar, bar, grip).filter(
+      (one) => direction * (columnOf(chart, one, grip) - columnOf(chart, bar, grip)) > 0,
+    );
     const next = ahead.at(direction > 0 ? 0 : -1);
     if (next) editor.edit(bar, next, grip);
   };
-  const isLastAlone = chart.bars.every((one) => one === bar || one.lane < bar.lane) && bar.lane === chart.lanes.length - 1;
+  const isLastAlone =
+    chart.bars.every((one) => one === bar || one.lane < bar.lane) && bar.lane === chart.lanes.length - 1;
   if (/^\d$/.test(key)) return () => editor.change({ value: key });
   return {
     arrowleft: () => step(-1),

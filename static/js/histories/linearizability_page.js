@@ -13,7 +13,8 @@ import { focusSelected, startInput } from "./input.js";
 import { BYTES_MAX, readFile, readLink, writeLink } from "./link.js";
 import { timelines } from "./timelines.js";
 
-// Wait for a pause before checking typed text, or updating the address. Safari limits how often a page may do the latter.
+// Wait for a pause before checking typed text, or updating the address. Safari limits how often a page may do the
+// latter.
 const PAUSE_MS = 300;
 const PROBLEMS_MAX = 5;
 
@@ -30,8 +31,12 @@ let drawnId = editor.chart.id;
 
 function draw() {
   byId("answer", HTMLElement).classList.toggle("exercise", editor.guessFirst);
-  for (const [id, view] of Object.entries({ answer, timelines, tools, choices, remark })) show(view(editor), byId(id, HTMLElement));
-  show(editor.sheet.problems.slice(0, PROBLEMS_MAX).map((problem) => html`<p class="problem">${problem}</p>`), byId("problems", HTMLElement));
+  for (const [id, view] of Object.entries({ answer, timelines, tools, choices, remark }))
+    show(view(editor), byId(id, HTMLElement));
+  show(
+    editor.sheet.problems.slice(0, PROBLEMS_MAX).map((problem) => html`<p class="problem">${problem}</p>`),
+    byId("problems", HTMLElement),
+  );
   if (field.value !== editor.text) field.value = editor.text;
   if (initialField.value !== editor.initial) initialField.value = editor.initial;
   button("undo").disabled = !editor.past.length;
@@ -78,7 +83,10 @@ function openText(text, after_ms = 0) {
 
 /** @param {File | undefined} file */
 function openFile(file) {
-  if (file) readFile(file).then(openText, (error) => toast(say(error instanceof RangeError ? "history.too_long" : "history.bad_file")));
+  if (file)
+    readFile(file).then(openText, (error) =>
+      toast(say(error instanceof RangeError ? "history.too_long" : "history.bad_file")),
+    );
 }
 
 async function copyLink() {
@@ -107,7 +115,10 @@ for (const [id, onClick] of Object.entries(clicks)) button(id).addEventListener(
 
 startInput(editor, plot);
 field.addEventListener("input", () => openText(field.value, PAUSE_MS));
-initialField.addEventListener("input", () => void editor.load(editor.text, { initial: initialField.value, after_ms: PAUSE_MS }));
+initialField.addEventListener(
+  "input",
+  () => void editor.load(editor.text, { initial: initialField.value, after_ms: PAUSE_MS }),
+);
 picker.addEventListener("change", () => {
   openFile(picker.files?.[0]);
   picker.value = "";
@@ -123,7 +134,13 @@ document.addEventListener("drop", (event) => {
   openFile(file);
 });
 document.addEventListener("keydown", (event) => {
-  if (event.target === field || event.target === initialField || !(event.ctrlKey || event.metaKey) || event.key.toLowerCase() !== "z") return;
+  if (
+    event.target === field ||
+    event.target === initialField ||
+    !(event.ctrlKey || event.metaKey) ||
+    event.key.toLowerCase() !== "z"
+  )
+    return;
   event.preventDefault();
   if (event.shiftKey) editor.redo();
   else editor.undo();

@@ -1,7 +1,8 @@
 /**
  * Histories in links and files. A link has the whole text in its fragment, so nothing is stored on a server.
  *
- * @typedef {{ text: string | null, initial: string, number: number, guessFirst: boolean }} Link number: the index of the history on screen
+ * @typedef {{ text: string | null, initial: string, number: number, guessFirst: boolean }} Link number: the index of
+ *   the history on screen
  */
 import { fromBase64, toBase64 } from "../lib/base64.js";
 
@@ -19,24 +20,41 @@ export async function writeLink({ text, initial, number, guessFirst }) {
   if (text.length <= PLAIN_MAX) {
     fields.set("text", text);
   } else {
-    const packed = await new Response(new Blob([text]).stream().pipeThrough(new CompressionStream("gzip"))).arrayBuffer();
+    const packed = await new Response(
+      new Blob([text]).stream().pipeThrough(new CompressionStream("gzip")),
+    ).arrayBuffer();
     fields.set("gzip", toBase64(new Uint8Array(packed)));
   }
   return fields.toString();
 }
 
-/** Read a fragment. Throw an error if it's damaged, or its text is too long. @param {string} fragment @returns {Promise<Link>} */
+/**
+ * Read a fragment. Throw an error if it's damaged, or its text is too long.
+ * @param {string} fragment
+ * @returns {Promise<Link>}
+ */
 export async function readLink(fragment) {
   const fields = new URLSearchParams(fragment);
   const base64 = fields.get("gzip");
   const text = base64 ? await readFile(new Blob([fromBase64(base64)])) : fields.get("text");
-  return { text, initial: fields.get("initial") ?? "", number: Number(fields.get("number") ?? 1) - 1, guessFirst: fields.get("guess") === "1" };
+  return {
+    text,
+    initial: fields.get("initial") ?? "",
+    number: Number(fields.get("number") ?? 1) - 1,
+    guessFirst: fields.get("guess") === "1",
+  };
 }
 
-/** Return a file's text, also if it's compressed with gzip. Throw a RangeError if it's too long, and another error if it's damaged. @param {Blob} file */
+/**
+ * Return a file's text, also if it's compressed with gzip. Throw a RangeError if it's too long, and another error if
+ * it's damaged.
+ * @param {Blob} file
+ */
 export async function readFile(file) {
   const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
-  const reader = (first === 0x1f && second === 0x8b ? file.stream().pipeThrough(new DecompressionStream("gzip")) : file.stream()).getReader();
+  const reader = (
+    first === 0x1f && second === 0x8b ? file.stream().pipeThrough(new DecompressionStream("gzip")) : file.stream()
+  ).getReader();
   const chunks = [];
   let size = 0;
   for (let read = await reader.read(); !read.done; read = await reader.read()) {

@@ -1,6 +1,6 @@
 /**
- * Draw a chart: the bars, and the checker's proof. Color stands for the value. Marks get their place from the CSS properties
- * `--from` and `--to` (columns) and `--row`.
+ * Draw a chart: the bars, and the checker's proof. Color stands for the value. Marks get their place from the CSS
+ * properties `--from` and `--to` (columns) and `--row`.
  *
  * @import { Bar, Chart, Verdict } from "./chart.js"
  * @import { Editor } from "./editor.js"
@@ -58,7 +58,10 @@ export function labelOf(chart, { kind, key, value, expected }) {
   return keysOf(chart).length > 1 ? `${key}: ${label}` : label;
 }
 
-/** Return the CSS classes for a value's color, and for whether the operation changes it. @param {Pick<Bar, "kind" | "value">} bar */
+/**
+ * Return the CSS classes for a value's color, and for whether the operation changes it.
+ * @param {Pick<Bar, "kind" | "value">} bar
+ */
 export function lookOf(bar) {
   const color = [...bar.value].reduce((sum, character) => sum + character.charCodeAt(0), 0) % COLORS;
   return `hue-${bar.value ? color : "none"} ${isWriting(bar) ? "writes" : "reads"}`;
@@ -81,8 +84,14 @@ function barButton({ chart, selected, isEditable }, verdict, bar, index) {
   const { lane, start, end } = bar;
   const label = labelOf(chart, bar);
   const isProof = verdict?.word === "violated" && verdict.witness.includes(index);
-  const isFaded = verdict?.word === "violated" ? !isProof : Boolean(verdict?.order.length && !verdict.order.includes(index));
-  const name = say(end === null ? "history.bar_open" : "history.bar", { label, client: chart.lanes[lane], start, end: end ?? "" });
+  const isFaded =
+    verdict?.word === "violated" ? !isProof : Boolean(verdict?.order.length && !verdict.order.includes(index));
+  const name = say(end === null ? "history.bar_open" : "history.bar", {
+    label,
+    client: chart.lanes[lane],
+    start,
+    end: end ?? "",
+  });
   return html`<button class="chart-bar ${lookOf(bar)}" type="button" data-bar=${index} ?data-proof=${isProof} ?data-faded=${isFaded} ?data-open=${end === null}
     aria-current=${bar === selected} aria-label=${isProof ? say("history.bar_proves", { bar: name }) : name} aria-describedby=${isEditable ? "history-keys" : nothing}
     .style=${at(lane, start, end ?? chart.columns)}>
@@ -102,7 +111,9 @@ function order(chart, verdict, copies, firstRow) {
   const points = pointsOf(bars, chart.columns);
   return bars.map((bar, place) => {
     const row = copies.length ? firstRow + copies.indexOf(bar.key) : bar.lane;
-    const until = points[bars.findIndex((later, index) => index > place && later.key === bar.key && isWriting(later))] ?? chart.columns;
+    const until =
+      points[bars.findIndex((later, index) => index > place && later.key === bar.key && isWriting(later))] ??
+      chart.columns;
     const value = { append: `…${bar.value}`, maybe: "?" }[bar.kind] ?? bar.value;
     return html`
       ${copies.length && isWriting(bar) ? html`<span class="chart-value ${lookOf(bar)}" .style=${at(row, points[place], until)}>${value}</span>` : nothing}
@@ -110,16 +121,25 @@ function order(chart, verdict, copies, firstRow) {
   });
 }
 
-/** Return a column inside each bar, in the bars' order, and as far apart as there's room for. @param {Bar[]} bars @param {number} columns */
+/**
+ * Return a column inside each bar, in the bars' order, and as far apart as there's room for.
+ * @param {Bar[]} bars
+ * @param {number} columns
+ */
 function pointsOf(bars, columns) {
   const bounds = (/** @type {number} */ gap) => {
     let [low, high] = [0, columns];
     const lows = bars.map(({ start }) => (low = Math.max(low, start) + gap));
-    const highs = [...bars].reverse().map(({ end }) => (high = Math.min(high, end ?? columns) - gap)).reverse();
+    const highs = [...bars]
+      .reverse()
+      .map(({ end }) => (high = Math.min(high, end ?? columns) - gap))
+      .reverse();
     return { lows, highs };
   };
   const [strict, roomy] = [bounds(0), bounds(GAP)];
-  return bars.map((_, place) => Math.max(strict.lows[place], Math.min(strict.highs[place], (roomy.lows[place] + roomy.highs[place]) / 2)));
+  return bars.map((_, place) =>
+    Math.max(strict.lows[place], Math.min(strict.highs[place], (roomy.lows[place] + roomy.highs[place]) / 2)),
+  );
 }
 
 /** @param {Chart} chart @param {Verdict} verdict @param {number} rows */

@@ -90,7 +90,8 @@ export class Card {
   scroll() {
     // On a wide screen, the panel scrolls. On a narrow one, the page does.
     this.panel.scrollTop = 0;
-    if (this.panel.scrollHeight <= this.panel.clientHeight || getComputedStyle(this.panel).overflowY === "visible") this.card.scrollIntoView();
+    if (this.panel.scrollHeight <= this.panel.clientHeight || getComputedStyle(this.panel).overflowY === "visible")
+      this.card.scrollIntoView();
   }
 
   show() {
@@ -111,10 +112,20 @@ export class Card {
     this.next.hidden = isLast;
     this.next.disabled = step.kind === "predict" && !isDone;
     this.next.classList.toggle("primary", !isOpen);
-    tell(this.next, say(isOpen ? "lesson.without" : steps[place + 1]?.awaits && !course.stands(place) ? "lesson.find_out" : "lesson.next"));
+    tell(
+      this.next,
+      say(
+        isOpen
+          ? "lesson.without"
+          : steps[place + 1]?.awaits && !course.stands(place)
+            ? "lesson.find_out"
+            : "lesson.next",
+      ),
+    );
     this.on.hidden = !isLast;
     this.on.classList.toggle("primary", isDone);
-    const isOvertaken = steps.slice(place + 1).some(({ tasks }) => tasks.some((task) => course.met.has(task))) && place < course.reached;
+    const isOvertaken =
+      steps.slice(place + 1).some(({ tasks }) => tasks.some((task) => course.met.has(task))) && place < course.reached;
     const prediction = !isDone ? "lesson.choose" : course.stands(place) ? "lesson.chosen" : "lesson.may_change";
     const note = step.kind === "predict" ? say(prediction) : isOvertaken ? say("lesson.looking_back") : "";
     tell(this.note, note);
@@ -155,7 +166,10 @@ class Help {
     this.said = byId("lesson-said", HTMLElement);
     this.hints = sections.map((section) => /** @type {HTMLElement[]} */ ([...section.querySelectorAll("[data-hint]")]));
     this.hint.addEventListener("click", () => this.more());
-    for (const [button, show] of /** @type {const} */ ([[this.play, true], [this.again, false]])) {
+    for (const [button, show] of /** @type {const} */ ([
+      [this.play, true],
+      [this.again, false],
+    ])) {
       // Ignore the second click of a double click.
       button.addEventListener("click", ({ detail }) => void (detail < 2 && coach.begin(show)));
     }
@@ -172,7 +186,8 @@ class Help {
     const isLeft = this.hints[place]?.some((hint) => hint.hidden) ?? false;
     // Move the focus before the button disappears. On the next button, one more key would give away the solution.
     const last = this.hints[place]?.at(-1);
-    if (last && !isLeft && document.activeElement === this.hint) Object.assign(last, { tabIndex: -1 }).focus({ preventScroll: true });
+    if (last && !isLeft && document.activeElement === this.hint)
+      Object.assign(last, { tabIndex: -1 }).focus({ preventScroll: true });
     this.hint.hidden = !isLeft;
   }
 
@@ -223,7 +238,8 @@ class Choices {
         const [question, choice] = answers.find(([id = "", one]) => course.answer(id) === one) ?? [];
         feedback.hidden = !question;
         // The feedback answers a choice that's no longer on the screen.
-        const label = question !== step.id && document.querySelector(`#prose input[name="${question}"][value="${choice}"] + span`);
+        const label =
+          question !== step.id && document.querySelector(`#prose input[name="${question}"][value="${choice}"] + span`);
         if (label) feedback.dataset.chosen = say("lesson.you_said", { choice: label.textContent ?? "" });
       }
     }

@@ -1,6 +1,7 @@
 /**
  * Keeps a learner's cluster and the lesson's text together. It offers the current task as a button, answers mistakes,
- * and stops time before a prediction. After a detour, the next step gets the scripts' cluster, so its text is still true.
+ * and stops time before a prediction. After a detour, the next step gets the scripts' cluster, so its text is still
+ * true.
  *
  * `rehearse` in webapp/lessons/script_run.py checks lessons by the same rules.
  *
@@ -33,7 +34,10 @@ export class Coach {
     this.said = byId("lesson-said", HTMLElement);
     this.answers = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("#prose [data-near]")]);
     this.puzzle = new Puzzle(app, course);
-    /** The commands of this step in this room, and the task that was open. @type {{ command: Command, task?: string, isAsked: boolean }[]} */
+    /**
+     * The commands of this step in this room, and the task that was open.
+     * @type {{ command: Command, task?: string, isAsked: boolean }[]}
+     */
     this.sent = [];
     /** Whether the room has had a command that the lesson didn't ask for. */
     this.hasStrayed = false;
@@ -93,7 +97,9 @@ export class Coach {
   /** Whether the run lacks something from an earlier step. */
   get isSkipped() {
     const { story } = this;
-    return story.slice(0, story.indexOf(this.course.step)).some((step) => [...goalsOf(step), ...step.proofs].some((goal) => !this.isMet(goal)));
+    return story
+      .slice(0, story.indexOf(this.course.step))
+      .some((step) => [...goalsOf(step), ...step.proofs].some((goal) => !this.isMet(goal)));
   }
 
   /** Whether the run is at the end of a step that stops time. The learner may be rereading another one. */
@@ -102,7 +108,10 @@ export class Coach {
     const goals = story.flatMap(goalsOf);
     const open = goals.findIndex((goal) => !this.isMet(goal));
     const last = open < 0 ? goals.at(-1) : goals[open - 1];
-    return goalsOf(this.course.step).every((goal) => this.isMet(goal)) && story.some(({ stops, tasks }) => stops && tasks.at(-1) === last);
+    return (
+      goalsOf(this.course.step).every((goal) => this.isMet(goal)) &&
+      story.some(({ stops, tasks }) => stops && tasks.at(-1) === last)
+    );
   }
 
   /** Whether the comparison cluster is still working on the step. Stopping now would cut its numbers short. */
@@ -145,7 +154,12 @@ export class Coach {
     this.beginning = null;
     if (wait_s && this.leads()) void this.begin(show, true);
     if (answer?.error) return this.show();
-    Object.assign(this, { sent: [], counted: answer?.room ?? "", hasStrayed: false, isShowing: show && answer !== null });
+    Object.assign(this, {
+      sent: [],
+      counted: answer?.room ?? "",
+      hasStrayed: false,
+      isShowing: show && answer !== null,
+    });
     // After a reload, the page would offer the commands that the script is about to send.
     if (show) course.forgetRoom();
     if (answer) this.said.textContent = show ? say("lesson.shown") : say("lesson.begun");
@@ -169,14 +183,17 @@ export class Coach {
     const mode = app.classroom?.seen?.mode;
     const { running } = app.playhead.pace;
     const now = [timeline, timeline.size, app.run.twin?.size, running, place, mode, app.joined, app.held, this.isOver];
-    if (this.beginning || app.run.room !== app.joined?.room || now.every((one, i) => one === this.last_drawn[i])) return;
+    if (this.beginning || app.run.room !== app.joined?.room || now.every((one, i) => one === this.last_drawn[i]))
+      return;
     this.last_drawn = now;
     if (!this.hasCheckedRoom && this.leads() && app.joined.scenario === `lesson-${course.slug}`) {
       // A saved room may be from before the lesson was edited, or from a tab at an earlier step.
       this.hasCheckedRoom = true;
-      if (this.isSkipped || this.story.flatMap(goalsOf).some((goal) => !timeline.at("goal", goal, Infinity))) return void this.begin(false, true);
+      if (this.isSkipped || this.story.flatMap(goalsOf).some((goal) => !timeline.at("goal", goal, Infinity)))
+        return void this.begin(false, true);
     }
-    if (step.kind === "puzzle" && app.classroom && this.leads() && this.counted !== app.run.room) void this.countActions();
+    if (step.kind === "puzzle" && app.classroom && this.leads() && this.counted !== app.run.room)
+      void this.countActions();
     const stops = this.isAtStop && !this.isTwinBehind;
     if (stops) this.pace("pause");
     else if (step.awaits && !this.isMet(step.awaits)) {
@@ -205,7 +222,11 @@ export class Coach {
     this.show();
   }
 
-  /** Send a command unless it would spoil the step, and note what it means. @param {Command} command @param {() => Promise<any>} send */
+  /**
+   * Send a command unless it would spoil the step, and note what it means.
+   * @param {Command} command
+   * @param {() => Promise<any>} send
+   */
   async supervise(command, send) {
     const { app, course, task } = this;
     const { step } = course;
@@ -218,7 +239,8 @@ export class Coach {
     if (!this.leads()) return send();
     // In a branch, a puzzle's actions would be undone, but still count.
     if (step.kind === "puzzle") app.playhead.goLive();
-    const isAsked = app.playhead.isLive && !this.isShowing && this.movesLeft.flat().some((wanted) => matches(command, wanted));
+    const isAsked =
+      app.playhead.isLive && !this.isShowing && this.movesLeft.flat().some((wanted) => matches(command, wanted));
     const isFirst = this.sent.length === 0;
     const entry = { command, task, isAsked };
     this.sent.push(entry);
@@ -228,7 +250,8 @@ export class Coach {
       if (!isAsked && course.hasButtons) this.stray();
       if (isFirst && step.stopped && !this.isAtStop) this.pace("run");
       // On a phone, a node's card would cover the next task.
-      if (command.node && app.selection.is("node", command.node) && !app.introduced?.has("inspector")) byId("inspector-close", HTMLElement).click();
+      if (command.node && app.selection.is("node", command.node) && !app.introduced?.has("inspector"))
+        byId("inspector-close", HTMLElement).click();
     }
     this.show();
     return answer;
@@ -243,9 +266,12 @@ export class Coach {
   /** Return why the learner can't use a command now, or "". @param {Command} command */
   refusal(command) {
     const { step, isWaiting } = this.course;
-    if (step.kind === "puzzle") return this.isCounting ? say("puzzle.busy") : this.puzzle.refusal(command, this.sent.length);
+    if (step.kind === "puzzle")
+      return this.isCounting ? say("puzzle.busy") : this.puzzle.refusal(command, this.sent.length);
     if (isWaiting && this.leads()) return say("lesson.watch_first");
-    return !this.app.playhead.pace.running && (step.kind === "predict" ? step.stopped : step.stops && !this.task) ? say("lesson.stopped") : "";
+    return !this.app.playhead.pace.running && (step.kind === "predict" ? step.stopped : step.stops && !this.task)
+      ? say("lesson.stopped")
+      : "";
   }
 
   /** The commands that the learner has sent for the current task. */
@@ -261,7 +287,9 @@ export class Coach {
       if (place >= 0) tried.splice(place, 1);
       return place < 0 && !isInEffect(wanted, this.timeline);
     };
-    return (this.course.step.moves[this.task ?? ""] ?? []).map((move) => move.filter(isLeft)).filter((move) => move.length > 0);
+    return (this.course.step.moves[this.task ?? ""] ?? [])
+      .map((move) => move.filter(isLeft))
+      .filter((move) => move.length > 0);
   }
 
   /** Whether what the learner did for the current task is still in progress. */
@@ -269,7 +297,8 @@ export class Coach {
     const { timeline, tried } = this;
     const last = tried.at(-1);
     const operation = timeline.operationsBy(Infinity, 1)[0]?.[1];
-    const isPending = operation?.outcome === "pending" && operation.client === last?.client && this.movesLeft.length === 0;
+    const isPending =
+      operation?.outcome === "pending" && operation.client === last?.client && this.movesLeft.length === 0;
     return last !== undefined && (isPending || this.hasWorkload || this.isInFlight);
   }
 
@@ -302,7 +331,9 @@ export class Coach {
   get mistake() {
     const made = this.course.step.near.flatMap(({ id, at_least, until }) => {
       const latest = this.timeline.versions("measure", id).at(-1);
-      return this.task && latest && latest.fields?.count >= at_least && !this.isMet(until) ? [{ id, at_us: latest.at_us }] : [];
+      return this.task && latest && latest.fields?.count >= at_least && !this.isMet(until)
+        ? [{ id, at_us: latest.at_us }]
+        : [];
     });
     return made.sort((a, b) => b.at_us - a.at_us)[0]?.id;
   }
@@ -328,16 +359,29 @@ export class Coach {
     const mayAct = this.leads() && app.held === null;
     const used = course.isWatching ? [] : this.isShowing ? step.solution : this.sent.map(({ command }) => command);
     if (isPuzzle && !this.beginning) void this.puzzle.credit(this.isShowing);
-    if (isPuzzle) this.puzzle.show(used, mayAct && !this.beginning && !this.isCounting, this.hasWorkload ? !mistake : this.isInFlight);
-    const isOffered = mayAct && course.hasButtons && !course.isDone && step.tasks.length > 0 && (!isPuzzle || this.sent.length >= step.actions);
-    if (!isOffered && document.activeElement === button) byId(isPuzzle ? "lesson-on" : "lesson-next", HTMLElement).focus({ preventScroll: true });
+    if (isPuzzle)
+      this.puzzle.show(
+        used,
+        mayAct && !this.beginning && !this.isCounting,
+        this.hasWorkload ? !mistake : this.isInFlight,
+      );
+    const isOffered =
+      mayAct &&
+      course.hasButtons &&
+      !course.isDone &&
+      step.tasks.length > 0 &&
+      (!isPuzzle || this.sent.length >= step.actions);
+    if (!isOffered && document.activeElement === button)
+      byId(isPuzzle ? "lesson-on" : "lesson-next", HTMLElement).focus({ preventScroll: true });
     button.hidden = !isOffered;
     button.setAttribute("aria-disabled", String(offer === "wait"));
     const { count = 0, needed = 0 } = this.timeline.at("goal", task ?? "", Infinity) ?? {};
-    const waiting = needed > 1 && this.hasWorkload ? say("lesson.counting", { done: count, needed }) : say("lesson.watch");
+    const waiting =
+      needed > 1 && this.hasWorkload ? say("lesson.counting", { done: count, needed }) : say("lesson.watch");
     tell(button, offer === "wait" ? waiting : offer === "again" ? say("lesson.try_again") : labelOf(offer));
     const targets = isOffered && Array.isArray(offer) ? offer.map(({ node }) => node) : [];
-    for (const node of document.querySelectorAll(".stages g.node")) node.toggleAttribute("data-target", targets.includes(node.getAttribute("data-node")));
+    for (const node of document.querySelectorAll(".stages g.node"))
+      node.toggleAttribute("data-target", targets.includes(node.getAttribute("data-node")));
     for (const answer of this.answers) this.reveal(answer, answer.dataset.near === mistake);
     const remark = mistake ? "" : this.remark;
     if (remark !== this.detour.textContent) this.detour.hidden = true;

@@ -32,7 +32,10 @@ function draw() {
     const row = /** @type {HTMLElement} */ (rowOf(slug).querySelector(".lesson-state"));
     row.dataset.state = state;
     row.style.setProperty("--part", String(step / steps));
-    tell(/** @type {HTMLElement} */ (row.querySelector(".lesson-said")), say(`contents.state.${state}`, { step, steps }));
+    tell(
+      /** @type {HTMLElement} */ (row.querySelector(".lesson-said")),
+      say(`contents.state.${state}`, { step, steps }),
+    );
   }
   if (lessons.length) drawNext();
   document.getElementById("sandboxes")?.replaceChildren(...keptRooms().map(sandboxItem));
@@ -81,7 +84,8 @@ async function exportProgress() {
 /** @param {File} file */
 async function importProgress(file) {
   if (file.size > BYTES_MAX) return report(say("contents.too_large"), true);
-  const reached = () => new Map([...progress.lessons].map(([slug, { reached, finished }]) => [slug, finished ? Infinity : reached]));
+  const reached = () =>
+    new Map([...progress.lessons].map(([slug, { reached, finished }]) => [slug, finished ? Infinity : reached]));
   const before = reached();
   const text = await file.text();
   try {
@@ -116,7 +120,8 @@ function share({ slug, title }) {
 }
 
 const sharing = startDialog("send");
-for (const button of /** @type {NodeListOf<HTMLButtonElement>} */ (sharing.querySelectorAll("[data-copy]"))) button.addEventListener("click", () => void copy(button));
+for (const button of /** @type {NodeListOf<HTMLButtonElement>} */ (sharing.querySelectorAll("[data-copy]")))
+  button.addEventListener("click", () => void copy(button));
 for (const lesson of lessons) {
   const button = /** @type {HTMLButtonElement} */ (rowOf(lesson.slug).querySelector("[data-send]"));
   button.hidden = false;

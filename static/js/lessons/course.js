@@ -42,7 +42,9 @@ export class Course {
   answer(step) {
     const answer = this.known.answers[step] ?? "";
     // The lesson may have been edited since.
-    return answer === "unsure" || this.steps.some(({ id, choices }) => id === step && choices.includes(answer)) ? answer : null;
+    return answer === "unsure" || this.steps.some(({ id, choices }) => id === step && choices.includes(answer))
+      ? answer
+      : null;
   }
 
   /** Whether the step tells a result that the run hasn't reached yet. */
@@ -126,7 +128,8 @@ export class Course {
     if (met.size === this.met.size && [...met].every((task) => this.met.has(task))) return;
     this.met = met;
     const known = this.known.done;
-    if ([...met].some((task) => !known.includes(task))) this.keep(({ done }) => ({ done: [...new Set([...done, ...met])] }));
+    if ([...met].some((task) => !known.includes(task)))
+      this.keep(({ done }) => ({ done: [...new Set([...done, ...met])] }));
     else this.tell();
   }
 
@@ -141,7 +144,12 @@ export class Course {
     const { place, room } = this;
     const step = this.step.id;
     // If progress was reset in another tab, start again with the current state.
-    this.progress.change(this.slug, (known) => ({ step, reached: Math.max(known.reached, place), room: known.step ? known.room : room, ...change(known) }));
+    this.progress.change(this.slug, (known) => ({
+      step,
+      reached: Math.max(known.reached, place),
+      room: known.step ? known.room : room,
+      ...change(known),
+    }));
     this.tell();
   }
 

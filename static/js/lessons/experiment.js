@@ -57,7 +57,8 @@ export class Controls {
     app.introduced = introduced;
     app.suggestions = step.writes;
     for (const element of this.elements) {
-      const isIn = (/** @type {Set<string>} */ set) => (element.dataset.control ?? "").split(" ").some((name) => set.has(name));
+      const isIn = (/** @type {Set<string>} */ set) =>
+        (element.dataset.control ?? "").split(" ").some((name) => set.has(name));
       element.toggleAttribute("data-in", isIn(introduced));
       element.toggleAttribute("data-new", isIn(fresh) && !isIn(before));
     }
@@ -73,7 +74,10 @@ export class Controls {
     app.redraw();
   }
 
-  /** After pausing or going into the past, the learner needs the time controls to return, unless the lesson did it. @param {View} view */
+  /**
+   * After pausing or going into the past, the learner needs the time controls to return, unless the lesson did it.
+   * @param {View} view
+   */
   move({ isLive, isMoving, at_us, timeline, selection: { thing } }) {
     const isHeld = isLive ? isMoving || this.course.holdsTime : thing?.isOffered && at_us === endOf(timeline, thing);
     const isIn = this.app.introduced?.has("time") === true || !isHeld;
@@ -90,7 +94,11 @@ function controlsOf(steps, limit = null) {
 
 /** The learner can still choose another workload. @param {NonNullable<LessonStep["workload"]>} workload */
 function presetWorkload({ rate, read_share, keys }) {
-  for (const [id, value] of Object.entries({ "load-rate": Math.log10(rate), "load-reads": 100 * read_share, "load-keys": keys })) {
+  for (const [id, value] of Object.entries({
+    "load-rate": Math.log10(rate),
+    "load-reads": 100 * read_share,
+    "load-keys": keys,
+  })) {
     const field = byId(id, HTMLInputElement);
     field.value = String(value);
     field.dispatchEvent(new Event("input"));
@@ -107,7 +115,12 @@ export class Results {
     this.app = app;
     this.course = course;
     const prose = byId("prose", HTMLElement);
-    this.tasks = new Map([.../** @type {NodeListOf<HTMLElement>} */ (prose.querySelectorAll("[data-task]"))].map((item) => [item.dataset.task ?? "", item]));
+    this.tasks = new Map(
+      [.../** @type {NodeListOf<HTMLElement>} */ (prose.querySelectorAll("[data-task]"))].map((item) => [
+        item.dataset.task ?? "",
+        item,
+      ]),
+    );
     this.prose = prose;
     this.room = "";
     /** @type {[timeline: Timeline | null, size: number, twin: number]} */
@@ -126,21 +139,32 @@ export class Results {
   /** @param {Timeline} timeline @param {string} room */
   tick(timeline, room) {
     const { course } = this;
-    const met = new Set(course.steps.flatMap(({ tasks, awaits }) => tasks.concat(awaits ?? [])).filter((task) => timeline.at("goal", task, Infinity)?.done_us != null));
+    const met = new Set(
+      course.steps
+        .flatMap(({ tasks, awaits }) => tasks.concat(awaits ?? []))
+        .filter((task) => timeline.at("goal", task, Infinity)?.done_us != null),
+    );
     // Announce only tasks completed in this room, not those of a room that was just opened.
     const news = room === this.room ? course.step.tasks.filter((task) => met.has(task) && !course.met.has(task)) : [];
     this.room = room;
     for (const [task, item] of this.tasks) {
       item.classList.toggle("met", met.has(task));
-      tell(/** @type {Element} */ (item.querySelector("[data-state]")), met.has(task) ? say("lesson.done") : say("lesson.not_done"));
+      tell(
+        /** @type {Element} */ (item.querySelector("[data-state]")),
+        met.has(task) ? say("lesson.done") : say("lesson.not_done"),
+      );
     }
     course.meet(met);
     if (!news.length || course.step.kind === "puzzle") return;
     const open = this.tasks.get(course.step.tasks.find((task) => !met.has(task)) ?? "");
     // On a phone, bring the next task into view, or the numbers that it counts.
     (open?.closest(".step")?.querySelector("table") ?? open)?.scrollIntoView({ block: "nearest" });
-    const texts = news.map((task) => say("lesson.did", { task: this.tasks.get(task)?.querySelector(".text")?.textContent ?? "" }));
-    byId("lesson-said", HTMLElement).textContent = [...texts, ...(course.isDone ? [say("lesson.did_all")] : [])].join(" ");
+    const texts = news.map((task) =>
+      say("lesson.did", { task: this.tasks.get(task)?.querySelector(".text")?.textContent ?? "" }),
+    );
+    byId("lesson-said", HTMLElement).textContent = [...texts, ...(course.isDone ? [say("lesson.did_all")] : [])].join(
+      " ",
+    );
   }
 }
 
@@ -162,13 +186,16 @@ function sizeBars(table) {
   const value = (/** @type {Element} */ cell) => Number(cell.querySelector(".number")?.textContent) || 0;
   for (const cell of cells) {
     const column = cells.filter(({ cellIndex }) => cellIndex === cell.cellIndex);
-    if (column.length > 1) cell.style.setProperty("--share", `${(100 * value(cell)) / (Math.max(...column.map(value)) || 1)}%`);
+    if (column.length > 1)
+      cell.style.setProperty("--share", `${(100 * value(cell)) / (Math.max(...column.map(value)) || 1)}%`);
   }
 }
 
 /** Integers as they are, others with three significant digits. @param {number | string | null} value */
 function numberText(value) {
-  return typeof value === "number" && !Number.isInteger(value) ? String(Number(value.toPrecision(3))) : String(value ?? "–");
+  return typeof value === "number" && !Number.isInteger(value)
+    ? String(Number(value.toPrecision(3)))
+    : String(value ?? "–");
 }
 
 /**
@@ -214,13 +241,18 @@ export class StepView {
     const { selection, playhead } = this.app;
     if (!selection.is(thing.kind, thing.id)) selection.change({ ...thing, isOffered: true });
     const ended_us = endOf(timeline, thing);
-    if (ended_us === null || !timeline.at("workload", "workload", ended_us) || this.course.step.tasks.length > 0) return;
+    if (ended_us === null || !timeline.at("workload", "workload", ended_us) || this.course.step.tasks.length > 0)
+      return;
     this.hasGoneBack = true;
     playhead.seek(ended_us);
   }
 }
 
-/** Return when an operation ended; null: it hasn't, or the thing isn't an operation. @param {Timeline} timeline @param {Thing} thing */
+/**
+ * Return when an operation ended; null: it hasn't, or the thing isn't an operation.
+ * @param {Timeline} timeline
+ * @param {Thing} thing
+ */
 function endOf(timeline, { id }) {
   return timeline.at("operation", id, Infinity)?.responded_us ?? null;
 }

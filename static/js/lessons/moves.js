@@ -7,7 +7,10 @@
 import { listed, say } from "../lib/words.js";
 import { nameOf, valueText } from "../rooms/settings/setting_fields.js";
 
-/** The server leaves out fields that have these values. The page's controls send them. @type {Record<string, unknown>} */
+/**
+ * The server leaves out fields that have these values. The page's controls send them.
+ * @type {Record<string, unknown>}
+ */
 const DEFAULTS = { disk: "kept", read_share: 0.5, keys: 1, cut: false, loss: 0, duplicate: 0, reorder: 0 };
 
 /** The status of a node after each of these commands. @type {Record<string, string>} */
@@ -16,13 +19,17 @@ const STATUS = { crash: "down", restart: "up", freeze: "frozen", thaw: "up" };
 /** Return the label of a move, such as “Crash n2 and n3”. @param {Command[]} move */
 export function labelOf(move) {
   const [first] = move;
-  if (first && move.every(({ type, node }) => node && type === first.type)) return label({ ...first, node: listed(move.map(({ node }) => node)) });
+  if (first && move.every(({ type, node }) => node && type === first.type))
+    return label({ ...first, node: listed(move.map(({ node }) => node)) });
   return move.map(label).join(" + ");
 }
 
 /** @param {Record<string, any>} command */
 function label({ type, ...fields }) {
-  if (type === "configure") return Object.entries(fields).map(([name, value]) => settingLabel(name, value)).join(" + ");
+  if (type === "configure")
+    return Object.entries(fields)
+      .map(([name, value]) => settingLabel(name, value))
+      .join(" + ");
   const facts = { ...fields, percent: Math.round(100 * fields.loss), by_us: Math.abs(fields.skew_us) };
   const text = say(`move.${variantOf(type, fields) || type}`, facts);
   return fields.via ? say("move.via", { move: text, node: fields.via }) : text;
@@ -39,27 +46,44 @@ function variantOf(type, { disk, node, rate, cut, loss, skew_us, key = "x" }) {
 /** @param {string} name @param {unknown} value */
 function settingLabel(name, value) {
   const text = valueText({ name }, value);
-  return name.length === 1 ? say("move.quorum", { name, value: text }) : say("move.configure", { name: nameOf(name), value: text });
+  return name.length === 1
+    ? say("move.quorum", { name, value: text })
+    : say("move.configure", { name: nameOf(name), value: text });
 }
 
-/** Whether a command does what's wanted. Settings may be changed one by one. @param {Command} command @param {Command} wanted */
+/**
+ * Whether a command does what's wanted. Settings may be changed one by one.
+ * @param {Command} command
+ * @param {Command} wanted
+ */
 export function matches(command, wanted) {
   const fields = Object.keys(command.type === "configure" ? command : { ...command, ...wanted });
-  return fields.every((field) => JSON.stringify(command[field] ?? DEFAULTS[field]) === JSON.stringify(wanted[field] ?? DEFAULTS[field]));
+  return fields.every(
+    (field) => JSON.stringify(command[field] ?? DEFAULTS[field]) === JSON.stringify(wanted[field] ?? DEFAULTS[field]),
+  );
 }
 
 /** Whether the cluster is already as the command would leave it. @param {Command} command @param {Timeline} timeline */
 export function isInEffect({ type, ...fields }, timeline) {
   const cluster = timeline.at("cluster", "cluster", Infinity) ?? {};
-  if (type === "configure") return Object.entries(fields).every(([name, value]) => Reflect.get(cluster, name) === value);
-  if (type === "workload") return (timeline.at("workload", "workload", Infinity)?.rate ?? 0) === Reflect.get(fields, "rate");
+  if (type === "configure")
+    return Object.entries(fields).every(([name, value]) => Reflect.get(cluster, name) === value);
+  if (type === "workload")
+    return (timeline.at("workload", "workload", Infinity)?.rate ?? 0) === Reflect.get(fields, "rate");
   return type in STATUS && timeline.at("node", Reflect.get(fields, "node"), Infinity)?.status === STATUS[type];
 }
 
-/** Return a command without the settings that stay the same. The sliders always send n, w, and r. @param {Command} command @param {Timeline} timeline @returns {Command} */
+/**
+ * Return a command without the settings that stay the same. The sliders always send n, w, and r.
+ * @param {Command} command
+ * @param {Timeline} timeline
+ * @returns {Command}
+ */
 export function changesOf(command, timeline) {
   if (command.type !== "configure") return command;
-  const changes = Object.entries(command).filter(([name, value]) => !isInEffect({ type: "configure", [name]: value }, timeline));
+  const changes = Object.entries(command).filter(
+    ([name, value]) => !isInEffect({ type: "configure", [name]: value }, timeline),
+  );
   return changes.length > 0 ? { type: "configure", ...Object.fromEntries(changes) } : command;
 }
 

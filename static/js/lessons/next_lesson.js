@@ -10,7 +10,9 @@ import { say } from "../lib/words.js";
  */
 export function nextLesson(progress, lessons) {
   const left = lessons.filter(({ slug }) => !progress.lesson(slug).finished);
-  const begun = [...progress.lessons].flatMap(([slug, { step }]) => left.filter((lesson) => step && lesson.slug === slug)).at(-1);
+  const begun = [...progress.lessons]
+    .flatMap(([slug, { step }]) => left.filter((lesson) => step && lesson.slug === slug))
+    .at(-1);
   const isNew = !begun && left.length === lessons.length;
   const next = begun ?? left[0];
   if (!next) return { isNew, url: urlOf("lessons/review"), label: say("contents.all_done"), about: "" };

@@ -51,7 +51,18 @@ export class Progress {
 
   /** @param {string} slug @returns {Readonly<Known>} */
   lesson(slug) {
-    return this.lessons.get(slug) ?? { step: "", reached: 0, room: null, answers: {}, hints: {}, done: [], finished: false, watched: false };
+    return (
+      this.lessons.get(slug) ?? {
+        step: "",
+        reached: 0,
+        room: null,
+        answers: {},
+        hints: {},
+        done: [],
+        finished: false,
+        watched: false,
+      }
+    );
   }
 
   /** @param {string} slug @param {(known: Readonly<Known>) => Partial<Known>} change */
@@ -135,11 +146,17 @@ function parse(text) {
   } catch {
     throw new ProgressError("progress.unreadable");
   }
-  if (!isObject(data) || !Number.isInteger(data.version) || !isObject(data.lessons)) throw new ProgressError("progress.other_file");
+  if (!isObject(data) || !Number.isInteger(data.version) || !isObject(data.lessons))
+    throw new ProgressError("progress.other_file");
   if (data.version > VERSION) throw new ProgressError("progress.newer");
   const lessons = new Map(Object.entries(data.lessons));
   if (data.version < 1 || !isAll(lessons)) throw new ProgressError("progress.other_file");
-  return new Map([...lessons].map(([slug, { step, reached, room, answers, hints = {}, done, finished, watched }]) => [slug, { step, reached, room, answers, hints, done, finished, watched: watched === true }]));
+  return new Map(
+    [...lessons].map(([slug, { step, reached, room, answers, hints = {}, done, finished, watched }]) => [
+      slug,
+      { step, reached, room, answers, hints, done, finished, watched: watched === true },
+    ]),
+  );
 }
 
 /** @param {Map<string, unknown>} lessons */

@@ -19,7 +19,10 @@ export class Puzzle {
   constructor(app, course) {
     this.app = app;
     this.course = course;
-    /** Whether the learner solved the puzzle in a room. `isOwn` is null while the page finds out. @type {{ room: string, isOwn: boolean | null }} */
+    /**
+     * Whether the learner solved the puzzle in a room. `isOwn` is null while the page finds out.
+     * @type {{ room: string, isOwn: boolean | null }}
+     */
     this.solution = { room: "", isOwn: null };
     this.board = make("div", "puzzle");
     this.board.tabIndex = -1;
@@ -35,13 +38,22 @@ export class Puzzle {
    */
   async usedIn(room) {
     const { allowed } = this.course.step;
-    const log = await fetchFrom(`r/${room}/log.jsonl`).then((answer) => (answer.ok ? answer.text() : null)).catch(() => null);
-    const entries = log?.trim().split("\n").slice(1).map((line) => JSON.parse(line));
-    return entries?.flatMap(({ command, actor, at_us }) => {
-      // The sliders send n, w, and r together, so the log has more settings than the action.
-      const action = allowed.flat().find((one) => matches(one, command)) ?? allowed.flat().find((one) => matches(command, one));
-      return action ? [{ command: action, actor, at_us }] : [];
-    }) ?? null;
+    const log = await fetchFrom(`r/${room}/log.jsonl`)
+      .then((answer) => (answer.ok ? answer.text() : null))
+      .catch(() => null);
+    const entries = log
+      ?.trim()
+      .split("\n")
+      .slice(1)
+      .map((line) => JSON.parse(line));
+    return (
+      entries?.flatMap(({ command, actor, at_us }) => {
+        // The sliders send n, w, and r together, so the log has more settings than the action.
+        const action =
+          allowed.flat().find((one) => matches(one, command)) ?? allowed.flat().find((one) => matches(command, one));
+        return action ? [{ command: action, actor, at_us }] : [];
+      }) ?? null
+    );
   }
 
   /**
@@ -52,7 +64,9 @@ export class Puzzle {
   async credit(isShowing) {
     const { app, course } = this;
     const { room, timeline } = app.run;
-    const solved_us = Math.max(...course.step.tasks.map((task) => timeline.at("goal", task, Infinity)?.done_us ?? Infinity));
+    const solved_us = Math.max(
+      ...course.step.tasks.map((task) => timeline.at("goal", task, Infinity)?.done_us ?? Infinity),
+    );
     if (isShowing) course.noteSolution(false);
     if (room === this.solution.room || solved_us === Infinity) return;
     const solution = (this.solution = /** @type {Puzzle["solution"]} */ ({ room, isOwn: null }));
@@ -81,13 +95,18 @@ export class Puzzle {
     return used < step.actions ? "" : say("puzzle.none_left");
   }
 
-  /** @param {Command[]} used the actions so far @param {boolean} mayAct @param {boolean} isBusy whether messages are in flight */
+  /**
+   * @param {Command[]} used the actions so far
+   * @param {boolean} mayAct
+   * @param {boolean} isBusy whether messages are in flight
+   */
   show(used, mayAct, isBusy) {
     const { step } = this.course;
     const isDone = this.course.isDone && this.solution.isOwn !== null;
     const left = step.actions - used.length;
     const slots = Array.from({ length: step.actions }, (_, i) => used[i]).filter((command) => command || !isDone);
-    const slot = (/** @type {Command | undefined} */ command) => (command ? html`<li class="slot">${labelOf([command])}</li>` : html`<li class="slot" aria-hidden="true"></li>`);
+    const slot = (/** @type {Command | undefined} */ command) =>
+      command ? html`<li class="slot">${labelOf([command])}</li>` : html`<li class="slot" aria-hidden="true"></li>`;
     const board = html`
       ${isDone || !mayAct || left <= 0 ? nothing : html`<div class="options" role="group" aria-label=${say("puzzle.options")}>${step.allowed.map((row) => this.row(row))}</div>`}
       <ol class="slots" aria-label=${say("puzzle.used")}>${slots.map(slot)}</ol>
@@ -97,7 +116,10 @@ export class Puzzle {
     const isNews = isDone && this.ending.some(({ hidden }) => hidden);
     for (const text of this.ending) text.hidden = !isDone;
     if (!isNews) return;
-    byId("lesson-said", HTMLElement).textContent = [this.title, ...this.ending.map(({ textContent }) => textContent)].join(" ");
+    byId("lesson-said", HTMLElement).textContent = [
+      this.title,
+      ...this.ending.map(({ textContent }) => textContent),
+    ].join(" ");
     this.ending.at(-1)?.scrollIntoView({ block: "nearest" });
   }
 
@@ -112,7 +134,9 @@ export class Puzzle {
       const send = (/** @type {MouseEvent} */ { detail }) => detail < 2 && !isUseless && app.actions.send(command);
       return html`<button class="button" type="button" aria-label=${label} aria-disabled=${isUseless} @click=${send}>${label.slice(shared.length)}</button>`;
     };
-    return shared ? html`<div class="option-row"><span>${shared}</span>${commands.map(option)}</div>` : commands.map(option);
+    return shared
+      ? html`<div class="option-row"><span>${shared}</span>${commands.map(option)}</div>`
+      : commands.map(option);
   }
 
   get title() {
@@ -126,7 +150,9 @@ export class Puzzle {
       return html`<p class="solved"><strong>${this.title}</strong> ${isNext ? html`<span class="soft">${say("puzzle.your_turn")}</span>` : nothing}</p>`;
     }
     const finished = [...this.course.progress.lessons.values()].filter((lesson) => lesson.finished).length;
-    const count = this.app.classroom ? nothing : html`<span class="soft">${say("puzzle.finished", {}, finished)}</span>`;
+    const count = this.app.classroom
+      ? nothing
+      : html`<span class="soft">${say("puzzle.finished", {}, finished)}</span>`;
     return html`<p class="solved"><span class="medal" aria-hidden="true">✓</span><strong>${this.title}</strong> ${count}</p>`;
   }
 }

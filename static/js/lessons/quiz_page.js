@@ -26,7 +26,8 @@
  * @property {string[]} hints
  * @property {boolean} home whether it stores the key
  *
- * @typedef {{ right: boolean, correct: string, why: Sentence, packed: string, from_us: number, to_us: number }} Feedback
+ * @typedef {{ right: boolean, correct: string, why: Sentence, packed: string, from_us: number, to_us: number }}
+ *   Feedback
  */
 import { html, keyed, nothing, render } from "lit";
 import { ReviewRecord } from "./quiz_record.js";
@@ -91,7 +92,9 @@ async function answer() {
 
 /** @param {"question" | "answer"} what @param {Record<string, string | number>} wanted @returns {Promise<any>} */
 async function request(what, wanted) {
-  const parameters = new URLSearchParams(Object.entries({ seed, ...wanted }).map(([name, value]) => [name, String(value)]));
+  const parameters = new URLSearchParams(
+    Object.entries({ seed, ...wanted }).map(([name, value]) => [name, String(value)]),
+  );
   const response = await fetchFrom(`lessons/review/${what}?${parameters}`);
   if (!response.ok) throw new Error(response.statusText);
   return response.json();
@@ -121,7 +124,9 @@ function draw() {
     html`<li class=${i + 1 === question?.number ? "current" : ""} ?data-level-up=${i && level !== levels[i - 1]} data-judged=${judged(given[i]?.right)}></li>`;
   const where = question
     ? html`${say(practice.length ? "review.practice" : "review.of", { number: question.number, count })} · <strong>${say(`review.level.${levels[question.number - 1]}`)}</strong>`
-    : isDone ? "" : say("review.loading");
+    : isDone
+      ? ""
+      : say("review.loading");
   const page = html`
     <p class="lead" id="about" ?data-started=${given.length}>${say("review.about")}</p>
     <div class="review-steps">
@@ -218,14 +223,18 @@ function verdict({ right, correct, why }, choices) {
 /** The run. It plays up to the moment that shows the answer. @param {Feedback} feedback */
 function run({ packed, from_us, to_us }) {
   const speed = Math.min(1, Math.max(SPEED_MIN, (to_us - from_us) / 1e6 / RUN_S));
-  const player = keepLanguage(`embed?speed=${Number(speed.toPrecision(3))}&from=${from_us / 1000}&to=${to_us / 1000}#${packed}`);
+  const player = keepLanguage(
+    `embed?speed=${Number(speed.toPrecision(3))}&from=${from_us / 1000}&to=${to_us / 1000}#${packed}`,
+  );
   return html`<iframe class="review-run" id="run" title=${say("review.watched")} src=${player}></iframe>`;
 }
 
 /** @param {string} slug @param {string} [style] */
 function lessonLink(slug, style = "") {
   const lesson = lessons.find((one) => one.slug === slug);
-  return lesson ? html`<a class=${style} href=${keepLanguage(`lessons/${slug}`)}>${say("review.from_lesson", { number: lesson.number, title: lesson.title })}</a>` : nothing;
+  return lesson
+    ? html`<a class=${style} href=${keepLanguage(`lessons/${slug}`)}>${say("review.from_lesson", { number: lesson.number, title: lesson.title })}</a>`
+    : nothing;
 }
 
 /** The score, the streaks, and the lessons to look at again. */
@@ -264,7 +273,11 @@ function result() {
 function sharing() {
   const { given, right } = record;
   const marks = given.map((one) => (one.right ? "✓" : "✗")).join("");
-  const text = [say("review.shared", { of: count }, right), marks, keepLanguage(`lessons/review?seed=${seed}&beat=${right}`)].join("\n");
+  const text = [
+    say("review.shared", { of: count }, right),
+    marks,
+    keepLanguage(`lessons/review?seed=${seed}&beat=${right}`),
+  ].join("\n");
   // Closing the system's dialog rejects the promise.
   const share = () => navigator.share({ text }).catch(() => {});
   return html`<div class="review-share">

@@ -94,7 +94,8 @@ export function reviewsKept() {
 /** Import results from a file, if they include more quizzes than this browser's. @param {unknown} there */
 export function takeReviews(there) {
   const here = reviewsKept();
-  if (isKept(there) && there.taken > (here?.taken ?? 0)) keep(KEY, JSON.stringify({ ...there, best: Math.max(there.best, here?.best ?? 0) }));
+  if (isKept(there) && there.taken > (here?.taken ?? 0))
+    keep(KEY, JSON.stringify({ ...there, best: Math.max(there.best, here?.best ?? 0) }));
 }
 
 export function forgetReviews() {
@@ -103,11 +104,27 @@ export function forgetReviews() {
 
 /** @param {any} data @returns {data is Kept} */
 function isKept(data) {
-  if (data?.version !== VERSION || !isCount(data.taken) || !isCount(data.best) || typeof data.lessons !== "object" || !data.lessons) return false;
+  if (
+    data?.version !== VERSION ||
+    !isCount(data.taken) ||
+    !isCount(data.best) ||
+    typeof data.lessons !== "object" ||
+    !data.lessons
+  )
+    return false;
   const { days = { last: 0, count: 0 }, recent = [] } = data;
-  if (!isCount(days?.last) || !isCount(days.count) || !Array.isArray(recent) || !recent.every((quiz) => isGiven(quiz?.given))) return false;
+  if (
+    !isCount(days?.last) ||
+    !isCount(days.count) ||
+    !Array.isArray(recent) ||
+    !recent.every((quiz) => isGiven(quiz?.given))
+  )
+    return false;
   const tallies = Object.entries(data.lessons);
-  return tallies.length <= LESSONS_MAX && tallies.every(([slug, tally]) => SLUG.test(slug) && isCount(tally?.right) && isCount(tally?.asked));
+  return (
+    tallies.length <= LESSONS_MAX &&
+    tallies.every(([slug, tally]) => SLUG.test(slug) && isCount(tally?.right) && isCount(tally?.asked))
+  );
 }
 
 /** @param {any} data @returns {data is Given[]} */

@@ -55,7 +55,10 @@ function note(id) {
   box.setAttribute("role", "note");
   // There's no room for the glossary in an embedded page.
   const target = "embedded" in document.body.dataset ? "_blank" : nothing;
-  render(html`<p><strong>${say(`term.${id}.word`)}</strong> ${say(`term.${id}.means`)} <a href=${urlOf(`glossary#${id}`)} target=${target} rel="noopener">${say("glossary.open")}</a></p>`, box);
+  render(
+    html`<p><strong>${say(`term.${id}.word`)}</strong> ${say(`term.${id}.means`)} <a href=${urlOf(`glossary#${id}`)} target=${target} rel="noopener">${say("glossary.open")}</a></p>`,
+    box,
+  );
   return box;
 }
 

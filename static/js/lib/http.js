@@ -1,6 +1,6 @@
 /**
- * Requests and links to the server, with the page's language and, in a class, the access token. All of them take a path of
- * the site (urls.js).
+ * Requests and links to the server, with the page's language and, in a class, the access token. All of them take a path
+ * of the site (urls.js).
  */
 import { urlOf } from "./urls.js";
 
@@ -23,7 +23,10 @@ export function useEngine(local) {
 /** @param {string} path @param {RequestInit} [request] */
 export function fetchFrom(path, request) {
   if (engine) return engine.fetch(path, request);
-  return fetch(withLanguage(path, document.documentElement.lang), key === null ? request : { ...request, headers: { ...request?.headers, Authorization: `Bearer ${key}` } });
+  return fetch(
+    withLanguage(path, document.documentElement.lang),
+    key === null ? request : { ...request, headers: { ...request?.headers, Authorization: `Bearer ${key}` } },
+  );
 }
 
 /**
@@ -43,12 +46,16 @@ export async function fetchAnswer(path, request) {
 
 /** Post an object and return the answer. @param {string} path @param {object} body */
 export function send(path, body) {
-  return fetchAnswer(path, { method: "POST", headers: { "Content-Type": "application/json", Accept: "application/json" }, body: JSON.stringify(body) });
+  return fetchAnswer(path, {
+    method: "POST",
+    headers: { "Content-Type": "application/json", Accept: "application/json" },
+    body: JSON.stringify(body),
+  });
 }
 
 /**
- * Return the full URL of a page, with the language in this page's address, if any. So a page shared in one language stays
- * in it.
+ * Return the full URL of a page, with the language in this page's address, if any. So a page shared in one language
+ * stays in it.
  * @param {string} path
  */
 export function keepLanguage(path) {

@@ -1,6 +1,10 @@
 /** Style sheets for parts that are loaded later. */
 
-/** Add a sheet from static/css, and wait until it has loaded or failed. @param {string} name @returns {Promise<unknown>} */
+/**
+ * Add a sheet from static/css, and wait until it has loaded or failed.
+ * @param {string} name
+ * @returns {Promise<unknown>}
+ */
 export function loadStyles(name) {
   const link = document.createElement("link");
   link.rel = "stylesheet";

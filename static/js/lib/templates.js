@@ -1,8 +1,8 @@
 /**
  * What most cards are made of: facts, tables, and disclosures, as lit-html templates.
  *
- * Bind text, attributes, and events in the template. `null` makes an attribute empty, and only `nothing` removes it. Put
- * `keyed(id, …)` around a form that is for another thing now, or it keeps the text that was typed for the last one.
+ * Bind text, attributes, and events in the template. `null` makes an attribute empty, and only `nothing` removes it.
+ * Put `keyed(id, …)` around a form that is for another thing now, or it keeps the text that was typed for the last one.
  *
  * @import { ElementPart, TemplateResult } from "lit"
  * @typedef {{ name: string, text: string, onClick?: () => void }} Fact text "": hidden; onClick makes the text a button
@@ -10,7 +10,8 @@
 import { Directive, directive, html, noChange, nothing, render, repeat } from "lit";
 
 /**
- * Render a template into an element. If the focused element was moved or removed, focus it again, or the element itself.
+ * Render a template into an element. If the focused element was moved or removed, focus it again, or the element
+ * itself.
  * @param {unknown} template
  * @param {HTMLElement} root
  */
@@ -18,14 +19,19 @@ export function show(template, root) {
   const focused = /** @type {HTMLElement | null} */ (document.activeElement);
   const wasInside = root.contains(focused);
   render(template, root);
-  if (wasInside && focused !== document.activeElement) (root.contains(focused) ? focused : root)?.focus({ preventScroll: true });
+  if (wasInside && focused !== document.activeElement)
+    (root.contains(focused) ? focused : root)?.focus({ preventScroll: true });
 }
 
 /** @param {Fact[]} all */
 export function facts(all) {
   const row = (/** @type {Fact} */ { name, text, onClick }) =>
     html`<div><dt>${name}</dt><dd>${onClick ? html`<button class="to" type="button" @click=${onClick}>${text}</button>` : text}</dd></div>`;
-  return html`<dl class="facts">${repeat(all.filter(({ text }) => text), ({ name }) => name, row)}</dl>`;
+  return html`<dl class="facts">${repeat(
+    all.filter(({ text }) => text),
+    ({ name }) => name,
+    row,
+  )}</dl>`;
 }
 
 /**
@@ -76,7 +82,10 @@ export const share = directive(
   },
 );
 
-/** `<input ${unlessTyped("5")}>` sets the field's value to 5, unless it or its form has the focus: someone may be typing. */
+/**
+ * `<input ${unlessTyped("5")}>` sets the field's value to 5, unless it or its form has the focus: someone may be
+ * typing.
+ */
 export const unlessTyped = directive(
   class extends Directive {
     render(/** @type {string} */ _value) {

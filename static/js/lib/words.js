@@ -63,11 +63,14 @@ export function milliseconds(us) {
 /** @param {string} name @param {string | number | undefined} value */
 function show(name, value) {
   if (value === undefined) return `{${name}}`;
-  return name.endsWith("_us") && typeof value === "number" ? `${Number((value / 1000).toPrecision(3))} ms` : isolated(String(value));
+  return name.endsWith("_us") && typeof value === "number"
+    ? `${Number((value / 1000).toPrecision(3))} ms`
+    : isolated(String(value));
 }
 
 /** Keep Hebrew or Arabic text from changing the order of the words and numbers around it. @param {string} text */
-export const isolated = (text) => (RIGHT_TO_LEFT.test(text) && !text.startsWith("\u2068") ? `\u2068${text}\u2069` : text);
+export const isolated = (text) =>
+  RIGHT_TO_LEFT.test(text) && !text.startsWith("\u2068") ? `\u2068${text}\u2069` : text;
 
 /** Join names, as in "a, b, and c". @param {readonly string[]} names */
 export const listed = (names) => new Intl.ListFormat(document.documentElement.lang).format(names.map(isolated));

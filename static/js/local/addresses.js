@@ -1,6 +1,6 @@
 /**
- * Addresses on a host of static files. Each page is a folder, and all rooms share one page, so `r/ID` becomes `r/?id=ID`.
- * The host ignores parameters and cookies, so the page reads them.
+ * Addresses on a host of static files. Each page is a folder, and all rooms share one page, so `r/ID` becomes
+ * `r/?id=ID`. The host ignores parameters and cookies, so the page reads them.
  */
 import { keep, recall } from "../lib/storage.js";
 import { addresses } from "../lib/urls.js";
@@ -12,7 +12,8 @@ const QUIZ_SEED_MAX = 10 ** 9;
 
 /** @param {URL} home the home page in this language @returns {typeof addresses} */
 export function folderAddresses(home) {
-  const pathOf = (/** @type {URL | Location} */ { pathname }) => pathname.slice(home.pathname.length).replace(/\/?(index\.html)?$/, "");
+  const pathOf = (/** @type {URL | Location} */ { pathname }) =>
+    pathname.slice(home.pathname.length).replace(/\/?(index\.html)?$/, "");
   return {
     url(path) {
       const url = new URL(path, home);
@@ -35,21 +36,27 @@ export function readQuery(boot) {
   boot.seed = integer("seed", Number.MAX_SAFE_INTEGER) ?? boot.seed;
   if (boot.review) {
     const [random = 0] = crypto.getRandomValues(new Uint32Array(1));
-    Object.assign(boot.review, { seed: integer("seed", QUIZ_SEED_MAX), beat: integer("beat", boot.review.levels.length), next_seed: random % QUIZ_SEED_MAX, wall_ms: performance.timeOrigin });
+    Object.assign(boot.review, {
+      seed: integer("seed", QUIZ_SEED_MAX),
+      beat: integer("beat", boot.review.levels.length),
+      next_seed: random % QUIZ_SEED_MAX,
+      wall_ms: performance.timeOrigin,
+    });
   }
   return boot;
 }
 
 /**
- * Go to this page in the visitor's language, and return whether that's another one. `?lang=` decides, and is remembered.
- * Then comes the language's folder, then the earlier choice, then the browser's settings.
+ * Go to this page in the visitor's language, and return whether that's another one. `?lang=` decides, and is
+ * remembered. Then comes the language's folder, then the earlier choice, then the browser's settings.
  * @param {string[]} languages
  * @param {URL} home the home page in this language
  * @param {URL} root the home page in English
  */
 export function switchesLanguage(languages, home, root) {
   const { lang } = document.documentElement;
-  const urlIn = (/** @type {string} */ code) => new URL(`${root}${code === "en" ? "" : `${code}/`}${location.href.slice(home.href.length)}`);
+  const urlIn = (/** @type {string} */ code) =>
+    new URL(`${root}${code === "en" ? "" : `${code}/`}${location.href.slice(home.href.length)}`);
   for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll("a[hreflang]"))) {
     // The address may have got a room since the page was loaded.
     link.addEventListener("click", () => {
@@ -59,7 +66,8 @@ export function switchesLanguage(languages, home, root) {
     });
   }
   const asked = parameter("lang");
-  const preferred = lang === "en" ? [recall(LANGUAGE), ...navigator.languages.flatMap((code) => [code, code.split("-")[0]])] : [];
+  const preferred =
+    lang === "en" ? [recall(LANGUAGE), ...navigator.languages.flatMap((code) => [code, code.split("-")[0]])] : [];
   const chosen = [asked, ...preferred].find((code) => code && languages.includes(code)) ?? lang;
   if (chosen === asked) keep(LANGUAGE, asked);
   if (chosen !== lang) location.replace(urlIn(chosen));

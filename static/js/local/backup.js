@@ -17,7 +17,8 @@ export async function exportRooms() {
 /**
  * Add the rooms of a file. If a room was continued in both places, the file's run becomes another sandbox.
  * @param {any} file what `exportRooms` returned
- * @returns {Promise<number | null>} how many rooms are new or longer; null: the file is invalid, and nothing has changed
+ * @returns {Promise<number | null>} how many rooms are new or longer; null: the file is invalid, and nothing has
+ *   changed
  */
 export async function importRooms({ rooms = [], sandboxes = [] }) {
   if (!Array.isArray(rooms) || !rooms.every(isRoom) || !Array.isArray(sandboxes)) return null;

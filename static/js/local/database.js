@@ -11,7 +11,8 @@ let opened;
 
 function open() {
   const request = indexedDB.open("quorumscope", 1);
-  request.onupgradeneeded = () => request.result.createObjectStore(ROOMS, { keyPath: "id" }).createIndex("tree", "tree");
+  request.onupgradeneeded = () =>
+    request.result.createObjectStore(ROOMS, { keyPath: "id" }).createIndex("tree", "tree");
   return resultOf(request);
 }
 
@@ -25,11 +26,18 @@ export async function transaction(work) {
   // Don't block a newer version in another tab.
   database.onversionchange = () => database.close();
   const begun = database.transaction(ROOMS, "readwrite");
-  const saved = new Promise((resolve, reject) => Object.assign(begun, { oncomplete: resolve, onabort: () => reject(begun.error) }));
+  const saved = new Promise((resolve, reject) =>
+    Object.assign(begun, { oncomplete: resolve, onabort: () => reject(begun.error) }),
+  );
   return (await Promise.all([work(begun.objectStore(ROOMS)), saved]))[0];
 }
 
-/** Return all rooms in the branch trees of some rooms. @param {IDBObjectStore} store @param {string[]} ids @returns {Promise<RoomRecord[]>} */
+/**
+ * Return all rooms in the branch trees of some rooms.
+ * @param {IDBObjectStore} store
+ * @param {string[]} ids
+ * @returns {Promise<RoomRecord[]>}
+ */
 export async function treesOf(store, ids) {
   const rooms = await Promise.all(ids.map((id) => resultOf(store.get(id))));
   const trees = new Set(rooms.flatMap((room) => room?.tree ?? []));

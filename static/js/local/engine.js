@@ -8,7 +8,9 @@ import { findSnapshot } from "./snapshot.js";
 
 /** Each worker takes about 100 MB. */
 const JOB_WORKERS = 2;
-/** Only ending its worker stops a job. A new one takes about this long to start, so give the job that time to finish. */
+/**
+ * Only ending its worker stops a job. A new one takes about this long to start, so give the job that time to finish.
+ */
 const CANCEL_MS = 1000;
 
 /** It sends the event `unsaved` if rooms can't be stored. */
@@ -57,7 +59,10 @@ export class LocalEngine extends EventTarget {
     return new LocalSocket(this);
   }
 
-  /** Add a room from elsewhere, so that viewers can join it. @param {object} room a SavedRoom (webapp/browser/memory_logs.py) */
+  /**
+   * Add a room from elsewhere, so that viewers can join it.
+   * @param {object} room a SavedRoom (webapp/browser/memory_logs.py)
+   */
   restore(room) {
     return this.start().call(["restore", JSON.stringify(room)]);
   }
@@ -172,7 +177,11 @@ class LocalSocket {
 
   /** @param {string} event @param {Record<string, any>} request */
   async emitWithAck(event, request) {
-    return JSON.parse(await this.engine.start().call(["ask", request.room, this.number, this.engine.language, event, JSON.stringify(request)]));
+    return JSON.parse(
+      await this.engine
+        .start()
+        .call(["ask", request.room, this.number, this.engine.language, event, JSON.stringify(request)]),
+    );
   }
 }
 

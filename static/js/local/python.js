@@ -4,7 +4,10 @@ import { deleteSnapshot, findSnapshot, readSnapshot, saveSnapshot } from "./snap
 /** The unit of a tar file. */
 const BLOCK = 512;
 const FOLDER = "lib";
-/** How many of Pyodide's own objects a snapshot refers to. The others belong to its event loop, which the runtime leaves out. */
+/**
+ * How many of Pyodide's own objects a snapshot refers to. The others belong to its event loop, which the runtime leaves
+ * out.
+ */
 const SNAPSHOT_OBJECTS = 3;
 
 /**
@@ -13,9 +16,11 @@ const SNAPSHOT_OBJECTS = 3;
  */
 export async function startPython(runtime) {
   const snapshot = await findSnapshot(runtime);
-  const restored = snapshot && (await load(runtime, { _loadSnapshot: readSnapshot(snapshot) }).catch(() => deleteSnapshot(runtime)));
+  const restored =
+    snapshot && (await load(runtime, { _loadSnapshot: readSnapshot(snapshot) }).catch(() => deleteSnapshot(runtime)));
   const python = restored ?? (await load(runtime));
-  const save = (/** @type {string} */ name, /** @type {string} */ path) => python.FS.writeFile(path, download(runtime + name));
+  const save = (/** @type {string} */ name, /** @type {string} */ path) =>
+    python.FS.writeFile(path, download(runtime + name));
   return { python, read: python.pyimport("webapp.browser.archives").Archives(save).read };
 }
 
@@ -37,19 +42,25 @@ function load(runtime, more) {
     // Pyodide would only ask for its largest file after its scripts have run.
     const wasm = WebAssembly.compileStreaming(fetch(`${runtime}pyodide.wasm`));
     WebAssembly.instantiateStreaming = (_, imports) => {
-      const result = wasm.then(async (module) => ({ module, instance: await WebAssembly.instantiate(module, imports) }));
+      const result = wasm.then(async (module) => ({
+        module,
+        instance: await WebAssembly.instantiate(module, imports),
+      }));
       result.catch(reject);
       return result;
     };
     const emscripten = import(`${runtime}pyodide.asm.js`);
-    const archive = fetch(`${runtime}start.bin`).then(({ body }) => new Response(body?.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer());
+    const archive = fetch(`${runtime}start.bin`).then(({ body }) =>
+      new Response(body?.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer(),
+    );
     const options = {
       ...more,
       indexURL: runtime,
       env: { PYTHONPATH: FOLDER },
       fsInit: async (/** @type {any} */ files) => unpack(new Uint8Array(await archive), files),
       async createPyodideModule(/** @type {any} */ settings) {
-        // A snapshot points into msgspec's library. If it's linked before Python starts, it's at the same address every time.
+        // A snapshot points into msgspec's library. If it's linked before Python starts, it's at the same address every
+        // time.
         settings.dynamicLibraries = [`${settings.API.config.env.HOME}/${FOLDER}/msgspec/_core.so`];
         settings.locateFile = () => `${runtime}msgspec.wasm`;
         const module = await (await emscripten).default(settings);
@@ -58,10 +69,12 @@ function load(runtime, more) {
         return module;
       },
     };
-    import(`${runtime}pyodide.js`).then(({ loadPyodide }) => loadPyodide(options)).then((python) => {
-      onunhandledrejection = null;
-      resolve(python);
-    }, reject);
+    import(`${runtime}pyodide.js`)
+      .then(({ loadPyodide }) => loadPyodide(options))
+      .then((python) => {
+        onunhandledrejection = null;
+        resolve(python);
+      }, reject);
   });
 }
 

@@ -5,7 +5,10 @@
  * older caches stay until these tabs are gone.
  */
 const worker = /** @type {any} */ (self);
-/** `folders` have a hash of their content in their name. @type {{ version: string, folders: string[], paths: string[] }} */
+/**
+ * `folders` have a hash of their content in their name.
+ * @type {{ version: string, folders: string[], paths: string[] }}
+ */
 const { version, folders, paths } = worker.site;
 /** @type {string} */
 const scope = worker.registration.scope;
@@ -23,10 +26,14 @@ worker.onfetch = (/** @type {any} */ event) => {
   const { request } = event;
   if (request.method !== "GET" || !request.url.startsWith(scope)) return;
   const path = request.url.slice(scope.length).replace(/(index\.html)?([?#].*)?$/, "");
-  const answerFrom = (/** @type {string=} */ cacheName) => event.respondWith(caches.match(scope + path, { cacheName, ignoreVary: true }).then((found) => found ?? fetch(request)));
+  const answerFrom = (/** @type {string=} */ cacheName) =>
+    event.respondWith(
+      caches.match(scope + path, { cacheName, ignoreVary: true }).then((found) => found ?? fetch(request)),
+    );
   if (VERSIONED.test(path)) answerFrom(undefined);
   else if (paths.includes(path)) answerFrom(CACHE);
-  else if (paths.includes(`${path}/`)) event.respondWith(Response.redirect(`${scope}${path}/${new URL(request.url).search}`));
+  else if (paths.includes(`${path}/`))
+    event.respondWith(Response.redirect(`${scope}${path}/${new URL(request.url).search}`));
   if (request.mode === "navigate") event.waitUntil(deleteOlder());
 };
 
@@ -46,10 +53,13 @@ async function install() {
 /** @param {string} path */
 async function load(path) {
   const url = scope + path;
-  const response = VERSIONED.test(path) ? ((await caches.match(url)) ?? (await fetch(url, { cache: "force-cache" }))) : await fetch(url, { cache: "reload" });
+  const response = VERSIONED.test(path)
+    ? ((await caches.match(url)) ?? (await fetch(url, { cache: "force-cache" })))
+    : await fetch(url, { cache: "reload" });
   // During an upload, the host may still have pages of another version.
   const page = path.includes(".") ? null : await response.clone().text();
-  if (!response.ok || response.redirected || folders.some((folder) => page?.includes(folder) === false)) throw new Error(`${url} is missing or out of date`);
+  if (!response.ok || response.redirected || folders.some((folder) => page?.includes(folder) === false))
+    throw new Error(`${url} is missing or out of date`);
   return response;
 }
 
@@ -62,7 +72,8 @@ async function takeOver() {
 async function deleteOlder() {
   const handover = await (await caches.match(HANDOVER, { cacheName: CACHE }))?.json();
   // The version that's being installed may be an older one again.
-  if (!handover || worker.registration.installing || (await openTabs()).some((tab) => handover.tabs.includes(tab))) return;
+  if (!handover || worker.registration.installing || (await openTabs()).some((tab) => handover.tabs.includes(tab)))
+    return;
   await Promise.all(handover.older.map((/** @type {string} */ name) => caches.delete(name)));
   await (await caches.open(CACHE)).delete(HANDOVER);
 }

@@ -29,7 +29,10 @@ export async function readSnapshot(stored) {
 
 /** @param {string} runtime @param {Uint8Array<ArrayBuffer>} snapshot */
 export async function saveSnapshot(runtime, snapshot) {
-  await (await caches.open(CACHE)).put(keyOf(runtime), new Response(snapshot, { headers: { ETag: versionOf(runtime), Checksum: await checksum(snapshot) } }));
+  await (await caches.open(CACHE)).put(
+    keyOf(runtime),
+    new Response(snapshot, { headers: { ETag: versionOf(runtime), Checksum: await checksum(snapshot) } }),
+  );
 }
 
 /** @param {string} runtime */

@@ -43,7 +43,8 @@ const CALLS = {
     if (persist) transaction(async () => {}).catch(() => {});
     const started = await startPython(runtime);
     python = started.python;
-    const emit = (/** @type {number} */ viewer, /** @type {string} */ event, /** @type {string} */ json) => postMessage({ viewer, event, json });
+    const emit = (/** @type {number} */ viewer, /** @type {string} */ event, /** @type {string} */ json) =>
+      postMessage({ viewer, event, json });
     host = python.pyimport("webapp.browser.host").BrowserHost(started.read, emit);
     // The runtime starts without garbage collection, because importing makes no garbage.
     const gc = python.pyimport("gc");
@@ -64,14 +65,21 @@ const CALLS = {
     return answer;
   },
 
-  /** @param {unknown} room @param {string} language @param {string} method @param {string} path @param {Uint8Array} body */
+  /**
+   * @param {unknown} room
+   * @param {string} language
+   * @param {string} method
+   * @param {string} path
+   * @param {Uint8Array} body
+   */
   async fetch(room, language, method, path, body) {
     if (room) await withRooms(room);
     return fetching().fetch(host, language, method, path, python.toPy(body), respond);
   },
 
   snapshot: takeSnapshot,
-  stream: (/** @type {string} */ language, /** @type {string} */ job) => fetching().stream(host, language, job, respond),
+  stream: (/** @type {string} */ language, /** @type {string} */ job) =>
+    fetching().stream(host, language, job, respond),
   restore: (/** @type {string} */ json) => host.restore(json),
   disconnect: (/** @type {number} */ viewer) => host.disconnect(viewer),
 };

@@ -31,30 +31,48 @@ export function what({ client, type, key, value }) {
   return say(`operation.${type}`, { client, key, value: value ?? "" });
 }
 
-/** Return the value of a record or a read, or all its siblings. @param {Pick<OperationState, "value" | "siblings">} state */
+/**
+ * Return the value of a record or a read, or all its siblings.
+ * @param {Pick<OperationState, "value" | "siblings">} state
+ */
 export function valuesOf({ value, siblings }) {
   return siblings.length > 1 ? siblings.map((sibling) => isolated(sibling.value)).join(" / ") : (value ?? "–");
 }
 
-/** Return the outcome to show. A read of old data is OK only for its client. @param {Timeline} timeline @param {string} id @param {OperationState} state */
+/**
+ * Return the outcome to show. A read of old data is OK only for its client.
+ * @param {Timeline} timeline
+ * @param {string} id
+ * @param {OperationState} state
+ */
 export function outcomeOf(timeline, id, { outcome }) {
   const old = outcome === "ok" && timeline.at("stale_read", id, Infinity);
   return old ? (old.reason === "inversion" ? "inversion" : "stale") : outcome;
 }
 
-/** Say what a stale read returned, and what it missed; "": it isn't one. @param {Timeline} timeline @param {string} id @param {number} at_us */
+/**
+ * Say what a stale read returned, and what it missed; "": it isn't one.
+ * @param {Timeline} timeline
+ * @param {string} id
+ * @param {number} at_us
+ */
 export function staleText(timeline, id, at_us) {
   const stale = timeline.at("stale_read", id, at_us);
   const read = stale && timeline.at("operation", id, at_us);
   if (!stale || !read) return "";
   const facts = { reader: read.client, key: read.key, value: valuesOf(read), client: stale.client, newer: stale.value };
-  if (stale.reason === "inversion") return say(read.value === null ? "stale.inversion_empty" : "stale.inversion", facts);
+  if (stale.reason === "inversion")
+    return say(read.value === null ? "stale.inversion_empty" : "stale.inversion", facts);
   return say(read.value === null ? "stale.missed_empty" : "stale.missed", facts);
 }
 
 const RESULTS = new Set(["read_ok", "read_empty", "read_siblings", "told_ok", "told_empty"]);
 
-/** Return the stale read whose result a line of the log reports, or "". @param {Timeline} timeline @param {Line} line */
+/**
+ * Return the stale read whose result a line of the log reports, or "".
+ * @param {Timeline} timeline
+ * @param {Line} line
+ */
 export function staleReadIn(timeline, { note, at_us }) {
   const id = String(note.facts.operation);
   return RESULTS.has(note.code) && timeline.at("stale_read", id, at_us) ? id : "";
@@ -84,7 +102,10 @@ export function count({ type }, asked) {
 
 /** Name the coordinator, and how many attempts the operation took. @param {OperationState} state */
 export function through({ via, attempt }) {
-  return [...(via ? [say("operation.via", { node: via })] : []), ...(attempt > 1 ? [say("operation.attempt", { attempt })] : [])].join(" · ");
+  return [
+    ...(via ? [say("operation.via", { node: via })] : []),
+    ...(attempt > 1 ? [say("operation.attempt", { attempt })] : []),
+  ].join(" · ");
 }
 
 /**
@@ -130,7 +151,8 @@ function found({ value, version, siblings }, winner) {
  */
 export function cost(state, messages, trips, isLed) {
   const parts = [];
-  if (messages !== null) parts.push(say(isLed && state.type === "write" ? "cost.messages_led" : "cost.messages", {}, messages));
+  if (messages !== null)
+    parts.push(say(isLed && state.type === "write" ? "cost.messages_led" : "cost.messages", {}, messages));
   parts.push(say("cost.trips", {}, trips));
   if (state.responded_us !== null) parts.push(`${milliseconds(state.responded_us - state.invoked_us)} ms`);
   return parts.join(" · ");

@@ -82,7 +82,10 @@ function breathe() {
 
 /** The cluster on screen and its comparison cluster, if any: the live frames, and the history before them. */
 export class Run {
-  /** @param {(refusal?: string) => void} onHistory called when the history has arrived, or with the limit that it exceeds */
+  /**
+   * @param {(refusal?: string) => void} onHistory called when the history has arrived, or with the limit that it
+   *   exceeds
+   */
   constructor(onHistory) {
     this.onHistory = onHistory;
     this.room = "";
@@ -121,7 +124,8 @@ export class Run {
     if (!isWanted()) return;
     if (found) this.earlier = { from_us: found.timeline.from_us, until_us, timeline: found.timeline, twin: found.twin };
     // Treat a part that doesn't load as deleted.
-    if (!found || found.timeline.from_us > at_us) this.starts_us = Math.max(this.starts_us, found?.timeline.from_us ?? timeline.from_us);
+    if (!found || found.timeline.from_us > at_us)
+      this.starts_us = Math.max(this.starts_us, found?.timeline.from_us ?? timeline.from_us);
     this.onHistory();
   }
 
@@ -164,10 +168,11 @@ export class Run {
     const isWanted = () => stay === this.stay;
     const path = `r/${frame.room}/history?seq=${frame.seq}&until=${frame.now_us}`;
     let refusal = "";
-    const load = () => history(path, undefined, isWanted).catch((error) => {
-      if (OVER_LIMIT.has(error.cause?.code)) refusal = error.message;
-      return null;
-    });
+    const load = () =>
+      history(path, undefined, isWanted).catch((error) => {
+        if (OVER_LIMIT.has(error.cause?.code)) refusal = error.message;
+        return null;
+      });
     let found = await load();
     for (const wait_ms of RETRY_MS) {
       if (found || refusal || !isWanted()) break;

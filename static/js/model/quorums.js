@@ -18,7 +18,8 @@
  *
  * @typedef {[id: string, state: OperationState]} Entry
  *
- * @typedef {"saw" | "missed" | "outranked" | "inversion" | "concurrent" | "newer" | "beside" | "other" | "pending" | "unanswered"} Relation
+ * @typedef {"saw" | "missed" | "outranked" | "inversion" | "concurrent" | "newer" | "beside" | "other" | "pending" |
+ *   "unanswered"} Relation
  * @typedef {{ write: Entry, read: Entry, relation: Relation }} Pair a write and a read of the same key
  *
  * @typedef {"asked" | "yes" | "late" | "no" | "wrote" | "read" | "both"} Part a node's part in an operation; late: it
@@ -50,7 +51,13 @@ import { compare } from "./scene.js";
 const LOOKED_THROUGH = 500;
 const OFFERED = 12;
 
-/** @param {Timeline} timeline @param {string} id @param {OperationState} state @param {number} at_us @returns {Asking} */
+/**
+ * @param {Timeline} timeline
+ * @param {string} id
+ * @param {OperationState} state
+ * @param {number} at_us
+ * @returns {Asking}
+ */
 export function asking(timeline, id, state, at_us) {
   const name = `${id}@${state.via}`;
   const coordination = state.via ? timeline.at("coordination", name, at_us) : null;
@@ -61,7 +68,11 @@ export function asking(timeline, id, state, at_us) {
   return { ...coordination, by: state.via, timely, ended_us: ended && ended.at_us <= at_us ? ended.at_us : Infinity };
 }
 
-/** Return true if an answer arrived after the outcome. @param {Asking} asked @param {Asking["answers"][number]} answer */
+/**
+ * Return true if an answer arrived after the outcome.
+ * @param {Asking} asked
+ * @param {Asking["answers"][number]} answer
+ */
 function isLate({ answers, timely, ended_us }, answer) {
   return answer.at_us > ended_us || answers.indexOf(answer) >= timely;
 }
@@ -72,7 +83,9 @@ function isLate({ answers, timely, ended_us }, answer) {
  */
 export function counted({ answers, round }, type) {
   // Replies belong to the read's first round. In the second one, the read writes the result back.
-  return answers.filter((answer) => (type === "write" ? answer.says === "ack" && answer.round === round : answer.says === "value"));
+  return answers.filter((answer) =>
+    type === "write" ? answer.says === "ack" && answer.round === round : answer.says === "value",
+  );
 }
 
 /** Return the node whose reply gave a read its value. @param {OperationState} state @param {Asking} asked */
@@ -80,7 +93,9 @@ export function winnerOf(state, asked) {
   if (state.version === null) return null;
   if (!asked.by) return state.winner;
   const { version } = state;
-  return counted(asked, "read").find((answer) => answer.version && compare(answer.version, version) === 0)?.node ?? null;
+  return (
+    counted(asked, "read").find((answer) => answer.version && compare(answer.version, version) === 0)?.node ?? null
+  );
 }
 
 /**
@@ -92,7 +107,9 @@ export function winnerOf(state, asked) {
 export function pairs(timeline, id, state, at_us) {
   // Only earlier writes matter for a read, and many operations may have followed it.
   const until_us = state.type === "read" ? state.invoked_us : at_us;
-  const others = timeline.operationsBy(until_us, LOOKED_THROUGH).filter(([, other]) => other.key === state.key && other.type !== state.type);
+  const others = timeline
+    .operationsBy(until_us, LOOKED_THROUGH)
+    .filter(([, other]) => other.key === state.key && other.type !== state.type);
   const ordered = timeline.at("cluster", "cluster", at_us)?.versions !== "vector";
   if (state.type === "write") {
     return others
@@ -174,7 +191,14 @@ export function overlap(timeline, { write: [writeId, write], read: [readId, read
   const gets = asking(timeline, readId, read, at_us);
   const [atWrite, atRead] = [write, read].map((operation) => timeline.at("cluster", "cluster", operation.invoked_us));
   const n = Math.max(atWrite?.n ?? 0, atRead?.n ?? 0);
-  const names = [...new Set([...puts.asked, ...gets.asked, ...puts.answers.map(({ node }) => node), ...gets.answers.map(({ node }) => node)])];
+  const names = [
+    ...new Set([
+      ...puts.asked,
+      ...gets.asked,
+      ...puts.answers.map(({ node }) => node),
+      ...gets.answers.map(({ node }) => node),
+    ]),
+  ];
   const after = isAfter(write, read);
   const winner = winnerOf(read, gets);
   const columns = names.sort(inOrder).map((node) => {
@@ -213,7 +237,9 @@ function shows(read, write, id, held) {
 function said(asked, type, node) {
   const answer = counted(asked, type).find((one) => one.node === node);
   if (answer) return isLate(asked, answer) ? "late" : "counted";
-  return asked.answers.some((one) => one.node === node && (one.says === "refused" || one.says === "stale")) ? "refused" : null;
+  return asked.answers.some((one) => one.node === node && (one.says === "refused" || one.says === "stale"))
+    ? "refused"
+    : null;
 }
 
 /** Sort n2 before n10. @param {string} a @param {string} b */
@@ -232,19 +258,34 @@ export function partsIn(timeline, id, at_us) {
   const operation = timeline.at("operation", id, at_us);
   if (!operation) return new Map();
   const [pair] = operation.type === "read" ? pairs(timeline, id, operation, at_us) : [];
-  if (pair) return new Map(overlap(timeline, pair, at_us).columns.map((column) => [column.node, { part: partIn(column), wins: column.won && stillHas(timeline, column.node, operation, at_us) }]));
+  if (pair)
+    return new Map(
+      overlap(timeline, pair, at_us).columns.map((column) => [
+        column.node,
+        { part: partIn(column), wins: column.won && stillHas(timeline, column.node, operation, at_us) },
+      ]),
+    );
   const asked = asking(timeline, id, operation, at_us);
   const winner = winnerOf(operation, asked);
   // A write that first looks for the newest version waits for replies, like a read.
-  const yes = new Map(counted(asked, asked.round === 0 ? "read" : operation.type).map((answer) => [answer.node, answer]));
-  const no = new Set(asked.answers.filter(({ says }) => says === "refused" || says === "stale").map(({ node }) => node));
+  const yes = new Map(
+    counted(asked, asked.round === 0 ? "read" : operation.type).map((answer) => [answer.node, answer]),
+  );
+  const no = new Set(
+    asked.answers.filter(({ says }) => says === "refused" || says === "stale").map(({ node }) => node),
+  );
   /** @param {string} node @returns {Part} */
   const part = (node) => {
     const answer = yes.get(node);
     if (answer) return isLate(asked, answer) ? "late" : "yes";
     return no.has(node) ? "no" : "asked";
   };
-  return new Map([...new Set([...asked.asked, ...yes.keys()])].map((node) => [node, { part: part(node), wins: node === winner && stillHas(timeline, node, operation, at_us) }]));
+  return new Map(
+    [...new Set([...asked.asked, ...yes.keys()])].map((node) => [
+      node,
+      { part: part(node), wins: node === winner && stillHas(timeline, node, operation, at_us) },
+    ]),
+  );
 }
 
 /**
@@ -253,7 +294,10 @@ export function partsIn(timeline, id, at_us) {
  */
 export function stillHas(timeline, node, { key, write }, at_us) {
   const record = timeline.at("record", `${node}/${key}`, at_us);
-  const hints = timeline.all("hint", at_us).map(([, hint]) => hint).filter(({ holder }) => holder === node);
+  const hints = timeline
+    .all("hint", at_us)
+    .map(([, hint]) => hint)
+    .filter(({ holder }) => holder === node);
   return [record, ...(record?.siblings ?? []), ...hints].some((one) => one?.write === write);
 }
 

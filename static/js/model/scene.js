@@ -1,7 +1,8 @@
 /**
  * Everything to draw at one moment, assembled from the timeline. Pure.
  *
- * @import { ClientState, ClusterState, HintState, LinkState, MessageState, NodeState, OperationState, RecordState, VerdictState, Version, WorkloadState } from "../protocol.js"
+ * @import { ClientState, ClusterState, HintState, LinkState, MessageState, NodeState } from "../protocol.js"
+ * @import { OperationState, RecordState, VerdictState, Version, WorkloadState } from "../protocol.js"
  * @import { Timeline } from "./timeline.js"
  *
  * @typedef {object} SceneNode
@@ -11,7 +12,8 @@
  * @property {NodeState} state
  * @property {RecordState | null} record what it stores for the selected key
  * @property {number} behind how many newer versions of the key exist on other nodes; 0: it's up to date
- * @property {boolean | null} replica whether it's a replica of the key; null: all nodes are, or the run hasn't shown it yet
+ * @property {boolean | null} replica whether it's a replica of the key; null: all nodes are, or the run hasn't shown it
+ *   yet
  * @property {number} hints how many hints it stores for other nodes
  *
  * @typedef {object} SceneClient
@@ -78,11 +80,17 @@ export function sceneAt(timeline, at_us, key) {
     links,
     verdict: timeline.at("verdict", "verdict", at_us),
     workload: timeline.at("workload", "workload", at_us),
-    copies: countBy(records, (record) => record.siblings.map((sibling) => sibling.write).concat(record.siblings.length ? [] : record.write)),
+    copies: countBy(records, (record) =>
+      record.siblings.map((sibling) => sibling.write).concat(record.siblings.length ? [] : record.write),
+    ),
   };
 }
 
-/** Return each client's latest stale read with the current workload and settings. @param {Timeline} timeline @param {number} at_us */
+/**
+ * Return each client's latest stale read with the current workload and settings.
+ * @param {Timeline} timeline
+ * @param {number} at_us
+ */
 function staleInWorkload(timeline, at_us) {
   /** @type {Map<string, string>} */
   const found = new Map();
@@ -93,12 +101,16 @@ function staleInWorkload(timeline, at_us) {
     const read = timeline.at("operation", id, at_us);
     // Missing a write that had the old w says nothing about the new settings.
     const began_us = timeline.at("operation", write, at_us)?.invoked_us ?? read?.invoked_us ?? 0;
-    if (read && reason !== "inversion" && read.invoked_us >= since_us && began_us >= configured_us) found.set(read.client, id);
+    if (read && reason !== "inversion" && read.invoked_us >= since_us && began_us >= configured_us)
+      found.set(read.client, id);
   }
   return found;
 }
 
-/** Return true if operations may follow each other so fast that highlights would flash. @param {{ scene: Scene, isMoving: boolean }} view */
+/**
+ * Return true if operations may follow each other so fast that highlights would flash.
+ * @param {{ scene: Scene, isMoving: boolean }} view
+ */
 export function isRushing({ scene, isMoving }) {
   return isMoving && scene.workload !== null;
 }
@@ -111,7 +123,13 @@ export function isRushing({ scene, isMoving }) {
 function nodesAt(timeline, at_us, key, cluster, records, hints, operations) {
   const ofKey = records.filter((record) => record.key === key);
   const versions = distinctNewestFirst(ofKey.map((record) => record.version));
-  const replicas = replicasOf(timeline, at_us, cluster, operations.filter(([, operation]) => operation.key === key), ofKey);
+  const replicas = replicasOf(
+    timeline,
+    at_us,
+    cluster,
+    operations.filter(([, operation]) => operation.key === key),
+    ofKey,
+  );
   return timeline
     .all("node", at_us)
     .sort(([, a], [, b]) => a.place - b.place)
@@ -150,10 +168,16 @@ function replicasOf(timeline, at_us, { n, nodes, strategy }, operations, records
 /** @type {WeakMap<Timeline, { links: LinkState[], groups: string[][] }>} */
 const lastGroups = new WeakMap();
 
-/** Return the groups again if no link has changed. @param {Timeline} timeline @param {LinkState[]} links @param {string[]} actors */
+/**
+ * Return the groups again if no link has changed.
+ * @param {Timeline} timeline
+ * @param {LinkState[]} links
+ * @param {string[]} actors
+ */
 function groupsIn(timeline, links, actors) {
   const last = lastGroups.get(timeline);
-  if (last && last.links.length === links.length && links.every((link, i) => link === last.links[i])) return last.groups;
+  if (last && last.links.length === links.length && links.every((link, i) => link === last.links[i]))
+    return last.groups;
   const cut = cutLinks({ links });
   const groups = cut.size > 2 ? islands(cut, actors) : [];
   lastGroups.set(timeline, { links, groups });
@@ -167,7 +191,8 @@ export function actorsOf({ nodes, clients }) {
 
 /** @param {Pick<Scene, "links">} scene @param {string} source @param {string} target @returns {Between} */
 export function linksBetween({ links }, source, target) {
-  const find = (/** @type {string} */ from, /** @type {string} */ to) => links.find((link) => link.source === from && link.target === to) ?? null;
+  const find = (/** @type {string} */ from, /** @type {string} */ to) =>
+    links.find((link) => link.source === from && link.target === to) ?? null;
   return { there: find(source, target), back: find(target, source) };
 }
 
@@ -235,7 +260,9 @@ export function compare(a, b) {
 
 /** @param {Version[]} versions */
 function distinctNewestFirst(versions) {
-  return [...versions].sort((a, b) => compare(b, a)).filter((v, i, all) => i === 0 || compare(v, /** @type {Version} */ (all[i - 1])) !== 0);
+  return [...versions]
+    .sort((a, b) => compare(b, a))
+    .filter((v, i, all) => i === 0 || compare(v, /** @type {Version} */ (all[i - 1])) !== 0);
 }
 
 /** @template T @param {T[]} items @param {(item: T) => string | string[]} names */

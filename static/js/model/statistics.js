@@ -90,7 +90,9 @@ class Tallies {
    * @param {string} id @returns {{ id: string, at_us: number, state: OperationState }[]}
    */
   look(id) {
-    const version = this.timeline.versions("operation", id).find(({ fields }) => fields && fields.outcome !== "pending");
+    const version = this.timeline
+      .versions("operation", id)
+      .find(({ fields }) => fields && fields.outcome !== "pending");
     if (version) return [{ id, at_us: version.at_us, state: version.fields }];
     this.pending.push(id);
     return [];

@@ -2,8 +2,8 @@
  * The timeline stores each entity's versions in time order. An entity's state at time t is its last version at or
  * before t. So the page can draw any moment.
  *
- * It stores up to `KEPT` changes. In longer runs, it drops the oldest ones, and model/history.js can load them again. The
- * timeline is complete from `from_us` on. For a single snapshot, `from_us` is the snapshot's time.
+ * It stores up to `KEPT` changes. In longer runs, it drops the oldest ones, and model/history.js can load them again.
+ * The timeline is complete from `from_us` on. For a single snapshot, `from_us` is the snapshot's time.
  *
  * @import { Change, MessageState, NoteState, OperationState, States } from "../protocol.js"
  *
@@ -75,7 +75,8 @@ export class Timeline {
   /** Add the changes that follow, in time order. @param {readonly Change[]} changes */
   take(changes) {
     for (const change of changes) this.add(change);
-    if (this.moments.length > KEPT) this.forget(/** @type {number} */ (this.moments[this.moments.length - Math.floor(KEPT * 0.8)]));
+    if (this.moments.length > KEPT)
+      this.forget(/** @type {number} */ (this.moments[this.moments.length - Math.floor(KEPT * 0.8)]));
   }
 
   /** @param {Change} change */
@@ -125,7 +126,8 @@ export class Timeline {
       insert(this.turns, state.invoked_us);
     }
     const before = versions.length > 1 ? /** @type {OperationState} */ (versions[versions.length - 2]?.fields) : null;
-    if (state.responded_us !== null && before?.responded_us !== state.responded_us) insert(this.turns, state.responded_us);
+    if (state.responded_us !== null && before?.responded_us !== state.responded_us)
+      insert(this.turns, state.responded_us);
   }
 
   // State at a moment
@@ -225,7 +227,12 @@ export class Timeline {
     return [...(this.kinds.get(kind)?.keys() ?? [])];
   }
 
-  /** Return when an entity last changed, up to a moment. @param {keyof States} kind @param {string} id @param {number} at_us */
+  /**
+   * Return when an entity last changed, up to a moment.
+   * @param {keyof States} kind
+   * @param {string} id
+   * @param {number} at_us
+   */
   changedAt(kind, id, at_us) {
     return this.versions(kind, id).findLast((version) => version.at_us <= at_us)?.at_us ?? at_us;
   }
@@ -271,7 +278,10 @@ export class Timeline {
     const operations = this.kinds.get("operation");
     for (const id of this.ids("stale_read")) if (!operations?.has(id)) this.kinds.get("stale_read")?.delete(id);
     this.invoked = this.invoked.filter((id) => operations?.has(id));
-    this.notes.splice(0, countUntil(this.notes, at_us, (note) => note.at_us));
+    this.notes.splice(
+      0,
+      countUntil(this.notes, at_us, (note) => note.at_us),
+    );
     this.moments.splice(0, countUntil(this.moments, at_us, itself));
     this.turns.splice(0, countUntil(this.turns, at_us, itself));
     this.flights = this.flights.filter((flight) => flight.until_us > at_us);

@@ -10,12 +10,24 @@ import { versionName } from "./descriptions.js";
 import { asking, counted, inOrder } from "./quorums.js";
 import { compare } from "./scene.js";
 
-/** @param {Timeline} timeline @param {string} id @param {OperationState} write @param {number} at_us @returns {string[]} paragraphs */
+/**
+ * @param {Timeline} timeline
+ * @param {string} id
+ * @param {OperationState} write
+ * @param {number} at_us
+ * @returns {string[]} paragraphs
+ */
 export function explainWrite(timeline, id, write, at_us) {
   const asked = asking(timeline, id, write, at_us);
   const { outcome, client, via } = write;
   const { needed, have } = asked;
-  const acks = [...new Set(counted(asked, "write").filter((answer) => answer.at_us <= asked.ended_us).map(({ node }) => node))];
+  const acks = [
+    ...new Set(
+      counted(asked, "write")
+        .filter((answer) => answer.at_us <= asked.ended_us)
+        .map(({ node }) => node),
+    ),
+  ];
   const facts = { client, node: via ?? "", nodes: list(acks), needed, have };
   // Without a coordinator that began the write, there are no replicas to count.
   const hasQuorum = via === asked.by;
@@ -25,12 +37,23 @@ export function explainWrite(timeline, id, write, at_us) {
     unknown: () => say("why.write.unknown", facts),
     pending: () => say("why.write.pending"),
   }[outcome]();
-  const count = hasQuorum && outcome !== "ok" ? say(asked.round === 0 ? "why.write.versions" : "why.write.acks", facts, acks.length) : "";
-  const paragraphs = outcome === "pending" ? [[count]] : [[count, ...obstacles(timeline, write, asked)], whereabouts(timeline, id, write, at_us)];
+  const count =
+    hasQuorum && outcome !== "ok"
+      ? say(asked.round === 0 ? "why.write.versions" : "why.write.acks", facts, acks.length)
+      : "";
+  const paragraphs =
+    outcome === "pending"
+      ? [[count]]
+      : [[count, ...obstacles(timeline, write, asked)], whereabouts(timeline, id, write, at_us)];
   return [result, ...paragraphs.map((sentences) => sentences.join(" ").trim())].filter(Boolean);
 }
 
-/** Say what kept nodes from answering. @param {Timeline} timeline @param {OperationState} write @param {Asking} quorum */
+/**
+ * Say what kept nodes from answering.
+ * @param {Timeline} timeline
+ * @param {OperationState} write
+ * @param {Asking} quorum
+ */
 function obstacles(timeline, write, quorum) {
   const ended_us = write.responded_us ?? Infinity;
   // If the client heard nothing, the trouble is between it and the nodes that it asked.
@@ -38,32 +61,49 @@ function obstacles(timeline, write, quorum) {
   const at_us = Math.min(asked.ended_us, ended_us);
   const sender = asked.by ?? write.client;
   const obstacle = (/** @type {string} */ node) => {
-    const answer = asked.answers.findLast((one) => one.node === node && one.round === asked.round && one.at_us <= at_us);
+    const answer = asked.answers.findLast(
+      (one) => one.node === node && one.round === asked.round && one.at_us <= at_us,
+    );
     if (answer && answer.says !== "refused") return answer.says === "stale" ? "newer" : "";
     for (const when_us of [answer?.at_us ?? at_us, write.invoked_us]) {
       const status = timeline.at("node", node, when_us)?.status;
       if (status === "down" || status === "frozen") return status;
-      if ([`${sender}>${node}`, `${node}>${sender}`].some((link) => timeline.at("link", link, when_us)?.cut)) return "cut";
+      if ([`${sender}>${node}`, `${node}>${sender}`].some((link) => timeline.at("link", link, when_us)?.cut))
+        return "cut";
     }
     return !answer && write.code === "timeout" ? "silent" : "";
   };
   return ["down", "frozen", "cut", "newer", "silent"].flatMap((kind) => {
-    const nodes = [...new Set([...asked.asked, ...asked.answers.map(({ node }) => node)])].filter((node) => obstacle(node) === kind);
+    const nodes = [...new Set([...asked.asked, ...asked.answers.map(({ node }) => node)])].filter(
+      (node) => obstacle(node) === kind,
+    );
     return nodes.length ? say(`why.write.${kind}`, { sender, nodes: list(nodes) }, nodes.length) : [];
   });
 }
 
-/** Say which nodes have the write, and what beat it on others. @param {Timeline} timeline @param {string} id @param {OperationState} write @param {number} at_us */
+/**
+ * Say which nodes have the write, and what beat it on others.
+ * @param {Timeline} timeline
+ * @param {string} id
+ * @param {OperationState} write
+ * @param {number} at_us
+ */
 function whereabouts(timeline, id, { key, value, version }, at_us) {
-  const records = timeline.all("record", at_us).map(([, record]) => record).filter((record) => record.key === key);
-  const holders = new Set(records.filter((record) => [record, ...record.siblings].some(({ write }) => write === id)).map(({ node }) => node));
+  const records = timeline
+    .all("record", at_us)
+    .map(([, record]) => record)
+    .filter((record) => record.key === key);
+  const holders = new Set(
+    records.filter((record) => [record, ...record.siblings].some(({ write }) => write === id)).map(({ node }) => node),
+  );
   for (const [, hint] of timeline.all("hint", at_us)) if (hint.write === id) holders.add(hint.holder);
   const stored = say("why.write.stored", { nodes: list([...holders]), value: value ?? "" }, holders.size);
   const [top] = records.sort((a, b) => compare(b.version, a.version));
   if (!top || !version || top.write === id || compare(top.version, version) <= 0) return [stored];
   // Counters don't order version vectors, or the writes of two leaders.
   const cluster = timeline.at("cluster", "cluster", at_us);
-  if (cluster?.strategy === "leader" ? top.version.writer !== version.writer : cluster?.versions === "vector") return [stored];
+  if (cluster?.strategy === "leader" ? top.version.writer !== version.writer : cluster?.versions === "vector")
+    return [stored];
   const nodes = list(records.filter(({ write }) => write === top.write).map(({ node }) => node));
   return [stored, say("why.write.replaced", { nodes, value: top.value, version: versionName(top.version) })];
 }
@@ -72,5 +112,7 @@ function whereabouts(timeline, id, { key, value, version }, at_us) {
 export function list(nodes) {
   const sorted = [...nodes].sort(inOrder);
   const last = sorted.pop() ?? "";
-  return sorted.length ? say(sorted.length > 1 ? "why.long_list" : "why.list", { nodes: sorted.join(", "), last }) : last;
+  return sorted.length
+    ? say(sorted.length > 1 ? "why.long_list" : "why.list", { nodes: sorted.join(", "), last })
+    : last;
 }

@@ -1,6 +1,6 @@
 /**
- * The active faults, in one line below the stage. Each one is a button that selects what it's about. Another button heals
- * the network.
+ * The active faults, in one line below the stage. Each one is a button that selects what it's about. Another button
+ * heals the network.
  *
  * @import { App, Part, View } from "../app.js"
  * @import { Thing } from "../model/selection.js"
@@ -59,31 +59,58 @@ export class ActiveFaults {
 function ofActors({ scene: { nodes, clients } }) {
   const skewed = (/** @type {"node" | "client"} */ kind, /** @type {string} */ id, /** @type {number} */ skew_us) => {
     const by = `${skew_us > 0 ? "+" : "−"}${milliseconds(Math.abs(skew_us))}`;
-    return { name: `${id} skew`, text: skew_us ? say("conditions.skew", { actor: id, by }) : "", sort: "clock", things: [{ kind, id }] };
+    return {
+      name: `${id} skew`,
+      text: skew_us ? say("conditions.skew", { actor: id, by }) : "",
+      sort: "clock",
+      things: [{ kind, id }],
+    };
   };
   const all = nodes.flatMap(({ id, state: { status, slow, skew_us } }) => {
     const things = [{ kind: "node", id }];
     return [
-      { name: `${id} status`, text: status === "up" ? "" : say(`conditions.${status}`, { node: id }), sort: "node", things },
-      { name: `${id} slow`, text: slow > 1 ? say("conditions.slow", { node: id, factor: slow }) : "", sort: "clock", things },
+      {
+        name: `${id} status`,
+        text: status === "up" ? "" : say(`conditions.${status}`, { node: id }),
+        sort: "node",
+        things,
+      },
+      {
+        name: `${id} slow`,
+        text: slow > 1 ? say("conditions.slow", { node: id, factor: slow }) : "",
+        sort: "clock",
+        things,
+      },
       skewed("node", id, skew_us),
     ];
   });
-  return /** @type {Fault[]} */ ([...all, ...clients.map(({ id, state }) => skewed("client", id, state.skew_us))].filter(({ text }) => text));
+  return /** @type {Fault[]} */ (
+    [...all, ...clients.map(({ id, state }) => skewed("client", id, state.skew_us))].filter(({ text }) => text)
+  );
 }
 
-/** Return the network's faults. A partition counts as one, although it cuts many links. @param {View} view @returns {Fault[]} */
+/**
+ * Return the network's faults. A partition counts as one, although it cuts many links.
+ * @param {View} view
+ * @returns {Fault[]}
+ */
 function ofNetwork({ scene }) {
   const { links } = scene;
   const groups = islands(cutLinks(scene), actorsOf(scene));
   const parted = links.filter(({ source, target, cut }) => cut && isParted(groups, source, target));
-  const thing = (/** @type {{ source: string, target: string }} */ { source, target }) => /** @type {Thing} */ ({ kind: "link", id: `${source}>${target}` });
+  const thing = (/** @type {{ source: string, target: string }} */ { source, target }) =>
+    /** @type {Thing} */ ({ kind: "link", id: `${source}>${target}` });
   const faults = links
     .filter((link) => !parted.includes(link) || link.loss + link.duplicate + link.reorder > 0)
     .map((link) => {
       const how = linkText(parted.includes(link) ? { ...link, cut: false } : link);
       const things = [thing(link)];
-      return /** @type {Fault} */ ({ name: `${link.source}>${link.target}`, text: say("conditions.link", { source: link.source, target: link.target, how }), sort: "network", things });
+      return /** @type {Fault} */ ({
+        name: `${link.source}>${link.target}`,
+        text: say("conditions.link", { source: link.source, target: link.target, how }),
+        sort: "network",
+        things,
+      });
     });
   if (!groups.length) return faults;
   const text = say("conditions.cut", { groups: groups.map((group) => group.join(" ")).join(" | ") });
@@ -94,5 +121,12 @@ function ofNetwork({ scene }) {
 function ofMessages({ timeline, at_us }) {
   const held = timeline.inFlight(at_us).filter(([, { fate }]) => fate === "held");
   if (!held.length) return [];
-  return [{ name: "held", text: say("conditions.held", {}, held.length), sort: "message", things: held.map(([id]) => ({ kind: "message", id })) }];
+  return [
+    {
+      name: "held",
+      text: say("conditions.held", {}, held.length),
+      sort: "message",
+      things: held.map(([id]) => ({ kind: "message", id })),
+    },
+  ];
 }

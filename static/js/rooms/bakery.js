@@ -56,7 +56,10 @@ export class Bakery {
     // A double click on “Why?” must not skip the answer.
     this.button.addEventListener("click", ({ detail }) => detail < 2 && this.onPress?.());
     this.pause = byId("bakery-pause", HTMLButtonElement);
-    this.pause.addEventListener("click", () => void app.connection.command({ type: app.playhead.isMoving ? "pause" : "run" }));
+    this.pause.addEventListener(
+      "click",
+      () => void app.connection.command({ type: app.playhead.isMoving ? "pause" : "run" }),
+    );
   }
 
   /** Crash or restart a node, if the story is waiting for that. @param {string} node */
@@ -94,7 +97,12 @@ export class Bakery {
     this.pause.hidden = name === "stale" || name === "explained";
   }
 
-  /** Return what the visitor can do now. @param {Beat} beat @param {View} view @returns {[label: string, onPress: () => void] | null} */
+  /**
+   * Return what the visitor can do now.
+   * @param {Beat} beat
+   * @param {View} view
+   * @returns {[label: string, onPress: () => void] | null}
+   */
   offer({ name, node }, { scene, selection }) {
     const { connection, boot } = this.app;
     if (name === "ordering") return ["bakery.crash", () => this.toggle(node)];
@@ -117,9 +125,12 @@ export class Bakery {
     this.sentIn = state;
     void app.actions.send(command).then((answer) => {
       if (answer && !answer.error) return;
-      setTimeout(() => {
-        if (this.sentIn === state) this.sentIn = null;
-      }, (answer?.error.retry_s ?? RETRY_S) * 1000);
+      setTimeout(
+        () => {
+          if (this.sentIn === state) this.sentIn = null;
+        },
+        (answer?.error.retry_s ?? RETRY_S) * 1000,
+      );
     });
   }
 
@@ -139,7 +150,9 @@ function beatOf({ scene: { nodes, operations, key }, selection }, whims) {
   const down = nodes.find(({ state }) => state.status === "down")?.id;
   if (!succeeded.some(({ value }) => value === ORDER)) {
     const whim = whims[operations.length];
-    return down ? { name: "deciding", node: down, next: write(ORDER) } : { name: "ordering", node: VICTIM, ...(whim && { next: write(whim) }) };
+    return down
+      ? { name: "deciding", node: down, next: write(ORDER) }
+      : { name: "ordering", node: VICTIM, ...(whim && { next: write(whim) }) };
   }
   if (down) return { name: "saved", node: down };
   const node = nodes.find(({ behind }) => behind)?.id ?? "";

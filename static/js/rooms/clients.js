@@ -1,6 +1,6 @@
 /**
- * The clients' controls: a value to write, the buttons to read and write, and options for a single operation. A workload
- * sends operations automatically.
+ * The clients' controls: a value to write, the buttons to read and write, and options for a single operation. A
+ * workload sends operations automatically.
  *
  * @import { App, Part, Suggestion, View } from "../app.js"
  * @import { SceneClient } from "../model/scene.js"
@@ -39,9 +39,15 @@ export class ClientControls {
     // Large clusters have many keys, so build the list only when the field gets the focus.
     key.addEventListener("focus", () => {
       const keys = new Set(app.view?.scene.records.map((record) => record.key));
-      options(byId("keys", HTMLDataListElement), [...keys].sort().map((name) => [name, ""]));
+      options(
+        byId("keys", HTMLDataListElement),
+        [...keys].sort().map((name) => [name, ""]),
+      );
     });
-    byId("add-client", HTMLButtonElement).addEventListener("click", () => void app.actions.send({ type: "add_client" }));
+    byId("add-client", HTMLButtonElement).addEventListener(
+      "click",
+      () => void app.actions.send({ type: "add_client" }),
+    );
   }
 
   /** @param {View} view */
@@ -49,7 +55,14 @@ export class ClientControls {
     const { app } = this;
     this.follow();
     const own = clients.filter(({ id }) => (app.own === null ? app.can("operate") : id === app.own));
-    show(repeat(own, ({ id }) => id, (client) => this.row(client)), this.box);
+    show(
+      repeat(
+        own,
+        ({ id }) => id,
+        (client) => this.row(client),
+      ),
+      this.box,
+    );
     this.box.classList.toggle("many", own.length > SHOWN);
     byId("how-via-row", HTMLElement).hidden = cluster.strategy === "client";
     // A leader answers reads alone.
@@ -76,7 +89,10 @@ export class ClientControls {
     if (!values.has(id)) values.set(id, this.suggest(id));
     const write = (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();
-      void app.actions.write(id, app.key, values.get(id)?.trim() || this.suggest(id), { ...chosen("via", this.via), ...chosen("w", this.w) });
+      void app.actions.write(id, app.key, values.get(id)?.trim() || this.suggest(id), {
+        ...chosen("via", this.via),
+        ...chosen("w", this.w),
+      });
       values.set(id, this.suggest(id));
       if (app.view) this.draw(app.view);
     };
@@ -111,7 +127,10 @@ export class ClientControls {
  * @returns {[string, string][]}
  */
 function counts(usual, most) {
-  return [["", say("clients.as_set", { count: usual })], ...Array.from({ length: most }, (_, i) => /** @type {[string, string]} */ ([String(i + 1), String(i + 1)]))];
+  return [
+    ["", say("clients.as_set", { count: usual })],
+    ...Array.from({ length: most }, (_, i) => /** @type {[string, string]} */ ([String(i + 1), String(i + 1)])),
+  ];
 }
 
 /**
@@ -149,7 +168,12 @@ export class WorkloadControls {
 
   /** @param {number} rate */
   send(rate) {
-    void this.app.actions.send({ type: "workload", rate, read_share: Number(this.reads.value) / 100, keys: Number(this.keys.value) });
+    void this.app.actions.send({
+      type: "workload",
+      rate,
+      read_share: Number(this.reads.value) / 100,
+      keys: Number(this.keys.value),
+    });
   }
 
   /** Show the sliders' values. */
@@ -166,7 +190,12 @@ export class WorkloadControls {
   draw({ scene: { workload } }) {
     this.isRunning = workload !== null;
     tell(byId("load-run", HTMLElement), say(workload ? "workload.stop" : "workload.run"));
-    tell(byId("load-state", HTMLElement), workload ? say("workload.runs", { ms: interval_ms(workload.rate), reads: Math.round(workload.read_share * 100) }) : "");
+    tell(
+      byId("load-state", HTMLElement),
+      workload
+        ? say("workload.runs", { ms: interval_ms(workload.rate), reads: Math.round(workload.read_share * 100) })
+        : "",
+    );
   }
 }
 

@@ -14,7 +14,11 @@ import { Bakery } from "./bakery.js";
 /** @type {import("../app.js").Boot} */
 const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
 // The story has only one record, so the stage doesn't name its key.
-useWords({ ...boot.words, "operation.writing": boot.words["bakery.writing"] ?? "", "operation.reading": boot.words["bakery.reading"] ?? "" });
+useWords({
+  ...boot.words,
+  "operation.writing": boot.words["bakery.writing"] ?? "",
+  "operation.reading": boot.words["bakery.reading"] ?? "",
+});
 startPops();
 
 const app = openPage(boot, boot, ({ joined, selection }, { room }) => {
@@ -33,7 +37,10 @@ function drawProgress() {
   show([toLesson, toSandbox], byId("resume", HTMLElement));
   Object.assign(byId("bakery-lesson", HTMLAnchorElement), { href: url, textContent: label });
   const finished = lessons.filter(({ slug }) => progress.lesson(slug).finished).length;
-  tell(byId("about-lessons", HTMLElement), say(finished ? "home.lessons_finished" : "home.lessons_about", { finished }, lessons.length));
+  tell(
+    byId("about-lessons", HTMLElement),
+    say(finished ? "home.lessons_finished" : "home.lessons_about", { finished }, lessons.length),
+  );
 }
 
 drawProgress();

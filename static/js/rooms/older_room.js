@@ -1,6 +1,6 @@
 /**
- * A notice for a room that was made with an older version, if its log could only be replayed in part. It's loaded only for
- * such rooms.
+ * A notice for a room that was made with an older version, if its log could only be replayed in part. It's loaded only
+ * for such rooms.
  *
  * @import { Stopped } from "../protocol.js"
  */
@@ -20,13 +20,20 @@ export function showStopped(room, stopped) {
     notice.remove();
   };
   const saveLog = () => void save(room).catch(() => toast(say("older.failed")));
-  render(html`<p>${stoppedText(stopped)}</p><button @click=${saveLog}>${say("older.download")}</button><button @click=${dismiss}>${say("older.dismiss")}</button>`, notice);
+  render(
+    html`<p>${stoppedText(stopped)}</p><button @click=${saveLog}>${say("older.download")}</button><button @click=${dismiss}>${say("older.dismiss")}</button>`,
+    notice,
+  );
   byId("toasts", HTMLElement).append(notice);
 }
 
 /** @param {Stopped} stopped */
 export function stoppedText({ at_us, command, code, facts }) {
-  return say("older.stopped", { ms: milliseconds(at_us), command: command.replace("_", " "), reason: say(`refused.${code}`, facts) });
+  return say("older.stopped", {
+    ms: milliseconds(at_us),
+    command: command.replace("_", " "),
+    reason: say(`refused.${code}`, facts),
+  });
 }
 
 /** Download the original log, with the access token if the room belongs to a class. @param {string} room */

@@ -30,7 +30,9 @@ addEventListener("popstate", () => {
 
 app.start([...parts(app), new Scenarios(app)]);
 const classEntry = () => import("../classroom/class_entry.js");
-document.getElementById("class-start")?.addEventListener("click", () => void classEntry().then(({ startClass }) => startClass(app)));
+document
+  .getElementById("class-start")
+  ?.addEventListener("click", () => void classEntry().then(({ startClass }) => startClass(app)));
 if (recall(WANTED, true) !== null) void classEntry().then(({ goOn }) => goOn());
 document.getElementById("class-join")?.addEventListener("submit", (event) => {
   event.preventDefault();

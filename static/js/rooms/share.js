@@ -60,7 +60,10 @@ export class Share {
   /** Update the links and the embed code. */
   show() {
     const { shared } = this;
-    tell(byId("share-run-hint", HTMLElement), say(engine && shared?.run ? "local.too_long" : "share.run_hint", { ms: milliseconds(this.at_us) }));
+    tell(
+      byId("share-run-hint", HTMLElement),
+      say(engine && shared?.run ? "local.too_long" : "share.run_hint", { ms: milliseconds(this.at_us) }),
+    );
     tell(byId("share-digest", HTMLElement), shared?.digest ?? "…");
     field("share-run").value = shared ? urlOf(shared.packed ? `run#${shared.packed}` : `run/${shared.run}`) : "";
     field("share-embed").value = shared
@@ -84,7 +87,8 @@ export class Share {
     const { png, raster } = await import("../draw/export.js");
     const [view, format] = what.split("-");
     const picture = view === "stage" ? await this.stage() : await this.spacetime();
-    const blob = format === "svg" ? new Blob([picture.text], { type: "image/svg+xml" }) : await png(await raster(picture));
+    const blob =
+      format === "svg" ? new Blob([picture.text], { type: "image/svg+xml" }) : await png(await raster(picture));
     return download(blob, `quorumscope-${view}.${format}`);
   }
 
@@ -124,7 +128,13 @@ export class Share {
     bar.hidden = false;
     tell(state, say("share.gif_progress"));
     try {
-      const blob = await gif(timeline, key, { from_us, to_us, speed }, (part) => (bar.value = part), () => current === this.exports);
+      const blob = await gif(
+        timeline,
+        key,
+        { from_us, to_us, speed },
+        (part) => (bar.value = part),
+        () => current === this.exports,
+      );
       if (blob) download(blob, "quorumscope.gif");
     } finally {
       bar.hidden = true;
@@ -137,7 +147,10 @@ export class Share {
 function player({ packed, run }) {
   const lasts_s = Math.min(10, Math.max(0.001, Number(field("embed-lasts").value) || 1));
   const [from, to] = [Number(field("embed-from").value), Number(field("embed-to").value)];
-  const options = new URLSearchParams({ view: field("embed-view").value, speed: String(Number((0.001 / lasts_s).toPrecision(3))) });
+  const options = new URLSearchParams({
+    view: field("embed-view").value,
+    speed: String(Number((0.001 / lasts_s).toPrecision(3))),
+  });
   if (from > 0) options.set("from", String(from));
   if (to > from) options.set("to", String(to));
   if (field("embed-loop").checked) options.set("loop", "1");

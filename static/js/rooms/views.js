@@ -1,6 +1,6 @@
 /**
- * The stage, the space-time diagram, or both, as the user chooses. A comparison cluster has a second stage. The diagram is
- * loaded when it's first needed.
+ * The stage, the space-time diagram, or both, as the user chooses. A comparison cluster has a second stage. The diagram
+ * is loaded when it's first needed.
  *
  * @import { App, Part, View } from "../app.js"
  */
@@ -54,7 +54,10 @@ export class Views {
     this.isLoading = true;
     const { SpaceTime } = await import("./time/spacetime.js");
     const diagram = new SpaceTime(this.app);
-    this.app.add({ draw: (view) => this.box.hidden || diagram.draw(view), move: (view) => this.box.hidden || diagram.move(view) });
+    this.app.add({
+      draw: (view) => this.box.hidden || diagram.draw(view),
+      move: (view) => this.box.hidden || diagram.move(view),
+    });
   }
 }
 
@@ -76,7 +79,8 @@ export class Stages {
       onSelect: (kind, id) => app.selection.select(kind, id),
       onNothing: () => app.selection.clear(),
       onMenu: (kind, id, at) => document.dispatchEvent(new CustomEvent("menu", { detail: { kind, id, at } })),
-      onStroke: (groups) => app.can("break") && app.held === null && void app.actions.send({ type: "partition", groups }),
+      onStroke: (groups) =>
+        app.can("break") && app.held === null && void app.actions.send({ type: "partition", groups }),
       onResize: () => app.redraw(),
     };
     this.first = this.stageIn(byId("stage", HTMLElement), false);
@@ -92,7 +96,12 @@ export class Stages {
   /** @param {HTMLElement} box @param {boolean} isOther */
   stageIn(box, isOther) {
     // A player or a projector has no inspector.
-    return new Stage(box, document.getElementById("inspector") ? { ...this.handlers, onWhy: (id) => this.app.explain(id, isOther) } : this.handlers);
+    return new Stage(
+      box,
+      document.getElementById("inspector")
+        ? { ...this.handlers, onWhy: (id) => this.app.explain(id, isOther) }
+        : this.handlers,
+    );
   }
 
   /** @param {View} view */
@@ -104,7 +113,9 @@ export class Stages {
     this.first.draw(view);
     if (!other) return;
     this.second?.draw({ ...view, ...other });
-    const titles = other.title ? [say("stage.this"), other.title] : this.titlesOf?.(view.scene.cluster, other.scene.cluster);
+    const titles = other.title
+      ? [say("stage.this"), other.title]
+      : this.titlesOf?.(view.scene.cluster, other.scene.cluster);
     for (const [i, title] of this.titles.entries()) tell(title, titles?.[i] ?? "");
   }
 

@@ -1,6 +1,6 @@
 /**
- * A recorded run that plays on the stage while the engine starts in the browser. It has its own timeline, so nothing else
- * on the page takes it for the learner's run.
+ * A recorded run that plays on the stage while the engine starts in the browser. It has its own timeline, so nothing
+ * else on the page takes it for the learner's run.
  *
  * @import { Boot } from "../app.js"
  * @import { LocalEngine } from "../local/engine.js"
@@ -16,7 +16,11 @@ import { Selection } from "../model/selection.js";
 /** Starting Python needs the processor more than this picture does, so a slow device gets fewer frames. */
 const FRAME_MS = { min: 80, max: 200, perDrawingMs: 20 };
 
-/** Play until the page shows its room, or can't. @param {Boot & { lesson?: { slug: string } }} boot @param {LocalEngine} engine */
+/**
+ * Play until the page shows its room, or can't.
+ * @param {Boot & { lesson?: { slug: string } }} boot
+ * @param {LocalEngine} engine
+ */
 export async function showPreview(boot, engine) {
   const link = byId("link", HTMLElement);
   const caption = byId("caption", HTMLElement);
@@ -26,7 +30,11 @@ export async function showPreview(boot, engine) {
     tell(caption, say("local.failed"));
   });
   const cluster = boot.lesson ? `lesson-${boot.lesson.slug}` : boot.scenario;
-  const recording = cluster && (await fetch(new URL(`../../previews/${cluster}.json`, import.meta.url)).then((answer) => answer.json()).catch(() => null));
+  const recording =
+    cluster &&
+    (await fetch(new URL(`../../previews/${cluster}.json`, import.meta.url))
+      .then((answer) => answer.json())
+      .catch(() => null));
   if (!recording || !isStarting()) return;
 
   const usual = caption.textContent;
@@ -45,7 +53,10 @@ export async function showPreview(boot, engine) {
     if (playhead.isLive) playhead.seek(0);
     if (!playhead.isMoving && !app.calm.matches) playhead.play();
     app.draw();
-    timer = setTimeout(draw, Math.min(FRAME_MS.max, FRAME_MS.min + FRAME_MS.perDrawingMs * (playhead.wall_ms() - began_ms)));
+    timer = setTimeout(
+      draw,
+      Math.min(FRAME_MS.max, FRAME_MS.min + FRAME_MS.perDrawingMs * (playhead.wall_ms() - began_ms)),
+    );
   };
   draw();
   new MutationObserver(() => {

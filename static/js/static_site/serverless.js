@@ -11,13 +11,18 @@ const FIRST_CLICK_MS = 2000;
 
 start(/** @type {any} */ (window).quorumscopeSite);
 
-/** @param {{ languages: string[], words: Record<string, string> }} site the codes of all languages, and this one's texts */
+/**
+ * @param {{ languages: string[], words: Record<string, string> }} site the codes of all languages, and this one's texts
+ */
 function start({ languages, words }) {
   const { site = "", top = "", python = "" } = document.documentElement.dataset;
   const [home, root] = [new URL(site, location.href), new URL(top, location.href)];
   Object.assign(addresses, folderAddresses(home));
   // The sandbox changes the page's address. Relative links would then lead elsewhere.
-  for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll(":is(a, [rel=icon], [rel=manifest])[href^='.']"))) link.setAttribute("href", link.href);
+  for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (
+    document.querySelectorAll(":is(a, [rel=icon], [rel=manifest])[href^='.']")
+  ))
+    link.setAttribute("href", link.href);
   const script = byId("boot", HTMLScriptElement);
   const boot = readQuery({ ...JSON.parse(script.text), words });
   script.text = JSON.stringify(boot);
@@ -50,14 +55,19 @@ function saveDownload(event, home) {
   if (!link?.href.startsWith(`${home}r/`)) return;
   event.preventDefault();
   fetchFrom(link.href.slice(home.href.length))
-    .then(async (answer) => (answer.ok ? download(await answer.blob(), link.pathname.split(/\//).slice(-2).join(".")) : toast((await answer.json()).error.sentence)))
+    .then(async (answer) =>
+      answer.ok
+        ? download(await answer.blob(), link.pathname.split(/\//).slice(-2).join("."))
+        : toast((await answer.json()).error.sentence),
+    )
     .catch(() => toast(say("share.failed")));
 }
 
 /** Download the rest of the site, once the page has what it needs. @param {LocalEngine} engine @param {URL} root */
 async function keepOffline(engine, root) {
   try {
-    if (engine.rooms) await engine.rooms.ready.then(() => new Promise((resolve) => setTimeout(resolve, FIRST_CLICK_MS)));
+    if (engine.rooms)
+      await engine.rooms.ready.then(() => new Promise((resolve) => setTimeout(resolve, FIRST_CLICK_MS)));
     await navigator.serviceWorker.register(new URL("service-worker.js", root));
     await navigator.serviceWorker.ready;
     await engine.prepareSnapshot();

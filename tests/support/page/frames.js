@@ -11,7 +11,12 @@ export function drawLessOften(window, every_ms, next) {
   const isIdle = () => {
     const { playhead, changed_ms } = window.quorumscope ?? {};
     // A second request means that a test or a part is waiting for the frame, too.
-    return waiting.length === 1 && playhead?.isLive && playhead.limit_us === Infinity && playhead.wall_ms() - changed_ms > 200;
+    return (
+      waiting.length === 1 &&
+      playhead?.isLive &&
+      playhead.limit_us === Infinity &&
+      playhead.wall_ms() - changed_ms > 200
+    );
   };
   const look = (/** @type {number} */ skips) => {
     if (skips > 0 && isIdle()) window.setTimeout(() => look(skips - 1), every_ms);

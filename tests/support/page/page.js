@@ -24,7 +24,10 @@ const SCRIPTS = { responseCache, [PropertySymbol.moduleCache]: moduleCache };
 
 // Leaving a page aborts its requests, and happy-dom doesn't catch all of these errors.
 const emit = /** @type {any} */ (process.emit).bind(process);
-process.emit = (/** @type {string} */ event, /** @type {any[]} */ ...values) => (event === "unhandledRejection" && /^AbortError|operation was aborted/.test(`${values[0]?.name} ${values[0]?.message}`)) || emit(event, ...values);
+process.emit = (/** @type {string} */ event, /** @type {any[]} */ ...values) =>
+  (event === "unhandledRejection" &&
+    /^AbortError|operation was aborted/.test(`${values[0]?.name} ${values[0]?.message}`)) ||
+  emit(event, ...values);
 
 /** What the current file has opened. @type {{ close(): void }[]} */
 const opened = [];
@@ -58,7 +61,12 @@ export function showsRoom(page) {
   return page.app?.joined && page.all("g.node").length > 0;
 }
 
-/** Wait until something holds, and return it. An error means that it doesn't hold yet. @template T @param {() => T} look @returns {Promise<NonNullable<Awaited<T>>>} */
+/**
+ * Wait until something holds, and return it. An error means that it doesn't hold yet.
+ * @template T
+ * @param {() => T} look
+ * @returns {Promise<NonNullable<Awaited<T>>>}
+ */
 export async function until(look) {
   const late_ms = Date.now() + WITHIN_MS;
   for (;;) {
@@ -81,8 +89,17 @@ export class Page {
     /** Errors on the page. @type {string[]} */
     this.errors = [];
     // Leaving a page aborts its requests, and a test may turn off frames.
-    const error = (/** @type {any} */ thrown) => void (thrown?.stack && !/abort|iframe page loading is disabled/i.test(thrown.message) && this.errors.push(thrown.stack));
-    const settings = { enableJavaScriptEvaluation: true, suppressInsecureJavaScriptEnvironmentWarning: true, handleDisabledFileLoadingAsSuccess: true };
+    const error = (/** @type {any} */ thrown) =>
+      void (
+        thrown?.stack &&
+        !/abort|iframe page loading is disabled/i.test(thrown.message) &&
+        this.errors.push(thrown.stack)
+      );
+    const settings = {
+      enableJavaScriptEvaluation: true,
+      suppressInsecureJavaScriptEnvironmentWarning: true,
+      handleDisabledFileLoadingAsSuccess: true,
+    };
     this.browser = profile?.browser ?? new Browser({ settings, console: { ...console, error } });
     // Scripts don't change during a test, so load and translate them only once.
     if (!profile) Object.assign(this.browser.defaultContext, SCRIPTS);
@@ -106,7 +123,8 @@ export class Page {
   /** @param {object} window */
   prepare(window) {
     const { localStorage, sessionStorage } = this;
-    for (const [name, value] of Object.entries({ localStorage, sessionStorage })) Object.defineProperty(window, name, { value });
+    for (const [name, value] of Object.entries({ localStorage, sessionStorage }))
+      Object.defineProperty(window, name, { value });
     fillGaps(window);
   }
 
@@ -172,12 +190,19 @@ export class Page {
     await until(() => this.text(selector) === text).catch(() => assert.equal(this.text(selector), text));
   }
 
-  /** Wait until no visible element matches. Asserting that a list of elements is empty would print the whole page. @param {string} selector */
+  /**
+   * Wait until no visible element matches. Asserting that a list of elements is empty would print the whole page.
+   * @param {string} selector
+   */
   async gone(selector) {
     await until(() => this.all(selector).length === 0);
   }
 
-  /** Click something, once it's there and enabled. @param {string} selector @param {string} [text] a part of its text */
+  /**
+   * Click something, once it's there and enabled.
+   * @param {string} selector
+   * @param {string} [text] a part of its text
+   */
   async press(selector, text = "") {
     await until(() => this.all(selector).some((element) => textOf(element).includes(text) && !element.disabled));
     this.one(selector, text).click();
@@ -195,7 +220,9 @@ export class Page {
   /** Press a key on the focused element. @param {string} key @param {object} [init] such as `{ shiftKey: true }` */
   key(key, init) {
     const target = this.document.activeElement ?? this.document.body;
-    const isUnhandled = target.dispatchEvent(new this.window.KeyboardEvent("keydown", { key, bubbles: true, cancelable: true, ...init }));
+    const isUnhandled = target.dispatchEvent(
+      new this.window.KeyboardEvent("keydown", { key, bubbles: true, cancelable: true, ...init }),
+    );
     if (isUnhandled && key === "Enter" && target.localName === "button") target.click();
   }
 
@@ -228,14 +255,19 @@ export class Page {
  */
 export async function runAt(until_ms, commands = [], start = {}) {
   if (!packing) {
-    const started = spawn(process.env.PYTHON ?? "python", ["-m", "tests.support.page.links"], { stdio: ["pipe", "pipe", "inherit"] });
+    const started = spawn(process.env.PYTHON ?? "python", ["-m", "tests.support.page.links"], {
+      stdio: ["pipe", "pipe", "inherit"],
+    });
     packing = { requests: started.stdin, links: createInterface(started.stdout)[Symbol.asyncIterator]() };
   }
   packing.requests.write(`${JSON.stringify({ until_ms, commands, ...start })}\n`);
   return (await packing.links.next()).value;
 }
 
-/** The process that makes links. It ends with this one. @type {{ requests: import("node:stream").Writable, links: AsyncIterator<string> } | undefined} */
+/**
+ * The process that makes links. It ends with this one.
+ * @type {{ requests: import("node:stream").Writable, links: AsyncIterator<string> } | undefined}
+ */
 let packing;
 
 /** @param {any} element */
@@ -257,7 +289,8 @@ function isShown(element) {
 /** What happy-dom doesn't have. @param {any} window */
 function fillGaps(window) {
   drawLessOften(window, FRAME_MS, (draw) => draw(window.performance.now()));
-  // A browser stops a page's scripts when you leave it. happy-dom lets them run on, so their document has to stay intact.
+  // A browser stops a page's scripts when you leave it. happy-dom lets them run on, so their document has to stay
+  // intact.
   const { document } = window;
   document[PropertySymbol.destroy] = () => void (document[PropertySymbol.appendChild] = () => {});
   window.HTMLElement.prototype.hidePopover = () => {};

@@ -1,4 +1,6 @@
-/** `node run.js FILE...` runs test files one after another, in a single process. Starting takes as long as a short file. */
+/**
+ * `node run.js FILE...` runs test files one after another, in a single process. Starting takes as long as a short file.
+ */
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { closeAll } from "./page.js";

@@ -15,7 +15,11 @@ const WORDS = join(import.meta.dirname, "../../../static/words/en");
 /** @type {Map<string, any[]>} */
 const known = new Map();
 
-/** Run a scenario, and return all its changes. @param {string} scenario @param {...string} options of `quorumscope run` */
+/**
+ * Run a scenario, and return all its changes.
+ * @param {string} scenario
+ * @param {...string} options of `quorumscope run`
+ */
 export function changesOf(scenario, ...options) {
   const run = [scenario, ...options].join(" ");
   if (!known.has(run)) known.set(run, runOf(scenario, options));
@@ -25,8 +29,14 @@ export function changesOf(scenario, ...options) {
 /** @param {string} scenario @param {string[]} options */
 function runOf(scenario, options) {
   const command = join(dirname(process.env.PYTHON ?? ".venv/bin/python"), "quorumscope");
-  const lines = execFileSync(command, ["run", scenario, "--json", ...options], { encoding: "utf8", maxBuffer: 2 ** 28 });
-  return lines.trimEnd().split("\n").map((line) => JSON.parse(line));
+  const lines = execFileSync(command, ["run", scenario, "--json", ...options], {
+    encoding: "utf8",
+    maxBuffer: 2 ** 28,
+  });
+  return lines
+    .trimEnd()
+    .split("\n")
+    .map((line) => JSON.parse(line));
 }
 
 /** @param {string} scenario @param {...string} options of `quorumscope run` */
@@ -39,8 +49,16 @@ export function timelineOf(scenario, ...options) {
 /** Let modules draw and use words. Nothing has a size. */
 export function useDocument() {
   const window = new Window();
-  Object.assign(globalThis, { window, document: window.document, getComputedStyle: window.getComputedStyle.bind(window), matchMedia: window.matchMedia.bind(window) });
+  Object.assign(globalThis, {
+    window,
+    document: window.document,
+    getComputedStyle: window.getComputedStyle.bind(window),
+    matchMedia: window.matchMedia.bind(window),
+  });
   Object.assign(globalThis, { Element: window.Element, ResizeObserver: window.ResizeObserver });
-  useWords(Object.assign({}, ...readdirSync(WORDS).map((file) => JSON.parse(readFileSync(join(WORDS, file), "utf8")))), "en");
+  useWords(
+    Object.assign({}, ...readdirSync(WORDS).map((file) => JSON.parse(readFileSync(join(WORDS, file), "utf8")))),
+    "en",
+  );
   return window.document;
 }

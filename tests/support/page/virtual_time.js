@@ -18,7 +18,11 @@ export async function pass({ connection, playhead, run }, ms) {
   /** Send a command, and wait until everything that's due has happened. @param {string} type @param {object} [more] */
   const send = async (type, more) => {
     // A lesson may have stopped or continued time, too.
-    const { seq } = await connection.ask("command", { command: { type, ...more } }, new Set(["already_running", "already_paused"]));
+    const { seq } = await connection.ask(
+      "command",
+      { command: { type, ...more } },
+      new Set(["already_running", "already_paused"]),
+    );
     while (seq && (!(now?.seq >= seq) || now.quiet_until_us === now.now_us)) await pause();
   };
   /** Let a few microseconds pass, so that the next command comes after the last event. */

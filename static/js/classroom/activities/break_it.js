@@ -15,7 +15,10 @@ const FAULTS = /** @type {const} */ (["crash", "cut_writer", "cut_reader"]);
 /** @param {Activity} activity @returns {Overview} */
 export function overview({ summary: { finishers, ...target } }) {
   const [group] = finishers;
-  return { title: group ? say("activity.break.winner", { group }) : say("activity.break.goal"), text: say("activity.break.rules", target) };
+  return {
+    title: group ? say("activity.break.winner", { group }) : say("activity.break.goal"),
+    text: say("activity.break.rules", target),
+  };
 }
 
 /** @param {Activity} activity @param {Own} own @param {Send} send */
@@ -23,13 +26,15 @@ export function phone(activity, own, send) {
   const { turn, records, faults, faults_left, next_value } = own.play;
   const { finishers, ...target } = activity.summary;
   const isDone = activity.phase !== "play" || finishers.includes(own.group);
-  const attack = (/** @type {Attack["move"]} */ move, /** @type {string | null} */ node = null) => send({ type: "activity_attack", turn, move, node });
+  const attack = (/** @type {Attack["move"]} */ move, /** @type {string | null} */ node = null) =>
+    send({ type: "activity_attack", turn, move, node });
   const toggle = (/** @type {string} */ node, /** @type {Attack["move"]} */ fault) => {
     const isOn = faults[node]?.includes(fault) ?? false;
     return html`<button class="button" type="button" aria-pressed=${isOn} ?disabled=${isDone || !(isOn || faults_left)} @click=${() => attack(fault, node)}>${say(`activity.break.${fault}`)}</button>`;
   };
   const nodes = Object.entries(records).map(
-    ([node, record]) => html`<div class="break-node" role="group" aria-label=${node}><p><span>${node}</span> ${versioned(record)}</p>${FAULTS.map((fault) => toggle(node, fault))}</div>`,
+    ([node, record]) =>
+      html`<div class="break-node" role="group" aria-label=${node}><p><span>${node}</span> ${versioned(record)}</p>${FAULTS.map((fault) => toggle(node, fault))}</div>`,
   );
   return html`${team(activity, own, send)}
     <div class="break-news" role="status">
@@ -50,8 +55,22 @@ export function phone(activity, own, send) {
 function news({ summary }, { group, play: { operation } }) {
   if (!operation) return { title: say("activity.break.goal"), text: say("activity.break.stale_means") };
   const { type, status, nodes, needed } = operation;
-  const facts = { value: operation.value ?? "", missed: operation.missed ?? "", nodes: listed(nodes), have: nodes.length, needed };
-  if (status === "stale") return { title: say(summary.finishers[0] === group ? "activity.break.won" : "activity.break.broke"), text: say("activity.break.stale", facts) };
-  if (status !== "ok") return { title: say(`activity.${type}_fails`), text: say("activity.too_few", facts), isBad: true };
-  return { title: say(type === "write" ? "activity.write_ok" : "activity.reads", facts), text: say(`activity.break.${type}_by`, facts) };
+  const facts = {
+    value: operation.value ?? "",
+    missed: operation.missed ?? "",
+    nodes: listed(nodes),
+    have: nodes.length,
+    needed,
+  };
+  if (status === "stale")
+    return {
+      title: say(summary.finishers[0] === group ? "activity.break.won" : "activity.break.broke"),
+      text: say("activity.break.stale", facts),
+    };
+  if (status !== "ok")
+    return { title: say(`activity.${type}_fails`), text: say("activity.too_few", facts), isBad: true };
+  return {
+    title: say(type === "write" ? "activity.write_ok" : "activity.reads", facts),
+    text: say(`activity.break.${type}_by`, facts),
+  };
 }

@@ -19,21 +19,26 @@ const ACTIVITIES = [
 
 /** @param {Classroom} classroom */
 export function startActivities(classroom) {
-  const choices = ACTIVITIES.map(([kind, variants]) => html`<fieldset name=${kind}>
+  const choices = ACTIVITIES.map(
+    ([kind, variants]) => html`<fieldset name=${kind}>
     <legend>${say(`activity.${kind}`)}</legend>
     <p>${say(`activity.about.${kind}`)}</p>
     <p class="row">${variants.map(
-      (variant, place) => html`<button class="button ${place ? "" : "primary"}" type="button" data-close @click=${() => classroom.do({ type: "activity_start", kind, variant })}>${say(`activity.variant.${variant}`)}</button>`,
+      (variant, place) =>
+        html`<button class="button ${place ? "" : "primary"}" type="button" data-close @click=${() => classroom.do({ type: "activity_start", kind, variant })}>${say(`activity.variant.${variant}`)}</button>`,
     )}</p>
-  </fieldset>`);
+  </fieldset>`,
+  );
   render(choices, byId("activity-start", HTMLElement));
   // Otherwise, Space would press the same button again.
   const focusNext = () => byId("lecture-next", HTMLElement).focus();
   startDialog("activity-dialog", "activity-choose").addEventListener("close", focusNext);
 
   const shortcuts = byId("activity-shortcuts", HTMLElement);
-  const buttons = ACTIVITIES.map(([kind]) => html`<button class="button small" type="button" title=${say(`activity.about.${kind}`)}
-    @click=${() => classroom.do({ type: "activity_start", kind }).then(focusNext)}>${say(`activity.${kind}`)}</button>`);
+  const buttons = ACTIVITIES.map(
+    ([kind]) => html`<button class="button small" type="button" title=${say(`activity.about.${kind}`)}
+    @click=${() => classroom.do({ type: "activity_start", kind }).then(focusNext)}>${say(`activity.${kind}`)}</button>`,
+  );
   render(buttons, shortcuts);
   // One slip of a finger must not end a vote or another activity.
   classroom.on(["class"], () => (shortcuts.hidden = Boolean(classroom.seen?.activity || classroom.seen?.poll)));

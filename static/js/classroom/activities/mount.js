@@ -30,9 +30,17 @@ export function mountActivity(classroom, screen) {
   });
 }
 
-/** Questions and the join code come first. A phone shows a replay on its usual stage. @param {Classroom} classroom @param {Screen} screen */
+/**
+ * Questions and the join code come first. A phone shows a replay on its usual stage.
+ * @param {Classroom} classroom
+ * @param {Screen} screen
+ */
 function visibleActivity({ seen, out }, screen) {
   if (out || !seen?.activity) return null;
-  const isCovered = { teacher: false, projector: seen.poll || seen.board === "code", phone: seen.poll || seen.activity.replay !== null };
+  const isCovered = {
+    teacher: false,
+    projector: seen.poll || seen.board === "code",
+    phone: seen.poll || seen.activity.replay !== null,
+  };
   return isCovered[screen] ? null : seen.activity;
 }

@@ -13,12 +13,19 @@ import { listed, say } from "../../lib/words.js";
 export const versioned = ({ value, version }) => html`<b>${value}</b> <code>v${version}</code>`;
 
 /** @param {Outcome} what */
-export const outcome = ({ title, text, isBad }) => html`<p class="activity-outcome" ?data-bad=${isBad}><strong>${title}</strong> <span>${text}</span></p>`;
+export const outcome = ({ title, text, isBad }) =>
+  html`<p class="activity-outcome" ?data-bad=${isBad}><strong>${title}</strong> <span>${text}</span></p>`;
 
-/** The student's group, and a way to join their neighbors' instead. @param {ActivityView} activity @param {GroupView} own @param {Send} send */
+/**
+ * The student's group, and a way to join their neighbors' instead.
+ * @param {ActivityView} activity
+ * @param {GroupView} own
+ * @param {Send} send
+ */
 export function team({ open_groups }, own, send) {
   const groups = open_groups.includes(own.group) ? open_groups : [own.group];
-  const join = (/** @type {{ target: HTMLSelectElement }} */ { target }) => send({ type: "activity_group", group: Number(target.value) });
+  const join = (/** @type {{ target: HTMLSelectElement }} */ { target }) =>
+    send({ type: "activity_group", group: Number(target.value) });
   return html`<div class="activity-team">
     <select aria-label=${say("activity.your_group")} ?disabled=${groups.length < 2} @change=${join}>
       ${groups.map((group) => html`<option value=${group} .selected=${live(group === own.group)}>${say("activity.group", { group })}</option>`)}
@@ -38,7 +45,8 @@ const SIGNS = { pending: "…", ok: "✓", fail: "✗", unknown: "?", stale: "!"
  */
 export function groupTiles({ kind, phase, groups, open_groups }, onReplay) {
   if (!groups.length) return html`<p>${say("activity.no_groups")}</p>`;
-  const meaning = (/** @type {string} */ status) => say(`activity.status.${kind === "design_it" && phase === "play" ? "choosing" : kind}.${status}`);
+  const meaning = (/** @type {string} */ status) =>
+    say(`activity.status.${kind === "design_it" && phase === "play" ? "choosing" : kind}.${status}`);
   const isFew = groups.length <= WIDE_TILES_MAX;
   const tiles = groups.map((status, place) => {
     const facts = { group: place + 1, status: meaning(status) };
@@ -49,7 +57,9 @@ export function groupTiles({ kind, phase, groups, open_groups }, onReplay) {
   });
   const legend = Object.entries(SIGNS).map(([status, sign]) => {
     const count = groups.filter((each) => each === status).length;
-    return count ? html`<li><span data-status=${status} aria-hidden="true">${sign}</span> ${say("activity.legend", { status: meaning(status) }, count)}</li>` : nothing;
+    return count
+      ? html`<li><span data-status=${status} aria-hidden="true">${sign}</span> ${say("activity.legend", { status: meaning(status) }, count)}</li>`
+      : nothing;
   });
   return html`<ul class="activity-legend">${legend}</ul><div class="activity-tiles" ?data-few=${isFew}>${tiles}</div>
     ${open_groups.length > 1 ? html`<p class="soft">${say("activity.choose_group")}</p>` : nothing}`;

@@ -14,7 +14,8 @@ import { groupTiles, outcome } from "./pieces.js";
 
 /**
  * Each activity's views get the summary and the play that match its kind.
- * @type {Record<ActivityView["kind"], { overview(activity: ActivityView): Overview, phone(activity: ActivityView, own: GroupView, send: Send): unknown }>}
+ * @type {Record<ActivityView["kind"], { overview(activity: ActivityView): Overview, phone(activity: ActivityView,
+ *   own: GroupView, send: Send): unknown }>}
  */
 const VIEWS = { be_the_node: beTheNode, break_it: breakIt, design_it: designIt };
 
@@ -24,8 +25,15 @@ export function phone(activity, classroom, seenComment) {
   const isPaused = classroom.seen?.frozen;
   const view = VIEWS[activity.kind];
   // The class and the student's seat arrive as two updates, so for a moment, they can be about different activities.
-  const content = own?.play.kind === activity.kind ? view.phone(activity, own, (command) => classroom.do(command)) : outcome(view.overview(activity));
-  const notice = isPaused ? say("refused.class_frozen") : comment && comment.number !== seenComment ? say("activity.comment", { text: comment.text }) : "";
+  const content =
+    own?.play.kind === activity.kind
+      ? view.phone(activity, own, (command) => classroom.do(command))
+      : outcome(view.overview(activity));
+  const notice = isPaused
+    ? say("refused.class_frozen")
+    : comment && comment.number !== seenComment
+      ? say("activity.comment", { text: comment.text })
+      : "";
   return html`<h1 class="unseen">${say(`activity.${activity.kind}`)}</h1>
     <div role="status">${notice ? html`<p class="activity-notice">${notice}</p>` : nothing}</div>
     <fieldset class="activity-play" ?disabled=${isPaused}>${content}</fieldset>`;
@@ -34,7 +42,8 @@ export function phone(activity, classroom, seenComment) {
 /** @param {ActivityView} activity */
 export function projector(activity) {
   const { details, ...words } = VIEWS[activity.kind].overview(activity);
-  if (activity.replay !== null) return html`<h2>${replayTitle(activity)}</h2>${activity.kind === "be_the_node" ? html`<p>${say("activity.node.replay")}</p>` : nothing}`;
+  if (activity.replay !== null)
+    return html`<h2>${replayTitle(activity)}</h2>${activity.kind === "be_the_node" ? html`<p>${say("activity.node.replay")}</p>` : nothing}`;
   const hasTable = activity.summary.kind === "design_it" && activity.summary.results;
   return html`${heading(activity)}${outcome(words)}${details}${hasTable ? nothing : groupTiles(activity, null)}`;
 }
@@ -44,7 +53,8 @@ export function teacher(activity, classroom) {
   const { details, ...words } = VIEWS[activity.kind].overview(activity);
   const isOver = activity.phase === "results" || activity.phase === "replay";
   const replay = (/** @type {number | null} */ group) => classroom.do({ type: "activity_replay", group });
-  const button = (/** @type {string} */ text, /** @type {() => unknown} */ onClick) => html`<button class="button small" type="button" @click=${onClick}>${text}</button>`;
+  const button = (/** @type {string} */ text, /** @type {() => unknown} */ onClick) =>
+    html`<button class="button small" type="button" @click=${onClick}>${text}</button>`;
   // Outside of a replay, the page's main heading is hidden with the cluster.
   return html`${activity.replay === null ? html`<h1 class="unseen">${say("plan.kind.activity")}</h1>` : nothing}${heading(activity)}
     <div role="status">${outcome(activity.replay === null ? words : { title: replayTitle(activity), text: "" })}</div>
@@ -58,7 +68,10 @@ export function teacher(activity, classroom) {
 
 /** @param {ActivityView} activity */
 function heading({ kind, seconds_left, step, summary }) {
-  const progress = summary.kind === "be_the_node" && summary.message ? say("activity.node.progress", { step, steps: summary.messages }) : "";
+  const progress =
+    summary.kind === "be_the_node" && summary.message
+      ? say("activity.node.progress", { step, steps: summary.messages })
+      : "";
   return html`<div class="activity-head"><h2>${say(`activity.${kind}`)}</h2><span>${progress}</span>
     ${seconds_left === null ? nothing : html`<b role="timer">${say("activity.seconds", { seconds: seconds_left })}</b>`}</div>`;
 }

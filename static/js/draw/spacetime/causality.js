@@ -158,7 +158,8 @@ export function beside(timeline, lane, event, step) {
   const { at_us } = event;
   const isAll = (/** @type {number} */ span_us) => (step > 0 ? at_us + span_us >= timeline.until_us : span_us >= at_us);
   for (let span_us = LOOK_US; ; span_us *= 8) {
-    const events = step > 0 ? eventsOn(timeline, lane, at_us, at_us + span_us) : eventsOn(timeline, lane, at_us - span_us, at_us);
+    const events =
+      step > 0 ? eventsOn(timeline, lane, at_us, at_us + span_us) : eventsOn(timeline, lane, at_us - span_us, at_us);
     const place = events.findIndex((other) => isSame(other, event));
     const found = events[place + step];
     if (found || isAll(span_us)) return found ?? null;

@@ -71,14 +71,21 @@ export class Diagram {
   }
 
   /**
-   * @param {Pick<Window, "scale" | "from" | "to" | "seen" | "now_us" | "of" | "selected"> & { verdict: VerdictState | null }} seen
+   * @param {Pick<Window, "scale" | "from" | "to" | "seen" | "now_us" | "of" | "selected"> & { verdict: VerdictState |
+   *   null }} seen
    */
   draw({ verdict, ...seen }) {
     const { lanes, timeline } = this;
     const witness = verdict?.word === "violated" ? verdict.witness : [];
     const { scale, from, to } = seen;
     /** @type {Window} */
-    const window = { ...seen, lanes, witness, clientOf: (id) => this.boxes.clients.get(id), key: `${from} ${to} ${lanes.key}` };
+    const window = {
+      ...seen,
+      lanes,
+      witness,
+      clientOf: (id) => this.boxes.clients.get(id),
+      key: `${from} ${to} ${lanes.key}`,
+    };
     this.conditions.draw(timeline, window);
     this.operations.draw(this.boxes, window);
     const flights = timeline.flightsBetween(scale.time(from), to > scale.width ? Infinity : scale.time(to));
@@ -102,7 +109,10 @@ export class Diagram {
     const { past } = this.known;
     for (const element of /** @type {NodeListOf<SVGGElement>} */ (this.layer.querySelectorAll(".st-message, .st-op"))) {
       const { flight: message, op } = element.dataset;
-      element.classList.toggle("past", message === event.id || op === event.id || (op ? this.isBegun(op, past) : this.isIn(message ?? "", past)));
+      element.classList.toggle(
+        "past",
+        message === event.id || op === event.id || (op ? this.isBegun(op, past) : this.isIn(message ?? "", past)),
+      );
     }
     const x = (/** @type {number} */ at_us) => px(this.scale?.x(at_us) ?? 0);
     const lines = this.lanes.list.filter(({ id }) => past.has(id));
@@ -134,7 +144,9 @@ export function drawRuler(layer, scale, from, to) {
       mark("path", { class: "st-axis", d: `M${px(x)} ${RULER - 6}v6` }),
       mark("text", { class: "st-tick", x: px(x + 3), y: base }, String(Number((at_us / 1000).toPrecision(9)))),
     ]),
-    ...scale.breaks(from, to).map((x) => mark("path", { class: "st-break", d: `M${px(x - 5)} ${RULER + 3}l4 -8m2 8l4 -8` })),
+    ...scale
+      .breaks(from, to)
+      .map((x) => mark("path", { class: "st-break", d: `M${px(x - 5)} ${RULER + 3}l4 -8m2 8l4 -8` })),
   );
 }
 
@@ -154,7 +166,16 @@ export function drawAll(timeline, from_us, to_us, of) {
   const inner = mark("svg", { x: LABELS, y: 0, width: px(width), overflow: "hidden" });
   const diagram = new Diagram(inner.appendChild(mark("g")), timeline);
   const lanes = diagram.layOut(RULER, 0);
-  diagram.draw({ scale, from: 0, to: width, seen: 0, now_us: to_us, of, selected: null, verdict: timeline.at("verdict", "verdict", to_us) });
+  diagram.draw({
+    scale,
+    from: 0,
+    to: width,
+    seen: 0,
+    now_us: to_us,
+    of,
+    selected: null,
+    verdict: timeline.at("verdict", "verdict", to_us),
+  });
   drawRuler(inner.appendChild(mark("g")), scale, 0, width);
   const height = lanes.bottom + 8;
   inner.setAttribute("height", px(height));
@@ -170,7 +191,13 @@ export function drawAll(timeline, from_us, to_us, of) {
 
 /** @param {string} id @param {string} looks */
 function stripes(id, looks) {
-  const pattern = mark("pattern", { id, width: 7, height: 7, patternUnits: "userSpaceOnUse", patternTransform: "rotate(45)" });
+  const pattern = mark("pattern", {
+    id,
+    width: 7,
+    height: 7,
+    patternUnits: "userSpaceOnUse",
+    patternTransform: "rotate(45)",
+  });
   pattern.append(mark("rect", { class: looks, width: 2, height: 7 }));
   const defs = mark("defs");
   defs.append(pattern);

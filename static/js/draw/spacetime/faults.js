@@ -41,7 +41,9 @@ export class ConditionMarks {
     const told = JSON.stringify(shapes);
     if (told === this.told) return;
     this.told = told;
-    const made = shapes.map(([tag, attributes, text]) => /** @type {[string, SVGElement]} */ ([tag, mark(tag, attributes, text)]));
+    const made = shapes.map(
+      ([tag, attributes, text]) => /** @type {[string, SVGElement]} */ ([tag, mark(tag, attributes, text)]),
+    );
     this.under.replaceChildren(...made.filter(([tag]) => tag !== "text").map(([, element]) => element));
     this.over.replaceChildren(...made.filter(([tag]) => tag === "text").map(([, element]) => element));
   }
@@ -49,7 +51,8 @@ export class ConditionMarks {
   /** Return the cuts. Compute them only if a link has changed. @param {Timeline} timeline */
   cuts(timeline) {
     const count = timeline.ids("link").reduce((sum, id) => sum + timeline.versions("link", id).length, 0);
-    if (this.known.timeline !== timeline || this.known.count !== count) this.known = { timeline, count, cuts: cutsOf(timeline) };
+    if (this.known.timeline !== timeline || this.known.count !== count)
+      this.known = { timeline, count, cuts: cutsOf(timeline) };
     return this.known.cuts;
   }
 
@@ -60,17 +63,44 @@ export class ConditionMarks {
     const versions = timeline.versions(kind, id);
     /** @param {(state: any) => string} told */
     const spans = (told) => spansOf(versions, told, window);
-    for (const { from, to, open } of spans(() => "there")) shapes.push(["path", { class: "st-lane", d: `M${px(from)} ${px(y)}H${px(open ? window.to : to)}` }]);
+    for (const { from, to, open } of spans(() => "there"))
+      shapes.push(["path", { class: "st-lane", d: `M${px(from)} ${px(y)}H${px(open ? window.to : to)}` }]);
     if (kind === "client") return shapes;
-    const box = (/** @type {number} */ from, /** @type {number} */ to) => ({ x: px(from), y: px(y - height * 0.4), width: px(Math.max(2, to - from)), height: px(height * 0.8) });
-    const word = (/** @type {number} */ from, /** @type {number} */ to, /** @type {string} */ text) => /** @type {Shape} */ (["text", { class: "st-word", x: px(start(from, to, window) + 5), y: px(y + height * 0.4 - 4) }, text]);
+    const box = (/** @type {number} */ from, /** @type {number} */ to) => ({
+      x: px(from),
+      y: px(y - height * 0.4),
+      width: px(Math.max(2, to - from)),
+      height: px(height * 0.8),
+    });
+    const word = (/** @type {number} */ from, /** @type {number} */ to, /** @type {string} */ text) =>
+      /** @type {Shape} */ ([
+        "text",
+        { class: "st-word", x: px(start(from, to, window) + 5), y: px(y + height * 0.4 - 4) },
+        text,
+      ]);
     for (const { from, to, told } of spans(statusOf)) {
-      if (told === "down") shapes.push(["rect", { class: "st-down", ...box(from, to) }], ["rect", { class: "st-down-stripes", fill: `url("#${this.stripes}")`, ...box(from, to) }], word(from, to, say("spacetime.down")));
-      if (told === "frozen") shapes.push(["rect", { class: "st-frozen", ...box(from, to) }], ["path", { class: "st-bars", d: `M${px(from + 5)} ${px(y - 5)}v10M${px(from + 10)} ${px(y - 5)}v10` }], word(from, to, say("spacetime.frozen")));
-      if (told === "joining" || told === "leaving") shapes.push(["rect", { class: "st-moving", ...box(from, to) }], word(from, to, say(`spacetime.${told}`)));
+      if (told === "down")
+        shapes.push(
+          ["rect", { class: "st-down", ...box(from, to) }],
+          ["rect", { class: "st-down-stripes", fill: `url("#${this.stripes}")`, ...box(from, to) }],
+          word(from, to, say("spacetime.down")),
+        );
+      if (told === "frozen")
+        shapes.push(
+          ["rect", { class: "st-frozen", ...box(from, to) }],
+          ["path", { class: "st-bars", d: `M${px(from + 5)} ${px(y - 5)}v10M${px(from + 10)} ${px(y - 5)}v10` }],
+          word(from, to, say("spacetime.frozen")),
+        );
+      if (told === "joining" || told === "leaving")
+        shapes.push(["rect", { class: "st-moving", ...box(from, to) }], word(from, to, say(`spacetime.${told}`)));
     }
-    for (const { from, to, told } of spans(slowOf)) shapes.push(["path", { class: "st-slow", d: `M${px(from)} ${px(y + 4)}H${px(to)}` }], word(from, to, told));
-    for (const { from, to, told } of spans(leaderOf)) shapes.push(["path", { class: "st-leader", d: `M${px(from)} ${px(y - height * 0.36)}H${px(to)}` }], ["text", { class: "st-word leader", x: px(start(from, to, window) + 5), y: px(y - height * 0.36 + 11) }, told]);
+    for (const { from, to, told } of spans(slowOf))
+      shapes.push(["path", { class: "st-slow", d: `M${px(from)} ${px(y + 4)}H${px(to)}` }], word(from, to, told));
+    for (const { from, to, told } of spans(leaderOf))
+      shapes.push(
+        ["path", { class: "st-leader", d: `M${px(from)} ${px(y - height * 0.36)}H${px(to)}` }],
+        ["text", { class: "st-word leader", x: px(start(from, to, window) + 5), y: px(y - height * 0.36 + 11) }, told],
+      );
     return shapes;
   }
 }
@@ -126,14 +156,32 @@ function cutShapes({ from_us, to_us, groups, links }, window) {
   const middle = (/** @type {string} */ id) => lanes.of.get(id)?.y ?? null;
   /** @type {Shape[]} */
   const shapes = [];
-  const shade = (/** @type {number} */ top, /** @type {number} */ bottom) => shapes.push(["rect", { class: "st-cut", x: px(from), y: px(top), width: px(Math.max(2, to - from)), height: px(bottom - top) }]);
-  const word = (/** @type {number} */ y, /** @type {string} */ text) => shapes.push(["text", { class: "st-word cut", x: px(start(from + 6 * groups.length, to, window) + 5), y: px(y) }, text]);
+  const shade = (/** @type {number} */ top, /** @type {number} */ bottom) =>
+    shapes.push([
+      "rect",
+      { class: "st-cut", x: px(from), y: px(top), width: px(Math.max(2, to - from)), height: px(bottom - top) },
+    ]);
+  const word = (/** @type {number} */ y, /** @type {string} */ text) =>
+    shapes.push([
+      "text",
+      { class: "st-word cut", x: px(start(from + 6 * groups.length, to, window) + 5), y: px(y) },
+      text,
+    ]);
   if (groups.length) {
     shade(lanes.top - 10, lanes.bottom - 2);
     for (const [i, group] of groups.entries()) {
-      const rows = group.map(middle).filter((y) => y !== null).sort((a, b) => a - b);
+      const rows = group
+        .map(middle)
+        .filter((y) => y !== null)
+        .sort((a, b) => a - b);
       const x = from + 4 + 6 * i;
-      shapes.push(["path", { class: "st-bracket", d: `M${px(x)} ${px(rows[0] ?? 0)}V${px(rows.at(-1) ?? 0)}${rows.map((y) => `M${px(x - 3)} ${px(y)}h6`).join("")}` }]);
+      shapes.push([
+        "path",
+        {
+          class: "st-bracket",
+          d: `M${px(x)} ${px(rows[0] ?? 0)}V${px(rows.at(-1) ?? 0)}${rows.map((y) => `M${px(x - 3)} ${px(y)}h6`).join("")}`,
+        },
+      ]);
     }
     word(lanes.top + 1, say("spacetime.cut", { groups: groups.map((group) => group.join(" ")).join(" | ") }));
   }
@@ -142,7 +190,10 @@ function cutShapes({ from_us, to_us, groups, links }, window) {
     if (a === null || b === null) continue;
     shade(Math.min(a, b), Math.max(a, b));
     const half = (a + b) / 2;
-    shapes.push(["path", { class: "st-bracket", d: `M${px(from + 3)} ${px(a)}V${px(b)}M${px(from - 1)} ${px(half - 4)}l8 8m0 -8l-8 8` }]);
+    shapes.push([
+      "path",
+      { class: "st-bracket", d: `M${px(from + 3)} ${px(a)}V${px(b)}M${px(from - 1)} ${px(half - 4)}l8 8m0 -8l-8 8` },
+    ]);
     word(half - 8, say("spacetime.cut", { groups: `${source} ${bothWays ? "|" : "→"} ${target}` }));
   }
   return shapes;

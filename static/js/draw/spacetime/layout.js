@@ -38,7 +38,10 @@ function natural(gap_us) {
   return GROWTH * Math.log1p(gap_us / SHORT_US);
 }
 
-/** There's always some space between events, however close in time they are. Long gaps are shortened and get a break mark. */
+/**
+ * There's always some space between events, however close in time they are. Long gaps are shortened and get a break
+ * mark.
+ */
 export class TimeScale {
   /** @param {number} first_us the moment at x = 0 */
   constructor(first_us) {
@@ -97,7 +100,14 @@ export class TimeScale {
   breaks(from, to) {
     /** @type {number[]} */
     const found = [];
-    for (let i = Math.max(1, countUntil(this.places, from, (place) => place)); i < this.places.length; i++) {
+    for (
+      let i = Math.max(
+        1,
+        countUntil(this.places, from, (place) => place),
+      );
+      i < this.places.length;
+      i++
+    ) {
       const [from_us, left] = this.at(i - 1);
       if (left > to) break;
       const [to_us, right] = this.at(i);
@@ -169,7 +179,10 @@ export function layLanes(timeline, rowsOf, top, height) {
   /** @type {Lane[]} */
   const list = [];
   let y = top;
-  for (const [kind, ids] of /** @type {["client" | "node", string[]][]} */ ([["client", clients], ["node", nodes]])) {
+  for (const [kind, ids] of /** @type {["client" | "node", string[]][]} */ ([
+    ["client", clients],
+    ["node", nodes],
+  ])) {
     for (const [place, id] of ids.entries()) {
       const rows = kind === "client" ? (rowsOf.get(id) ?? 1) : 1;
       const tall = Math.max(usual, rows * ROW + 10);
@@ -183,6 +196,7 @@ export function layLanes(timeline, rowsOf, top, height) {
 
 /** @param {Timeline} timeline @param {"client" | "node"} kind @returns {string[]} */
 function byPlace(timeline, kind) {
-  const place = (/** @type {string} */ id) => timeline.versions(kind, id).find(({ fields }) => fields)?.fields.place ?? 0;
+  const place = (/** @type {string} */ id) =>
+    timeline.versions(kind, id).find(({ fields }) => fields)?.fields.place ?? 0;
   return timeline.ids(kind).sort((a, b) => place(a) - place(b));
 }

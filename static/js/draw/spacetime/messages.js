@@ -42,7 +42,9 @@ export class MessageMarks {
     const crowded = few ? "" : `${flights.length} ${flights.at(-1)?.id} ${window.key}`;
     if (crowded === this.crowded) return;
     this.crowded = crowded;
-    this.hairs.replaceChildren(...(few ? [] : flights.length <= CROWD ? hairs(flights, window) : crowd(flights, window)));
+    this.hairs.replaceChildren(
+      ...(few ? [] : flights.length <= CROWD ? hairs(flights, window) : crowd(flights, window)),
+    );
   }
 
   /** @param {Flight} flight @param {Window} window */
@@ -53,7 +55,9 @@ export class MessageMarks {
     const open = flight.until_us === Infinity;
     const selected = isSelected(flight, window.selected);
     // Finished messages don't change. Only those in flight may need an update.
-    const until = open ? `${px(window.scale.x(window.now_us))} ${px(window.scale.x(lastDue(flight)))}` : flight.until_us;
+    const until = open
+      ? `${px(window.scale.x(window.now_us))} ${px(window.scale.x(lastDue(flight)))}`
+      : flight.until_us;
     this.marks.show(flight.id, `${flight.versions.length} ${until} ${selected} ${window.lanes.key}`, (element) => {
       const { turns, ending } = courseOf(flight, window.now_us);
       const points = turns.map((turn) => place(turn, source, target, window));
@@ -62,8 +66,12 @@ export class MessageMarks {
       element.dataset.flight = flight.id;
       const d = way(points, source === target);
       element.append(mark("path", { class: "hit", d }), mark("path", { class: "st-line", d }));
-      const level = points.slice(1).map((to, i) => [/** @type {Point} */ (points[i]), to]).filter(([from, to]) => source !== target && from?.y === to?.y && from?.x !== to?.x);
-      for (const stay of level) element.append(mark("path", { class: "st-stay", d: way(/** @type {Point[]} */ (stay), false) }));
+      const level = points
+        .slice(1)
+        .map((to, i) => [/** @type {Point} */ (points[i]), to])
+        .filter(([from, to]) => source !== target && from?.y === to?.y && from?.x !== to?.x);
+      for (const stay of level)
+        element.append(mark("path", { class: "st-stay", d: way(/** @type {Point[]} */ (stay), false) }));
       const end = endMark(points, ending, styleOf(state), source === target);
       if (end) element.append(mark("path", { class: "st-end", d: end }));
     });
@@ -106,7 +114,8 @@ function way(points, toItself) {
   const [from, ...rest] = points;
   const to = points.at(-1);
   if (!from || !to) return "";
-  if (toItself) return `M${px(from.x)} ${px(from.y)}Q${px((from.x + to.x) / 2)} ${px(from.y - 2 * HUMP)} ${px(to.x)} ${px(to.y)}`;
+  if (toItself)
+    return `M${px(from.x)} ${px(from.y)}Q${px((from.x + to.x) / 2)} ${px(from.y - 2 * HUMP)} ${px(to.x)} ${px(to.y)}`;
   return `M${px(from.x)} ${px(from.y)}${rest.map(({ x, y }) => `L${px(x)} ${px(y)}`).join("")}`;
 }
 
@@ -174,7 +183,12 @@ function crowd(flights, window) {
   }
   return lanes.list.map(({ id, y, height }) => {
     const [up, down] = /** @type {[Uint32Array, Uint32Array]} */ (counts.get(id));
-    const bar = (/** @type {Uint32Array} */ of, /** @type {number} */ way) => [...of].map((n, i) => (n ? `M${px(from + i * BIN)} ${px(y)}h${BIN - 2}v${px((way * n * height * 0.42) / most)}h${2 - BIN}z` : "")).join("");
+    const bar = (/** @type {Uint32Array} */ of, /** @type {number} */ way) =>
+      [...of]
+        .map((n, i) =>
+          n ? `M${px(from + i * BIN)} ${px(y)}h${BIN - 2}v${px((way * n * height * 0.42) / most)}h${2 - BIN}z` : "",
+        )
+        .join("");
     return mark("path", { class: "st-crowd", d: bar(up, -1) + bar(down, 1) });
   });
 }

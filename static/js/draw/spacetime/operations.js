@@ -79,7 +79,10 @@ export class Boxes {
     const end = countUntil(boxes, to_us, (box) => box.from_us);
     // Start a few boxes earlier: boxes that share the last row can overlap, so an earlier one may end later.
     const start = Math.max(0, countUntil(boxes, from_us, (box) => box.from_us) - 8);
-    return boxes.slice(start, end).map((box, i) => /** @type {[Box, Box | undefined]} */ ([box, boxes[start + i + 1]])).filter(([{ versions }]) => endOf(versions) >= from_us);
+    return boxes
+      .slice(start, end)
+      .map((box, i) => /** @type {[Box, Box | undefined]} */ ([box, boxes[start + i + 1]]))
+      .filter(([{ versions }]) => endOf(versions) >= from_us);
   }
 }
 
@@ -112,7 +115,13 @@ export class OperationMarks {
     this.texts.end();
   }
 
-  /** @param {Box} box @param {Box | undefined} next @param {Lane} lane @param {Window} window @param {Timeline} timeline */
+  /**
+   * @param {Box} box
+   * @param {Box | undefined} next
+   * @param {Lane} lane
+   * @param {Window} window
+   * @param {Timeline} timeline
+   */
   box({ id, versions, from_us, row }, next, lane, window, timeline) {
     const { scale, witness, selected } = window;
     const state = stateOf(versions);
@@ -128,19 +137,34 @@ export class OperationMarks {
     const top = lane.y - (lane.rows * ROW) / 2 + row * ROW + (ROW - HEIGHT) / 2;
     this.marks.show(id, told, (element) => {
       const open = state.responded_us === null;
-      element.setAttribute("class", `st-op ${outcome} who-${lane.who}${aside ? " aside" : ""}${isSelected ? " selected" : ""}${isWitness ? " witness" : ""}`);
+      element.setAttribute(
+        "class",
+        `st-op ${outcome} who-${lane.who}${aside ? " aside" : ""}${isSelected ? " selected" : ""}${isWitness ? " witness" : ""}`,
+      );
       element.dataset.op = id;
       const d = `M${px(right)} ${px(top)}H${px(left)}v${HEIGHT}H${px(right)}${open ? "" : "Z"}`;
       element.append(mark("path", { class: "st-box", d }));
-      if (state.outcome === "fail") element.append(mark("path", { class: "st-failed", d, fill: `url("#${this.stripes}")` }));
+      if (state.outcome === "fail")
+        element.append(mark("path", { class: "st-failed", d, fill: `url("#${this.stripes}")` }));
     });
     if (room < 16) return;
     this.texts.show(id, told, (element) => {
       const word = outcome === "pending" ? "…" : say(`operation.${outcome}`);
-      const text = fit(outcome !== state.outcome ? `✗ ${word}: ${textOf(state)}` : `${isWitness ? "✗ " : ""}${textOf(state)} ${word}`, room, SIZE);
+      const text = fit(
+        outcome !== state.outcome ? `✗ ${word}: ${textOf(state)}` : `${isWitness ? "✗ " : ""}${textOf(state)} ${word}`,
+        room,
+        SIZE,
+      );
       element.append(mark("text", { class: "st-text", x: px(begin + 5), y: px(top + HEIGHT / 2), dy: "0.35em" }, text));
       // With several rows, there's only room for the icon, not for the word.
-      if (isWitness && lane.rows === 1) element.append(mark("text", { class: "st-text witness", x: px(begin), y: px(top - 4) }, fit(say("spacetime.witness"), room, SIZE)));
+      if (isWitness && lane.rows === 1)
+        element.append(
+          mark(
+            "text",
+            { class: "st-text witness", x: px(begin), y: px(top - 4) },
+            fit(say("spacetime.witness"), room, SIZE),
+          ),
+        );
     });
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Compare two clusters side by side: how they differ, their verdicts, and their costs so far. The other cluster is a branch,
- * or repeats this run with other settings.
+ * Compare two clusters side by side: how they differ, their verdicts, and their costs so far. The other cluster is a
+ * branch, or repeats this run with other settings.
  *
  * @import { App, Part, Side, View } from "../../app.js"
  * @import { Scene } from "../../model/scene.js"
@@ -56,7 +56,10 @@ export class Comparison {
     const stale = other.scene.workload ? "" : staleText(other.timeline, latest, at_us);
     tell(this.status, stale && `${other.title || titlesOf(scene.cluster, other.scene.cluster)[1]}. ${stale}`);
     const [first, second] = this.titles(scene.cluster, other.scene.cluster, other.title);
-    show([side(first, { scene, timeline }, at_us), side(second, other, at_us)], /** @type {HTMLElement} */ (this.box.firstElementChild));
+    show(
+      [side(first, { scene, timeline }, at_us), side(second, other, at_us)],
+      /** @type {HTMLElement} */ (this.box.firstElementChild),
+    );
   }
 
   /**
@@ -70,11 +73,17 @@ export class Comparison {
     const clusters = /** @type {Record<string, any>[]} */ ([here, there]);
     const differing = this.app.boot.settings.filter(({ name }) => clusters[0]?.[name] !== clusters[1]?.[name]);
     if (!differing.length) return [say("sides.first"), say("sides.second")];
-    return clusters.map((cluster) => differing.map((setting) => `${nameOf(setting.name)}: ${valueText(setting, cluster[setting.name])}`).join(" · "));
+    return clusters.map((cluster) =>
+      differing.map((setting) => `${nameOf(setting.name)}: ${valueText(setting, cluster[setting.name])}`).join(" · "),
+    );
   }
 }
 
-/** @param {string | undefined} title @param {Pick<Side, "timeline"> & { scene: Scene }} cluster @param {number} at_us */
+/**
+ * @param {string | undefined} title
+ * @param {Pick<Side, "timeline"> & { scene: Scene }} cluster
+ * @param {number} at_us
+ */
 function side(title, { scene: { verdict }, timeline }, at_us) {
   const { messages, ok, fail, unknown, write_us, read_us } = talliesOf(timeline).by(at_us);
   const costs = [say("sides.messages", {}, messages), say("sides.outcomes", { ok, fail, unknown })];
@@ -87,7 +96,9 @@ function side(title, { scene: { verdict }, timeline }, at_us) {
   </section>`;
 }
 
-/** The dialog that starts a comparison: the same scenario, random seed, and commands from the start, but other settings. */
+/**
+ * The dialog that starts a comparison: the same scenario, random seed, and commands from the start, but other settings.
+ */
 export class ComparisonDialog {
   /** @param {App} app @param {HTMLDialogElement} dialog */
   constructor(app, dialog) {
@@ -121,7 +132,8 @@ export class ComparisonDialog {
 
   /** Add a setting. It starts with this cluster's current value. */
   add() {
-    const isFree = (/** @type {string} */ name) => name !== "strategy" && !this.chosen.some((other) => other.name === name);
+    const isFree = (/** @type {string} */ name) =>
+      name !== "strategy" && !this.chosen.some((other) => other.name === name);
     const name = this.app.boot.settings.find((setting) => isFree(setting.name))?.name ?? "w";
     this.chosen.push({ row: this.rows++, name, value: this.current(name) });
     this.draw();
@@ -133,7 +145,14 @@ export class ComparisonDialog {
   }
 
   draw() {
-    show(repeat(this.chosen, ({ row }) => row, (chosen) => this.row(chosen)), byId("compare-rows", HTMLElement));
+    show(
+      repeat(
+        this.chosen,
+        ({ row }) => row,
+        (chosen) => this.row(chosen),
+      ),
+      byId("compare-rows", HTMLElement),
+    );
   }
 
   /** @param {Chosen} chosen */
@@ -149,7 +168,9 @@ export class ComparisonDialog {
       byId("compare-more", HTMLButtonElement).focus();
     };
     const onChange = (/** @type {any} */ value) => void (chosen.value = value);
-    const fields = boot.settings.filter(({ name }) => name === chosen.name).map((setting) => settingField(setting, boot, chosen.value, { label: nameOf(setting.name), onChange }));
+    const fields = boot.settings
+      .filter(({ name }) => name === chosen.name)
+      .map((setting) => settingField(setting, boot, chosen.value, { label: nameOf(setting.name), onChange }));
     return html`<div class="compare-row">
       <select data-which aria-label=${say("compare.which")} @change=${choose}>
         ${boot.settings.map(({ name }) => html`<option value=${name} .selected=${live(name === chosen.name)}>${nameOf(name)}</option>`)}
@@ -173,12 +194,20 @@ export class ComparisonDialog {
   }
 }
 
-/** Return common comparisons that make sense for this cluster. @param {ClusterState} cluster @returns {[text: string, settings: Settings][]} */
+/**
+ * Return common comparisons that make sense for this cluster.
+ * @param {ClusterState} cluster
+ * @returns {[text: string, settings: Settings][]}
+ */
 function presets({ strategy, n, w }) {
   const other = w === 1 ? Math.min(3, n) : 1;
   return [
     [say("compare.w_beside", { other, w }), { w: other }],
-    strategy === "leader" ? [say("compare.leaderless"), { strategy: "client" }] : [say("compare.leader"), { strategy: "leader" }],
-    strategy === "coordinator" ? [say("compare.client"), { strategy: "client" }] : [say("compare.coordinator"), { strategy: "coordinator" }],
+    strategy === "leader"
+      ? [say("compare.leaderless"), { strategy: "client" }]
+      : [say("compare.leader"), { strategy: "leader" }],
+    strategy === "coordinator"
+      ? [say("compare.client"), { strategy: "client" }]
+      : [say("compare.coordinator"), { strategy: "coordinator" }],
   ];
 }

@@ -7,7 +7,16 @@ import { say } from "../../lib/words.js";
 import { nameOf, valueText } from "../settings/setting_fields.js";
 
 /** Settings whose values have their own titles. */
-const TITLED = ["strategy", "versions", "read_from", "write_to", "read_repair", "sloppy", "follower_reads", "gossip_digest"];
+const TITLED = [
+  "strategy",
+  "versions",
+  "read_from",
+  "write_to",
+  "read_repair",
+  "sloppy",
+  "follower_reads",
+  "gossip_digest",
+];
 /** @type {Record<string, string>} */
 const DISKS = { "LNKD-DISK": "sides.slow_disks", "LNKD-SSD": "sides.fast_disks" };
 
@@ -16,9 +25,13 @@ export function titlesOf(here, there) {
   const clusters = [here, there];
   // All other differences are small next to this one.
   if ((here.strategy === "leader") !== (there.strategy === "leader")) {
-    return clusters.map(({ strategy }) => say(strategy === "leader" ? "sides.with.strategy.leader" : "sides.leaderless"));
+    return clusters.map(({ strategy }) =>
+      say(strategy === "leader" ? "sides.with.strategy.leader" : "sides.leaderless"),
+    );
   }
-  const names = /** @type {(keyof ClusterState)[]} */ (Object.keys(here)).filter((name) => here[name] !== there[name] && name !== "overlap" && name !== "nodes");
+  const names = /** @type {(keyof ClusterState)[]} */ (Object.keys(here)).filter(
+    (name) => here[name] !== there[name] && name !== "overlap" && name !== "nodes",
+  );
   if (!names.length) return [say("sides.first"), say("sides.second")];
   return clusters.map((cluster) => names.map((name) => title(name, cluster[name])).join(", "));
 }

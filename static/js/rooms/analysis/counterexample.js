@@ -42,7 +42,9 @@ export class CounterexampleDialog {
     };
     // Versioning can't change in a cluster that has data.
     const canUse = this.app.can("arrange") && !settings.versions && !this.app.boot.lesson;
-    const ending = canUse ? html`<button class="button primary" type="button" @click=${use}>${say("guarantees.use")}</button>` : nothing;
+    const ending = canUse
+      ? html`<button class="button primary" type="button" @click=${use}>${say("guarantees.use")}</button>`
+      : nothing;
     const costs = price.map(({ holds, name }) => say(`guarantees.${holds}.${name}`)).join(" · ");
     return html`${costs ? html`<p class="soft">${say("guarantees.price", { costs })}</p>` : nothing}
       <button class="button primary" type="button" @click=${() => this.play(say("guarantees.again"), fixed, run, ending)}>${say("guarantees.fix", { settings: titlesOf(cluster, fixed)[1] ?? "" })}</button>`;

@@ -20,8 +20,20 @@ const PAUSE_MS = 1500;
  * announcements.
  */
 const DETAILS = new Set([
-  "ack", "late_ack", "stale", "reply", "reply_empty", "reply_siblings", "late_reply", "refused", "repaired", "requests", "coordinator_answers",
-  "gossip_asks", "gossip_refused", "gossip_same",
+  "ack",
+  "late_ack",
+  "stale",
+  "reply",
+  "reply_empty",
+  "reply_siblings",
+  "late_reply",
+  "refused",
+  "repaired",
+  "requests",
+  "coordinator_answers",
+  "gossip_asks",
+  "gossip_refused",
+  "gossip_same",
 ]);
 /** An activity holds messages only to put its answers in order. */
 const REPLAY_DETAILS = new Set([...DETAILS, "held", "released", "duplicated"].filter((code) => code !== "stale"));
@@ -36,7 +48,11 @@ export function importantLines({ timeline, at_us }, app) {
 export function headline(timeline, important) {
   const latest = important.at(-1);
   // The repairs that follow a stale read don't replace its result.
-  return important.findLast((one) => one.note.facts.operation === latest?.note.facts.operation && staleReadIn(timeline, one)) ?? latest;
+  return (
+    important.findLast(
+      (one) => one.note.facts.operation === latest?.note.facts.operation && staleReadIn(timeline, one),
+    ) ?? latest
+  );
 }
 
 /** @implements {Part} */
@@ -82,7 +98,8 @@ export class Narration {
       draw: ({ timeline, at_us }) => {
         if (this.list.closest("[hidden]") || this.app.introduced?.has("log") === false) return;
         const notes = timeline.notesBy(at_us, SHOWN);
-        if (notes.length !== this.shown.length || notes.some((line, place) => line !== this.shown[place])) this.drawLines(notes);
+        if (notes.length !== this.shown.length || notes.some((line, place) => line !== this.shown[place]))
+          this.drawLines(notes);
       },
     };
   }
@@ -95,9 +112,14 @@ export class Narration {
   drawLines(lines) {
     this.shown = lines;
     if (!this.current || !lines.includes(this.current)) this.current = lines.at(-1);
-    const item = (/** @type {Line} */ line) => html`<li class=${DETAILS.has(line.note.code) ? "detail" : "main"} data-at-us=${line.at_us}>
+    const item = (
+      /** @type {Line} */ line,
+    ) => html`<li class=${DETAILS.has(line.note.code) ? "detail" : "main"} data-at-us=${line.at_us}>
       <button class="line" type="button" tabindex=${line === this.current ? 0 : -1} @click=${() => this.go(line)}><span class="when">${milliseconds(line.at_us)}</span> <span class="said">${lineText(this.app.timeline, line)}</span></button></li>`;
-    show(repeat(lines, (line) => line, item), this.list);
+    show(
+      repeat(lines, (line) => line, item),
+      this.list,
+    );
   }
 
   /** Go to a message's moment. @param {Line} line */

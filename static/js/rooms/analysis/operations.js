@@ -9,7 +9,19 @@ import { everyMsIn } from "../../app.js";
 import { byId } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
 import { say } from "../../lib/words.js";
-import { cost, count, describe, means, outcomeOf, reason, sign, staleText, through, versionName, what } from "../../model/descriptions.js";
+import {
+  cost,
+  count,
+  describe,
+  means,
+  outcomeOf,
+  reason,
+  sign,
+  staleText,
+  through,
+  versionName,
+  what,
+} from "../../model/descriptions.js";
 import { asking, inOrder, winnerOf } from "../../model/quorums.js";
 import { isRushing } from "../../model/scene.js";
 import { messagesOf, roundTrips } from "../../model/statistics.js";
@@ -31,7 +43,14 @@ export class OperationCards {
   /** @param {View} view */
   draw(view) {
     this.list.classList.toggle("rushing", isRushing(view));
-    show(repeat(entries(view), ([id]) => id, (entry) => this.card(view, entry)), this.list);
+    show(
+      repeat(
+        entries(view),
+        ([id]) => id,
+        (entry) => this.card(view, entry),
+      ),
+      this.list,
+    );
   }
 
   /** @param {View} view @param {Entry} entry */
@@ -43,7 +62,12 @@ export class OperationCards {
     const winner = winnerOf(state, asked);
     const place = scene.clients.find((one) => one.id === client)?.state.place ?? 0;
     const isSelected = selection.is("operation", id);
-    const price = cost(state, messagesOf(timeline, id, state, at_us), roundTrips(timeline, id, state, asked, cluster, at_us), cluster.strategy === "leader");
+    const price = cost(
+      state,
+      messagesOf(timeline, id, state, at_us),
+      roundTrips(timeline, id, state, asked, cluster, at_us),
+      cluster.strategy === "leader",
+    );
     const select = () => (isSelected ? selection.clear() : selection.select("operation", id));
     const explain = (/** @type {Event} */ event) => {
       event.stopPropagation();
@@ -71,11 +95,18 @@ function entries({ scene, timeline, at_us, selection }) {
   return state ? [...latest, [id, state]] : latest;
 }
 
-/** Return a box for each node that was contacted. @param {"write" | "read"} type @param {Asking} asked @param {string | null} winner */
+/**
+ * Return a box for each node that was contacted.
+ * @param {"write" | "read"} type
+ * @param {Asking} asked
+ * @param {string | null} winner
+ */
 function answers(type, { asked, answers, round }, winner) {
   return [...asked].sort(inOrder).map((node) => {
     const own = answers.filter((one) => one.node === node);
-    const answer = (type === "read" ? own.find(({ says }) => says === "value") : undefined) ?? own.findLast((one) => one.round === round);
+    const answer =
+      (type === "read" ? own.find(({ says }) => says === "value") : undefined) ??
+      own.findLast((one) => one.round === round);
     const text = describe(node, answer);
     return html`<span class="answer ${answer?.says ?? "none"} ${winner === node ? "winner" : ""}" role="img" title=${text} aria-label=${text}>${node}${sign(answer)}</span>`;
   });

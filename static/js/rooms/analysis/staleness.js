@@ -63,7 +63,15 @@ export class Staleness {
   /** @param {View} view */
   draw({ scene: { cluster }, timeline, isLive }) {
     if (this.tab.hidden) return;
-    const key = [cluster.latency, cluster.n, cluster.r, cluster.w, cluster.strategy, cluster.write_to, cluster.read_from].join();
+    const key = [
+      cluster.latency,
+      cluster.n,
+      cluster.r,
+      cluster.w,
+      cluster.strategy,
+      cluster.write_to,
+      cluster.read_from,
+    ].join();
     if (key !== this.key) {
       const isFirst = this.key === "";
       this.key = key;
@@ -100,7 +108,10 @@ export class Staleness {
     /** @type {Cell[]} */
     const cells = [];
     try {
-      for await (const line of lines(`staleness?${new URLSearchParams({ latency, n: String(n), r: String(r), w: String(w), trials: String(TRIALS) })}`, { signal: working.signal })) {
+      for await (const line of lines(
+        `staleness?${new URLSearchParams({ latency, n: String(n), r: String(r), w: String(w), trials: String(TRIALS) })}`,
+        { signal: working.signal },
+      )) {
         if (working !== this.working) return;
         if (line.error) throw new Error(line.error.sentence);
         if (line.progress !== undefined) this.progress.value = line.progress;
@@ -141,8 +152,12 @@ export class Staleness {
   showCurve({ curve, t_visibility_ms, read_ms, write_ms }) {
     this.curve = curve;
     this.at.max = String(curve.length - 1);
-    tell(byId("staleness-sum", HTMLElement), say("staleness.sum", { visible: span(t_visibility_ms), read: span(read_ms), write: span(write_ms) }));
-    const row = (/** @type {CurvePoint} */ [ms, share, margin]) => html`<tr><th scope="row">${span(ms)}</th><td>${percent(share)}</td><td>± ${percent(margin)}</td></tr>`;
+    tell(
+      byId("staleness-sum", HTMLElement),
+      say("staleness.sum", { visible: span(t_visibility_ms), read: span(read_ms), write: span(write_ms) }),
+    );
+    const row = (/** @type {CurvePoint} */ [ms, share, margin]) =>
+      html`<tr><th scope="row">${span(ms)}</th><td>${percent(share)}</td><td>± ${percent(margin)}</td></tr>`;
     show(curve.map(row), byId("staleness-rows", HTMLElement));
     this.drawChart();
   }
@@ -188,7 +203,10 @@ export class Staleness {
   showMeasured(measured) {
     this.measured = measured;
     const fresh = measured.filter((read) => read.fresh).length;
-    tell(byId("staleness-measured", HTMLElement), measured.length ? say("staleness.measured", { fresh, count: measured.length }) : say("staleness.measured_none"));
+    tell(
+      byId("staleness-measured", HTMLElement),
+      measured.length ? say("staleness.measured", { fresh, count: measured.length }) : say("staleness.measured_none"),
+    );
     this.drawChart();
   }
 }

@@ -43,7 +43,9 @@ function nodes({ scene }) {
     rows: scene.nodes.map(({ id, state, record, behind, hints }) => [
       id,
       say(`tables.status.${state.status}`) + (state.role ? `, ${say(`tables.role.${state.role}`)}` : ""),
-      record ? [...record.siblings.map(({ value }) => value), ...(record.siblings.length ? [] : [record.value])].join(" | ") : "–",
+      record
+        ? [...record.siblings.map(({ value }) => value), ...(record.siblings.length ? [] : [record.value])].join(" | ")
+        : "–",
       version(record?.version),
       record ? (behind ? say("node.behind", {}, behind) : say("node.newest")) : say("node.empty"),
       String(hints),
@@ -57,15 +59,17 @@ function operations({ scene, timeline }) {
   return {
     title: say("tables.operations"),
     heads: ["operation", "what", "outcome", "value", "began", "took", "answers"].map((head) => say(`tables.${head}`)),
-    rows: scene.operations.slice(0, OPERATIONS).map(([id, operation]) => [
-      id,
-      what(operation),
-      say(`operation.${outcomeOf(timeline, id, operation)}`),
-      operation.value === null ? "–" : `${isolated(operation.value)} ${version(operation.version)}`,
-      `${milliseconds(operation.invoked_us)} ms`,
-      operation.responded_us === null ? "–" : `${milliseconds(operation.responded_us - operation.invoked_us)} ms`,
-      operation.answers.map(({ node, says }) => `${node} ${say(`tables.says.${says}`)}`).join(", ") || "–",
-    ]),
+    rows: scene.operations
+      .slice(0, OPERATIONS)
+      .map(([id, operation]) => [
+        id,
+        what(operation),
+        say(`operation.${outcomeOf(timeline, id, operation)}`),
+        operation.value === null ? "–" : `${isolated(operation.value)} ${version(operation.version)}`,
+        `${milliseconds(operation.invoked_us)} ms`,
+        operation.responded_us === null ? "–" : `${milliseconds(operation.responded_us - operation.invoked_us)} ms`,
+        operation.answers.map(({ node, says }) => `${node} ${say(`tables.says.${says}`)}`).join(", ") || "–",
+      ]),
     none: say("operations.none"),
   };
 }
@@ -75,14 +79,16 @@ function messages({ timeline, at_us }) {
   return {
     title: say("tables.messages"),
     heads: ["message", "what", "from", "to", "sent", "due"].map((head) => say(`tables.${head}`)),
-    rows: timeline.inFlight(at_us).map(([id, message]) => [
-      id,
-      messageName(message.type) + (message.fate === "held" ? `, ${say("tables.held")}` : ""),
-      message.source,
-      message.target,
-      `${milliseconds(message.sent_us)} ms`,
-      message.fate === "held" ? "–" : `${milliseconds(message.due_us)} ms`,
-    ]),
+    rows: timeline
+      .inFlight(at_us)
+      .map(([id, message]) => [
+        id,
+        messageName(message.type) + (message.fate === "held" ? `, ${say("tables.held")}` : ""),
+        message.source,
+        message.target,
+        `${milliseconds(message.sent_us)} ms`,
+        message.fate === "held" ? "–" : `${milliseconds(message.due_us)} ms`,
+      ]),
     none: say("tables.no_messages"),
   };
 }

@@ -19,7 +19,11 @@ export const WORDS = {
   unknown: { sign: "?", code: "verdict.unknown" },
 };
 
-/** Return a verdict's title. Next to a stale read, "consistent" would be misleading. @param {VerdictState["word"]} word @param {Pick<View, "timeline" | "at_us">} view */
+/**
+ * Return a verdict's title. Next to a stale read, "consistent" would be misleading.
+ * @param {VerdictState["word"]} word
+ * @param {Pick<View, "timeline" | "at_us">} view
+ */
 export function titleOf(word, view) {
   return say(isDespiteStale(word, view) ? "verdict.still" : WORDS[word].code);
 }
@@ -53,20 +57,32 @@ export class Verdict {
     if (!verdict) return;
     const { word, code, facts, witness } = verdict;
     const title = titleOf(word, { timeline, at_us });
-    const sentence = isDespiteStale(word, { timeline, at_us }) ? say("verdict.either_order") : say(`check.${code}`, facts);
+    const sentence = isDespiteStale(word, { timeline, at_us })
+      ? say("verdict.either_order")
+      : say(`check.${code}`, facts);
     this.chip.dataset.word = word;
-    render(html`<span class="sign" aria-hidden="true">${WORDS[word].sign}</span> <span class="text">${title}</span>`, this.chip);
+    render(
+      html`<span class="sign" aria-hidden="true">${WORDS[word].sign}</span> <span class="text">${title}</span>`,
+      this.chip,
+    );
     const operation = (/** @type {string} */ id) => {
       const state = timeline.at("operation", id, at_us);
       const text = state ? `${what(state)} · ${milliseconds(state.invoked_us)} ms` : id;
       return html`<li><button class="button" type="button" data-witness=${id} @click=${() => this.select(id)}>${text}</button></li>`;
     };
-    render(html`
+    render(
+      html`
       <h2 id="verdict-title">${title}</h2>
       <p>${sentence}</p>
       <p class="soft">${coverageOf({ timeline, at_us })} ${isLive ? "" : say("verdict.then")}</p>
-      ${witness.length ? html`<ul id="verdict-witness" aria-label=${say("verdict.witness")}>${witness.map(operation)}</ul>
-        <button class="button primary" id="verdict-go" type="button" @click=${() => this.goTo(witness[0] ?? "")}>${say("verdict.go")}</button>` : nothing}`, this.box);
+      ${
+        witness.length
+          ? html`<ul id="verdict-witness" aria-label=${say("verdict.witness")}>${witness.map(operation)}</ul>
+        <button class="button primary" id="verdict-go" type="button" @click=${() => this.goTo(witness[0] ?? "")}>${say("verdict.go")}</button>`
+          : nothing
+      }`,
+      this.box,
+    );
     if (isLive) this.announce(word, `${title}. ${sentence}`);
   }
 

@@ -95,5 +95,9 @@ export function sentenceText({ code, facts, nodes }) {
   const sorted = [...nodes].sort(new Intl.Collator("en", { numeric: true }).compare);
   const named = nodes.length > NAMED_MAX ? say("walkthrough.nodes", {}, nodes.length) : listed(sorted);
   const count = facts.count ?? facts.records;
-  return say(code, { nodes: named, ...facts, type: say(`message.${facts.type}`), reason: say(`reason.${facts.code}`) }, typeof count === "number" ? count : undefined);
+  return say(
+    code,
+    { nodes: named, ...facts, type: say(`message.${facts.type}`), reason: say(`reason.${facts.code}`) },
+    typeof count === "number" ? count : undefined,
+  );
 }

@@ -15,7 +15,10 @@ import { nameOf } from "../../model/descriptions.js";
 import { focusedThing, hasModifier, isBusy } from "./keys.js";
 
 /** Some actions open a section of the card: its name, and what to focus in it. */
-const SECTIONS = { links: { name: "links", target: ".link-rows button" }, clock: { name: "actions", target: ".skew input" } };
+const SECTIONS = {
+  links: { name: "links", target: ".link-rows button" },
+  clock: { name: "actions", target: ".skew input" },
+};
 
 /** @implements {Part} */
 export class Inspector {
@@ -33,11 +36,14 @@ export class Inspector {
     this.why = null;
     /** @type {typeof import("./inspector_things.js").THINGS | null} */
     this.things = null;
-    /** The names of the expanded sections. They stay expanded when the user selects another thing. @type {Set<string>} */
+    /**
+     * The names of the expanded sections. They stay expanded when the user selects another thing.
+     * @type {Set<string>}
+     */
     this.open = new Set();
     /**
-     * What the user is doing with this thing: the disabled button whose explanation they're reading, and for a link, the
-     * direction that the sliders apply to, and the slider that they're moving.
+     * What the user is doing with this thing: the disabled button whose explanation they're reading, and for a link,
+     * the direction that the sliders apply to, and the slider that they're moving.
      * @type {{ explained?: string, way?: string, slider?: { fault: string, percent: string } }}
      */
     this.input = {};
@@ -66,7 +72,8 @@ export class Inspector {
   /** @param {Thing | null} thing */
   change(thing) {
     this.input = {};
-    this.isQuiet = thing?.kind === "message" && document.querySelector("#deliveries:is(:hover, :focus-within)") !== null;
+    this.isQuiet =
+      thing?.kind === "message" && document.querySelector("#deliveries:is(:hover, :focus-within)") !== null;
     if (thing) void this.load();
     if (!thing || this.isQuiet) this.box.hidden = true;
     // On a wide screen, the card is at the top of the panel, which may have been scrolled down.
@@ -148,7 +155,9 @@ export class Inspector {
     const wasInside = this.box.contains(document.activeElement);
     this.app.selection.clear();
     if (!wasInside || !thing) return;
-    const drawn = document.querySelector(`.stages [data-${thing.kind === "operation" ? "why" : thing.kind}="${CSS.escape(thing.id)}"]`);
+    const drawn = document.querySelector(
+      `.stages [data-${thing.kind === "operation" ? "why" : thing.kind}="${CSS.escape(thing.id)}"]`,
+    );
     /** @type {SVGElement | null} */ (drawn)?.focus();
   }
 }

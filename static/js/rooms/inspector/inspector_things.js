@@ -65,7 +65,11 @@ function client(card, view, thing) {
     body: html`
       ${actions(card, view, thing, clockForm(card.app, id, state.skew_us))}
       ${facts([
-        { name: say("inspector.latest"), text: request ? `${what(request)}: ${outcome}` : "", onClick: () => view.selection.select("operation", operation) },
+        {
+          name: say("inspector.latest"),
+          text: request ? `${what(request)}: ${outcome}` : "",
+          onClick: () => view.selection.select("operation", operation),
+        },
         { name: say("inspector.clock"), text: clockText(view.at_us, state.skew_us) },
       ])}
       ${links(card, view, id)}`,
@@ -93,7 +97,11 @@ function message(card, view, thing) {
         { name: say("inspector.due"), text: fate === "in_flight" ? at(due_us) : "" },
         { name: say("inspector.ended"), text: fate === "in_flight" || fate === "held" ? "" : at(changed_us) },
         { name: say("inspector.size"), text: say("inspector.size_bytes", { bytes }) },
-        { name: say("inspector.operation"), text: operation ?? "", onClick: () => operation && selection.select("operation", operation) },
+        {
+          name: say("inspector.operation"),
+          text: operation ?? "",
+          onClick: () => operation && selection.select("operation", operation),
+        },
       ])}`,
   };
 }
@@ -105,9 +113,18 @@ function link(card, view, thing) {
   if (!actors.includes(source) || !actors.includes(target)) return null;
   const { there, back } = linksBetween(view.scene, source, target);
   return {
-    summary: say(!there && !back ? "link_state.whole" : isParted(view.scene.partition, source, target) ? "link_state.parted" : "link_state.not_whole"),
+    summary: say(
+      !there && !back
+        ? "link_state.whole"
+        : isParted(view.scene.partition, source, target)
+          ? "link_state.parted"
+          : "link_state.not_whole",
+    ),
     body: html`
-      ${facts([{ name: `${source} → ${target}`, text: linkText(there) }, { name: `${target} → ${source}`, text: linkText(back) }])}
+      ${facts([
+        { name: `${source} → ${target}`, text: linkText(there) },
+        { name: `${target} → ${source}`, text: linkText(back) },
+      ])}
       ${actions(card, view, thing, faultSliders(card, view, thing.id))}`,
   };
 }
@@ -134,7 +151,11 @@ function actions(card, view, thing, settings = nothing) {
     // A button that turns into its opposite (crash, restart) has the same key. So it keeps its position and the focus.
     return html`<div class="action-row ${group}" role="group" aria-label=${name}>
       ${group === "speed" ? html`<span class="row-name">${name}</span>` : nothing}
-      ${repeat(these, ({ code, key }) => (group === "main" && key ? key : code), (action) => button(app, thing, action))}
+      ${repeat(
+        these,
+        ({ code, key }) => (group === "main" && key ? key : code),
+        (action) => button(app, thing, action),
+      )}
     </div>`;
   };
   /**
@@ -143,7 +164,8 @@ function actions(card, view, thing, settings = nothing) {
    */
   const explain = (/** @type {Event} */ { type, target, currentTarget }) => {
     if (type.startsWith("focus") && /** @type {Element} */ (currentTarget).matches(":hover")) return;
-    const at = type === "pointerover" ? /** @type {Element} */ (target) : document.activeElement?.closest(":focus-visible");
+    const at =
+      type === "pointerover" ? /** @type {Element} */ (target) : document.activeElement?.closest(":focus-visible");
     const explained = /** @type {HTMLElement | null} */ (at?.closest("[aria-disabled]"))?.dataset.action;
     if (explained === input.explained) return;
     input.explained = explained;
@@ -165,24 +187,35 @@ function button(app, thing, action) {
     @click=${() => void perform(app, thing, action)}>${label}</button>`;
 }
 
-/** The clock skew of a node or client, as a number that the user can set. @param {App} app @param {string} actor @param {number} skew_us */
+/**
+ * The clock skew of a node or client, as a number that the user can set.
+ * @param {App} app
+ * @param {string} actor
+ * @param {number} skew_us
+ */
 function clockForm(app, actor, skew_us) {
   const submit = (/** @type {SubmitEvent} */ event) => {
     event.preventDefault();
     const { value } = /** @type {HTMLInputElement} */ (/** @type {HTMLFormElement} */ (event.target).elements[0]);
     void app.actions.send({ type: "skew", actor, skew_us: Math.round(Number(value) * 1000) });
   };
-  return keyed(actor, html`<form class="skew" @submit=${submit}>
+  return keyed(
+    actor,
+    html`<form class="skew" @submit=${submit}>
     <label>${say("inspector.skew")} <input type="number" min=${-SKEW_MAX_MS} max=${SKEW_MAX_MS} step="any" required ${unlessTyped(String(skew_us / 1000))}> ${say("inspector.ms")}</label>
     <button class="button small">${say("inspector.set")}</button>
-  </form>`);
+  </form>`,
+  );
 }
 
 /** The probabilities of a link's faults. @param {Inspector} card @param {View} view @param {string} id */
 function faultSliders(card, { scene }, id) {
   const { input } = card;
   const [source, target] = endsOf(id);
-  const both = [{ from: source, to: target }, { from: target, to: source }];
+  const both = [
+    { from: source, to: target },
+    { from: target, to: source },
+  ];
   const ways = both.filter(({ from }) => (input.way ?? from) === from);
   const change = (/** @type {Partial<Inspector["input"]>} */ changed) => {
     Object.assign(input, changed);
@@ -201,33 +234,60 @@ function faultSliders(card, { scene }, id) {
     return html`<label class="setting"><span>${say(`inspector.${fault}`)}</span>
       <input type="range" min="0" max="100" step="5" data-fault=${fault} aria-valuetext="${percent}%" .value=${live(percent)}
         @input=${(/** @type {ChangeEvent} */ { target: { value } }) => change({ slider: { fault, percent: value } })}
-        @change=${(/** @type {ChangeEvent} */ { target: { value } }) => { delete input.slider; void send(fault, value); }}>
+        @change=${(/** @type {ChangeEvent} */ { target: { value } }) => {
+          delete input.slider;
+          void send(fault, value);
+        }}>
       <output>${percent}%</output></label>`;
   };
   return html`<div class="sliders">
-    <label class="way">${say("inspector.way")} ${keyed(id, html`<select @change=${(/** @type {ChangeEvent} */ { target: { value } }) => change({ way: value || undefined })}>
+    <label class="way">${say("inspector.way")} ${keyed(
+      id,
+      html`<select @change=${(/** @type {ChangeEvent} */ { target: { value } }) => change({ way: value || undefined })}>
       <option value="">${say("inspector.both_ways")}</option>${both.map(({ from, to }) => html`<option value=${from}>${from} → ${to}</option>`)}
-    </select>`)}</label>
+    </select>`,
+    )}</label>
     ${FAULTS.map(slider)}
   </div>`;
 }
 
 /** @typedef {{ target: HTMLInputElement | HTMLSelectElement }} ChangeEvent */
 
-/** The links of a node or client. Each row shows a link's faults and opens its card. @param {Inspector} card @param {View} view @param {string} id */
+/**
+ * The links of a node or client. Each row shows a link's faults and opens its card.
+ * @param {Inspector} card
+ * @param {View} view
+ * @param {string} id
+ */
 function links(card, { scene, selection }, id) {
-  const rows = actorsOf(scene).filter((other) => other !== id).map((other) => ({ other, faults: faultsBetween(scene, id, other) }));
+  const rows = actorsOf(scene)
+    .filter((other) => other !== id)
+    .map((other) => ({ other, faults: faultsBetween(scene, id, other) }));
   const open = (/** @type {string} */ other) => {
     selection.select("link", `${id}>${other}`);
     void card.enter();
   };
-  return more(card, "links", say("inspector.links_broken", { all: rows.length }, rows.filter(({ faults }) => faults).length), () => html`
-    <ul class="link-rows">${repeat(rows, ({ other }) => other, ({ other, faults }) => html`<li class=${faults ? "broken" : ""}>
+  return more(
+    card,
+    "links",
+    say("inspector.links_broken", { all: rows.length }, rows.filter(({ faults }) => faults).length),
+    () => html`
+    <ul class="link-rows">${repeat(
+      rows,
+      ({ other }) => other,
+      ({ other, faults }) => html`<li class=${faults ? "broken" : ""}>
       <button class="to" type="button" data-to=${other} @click=${() => open(other)}><span class="who">${id} ⇄ ${other}</span><span class="how">${faults || say("link_state.whole")}</span></button>
-    </li>`)}</ul>`);
+    </li>`,
+    )}</ul>`,
+  );
 }
 
-/** Describe both directions of a link; "": no faults. @param {View["scene"]} scene @param {string} id @param {string} other */
+/**
+ * Describe both directions of a link; "": no faults.
+ * @param {View["scene"]} scene
+ * @param {string} id
+ * @param {string} other
+ */
 function faultsBetween(scene, id, other) {
   const { there, back } = linksBetween(scene, id, other);
   if (there?.cut && back?.cut) return say("link_state.cut_both");
@@ -237,7 +297,11 @@ function faultsBetween(scene, id, other) {
 /** @param {RecordState[]} records @param {RecordState[]} all those of all nodes */
 function recordTable(records, all) {
   const rows = records.map(({ key, value, version, siblings }) => {
-    const newer = new Set(all.filter((other) => other.key === key && compare(other.version, version) > 0).map((other) => versionName(other.version))).size;
+    const newer = new Set(
+      all
+        .filter((other) => other.key === key && compare(other.version, version) > 0)
+        .map((other) => versionName(other.version)),
+    ).size;
     const values = siblings.length ? siblings : [{ value, version }];
     return [
       key,
@@ -246,13 +310,26 @@ function recordTable(records, all) {
       newer ? say("inspector.newer_exist", {}, newer) : say("inspector.newest"),
     ];
   });
-  return table(say("inspector.records"), [say("inspector.key"), say("inspector.value"), say("inspector.version"), say("inspector.freshness")], rows, { isTitled: true });
+  return table(
+    say("inspector.records"),
+    [say("inspector.key"), say("inspector.value"), say("inspector.version"), say("inspector.freshness")],
+    rows,
+    { isTitled: true },
+  );
 }
 
 /** @param {View["scene"]["hints"]} hints */
 function hintTable(hints) {
-  const rows = hints.map(({ target, key, value, version }) => [say("inspector.hint", { key, target }), value, versionName(version)]);
-  return table(say("inspector.hints"), [say("inspector.hint_for"), say("inspector.value"), say("inspector.version")], rows);
+  const rows = hints.map(({ target, key, value, version }) => [
+    say("inspector.hint", { key, target }),
+    value,
+    versionName(version),
+  ]);
+  return table(
+    say("inspector.hints"),
+    [say("inspector.hint_for"), say("inspector.value"), say("inspector.version")],
+    rows,
+  );
 }
 
 /** How many messages of each type a node has sent and received. @param {View} view @param {string} id */
@@ -287,7 +364,12 @@ function treeOf(app, view, id) {
   return tree;
 }
 
-/** The tree with the path to the selected key, or to another one if the node doesn't have it. @param {App} app @param {View} view @param {string} id */
+/**
+ * The tree with the path to the selected key, or to another one if the node doesn't have it.
+ * @param {App} app
+ * @param {View} view
+ * @param {string} id
+ */
 function treeFigure(app, view, id) {
   const { answer, problem } = treeOf(app, view, id);
   const leaves = answer?.node === id ? answer.merkle_leaves : null;
@@ -307,12 +389,16 @@ function merkleTree(app, view, id) {
   const rows = answer?.merkle_leaves.map(({ leaf, hash, keys }) => [leaf, hash, keys.join(", ")]) ?? [];
   return html`
     <p class="soft">${problem}</p>
-    ${answer ? facts([
-      { name: say("inspector.root"), text: answer.merkle_root },
-      { name: say("inspector.key_count"), text: String(answer.keys) },
-      { name: say("inspector.log"), text: String(answer.log ?? "") },
-      { name: say("inspector.believes"), text: answer.leader ?? "" },
-    ]) : nothing}
+    ${
+      answer
+        ? facts([
+            { name: say("inspector.root"), text: answer.merkle_root },
+            { name: say("inspector.key_count"), text: String(answer.keys) },
+            { name: say("inspector.log"), text: String(answer.log ?? "") },
+            { name: say("inspector.believes"), text: answer.leader ?? "" },
+          ])
+        : nothing
+    }
     ${rows.length ? table(say("inspector.leaves"), [say("inspector.leaf"), say("inspector.hash"), say("inspector.keys")], rows) : nothing}`;
 }
 
@@ -323,7 +409,11 @@ function byKey({ key: a }, { key: b }) {
 
 /** @param {NodeState} state */
 function nodeStatus({ status, role, term, slow }) {
-  const parts = [say(`inspector.${status}`), role && say(`inspector.${role}`, { term: term ?? 0 }), slow > 1 && say("inspector.slow", { factor: slow })];
+  const parts = [
+    say(`inspector.${status}`),
+    role && say(`inspector.${role}`, { term: term ?? 0 }),
+    slow > 1 && say("inspector.slow", { factor: slow }),
+  ];
   return parts.filter(Boolean).join(" · ");
 }
 

@@ -20,7 +20,8 @@ const SWITCH = "single-keys";
 /**
  * All shortcuts of the page: the browser's names of the keys, the code of the help text, and the action. `shift`:
  * whether Shift must be pressed; undefined: either way.
- * @type {readonly { keys: string[], shift?: boolean, code: string, press: (page: { app: App, travel: Travel }) => void }[]}
+ * @type {readonly { keys: string[], shift?: boolean, code: string, press: (page: { app: App, travel: Travel }) =>
+ *   void }[]}
  */
 const PAGE_KEYS = [
   { keys: [" "], code: "keys.run", press: ({ travel }) => travel.toggle() },
@@ -34,7 +35,11 @@ const PAGE_KEYS = [
   { keys: ["End"], code: "keys.live", press: ({ travel }) => travel.live() },
   { keys: ["+", "="], code: "keys.faster", press: ({ app, travel }) => speed(app, travel, FASTER) },
   { keys: ["-"], code: "keys.slower", press: ({ app, travel }) => speed(app, travel, 1 / FASTER) },
-  { keys: ["b"], code: "keys.branches", press: ({ app }) => app.can("arrange") && byId("branches", HTMLButtonElement).click() },
+  {
+    keys: ["b"],
+    code: "keys.branches",
+    press: ({ app }) => app.can("arrange") && byId("branches", HTMLButtonElement).click(),
+  },
   { keys: ["1"], code: "keys.tab_1", press: () => showTab("tab-act") },
   { keys: ["2"], code: "keys.tab_2", press: () => showTab("tab-story") },
   { keys: ["3"], code: "keys.tab_3", press: () => showTab("tab-lab") },
@@ -44,8 +49,8 @@ const PAGE_KEYS = [
 ];
 
 /**
- * The shortcuts of the focused or selected thing, with the codes of their actions (thing_actions.js). They don't overlap
- * with those of the page.
+ * The shortcuts of the focused or selected thing, with the codes of their actions (thing_actions.js). They don't
+ * overlap with those of the page.
  * @type {Record<Thing["kind"] | "any", Record<string, string>>}
  */
 const THING_KEYS = {
@@ -62,7 +67,11 @@ export function startKeys(app, travel) {
   const root = document.documentElement;
   root.dataset.keys = recall(SWITCH) === "off" ? "off" : "on";
   // Run before all other key handlers.
-  addEventListener("keydown", (event) => root.dataset.keys === "off" && isCharacter(event) && !isBusy(event.target) && event.stopPropagation(), true);
+  addEventListener(
+    "keydown",
+    (event) => root.dataset.keys === "off" && isCharacter(event) && !isBusy(event.target) && event.stopPropagation(),
+    true,
+  );
   document.addEventListener("keydown", (event) => {
     if (event.defaultPrevented || hasModifier(event) || isBusy(event.target)) return;
     const thing = focusedThing() ?? app.selection.thing;
@@ -70,12 +79,18 @@ export function startKeys(app, travel) {
       event.preventDefault();
       return;
     }
-    const found = PAGE_KEYS.find(({ keys, shift }) => keys.includes(event.key) && (shift ?? event.shiftKey) === event.shiftKey);
+    const found = PAGE_KEYS.find(
+      ({ keys, shift }) => keys.includes(event.key) && (shift ?? event.shiftKey) === event.shiftKey,
+    );
     if (!found || usedBy(event.target, event.key)) return;
     event.preventDefault();
     found.press({ app, travel });
   });
-  startDialog("keys-dialog", "open-keys", () => void import("./keys_help.js").then(({ showKeys }) => showKeys(PAGE_KEYS, THING_KEYS)));
+  startDialog(
+    "keys-dialog",
+    "open-keys",
+    () => void import("./keys_help.js").then(({ showKeys }) => showKeys(PAGE_KEYS, THING_KEYS)),
+  );
   const field = byId("single-keys", HTMLInputElement);
   field.checked = root.dataset.keys === "on";
   field.addEventListener("change", () => {
@@ -84,11 +99,18 @@ export function startKeys(app, travel) {
   });
 }
 
-/** Press a key on a thing, and return true if it has that shortcut. @param {App} app @param {Thing} thing @param {string} key */
+/**
+ * Press a key on a thing, and return true if it has that shortcut.
+ * @param {App} app
+ * @param {Thing} thing
+ * @param {string} key
+ */
 function pressOn(app, thing, key) {
   if (key === "m") {
     const { left, top, width, height } = (document.activeElement ?? document.body).getBoundingClientRect();
-    document.dispatchEvent(new CustomEvent("menu", { detail: { ...thing, at: { x: left + width / 2, y: top + height / 2 } } }));
+    document.dispatchEvent(
+      new CustomEvent("menu", { detail: { ...thing, at: { x: left + width / 2, y: top + height / 2 } } }),
+    );
     return true;
   }
   if (!(key in THING_KEYS[thing.kind])) return false;
@@ -98,7 +120,9 @@ function pressOn(app, thing, key) {
 
 /** Return the focused thing in the picture, if any. @returns {Thing | null} */
 export function focusedThing() {
-  const found = document.activeElement?.closest(":is(.stages, .spacetime) :is([data-node], [data-client], [data-message], [data-link])");
+  const found = document.activeElement?.closest(
+    ":is(.stages, .spacetime) :is([data-node], [data-client], [data-message], [data-link])",
+  );
   const data = /** @type {SVGElement | null} */ (found)?.dataset ?? {};
   const kind = /** @type {const} */ (["node", "client", "message", "link"]).find((one) => data[one]);
   return kind ? { kind, id: data[kind] ?? "" } : null;
@@ -110,7 +134,8 @@ export function focusedThing() {
  */
 export function isBusy(target) {
   if (document.querySelector("dialog[open], [role=menu]:not([hidden])")) return true;
-  const typed = "select, textarea, [contenteditable], input:not([type=range], [type=checkbox], [type=radio], [type=button])";
+  const typed =
+    "select, textarea, [contenteditable], input:not([type=range], [type=checkbox], [type=radio], [type=button])";
   return target instanceof HTMLElement && target.closest(typed) !== null;
 }
 
@@ -127,8 +152,16 @@ function isCharacter(event) {
 /** Return true if the focused element uses a key itself. @param {EventTarget | null} target @param {string} key */
 export function usedBy(target, key) {
   if (!(target instanceof Element) || target.id === "scrub") return false;
-  if (key === " ") return target.closest("button, summary, a, input, [role=button], [role=option], [role=tab]") !== null && !target.matches("input[type=range]");
-  if (/^(Arrow|Home|End|Page)/.test(key) && target.closest("input, [role=radiogroup], [role=tablist], [role=tree], [role=grid]")) return true;
+  if (key === " ")
+    return (
+      target.closest("button, summary, a, input, [role=button], [role=option], [role=tab]") !== null &&
+      !target.matches("input[type=range]")
+    );
+  if (
+    /^(Arrow|Home|End|Page)/.test(key) &&
+    target.closest("input, [role=radiogroup], [role=tablist], [role=tree], [role=grid]")
+  )
+    return true;
   return /^(Home|End|Page)/.test(key) && target.closest("[role=log], [tabindex='0'][role=region]") !== null;
 }
 

@@ -22,14 +22,29 @@ export function showKeys(pageKeys, thingKeys) {
   // Keys that do the same share a line.
   /** @type {Map<string, string[][]>} */
   const page = new Map();
-  for (const { keys: [key = ""], shift, code } of pageKeys) {
+  for (const {
+    keys: [key = ""],
+    shift,
+    code,
+  } of pageKeys) {
     page.set(code, [...(page.get(code) ?? []), shift ? [say("keys.cap_shift"), cap(key)] : [cap(key)]]);
   }
   const ofThings = Object.entries(thingKeys).filter(([, keys]) => Object.keys(keys).length);
-  render([
-    section(say("keys.of.page"), [...page].map(([code, chords]) => [chords, say(code)])),
-    ...ofThings.map(([kind, keys]) => section(say(`keys.of.${kind}`), Object.entries(keys).map(([key, code]) => [[[cap(key)]], say(`thing_keys.${code}`)]))),
-  ], byId("keys-body", HTMLElement));
+  render(
+    [
+      section(
+        say("keys.of.page"),
+        [...page].map(([code, chords]) => [chords, say(code)]),
+      ),
+      ...ofThings.map(([kind, keys]) =>
+        section(
+          say(`keys.of.${kind}`),
+          Object.entries(keys).map(([key, code]) => [[[cap(key)]], say(`thing_keys.${code}`)]),
+        ),
+      ),
+    ],
+    byId("keys-body", HTMLElement),
+  );
 }
 
 /** @param {string} key */

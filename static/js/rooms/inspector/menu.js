@@ -44,8 +44,11 @@ export class Menu {
     const name = nameOf(thing);
     box.setAttribute("aria-label", name);
     const line = html`<div class="menu-line" role="separator"></div>`;
-    render(html`<div class="menu-title" role="presentation">${name}</div>
-      ${actions.map((action, i) => [i && actions[i - 1]?.group !== action.group ? line : nothing, this.item(thing, action)])}`, box);
+    render(
+      html`<div class="menu-title" role="presentation">${name}</div>
+      ${actions.map((action, i) => [i && actions[i - 1]?.group !== action.group ? line : nothing, this.item(thing, action)])}`,
+      box,
+    );
     box.hidden = false;
     // Keep it inside the window.
     const { width, height } = box.getBoundingClientRect();
@@ -62,7 +65,8 @@ export class Menu {
       this.close(opens === undefined);
       void perform(this.app, thing, action);
     };
-    const point = (/** @type {{ currentTarget: HTMLElement }} */ { currentTarget }) => currentTarget.focus({ preventScroll: true });
+    const point = (/** @type {{ currentTarget: HTMLElement }} */ { currentTarget }) =>
+      currentTarget.focus({ preventScroll: true });
     return html`<div class="menu-item" role=${pressed === undefined ? "menuitem" : "menuitemradio"} tabindex="-1" data-action=${code}
       aria-checked=${pressed ?? nothing} aria-disabled=${why ? "true" : nothing} aria-keyshortcuts=${key ?? nothing} @click=${choose} @pointermove=${point}>
       <span class="menu-label">${label}</span>${key ? html`<kbd aria-hidden="true">${key}</kbd>` : nothing}${why ? html`<small>${why}</small>` : nothing}

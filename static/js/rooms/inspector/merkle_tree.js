@@ -28,7 +28,12 @@ export class MerkleTree {
   follow({ scene, at_us, timeline }, id) {
     const { joined, playhead } = this.app;
     const records = timeline.all("record", at_us).filter(([, record]) => record.node === id);
-    const wanted = JSON.stringify([joined?.room, id, scene.cluster.strategy, records.map(([key, { version, siblings }]) => [key, version, siblings])]);
+    const wanted = JSON.stringify([
+      joined?.room,
+      id,
+      scene.cluster.strategy,
+      records.map(([key, { version, siblings }]) => [key, version, siblings]),
+    ]);
     if (!joined || wanted === this.requested) return;
     const wait_ms = this.next_ms - playhead.wall_ms();
     if (wait_ms > 0) {

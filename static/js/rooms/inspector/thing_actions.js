@@ -43,7 +43,9 @@ const ACTIONS = { node, client, message, link, operation: () => [] };
  */
 export function actionsOffered(app, { kind, id }, view) {
   const isOthers = kind === "client" && app.own !== null && app.own !== id;
-  const offered = ACTIONS[kind](id, view).filter(({ code }) => app.can(powerFor(code)) && !(isOthers && powerFor(code) === "operate"));
+  const offered = ACTIONS[kind](id, view).filter(
+    ({ code }) => app.can(powerFor(code)) && !(isOthers && powerFor(code) === "operate"),
+  );
   return app.held === null ? offered : offered.map((action) => ({ ...action, why: app.held ?? undefined }));
 }
 
@@ -76,7 +78,12 @@ export async function perform(app, thing, { why, opens, commands }) {
   }
 }
 
-/** Run the action that has this shortcut, if the thing has one. @param {App} app @param {Thing} thing @param {string} pressed */
+/**
+ * Run the action that has this shortcut, if the thing has one.
+ * @param {App} app
+ * @param {Thing} thing
+ * @param {string} pressed
+ */
 export function performKey(app, thing, pressed) {
   const action = app.view && actionsOffered(app, thing, app.view).find(({ key }) => key === pressed);
   if (action) void perform(app, thing, action);
@@ -104,7 +111,10 @@ function node(id, { scene }) {
   const needed = strategy === "leader" ? Math.max(w, r) : n;
   const nextFactor = SLOW_FACTORS[(SLOW_FACTORS.indexOf(slow) + 1) % SLOW_FACTORS.length];
   /** Say why a node in one of these states can't do something. @param {(typeof status)[]} states */
-  const unless = (...states) => (states.includes(status) ? say(status === "down" ? "refused.node_down" : `refused.${status}`, { node: id }) : undefined);
+  const unless = (...states) =>
+    states.includes(status)
+      ? say(status === "down" ? "refused.node_down" : `refused.${status}`, { node: id })
+      : undefined;
   return [
     status === "down"
       ? offer("restart", { key: "c", commands: [{ type: "restart", node: id }] })
@@ -115,11 +125,15 @@ function node(id, { scene }) {
     offer("gossip", { key: "g", why: unless("down", "frozen"), commands: [{ type: "gossip", node: id }] }),
     isolation(id, scene),
     ...(strategy === "leader"
-      ? [offer("promote", {
-          key: "l",
-          why: unless("down", "frozen", "leaving", "joining") ?? (isLeader ? say("refused.already_leader", { node: id }) : undefined),
-          commands: [{ type: "promote", node: id }],
-        })]
+      ? [
+          offer("promote", {
+            key: "l",
+            why:
+              unless("down", "frozen", "leaving", "joining") ??
+              (isLeader ? say("refused.already_leader", { node: id }) : undefined),
+            commands: [{ type: "promote", node: id }],
+          }),
+        ]
       : []),
     ...SLOW_FACTORS.map((factor) =>
       offer(`slow_${factor}`, {
@@ -133,11 +147,22 @@ function node(id, { scene }) {
     cutOneWay("cut_out", id, scene),
     cutOneWay("cut_in", id, scene),
     ...sections(),
-    offer("crash_lost", { group: "rest", key: "x", why: unless("down"), commands: [{ type: "crash", node: id, disk: "lost" }] }),
+    offer("crash_lost", {
+      group: "rest",
+      key: "x",
+      why: unless("down"),
+      commands: [{ type: "crash", node: id, disk: "lost" }],
+    }),
     offer("wipe", { group: "rest", why: unless("frozen", "leaving"), commands: [{ type: "wipe", node: id }] }),
     offer("remove", {
       group: "rest",
-      why: unless("leaving") ?? (isLeader ? say("refused.leads", { node: id }) : nodes <= needed ? say("refused.too_few_nodes", { needed }) : undefined),
+      why:
+        unless("leaving") ??
+        (isLeader
+          ? say("refused.leads", { node: id })
+          : nodes <= needed
+            ? say("refused.too_few_nodes", { needed })
+            : undefined),
       commands: [{ type: "remove_node", node: id }],
     }),
   ];
@@ -185,8 +210,17 @@ function link(id, { scene }) {
   const isCut = Boolean(there?.cut && back?.cut);
   const isLossy = Boolean(there?.loss || back?.loss);
   const isFaulty = [there, back].some((state) => state && state.loss + state.duplicate + state.reorder > 0);
-  const bothWays = (/** @type {Partial<Faults>} */ change) => [setLink(scene, source, target, change), setLink(scene, target, source, change)];
-  const oneWay = (/** @type {string} */ code, /** @type {string} */ key, /** @type {string} */ from, /** @type {string} */ to, /** @type {LinkState | null} */ state) =>
+  const bothWays = (/** @type {Partial<Faults>} */ change) => [
+    setLink(scene, source, target, change),
+    setLink(scene, target, source, change),
+  ];
+  const oneWay = (
+    /** @type {string} */ code,
+    /** @type {string} */ key,
+    /** @type {string} */ from,
+    /** @type {string} */ to,
+    /** @type {LinkState | null} */ state,
+  ) =>
     offer(code, {
       label: say(state?.cut ? "action.mend_one" : "action.cut_one", { source: from, target: to }),
       key,
@@ -197,7 +231,12 @@ function link(id, { scene }) {
     ...(parted ? [offer("unite", { commands: [partition([])] })] : []),
     oneWay("cut_there", ">", source, target, there),
     oneWay("cut_back", "<", target, source, back),
-    offer("cut_both", { label: say(isCut ? "action.mend_both" : "action.cut_both"), key: "c", why: parted, commands: bothWays({ cut: !isCut }) }),
+    offer("cut_both", {
+      label: say(isCut ? "action.mend_both" : "action.cut_both"),
+      key: "c",
+      why: parted,
+      commands: bothWays({ cut: !isCut }),
+    }),
     offer("lossy", {
       label: say(isLossy ? "action.not_lossy" : "action.lossy", { percent: LOSS * 100 }),
       group: "rest",
@@ -205,7 +244,10 @@ function link(id, { scene }) {
     }),
     offer("whole", {
       why: !there && !back ? say("action.why.whole") : isFaulty ? undefined : parted,
-      commands: [{ type: "link", source, target }, { type: "link", source: target, target: source }],
+      commands: [
+        { type: "link", source, target },
+        { type: "link", source: target, target: source },
+      ],
     }),
   ];
 }
@@ -228,12 +270,19 @@ export function setLink(scene, source, target, change) {
   return { type: "link", source, target, cut, loss, duplicate, reorder };
 }
 
-/** Cut all links of a node that lead one way. @param {"cut_out" | "cut_in"} code @param {string} id @param {Scene} scene */
+/**
+ * Cut all links of a node that lead one way.
+ * @param {"cut_out" | "cut_in"} code
+ * @param {string} id
+ * @param {Scene} scene
+ */
 function cutOneWay(code, id, scene) {
-  const commands = actorsOf(scene).filter((other) => other !== id).flatMap((other) => {
-    const [source, target] = code === "cut_out" ? [id, other] : [other, id];
-    return linksBetween(scene, source, target).there?.cut ? [] : [setLink(scene, source, target, { cut: true })];
-  });
+  const commands = actorsOf(scene)
+    .filter((other) => other !== id)
+    .flatMap((other) => {
+      const [source, target] = code === "cut_out" ? [id, other] : [other, id];
+      return linksBetween(scene, source, target).there?.cut ? [] : [setLink(scene, source, target, { cut: true })];
+    });
   return offer(code, { group: "network", why: commands.length ? undefined : say("action.why.cut_already"), commands });
 }
 
@@ -245,10 +294,15 @@ function isolation(id, scene) {
     return offer("cut_off", { key: "o", commands: [partition(groupsWithout(scene, id))] });
   }
   const groups = scene.partition;
-  const own = scene.links.filter(({ cut, source, target }) => cut && (source === id || target === id) && !isParted(groups, source, target));
+  const own = scene.links.filter(
+    ({ cut, source, target }) => cut && (source === id || target === id) && !isParted(groups, source, target),
+  );
   return offer("rejoin", {
     key: "o",
-    commands: [...(groups.length ? [partition(groupsWith(groups, id))] : []), ...own.map(({ source, target }) => setLink(scene, source, target, { cut: false }))],
+    commands: [
+      ...(groups.length ? [partition(groupsWith(groups, id))] : []),
+      ...own.map(({ source, target }) => setLink(scene, source, target, { cut: false })),
+    ],
   });
 }
 
@@ -277,6 +331,9 @@ function groupsWithout(scene, id) {
  */
 function groupsWith(groups, id) {
   const rest = groups.map((group) => group.filter((member) => member !== id)).filter(({ length }) => length);
-  const largest = rest.reduce((most, group) => (group.length > most.length ? group : most), /** @type {string[]} */ ([]));
+  const largest = rest.reduce(
+    (most, group) => (group.length > most.length ? group : most),
+    /** @type {string[]} */ ([]),
+  );
   return rest.length < 2 ? [] : rest.map((group) => (group === largest ? [...group, id] : group));
 }

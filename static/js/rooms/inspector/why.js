@@ -49,11 +49,14 @@ export class Why {
       ...(pair && shown ? explain(view, pair, shown) : [say(alone)]),
       stale && view.scene.verdict?.word === "ok" ? say("verdict.either_order") : "",
     ].filter(Boolean);
-    render(html`${stale ? html`<p class="missed">${stale}</p>` : nothing}
+    render(
+      html`${stale ? html`<p class="missed">${stale}</p>` : nothing}
       <h3>${say("why.title")}</h3>
       <div class="why-told">${sentences.map((sentence) => html`<p>${sentence}</p>`)}</div>
       <div class="why-picture" ?hidden=${!shown}><svg></svg></div>
-      ${pair && found.length > 1 ? this.choice(found, id, pair) : nothing}`, this.box);
+      ${pair && found.length > 1 ? this.choice(found, id, pair) : nothing}`,
+      this.box,
+    );
     if (pair && shown) this.drawPicture(view, pair, shown);
     if (isAnother && !thing.isOffered) this.box.parentElement?.scrollIntoView({ block: "nearest" });
   }
@@ -81,30 +84,58 @@ export class Why {
     this.drawn = drawn;
     const place = (/** @type {string} */ id) => scene.clients.find((client) => client.id === id)?.state.place ?? 0;
     const names = (/** @type {"ack" | "reply"} */ side) =>
-      shown.columns.filter((column) => column[side] === "counted" || column[side] === "late").map(({ node }) => node).join(", ") || say("why.nobody");
-    drawOverlap(/** @type {SVGSVGElement} */ (this.box.querySelector("svg")), shown, {
-      write: writer ? say("why.acknowledged_to", { operation: writeId, node: writer }) : say("why.acknowledged", { operation: writeId }),
-      read: reader ? say("why.answered_to", { operation: readId, node: reader }) : say("why.answered", { operation: readId }),
-      whole: say("why.picture", { acks: names("ack"), replies: names("reply"), both: shown.both.join(", ") || say("why.nobody") }),
-      both: say("why.both_word"),
-      late: say("why.late"),
-      down: say("why.down"),
-      won: say("why.won"),
-      nothing: say("why.nothing"),
-    }, { write: place(write.client), read: place(read.client) });
+      shown.columns
+        .filter((column) => column[side] === "counted" || column[side] === "late")
+        .map(({ node }) => node)
+        .join(", ") || say("why.nobody");
+    drawOverlap(
+      /** @type {SVGSVGElement} */ (this.box.querySelector("svg")),
+      shown,
+      {
+        write: writer
+          ? say("why.acknowledged_to", { operation: writeId, node: writer })
+          : say("why.acknowledged", { operation: writeId }),
+        read: reader
+          ? say("why.answered_to", { operation: readId, node: reader })
+          : say("why.answered", { operation: readId }),
+        whole: say("why.picture", {
+          acks: names("ack"),
+          replies: names("reply"),
+          both: shown.both.join(", ") || say("why.nobody"),
+        }),
+        both: say("why.both_word"),
+        late: say("why.late"),
+        down: say("why.down"),
+        won: say("why.won"),
+        nothing: say("why.nothing"),
+      },
+      { write: place(write.client), read: place(read.client) },
+    );
   }
 }
 
-/** Say how the selected operation itself ended. @param {View} view @param {string} id @param {OperationState} state @param {Pair | undefined} pair */
+/**
+ * Say how the selected operation itself ended.
+ * @param {View} view
+ * @param {string} id
+ * @param {OperationState} state
+ * @param {Pair | undefined} pair
+ */
 function ownOutcome({ timeline, at_us }, id, state, pair) {
   if (state.type === "read") return [reason(state, asking(timeline, id, state, at_us))];
-  return [...explainWrite(timeline, id, state, at_us), pair ? say("why.next_read", { client: pair.read[1].client, operation: pair.read[0] }) : ""];
+  return [
+    ...explainWrite(timeline, id, state, at_us),
+    pair ? say("why.next_read", { client: pair.read[1].client, operation: pair.read[0] }) : "",
+  ];
 }
 
 /** @param {View} view @param {Pair} pair @param {Overlap} shown */
 function explain(view, pair, shown) {
   const { timeline, at_us } = view;
-  const { write: [writeId, write], read: [readId, read] } = pair;
+  const {
+    write: [writeId, write],
+    read: [readId, read],
+  } = pair;
   const gets = asking(timeline, readId, read, at_us);
   const winner = winnerOf(read, gets);
   return [
@@ -140,7 +171,13 @@ function relationName({ relation }) {
 
 /** Say what the read did with the write. @param {Pair} pair @param {string | null} winner @param {number} r */
 function relationText({ write: [, write], read: [, read], relation }, winner, r) {
-  const facts = { value: valuesOf(read), written: write.value ?? "", own: write.version?.counter ?? 0, counter: read.version?.counter ?? 0, winner: winner ?? "" };
+  const facts = {
+    value: valuesOf(read),
+    written: write.value ?? "",
+    own: write.version?.counter ?? 0,
+    counter: read.version?.counter ?? 0,
+    winner: winner ?? "",
+  };
   switch (relation) {
     case "saw":
       return say(read.siblings.length > 1 ? "why.saw_beside" : r === 1 ? "why.saw_alone" : "why.saw", facts);
@@ -170,7 +207,11 @@ function relationText({ write: [, write], read: [, read], relation }, winner, r)
  * @param {View} view @param {Pair} pair @param {Overlap} shown
  */
 function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, promised, shifted }) {
-  const { write: [, write], read: [, read], relation } = pair;
+  const {
+    write: [, write],
+    read: [, read],
+    relation,
+  } = pair;
   const facts = { n, w, r, nodes: list(both), node: read.via ?? "", leader: write.version?.writer ?? "" };
   if (cluster.strategy === "leader") {
     if (read.outcome !== "ok") return "";
@@ -180,7 +221,8 @@ function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, pro
   }
   if (relation === "unanswered") return read.outcome === "fail" ? say("why.no_quorum", facts) : "";
   if (relation === "pending" && w + r <= n) return "";
-  if (relation === "outranked" || relation === "concurrent") return say(cluster.versions === "clock" ? "why.by_clock" : "why.by_version");
+  if (relation === "outranked" || relation === "concurrent")
+    return say(cluster.versions === "clock" ? "why.by_clock" : "why.by_version");
   if (relation === "saw" && write.outcome === "fail") return say("why.not_undone");
   if (shifted) return say(both.length ? "why.shifted_both" : "why.shifted_none", facts);
   if (!promised) return say(both.length ? "why.unpromised_both" : "why.unpromised_none", facts);

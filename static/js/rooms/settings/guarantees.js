@@ -27,9 +27,15 @@ export class GuaranteesCard {
     this.styled = loadStyles("guarantees");
     /** The latest settings, as URL parameters. */
     this.query = "";
-    /** What's on screen. Without `promises`, the request has failed. @type {(Partial<Answer> & { cluster: ClusterState }) | null} */
+    /**
+     * What's on screen. Without `promises`, the request has failed.
+     * @type {(Partial<Answer> & { cluster: ClusterState }) | null}
+     */
     this.shown = null;
-    /** The latest search. `stop` is null once it has ended. @type {{ name: string, text: string, stop: AbortController | null } | null} */
+    /**
+     * The latest search. `stop` is null once it has ended.
+     * @type {{ name: string, text: string, stop: AbortController | null } | null}
+     */
     this.search = null;
     /** @type {CounterexampleDialog | null} */
     this.counterexample = null;
@@ -80,7 +86,9 @@ export class GuaranteesCard {
       const { CounterexampleDialog } = await import("../analysis/counterexample.js");
       this.counterexample ??= new CounterexampleDialog(this.app);
       let last;
-      for await (last of lines(`guarantees/counterexample?promise=${row.name}&${queryOf(this.app, cluster)}`, { signal: stop.signal })) {
+      for await (last of lines(`guarantees/counterexample?promise=${row.name}&${queryOf(this.app, cluster)}`, {
+        signal: stop.signal,
+      })) {
         if (last.runs) report(say("guarantees.searching", {}, last.runs));
       }
       if (!last.done) return report(last.error?.sentence ?? say("walkthrough.failed"), true);
@@ -99,7 +107,8 @@ export class GuaranteesCard {
   content() {
     if (!this.shown) return nothing;
     const { cluster, promises, replies = 0 } = this.shown;
-    if (!promises) return html`<p class="row soft">${say("guarantees.offline")} <button class="button" type="button" @click=${() => this.load(cluster)}>${say("guarantees.retry")}</button></p>`;
+    if (!promises)
+      return html`<p class="row soft">${say("guarantees.offline")} <button class="button" type="button" @click=${() => this.load(cluster)}>${say("guarantees.retry")}</button></p>`;
     return html`${cluster.strategy === "leader" ? html`<p class="soft">${say("guarantees.leader")}</p>` : overlapPicture(cluster, replies)}
       <ul class="promises" aria-label=${say("guarantees.title")}>${promises.map((row) => this.row(row, cluster))}</ul>
       <p class="soft">${say("guarantees.fine_print")}</p>`;
@@ -122,18 +131,29 @@ export class GuaranteesCard {
   }
 }
 
-/** Return true while the card could give away the answer to a lesson's question, a poll, or a class activity. @param {App} app */
+/**
+ * Return true while the card could give away the answer to a lesson's question, a poll, or a class activity.
+ * @param {App} app
+ */
 function wouldSpoil({ hasOpenQuestion, classroom }) {
   const { poll, activity } = classroom?.seen ?? {};
-  return hasOpenQuestion || Boolean(poll && poll.phase !== "revealed") || Boolean(activity && activity.phase !== "replay");
+  return (
+    hasOpenQuestion || Boolean(poll && poll.phase !== "revealed") || Boolean(activity && activity.phase !== "replay")
+  );
 }
 
 /** @param {App} app @param {Record<string, any>} cluster */
 function queryOf({ boot }, cluster) {
-  return ["nodes", ...boot.settings.map(({ name }) => name)].map((name) => `${name}=${encodeURIComponent(cluster[name])}`).join("&");
+  return ["nodes", ...boot.settings.map(({ name }) => name)]
+    .map((name) => `${name}=${encodeURIComponent(cluster[name])}`)
+    .join("&");
 }
 
-/** The worst case: a write counts replicas from the left, and a read from the right. @param {ClusterState} cluster @param {number} r */
+/**
+ * The worst case: a write counts replicas from the left, and a read from the right.
+ * @param {ClusterState} cluster
+ * @param {number} r
+ */
 function overlapPicture({ n, w }, r) {
   const sign = w + r > n ? ">" : "≤";
   return html`<div class="overlap" id="overlap">

@@ -24,7 +24,14 @@ const GROUPS = {
 const FOUNDATIONS = new Set(["strategy", "versions", "vnodes"]);
 /** Settings that only apply with a leader, without one, or with sloppy quorums. */
 const WITH_LEADER = new Set(["follower_reads", "failover_us"]);
-const WITHOUT_LEADER = new Set(["write_to", "read_from", "read_repair", "sloppy", "suspect_after_us", "handoff_every_us"]);
+const WITHOUT_LEADER = new Set([
+  "write_to",
+  "read_from",
+  "read_repair",
+  "sloppy",
+  "suspect_after_us",
+  "handoff_every_us",
+]);
 const WITH_SLOPPY = new Set(["suspect_after_us", "handoff_every_us"]);
 
 /** @implements {Part} */
@@ -48,7 +55,8 @@ export class MoreSettings {
   draw({ at_us, scene: { cluster }, timeline }) {
     if (!this.box.open) return;
     tell(byId("how-many-nodes", HTMLElement), say("settings.nodes", {}, cluster.nodes));
-    for (const [name, { until_us }] of this.requested) if (at_us >= until_us || this.room !== this.app.run.room) this.requested.delete(name);
+    for (const [name, { until_us }] of this.requested)
+      if (at_us >= until_us || this.room !== this.app.run.room) this.requested.delete(name);
     const before = /** @type {Record<string, any>} */ (timeline.versions("cluster", "cluster")[0]?.fields ?? {});
     const group = (/** @type {[string, string[]]} */ [group, names]) => html`<section class="setting-group">
       <h3>${say(`settings.${group}`)}</h3>
@@ -122,7 +130,12 @@ function valueOf(cluster, name) {
   return /** @type {Record<string, any>} */ (cluster)[name];
 }
 
-/** Show a number even while its field has the focus. @param {HTMLInputElement} field @param {Setting} setting @param {any} value */
+/**
+ * Show a number even while its field has the focus.
+ * @param {HTMLInputElement} field
+ * @param {Setting} setting
+ * @param {any} value
+ */
 function write(field, setting, value) {
   if (field.type === "number") field.value = valueText(setting, value);
 }

@@ -28,8 +28,13 @@ export class Scenarios {
 
   fill() {
     const wanted = this.find.value.trim().toLowerCase();
-    const found = this.app.boot.scenarios.filter(({ name, title, claim }) => `${name} ${title} ${claim}`.toLowerCase().includes(wanted));
-    show(found.length ? found.map((scenario) => this.item(scenario)) : html`<li class="soft">${say("scenario.none")}</li>`, this.list);
+    const found = this.app.boot.scenarios.filter(({ name, title, claim }) =>
+      `${name} ${title} ${claim}`.toLowerCase().includes(wanted),
+    );
+    show(
+      found.length ? found.map((scenario) => this.item(scenario)) : html`<li class="soft">${say("scenario.none")}</li>`,
+      this.list,
+    );
   }
 
   /**

@@ -29,7 +29,8 @@ export function valueText({ name }, value) {
  * @param {Setting} setting
  * @param {Boot} boot
  * @param {any} value
- * @param {{ id?: string, label?: string, description?: string, onChange: (value: any, field: HTMLInputElement) => void }} options
+ * @param {{ id?: string, label?: string, description?: string, onChange: (value: any, field: HTMLInputElement) =>
+ *   void }} options
  *   `description`: the ID of the element that describes the field
  */
 export function settingField(setting, boot, value, { id = "", label = "", description = "", onChange }) {
@@ -38,14 +39,18 @@ export function settingField(setting, boot, value, { id = "", label = "", descri
   const text = (/** @type {number} */ number) => valueText(setting, number);
   const change = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
     const number = Number(target.value);
-    onChange(choices ? target.value : setting.switch ? target.checked : isTime(name) ? Math.round(number * 1000) : number, target);
+    onChange(
+      choices ? target.value : setting.switch ? target.checked : isTime(name) ? Math.round(number * 1000) : number,
+      target,
+    );
   };
   if (choices) {
     return html`<select id=${id || nothing} aria-label=${label || nothing} aria-describedby=${description || nothing} @change=${change}>
       ${choices.map((choice) => html`<option value=${choice} .selected=${live(choice === value)}>${valueText(setting, choice)}</option>`)}
     </select>`;
   }
-  if (setting.switch) return html`<input type="checkbox" id=${id || nothing} aria-label=${label || nothing} aria-describedby=${description || nothing} .checked=${live(value)} @change=${change}>`;
+  if (setting.switch)
+    return html`<input type="checkbox" id=${id || nothing} aria-label=${label || nothing} aria-describedby=${description || nothing} .checked=${live(value)} @change=${change}>`;
   return html`<input type="number" required min=${text(min)} max=${text(max)} step=${isTime(name) ? "any" : "1"} id=${id || nothing}
     aria-label=${label || nothing} aria-describedby=${description || nothing} ${unlessTyped(text(value))} @change=${change}>`;
 }

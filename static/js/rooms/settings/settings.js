@@ -59,10 +59,17 @@ export class SettingsControls {
       void actions.configure(this.first);
     });
     byId("gossip", HTMLButtonElement).addEventListener("click", () => void actions.gossip());
-    this.gossipRun.addEventListener("change", () => void actions.configure({ gossip_every_us: this.gossipRun.checked ? this.gossip_every_us : 0 }));
+    this.gossipRun.addEventListener(
+      "change",
+      () => void actions.configure({ gossip_every_us: this.gossipRun.checked ? this.gossip_every_us : 0 }),
+    );
   }
 
-  /** Return the values of the sliders. Lowering n also lowers w and r, which can't be larger. @param {keyof Quorum} [moved] @returns {Quorum} */
+  /**
+   * Return the values of the sliders. Lowering n also lowers w and r, which can't be larger.
+   * @param {keyof Quorum} [moved]
+   * @returns {Quorum}
+   */
   chosen(moved) {
     const [n, w, r] = /** @type {[number, number, number]} */ (this.sliders.map(({ value }) => Number(value)));
     return moved === "n" ? { n, w: Math.min(w, n), r: Math.min(r, n) } : { n: Math.max(n, w, r), w, r };
@@ -71,7 +78,8 @@ export class SettingsControls {
   /** @param {View} view */
   draw({ scene: { cluster }, timeline, at_us, isLive }) {
     this.cluster = cluster;
-    if (this.isHeld || this.pending > 0 || (isLive && this.app.run.room === this.due.room && at_us < this.due.at_us)) return;
+    if (this.isHeld || this.pending > 0 || (isLive && this.app.run.room === this.due.room && at_us < this.due.at_us))
+      return;
     this.due.at_us = 0;
     const { n, w, r, nodes, strategy, gossip_every_us } = cluster;
     const first = timeline.versions("cluster", "cluster")[0]?.fields ?? cluster;
@@ -86,7 +94,10 @@ export class SettingsControls {
     tell(this.reset, say("quorum.was", this.first));
     this.gossipRun.checked = gossip_every_us > 0;
     if (gossip_every_us > 0) this.gossip_every_us = gossip_every_us;
-    tell(byId("gossip-every", HTMLElement), gossip_every_us > 0 ? say("gossip.every", { ms: gossip_every_us / 1000 }) : "");
+    tell(
+      byId("gossip-every", HTMLElement),
+      gossip_every_us > 0 ? say("gossip.every", { ms: gossip_every_us / 1000 }) : "",
+    );
   }
 
   /** @param {Quorum} quorum */

@@ -20,7 +20,10 @@ export class BranchTree {
     this.app = app;
     this.dialog = dialog;
     this.box = byId("branch-tree", HTMLElement);
-    /** Each branch's picture, and the state that it shows. @type {Map<string, { thumbnail: Thumbnail, state: string }>} */
+    /**
+     * Each branch's picture, and the state that it shows.
+     * @type {Map<string, { thumbnail: Thumbnail, state: string }>}
+     */
     this.pictures = new Map();
     /** Pictures are loaded one by one. If this number changes, stop loading. */
     this.loads = 0;
@@ -64,9 +67,14 @@ export class BranchTree {
         <input class="branch-name" maxlength=${NAME_MAX} autocomplete="off" spellcheck="false" data-branch-does="name-${room}" aria-label=${say("branches.name", { title })}
           ${unlessTyped(title)} @focus=${select} @keydown=${(/** @type {any} */ event) => event.key === "Enter" && select(event)} @change=${rename}>
         <p class="soft">${forked_us === null ? say("branches.first", { ms }) : say("branches.forked", { ms, at: milliseconds(forked_us) })}</p>
-        <p class="row">${isHere
-          ? html`<strong class="here">${say("branches.here")}</strong>`
-          : [button("go", say("branches.go"), () => this.go(room)), button("compare", say("branches.compare"), () => void this.compare(room, title))]}</p>
+        <p class="row">${
+          isHere
+            ? html`<strong class="here">${say("branches.here")}</strong>`
+            : [
+                button("go", say("branches.go"), () => this.go(room)),
+                button("compare", say("branches.compare"), () => void this.compare(room, title)),
+              ]
+        }</p>
       </div>
     </article>`;
   }

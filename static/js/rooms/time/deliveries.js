@@ -25,7 +25,10 @@ export class Deliveries {
     this.list = byId("deliveries-list", HTMLOListElement);
     this.none = byId("deliveries-none", HTMLElement);
     this.isPausing = false;
-    /** Messages with a request in progress. Requests run one after another, and only one per message. @type {Set<string>} */
+    /**
+     * Messages with a request in progress. Requests run one after another, and only one per message.
+     * @type {Set<string>}
+     */
     this.pending = new Set();
     this.latest = Promise.resolve();
     this.button.addEventListener("click", () => this.toggle());
@@ -44,11 +47,26 @@ export class Deliveries {
     if (this.box.hidden || !this.app.can("break")) return;
     if (view.isMoving) this.pause(view);
     const messages = view.timeline.inFlight(view.at_us).sort(byDue);
-    tell(this.none, messages.length === 0 ? say("deliveries.none") : messages.length > SHOWN ? say("deliveries.more", { count: messages.length - SHOWN }) : "");
+    tell(
+      this.none,
+      messages.length === 0
+        ? say("deliveries.none")
+        : messages.length > SHOWN
+          ? say("deliveries.more", { count: messages.length - SHOWN })
+          : "",
+    );
     const place = this.placeOf(document.activeElement);
-    show(repeat(messages.slice(0, SHOWN), ([id]) => id, ([id, state]) => this.row(id, state, view.selection.is("message", id))), this.list);
+    show(
+      repeat(
+        messages.slice(0, SHOWN),
+        ([id]) => id,
+        ([id, state]) => this.row(id, state, view.selection.is("message", id)),
+      ),
+      this.list,
+    );
     // The focused row's message was delivered. Focus the next one.
-    if (place >= 0 && !this.list.contains(document.activeElement)) this.focus(Math.min(place, this.list.childElementCount - 1));
+    if (place >= 0 && !this.list.contains(document.activeElement))
+      this.focus(Math.min(place, this.list.childElementCount - 1));
   }
 
   /** @param {string} id @param {MessageState} state @param {boolean} isSelected */
@@ -112,7 +130,11 @@ export class Deliveries {
   }
 }
 
-/** Held messages have no due time until they're released, so they come last. @param {[string, MessageState]} a @param {[string, MessageState]} b */
+/**
+ * Held messages have no due time until they're released, so they come last.
+ * @param {[string, MessageState]} a
+ * @param {[string, MessageState]} b
+ */
 function byDue([, a], [, b]) {
   return Number(a.fate === "held") - Number(b.fate === "held") || a.due_us - b.due_us;
 }

@@ -41,7 +41,11 @@ export class SpaceTime {
     this.labels = make("div", "st-labels");
     this.drawing = mark("svg", { class: "st-drawing", "aria-hidden": "true" });
     this.head = make("div", "st-head");
-    this.scroll = new SpaceTimeScroll(app, () => this.scale, () => requestAnimationFrame(() => this.resize()));
+    this.scroll = new SpaceTimeScroll(
+      app,
+      () => this.scale,
+      () => requestAnimationFrame(() => this.resize()),
+    );
     this.scroll.box.append(this.plane);
     this.cursor = new SpaceTimeCursor(app, this);
     this.plane.append(this.ruler, this.labels, this.drawing, this.head, this.cursor.layer);
@@ -76,7 +80,11 @@ export class SpaceTime {
   draw(view) {
     this.view = view;
     const timelines = view.other ? [view.timeline, view.other.timeline] : [view.timeline];
-    if (timelines.length !== this.diagrams.length || timelines.some((timeline, i) => this.diagrams[i]?.timeline !== timeline)) this.begin(timelines);
+    if (
+      timelines.length !== this.diagrams.length ||
+      timelines.some((timeline, i) => this.diagrams[i]?.timeline !== timeline)
+    )
+      this.begin(timelines);
     this.scale.extend(timelines);
     this.layOut();
     this.point(view);
@@ -88,7 +96,8 @@ export class SpaceTime {
   point({ selection: { thing }, timeline }) {
     if (thing === this.pointed || !this.scroll.width) return;
     this.pointed = thing;
-    const operation = thing?.isOffered && thing.kind === "operation" ? timeline.at("operation", thing.id, Infinity) : null;
+    const operation =
+      thing?.isOffered && thing.kind === "operation" ? timeline.at("operation", thing.id, Infinity) : null;
     if (!operation) return;
     this.scroll.setFollowing(false);
     this.scroll.show(this.scale.x(operation.invoked_us), this.scale.x(operation.responded_us ?? operation.invoked_us));
@@ -122,7 +131,10 @@ export class SpaceTime {
     let top = 0;
     for (const diagram of diagrams) top = diagram.layOut(top + (two ? TITLE : 0), room).bottom;
     this.height = Math.ceil(top + 6);
-    const size = { width: `${Math.ceil(LABELS + scale.width + 2 * this.scroll.width)}px`, height: `${RULER + this.height}px` };
+    const size = {
+      width: `${Math.ceil(LABELS + scale.width + 2 * this.scroll.width)}px`,
+      height: `${RULER + this.height}px`,
+    };
     const plane = JSON.stringify(size);
     if (plane !== this.told.plane) {
       this.told.plane = plane;
@@ -174,9 +186,18 @@ export class SpaceTime {
     this.told.ruler = told;
     this.placed.now = scale.x(this.now_us());
     this.placed.seen = scroll.left;
-    const seen = { scale, from, to, seen: scroll.left, now_us: this.now_us(), of: view.scene.key, selected: view.selection.thing };
+    const seen = {
+      scale,
+      from,
+      to,
+      seen: scroll.left,
+      now_us: this.now_us(),
+      of: view.scene.key,
+      selected: view.selection.thing,
+    };
     const scenes = [view.scene, view.other?.scene ?? view.scene];
-    for (const [side, diagram] of this.diagrams.entries()) diagram.draw({ ...seen, verdict: scenes[side]?.verdict ?? null });
+    for (const [side, diagram] of this.diagrams.entries())
+      diagram.draw({ ...seen, verdict: scenes[side]?.verdict ?? null });
   }
 
   /** Return how far the run has got. */
@@ -213,12 +234,25 @@ export class SpaceTime {
     const flight = timeline.flights[timeline.flightOf.get(message ?? "") ?? -1];
     if (flight) {
       const { source, target, sent_us } = flight.versions[0]?.fields;
-      return [side, isTaken(flight) ? { lane: target, kind: "receive", id: flight.id, at_us: flight.until_us } : { lane: source, kind: "send", id: flight.id, at_us: sent_us }];
+      return [
+        side,
+        isTaken(flight)
+          ? { lane: target, kind: "receive", id: flight.id, at_us: flight.until_us }
+          : { lane: source, kind: "send", id: flight.id, at_us: sent_us },
+      ];
     }
     const state = timeline.versions("operation", op ?? "").at(-1)?.fields;
     if (!op || !state) return null;
     const answered = state.responded_us !== null;
-    return [side, { lane: state.client, kind: answered ? "respond" : "invoke", id: op, at_us: answered ? state.responded_us : state.invoked_us }];
+    return [
+      side,
+      {
+        lane: state.client,
+        kind: answered ? "respond" : "invoke",
+        id: op,
+        at_us: answered ? state.responded_us : state.invoked_us,
+      },
+    ];
   }
 
   /** @param {Element | null} element */
@@ -256,7 +290,9 @@ export class SpaceTime {
     const thing = this.thingOf(/** @type {Element} */ (event.target));
     if (!thing || !this.app.canAct) return;
     event.preventDefault();
-    document.dispatchEvent(new CustomEvent("menu", { detail: { kind: thing[0], id: thing[1], at: { x: event.clientX, y: event.clientY } } }));
+    document.dispatchEvent(
+      new CustomEvent("menu", { detail: { kind: thing[0], id: thing[1], at: { x: event.clientX, y: event.clientY } } }),
+    );
   }
 }
 

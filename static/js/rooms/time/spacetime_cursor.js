@@ -65,7 +65,9 @@ export class SpaceTimeCursor {
 
   /** Return all lanes of all diagrams, from top to bottom. @returns {[side: number, lane: Lane][]} */
   lanes() {
-    return this.diagram.diagrams.flatMap(({ lanes }, side) => lanes.list.map((lane) => /** @type {[number, Lane]} */ ([side, lane])));
+    return this.diagram.diagrams.flatMap(({ lanes }, side) =>
+      lanes.list.map((lane) => /** @type {[number, Lane]} */ ([side, lane])),
+    );
   }
 
   /** @param {KeyboardEvent} event */
@@ -95,7 +97,9 @@ export class SpaceTimeCursor {
     const lane = lanes[place]?.[1];
     const timeline = this.diagram.diagrams[side]?.timeline;
     if (!lane || !timeline) return null;
-    const found = step ? beside(timeline, lane, event, step) : eventsOn(timeline, lane, timeline.from_us, Infinity).at(key === "Home" ? 0 : -1);
+    const found = step
+      ? beside(timeline, lane, event, step)
+      : eventsOn(timeline, lane, timeline.from_us, Infinity).at(key === "Home" ? 0 : -1);
     return found ? [side, found] : null;
   }
 
@@ -145,7 +149,12 @@ export class SpaceTimeCursor {
     const [side, { kind, id, lane, at_us }] = this.at;
     const { app } = this;
     /** @type {Kind} */
-    const what = kind === "state" ? (this.diagram.diagrams[side]?.lanes.of.get(lane)?.kind ?? "node") : kind === "send" || kind === "receive" ? "message" : "operation";
+    const what =
+      kind === "state"
+        ? (this.diagram.diagrams[side]?.lanes.of.get(lane)?.kind ?? "node")
+        : kind === "send" || kind === "receive"
+          ? "message"
+          : "operation";
     app.playhead.seek(Math.min(at_us, app.playhead.present()));
     app.selection.select(what, id);
     app.redraw();
@@ -180,7 +189,9 @@ export function eventName(timeline, event) {
   }
   const flight = timeline.flights[timeline.flightOf.get(id) ?? -1];
   if (!flight) return "";
-  return kind === "send" ? say("spacetime.send", { course: courseName(flight) }) : say("spacetime.receive", { course: courseName(flight) });
+  return kind === "send"
+    ? say("spacetime.send", { course: courseName(flight) })
+    : say("spacetime.receive", { course: courseName(flight) });
 }
 
 /** @param {Flight} flight */

@@ -124,7 +124,13 @@ export class SpaceTimeScroll {
     plane.addEventListener("pointerup", (event) => {
       const target = /** @type {Element} */ (event.target);
       const still = Math.hypot(event.clientX - began.x, event.clientY - began.y) < 8;
-      if (!this.dragging && event.pointerType !== "mouse" && still && !target.closest("[data-flight], [data-op], button")) seek(event);
+      if (
+        !this.dragging &&
+        event.pointerType !== "mouse" &&
+        still &&
+        !target.closest("[data-flight], [data-op], button")
+      )
+        seek(event);
       this.dragging = false;
     });
     plane.addEventListener("pointercancel", () => (this.dragging = false));

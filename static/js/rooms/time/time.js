@@ -1,6 +1,7 @@
 /**
- * The time bar, and moving through time. In the past, this moves only this page's playhead. Live, it runs, pauses, or steps
- * the room's clock for everyone, without starting a branch. Users who can't control the clock can pause their own picture.
+ * The time bar, and moving through time. In the past, this moves only this page's playhead. Live, it runs, pauses, or
+ * steps the room's clock for everyone, without starting a branch. Users who can't control the clock can pause their own
+ * picture.
  *
  * @import { App, Part, View } from "../../app.js"
  * @import { Timeline } from "../../model/timeline.js"
@@ -28,7 +29,9 @@ export class TimeControls {
     this.where = byId("where", HTMLButtonElement);
     this.scrub = byId("scrub", HTMLInputElement);
     this.speed = byId("speed", HTMLInputElement);
-    this.marks = ["fail", "unknown", "violated"].map((word) => /** @type {SVGPathElement} */ (document.querySelector(`#marks .${word}`)));
+    this.marks = ["fail", "unknown", "violated"].map(
+      (word) => /** @type {SVGPathElement} */ (document.querySelector(`#marks .${word}`)),
+    );
     this.now_us = -1;
     this.read_ms = -Infinity;
     /** What the scrubber and the strip show. */
@@ -42,8 +45,16 @@ export class TimeControls {
 
   listen() {
     const { travel } = this;
-    const buttons = /** @type {const} */ ({ run: "toggle", step: "forward", back: "back", "turn-back": "turnBack", "turn-on": "turnForward", where: "live" });
-    for (const [id, move] of Object.entries(buttons)) byId(id, HTMLButtonElement).addEventListener("click", () => travel[move]());
+    const buttons = /** @type {const} */ ({
+      run: "toggle",
+      step: "forward",
+      back: "back",
+      "turn-back": "turnBack",
+      "turn-on": "turnForward",
+      where: "live",
+    });
+    for (const [id, move] of Object.entries(buttons))
+      byId(id, HTMLButtonElement).addEventListener("click", () => travel[move]());
     this.scrub.addEventListener("pointerdown", () => {
       if (this.app.view) this.extend(this.app.view);
       this.held = this.scrub;
@@ -86,7 +97,8 @@ export class TimeControls {
 
   /** @param {number} speed */
   read(speed) {
-    const reading = speed >= 1 ? say("time.real") : say("time.reading", { seconds: Number((0.001 / speed).toPrecision(2)) });
+    const reading =
+      speed >= 1 ? say("time.real") : say("time.reading", { seconds: Number((0.001 / speed).toPrecision(2)) });
     this.shownSpeed = speed;
     tell(byId("reading", HTMLElement), reading);
     this.speed.setAttribute("aria-valuetext", reading);
@@ -155,12 +167,19 @@ export class TimeControls {
     this.mark(timeline, from_us, to_us);
   }
 
-  /** Draw a tick for each operation that wasn't OK, each violation, and each stale read. @param {Timeline} timeline @param {number} from_us @param {number} to_us */
+  /**
+   * Draw a tick for each operation that wasn't OK, each violation, and each stale read.
+   * @param {Timeline} timeline
+   * @param {number} from_us
+   * @param {number} to_us
+   */
   mark(timeline, from_us, to_us) {
     const place = (/** @type {number} */ at_us) => (((at_us - from_us) / (to_us - from_us)) * WIDE).toFixed(1);
     const isShown = (/** @type {{ at_us: number }} */ { at_us }) => at_us >= from_us && at_us <= to_us;
     const endings = talliesOf(timeline).follow().endings.filter(isShown);
-    const violations = timeline.versions("verdict", "verdict").filter(({ fields }, i, all) => fields?.word === "violated" && all[i - 1]?.fields?.word !== "violated");
+    const violations = timeline
+      .versions("verdict", "verdict")
+      .filter(({ fields }, i, all) => fields?.word === "violated" && all[i - 1]?.fields?.word !== "violated");
     violations.push(...timeline.ids("stale_read").flatMap((id) => timeline.versions("stale_read", id)));
     const lines = [
       endings.filter(({ outcome }) => outcome === "fail").map(({ at_us }) => `M${place(at_us)} 0V10`),
@@ -248,6 +267,7 @@ export class Travel {
   /** @param {RoomCommand} command */
   async ask(command) {
     // Otherwise the command would be sent after reconnecting, when it may no longer be wanted.
-    if (document.documentElement.dataset.line === "up" && this.app.can("arrange") && this.app.held === null) await this.app.connection.command(command);
+    if (document.documentElement.dataset.line === "up" && this.app.can("arrange") && this.app.held === null)
+      await this.app.connection.command(command);
   }
 }
