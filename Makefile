@@ -99,9 +99,9 @@ format: $(TEST_READY) $(NODE_READY)
 	$(BIOME) check --write
 
 generate: $(RUN_READY)
-	$(BIN)/python -m webapp.wire.codegen types > static/js/protocol.d.ts
-	$(BIN)/python -m webapp.wire.codegen docs > docs/PROTOCOL.md
-	$(BIN)/python -m webapp.wire.codegen guarantees > docs/GUARANTEES.md
+	$(BIN)/python -m webapp.cli.codegen types > static/js/protocol.d.ts
+	$(BIN)/python -m webapp.cli.codegen docs > docs/PROTOCOL.md
+	$(BIN)/python -m webapp.cli.codegen guarantees > docs/GUARANTEES.md
 	$(BIN)/python -m webapp.cli.translations
 
 pictures: $(TEST_READY) $(NODE_READY)

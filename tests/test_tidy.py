@@ -7,9 +7,9 @@ from pathlib import Path
 from engine.notes import NOTES
 from engine.outcomes import OUTCOMES
 from tests.support import ROOT
+from webapp.cli import codegen
 from webapp.i18n.catalog import catalogue
-from webapp.wire import codegen
-from webapp.wire.error_codes import ALL_REFUSALS
+from webapp.server.errors import ALL_REFUSALS
 
 JS = ROOT / "static" / "js"
 SCRIPTS = list(JS.rglob("*.js"))

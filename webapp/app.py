@@ -5,31 +5,23 @@ import logging
 from flask import Flask
 from flask_socketio import SocketIO
 
-from webapp.http.account_classes import account_classes
-from webapp.http.account_pages import account_pages, password_pages
-from webapp.http.api import downloads
-from webapp.http.challenge_page import challenge_page
-from webapp.http.class_api import class_documents
-from webapp.http.class_pages import class_pages
-from webapp.http.embed_pages import embed_pages
-from webapp.http.home_page import home_page
-from webapp.http.lesson_pages import lesson_pages
-from webapp.http.monitoring import count_refusals, operation
-from webapp.http.plan_pages import plan_pages
-from webapp.http.privacy_page import privacy_page
-from webapp.http.quiz_pages import review_pages
-from webapp.http.rate_limits import limit_requests
-from webapp.http.room_pages import pages
-from webapp.http.runtime_files import runtime_files
-from webapp.http.security import guard_all, guard_pages
-from webapp.http.sessions import keep_sessions
-from webapp.http.static_files import StaticCache, assets, serve_assets
+from webapp.accounts.views import account_pages, keep_sessions, password_pages, privacy_page, provider_pages
+from webapp.challenges.views import challenge_page
+from webapp.classroom.views import account_classes, class_documents, class_pages, plan_pages
+from webapp.histories.views import history_pages
 from webapp.i18n.languages import Languages, speak
 from webapp.i18n.po_files import TRANSLATIONS
+from webapp.lessons.views import home_page, lesson_pages, review_pages
 from webapp.paths import TEMPLATES
+from webapp.rooms.views import embed_pages, pages
+from webapp.server.api import downloads
+from webapp.server.codec import PACKET_BYTES_MAX, Json, PlainPacket
+from webapp.server.rate_limits import limit_requests
+from webapp.server.security import guard_all, guard_pages
+from webapp.server.site import Site
+from webapp.server.static_files import StaticCache, assets, serve_assets
+from webapp.server.views import count_refusals, operation, runtime_files
 from webapp.settings import ServerSettings
-from webapp.site import Site
-from webapp.wire.codec import PACKET_BYTES_MAX, Json, PlainPacket
 
 PAGES = (
     home_page,
@@ -37,6 +29,7 @@ PAGES = (
     embed_pages,
     lesson_pages,
     review_pages,
+    history_pages,
     challenge_page,
     privacy_page,
     class_pages,
@@ -98,7 +91,6 @@ def _add_accounts(app: Flask, site: Site) -> None:
         return
     # Authlib is large, and most sites don't need it.
     from webapp.accounts.oidc import Provider
-    from webapp.http.provider_pages import provider_pages
 
     settings = site.settings
     assert settings.oidc_issuer and settings.oidc_client_id and settings.oidc_client_secret

@@ -20,5 +20,5 @@ DOCTOR = "/doctor"
 
 # The key in a request's WSGI environment for a function that returns True once the client has closed the connection.
 HAS_LEFT = "quorumscope.has_left"
-# The key for its ``webapp.limits.memory.Buffer``.
+# The key for its ``webapp.server.memory.Buffer``.
 BUFFER = "quorumscope.buffer"

@@ -12,7 +12,7 @@
  * @import { Timeline } from "./model/timeline.js"
  * @import { Joined, RoomCommand } from "./protocol.js"
  *
- * @typedef {object} Boot what the server sends with the page (webapp/http/room_pages.py)
+ * @typedef {object} Boot what the server sends with the page (webapp/rooms/views.py)
  * @property {string | null} room
  * @property {string} scenario
  * @property {number | null} seed

@@ -13,8 +13,8 @@ from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
 from tests.support.history_attacks import CHECKING, READING
-from webapp.api.linearizability import TEXT_BYTES_MAX
 from webapp.histories.charts import charts_of
+from webapp.histories.endpoints import TEXT_BYTES_MAX
 
 ATTACKS = READING | CHECKING
 # Older versions have these names, too.

@@ -14,9 +14,9 @@ from tests.support.accounts import HASHED, PASSWORD
 from tests.support.browser.axe import check_accessible
 from tests.support.server import Server
 from webapp.accounts.accounts import INVITED_DAYS, new_account_id, send_out
+from webapp.i18n.text_validation import likeness
 from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.opening import open_file
-from webapp.text_validation import likeness
 
 pytestmark = pytest.mark.browser
 

@@ -9,13 +9,13 @@ from engineio.packet import Packet
 from msgspec import Raw
 
 from tests.webapp.classroom.test_state import School
+from webapp.classroom.relay import SILENT_S, Receiver
+from webapp.classroom.relay_channel import Channel
+from webapp.classroom.relay_messages import RelayMessage, RelayRequest, RelayUpdate
 from webapp.classroom.tokens import Access
 from webapp.i18n.catalog import ENGLISH
-from webapp.stream.broadcast import BACKLOG_BYTES
-from webapp.stream.relay.channel import Channel
-from webapp.stream.relay.messages import RelayMessage, RelayRequest, RelayUpdate
-from webapp.stream.relay.relay import SILENT_S, Receiver
-from webapp.stream.viewer import Viewer
+from webapp.rooms.broadcast import BACKLOG_BYTES
+from webapp.server.viewer import Viewer
 
 ACCESS = Access("a-class", "viewer")
 

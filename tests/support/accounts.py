@@ -8,9 +8,9 @@ from flask import Flask, session
 from werkzeug.test import TestResponse
 
 from webapp.accounts.accounts import new_account_id
-from webapp.http.sessions import begin_session
+from webapp.accounts.views import begin_session
+from webapp.i18n.text_validation import likeness
 from webapp.store.account_store import AccountRow
-from webapp.text_validation import likeness
 
 PASSWORD = "correct horse battery"
 # Use cheap parameters. Hashing with the site's own takes a fifth of a second.

@@ -6,10 +6,9 @@ from lxml import html
 
 from engine import Scripted
 from engine.commands import Command
-from webapp.jobs import StreamFigure
-from webapp.jobs.tasks import run_job
 from webapp.paths import TEMPLATES
 from webapp.rooms.figure import FigureRequest
+from webapp.rooms.jobs import StreamFigure
 
 
 class Figure:
@@ -18,7 +17,7 @@ class Figure:
     def __init__(self, options: dict[str, str], *moves: Scripted) -> None:
         self.options, self.moves = options, moves
         lines: list[dict[str, Any]] = []
-        self.ending = run_job(StreamFigure(FigureRequest(options, moves)), lines.append)
+        self.ending = StreamFigure(FigureRequest(options, moves)).run(lines.append)
         self._changes = [change for line in lines for change in line["changes"]]
 
     def then(self, *commands: Command, wait_us: int = 1) -> "Figure":

@@ -8,13 +8,16 @@ from typing import Any, Literal, TypeAlias
 import msgspec
 from msgspec import Struct
 
-from webapp import __version__, jobs
-from webapp.api import guarantees, quiz, runs
-from webapp.api.routing import NDJSON
+from webapp import __version__
+from webapp.challenges.jobs import AssessDesign, PlayAttack
+from webapp.classroom import views
 from webapp.classroom.plan import ClassPlan
-from webapp.http import class_api, class_pages, plan_pages
+from webapp.lessons import endpoints as quiz
+from webapp.rooms import endpoints as runs
 from webapp.rooms.figure import FigureRequest
-from webapp.wire.protocol import Error
+from webapp.rooms.jobs import FindCounterexample
+from webapp.server.endpoints import NDJSON
+from webapp.server.protocol import Error
 
 _JSON = "application/json"
 _REFS = "#/components/schemas/{name}"
@@ -28,7 +31,7 @@ class Failed(Struct, frozen=True):
     error: Error
 
 
-class ShortSearch(jobs.FindCounterexample, frozen=True, kw_only=True, tag="FindCounterexample"):
+class ShortSearch(FindCounterexample, frozen=True, kw_only=True, tag="FindCounterexample"):
     """A search that doesn't keep a test waiting."""
 
     runs_max: Literal[1, 5]
@@ -62,24 +65,24 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("get", "/r/<room>/original.jsonl", NDJSON),
     Endpoint("get", "/r/<room>/operations.jsonl", NDJSON, runs.UntilArguments),
     Endpoint("get", "/r/<room>/inspect", _JSON, runs.InspectArguments),
-    Endpoint("get", "/guarantees", _JSON, guarantees.ClusterArguments),
-    Endpoint("get", "/guarantees/counterexample", NDJSON, guarantees.CounterexampleArguments),
+    Endpoint("get", "/guarantees", _JSON, runs.ClusterArguments),
+    Endpoint("get", "/guarantees/counterexample", NDJSON, runs.CounterexampleArguments),
     Endpoint("post", "/search", NDJSON, body=ShortSearch),
-    Endpoint("post", "/challenges/attack", NDJSON, body=jobs.PlayAttack),
-    Endpoint("post", "/challenges/design", NDJSON, body=jobs.AssessDesign),
+    Endpoint("post", "/challenges/attack", NDJSON, body=PlayAttack),
+    Endpoint("post", "/challenges/design", NDJSON, body=AssessDesign),
     Endpoint("get", "/staleness", NDJSON, runs.StalenessArguments),
     Endpoint("get", "/lessons/review/question", _JSON, quiz.QuestionArguments),
     Endpoint("get", "/lessons/review/answer", _JSON, quiz.AnswerArguments),
     Endpoint("get", "/join/<code>/qr.svg", "image/svg+xml"),
-    Endpoint("post", "/classes", _JSON, body=class_pages.StartClass),
+    Endpoint("post", "/classes", _JSON, body=views.StartClass),
     Endpoint("post", "/plan/check", _JSON, body=ClassPlan),
-    Endpoint("post", "/plan/cluster", _JSON, body=plan_pages.ClusterSource),
-    Endpoint("post", "/classes/find", _JSON, body=class_pages.FindClass),
-    Endpoint("post", "/classes/<class_id>/members", _JSON, body=class_pages.JoinClass),
-    Endpoint("post", "/classes/mine", _JSON, body=class_api.StoredTokens),
+    Endpoint("post", "/plan/cluster", _JSON, body=views.ClusterSource),
+    Endpoint("post", "/classes/find", _JSON, body=views.FindClass),
+    Endpoint("post", "/classes/<class_id>/members", _JSON, body=views.JoinClass),
+    Endpoint("post", "/classes/mine", _JSON, body=views.StoredTokens),
     Endpoint("get", "/classes/<class_id>/rooms", _JSON, with_key=True),
     Endpoint("get", "/classes/<class_id>/report.json", _JSON, with_key=True),
-    Endpoint("get", "/classes/<class_id>/report.csv", "text/csv", class_api.CsvArguments, with_key=True),
+    Endpoint("get", "/classes/<class_id>/report.csv", "text/csv", views.CsvArguments, with_key=True),
     Endpoint("get", "/classes/<class_id>/export", _JSON, with_key=True),
     Endpoint("get", "/classes/<class_id>/members/<member>", _JSON, with_key=True),
     Endpoint("delete", "/classes/<class_id>/members/<member>", _JSON, with_key=True),

@@ -9,10 +9,10 @@ from typing import TypeVar
 from engine.outcomes import Refused
 from webapp.accounts.login_throttle import LoginThrottle, Visitor
 from webapp.accounts.passwords import Passwords
+from webapp.i18n.text_validation import likeness, line
 from webapp.settings import SignUp
 from webapp.store.account_store import AccountRow, AccountStore, ClassTaken, NameTaken, NotInvited
 from webapp.store.log_store import StoreFailed
-from webapp.text_validation import likeness, line
 
 NAME_MAX = 80
 

@@ -3,9 +3,9 @@
 import unicodedata
 
 from engine.outcomes import Refused
-from webapp.jobs import CheckPassword, HashPassword
-from webapp.jobs.pool import Pool
-from webapp.text_validation import NORMALIZED_MAX
+from webapp.accounts.jobs import CheckPassword, HashPassword
+from webapp.i18n.text_validation import NORMALIZED_MAX
+from webapp.server.pool import Pool
 
 # In characters. There are no other rules: they lead to passwords that people write down.
 PASSWORD_MIN = 10

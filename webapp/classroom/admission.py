@@ -6,8 +6,8 @@ from webapp.classroom.classroom import Classroom
 from webapp.classroom.commands import NAME_MAX
 from webapp.classroom.events import Event, MemberJoined
 from webapp.classroom.state import ClassState, Member
+from webapp.i18n.text_validation import name
 from webapp.store.class_store import ClassStore
-from webapp.text_validation import name
 
 MEMBERS_MAX = 1_000
 

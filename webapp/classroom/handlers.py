@@ -13,8 +13,8 @@ from webapp.classroom.plan import LessonItem
 from webapp.classroom.poll_handlers import advance, answer, asking, closing, hiding
 from webapp.classroom.state import ClassState, Member
 from webapp.classroom.tokens import Access
+from webapp.i18n.text_validation import line
 from webapp.lessons.experiment import UNSURE, Experiment
-from webapp.text_validation import line
 
 # Returns a lesson's experiment by its slug. Raises Refused("unknown_lesson").
 Experiments: TypeAlias = Callable[[str], Experiment]

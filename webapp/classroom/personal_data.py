@@ -17,9 +17,9 @@ from webapp.classroom.events import Event
 from webapp.classroom.replay_timeline import NOBODY, VALUE_MAX, NameFilter
 from webapp.classroom.report import ClassLog, read_log
 from webapp.classroom.state import fold
+from webapp.i18n.text_validation import each_text
 from webapp.store.class_store import ClassEntry, ClassStore
 from webapp.store.log_store import Entry, LogStore
-from webapp.text_validation import each_text
 
 # The version of the export format (docs/CLASSROOM.md).
 EXPORT_VERSION = 1

@@ -10,7 +10,7 @@ from webapp.classroom import commands, events
 from webapp.classroom.commands import ANSWER_MAX, CHOICE_MAX, COMMENT_MAX, QUESTION_MAX
 from webapp.classroom.events import Event, QuestionAsked, Response
 from webapp.classroom.state import ClassState
-from webapp.text_validation import line
+from webapp.i18n.text_validation import line
 
 POLLS_MAX = 300
 

@@ -14,10 +14,10 @@ from webapp.classroom.activities.kinds import KINDS
 from webapp.classroom.commands import COMMENT_MAX, QUESTION_MAX, TITLE_MAX
 from webapp.classroom.handlers import Experiments
 from webapp.classroom.plan import NOTES_MAX, ClassPlan, PlanItem
+from webapp.i18n.text_validation import clean, each_text, line
 from webapp.rooms.prepared_cluster import ClusterDescription, PreparedCluster
 from webapp.rooms.replay import never_yield
 from webapp.rooms.run import WORK_MAX
-from webapp.text_validation import clean, each_text, line
 
 # For all clusters of a plan together, in changes. Otherwise, one request could cost as much as 50 of the largest runs.
 PLAN_WORK_MAX = 3 * WORK_MAX

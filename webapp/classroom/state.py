@@ -12,7 +12,7 @@ from webapp.classroom.activities.kinds import activity_after
 from webapp.classroom.events import Board, Event, Hands, LinkRole, Mode, ModeChanged, ProgressReported
 from webapp.classroom.plan import ItemView, PlanItem, QuestionItem
 from webapp.classroom.polls import Poll
-from webapp.text_validation import likeness
+from webapp.i18n.text_validation import likeness
 
 
 class Comment(Struct, frozen=True):

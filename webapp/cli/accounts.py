@@ -11,9 +11,9 @@ import msgspec
 from webapp.accounts.accounts import INVITED_DAYS, RESET_DAYS, send_out
 from webapp.cli.console import fail
 from webapp.cli.stores import Stores, open_stores
+from webapp.i18n.text_validation import likeness
 from webapp.settings import ServerSettings
 from webapp.store.account_store import AccountRow
-from webapp.text_validation import likeness
 
 _DAYS = click.IntRange(1, 365)
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import click
 
 from webapp.cli.console import fail, settings_or_fail
-from webapp.runtime_folder import runtime_folder
+from webapp.server.runtime_folder import runtime_folder
 from webapp.settings import ServerSettings
 
 

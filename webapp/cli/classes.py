@@ -11,9 +11,9 @@ from webapp.classroom.report import ClassLog, read_log
 from webapp.classroom.state import fold
 from webapp.cli.console import fail, print_facts
 from webapp.cli.stores import format_time, open_stores
+from webapp.i18n.text_validation import likeness
 from webapp.store.class_store import ClassRow
 from webapp.store.sql_classes import SqlClassStore
-from webapp.text_validation import likeness
 
 
 @click.group()

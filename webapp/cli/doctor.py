@@ -14,8 +14,8 @@ from sqlalchemy import select
 
 from webapp.cli.doctor_requests import WITHIN_S, check_server, check_site
 from webapp.cli.findings import Finding, ok, problem, unknown
-from webapp.monitoring.diagnosis import SECRET
-from webapp.runtime_folder import runtime_folder
+from webapp.server.health import SECRET
+from webapp.server.runtime_folder import runtime_folder
 from webapp.settings import SETTINGS, ServerSettings, SettingError, read_settings, settings_file
 from webapp.store.database import Database, sqlite_url
 from webapp.store.log_store import StoreFailed

@@ -15,10 +15,9 @@ import msgspec
 
 from webapp import __version__
 from webapp.cli.findings import Finding, ok, problem, unknown
-from webapp.logs import changed_settings
-from webapp.monitoring.diagnosis import Diagnosis, doctor_signer
-from webapp.monitoring.health import Fault
 from webapp.paths import DOCTOR, SOCKETS
+from webapp.server.health import Diagnosis, Fault, doctor_signer
+from webapp.server.logs import changed_settings
 from webapp.settings import SETTINGS, ServerSettings, settings_file
 
 WITHIN_S = 10

@@ -25,7 +25,7 @@ def serve(host: str | None, port: int | None, opens: bool) -> None:
     settings = settings_or_fail(HOST=host, PORT=port)
     # Imported here because it starts eventlet or gevent, which no other command needs. Its own imports must come after
     # that.
-    from webapp import server
+    from webapp.server import start as server
 
     def announce(address: str) -> None:
         click.echo(f"Quorumscope is at {address}  (press Ctrl+C to stop)")

@@ -12,8 +12,8 @@ from engine.commands import Configure
 from engine.goals import Goal, Kind, problems
 from engine.outcomes import Refused, invalid
 from engine.simulation import SEED_MAX
+from webapp.i18n.text_validation import mark_hidden
 from webapp.rooms.commands import SPEED_DEFAULT, Speed
-from webapp.text_validation import mark_hidden
 
 ACTIONS = ("write", "read", "crash", "partition", "gossip", "w", "r")
 CONTROLS = ("time", "open", *ACTIONS)

@@ -13,13 +13,13 @@ from msgspec import structs
 from engine.outcomes import Refused
 from engine.units import Us
 from webapp.i18n.catalog import sentence
+from webapp.i18n.text_validation import each_text, mark_hidden
 from webapp.rooms.commands import RoomCommand
 from webapp.rooms.replay import never_yield, replay
 from webapp.rooms.run import LOG_MAX, WORK_MAX, Run
 from webapp.rooms.scenarios import TEXT_MAX
 from webapp.store.log_file import LogFileError, read_log, write_log
 from webapp.store.log_store import NOBODY, Entry, RoomRow
-from webapp.text_validation import each_text, mark_hidden
 
 # Packed logs up to this length fit into a link. Some browsers and chat apps truncate longer ones.
 LINK_MAX = 6_000

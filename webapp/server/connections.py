@@ -1,7 +1,7 @@
 """Track connections and requests. Close connections that stay idle for too long, or that are too many.
 
 A connection is *quiet* while the server waits for a request on it: before the first one, during a slow one, and between
-two. WebSockets and requests that are being answered aren't quiet, and ``webapp.limits.limits`` counts them.
+two. WebSockets and requests that are being answered aren't quiet, and ``webapp.server.limits`` counts them.
 """
 
 import io
@@ -19,13 +19,13 @@ from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 from werkzeug.wsgi import ClosingIterator
 
 from engine.outcomes import Refused
-from webapp.http import responses
 from webapp.i18n.catalog import ENGLISH
-from webapp.limits.limits import network
-from webapp.limits.memory import Buffer, Buffers
 from webapp.paths import BUFFER, HAS_LEFT, MONITORING, SOCKETS
+from webapp.server import responses
+from webapp.server.codec import PACKET_BYTES_MAX
+from webapp.server.limits import network
+from webapp.server.memory import Buffer, Buffers
 from webapp.settings import ServerSettings
-from webapp.wire.codec import PACKET_BYTES_MAX
 
 # IP address and port of the client.
 Peer: TypeAlias = tuple[str, str]

@@ -43,7 +43,7 @@ from flask_socketio import SocketIO  # noqa: E402
 
 from webapp.paths import BUFFER  # noqa: E402
 from webapp.server.backend import CONNECTIONS_MAX, Opened, reserve, unmasked  # noqa: E402
-from webapp.wire.codec import PACKET_BYTES_MAX  # noqa: E402
+from webapp.server.codec import PACKET_BYTES_MAX  # noqa: E402
 
 # Too many files are open. Wait until a connection closes.
 _FULL = (errno.EMFILE, errno.ENFILE)
@@ -114,7 +114,7 @@ class _Listener:
 
 
 class _DirectSocket:
-    """A WebSocket with the interface ``webapp.stream.direct_socket.DirectSocket``."""
+    """A WebSocket with the interface ``webapp.server.viewer.DirectSocket``."""
 
     def __init__(self, websocket: RFC6455WebSocket) -> None:
         self._websocket = websocket

@@ -16,7 +16,7 @@ from geventwebsocket.exceptions import WebSocketError  # noqa: E402
 from geventwebsocket.websocket import Header, WebSocket  # noqa: E402
 
 from webapp.server.backend import Opened, reserve, unmasked  # noqa: E402
-from webapp.wire.codec import PACKET_BYTES_MAX  # noqa: E402
+from webapp.server.codec import PACKET_BYTES_MAX  # noqa: E402
 
 
 class GeventBackend:

@@ -8,15 +8,15 @@ import signal
 import time
 from collections.abc import Callable
 
-from webapp import logs
 from webapp.app import create_app
 from webapp.i18n.checks import BadTranslation
 from webapp.lessons.problems import BrokenLesson
+from webapp.server import logs
 from webapp.server.backend import CONNECTIONS_MAX, Backend, CannotServe, listen
 from webapp.server.connections import Connections, RequestTracker
+from webapp.server.site import Site
 from webapp.server.site_path import below_path
 from webapp.settings import ServerSettings
-from webapp.site import Site
 from webapp.store.log_store import StoreFailed
 
 # How often to check whether the server got a signal to stop.

@@ -6,8 +6,8 @@ from collections.abc import Iterable
 from flask import Flask
 
 from engine import SCENARIOS
-from webapp.http.room_pages import SERVERLESS
 from webapp.i18n.catalog import ENGLISH, LANG, Language
+from webapp.server.pages import SERVERLESS
 from webapp.static_site import CannotBuild, Files
 
 # What the pages need, and everything that they're allowed to do.

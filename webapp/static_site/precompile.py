@@ -9,8 +9,8 @@ import sys
 from importlib.util import MAGIC_NUMBER
 from pathlib import Path
 
-from webapp.browser.fetching import fetch
-from webapp.browser.host import BrowserHost
+from webapp.static_site.browser.fetching import fetch
+from webapp.static_site.browser.host import BrowserHost
 
 
 def use_a_room() -> None:
@@ -33,7 +33,7 @@ def save(folder: str, name: str, source: bytes) -> None:
 
 def main() -> None:
     use_a_room()
-    __import__("webapp.browser.archives")
+    __import__("webapp.static_site.browser.archives")
     for spec in [getattr(module, "__spec__", None) for module in list(sys.modules.values())]:
         if spec and str(spec.origin).endswith(".py"):
             name = spec.name.replace(".", "/") + ("/__init__.py" if spec.submodule_search_locations else ".py")

@@ -1,7 +1,8 @@
-"""Build the files that run Python in a browser. ``webapp.browser.archives`` reads them."""
+"""Build the files that run Python in a browser. ``webapp.static_site.browser.archives`` reads them."""
 
 import gzip
 import io
+import re
 import sysconfig
 import tarfile
 import tempfile
@@ -12,20 +13,20 @@ from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile, ZipInfo
 import msgspec
 
 from engine import SCENARIOS
-from webapp.browser.archives import INDEX, MORE
-from webapp.browser.content import CONTENTS, Contents, Phrasebook, language_file, lesson_file
 from webapp.i18n.catalog import ENGLISH, Language
 from webapp.lessons.library import Library
 from webapp.static_site import Files, below, downloads, read_files, write_files
+from webapp.static_site.browser.archives import INDEX, MORE
+from webapp.static_site.browser.content import CONTENTS, Contents, Phrasebook, language_file, lesson_file
 
 LICENSES = "LICENSES.txt"
 
 _STDLIB = "python_stdlib.zip"
 _HERE = Path(__file__).parent
 
-# Packages that no browser imports.
-_SERVER_ONLY = tuple(
-    f"webapp/{name}/" for name in ("accounts", "cli", "http", "limits", "monitoring", "server", "static_site", "stream")
+# What no browser imports.
+_SERVER_ONLY = re.compile(
+    r"webapp/(accounts/|cli/|\w+/views|server/(?!__init__|endpoints|errors|jobs|protocol|routes))"
 )
 
 # Pyodide sets up an event loop and a package installer, which nothing here needs. Python starts faster without them.
@@ -114,7 +115,7 @@ def _words(language: Language) -> dict[str, str]:
 def _compiled(pyodide: Files, libraries: Files, data: Files) -> tuple[Files, Files]:
     """Return the modules that rooms need, and our other ones."""
     ours = read_files(_HERE.parents[1], "engine/**/*.py") | read_files(_HERE.parents[1], "webapp/**/*.py")
-    source = libraries | {name: text for name, text in ours.items() if not name.startswith(_SERVER_ONLY)}
+    source = libraries | {name: text for name, text in ours.items() if not _SERVER_ONLY.match(name)}
     scripts = read_files(_HERE, "precompile.py") | {"run.mjs": _RUN_IN_PYODIDE.encode()}
     with tempfile.TemporaryDirectory(prefix="quorumscope-runtime-") as name:
         work = Path(name)

@@ -3,7 +3,7 @@
 import tempfile
 from pathlib import Path
 
-from webapp.http.static_files import assets
+from webapp.server.static_files import assets
 from webapp.static_site import Files, below, downloads, read_files, write_files
 
 _WORKER = "js/local/worker.js"

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from sqlalchemy import Connection, inspect
 
-from webapp import logs
+from webapp.server import logs
 from webapp.settings import ServerSettings
 from webapp.store.database import Database, sqlite_url
 from webapp.store.log_store import StoreFailed

@@ -5,7 +5,7 @@
  * @import { Error as Refusal } from "../protocol.js"
  * @import { AccountClasses } from "./access_tokens.js"
  *
- * @typedef {object} Listed a class as the server describes it (webapp/http/class_api.py)
+ * @typedef {object} Listed a class as the server describes it (webapp/classroom/views.py)
  * @property {string} id
  * @property {"owner" | "assistant"} role
  * @property {string} title

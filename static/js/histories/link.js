@@ -6,7 +6,7 @@
  */
 import { fromBase64, toBase64 } from "../lib/base64.js";
 
-// The same limit as in webapp/api/linearizability.py.
+// The same limit as in webapp/histories/endpoints.py.
 export const BYTES_MAX = 1_000_000;
 // Longer texts are compressed.
 const PLAIN_MAX = 400;

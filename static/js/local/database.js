@@ -2,7 +2,7 @@
  * Rooms and recordings in the browser's database.
  *
  * @typedef {{ id: string, tree: string, json: string }} RoomRecord `tree` is the root of the room's branch tree, and
- *   `json` is a SavedRoom (webapp/browser/memory_logs.py)
+ *   `json` is a SavedRoom (webapp/static_site/browser/memory_logs.py)
  */
 const ROOMS = "rooms";
 

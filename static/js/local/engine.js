@@ -61,7 +61,7 @@ export class LocalEngine extends EventTarget {
 
   /**
    * Add a room from elsewhere, so that viewers can join it.
-   * @param {object} room a SavedRoom (webapp/browser/memory_logs.py)
+   * @param {object} room a SavedRoom (webapp/static_site/browser/memory_logs.py)
    */
   restore(room) {
     return this.start().call(["restore", JSON.stringify(room)]);

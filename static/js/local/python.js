@@ -21,13 +21,13 @@ export async function startPython(runtime) {
   const python = restored ?? (await load(runtime));
   const save = (/** @type {string} */ name, /** @type {string} */ path) =>
     python.FS.writeFile(path, download(runtime + name));
-  return { python, read: python.pyimport("webapp.browser.archives").Archives(save).read };
+  return { python, read: python.pyimport("webapp.static_site.browser.archives").Archives(save).read };
 }
 
 /** Store a snapshot for `startPython`. It has only modules, no rooms. @param {string} runtime */
 export async function takeSnapshot(runtime) {
   const python = await load(runtime, { _makeSnapshot: true });
-  python.pyimport("webapp.browser.fetching");
+  python.pyimport("webapp.static_site.browser.fetching");
   await saveSnapshot(runtime, python.makeMemorySnapshot());
 }
 

@@ -1,5 +1,5 @@
 /**
- * A worker that runs webapp/browser in Pyodide, for engine.js.
+ * A worker that runs webapp/static_site/browser in Pyodide, for engine.js.
  *
  * Several tabs may show the same room, each with its own worker. So a request reads the room's log, runs, and saves the
  * log in one transaction, and the other tabs then replay it.
@@ -34,7 +34,7 @@ const known = new Map();
 let last = Promise.resolve();
 
 const respond = (/** @type {number} */ status, /** @type {string} */ text) => postMessage({ status, text });
-const fetching = () => python.pyimport("webapp.browser.fetching");
+const fetching = () => python.pyimport("webapp.static_site.browser.fetching");
 
 const CALLS = {
   /** @param {string} runtime @param {boolean} persist */
@@ -45,7 +45,7 @@ const CALLS = {
     python = started.python;
     const emit = (/** @type {number} */ viewer, /** @type {string} */ event, /** @type {string} */ json) =>
       postMessage({ viewer, event, json });
-    host = python.pyimport("webapp.browser.host").BrowserHost(started.read, emit);
+    host = python.pyimport("webapp.static_site.browser.host").BrowserHost(started.read, emit);
     // The runtime starts without garbage collection, because importing makes no garbage.
     const gc = python.pyimport("gc");
     gc.freeze();

@@ -21,7 +21,7 @@ from engine.counterexamples.space import FAULT_KINDS
 from tests.engine.properties import guarantees
 from tests.support import random_runs
 from webapp.i18n.catalog import catalogue, sentence
-from webapp.jobs.counterexamples import break_promise, space_of
+from webapp.rooms.counterexamples import break_promise, space_of
 from webapp.rooms.walkthrough import Walkthrough
 
 

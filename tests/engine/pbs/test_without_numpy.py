@@ -18,7 +18,6 @@ import sys
 sys.modules["numpy"] = None
 import msgspec
 from webapp.jobs import PredictStaleness
-from webapp.jobs.tasks import run_job
 lines = []
 run_job(PredictStaleness("LNKD-DISK", 3, 1, 2, 400_000, 1, None, []), lines.append)
 print(msgspec.json.encode(lines).decode())

@@ -9,9 +9,9 @@ from engine.outcomes import Refused
 from tests.support.accounts import PASSWORD, Person
 from tests.webapp.accounts.conftest import MakeSite
 from webapp.accounts.accounts import DAY_MS, Accounts, send_out
+from webapp.accounts.jobs import HASHER
 from webapp.accounts.login_throttle import LoginThrottle, Visitor
-from webapp.jobs.password_tasks import HASHER
-from webapp.text_validation import likeness
+from webapp.i18n.text_validation import likeness
 
 
 def accounts(site: Flask) -> Accounts:

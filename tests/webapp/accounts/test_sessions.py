@@ -10,7 +10,7 @@ from flask import Flask
 from tests.support.accounts import Person
 from tests.webapp.accounts.conftest import MakeSite
 from webapp.accounts.accounts import Accounts
-from webapp.http.sessions import COOKIE, IDLE_DAYS, local
+from webapp.accounts.views import COOKIE, IDLE_DAYS, local
 
 
 def accounts(site: Flask) -> Accounts:

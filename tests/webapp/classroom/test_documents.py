@@ -16,8 +16,8 @@ from tests.support import ROOT
 from webapp.app import create_app
 from webapp.classroom import commands as c
 from webapp.classroom.tokens import Access
-from webapp.retention import DAY_MS
 from webapp.rooms.replay import replay
+from webapp.server.retention import DAY_MS
 from webapp.settings import ServerSettings
 
 NAME = "Zerberine"

@@ -11,11 +11,11 @@ from tests.support.classroom import Person, call, code_of, new_class
 from tests.support.server import Server
 from tests.webapp.classroom.test_activities import Hall, hall
 from tests.webapp.server.jobs.test_jobs import wait_until
-from webapp.api.endpoints import ROUTES
 from webapp.classroom.activities.break_it import TARGETS
 from webapp.classroom.activities.commands import ChooseDesign, JoinGroup
 from webapp.classroom.activities.events import GroupKept, Kind
 from webapp.classroom.activities.host import CHOOSING_S
+from webapp.server.routes import ROUTES
 
 __all__ = ["hall"]
 

@@ -103,7 +103,7 @@ def test_a_question_stops_a_sandbox_before_its_read(
 
 
 def test_the_example_runs_and_its_answers_come_true(server: Server, person: Callable[..., Person]) -> None:
-    plan = json.loads((TEMPLATES / "class" / "example.plan.json").read_bytes())
+    plan = json.loads((TEMPLATES / "classroom" / "example.plan.json").read_bytes())
     owner = person(start(server, plan=plan).key)
     for place, item in enumerate(plan["items"]):
         owner.does("item", place=place)

@@ -11,9 +11,9 @@ from tests.support.server import UNLIMITED, Server
 from webapp.classroom.commands import CLASS_COMMANDS
 from webapp.classroom.permissions import TABLE, YES, Situation, why_not
 from webapp.classroom.projections import Role
+from webapp.classroom.protocol import REQUESTS
 from webapp.rooms.commands import ROOM_COMMANDS
-from webapp.wire.class_protocol import REQUESTS
-from webapp.wire.error_codes import ALL_REFUSALS
+from webapp.server.errors import ALL_REFUSALS
 
 # The test sends all requests faster than the rate limits allow.
 SETTINGS = UNLIMITED

@@ -23,12 +23,12 @@ from webapp.classroom.projections import class_view, own_view, roster
 from webapp.classroom.state import ClassState, fold
 from webapp.classroom.tokens import Access
 from webapp.classroom.waiting_room import MustWait
+from webapp.i18n.text_validation import likeness
 from webapp.lessons.library import built_in
 from webapp.rooms.commands import Pause, RunClock
 from webapp.store.class_store import ClassEntry
 from webapp.store.log_store import StoreFailed
 from webapp.store.sql_classes import SqlClassStore
-from webapp.text_validation import likeness
 
 LESSONS = built_in()
 SLUGS = ["one-leader", "no-such-lesson"]

@@ -15,8 +15,9 @@ from webapp.classroom import codes
 from webapp.classroom import commands as c
 from webapp.classroom.commands import COMMENT_MAX, NAME_MAX
 from webapp.classroom.tokens import TOKEN_MAX, Access, Tokens
-from webapp.text_validation import MARKS_MAX, likeness, line, name
-from webapp.wire.protocol import Do, Rename, parse
+from webapp.i18n.text_validation import MARKS_MAX, likeness, line, name
+from webapp.rooms.protocol import Do, Rename
+from webapp.server.protocol import parse
 
 
 @pytest.fixture

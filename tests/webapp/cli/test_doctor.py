@@ -21,7 +21,7 @@ from tests.support.services import free_port
 from webapp.cli import main
 from webapp.cli.doctor import check_files, check_settings
 from webapp.cli.doctor_requests import FAULTS, check_clock
-from webapp.monitoring.health import Fault
+from webapp.server.health import Fault
 from webapp.settings import ServerSettings
 from webapp.store.opening import open_file
 from webapp.store.sql_classes import SqlClassStore

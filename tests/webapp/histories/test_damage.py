@@ -9,10 +9,9 @@ from click.testing import CliRunner
 
 import quorumscope as qs
 from tests.support.history_damage import damaged, histories, text_of
-from webapp import jobs
 from webapp.cli.check import check
 from webapp.histories.charts import charts_of
-from webapp.jobs.tasks import run_job
+from webapp.histories.jobs import CheckHistories
 
 PLACE = re.compile(r"[Ll]ine \d+|ops\[\d+\]")
 PARSER = re.compile(r"[`<]|Expected|Keyword|Error|Invalid")
@@ -44,7 +43,7 @@ def test_the_command_and_python_refuse_or_warn(tmp_path: Path) -> None:
 
 def test_the_endpoints_job_refuses_or_warns_wherever_the_damage_is() -> None:
     for name, text in damaged(everywhere=True):
-        answer = run_job(jobs.CheckHistories(text), lambda _: None)
+        answer = CheckHistories(text).run(lambda _: None)
         verdicts = [chart.verdict for chart in answer["charts"]]
         assert answer["problems"] or all(one.word != "ok" or one.notes for one in verdicts), name
         assert answer["problems"] or verdicts

@@ -248,7 +248,7 @@ def test_every_sentence_is_in_the_catalog_with_all_its_facts(drawn: dict[Key, Qu
             assert "{" not in sentence(f"review.{one.code}", one.facts), key
 
 
-PAGE = [STATIC / "js" / "lessons" / "quiz_page.js", TEMPLATES / "review.html"]
+PAGE = [STATIC / "js" / "lessons" / "quiz_page.js", TEMPLATES / "lessons/review.html"]
 PUT_TOGETHER = {"figure.n", "figure.w", "figure.r", "node.down", "node.frozen", "node.joining", "node.leaving"}
 PUT_TOGETHER |= {f"level.{level.name}" for level in LEVELS}
 

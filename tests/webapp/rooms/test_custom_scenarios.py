@@ -18,11 +18,10 @@ from engine.outcomes import Refused
 from engine.scenario import Scripted
 from tests.support.rooms import Site
 from tests.webapp.rooms.test_link_codec import HEADER, packed
-from webapp import jobs
 from webapp.cli import main
-from webapp.jobs.tasks import run_job
 from webapp.rooms import replay
 from webapp.rooms.commands import Compare
+from webapp.rooms.jobs import StreamHistory
 from webapp.rooms.room_start import RoomStart
 from webapp.rooms.scenarios import SCRIPT_MAX, TEXT_MAX, scenario_of, text_of
 from webapp.store.log_file import read_log, write_log
@@ -81,7 +80,7 @@ def test_a_run_has_its_goals_wherever_it_is_replayed() -> None:
     assert goals(list(replay.stream(row, []))) == DONE
     assert goals(replay.replay(row, []).present()[0]) == DONE
     answers: list[dict[str, Any]] = []
-    last = run_job(jobs.StreamHistory(row, []), answers.append)
+    last = StreamHistory(row, []).run(answers.append)
     assert goals([change for answer in answers for change in answer["changes"]]) == DONE
     assert (last["scenario"], last["title"], last["seed"]) == ("own", OWN.title, 1)
 

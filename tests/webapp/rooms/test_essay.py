@@ -8,7 +8,7 @@ from engine.commands import Configure, Crash, Gossip, Read
 from engine.units import MS, SECOND
 from tests.support.embedded import Figure, template
 
-ESSAY = template("essay.html")
+ESSAY = template("rooms/essay.html")
 READ = Read("B", "x")
 
 

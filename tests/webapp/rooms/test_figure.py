@@ -22,7 +22,7 @@ SOLUTIONS: dict[str, tuple[Command, ...]] = {
 
 
 def test_ten_examples_run_and_their_tasks_tick_at_the_last_step_of_a_solution() -> None:
-    figures = [Figure(dict(element.attrib)) for element in template("examples.html").iter("quorum-scope")]
+    figures = [Figure(dict(element.attrib)) for element in template("rooms/examples.html").iter("quorum-scope")]
     assert len(figures) == 10
     tasks = {figure.options["task"]: figure for figure in figures if "task" in figure.options}
     assert tasks.keys() == SOLUTIONS.keys()

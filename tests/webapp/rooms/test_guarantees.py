@@ -11,7 +11,7 @@ from engine.counterexamples import SearchSpace
 from tests.support.http_client import fetch
 from tests.support.server import ANSWER_WITHIN_S, Server
 from tests.webapp.server.jobs.test_jobs import children_of, wait_until
-from webapp.jobs.searching import search_with_progress
+from webapp.rooms.searching import search_with_progress
 
 SAFE = {"nodes": 7, "settings": {"read_repair": "blocking"}}
 

@@ -19,10 +19,10 @@ from tests.support.clients import Client, fold, lasting
 from tests.support.http_client import fetch
 from tests.support.server import CONSOLE, Server
 from tests.webapp.server.jobs.test_jobs import children_of, wait_until
-from webapp.http.api import downloads
-from webapp.http.room_pages import pages
 from webapp.rooms import replay
 from webapp.rooms.link_codec import pack
+from webapp.rooms.views import pages
+from webapp.server.api import downloads
 from webapp.store.log_file import read_log
 from webapp.store.log_store import Entry, RoomRow
 

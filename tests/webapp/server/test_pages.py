@@ -19,8 +19,8 @@ from tests.support.clients import Client
 from tests.support.http_client import fetch
 from tests.support.server import UNLIMITED, Server
 from webapp.app import create_app
-from webapp.http.room_pages import settings
-from webapp.http.static_files import ENCODINGS_MAX, Assets, StaticCache
+from webapp.rooms.views import settings
+from webapp.server.static_files import ENCODINGS_MAX, Assets, StaticCache
 from webapp.settings import ServerSettings
 
 FIRST_LOAD_BYTES_MAX = 200_000

@@ -21,10 +21,11 @@ from engine.changes import Change
 from engine.checks import from_changes, to_json
 from engine.outcomes import Refused
 from tests.support.server import Server
-from webapp import jobs
-from webapp.jobs.pool import JobLimits, Pool
-from webapp.jobs.turns import Sender
 from webapp.rooms import replay
+from webapp.rooms.jobs import ExportOperations, InspectNode, PredictStaleness, StreamHistory
+from webapp.server.jobs import Job
+from webapp.server.pool import JobLimits, Pool
+from webapp.server.turns import Sender
 from webapp.store.log_store import Entry, RoomRow
 
 WITHIN_S = 120.0
@@ -35,7 +36,7 @@ ENTRIES = [
     Entry(2, 650_000, "viewer", '{"type":"read","client":"A","key":"y"}'),
 ]
 # This takes minutes, and no test waits for the end.
-LONG = jobs.PredictStaleness("WAN", 9, 5, 4, 20_000_000)
+LONG = PredictStaleness("WAN", 9, 5, 4, 20_000_000)
 
 
 @pytest.fixture
@@ -61,7 +62,7 @@ def wait_until(holds: Callable[[], bool]) -> None:
         time.sleep(0.02)
 
 
-def told(pool: Pool, job: jobs.Job) -> list[dict[str, Any]]:
+def told(pool: Pool, job: Job) -> list[dict[str, Any]]:
     return [msgspec.json.decode(line) for line in pool.run(lambda: job)]
 
 
@@ -71,7 +72,7 @@ def as_sent(changes: Iterable[Change]) -> list[dict[str, Any]]:
 
 
 def test_a_history_ends_with_the_digest_of_the_run(pool: Pool) -> None:
-    *lines, last = told(pool, jobs.StreamHistory(ROW, ENTRIES))
+    *lines, last = told(pool, StreamHistory(ROW, ENTRIES))
     changes = [change for line in lines for change in line["changes"]]
     assert changes == as_sent(replay.stream(ROW, ENTRIES))
     assert {line["twin"] for line in lines} == {None}
@@ -89,26 +90,26 @@ def test_a_history_ends_with_the_digest_of_the_run(pool: Pool) -> None:
 
 
 def test_a_history_can_stop_at_a_log_entry(pool: Pool) -> None:
-    *_, last = told(pool, jobs.StreamHistory(ROW, ENTRIES, seq=1))
+    *_, last = told(pool, StreamHistory(ROW, ENTRIES, seq=1))
     assert last["digest"] == replay.replay(ROW, ENTRIES[:1]).digest()
 
 
 def test_a_node_can_be_inspected_at_any_time(pool: Pool) -> None:
-    (before,) = told(pool, jobs.InspectNode(msgspec.structs.replace(ROW, clock_us=399_999), [], "n1"))
-    (after,) = told(pool, jobs.InspectNode(ROW, ENTRIES, "n1"))
+    (before,) = told(pool, InspectNode(msgspec.structs.replace(ROW, clock_us=399_999), [], "n1"))
+    (after,) = told(pool, InspectNode(ROW, ENTRIES, "n1"))
     assert (before["inspection"]["at_us"], before["inspection"]["keys"]) == (399_999, 1)
     assert (after["inspection"]["at_us"], after["inspection"]["keys"]) == (900_000, 2)
 
 
 def test_operations_are_one_line_for_the_checker(pool: Pool) -> None:
-    (line,) = told(pool, jobs.ExportOperations(ROW, ENTRIES))
+    (line,) = told(pool, ExportOperations(ROW, ENTRIES))
     history = msgspec.json.decode(line["history"])
     assert history["id"] == "room"
     assert [op["op"] for op in history["ops"]] == ["w", "w", "w", "r", "r"]
 
 
 def test_staleness_returns_a_map_a_curve_and_measurements(pool: Pool) -> None:
-    lines = told(pool, jobs.PredictStaleness("LNKD-DISK", 3, 1, 1, 20_000, 1, ROW, ENTRIES))
+    lines = told(pool, PredictStaleness("LNKD-DISK", 3, 1, 1, 20_000, 1, ROW, ENTRIES))
     progress = [line["progress"] for line in lines if "progress" in line]
     assert progress == sorted(progress)
     assert progress[-1] == 1
@@ -131,16 +132,16 @@ def _operations() -> list[dict[str, Any]]:
 @pytest.mark.parametrize(
     ("job", "code", "field"),
     [
-        (jobs.InspectNode(ROW, ENTRIES, "n77"), "unknown_node", "node"),
-        (jobs.PredictStaleness("NONE", 3, 1, 1, 10), "unknown_latency", "latency"),
-        (jobs.PredictStaleness("EVEN", 3, 4, 1, 10), "out_of_range", "r"),
-        (jobs.StreamHistory(msgspec.structs.replace(ROW, scenario="none"), []), "unknown_scenario", "scenario"),
-        (jobs.StreamHistory(msgspec.structs.replace(ROW, engine_version=1), []), "other_engine", None),
-        (jobs.StreamHistory(ROW, [Entry(1, 0, "a", '{"type":"crash","node":"n9"}')]), "unknown_node", "node"),
-        (jobs.StreamHistory(ROW, [Entry(1, 0, "a", '{"type":"dance"}')]), "invalid", "type"),
+        (InspectNode(ROW, ENTRIES, "n77"), "unknown_node", "node"),
+        (PredictStaleness("NONE", 3, 1, 1, 10), "unknown_latency", "latency"),
+        (PredictStaleness("EVEN", 3, 4, 1, 10), "out_of_range", "r"),
+        (StreamHistory(msgspec.structs.replace(ROW, scenario="none"), []), "unknown_scenario", "scenario"),
+        (StreamHistory(msgspec.structs.replace(ROW, engine_version=1), []), "other_engine", None),
+        (StreamHistory(ROW, [Entry(1, 0, "a", '{"type":"crash","node":"n9"}')]), "unknown_node", "node"),
+        (StreamHistory(ROW, [Entry(1, 0, "a", '{"type":"dance"}')]), "invalid", "type"),
     ],
 )
-def test_a_refused_job_leaves_the_process_running(pool: Pool, job: jobs.Job, code: str, field: str) -> None:
+def test_a_refused_job_leaves_the_process_running(pool: Pool, job: Job, code: str, field: str) -> None:
     pool.warm()
     before = pool.pids
     *_, last = told(pool, job)
@@ -156,7 +157,7 @@ def test_a_job_stops_when_the_client_disconnects(pool: Pool) -> None:
     run.close()
     assert len(pool.pids) == 2
     assert len(pool.pids & before) == 1
-    assert told(pool, jobs.ExportOperations(ROW, ENTRIES))[-1]["done"]
+    assert told(pool, ExportOperations(ROW, ENTRIES))[-1]["done"]
 
 
 def test_a_crashed_process_is_an_error_and_is_replaced(pool: Pool) -> None:
@@ -169,8 +170,8 @@ def test_a_crashed_process_is_an_error_and_is_replaced(pool: Pool) -> None:
     *_, last = [msgspec.json.decode(line) for line in run]
     assert last["error"]["code"] == "internal"
     # The other process died while idle, which the pool notices when it needs it.
-    assert told(pool, jobs.ExportOperations(ROW, ENTRIES))[-1]["done"]
-    assert told(pool, jobs.ExportOperations(ROW, ENTRIES))[-1]["done"]
+    assert told(pool, ExportOperations(ROW, ENTRIES))[-1]["done"]
+    assert told(pool, ExportOperations(ROW, ENTRIES))[-1]["done"]
 
 
 def test_slow_jobs_are_stopped() -> None:
@@ -188,7 +189,7 @@ def test_a_client_that_does_not_read_blocks_no_process() -> None:
     try:
         stalled = pool.run(lambda: LONG)
         next(stalled)
-        assert told(pool, jobs.InspectNode(ROW, [], "n1"))[-1]["done"]
+        assert told(pool, InspectNode(ROW, [], "n1"))[-1]["done"]
         (inspecting,) = pool.pids
         *_, last = [msgspec.json.decode(line) for line in stalled]
         assert last["error"]["code"] == "took_too_long"
@@ -202,11 +203,11 @@ def test_the_queue_is_limited(pool: Pool) -> None:
     for run in working:
         next(run)
     answers: list[dict[str, Any]] = []
-    waiting = threading.Thread(target=lambda: answers.extend(told(pool, jobs.ExportOperations(ROW, ENTRIES))))
+    waiting = threading.Thread(target=lambda: answers.extend(told(pool, ExportOperations(ROW, ENTRIES))))
     waiting.start()
     wait_until(lambda: pool.waiting == 1)
     with pytest.raises(Refused) as busy:
-        next(pool.run(lambda: jobs.ExportOperations(ROW, ENTRIES)))
+        next(pool.run(lambda: ExportOperations(ROW, ENTRIES)))
     assert busy.value.code == "busy"
     working[0].close()
     waiting.join(WITHIN_S)
@@ -217,7 +218,7 @@ def test_the_queue_is_limited(pool: Pool) -> None:
 def test_child_processes_end_when_their_parent_is_killed() -> None:
     script = (
         "from tests.webapp.server.jobs.test_jobs import LONG\n"
-        "from webapp.jobs.pool import Pool\n"
+        "from webapp.server.pool import Pool\n"
         "pool = Pool(); pool.warm(); run = pool.run(lambda: LONG); next(run)\n"
         "print(*pool.pids, flush=True)\n"
         "for _ in run: pass\n"

@@ -15,11 +15,12 @@ from tests.support.http_client import fetch
 from tests.support.programs import needs_linux
 from tests.support.server import Server
 from tests.webapp.server.jobs.test_jobs import ENTRIES, LONG, ROW, is_there, told, wait_until
-from webapp import jobs
-from webapp.jobs.pool import JobLimits, Pool
-from webapp.jobs.turns import Sender
+from webapp.rooms.jobs import ExportOperations, InspectNode
+from webapp.server.jobs import Job
+from webapp.server.pool import JobLimits, Pool
+from webapp.server.turns import Sender
 
-CHEAP = jobs.InspectNode(ROW, ENTRIES, "n1")
+CHEAP = InspectNode(ROW, ENTRIES, "n1")
 
 
 @pytest.fixture
@@ -34,7 +35,7 @@ def pool() -> Iterator[Pool]:
         (JobLimits(wall_s=600, processor_s=1), LONG, "took_too_long", {"seconds": "1"}),
         pytest.param(
             JobLimits(megabytes=100),
-            jobs.InspectNode(ROW, ENTRIES * 400_000, "n1"),
+            InspectNode(ROW, ENTRIES * 400_000, "n1"),
             "too_much_memory",
             {"megabytes": 100},
             marks=needs_linux,
@@ -43,7 +44,7 @@ def pool() -> Iterator[Pool]:
     ids=["processor", "memory"],
 )
 def test_a_job_over_a_limit_is_refused_and_the_next_one_runs(
-    limits: JobLimits, job: jobs.Job, code: str, facts: dict[str, object]
+    limits: JobLimits, job: Job, code: str, facts: dict[str, object]
 ) -> None:
     with closing(Pool(children=1, limits=limits)) as pool:
         assert told(pool, job)[-1]["error"] == {"code": code, "facts": facts, "field": None}
@@ -52,7 +53,7 @@ def test_a_job_over_a_limit_is_refused_and_the_next_one_runs(
 
 def test_the_server_does_not_read_a_line_of_any_length() -> None:
     with closing(Pool(children=1, limits=JobLimits(line_megabytes=1))) as pool:
-        (line,) = told(pool, jobs.ExportOperations(msgspec.structs.replace(ROW, id="x" * 1_000_000), []))
+        (line,) = told(pool, ExportOperations(msgspec.structs.replace(ROW, id="x" * 1_000_000), []))
         assert (line["error"]["code"], line["error"]["facts"]) == ("too_much_memory", {"megabytes": 1})
 
 

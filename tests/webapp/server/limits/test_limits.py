@@ -9,8 +9,8 @@ import pytest
 
 from engine.outcomes import Refused
 from tests.support.services import Redis
-from webapp.limits.counters import Counters
-from webapp.limits.limits import Limits, network
+from webapp.server.counters import Counters
+from webapp.server.limits import Limits, network
 from webapp.settings import SETTINGS, ServerSettings
 
 HERE, ELSEWHERE = "192.0.2.1", "192.0.2.2"

@@ -8,8 +8,8 @@ import pytest
 
 from engine.outcomes import Refused
 from tests.webapp.server.jobs.test_jobs import wait_until
-from webapp.jobs.turns import Sender
-from webapp.limits.long_work import PROCESSOR_S_MAX, LongWork, visitor
+from webapp.server.long_work import PROCESSOR_S_MAX, LongWork, visitor
+from webapp.server.turns import Sender
 
 
 @pytest.fixture

@@ -8,8 +8,8 @@ import pytest
 from engine.commands import Gossip, Write
 from engine.outcomes import Refused
 from tests.support.rooms import Site
-from webapp.limits.limits import Limits
-from webapp.limits.storage import StorageLimits, writer
+from webapp.server.limits import Limits
+from webapp.server.storage import StorageLimits, writer
 from webapp.settings import ServerSettings
 from webapp.store.log_store import Entry
 

@@ -5,7 +5,7 @@ import re
 from prometheus_client.core import Metric
 
 from tests.support import ROOT
-from webapp.monitoring.metrics import PREFIX, Metrics
+from webapp.server.metrics import PREFIX, Metrics
 
 HANDBOOK = ROOT / "docs" / "OPERATION.md"
 

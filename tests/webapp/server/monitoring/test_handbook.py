@@ -10,9 +10,9 @@ from tests.support import ROOT
 from tests.webapp.server.monitoring.renew import HANDBOOK, names, renewed
 from webapp.cli import main
 from webapp.i18n.catalog import ENGLISH
-from webapp.monitoring.metrics import LIMITS, LOGGED, Metrics
+from webapp.server.errors import ALL_REFUSALS
+from webapp.server.metrics import LIMITS, LOGGED, Metrics
 from webapp.settings import SETTINGS, SETTINGS_VARIABLE, ServerSettings
-from webapp.wire.error_codes import ALL_REFUSALS
 
 TEXT = HANDBOOK.read_text()
 DASHBOARD = json.loads((ROOT / "docs" / "operation" / "grafana.json").read_text())

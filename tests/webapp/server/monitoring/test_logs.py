@@ -8,7 +8,7 @@ from contextlib import contextmanager, redirect_stderr
 
 import pytest
 
-from webapp import logs
+from webapp.server import logs
 from webapp.settings import LogStyle, ServerSettings
 
 OURS = logging.getLogger("webapp.somewhere")

@@ -18,10 +18,12 @@ from engine.counterexamples import InjectedFault, SearchSpace, find
 from engine.outcomes import Refused
 from engine.units import SECOND
 from tests.support.invalid_messages import ODD, Maker
-from webapp import jobs
 from webapp.challenges.catalog import BREAK, BUILD
+from webapp.challenges.jobs import AssessDesign, PlayAttack
 from webapp.histories.charts import charts_of
-from webapp.jobs.tasks import run_job
+from webapp.histories.jobs import CheckHistories
+from webapp.rooms.jobs import BreakPromise, FindCounterexample, StreamFigure
+from webapp.server.jobs import Job
 
 WRITE, READ = Write("A", "x", "apple"), Read("B", "x")
 HISTORIES = (
@@ -38,30 +40,30 @@ def settings(maker: Maker) -> dict[str, Any]:
     return {name: one for name, one in made.items() if name != "type" and one is not None and maker.luck.random() < 0.3}
 
 
-def search(maker: Maker) -> jobs.Job:
+def search(maker: Maker) -> Job:
     space = maker.valid(type_info(SearchSpace)) | {"settings": settings(maker)}
-    return jobs.FindCounterexample(msgspec.convert(space, SearchSpace), runs_max=5)
+    return FindCounterexample(msgspec.convert(space, SearchSpace), runs_max=5)
 
 
-def promise(maker: Maker) -> jobs.Job:
+def promise(maker: Maker) -> Job:
     space = SearchSpace(settings=Configure(**{"w": 1, "r": 1} | settings(maker)))
-    return jobs.BreakPromise(maker.valid(type_info(PromiseName)), first_settings(space.scenario((WRITE,))))
+    return BreakPromise(maker.valid(type_info(PromiseName)), first_settings(space.scenario((WRITE,))))
 
 
-def attack(maker: Maker) -> jobs.Job:
+def attack(maker: Maker) -> Job:
     space = msgspec.to_builtins(maker.luck.choice(BREAK).space)
     space["settings"] |= settings(maker)
     space |= {name: one for name, one in maker.valid(type_info(SearchSpace)).items() if maker.luck.random() < 0.3}
     fault = InjectedFault(maker.luck.choice(space["faults"] or ["loss"]), maker.luck.choice(("n1", "m1", "m4")), 0)
-    return jobs.PlayAttack(msgspec.convert(space, SearchSpace), (fault,) * maker.luck.randrange(2))
+    return PlayAttack(msgspec.convert(space, SearchSpace), (fault,) * maker.luck.randrange(2))
 
 
-def design(maker: Maker) -> jobs.Job:
+def design(maker: Maker) -> Job:
     challenge = maker.luck.choice(BUILD)
-    return jobs.AssessDesign(challenge.slug, {name: maker.luck.choice(of)[0] for name, of in challenge.prices.items()})
+    return AssessDesign(challenge.slug, {name: maker.luck.choice(of)[0] for name, of in challenge.prices.items()})
 
 
-def figure(maker: Maker) -> jobs.Job:
+def figure(maker: Maker) -> Job:
     luck = maker.luck
     pairs = " ".join(f"{name}={json.dumps(value)}" for name, value in settings(maker).items())
     options = {"scenario": luck.choice(list(SCENARIOS)), "to": "10", "settings": pairs}
@@ -70,13 +72,13 @@ def figure(maker: Maker) -> jobs.Job:
     maker.known["message"] = ["m1", "m2"]
     commands = [msgspec.to_builtins(READ), maker.valid(type_info(luck.choice((Command, Mishandle))))]
     moves = [{"at_us": 0, "command": command} for command in commands[: luck.randrange(3)]]
-    return msgspec.convert({"request": {"options": options, "moves": moves}}, jobs.StreamFigure)
+    return msgspec.convert({"request": {"options": options, "moves": moves}}, StreamFigure)
 
 
-def history(maker: Maker) -> jobs.Job:
+def history(maker: Maker) -> Job:
     words = re.findall(r":?\w+|\W", maker.luck.choice(HISTORIES))
     words[maker.luck.randrange(len(words))] = maker.luck.choice(ODD_TEXTS)
-    return jobs.CheckHistories("".join(words))
+    return CheckHistories("".join(words))
 
 
 def read_until_a_search_is_slow(line: dict[str, Any]) -> None:
@@ -89,11 +91,11 @@ LONG = [(search, 100), (promise, 25), (attack, 50), (design, 50), (figure, 300),
 
 
 @pytest.mark.parametrize(("make", "count"), [*SAMPLES, *(pytest.param(*one, marks=pytest.mark.long) for one in LONG)])
-def test_a_job_is_answered_or_refused(make: Callable[[Maker], jobs.Job], count: int) -> None:
+def test_a_job_is_answered_or_refused(make: Callable[[Maker], Job], count: int) -> None:
     maker, answered = Maker(1), 0
     for _ in range(count):
         with suppress(Refused, msgspec.ValidationError):
-            msgspec.json.encode(run_job(make(maker), read_until_a_search_is_slow))
+            msgspec.json.encode(make(maker).run(read_until_a_search_is_slow))
             answered += 1
     assert answered >= count // 4
 

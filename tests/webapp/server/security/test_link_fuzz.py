@@ -19,19 +19,20 @@ import pytest
 from engine import ENGINE_VERSION
 from engine.outcomes import Refused
 from tests.support.invalid_messages import ODD
-from webapp import jobs, text_validation
-from webapp.api.routing import JOB_BYTES_MAX, parse_json
 from webapp.challenges.catalog import BREAK
+from webapp.challenges.jobs import PlayAttack
 from webapp.classroom.plan import ClassPlan
 from webapp.classroom.preparation import checked
-from webapp.jobs.tasks import run_job
+from webapp.i18n import text_validation
 from webapp.lessons.library import built_in
 from webapp.rooms.figure import FigureRequest, figure_log
 from webapp.rooms.figure_options import parse_options
 from webapp.rooms.link_codec import blaming_lines, unpack
 from webapp.rooms.prepared_cluster import PreparedCluster, PreparedLog, describe
+from webapp.rooms.protocol import Unpack
 from webapp.rooms.replay import replay
-from webapp.wire.protocol import Unpack, parse
+from webapp.server.endpoints import JOB_BYTES_MAX, parse_json
+from webapp.server.protocol import parse
 
 # Tracing memory makes everything several times as slow. Quadratic time would take minutes.
 SECONDS_MAX = 10
@@ -108,7 +109,7 @@ def read_figure(text: str) -> None:
 
 
 def read_challenge(text: str) -> None:
-    run_job(parse_json(text.encode()[:JOB_BYTES_MAX], jobs.PlayAttack), lambda _part: None)
+    parse_json(text.encode()[:JOB_BYTES_MAX], PlayAttack).run(lambda _part: None)
 
 
 def read_plan(text: str) -> None:

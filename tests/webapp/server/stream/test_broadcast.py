@@ -17,11 +17,10 @@ import websocket
 from tests.support.clients import Client, Raw
 from tests.support.server import UNLIMITED, Server
 from webapp.i18n.catalog import ENGLISH
+from webapp.rooms.broadcast import ASK_BYTES, ASK_FRAMES, BACKLOG_BYTES, BACKLOG_FRAMES, Broadcaster
 from webapp.rooms.clock import Pace
 from webapp.rooms.frames import Frame
-from webapp.stream.broadcast import ASK_BYTES, ASK_FRAMES, BACKLOG_BYTES, BACKLOG_FRAMES, Broadcaster
-from webapp.stream.direct_socket import framed
-from webapp.stream.viewer import Viewer
+from webapp.server.viewer import Viewer, framed
 
 
 class Line:

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from webapp.wire.codec import Json
+from webapp.server.codec import Json
 
 DEEP = 900
 

@@ -11,7 +11,7 @@ import websocket
 from tests.support.clients import Client, Raw
 from tests.support.server import Server
 from tests.webapp.server.stream import test_sockets
-from webapp.wire.codec import PACKET_BYTES_MAX
+from webapp.server.codec import PACKET_BYTES_MAX
 
 # test_connections.py has the sample that runs each time.
 pytestmark = pytest.mark.long

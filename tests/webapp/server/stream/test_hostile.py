@@ -17,8 +17,8 @@ from hypothesis import strategies as st
 from tests.support.clients import Client, Raw, lasting
 from tests.support.fixtures import entries, told_log
 from tests.support.server import UNLIMITED, Server
-from webapp.wire.class_protocol import REQUESTS
-from webapp.wire.error_codes import ALL_REFUSALS
+from webapp.classroom.protocol import REQUESTS
+from webapp.server.errors import ALL_REFUSALS
 
 # test_limited.py tests the rate limits. Here, each message should fail for its content.
 SETTINGS = UNLIMITED

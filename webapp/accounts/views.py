@@ -1,0 +1,401 @@
+"""Account pages, their sessions, and the privacy page. The forms work without JavaScript.
+
+A session is a signed cookie with the account, its generation, and a token for forms. Only visitors of the account pages
+get one.
+"""
+
+import hmac
+import secrets
+import time
+from collections.abc import Callable
+from datetime import timedelta
+from functools import wraps
+from typing import Any, TypeAlias
+from urllib.parse import urlsplit
+
+from flask import Blueprint, Flask, Response, g, make_response, redirect, request, session, url_for
+from flask.sessions import SecureCookieSessionInterface
+from werkzeug.wrappers import Response as AnyResponse
+
+from engine.outcomes import Refused
+from webapp.accounts.accounts import NAME_MAX, Accounts
+from webapp.accounts.login_throttle import Visitor
+from webapp.accounts.passwords import PASSWORD_MAX, PASSWORD_MIN
+from webapp.i18n.catalog import sentence
+from webapp.i18n.languages import spoken
+from webapp.server import responses
+from webapp.server.pages import page
+from webapp.server.request_context import site
+from webapp.server.security import address
+from webapp.store.account_store import AccountRow
+
+COOKIE = "quorumscope_session"
+IDLE_DAYS = 30
+_DAY_S = 24 * 3600
+
+# A form field with a secret that only our own pages know. It prevents cross-site request forgery.
+FORM_TOKEN = "form_token"
+
+# The account that this browser last signed in to, and a random ID for the browser. They stay after signing out, so that
+# other people's guesses don't keep its owner out (webapp/accounts/login_throttle.py).
+BROWSER = "browser"
+
+
+class _SessionInterface(SecureCookieSessionInterface):
+    """Mark the cookie as secure on every HTTPS request, even if the site's address isn't set."""
+
+    def get_cookie_secure(self, app: Flask) -> bool:
+        return request.is_secure or super().get_cookie_secure(app)
+
+
+def keep_sessions(app: Flask, secret: bytes) -> None:
+    app.secret_key = secret
+    app.session_interface = _SessionInterface()
+    app.config |= {
+        "SESSION_COOKIE_NAME": COOKIE,
+        "SESSION_COOKIE_HTTPONLY": True,
+        "SESSION_COOKIE_SAMESITE": "Lax",
+        "PERMANENT_SESSION_LIFETIME": timedelta(days=IDLE_DAYS),
+        # Refresh the cookie once a day, and never set one on responses that caches keep.
+        "SESSION_REFRESH_EACH_REQUEST": False,
+    }
+
+
+def signed_in() -> AccountRow | None:
+    """Return the account that is signed in, if any. Raises Refused("not_stored")."""
+    if "account" not in g:
+        g.account = _signed_in()
+    found: AccountRow | None = g.account
+    return found
+
+
+def _signed_in() -> AccountRow | None:
+    accounts = site().accounts
+    if accounts is None or "generation" not in session:
+        return None
+    row = accounts.signed_in(session["account"], session["generation"])
+    if row is None:
+        end_session()
+    elif session.get("day") != _today():
+        session["day"] = _today()
+    return row
+
+
+def must_be_signed_in() -> AccountRow:
+    """Return the account that is signed in. Raises Refused("sign_in_first")."""
+    if (row := signed_in()) is None:
+        raise Refused("sign_in_first")
+    return row
+
+
+def begin_session(row: AccountRow, generation: int | None = None) -> None:
+    """Start a new session. Clear the old one, because it may contain data that someone else has planted."""
+    session.clear()
+    session.permanent = True
+    session["account"] = row.id
+    session["generation"] = generation or row.generation
+    session["day"] = _today()
+    session[BROWSER] = row.id, secrets.token_urlsafe(12)
+    g.account = row
+
+
+def end_session() -> None:
+    kept = {name: session[name] for name in (BROWSER, "_permanent") if name in session}
+    session.clear()
+    session.update(kept)
+    g.account = None
+
+
+def form_token() -> str:
+    """Return the token that this browser's forms must send."""
+    if FORM_TOKEN not in session:
+        session[FORM_TOKEN] = secrets.token_urlsafe(24)
+    return str(session[FORM_TOKEN])
+
+
+def check_form() -> None:
+    """Raise Refused("stale_form") if the form comes from another session or another site."""
+    known = str(session.get(FORM_TOKEN, ""))
+    if not known or not hmac.compare_digest(known.encode(), request.form.get(FORM_TOKEN, "").encode()):
+        raise Refused("stale_form")
+
+
+def local(address: str | None) -> str | None:
+    """Return the address if it leads to a page of this site, otherwise None."""
+    if not address or not address.startswith("/") or address.startswith("//"):
+        return None
+    # Browsers treat a backslash as a slash, and skip control characters.
+    if not address.isprintable() or "\\" in address:
+        return None
+    try:
+        parts = urlsplit(address)
+    except ValueError:
+        return None
+    return None if parts.scheme or parts.netloc else address
+
+
+def with_account(told: dict[str, Any]) -> dict[str, Any]:
+    """Add the account information that a page's script needs."""
+    if site().accounts is None:
+        return told | {"accounts": None}
+    row = signed_in()
+    return told | {"accounts": {"signed_in": None if row is None else {"id": row.id, "name": row.name}}}
+
+
+def _today() -> int:
+    return int(time.time() // _DAY_S)
+
+
+account_pages = Blueprint("account", __name__, url_prefix="/account")
+
+# Only for sites where people sign in with a password.
+password_pages = Blueprint("password", __name__, url_prefix="/account")
+
+View: TypeAlias = Callable[[], AnyResponse]
+
+
+@account_pages.after_request
+@password_pages.after_request
+def not_kept(response: Response) -> Response:
+    """Keep personal pages out of caches, so the next person at this computer can't go back to them."""
+    response.headers["Cache-Control"] = "no-store"
+    return response
+
+
+# What all forms share
+
+
+def accounts() -> Accounts:
+    found = site().accounts
+    assert found is not None, "these pages need accounts"
+    return found
+
+
+def form(again: Callable[[Refused], str]) -> Callable[[View], View]:
+    """Check that a form comes from this session. If the view raises Refused, show the page again with the reason."""
+
+    def decorate(view: View) -> View:
+        @wraps(view)
+        def checked() -> AnyResponse:
+            try:
+                check_form()
+                return view()
+            except Refused as refused:
+                return make_response(again(refused), responses.status(refused), responses.retry_after(refused))
+
+        return checked
+
+    return decorate
+
+
+def show(template: str, refused: Refused | None = None, at: str = "", **values: Any) -> str:
+    """Render a page with forms. ``at`` names the form that was refused."""
+    problem = None
+    if refused is not None:
+        reason = sentence(f"refused.{refused.code}", refused.facts, spoken())
+        problem = {"field": refused.field, "sentence": reason, "at": at}
+    return page(
+        template,
+        "js/accounts/account_page.js",
+        {},
+        token_field=FORM_TOKEN,
+        form_token=form_token(),
+        problem=problem,
+        then=wanted(),
+        typed=_field("name"),
+        is_open=accounts().sign_up_is == "open",
+        provider=_provider_host(),
+        limits={"name": NAME_MAX, "password_min": PASSWORD_MIN, "password_max": PASSWORD_MAX},
+        **values,
+    )
+
+
+def wanted() -> str | None:
+    """Return the page that the visitor wanted before signing in."""
+    return local(request.form.get("then") or request.args.get("then"))
+
+
+def enter(row: AccountRow, then: str | None) -> AnyResponse:
+    """Sign in, and continue to the page that the visitor wanted, or to the list of classes."""
+    begin_session(row)
+    return redirect(then or url_for("classes.mine"), 303)
+
+
+def _field(name: str) -> str:
+    return request.form.get(name, "")
+
+
+def _visitor() -> Visitor:
+    account, browser = session.get(BROWSER, (None, ""))
+    return Visitor(request.remote_addr or "", account, browser)
+
+
+def _provider_host() -> str | None:
+    """Return the OpenID provider's host name, or None if accounts have passwords."""
+    settings = site().settings
+    return urlsplit(settings.oidc_issuer or "").netloc if settings.accounts == "oidc" else None
+
+
+# The account
+
+
+def sign_in_page(refused: Refused | None = None) -> str:
+    if _provider_host() is None:
+        accounts().passwords.warm()
+    return show("accounts/sign_in.html", refused)
+
+
+@account_pages.get("", endpoint="account")
+def account_page(refused: Refused | None = None, at: str = "") -> str:
+    """Show the account, or the sign-in form."""
+    row = signed_in()
+    if row is None:
+        return sign_in_page(refused)
+    held = len(accounts().classes_of(row))
+    return show("accounts/account.html", refused, at, account=row, held=held, changed="changed" in request.args)
+
+
+@account_pages.get("/<any('password', 'sign-out', 'sign-out-everywhere', 'delete'):_done>")
+def done(_done: str) -> AnyResponse:
+    """Redirect visitors who reload the result of a form."""
+    return redirect(url_for("account.account"))
+
+
+@account_pages.post("/sign-out")
+@form(account_page)
+def sign_out() -> AnyResponse:
+    end_session()
+    return redirect(url_for("account.account"), 303)
+
+
+@account_pages.post("/sign-out-everywhere")
+@form(account_page)
+def sign_out_everywhere() -> AnyResponse:
+    accounts().end_sessions(must_be_signed_in())
+    return sign_out()
+
+
+@account_pages.post("/delete")
+@form(lambda refused: account_page(refused, "delete"))
+def delete() -> AnyResponse:
+    row = must_be_signed_in()
+    if row.password is not None:
+        accounts().check_password(row, _field("password"), _visitor())
+    elif "sure" not in request.form:
+        raise Refused("empty_text", "sure")
+    accounts().delete(row)
+    return sign_out()
+
+
+# Passwords
+
+
+@password_pages.post("")
+@form(sign_in_page)
+def sign_in() -> AnyResponse:
+    return enter(accounts().sign_in(_field("name"), _field("password"), _visitor()), wanted())
+
+
+def _sign_up_page(refused: Refused | None = None) -> str:
+    accounts().passwords.warm()
+    return show("accounts/sign_up.html", refused, invitation=_field("invitation"))
+
+
+@password_pages.get("/sign-up")
+def sign_up_page() -> str | AnyResponse:
+    return redirect(url_for("account.account")) if signed_in() else _sign_up_page()
+
+
+@password_pages.post("/sign-up")
+@form(_sign_up_page)
+def sign_up() -> AnyResponse:
+    row = accounts().sign_up(_field("name"), _field("password"), _field("invitation"), _visitor())
+    return enter(row, wanted())
+
+
+@password_pages.post("/password")
+@form(lambda refused: account_page(refused, "password"))
+def change_password() -> AnyResponse:
+    row = must_be_signed_in()
+    begin_session(row, accounts().change_password(row, _field("password"), _field("new"), _visitor()))
+    return redirect(url_for("account.account", changed=""), 303)
+
+
+@password_pages.get("/new-password")
+def new_password_page(refused: Refused | None = None) -> str:
+    accounts().passwords.warm()
+    return show("accounts/new_password.html", refused, invitation=_field("invitation"))
+
+
+@password_pages.post("/new-password")
+@form(new_password_page)
+def new_password() -> AnyResponse:
+    return enter(accounts().reset_password(_field("invitation"), _field("password"), _visitor()), wanted())
+
+
+provider_pages = Blueprint("provider", __name__, url_prefix="/account")
+provider_pages.after_request(not_kept)
+
+# Session fields that remember what the visitor wanted while they're at the provider.
+_THEN = "then"
+_INVITATION = "invitation"
+
+
+def _invitation_page(refused: Refused | None = None) -> str:
+    return show("accounts/sign_up.html", refused, invitation=session.get(_INVITATION, ""))
+
+
+@provider_pages.get("/sign-up")
+def invitation_page() -> str | AnyResponse:
+    return redirect(url_for("account.account")) if signed_in() else _invitation_page()
+
+
+@provider_pages.post("/sign-up")
+@form(_invitation_page)
+def store_invitation() -> AnyResponse:
+    """Store an invitation until the visitor returns from the provider."""
+    session[_INVITATION] = request.form.get("invitation", "").strip()[:100]
+    return redirect(url_for("provider.invitation_page"), 303)
+
+
+@provider_pages.get("/elsewhere")
+def go() -> AnyResponse:
+    """Redirect to the provider. This is a link because the pages don't allow forms that lead to another site."""
+    session[_THEN] = wanted()
+    return _provider().send(address("provider.come_back"))
+
+
+@provider_pages.get("/elsewhere/back")
+def come_back() -> AnyResponse:
+    issuer, subject, name = _provider().come_back()
+    row = accounts().welcome(issuer, subject, name, str(session.get(_INVITATION, "")))
+    return enter(row, local(session.get(_THEN)))
+
+
+@provider_pages.errorhandler(Refused)
+def refused(error: Refused) -> AnyResponse:
+    return make_response(sign_in_page(error), responses.status(error))
+
+
+def _provider() -> Any:
+    provider = site().provider
+    assert provider is not None, "these pages need a provider"
+    return provider
+
+
+privacy_page = Blueprint("privacy", __name__)
+
+
+@privacy_page.get("/privacy")
+def privacy() -> str:
+    settings = site().settings
+    contact = settings.contact
+    return page(
+        "accounts/privacy.html",
+        "js/lessons/glossary_page.js",
+        {},
+        settings=settings,
+        provider=urlsplit(settings.oidc_issuer or "").hostname,
+        contact=contact,
+        contact_link=f"mailto:{contact}" if contact and "@" in contact and "://" not in contact else contact,
+    )

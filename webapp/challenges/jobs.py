@@ -1,0 +1,39 @@
+"""The jobs that judge an attempt at a challenge."""
+
+from typing import Annotated
+
+import msgspec
+from msgspec import Meta
+
+from engine.counterexamples import InjectedFault, SearchSpace
+from engine.outcomes import Refused
+from webapp.rooms.searching import SEARCH_FAULTS_MAX
+from webapp.server.jobs import Answer, Emit, Job
+
+
+class PlayAttack(Job, frozen=True, forbid_unknown_fields=True):
+    """Judge an attempt at a "Break it" challenge."""
+
+    space: SearchSpace
+    faults: Annotated[tuple[InjectedFault, ...], Meta(max_length=SEARCH_FAULTS_MAX)]
+
+    def run(self, emit: Emit) -> Answer:
+        from webapp.challenges.breaking import attack
+
+        return msgspec.structs.asdict(attack(self.space, self.faults))
+
+
+class AssessDesign(Job, frozen=True, forbid_unknown_fields=True):
+    """Judge an attempt at the "Build it" challenge with this slug."""
+
+    challenge: str
+    design: dict[str, bool | int | str]
+
+    def run(self, emit: Emit) -> Answer:
+        from webapp.challenges.building import assess
+        from webapp.challenges.catalog import BUILD
+
+        challenges = {one.slug: one for one in BUILD}
+        if self.challenge not in challenges:
+            raise Refused("invalid", "challenge", reason=f"Expected one of {', '.join(challenges)}")
+        return msgspec.structs.asdict(assess(challenges[self.challenge], self.design))

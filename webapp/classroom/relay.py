@@ -1,0 +1,336 @@
+"""Let viewers watch a class that another worker has.
+
+Their own worker has a ``Receiver``, which doesn't load the class or its rooms. For the class, all remote viewers with
+the same access are one connection, and for the class cluster's room, one viewer.
+"""
+
+import logging
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from typing import TYPE_CHECKING
+
+import msgspec
+from msgspec import Raw, Struct
+
+from engine.outcomes import Refused
+from webapp.classroom.classes import Classes
+from webapp.classroom.classroom import everyone
+from webapp.classroom.protocol import Entered
+from webapp.classroom.relay_messages import RelayRefusal, RelayRequest, RelayUpdate
+from webapp.classroom.tokens import Access, check
+from webapp.rooms.broadcast import BACKLOG_BYTES, EncodedEvent
+from webapp.rooms.frames import Frame, Joined
+from webapp.rooms.protocol import Join, Resync
+from webapp.rooms.registry import Rooms
+from webapp.rooms.scenarios import scenario_of
+from webapp.server.viewer import Viewer
+
+if TYPE_CHECKING:
+    # It needs Redis, which is optional.
+    from webapp.classroom.relay_channel import Channel
+
+TICK_S = 0.05
+
+# How often a worker requests updates for its viewers, and how often while some of them need the current state.
+REQUEST_EVERY_S = 1.0
+REQUEST_STATE_EVERY_S = 0.2
+
+# If the class's worker doesn't answer for this long, viewers connect to it directly.
+SILENT_S = 3.0
+
+# How long a class keeps its remote viewers after the last request from their worker.
+STAYS_S = 30.0
+
+_log = logging.getLogger(__name__)
+
+
+class _Stage(Struct):
+    """The part of the event ``class`` that matters here."""
+
+    stage: str
+
+
+class _Audience(Struct):
+    """The viewers at this worker who have the same access to a class.
+
+    Attributes:
+        heard_s: When the class's worker last sent something.
+        current: The viewers who have the current state, and get updates.
+        stage: The room of the class cluster.
+        number: The number of the latest update.
+    """
+
+    heard_s: float
+    viewers: dict[str, Viewer] = {}
+    current: set[str] = set()
+    stage: str = ""
+    number: int = 0
+    requested_s: float = 0.0
+
+    @property
+    def waiting(self) -> list[Viewer]:
+        """The viewers who need the current state. Slow viewers first have to read what they were sent."""
+        return [viewer for sid, viewer in self.viewers.items() if sid not in self.current and not viewer.waiting]
+
+
+class Receiver:
+    """The viewers at this worker who watch classes elsewhere. Without a channel, there are none.
+
+    Attributes:
+        send_home: Called with the connections that should move to the class's own worker.
+        send_out: Called if a viewer's access was revoked.
+    """
+
+    send_home: Callable[[Iterable[str]], None]
+    send_out: Callable[[str, Access, Refused], None]
+
+    def __init__(self, channel: "Channel | None", rooms: Rooms, classes: Classes, clock: Callable[[], float]) -> None:
+        self._channel = channel
+        self._rooms = rooms
+        self._classes = classes
+        self._clock = clock
+        self._audiences: dict[Access, _Audience] = {}
+
+    @property
+    def count(self) -> int:
+        """The number of viewers who watch from here."""
+        return sum(len(audience.viewers) for audience in self._audiences.values())
+
+    def takes(self, viewer: Viewer, access: Access) -> bool:
+        """Return True if someone who enters a class should watch it from here. Raises Refused."""
+        class_id = access.class_id
+        is_elsewhere = viewer.shard and class_id[:1] != viewer.shard and not self._classes.is_loaded(class_id)
+        if self._channel is None or access.role != "viewer" or not is_elsewhere:
+            return False
+        with self._classes.storage() as store:
+            if store.owner_of(class_id) is None:
+                return False  # If no worker has loaded the class, its own worker does.
+        if access not in self._audiences:
+            check(access, self._classes.state(class_id))
+        return True
+
+    def has(self, viewer: Viewer) -> bool:
+        """Return True if the viewer watches a class from here."""
+        return viewer.access in self._audiences and viewer.sid in self._audiences[viewer.access].viewers
+
+    def enter(self, viewer: Viewer, access: Access) -> Entered:
+        """Add a viewer. The current state follows shortly."""
+        self._audiences.setdefault(access, _Audience(self._clock())).viewers[viewer.sid] = viewer
+        return Entered(access.class_id, access.role)
+
+    def leave(self, viewer: Viewer) -> None:
+        if viewer.access is not None and self.has(viewer):
+            audience = self._audiences[viewer.access]
+            del audience.viewers[viewer.sid]
+            audience.current.discard(viewer.sid)
+            if not audience.viewers:
+                del self._audiences[viewer.access]
+
+    def answer(self, viewer: Viewer, request: Join | Resync) -> Joined:
+        """Answer a request for the class cluster. Its current state follows shortly. Raises Refused."""
+        assert viewer.access is not None
+        audience = self._audiences[viewer.access]
+        if isinstance(request, Join) and request.room != audience.stage:
+            raise Refused("not_your_room")
+        audience.current.discard(viewer.sid)
+        row = self._rooms.row(audience.stage)
+        with self._rooms.lock:
+            stopped = self._rooms.store.stopped(row.id)
+        scenario = scenario_of(row.scenario)
+        return Joined(row.id, scenario.name, scenario.title, row.seed, stopped)
+
+    def update(self, update: RelayUpdate) -> None:
+        """Pass an update on to the viewers."""
+        audience = self._audiences.get(update.access)
+        if audience is None:
+            return
+        if update.number != audience.number + 1:
+            audience.current.clear()
+        audience.number, audience.heard_s = update.number, self._clock()
+        if update.is_state:
+            viewers = audience.waiting
+            audience.current.update(viewer.sid for viewer in viewers)
+        else:
+            viewers = [viewer for sid, viewer in audience.viewers.items() if sid in audience.current]
+        for event, value in update.events:
+            if event == "class":
+                audience.stage = msgspec.json.decode(value, type=_Stage).stage
+            message = EncodedEvent(event, value)
+            for viewer in viewers:
+                message.send(viewer)
+        audience.current.difference_update(viewer.sid for viewer in viewers if viewer.waiting > BACKLOG_BYTES)
+
+    def refuse(self, refusal: RelayRefusal) -> None:
+        if (audience := self._audiences.get(refusal.access)) is not None:
+            for sid in list(audience.viewers):
+                self.send_out(sid, refusal.access, Refused(refusal.code, "key"))
+
+    def tick(self) -> None:
+        """Request updates. If a class's worker is silent, send the viewers there."""
+        assert self._channel is not None
+        now_s = self._clock()
+        for access, audience in list(self._audiences.items()):
+            if now_s - audience.heard_s > SILENT_S:
+                del self._audiences[access]
+                self.send_home(list(audience.viewers))
+                continue
+            needs_state = bool(audience.waiting)
+            if now_s - audience.requested_s >= (REQUEST_STATE_EVERY_S if needs_state else REQUEST_EVERY_S):
+                audience.requested_s = now_s
+                self._channel.send(RelayRequest(access, needs_state))
+
+
+class _Subscription(Struct):
+    """The remote viewers with the same access to a class of this worker.
+
+    Attributes:
+        sid: Their name among the class's connections.
+        room: The class cluster that they watch.
+        number: The number of the latest update.
+        until_s: When to drop them, unless their worker sends another request.
+        needs_state: Whether some of them need the current state.
+    """
+
+    access: Access
+    sid: str
+    room: str | None = None
+    number: int = 0
+    until_s: float = 0.0
+    needs_state: bool = True
+
+
+# The names of remote viewers start with this.
+_REMOTE = "remote:"
+
+
+class Relay:
+    """The connection to other workers: it sends this worker's classes to viewers there, and has the ``receiver``.
+
+    Create it after the sockets.
+    """
+
+    def __init__(
+        self,
+        channel: "Channel",
+        rooms: Rooms,
+        classes: Classes,
+        clock: Callable[[], float],
+        start: Callable[[Callable[[], None]], object],
+    ) -> None:
+        self.receiver = Receiver(channel, rooms, classes, clock)
+        self._channel = channel
+        self._rooms = rooms
+        self._classes = classes
+        self._clock = clock
+        self._start = start
+        self._subscriptions: dict[Access, _Subscription] = {}
+        self._send_out_here = self.receiver.send_out = classes.send_out
+        classes.send_out = self._send_out
+
+    def for_ever(self) -> None:
+        self._start(self._channel.send_forever)
+        next_tick_s = 0.0
+        for message in self._channel.receive(TICK_S):
+            try:
+                match message:
+                    case RelayRequest():
+                        self._answer(message)
+                    case RelayUpdate():
+                        self.receiver.update(message)
+                    case RelayRefusal():
+                        self.receiver.refuse(message)
+                if self._clock() >= next_tick_s:
+                    next_tick_s = self._clock() + TICK_S
+                    self._tick()
+                    self.receiver.tick()
+            except Refused:
+                pass  # The other side asks again.
+            except Exception:
+                # A failure in one class must not affect the others.
+                _log.exception("cannot send updates to remote viewers")
+
+    # The rooms and classes call these while they hold the lock.
+
+    def publish(self, frame: Frame) -> None:
+        """Send a frame to the remote viewers of its room."""
+        for found in self._subscriptions.values():
+            if found.room == frame.room:
+                self._send(found, [("frame", frame)])
+
+    def emit(self, event: str, value: Struct, to: str) -> bool:
+        """Send an event of a class to its remote viewers.
+
+        Returns:
+            False if connections at this worker need the event, too.
+        """
+        for found in self._subscriptions.values():
+            if to in (found.sid, everyone(found.access.class_id)):
+                self._send(found, [(event, value)])
+        return to.startswith(_REMOTE)
+
+    def _send_out(self, sid: str, access: Access, refused: Refused) -> None:
+        """Disconnect someone whose access was revoked, at any worker."""
+        if sid.startswith(_REMOTE):
+            self._drop(access)
+            self._channel.send(RelayRefusal(access, refused.code))
+        else:
+            self._send_out_here(sid, access, refused)
+
+    def _send(self, found: _Subscription, events: list[tuple[str, Struct]], *, is_state: bool = False) -> None:
+        found.number += 1
+        encoded = [(event, Raw(msgspec.json.encode(value))) for event, value in events]
+        self._channel.send(RelayUpdate(found.access, found.number, encoded, is_state))
+
+    def _drop(self, access: Access) -> None:
+        if (found := self._subscriptions.pop(access, None)) is not None:
+            self._classes.depart(access, found.sid)
+            if found.room is not None:
+                self._rooms.leave(found.room)
+
+    def _answer(self, request: RelayRequest) -> None:
+        """Send updates from now on, unless another worker has the class. Raises Refused."""
+        access = request.access
+        with self._rooms.lock:
+            if not self._classes.is_loaded(access.class_id):
+                return
+            try:
+                check(access, self._classes.state(access.class_id))
+            except Refused as refused:
+                self._channel.send(RelayRefusal(access, refused.code))
+                return
+            found = self._subscriptions.get(access)
+            if found is None:
+                sid = f"{_REMOTE}{access.class_id}:{access.generation}"
+                found = self._subscriptions[access] = _Subscription(access, sid)
+                self._classes.arrive(access, sid)
+            found.until_s = self._clock() + STAYS_S
+            found.needs_state |= request.needs_state
+            self._send(found, [])
+
+    def _tick(self) -> None:
+        """Drop remote viewers whose worker went silent, and show the others the current class cluster."""
+        for access, found in list(self._subscriptions.items()):
+            with self._rooms.lock:
+                if not self._classes.is_loaded(access.class_id) or found.until_s < self._clock():
+                    self._drop(access)
+                    continue
+            with suppress(Refused):  # For example, the store is unavailable. Try again next time.
+                self._watch(found)
+
+    def _watch(self, found: _Subscription) -> None:
+        """Watch the class cluster for remote viewers. Call this without the lock, because it may load the room."""
+
+        def enter(frame: Frame) -> None:
+            if self._subscriptions.get(found.access) is not found:
+                raise Refused("not_in_a_room")
+            found.room, found.needs_state = frame.room, False
+            self._send(found, [*classroom.overview(found.access), ("frame", frame)], is_state=True)
+
+        classroom = self._classes.read(found.access.class_id)
+        stage, left = classroom.state.stage, found.room
+        if left != stage or not self._rooms.is_loaded(stage):
+            self._rooms.join(stage, enter)
+            if left is not None and left != stage:
+                self._rooms.leave(left)
+        elif found.needs_state:
+            self._rooms.present(stage, enter)

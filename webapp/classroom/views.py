@@ -1,0 +1,573 @@
+"""The pages of classes and plans, and their HTTP requests.
+
+Requests about a class's records need an access token for it (``Authorization: Bearer``).
+"""
+
+import json
+from collections.abc import Iterator
+from functools import cache
+from io import BytesIO
+from typing import Annotated, Any, TypeAlias
+
+import msgspec
+import segno
+from flask import Blueprint, Response, request
+from msgspec import Meta, Struct, convert, structs
+
+from engine import SCENARIOS
+from engine.commands import Read, Write
+from engine.outcomes import Refused
+from webapp.accounts.views import accounts, must_be_signed_in, not_kept, signed_in, with_account
+from webapp.classroom import commands
+from webapp.classroom.activities.kinds import KINDS
+from webapp.classroom.classes import Classes
+from webapp.classroom.codes import as_typed
+from webapp.classroom.commands import ITEMS_MAX, NAME_MAX, TITLE_MAX, RoomId
+from webapp.classroom.jobs import DescribeCluster
+from webapp.classroom.personal_data import StudentData, erase_student, log_line
+from webapp.classroom.plan import NOTES_MAX, ClassPlan
+from webapp.classroom.preparation import checked
+from webapp.classroom.replay_timeline import KeyMoment, NameFilter, Outline, outline
+from webapp.classroom.report import QuestionTexts, Report, list_rooms, question_texts, read_log, report
+from webapp.classroom.report_csv import DecimalMark, report_csv
+from webapp.classroom.tokens import TOKEN_MAX, Access, is_staff
+from webapp.classroom.waiting_room import MustWait
+from webapp.i18n.languages import spoken, translating
+from webapp.lessons.experiment import UNSURE
+from webapp.lessons.rendering import heard
+from webapp.lessons.views import lesson_boot, lesson_told
+from webapp.paths import TEMPLATES
+from webapp.rooms.branches import detached
+from webapp.rooms.ids import new_id
+from webapp.rooms.link_codec import pack
+from webapp.rooms.prepared_cluster import PACKED_MAX, ClusterDescription, PreparedCluster
+from webapp.rooms.registry import Rooms
+from webapp.rooms.sharing import Sharing
+from webapp.rooms.views import sandbox_boot
+from webapp.server import responses
+from webapp.server.long_work import visitor
+from webapp.server.pages import page, refused_page
+from webapp.server.protocol import rejected
+from webapp.server.request_context import access, arguments, body, let_see, site
+from webapp.server.retention import DAY_MS
+from webapp.server.security import address
+from webapp.store.class_store import ClassRow
+from webapp.store.log_store import RoomRow
+
+class_pages = Blueprint("classes", __name__)
+
+EXAMPLE_PLAN = TEMPLATES / "classroom" / "example.plan.json"
+
+# Show at most this much of a code in the URL, which can contain anything.
+CODE_SHOWN_MAX = 12
+
+# The longest texts, and the most choices and groups, for the forms.
+LIMITS = {
+    "title": TITLE_MAX,
+    "name": NAME_MAX,
+    "question": commands.QUESTION_MAX,
+    "choice": commands.CHOICE_MAX,
+    "choices": commands.CHOICES_MAX,
+    "answer": commands.ANSWER_MAX,
+    "comment": commands.COMMENT_MAX,
+    "groups": commands.GROUPS_MAX,
+}
+
+Code: TypeAlias = Annotated[str, Meta(max_length=40)]
+
+
+class StartClass(Struct, frozen=True, forbid_unknown_fields=True):
+    """A request to start a class, with a ``scenario`` or a copy of a ``room``."""
+
+    title: Annotated[str, Meta(max_length=4 * TITLE_MAX)]
+    scenario: Annotated[str, Meta(max_length=64)] = next(iter(SCENARIOS))
+    room: commands.RoomId | None = None
+    plan: ClassPlan | None = None
+
+
+class FindClass(Struct, frozen=True, forbid_unknown_fields=True):
+    """A request to find a class by its join code."""
+
+    code: Code
+
+
+class JoinClass(Struct, frozen=True, forbid_unknown_fields=True):
+    """A request to join a class. See ``admission.join``."""
+
+    code: Code
+    name: Annotated[str, Meta(max_length=4 * NAME_MAX)]
+    returning: bool = False
+    ticket: Annotated[str, Meta(max_length=40)] = ""
+
+
+@class_pages.errorhandler(Refused)
+def refused(error: Refused) -> Any:
+    return refused_page(error) if "text/html" in request.accept_mimetypes.values() else responses.refusal(error)
+
+
+@class_pages.errorhandler(MustWait)
+def waiting(wait: MustWait) -> tuple[Response, int]:
+    return responses.json({"ticket": wait.ticket, "number": wait.number}), 202
+
+
+# Pages. They don't check access, because only the page's script has the access token.
+
+
+@class_pages.get("/teach")
+def mine() -> str:
+    """List the plans, classes, and sandboxes that this browser knows."""
+    example = json.loads(EXAMPLE_PLAN.read_bytes())
+    return page(
+        "classroom/teach.html", "js/classroom/teach_page.js", with_account({"title_max": TITLE_MAX, "example": example})
+    )
+
+
+@class_pages.get("/teach/<class_id>")
+@class_pages.get("/teach/<class_id>/lesson/<slug>")
+def teach(class_id: str, slug: str | None = None) -> str:
+    """Show the teacher's page, with or without a lesson."""
+    return _class("classroom/teacher.html", "js/classroom/teacher_page.js", class_id, slug)
+
+
+@class_pages.get("/class/<class_id>")
+@class_pages.get("/class/<class_id>/lesson/<slug>")
+def attend(class_id: str, slug: str | None = None) -> str:
+    """Show the student's page, with or without a lesson."""
+    return _class("classroom/student.html", "js/classroom/student_page.js", class_id, slug)
+
+
+@class_pages.get("/class/<class_id>/board")
+def board(class_id: str) -> str:
+    """Show the page for the projector."""
+    return _class("classroom/board.html", "js/classroom/board_page.js", class_id, None)
+
+
+@class_pages.get("/join")
+@class_pages.get("/join/<code>")
+def join(code: str = "") -> str:
+    typed = as_typed(code)[:CODE_SHOWN_MAX]
+    return page("classroom/join.html", "js/classroom/join_page.js", {"code": typed, "name_max": NAME_MAX}, code=typed)
+
+
+@class_pages.get("/join/<code>/qr.svg")
+def qr(code: str) -> Response:
+    """Return the join link as a QR code."""
+    join_at = address("classes.join", code=as_typed(code)[:CODE_SHOWN_MAX])
+    drawn = BytesIO()
+    segno.make(join_at, error="m", micro=False).save(
+        drawn, kind="svg", border=2, xmldecl=False, svgns=True, omitsize=True, light="#fff", title=join_at
+    )
+    return Response(drawn.getvalue(), mimetype="image/svg+xml")
+
+
+# Requests
+
+
+@class_pages.post("/classes")
+def create() -> Response:
+    """Start a class. Returns its ID, join code, owner's access token, and account if there is one."""
+    asked = body(StartClass)
+    if asked.scenario not in SCENARIOS:
+        raise Refused("unknown_scenario", "scenario")
+    row, token = start_class(asked.title, asked.scenario, asked.room, asked.plan and checked_plan(asked.plan))
+    told = {"class_id": row.id, "code": row.code, "key": token}
+    account = signed_in()
+    return responses.json(told if account is None else told | {"account": account.id})
+
+
+@class_pages.post("/classes/find")
+def find() -> Response:
+    """Return the ID of the class with this join code. Any worker can answer; joining needs the class's own worker."""
+    asked = body(FindClass)
+    with site().limits.in_turn():
+        return responses.json({"class_id": site().classes.by_code(asked.code)})
+
+
+@class_pages.post("/classes/<class_id>/members")
+def become_a_member(class_id: str) -> Response:
+    """Join the class. Returns the student's access token."""
+    asked = body(JoinClass)
+    with site().limits.in_turn():
+        if site().classes.by_code(asked.code) != class_id:
+            raise Refused("unknown_code", "code")
+        class_id, token = site().classes.join(asked.code, asked.name, asked.returning, asked.ticket)
+    return responses.json({"class_id": class_id, "key": token})
+
+
+def checked_plan(plan: ClassPlan) -> ClassPlan:
+    return checked(plan, lambda slug: site().lessons.get(slug).experiment, described, site().rooms.yield_control)
+
+
+def described(cluster: PreparedCluster, action: Read | Write | None = None) -> ClusterDescription:
+    """Replay a cluster of a plan in a job. Raises Refused."""
+    answer = site().pool.result(lambda: DescribeCluster(cluster, action), visitor.get(), is_short=True)
+    return convert(answer["description"], ClusterDescription)
+
+
+def _class(template: str, entry: str, class_id: str, slug: str | None) -> str:
+    """Render a page of a class. Raises Refused: unknown_class or unknown_lesson."""
+    site().classes.row(class_id)
+    lesson = None if slug is None else site().lessons.get(slug)
+    boot = sandbox_boot(scenario=None) | {
+        "class_id": class_id,
+        "audience": site().relay is not None,
+        "limits": LIMITS,
+        "lessons": [lesson_told(one) | {"first": one.experiment.steps[0].id} for one in site().lessons],
+    }
+    # Students get the feedback to a prediction when the class has moved on.
+    told = {} if lesson is None else lesson_boot(lesson, feedback=not template.endswith("student.html"))
+    return page(template, entry, boot | told.pop("boot", {}), class_id=class_id, **told)
+
+
+plan_pages = Blueprint("plans", __name__)
+plan_pages.register_error_handler(Refused, refused)
+
+
+class ClusterSource(PreparedCluster, frozen=True):
+    """A cluster for a plan. It can also be the current state of a ``room``."""
+
+    room: RoomId | None = None
+
+
+@plan_pages.get("/plan")
+def editor() -> str:
+    boot = {
+        "scenarios": sandbox_boot()["scenarios"],
+        "lessons": [lesson_told(lesson) for lesson in site().lessons],
+        "activities": {name: list(kind.variants) for name, kind in KINDS.items()},
+        "limits": LIMITS | {"notes": NOTES_MAX, "items": ITEMS_MAX},
+    }
+    return page("classroom/plan.html", "js/classroom/plan_page.js", with_account(boot))
+
+
+@plan_pages.post("/plan/check")
+def check() -> Response:
+    """Return the plan, or say what's wrong with it."""
+    given = body(ClassPlan)
+    checked_plan(given)
+    return responses.json(given)
+
+
+@plan_pages.post("/plan/cluster")
+def describe_cluster() -> Response:
+    """Replay a cluster. Return it in the form for a plan, with what a question can be about."""
+    source, rooms = body(ClusterSource), site().rooms
+    packed = source.packed
+    if source.room is not None:
+        with rooms.shares.turn():
+            row, entries = rooms.log(source.room)
+            let_see(row, "download")
+            # The ID of a room lets anyone change it, and plans are shared.
+            packed = pack(msgspec.structs.replace(detached(row), id="plan", class_id=None), entries)
+        if packed is None or len(packed) > PACKED_MAX:
+            raise Refused("large_cluster", "room")
+    cluster = PreparedCluster(source.scenario, packed, source.before)
+    return responses.json({"cluster": cluster} | msgspec.structs.asdict(described(cluster)))
+
+
+class_documents = Blueprint("class_documents", __name__)
+
+TOKENS_MAX = 100
+
+# The version of the export format (docs/CLASSROOM.md).
+EXPORT_VERSION = 1
+
+Token: TypeAlias = Annotated[str, Meta(max_length=TOKEN_MAX)]
+
+
+class StoredTokens(Struct, frozen=True, forbid_unknown_fields=True):
+    """The access tokens that a browser has stored."""
+
+    keys: Annotated[list[Token], Meta(max_length=TOKENS_MAX)]
+
+
+class CsvArguments(Struct, frozen=True, forbid_unknown_fields=True):
+    decimal: DecimalMark = "point"
+
+
+class_documents.register_error_handler(Refused, refused)
+
+
+@class_documents.after_request
+def no_store(response: Response) -> Response:
+    """Keep personal data out of caches."""
+    if response.mimetype != "text/html":
+        response.headers["Cache-Control"] = "no-store"
+    return response
+
+
+# Pages
+
+
+@class_documents.get("/teach/<class_id>/report")
+def report_page(class_id: str) -> str:
+    site().classes.row(class_id)
+    lessons = [
+        {
+            "slug": lesson.slug,
+            "title": _lesson_texts(lesson.slug, None).title,
+            "steps": {step.id: _lesson_texts(lesson.slug, step.id).question for step in lesson.experiment.steps},
+        }
+        for lesson in site().lessons
+    ]
+    return page("classroom/report.html", "js/classroom/report_page.js", {"class_id": class_id, "lessons": lessons})
+
+
+@class_documents.get("/class-run/<run_id>")
+def replay_page(run_id: str) -> str:
+    """Show a replay that a teacher has shared: the class's key moments, and recordings of its cluster."""
+    with site().classes.storage() as store:
+        found = store.class_run(run_id)
+    if found is None:
+        raise Refused("unknown_class")
+    moments = msgspec.json.decode(found, type=Outline).moments
+    with_texts = [msgspec.to_builtins(moment) | _texts_of(moment) for moment in moments]
+    return page(
+        "classroom/replay.html",
+        "js/classroom/replay_page.js",
+        sandbox_boot(run=moments[0].room) | {"moments": with_texts},
+    )
+
+
+def _texts_of(moment: KeyMoment) -> dict[str, Any]:
+    """Return a moment's texts in the language of the page."""
+    if moment.poll is not None:
+        question, choices = question_texts(moment.poll, _lesson_texts)
+        return {"poll": msgspec.to_builtins(moment.poll) | {"question": question, "choices": choices}}
+    if moment.slug is not None:
+        texts = _lesson_texts(moment.slug, moment.step)
+        return {"title": texts.title, "heading": texts.question}
+    return {}
+
+
+# The teacher's list
+
+
+@class_documents.post("/classes/mine", endpoint="mine")
+def summaries() -> Response:
+    """Return the class for each of a browser's access tokens, in the same order."""
+    return responses.json([_summary(token) for token in body(StoredTokens).keys])
+
+
+def _summary(token: str) -> dict[str, Any]:
+    """Describe the class that a token gives access to, or say why the token doesn't work."""
+    try:
+        allowed = site().classes.access(token)
+        if not is_staff(allowed):
+            raise Refused("teachers_only")
+        classroom = site().classes.read(allowed.class_id)
+        with site().classes.storage() as store:
+            extent = store.class_extent(allowed.class_id)
+    except Refused as error:
+        return {"error": rejected(error, spoken()).error}
+    state, kept_days = classroom.state, site().settings.keep_classes_days
+    return {
+        "id": allowed.class_id,
+        "role": allowed.role,
+        "title": state.title,
+        "code": None if state.ended else classroom.row.code,
+        "ended": state.ended,
+        "here": len(classroom.members_here),
+        "members": len(state.students),
+        "opened_ms": extent.first_ms,
+        "last_ms": extent.last_ms,
+        "kept_until_ms": extent.used_ms + kept_days * DAY_MS if kept_days else None,
+        "rooms": extent.rooms,
+        "runs": extent.runs,
+    }
+
+
+@class_documents.get("/classes/<class_id>/rooms")
+def its_rooms(class_id: str) -> Response:
+    with _allowed(class_id, "report").storage() as store:
+        return responses.json(list_rooms(read_log(store.class_entries(class_id)), store.class_rooms(class_id)))
+
+
+# The report
+
+
+@class_documents.get("/classes/<class_id>/report.json")
+def report_json(class_id: str) -> Response:
+    return _file(responses.json(_report(class_id)), class_id, "report.json")
+
+
+@class_documents.get("/classes/<class_id>/report.csv")
+def report_table(class_id: str) -> Response:
+    table = report_csv(_report(class_id), arguments(CsvArguments).decimal)
+    return _file(Response(table, mimetype="text/csv"), class_id, "report.csv")
+
+
+def _report(class_id: str) -> Report:
+    with _allowed(class_id, "report").storage() as store:
+        entries, counts = store.class_entries(class_id), store.class_deeds(class_id)
+    return report(site().classes.row(class_id), read_log(entries), counts, cache(_lesson_texts))
+
+
+def _lesson_texts(slug: str, step: str | None) -> QuestionTexts:
+    """Return a lesson's texts in the language of the request. If the lesson no longer exists, use its slug."""
+    try:
+        lesson = site().lessons.get(slug)
+    except Refused:
+        return QuestionTexts(slug, step or "", {})
+    title = lesson_told(lesson)["title"]
+    section = lesson.prose.sections.get(step or "")
+    if section is None:
+        return QuestionTexts(title, step or "", {})
+    translate = translating(lesson.context)
+    heading = next(section.iter("h2"), None)
+    choices = {
+        item.get("data-choice"): heard(item, translate) for item in section.iter("li") if item.get("data-choice")
+    }
+    unsure = {UNSURE: spoken().words["lesson.unsure"]}
+    return QuestionTexts(title, heard(heading, translate) if heading is not None else step or "", choices | unsure)
+
+
+# Export and delete
+
+
+@class_documents.get("/classes/<class_id>/export")
+def export(class_id: str) -> Response:
+    """Export the class as one JSON object, which is streamed room by room."""
+    with _allowed(class_id, "export").storage() as store:
+        head = {
+            "quorumscope_class": EXPORT_VERSION,
+            "class": site().classes.row(class_id),
+            "log": [log_line(entry, "event") for entry in store.class_entries(class_id)],
+            "replays": [{"id": run_id, "outline": msgspec.Raw(text)} for run_id, text in store.class_runs(class_id)],
+        }
+        exported = _exported(head, site().rooms, store.class_rooms(class_id))
+    return _file(Response(exported, mimetype="application/json"), class_id, "class.json")
+
+
+def _exported(head: dict[str, Any], logs: Rooms, rows: list[tuple[RoomRow, str, int]]) -> Iterator[bytes]:
+    yield msgspec.json.encode(head)[:-1] + b',"rooms":['
+    for place, (row, made_at, _) in enumerate(rows):
+        log = [log_line(entry, "command") for entry in logs.log(row.id)[1]]
+        exported = structs.asdict(row) | {"created_at": made_at, "log": log}
+        if original := logs.originals(row.id):
+            exported["original_log"] = original.decode()
+        yield (b",\n" if place else b"\n") + msgspec.json.encode(exported)
+        logs.yield_control()
+    yield b"]}\n"
+
+
+@class_documents.delete("/classes/<class_id>")
+def delete(class_id: str) -> Response:
+    """Permanently delete the class and everything in it."""
+    _allowed(class_id, "delete").delete(class_id)
+    return responses.json({"deleted": class_id})
+
+
+# One student
+
+
+@class_documents.get("/classes/<class_id>/members/<member>")
+def export_student(class_id: str, member: str) -> Response:
+    """Export everything that the class stores about a student."""
+    with _allowed(class_id, "export").storage() as store:
+        data = StudentData(read_log(store.class_entries(class_id)), member)
+        rooms = [row.id for row, _, _ in store.class_rooms(class_id)]
+    exported = data.export(class_id, ((room, site().rooms.log(room)[1]) for room in rooms))
+    return _file(responses.json(exported), class_id, f"{member}.json")
+
+
+@class_documents.delete("/classes/<class_id>/members/<member>")
+def delete_student(class_id: str, member: str) -> Response:
+    """Remove a student, and permanently delete their data. Results that the class has seen don't change."""
+    classes, rooms = _allowed(class_id, "delete"), site().rooms
+    steps = erase_student(classes.store, rooms.store, class_id, member)
+    is_done = False
+    while not is_done:
+        with classes.storage():
+            is_done = next(steps, True) is True
+        rooms.yield_control()
+    classes.reload(class_id)
+    return responses.json({"deleted": member})
+
+
+# Replays
+
+
+@class_documents.post("/classes/<class_id>/replay")
+def replay(class_id: str) -> Response:
+    """Share a replay of the class cluster, without names."""
+    with _allowed(class_id, "replay").storage() as store:
+        log = read_log(store.class_entries(class_id))
+    moments, names, sharing = outline(log).moments, NameFilter(log), Sharing(site().rooms)
+    recordings = {room_id: new_id(class_id) for room_id in dict.fromkeys(moment.room for moment in moments)}
+    for room_id, recording in recordings.items():
+        row, entries = site().rooms.log(room_id)
+        row = structs.replace(detached(row), class_id=class_id)
+        sharing.seal(recording, row, [names.entry(entry) for entry in entries])
+        site().rooms.yield_control()
+    public = Outline(1, [structs.replace(moment, room=recordings[moment.room]) for moment in moments])
+    run_id = new_id(class_id)
+    with site().classes.storage() as store:
+        # The class may have been deleted while the replay was made.
+        site().classes.row(class_id)
+        store.keep_class_run(run_id, class_id, msgspec.json.encode(public).decode())
+    return responses.json({"id": run_id})
+
+
+def _allowed(class_id: str, action: str) -> Classes:
+    """Return the classes if the request's access token allows this for the class. Raises Refused."""
+    allowed = access()
+    if allowed.class_id != class_id:
+        raise Refused("bad_key", "key")
+    site().classes.allow(allowed, action)
+    return site().classes
+
+
+def _file(response: Response, class_id: str, kind: str) -> Response:
+    response.headers.set("Content-Disposition", "attachment", filename=f"class-{class_id}-{kind}")
+    return response
+
+
+account_classes = Blueprint("account_classes", __name__)
+account_classes.register_error_handler(Refused, responses.refusal)
+account_classes.after_request(not_kept)
+
+
+@account_classes.get("/account/classes")
+def of_account() -> Response:
+    """Return the account and an owner's token for each of its classes, newest first."""
+    row, tokens = must_be_signed_in(), site().classes.tokens
+    classes = [
+        {"id": class_id, "key": tokens.sign(Access(class_id, "owner", None, generation))}
+        for class_id, generation in accounts().classes_of(row)
+    ]
+    return responses.json({"account": {"id": row.id, "name": row.name}, "classes": classes})
+
+
+@account_classes.post("/classes/<class_id>/account")
+def take_in(class_id: str) -> Response:
+    """Add a class to the account. The request needs the owner's access token."""
+    row, shown = must_be_signed_in(), access()
+    if shown.class_id != class_id:
+        raise Refused("bad_key", "key")
+    if shown.role != "owner":
+        raise Refused("owner_only")
+    accounts().hold(row, class_id)
+    return responses.json({"id": class_id})
+
+
+def start_class(title: str, scenario: str, source: str | None, plan: ClassPlan | None) -> tuple[ClassRow, str]:
+    """Create a class, owned by the signed-in account if the site has accounts.
+
+    Returns:
+        The class, and the owner's access token.
+
+    Raises:
+        Refused: No one is signed in, or the class can't be created.
+    """
+    classes, worker = site().classes, site().settings.worker
+    if site().accounts is None:
+        return classes.create(title, scenario, worker, source, plan)
+    row = must_be_signed_in()
+    made, key = classes.create(title, scenario, worker, source, plan)
+    try:
+        accounts().hold(row, made.id)
+    except Refused:
+        classes.delete(made.id)
+        raise
+    return made, key

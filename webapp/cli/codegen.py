@@ -1,0 +1,265 @@
+"""Generate the protocol's TypeScript types and its reference from the Python types.
+
+``make generate`` updates all generated files, and a test checks that they're current. To print one, run ``python -m
+webapp.cli.codegen`` with ``types``, ``docs``, or ``guarantees``.
+"""
+
+import inspect
+import sys
+from collections.abc import Iterable
+
+import msgspec
+from msgspec import inspect as shapes
+
+from engine.changes import STATES, Answer, Change, Sibling
+from engine.checks.guarantees import GUARANTEES, LEADERLESS, NEEDS, RULES, WITH_LEADER, survives
+from engine.cluster.configuration import first_settings
+from engine.commands import Configure
+from engine.inspection import Inspection, MerkleLeaf
+from engine.notes import NOTES
+from engine.outcomes import OUTCOMES
+from engine.scenario import Scenario
+from engine.values import Version
+from webapp.classroom.activities.views import ACTIVITY_VIEWS
+from webapp.classroom.commands import CLASS_COMMANDS
+from webapp.classroom.needs import StudentNeed
+from webapp.classroom.plan import Agenda, AgendaItem, ItemView
+from webapp.classroom.polls import PollTally, PollView
+from webapp.classroom.projections import ClassView, LessonProgress, OwnView, Roster, RosterRow, TeacherView
+from webapp.classroom.protocol import ANSWERS, REQUESTS
+from webapp.classroom.state import Comment
+from webapp.classroom.waiting_room import PendingJoin
+from webapp.rooms.clock import Pace
+from webapp.rooms.commands import ROOM_COMMANDS
+from webapp.rooms.frames import Branch, Frame
+from webapp.rooms.protocol import HowFar
+from webapp.server.errors import ALL_REFUSALS
+from webapp.server.protocol import Again
+from webapp.store.log_store import Stopped
+
+Struct = type[msgspec.Struct]
+
+_CLASS: tuple[Struct, ...] = (ClassView, PollView, PollTally, OwnView, Comment, TeacherView, Roster, RosterRow)
+_CLASS += ACTIVITY_VIEWS
+_CLASS += (LessonProgress, StudentNeed, PendingJoin, ItemView, Agenda, AgendaItem)
+_SHARED: tuple[Struct, ...] = (Version, Answer, Sibling, Pace, Stopped, MerkleLeaf, Inspection)
+_STRATEGIES: dict[tuple[str, ...], str] = {LEADERLESS: "no leader", WITH_LEADER: "a leader"}
+
+
+def _name(struct: Struct) -> str:
+    # A suffix avoids name clashes, because several kinds of types are in one namespace.
+    if struct in ROOM_COMMANDS:
+        return f"{struct.__name__}Command"
+    if struct in REQUESTS.values():
+        return f"{struct.__name__}Request"
+    return struct.__name__
+
+
+def _type(shape: shapes.Type) -> str:
+    match shape:
+        case shapes.Metadata():
+            return _type(shape.type)
+        case shapes.IntType() | shapes.FloatType():
+            return "number"
+        case shapes.StrType():
+            return "string"
+        case shapes.BoolType():
+            return "boolean"
+        case shapes.NoneType():
+            return "null"
+        case shapes.LiteralType():
+            return " | ".join(f'"{value}"' for value in sorted(map(str, shape.values)))
+        case shapes.UnionType():
+            members = {t.cls for t in shape.types if isinstance(t, shapes.StructType)}
+            if members == set(ROOM_COMMANDS):
+                return "RoomCommand | null" if shape.includes_none else "RoomCommand"
+            if members == set(CLASS_COMMANDS):
+                return "ClassCommand"
+            if members == set(STATES):
+                return "State | null"
+            return " | ".join(_type(t) for t in shape.types)
+        case shapes.ListType():
+            return f"{_bracketed(_type(shape.item_type))}[]"
+        case shapes.VarTupleType():
+            return f"readonly {_bracketed(_type(shape.item_type))}[]"
+        case shapes.DictType():
+            return f"Record<string, {_type(shape.value_type)}>"
+        case shapes.StructType():
+            return _name(shape.cls)
+    raise TypeError(f"no declaration for {shape}")
+
+
+def _bracketed(text: str) -> str:
+    return f"({text})" if "|" in text else text
+
+
+def _fields(struct: Struct) -> list[tuple[str, str, bool]]:
+    """Return each field's name, its type, and whether it's optional."""
+    shape = shapes.type_info(struct)
+    assert isinstance(shape, shapes.StructType)
+    named = [(field.encode_name, _type(field.type), not field.required) for field in shape.fields]
+    return [(str(shape.tag_field), f'"{shape.tag}"', False), *named] if shape.tag else named
+
+
+def _doc(struct: Struct) -> str:
+    return inspect.cleandoc(struct.__doc__ or "").replace("``", "`")
+
+
+def _declare(struct: Struct, optional: bool) -> str:
+    """Declare an interface.
+
+    Args:
+        optional: Whether fields with defaults can be omitted. That's only for requests, because answers are complete.
+    """
+    comment = "".join(f"\n * {line}".rstrip() for line in _doc(struct).splitlines())
+    fields = "".join(
+        f"  readonly {name}{'?' if optional and may else ''}: {kind};\n" for name, kind, may in _fields(struct)
+    )
+    return f"/**{comment}\n */\nexport interface {_name(struct)} {{\n{fields}}}\n"
+
+
+def _change() -> str:
+    kinds = " |\n".join(
+        f'  {{ readonly at_us: number; readonly kind: "{state.kind}"; readonly id: string;'
+        f" readonly fields: {state.__name__} | null }}"
+        for state in STATES
+    )
+    comment = "".join(f"\n * {line}".rstrip() for line in _doc(Change).splitlines())
+    return f"/**{comment}\n */\nexport type Change =\n{kinds};\n"
+
+
+def types() -> str:
+    """Return the TypeScript declarations of all messages."""
+    parts = ["// Generated by `make generate` from webapp/rooms/protocol.py and engine/. Don't edit.\n"]
+    parts += [_declare(struct, optional=False) for struct in (*_SHARED, *STATES)]
+    parts.append(_change())
+    kinds = "".join(f"  readonly {state.kind}: {state.__name__};\n" for state in STATES)
+    parts.append(f"/** The state of each kind of entity. */\nexport interface States {{\n{kinds}}}\n")
+    received: tuple[Struct, ...] = (Frame, HowFar, Again, Branch, *_CLASS, *ANSWERS)
+    parts += [_declare(struct, optional=False) for struct in received]
+    sent: tuple[Struct, ...] = (*ROOM_COMMANDS, *CLASS_COMMANDS, *REQUESTS.values())
+    parts += [_declare(struct, optional=True) for struct in sent]
+    for union, commands in (("RoomCommand", ROOM_COMMANDS), ("ClassCommand", CLASS_COMMANDS)):
+        parts.append(f"export type {union} =\n" + " |\n".join(f"  {_name(c)}" for c in commands) + ";\n")
+    return "\n".join(parts)
+
+
+def _table(head: tuple[str, ...], rows: Iterable[tuple[str, ...]]) -> str:
+    lines = [f"| {' | '.join(head)} |", f"|{'---|' * len(head)}"]
+    lines += [f"| {' | '.join(cell.replace('|', chr(92) + '|') for cell in row)} |" for row in rows]
+    return "\n".join(lines) + "\n"
+
+
+def _section(struct: Struct, title: str, optional: bool = False) -> str:
+    rows = [
+        (f"`{name}`", f"`{kind}`" + (" (optional)" if optional and may else "")) for name, kind, may in _fields(struct)
+    ]
+    return f"### {title}\n\n{_doc(struct)}\n" + ("\n" + _table(("field", "type"), rows) if rows else "")
+
+
+def docs() -> str:
+    """Return the text of docs/PROTOCOL.md."""
+    parts = [
+        "# Protocol\n",
+        "`make generate` generates this page from the types in the code. Don't edit it.\n",
+        "The page and the server exchange JSON over Socket.IO, which uses a WebSocket if possible. A request is an"
+        " event with one object, and its answer is the acknowledgment. Times in `_us` are whole microseconds of virtual"
+        " time. The server sends everything that happens in a room as a `frame`.\n",
+        "## Requests\n",
+        *(_section(struct, f"`{event}`", optional=True) for event, struct in REQUESTS.items()),
+        "## Answers\n",
+        *(_section(struct, struct.__name__) for struct in ANSWERS),
+        "If a message is not a valid packet, the server replies with the event `error`, which contains an Error.\n",
+        "## Commands\n",
+        *(_section(struct, f"`{_fields(struct)[0][1].strip(chr(34))}`", optional=True) for struct in ROOM_COMMANDS),
+        "## Commands to a class\n",
+        "For the permissions of each role, see `webapp/classroom/permissions.py`.\n",
+        *(_section(struct, f"`{_fields(struct)[0][1].strip(chr(34))}`", optional=True) for struct in CLASS_COMMANDS),
+        "## A class\n",
+        "The server sends these as events, each with its full state. If you lose access to a class, you get the event"
+        " `out` with an Error.\n",
+        *(_section(struct, struct.__name__) for struct in _CLASS),
+        "## Frames\n",
+        _section(Frame, "`frame`"),
+        _section(HowFar, "`how_far`"),
+        _section(Again, "`again`"),
+        _section(Pace, "Pace"),
+        _section(Branch, "Branch"),
+        _section(Stopped, "Stopped"),
+        _section(Change, "Change"),
+        "## Entities\n",
+        "A `State` is one of these types.\n",
+        *(_section(struct, f"`{struct.kind}`") for struct in STATES),
+        *(_section(struct, struct.__name__) for struct in (Version, Answer, Sibling)),
+        "## Inspections\n",
+        "The data inside a node is not part of the frames. To get it, see `inspect` in [HTTP.md](HTTP.md).\n",
+        *(_section(struct, struct.__name__) for struct in (Inspection, MerkleLeaf)),
+        "## Notes\n",
+        "Each note is one message of the log panel. Its text is in `static/words`.\n",
+        _table(("code", "facts"), ((f"`{code}`", ", ".join(facts)) for code, facts in NOTES.items())),
+        "## Outcomes\n",
+        _table(
+            ("code", "label", "for a checker", "meaning"),
+            ((f"`{o.code}`", o.word, "definite" if o.definite else "indefinite", o.meaning) for o in OUTCOMES.values()),
+        ),
+        "## Refusals\n",
+        _table(("code", "meaning"), ((f"`{code}`", meaning) for code, meaning in ALL_REFUSALS.items())),
+    ]
+    return "\n".join(parts)
+
+
+def guarantees() -> str:
+    """Return the text of docs/GUARANTEES.md."""
+    parts = [
+        "# Guarantees\n",
+        "`make generate` generates this page from `engine/checks/guarantees.py`. Don't edit it.\n",
+        "These tables show which guarantees you get with which settings. If the cluster has everything that a row"
+        " needs, the guarantee holds in every run, despite any faults that the row lists. If one thing is missing, some"
+        " run violates the guarantee. `python -m tests.engine.properties.guarantees` checks both with random runs.\n",
+        "The members change when you add or remove a node, or change n. A row can only hold if its needs are still met"
+        " afterward: with a leader and four nodes, w = 2 is no longer a majority. If you change w or r but not n, no"
+        " data moves, so a read can miss an earlier write. Promoting a leader by hand is a failover, too.\n",
+    ]
+    for guarantee, meaning in GUARANTEES.items():
+        rows = [
+            (
+                _STRATEGIES.get(rule.strategies, "any"),
+                "<br>".join(NEEDS[need].meaning for need in rule.needs),
+                ", ".join(fault for fault in rule.faults if fault != "member_changes").replace("_", " "),
+                "yes" if "member_changes" in rule.faults else "no",
+            )
+            for rule in RULES
+            if rule.guarantee == guarantee
+        ]
+        parts += [
+            f"## {guarantee.replace('_', ' ').capitalize()}\n",
+            f"{meaning}\n",
+            _table(("cluster with", "needs", "holds despite", "holds while members change"), rows),
+        ]
+    parts += [
+        "## Crashes\n",
+        "This is how many nodes can be down at the same time while reads and writes still succeed, whichever nodes they"
+        " are. The examples have five nodes.\n",
+        _table(("settings", "reads survive", "writes survive"), map(_survived, _EXAMPLES)),
+    ]
+    return "\n".join(parts)
+
+
+_EXAMPLES: tuple[dict[str, object], ...] = (
+    {"n": 3, "w": 2, "r": 2},
+    {"n": 3, "w": 1, "r": 1, "versions": "counter"},
+    {"n": 3, "w": 3, "r": 1, "versions": "counter"},
+    {"n": 3, "w": 2, "r": 2, "sloppy": True},
+    {"w": 3, "strategy": "leader"},
+    {"w": 3, "strategy": "leader", "failover_us": 50_000},
+)
+
+
+def _survived(settings: dict[str, object]) -> tuple[str, str, str]:
+    scenario = Scenario(name="", title="", claim="", nodes=5, settings=msgspec.convert(settings, Configure))
+    found = survives(first_settings(scenario))
+    return ", ".join(f"{name} = {value}" for name, value in settings.items()), str(found.reads), str(found.writes)
+
+
+if __name__ == "__main__":
+    sys.stdout.write({"types": types, "docs": docs, "guarantees": guarantees}[sys.argv[1]]())

@@ -1,0 +1,29 @@
+"""Check the histories that people draw or paste."""
+
+from typing import Annotated
+
+from msgspec import Meta
+
+from engine.outcomes import Refused
+from webapp.histories.jobs import CheckHistories
+from webapp.server.endpoints import ApiCall, Arguments, JobStream
+
+TEXT_BYTES_MAX = 1_000_000
+
+
+class CheckArguments(Arguments, frozen=True):
+    """``initial`` is the value that all keys begin with: a whole number, or text."""
+
+    initial: Annotated[str, Meta(max_length=100)] = ""
+
+
+def check_histories(call: ApiCall, asked: CheckArguments) -> JobStream:
+    """Return a chart with a verdict for each history in the request body."""
+    too_long = Refused("invalid", "text", reason=f"expected at most {TEXT_BYTES_MAX:,} bytes")
+    body = call.body(TEXT_BYTES_MAX, too_long)
+    try:
+        # Replacing invalid bytes could make two different values equal. Only the bytes wait: text can be larger.
+        body.decode()
+    except UnicodeDecodeError:
+        raise Refused("invalid", "text", reason="expected text in UTF-8") from None
+    return JobStream(lambda: CheckHistories(body.decode(), asked.initial))

@@ -1,1 +1,0 @@
-"""Rate limits for connections, IP addresses, and HTTP requests."""

@@ -1,1 +1,0 @@
-"""Monitoring for site operators: health checks, metrics, and logs."""

@@ -1,0 +1,72 @@
+"""The card's "Show me": a run that breaks a promise, and the same faults again with the cheapest fix."""
+
+from collections.abc import Callable
+from typing import Any
+
+from msgspec import structs
+
+from engine import Scenario
+from engine.changes import ClusterState
+from engine.checks.guarantees import Guarantee
+from engine.checks.promises import PromiseName, fixes, promises
+from engine.commands import Configure, Read, Write
+from engine.counterexamples import SearchSpace
+from engine.counterexamples.fault_plan import PlannedRun, plan_of
+from engine.counterexamples.known_violations import breach, known_violation
+from engine.counterexamples.space import Program
+from webapp.rooms.searching import search_with_progress
+from webapp.rooms.walkthrough import Sentence, walkthrough
+
+FIXES_TRIED = 40
+
+_WRITE, _READ = Write("A", "x", "pear"), Read("B", "x")
+
+
+def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
+    """Return where to search for a run that breaks a promise. The search has no check for availability."""
+    goals: dict[PromiseName, tuple[Guarantee, Program]] = {
+        "fresh": ("linearizability", (_WRITE, _READ)),
+        "monotonic": ("monotonic_reads", (_WRITE, _READ, _READ)),
+    }
+    guarantee, operations = goals.get(name, ("no_lost_writes", ()))
+    # Any latency allows the same orders of messages, and an even one is the easiest to follow.
+    fields: dict[str, Any] = {field: getattr(settings, field) for field in Configure.__struct_fields__}
+    even = structs.replace(Configure(**fields), latency="EVEN")
+    return SearchSpace(nodes=settings.nodes, settings=even, guarantee=guarantee, operations=operations)
+
+
+def break_promise(name: PromiseName, settings: ClusterState, emit: Callable[[dict[str, Any]], None]) -> dict[str, Any]:
+    """Try the known violations, and then search. docs/HTTP.md describes the answer. Raises Refused("too_long")."""
+    space = space_of(name, settings)
+    if promises(settings)[name].holds == "no" and (run := known_violation(name, space.scenario((_WRITE, _READ)))):
+        scenario, seed = run.scenario, run.simulation.seed
+        conclusion = Sentence(f"guarantees.broken.{name}", breach(name, run) or {})
+    elif name == "available":
+        return {"broken": None, "runs": 0}
+    else:
+        result = search_with_progress(space, emit)
+        if (found := result.counterexample) is None:
+            return {"broken": None, "runs": result.runs}
+        scenario, seed = found.scenario, found.seed
+        conclusion = Sentence(f"check.{found.verdict.code}", found.verdict.facts)
+    return {"broken": walkthrough(scenario, seed, conclusion), "fix": _fixed(name, settings, scenario, seed)}
+
+
+def _fixed(name: PromiseName, settings: ClusterState, broken: Scenario, seed: int) -> dict[str, Any] | None:
+    """Return the cheapest fix whose run shows that it helps."""
+    plan = plan_of(broken, seed)
+    for fix in fixes(name, settings)[:FIXES_TRIED]:
+        cluster = structs.replace(broken, settings=structs.replace(broken.settings, **fix.settings))
+        run = PlannedRun(cluster, seed, plan)
+        if breach(name, run) is None and not _revives_a_failed_write(run):
+            has_failed = any(operation.outcome in ("fail", "unknown") for operation in run.operations.values())
+            conclusion = Sentence(f"guarantees.fixed.{'by_failing' if has_failed else name}")
+            return structs.asdict(fix) | {"run": walkthrough(run.scenario, seed, conclusion)}
+    return None
+
+
+def _revives_a_failed_write(run: PlannedRun) -> bool:
+    """Return True if the first write fails, but wins in the end. That's allowed, but looks just like the problem."""
+    first, *later = run.operations.values()
+    was_replaced = any(operation.type == "write" and operation.outcome == "ok" for operation in later)
+    return first.outcome != "ok" and was_replaced and later[-1].write == first.write

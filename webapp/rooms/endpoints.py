@@ -1,0 +1,166 @@
+"""Endpoints about runs: their changes, logs, and histories, the data inside a node, and what can go wrong in them."""
+
+from typing import Annotated
+
+from msgspec import Meta, structs
+
+from engine.changes import ClusterState
+from engine.checks.promises import PromiseName, promises, replies
+from engine.cluster.configuration import check_settings
+from engine.outcomes import Refused
+from engine.settings import Count, Settings
+from engine.simulation import SEED_MAX
+from engine.units import SECOND, Us
+from webapp.rooms.figure import FigureRequest
+from webapp.rooms.jobs import (
+    BreakPromise,
+    ExportOperations,
+    FindCounterexample,
+    InspectNode,
+    PredictStaleness,
+    StreamFigure,
+    StreamHistory,
+    StreamPackedHistory,
+)
+from webapp.rooms.protocol import Moment
+from webapp.rooms.run import WORK_MAX
+from webapp.rooms.scenarios import row_of
+from webapp.server.endpoints import ApiCall, Arguments, Attachment, JobStream, parse_json, posted_job
+from webapp.server.jobs import Job
+from webapp.store.log_file import write_log
+
+# Without new commands, a run has nothing new to show after this time.
+UNTIL_MAX_US: Us = 3600 * SECOND
+TRIALS_MAX = 1_000_000
+MAP_NODES_MAX = 9
+PACKED_BYTES_MAX = 1_000_000
+
+Seq = Annotated[int, Meta(ge=0, le=2**31)]
+Seed = Annotated[int, Meta(ge=0, le=SEED_MAX)]
+Copies = Annotated[int, Meta(ge=1, le=MAP_NODES_MAX)]
+
+
+class HistoryArguments(Arguments, frozen=True):
+    seq: Seq | None = None
+    until: Moment | None = None
+
+
+class ScenarioArguments(Arguments, frozen=True):
+    seed: Seed = 1
+    until: Annotated[int, Meta(ge=0, le=UNTIL_MAX_US)] | None = None
+
+
+class UntilArguments(Arguments, frozen=True):
+    until: Moment | None = None
+
+
+class InspectArguments(Arguments, frozen=True):
+    node: Annotated[str, Meta(max_length=32)]
+    seq: Seq | None = None
+    at_us: Moment | None = None
+
+
+class StalenessArguments(Arguments, frozen=True):
+    latency: Annotated[str, Meta(max_length=32)] = "LNKD-DISK"
+    n: Copies = 3
+    r: Copies = 1
+    w: Copies = 1
+    trials: Annotated[int, Meta(ge=1, le=TRIALS_MAX)] = 100_000
+    seed: Seed = 1
+    room: Annotated[str, Meta(max_length=32)] | None = None
+
+
+def room_history(call: ApiCall, asked: HistoryArguments, room: str) -> JobStream:
+    """Stream all changes of a room's run, one per line."""
+    return JobStream(lambda: StreamHistory(*call.log(room, asked.until), asked.seq), _is_short(call, room))
+
+
+def scenario_history(_call: ApiCall, asked: ScenarioArguments, name: str) -> JobStream:
+    """Stream a scenario's run without creating a room. By default, it ends with the scenario."""
+    row = row_of(name, asked.seed, asked.until)
+    return JobStream(lambda: StreamHistory(row, []), is_short=asked.until is None)
+
+
+def packed_history(call: ApiCall, _asked: Arguments) -> JobStream:
+    """Stream the run of a packed log from the request body."""
+    packed = call.body(PACKED_BYTES_MAX, Refused("too_long", "packed", max=WORK_MAX)).decode(errors="replace")
+    return JobStream(lambda: StreamPackedHistory(packed.strip()), is_short=True)
+
+
+def figure(call: ApiCall, _: Arguments) -> JobStream:
+    """Stream the run of an embedded cluster, with the reader's commands."""
+    request = parse_json(call.body(PACKED_BYTES_MAX, Refused("too_long", "run", max=WORK_MAX)), FigureRequest)
+    return JobStream(lambda: StreamFigure(request), is_short=True)
+
+
+def log_file(call: ApiCall, asked: UntilArguments, room: str) -> Attachment:
+    """Return a room's log for ``quorumscope run``."""
+    return Attachment(f"{room}.log.jsonl", b"".join(write_log(*call.log(room, asked.until))))
+
+
+def original_log_file(call: ApiCall, _asked: Arguments, room: str) -> Attachment:
+    """Return a room's original log from an older version, in case this version can't replay all of it."""
+    row, entries = call.log(room)
+    return Attachment(f"{room}.original.jsonl", call.rooms.originals(room) or b"".join(write_log(row, entries)))
+
+
+def operations_file(call: ApiCall, asked: UntilArguments, room: str) -> Attachment:
+    """Return a room's history for ``quorumscope check``."""
+    job = JobStream(lambda: ExportOperations(*call.log(room, asked.until)), _is_short(call, room))
+    return Attachment(f"{room}.operations.jsonl", call.result(job)["history"].encode())
+
+
+def inspect(call: ApiCall, asked: InspectArguments, room: str) -> object:
+    """Return the data inside a node, now or at an earlier moment."""
+    is_short = _is_short(call, room)
+    job = JobStream(lambda: InspectNode(*call.log(room, asked.at_us), asked.node, asked.seq), is_short)
+    return call.result(job)["inspection"]
+
+
+def staleness(call: ApiCall, asked: StalenessArguments) -> JobStream:
+    """Predict how stale reads are. With a room, also measure its actual reads."""
+
+    def job() -> Job:
+        row, entries = call.log(asked.room) if asked.room is not None else (None, [])
+        return PredictStaleness(asked.latency, asked.n, asked.r, asked.w, asked.trials, asked.seed, row, entries)
+
+    return JobStream(job)
+
+
+def _is_short(call: ApiCall, room: str) -> bool:
+    """Return True if a room is known to replay in a few seconds at most."""
+    return call.rooms.is_loaded(room) and call.rooms.look_at(room).work <= WORK_MAX
+
+
+class ClusterArguments(Settings, frozen=True, kw_only=True, forbid_unknown_fields=True):
+    """A cluster's settings. By default, it has n nodes."""
+
+    nodes: Count | None = None
+
+
+class CounterexampleArguments(ClusterArguments, frozen=True, kw_only=True):
+    promise: PromiseName
+
+
+def guarantees(_call: ApiCall, asked: ClusterArguments) -> dict[str, object]:
+    """Return the rows of the card, and how many replies a read waits for."""
+    settings = _checked(asked)
+    return {"promises": list(promises(settings).values()), "replies": replies(settings)}
+
+
+def counterexample(_call: ApiCall, asked: CounterexampleArguments) -> JobStream:
+    """Stream the search for a run that breaks one promise of the card."""
+    job = BreakPromise(asked.promise, _checked(asked))
+    return JobStream(lambda: job)
+
+
+def search(call: ApiCall, _asked: Arguments) -> JobStream:
+    """Stream the search that the request body describes."""
+    return posted_job(call, FindCounterexample)
+
+
+def _checked(asked: ClusterArguments) -> ClusterState:
+    fields = {name: value for name, value in structs.asdict(asked).items() if name in Settings.__struct_fields__}
+    settings = ClusterState(nodes=asked.nodes or asked.n, overlap=asked.w + asked.r > asked.n, **fields)
+    check_settings(settings)
+    return settings

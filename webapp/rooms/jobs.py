@@ -1,0 +1,215 @@
+"""The slow work about runs: replays, searches, and staleness predictions."""
+
+from bisect import bisect_left, insort
+from collections.abc import Iterable, Sequence
+from typing import Annotated
+
+from msgspec import Meta
+
+from engine.changes import Change, ClusterState
+from engine.checks import from_changes, to_json
+from engine.checks.promises import PromiseName
+from engine.checks.staleness import read_staleness
+from engine.counterexamples import SearchSpace
+from engine.outcomes import Refused
+from engine.units import Us
+from webapp.rooms import replay
+from webapp.rooms.figure import FigureRequest, figure_log
+from webapp.rooms.figure_options import parse_options
+from webapp.rooms.link_codec import blaming_lines, pack, unpack
+from webapp.rooms.run import WORK_MAX, Run
+from webapp.rooms.scenarios import log_of
+from webapp.rooms.searching import SEARCH_FAULTS_MAX, SEARCH_RUNS_MAX, search_with_progress
+from webapp.server.jobs import Answer, Emit, Job
+from webapp.store.log_store import Entry, RoomRow
+
+# The map shows its values as colors, so it needs fewer trials.
+MAP_TRIALS_MAX = 50_000
+# The most trials times replicas without numpy. That takes a browser a few seconds.
+PLAIN_SAMPLES_MAX = 60_000
+
+
+class StreamHistory(Job, frozen=True):
+    """Return all changes of a run: the log entries up to ``seq``, then everything until the room's current time."""
+
+    row: RoomRow
+    entries: list[Entry]
+    seq: int | None = None
+
+    def run(self, emit: Emit) -> Answer:
+        return _replay(self.row, self.entries, emit, self.seq)
+
+
+class StreamPackedHistory(Job, frozen=True):
+    """Return all changes of the run in a packed log."""
+
+    packed: str
+
+    def run(self, emit: Emit) -> Answer:
+        row, entries = unpack(self.packed)
+        with blaming_lines(entries) as numbered:
+            return _replay(row, numbered, emit, work_max=WORK_MAX)
+
+
+class StreamFigure(Job, frozen=True):
+    """Return all changes of an embedded cluster, then its checked ``options``, and the ``packed`` log for a copy."""
+
+    request: FigureRequest
+
+    def run(self, emit: Emit) -> Answer:
+        options = parse_options(self.request.options)
+        row, entries = figure_log(options, self.request.moves)
+        with blaming_lines(entries) as numbered:
+            ending = _replay(row, numbered, emit, work_max=WORK_MAX)
+        is_built_in = row.scenario == options.scenario and not entries
+        return ending | {"options": options, "packed": None if is_built_in else pack(row, entries)}
+
+
+class ExportOperations(Job, frozen=True):
+    """Return the operations of a run as a history for the consistency check."""
+
+    row: RoomRow
+    entries: list[Entry]
+
+    def run(self, emit: Emit) -> Answer:
+        operations = from_changes(replay.stream(self.row, self.entries))
+        return {"history": to_json(self.row.id, operations).decode()}
+
+
+class InspectNode(Job, frozen=True):
+    """Return the data inside a node after the log entries up to ``seq``, at the room's current time."""
+
+    row: RoomRow
+    entries: list[Entry]
+    node: str
+    seq: int | None = None
+
+    def run(self, emit: Emit) -> Answer:
+        run = replay.replay(self.row, self.entries, self.seq)
+        return {"inspection": run.first.simulation.inspect(self.node)}
+
+
+class PredictStaleness(Job, frozen=True):
+    """Predict how stale reads are: a curve for r and w, and a map of all their combinations.
+
+    With a ``row``, also measure the reads in that room.
+    """
+
+    latency: str
+    n: int
+    r: int
+    w: int
+    trials: int
+    seed: int = 1
+    row: RoomRow | None = None
+    entries: Sequence[Entry] = ()
+
+    def run(self, emit: Emit) -> Answer:
+        # Importing numpy takes longer than most jobs, so only this one does it.
+        from engine.pbs import HAS_NUMPY, cells, checked, staleness
+
+        try:
+            checked(self.latency, self.n, self.r, self.w, self.trials, self.seed)
+        except Refused as refused:
+            field = "latency" if refused.field == "profile" else refused.field
+            raise Refused(refused.code, field, **refused.facts) from None
+        trials = self.trials if HAS_NUMPY else min(self.trials, PLAIN_SAMPLES_MAX // self.n)
+        map_trials = min(trials, MAP_TRIALS_MAX)
+        total = trials + map_trials
+        done = 0
+
+        def progress(count: int) -> None:
+            nonlocal done
+            done += count
+            emit({"progress": round(done / total, 4)})
+
+        # Start with the map: it's fast, and already gives a rough answer.
+        for cell in cells(self.latency, n=self.n, trials=map_trials, seed=self.seed, progress=progress):
+            emit({"cells": [cell]})
+        found = staleness(
+            self.latency, n=self.n, r=self.r, w=self.w, trials=trials, seed=self.seed, at_ms=None, progress=progress
+        )
+        emit(
+            {
+                "curve": [(float(at), share, found.margin[at]) for at, share in found.consistent_at.items()],
+                "t_visibility_ms": found.t_visibility_ms,
+                "read_ms": found.read_ms,
+                "write_ms": found.write_ms,
+            }
+        )
+        if self.row is not None:
+            emit({"measured": _measured(replay.stream(self.row, self.entries))})
+        return {}
+
+
+class FindCounterexample(Job, frozen=True, forbid_unknown_fields=True):
+    """Search for the run with the fewest faults that violates a guarantee."""
+
+    space: SearchSpace
+    faults_max: Annotated[int, Meta(ge=0, le=SEARCH_FAULTS_MAX)] = SEARCH_FAULTS_MAX
+    runs_max: Annotated[int, Meta(ge=1, le=SEARCH_RUNS_MAX)] = SEARCH_RUNS_MAX
+
+    def run(self, emit: Emit) -> Answer:
+        result = search_with_progress(self.space, emit, self.faults_max, self.runs_max)
+        answer: Answer = {"status": result.status, "runs": result.runs, "depth": result.depth}
+        if found := result.counterexample:
+            answer |= {
+                "faults": found.faults,
+                "verdict": found.verdict,
+                "packed": pack(*log_of(found.scenario, found.seed)),
+            }
+        return answer
+
+
+class BreakPromise(Job, frozen=True):
+    """Show how a promise of the guarantees card fails with these settings, and how to fix it."""
+
+    promise: PromiseName
+    settings: ClusterState
+
+    def run(self, emit: Emit) -> Answer:
+        # Without a server, every import delays the first picture.
+        from webapp.rooms.counterexamples import break_promise
+
+        return break_promise(self.promise, self.settings, emit)
+
+
+def _replay(
+    row: RoomRow, entries: Iterable[Entry], emit: Emit, seq: int | None = None, work_max: int | None = None
+) -> Answer:
+    run = Run(row)
+    for changes, twin in replay.run_of(row, entries, seq, run=run, work_max=work_max):
+        emit({"changes": changes, "twin": twin})
+    return {
+        "digest": run.digest(),
+        "at_us": run.now_us,
+        "pace": run.pace,
+        "scenario": run.scenario.name,
+        "title": run.scenario.title,
+        "seed": run.first.simulation.seed,
+        "stopped": run.stopped,
+    }
+
+
+def _measured(changes: Iterable[Change]) -> list[Answer]:
+    """Judge each read that follows an acknowledged write.
+
+    Returns:
+        The time between the acknowledgment and the read, and whether the read was fresh.
+    """
+    changes = list(changes)
+    # Version vectors have no total order.
+    ordered = not any(isinstance(c.fields, ClusterState) and c.fields.versions == "vector" for c in changes)
+    history = from_changes(changes)
+    start_us = {operation.id: operation.start_us for operation in history}
+    ends_us: dict[str, list[Us]] = {}
+    for operation in history:
+        if operation.kind == "write" and operation.end_us is not None:
+            insort(ends_us.setdefault(operation.key, []), operation.end_us)
+    measured: list[Answer] = []
+    for read in read_staleness(history, by_version=ordered):
+        before = ends_us.get(read.key, [])
+        if count := bisect_left(before, start_us[read.read]):
+            since_us = start_us[read.read] - before[count - 1]
+            measured.append({"since_us": since_us, "fresh": read.versions == 0, "read": read.read})
+    return measured

@@ -1,0 +1,85 @@
+"""Limits for memory: for large requests and responses on their way, and for the whole process."""
+
+import gc
+import resource
+import sys
+import time
+from collections import Counter
+
+from prometheus_client import ProcessCollector
+
+from engine.outcomes import Refused
+from webapp.server.limits import network
+from webapp.server.turns import RETRY_S
+
+# The limit for connections is enough for anything up to this size.
+SMALL_BYTES = 16_000
+BYTES_OF_ADDRESS_MAX = 24_000_000
+BYTES_MAX = 48_000_000
+# Something large needs this many times its size in free space. So there's still room for smaller things after it.
+_MARGIN = 3
+
+# An exception can keep a finished request in a reference cycle, and Python's collector counts objects, not bytes. So
+# collect after this many. If that takes longer than is harmless, wait ten times as long before the next one.
+GARBAGE_BYTES_MAX = 24_000_000
+_HARMLESS_S = 0.1
+_COLLECTIONS_APART = 10
+
+_process = ProcessCollector(registry=None)
+
+
+class Buffers:
+    """The bytes of all large requests and responses that are in memory, by address."""
+
+    def __init__(self) -> None:
+        self._held: Counter[str] = Counter()
+        self._total = 0
+        self._garbage = 0
+        self._next_collection_s = 0.0
+
+    def change(self, address: str, before: int, after: int) -> None:
+        """Change the size of a connection's buffer. Raises Refused("busy") if it can't grow that much."""
+        before, after = (size if size > SMALL_BYTES else 0 for size in (before, after))
+        if before == after:
+            return
+        who = network(address)
+        own, total = self._held[who] - before, self._total - before
+        is_full = (own and own + _MARGIN * after > BYTES_OF_ADDRESS_MAX) or total + _MARGIN * after > BYTES_MAX
+        if after > before and ((total and is_full) or not self._collect_garbage()):
+            raise Refused("busy", retry_s=RETRY_S)
+        self._garbage += max(0, before - after)
+        self._held[who], self._total = own + after, total + after
+        if not self._held[who]:
+            del self._held[who]
+
+    def _collect_garbage(self) -> bool:
+        """Free what earlier buffers may have left behind, if that's much. Return False if it has to wait."""
+        if self._garbage > GARBAGE_BYTES_MAX and time.monotonic() >= self._next_collection_s:
+            began_s = time.process_time()
+            gc.collect()
+            took_s = time.process_time() - began_s
+            self._garbage = 0
+            self._next_collection_s = time.monotonic() + _COLLECTIONS_APART * (took_s - _HARMLESS_S)
+        return self._garbage <= GARBAGE_BYTES_MAX
+
+
+class Buffer:
+    """What the server holds for one request or WebSocket."""
+
+    def __init__(self, buffers: Buffers, address: str) -> None:
+        self._buffers = buffers
+        self._address = address
+        self.size = 0
+
+    def resize(self, size: int) -> None:
+        """Raises Refused("busy") if there's no room for this many bytes. Resize it to 0 in the end."""
+        self._buffers.change(self._address, self.size, size)
+        self.size = size
+
+
+def resident_bytes() -> float:
+    """Return the memory of this process. Except on Linux, it's the most that the process has ever needed."""
+    for metric in _process.collect():
+        if metric.name == "process_resident_memory_bytes":
+            return metric.samples[0].value
+    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * (1 if sys.platform == "darwin" else 1_024)

@@ -1,0 +1,55 @@
+"""Render pages, and the page for errors."""
+
+from typing import Any
+
+from flask import render_template, request
+from werkzeug.exceptions import HTTPException
+
+from engine.outcomes import Refused
+from webapp import __version__
+from webapp.i18n.catalog import sentence
+from webapp.i18n.languages import spoken
+from webapp.rooms.commands import SPEED_DEFAULT, SPEED_MAX, SPEED_MIN
+from webapp.server.responses import retry_after, status
+from webapp.server.static_files import assets
+
+# While ``webapp.static_site`` renders a page, the WSGI environment has what the templates need under this name.
+SERVERLESS = "quorumscope.serverless"
+
+# The server sends whole codes with these first parts, so a page may need them even if no script names them.
+SERVER_TOPICS = {"challenges", "check", "guarantees", "note", "walkthrough"}
+
+
+def page(template: str, entry: str, boot: dict[str, Any], **more: Any) -> str:
+    """Render a page with the initial data for its scripts. Browsers load all ``modules`` in parallel."""
+    words, serverless = spoken().words, request.environ.get(SERVERLESS)
+    # Without a server, all pages share one script that has the words.
+    topics = () if serverless else assets.topics(entry) | SERVER_TOPICS
+    boot |= {
+        "speed": {"min": SPEED_MIN, "max": SPEED_MAX, "default": SPEED_DEFAULT},
+        "words": {code: text for code, text in words.items() if code.partition(".")[0] in topics},
+        "version": __version__,
+    }
+    modules = assets.modules(entry)
+    return render_template(
+        template, boot=boot, words=words, version=__version__, modules=modules, serverless=serverless, **more
+    )
+
+
+def failed(error: HTTPException) -> tuple[str, int]:
+    code = error.code or 500
+    known = spoken().words.get(f"page.{code}")
+    return _message(known or sentence("page.other", {"code": code}, spoken()), code)
+
+
+def refused_page(refused: Refused) -> tuple[str, int, dict[str, str]]:
+    """Show an error page, for example if a URL doesn't exist or has invalid parameters."""
+    key = "page.404" if refused.code == "unknown_room" else f"page.{refused.code}"
+    if key not in spoken().words:
+        key = f"refused.{refused.code}"
+    text = sentence(key, refused.facts | {"field": refused.field or "?"}, spoken())
+    return *_message(text, status(refused)), retry_after(refused)
+
+
+def _message(text: str, status: int) -> tuple[str, int]:
+    return render_template("server/error.html", words=spoken().words, text=text, modules=()), status

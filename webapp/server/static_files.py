@@ -1,0 +1,200 @@
+"""Serve static files. Their URLs change with the content, so browsers can cache them forever.
+
+A page needs more than 80 of them, and a whole class may open it within a minute. So ``StaticCache`` answers most
+requests from memory, before any other code handles them.
+"""
+
+import hashlib
+import os
+import re
+import time
+from collections.abc import Iterable
+from pathlib import Path
+from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
+
+from flask import Flask, Response, g, send_from_directory, url_for
+from flask_compress import Compress
+
+from webapp.paths import STATIC
+
+# Matches the imports of a module. Those in comments don't match, because they don't start a line.
+_IMPORT = re.compile(r"""^(?:import(?:[\s\w*{},$]+from)?|export[\s\w*{},$]+from)\s*["']([^"']+)["']""", re.M)
+# Also matches modules that are loaded on demand, but not types: ``import("./app.js").Boot``.
+_ANY_IMPORT = re.compile(rf"""{_IMPORT.pattern}|\bimport\("([^"]+)"\)(?!\.[A-Z])""", re.M)
+# Matches the first part of a text's code: "share.copy", or `note.${code}`.
+_TOPIC = re.compile(r"""["`](\w+)\.""")
+
+PREFIX = "/static/"
+
+FOREVER = f"public, max-age={365 * 24 * 3600}, immutable"
+
+# Streams of lines aren't compressed, because each line must be sent immediately (see webapp.server.responses).
+_COMPRESSED = ("text/html", "text/css", "text/javascript", "application/json", "image/svg+xml", "text/plain")
+
+# Browsers use only a few different values of ``Accept-Encoding``. Responses for others aren't cached.
+ENCODINGS_MAX = 6
+
+# How often to check whether files have changed, at most. A page asks many times.
+LOOK_EVERY_S = 0.2
+
+# With one of these, the request isn't for the whole file.
+_PARTIAL = ("HTTP_RANGE", "HTTP_IF_RANGE", "QUERY_STRING")
+
+
+class Assets:
+    """The files of a folder. Results are cached until a file changes."""
+
+    def __init__(self, folder: Path, look_every_s: float = LOOK_EVERY_S) -> None:
+        self._folder = folder
+        self._look_every_s = look_every_s
+        self._looked_s = -look_every_s
+        self._seen: tuple[tuple[str, int, int], ...] = ()
+        self._version = ""
+        self._modules: dict[str, list[str]] = {}
+        self._topics: dict[str, set[str]] = {}
+
+    def version(self) -> str:
+        """Return a hash of all files."""
+        self._look()
+        return self._version
+
+    def modules(self, entry: str) -> list[str]:
+        """Return the paths of a module and everything it imports, directly or indirectly."""
+        self._look()
+        if entry not in self._modules:
+            self._modules[entry] = self._imported(entry, _IMPORT)
+        return self._modules[entry]
+
+    def topics(self, entry: str) -> set[str]:
+        """Return the first parts of the text codes that a module names, or any module that it may ever load."""
+        self._look()
+        if entry not in self._topics:
+            texts = [(self._folder / name).read_text(encoding="utf-8") for name in self._imported(entry, _ANY_IMPORT)]
+            self._topics[entry] = {topic for text in texts for topic in _TOPIC.findall(text)}
+        return self._topics[entry]
+
+    def libraries(self) -> dict[str, str]:
+        """Return the installed libraries in ``vendor`` by their import names."""
+        self._look()
+        files = (name for name, _, _ in self._seen if name.startswith("vendor/") and name.endswith(".js"))
+        return {name.removeprefix("vendor/").removesuffix(".js"): name for name in files}
+
+    def has(self, name: str) -> bool:
+        """Return True if the folder contains a file with exactly this path."""
+        self._look()
+        return any(name == seen for seen, _, _ in self._seen)
+
+    def _look(self) -> None:
+        now_s = time.monotonic()
+        if now_s - self._looked_s < self._look_every_s:
+            return
+        self._looked_s = now_s
+        seen = tuple(_stamps(str(self._folder), ""))
+        if seen != self._seen:
+            content = hashlib.sha256()
+            for name, _, _ in seen:
+                content.update(name.encode() + b"\0" + (self._folder / name).read_bytes() + b"\0")
+            self._seen, self._version, self._modules, self._topics = seen, content.hexdigest()[:12], {}, {}
+
+    def _imported(self, entry: str, imports: re.Pattern[str]) -> list[str]:
+        found: list[str] = []
+        left, libraries = [entry], self.libraries()
+        while left:
+            name = left.pop(0)
+            file = self._folder / name
+            if name in found or not file.is_file():
+                continue
+            found.append(name)
+            for target in map("".join, imports.findall(file.read_text(encoding="utf-8"))):
+                if target.startswith("."):
+                    left.append(os.path.normpath(Path(name).parent / target))
+                elif target in libraries:
+                    left.append(libraries[target])
+        return found
+
+
+def _stamps(folder: str, prefix: str) -> list[tuple[str, int, int]]:
+    """Return the path, modification time, and size of every file below a folder."""
+    found: list[tuple[str, int, int]] = []
+    with os.scandir(folder) as entries:
+        for entry in sorted(entries, key=lambda entry: entry.name):
+            if entry.is_dir():
+                found += _stamps(entry.path, f"{prefix}{entry.name}/")
+            else:
+                status = entry.stat()
+                found.append((prefix + entry.name, status.st_mtime_ns, status.st_size))
+    return found
+
+
+assets = Assets(STATIC)
+
+
+def _version() -> str:
+    """Return the current version. Look it up once per request, because a page links to many files."""
+    if "assets_version" not in g:
+        g.assets_version = assets.version()
+    return g.assets_version
+
+
+def serve_assets(app: Flask) -> None:
+    """Serve the files as the endpoint ``static``, and compress responses where it helps."""
+
+    def static(version: str, filename: str) -> Response:
+        response = send_from_directory(STATIC, filename, conditional=False)
+        # Read the whole file, so that it can be compressed and cached.
+        response.direct_passthrough = False
+        response.make_sequence()
+        response.headers["Cache-Control"] = FOREVER if version == _version() else "no-cache"
+        return response
+
+    app.add_url_rule(f"{PREFIX}<version>/<path:filename>", endpoint="static", view_func=static)
+
+    @app.url_defaults
+    def add_version(endpoint: str, values: dict[str, object]) -> None:
+        if endpoint == "static":
+            values.setdefault("version", _version())
+
+    @app.context_processor
+    def add_libraries() -> dict[str, dict[str, str]]:
+        return {"libraries": {name: url_for("static", filename=file) for name, file in assets.libraries().items()}}
+
+    app.config |= {
+        "COMPRESS_MIMETYPES": list(_COMPRESSED),
+        "COMPRESS_ALGORITHM": ["br", "gzip"],
+        "COMPRESS_BR_LEVEL": 5,
+    }
+    Compress(app)
+
+
+class StaticCache:
+    """Middleware that caches responses that never change."""
+
+    def __init__(self, app: WSGIApplication, assets: Assets) -> None:
+        self._app = app
+        self._assets = assets
+        self._version = ""
+        # Status, headers, and content, by ``Accept-Encoding`` and path.
+        self._cached: dict[str, dict[str, tuple[str, list[tuple[str, str]], bytes]]] = {}
+
+    def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        path = environ.get("PATH_INFO", "")
+        if not path.startswith(PREFIX) or environ["REQUEST_METHOD"] != "GET" or any(map(environ.get, _PARTIAL)):
+            return self._app(environ, start_response)
+        encodings = environ.get("HTTP_ACCEPT_ENCODING", "")
+        answer = self._cached.get(encodings, {}).get(path)
+        if answer is None:
+            response = Response.from_app(self._app, environ, buffered=True)
+            answer = response.status, response.headers.to_wsgi_list(), response.get_data()
+            if response.status_code == 200 and response.cache_control.immutable:
+                self._add(path, encodings, answer)
+        status, headers, content = answer
+        start_response(status, headers)
+        return [content]
+
+    def _add(self, path: str, encodings: str, answer: tuple[str, list[tuple[str, str]], bytes]) -> None:
+        version, _, name = path.removeprefix(PREFIX).partition("/")
+        if version != self._version:
+            self._version, self._cached = version, {}
+        # Cache only the normal form of a path, because there are countless ways to write it.
+        if self._assets.has(name) and (encodings in self._cached or len(self._cached) < ENCODINGS_MAX):
+            self._cached.setdefault(encodings, {})[path] = answer

@@ -1,0 +1,97 @@
+"""The server's own URLs: for proxies, monitoring, and the operator, and the files that run Python in a browser."""
+
+import gc
+import resource
+from typing import Any
+
+from flask import Blueprint, Flask, Response, abort, request, send_from_directory
+from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
+
+from engine.outcomes import Refused
+from webapp import __version__
+from webapp.paths import DOCTOR
+from webapp.server import responses
+from webapp.server.health import VALID_S, Diagnosis
+from webapp.server.logs import changed_settings
+from webapp.server.metrics import PREFIX, Metrics
+from webapp.server.request_context import site
+from webapp.server.static_files import FOREVER
+
+operation = Blueprint("operation", __name__)
+
+
+def count_refusals(app: Flask, metrics: Metrics) -> None:
+    """Count refused HTTP requests. The sockets count their own."""
+    handle = app.handle_user_exception
+
+    def counted(error: Exception) -> Any:
+        if isinstance(error, Refused):
+            metrics.refused(error.code)
+        return handle(error)
+
+    app.handle_user_exception = counted  # type: ignore[method-assign, assignment]
+
+
+@operation.after_request
+def fresh(response: Response) -> Response:
+    response.headers["Cache-Control"] = "no-store"
+    return response
+
+
+@operation.get("/healthz")
+def healthz() -> Response:
+    """Report that the process responds. It checks nothing else: if this fails, restart the server."""
+    return responses.json({"alive": True})
+
+
+@operation.get("/readyz")
+def readyz() -> Response:
+    """Report whether the server is ready for visitors."""
+    faults = site().health.faults()
+    response = responses.json({"ready": not faults, "faults": faults})
+    response.status_code = 503 if faults else 200
+    return response
+
+
+@operation.get("/metrics")
+def metrics() -> Response:
+    """Return the metrics if QUORUMSCOPE_METRICS is on."""
+    if site().settings.metrics == "off":
+        abort(404)
+    text = generate_latest(site().metrics.registry)
+    if request.args.get("greenlets") == "1":
+        text += f"# TYPE {PREFIX}greenlets gauge\n{PREFIX}greenlets {_greenlets()}\n".encode()
+    return Response(text, content_type=CONTENT_TYPE_LATEST)
+
+
+@operation.get(DOCTOR)
+def doctor() -> Response:
+    """Answer `quorumscope doctor`, which knows the site's secret. Others get 404."""
+    if not site().doctor.validate(request.headers.get("Authorization", "").removeprefix("Bearer "), VALID_S):
+        abort(404)
+    forwarded = request.headers.get("X-Forwarded-For", "").split(",")
+    addresses = [address for entry in forwarded if (address := entry.strip())]
+    open_files, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
+    host, settings = request.headers.get("Host", ""), changed_settings(site().settings)
+    return responses.json(Diagnosis(__version__, host, addresses, open_files, settings))
+
+
+def _greenlets() -> int:
+    """Return the number of active greenlets. This scans all objects in memory, so it's slow."""
+    from greenlet import greenlet
+
+    return sum(isinstance(thing, greenlet) and not thing.dead for thing in gc.get_objects())
+
+
+runtime_files = Blueprint("runtime_files", __name__)
+
+
+@runtime_files.get("/python/<version>/<name>")
+def runtime_file(version: str, name: str) -> Response:
+    """Send one of the runtime's files. They are stored compressed, and every browser accepts gzip."""
+    folder = site().runtime
+    if folder is None or folder.name != version:
+        abort(404)
+    response = send_from_directory(folder, f"{name}.gz", download_name=name, conditional=False)
+    response.headers.update({"Content-Encoding": "gzip", "Cache-Control": FOREVER})
+    return response

@@ -1,1 +1,0 @@
-"""Let viewers watch a class from other workers, through Redis."""

@@ -1,1 +1,0 @@
-"""The messages between browser and server: their types, encoding, and error codes."""
