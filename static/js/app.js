@@ -41,7 +41,7 @@
  *
  * @typedef {object} LessonStep
  * @property {string} id
- * @property {"claim" | "predict" | "do" | "number" | "change" | "why" | "keep" | "puzzle"} kind
+ * @property {"claim" | "predict" | "do" | "number" | "change" | "why" | "puzzle"} kind
  * @property {string[]} controls controls that the step introduces (`data-control`)
  * @property {string[]} tasks IDs of goals
  * @property {string | null} [proof] the goal that settles a prediction
@@ -57,7 +57,6 @@
  * @property {RoomCommand[]} solution
  * @property {number} actions how many of them the puzzle allows
  * @property {string[]} choices
- * @property {string | null} right
  * @property {"stage" | "spacetime" | "both" | null} view
  * @property {string | null} select a goal: the page selects what reached it
  * @property {boolean} show whether the engine can play it

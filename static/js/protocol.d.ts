@@ -864,7 +864,6 @@ export interface AgendaItem {
  * The answer to `open`, `join`, `resync`, `fork`, `copy`, `unpack`, and `lesson`.
  *
  * If `stopped` is set, the room is from an older version, and only the part of its log up to there could be replayed.
- * To get the complete log, request `GET /r/<room>/original.jsonl`.
  */
 export interface Joined {
   readonly room: string;

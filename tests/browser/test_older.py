@@ -1,75 +1,64 @@
-"""A notice says where the replay of an older version's log stops, and offers the original log."""
+"""A notice says where the replay of an older version's log stops."""
 
+import sys
 from collections.abc import Iterator
-from pathlib import Path
+from contextlib import closing
 
 import pytest
-from playwright.sync_api import Page, expect
+from msgspec.structs import replace
+from playwright.sync_api import expect
 
 from tests.browser.conftest import DESKTOP, PHONE, Open, live
 from tests.support.browser.axe import check_accessible
-from tests.support.http_client import fetch
 from tests.support.server import Server
-from tests.webapp.store.test_migrations import old_file
-from tests.webapp.store.test_older import OWNER
+from tests.webapp.store.test_older import ENTRIES, ROW
+from webapp.store.opening import open_file
+from webapp.store.sql_logs import SqlLogStore
 
 pytestmark = pytest.mark.browser
 
-EXPORT = """key =>
-  fetch("/classes/v6-class/export", { headers: { Authorization: `Bearer ${key}` } }).then((answer) => answer.json())
+# No older version can be replayed yet. So add one, as the next version will, in the server and its jobs.
+SUPPORT = f"""
+from engine.commands import Configure
+from webapp.rooms.scenarios import OLDER_DEFAULTS
+OLDER_DEFAULTS[{ROW.engine_version}] = Configure()
 """
 
-TOLD = "Its replay stops at 100.0 ms, because this version refuses the next command, “promote”: n4 is still joining."
+NOTICE = "Its replay stops at 150.0 ms, because this version refuses the next command, “crash”: n1 is"
 
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
-    """A server with data from version 0.6.0."""
-    folder = tmp_path_factory.mktemp("data")
-    old_file(folder, 5)
-    with Server(folder) as server:
+    """A server with rooms of the previous engine version."""
+    folder, code = tmp_path_factory.mktemp("data"), tmp_path_factory.mktemp("code")
+    (code / "sitecustomize.py").write_text(SUPPORT)
+    with closing(SqlLogStore(open_file(folder / "rooms.sqlite3"))) as store:
+        store.create(replace(ROW, id="old-stopped"), ENTRIES)
+        store.create(replace(ROW, id="old-complete"), ENTRIES[:2])
+        store.create(replace(ROW, id="old-recording", is_recording=True), ENTRIES)
+    server = Server(folder, PYTHONPATH=str(code))
+    server.command = [sys.executable, "-m", "quorumscope", "serve"]
+    with server:
         yield server
 
 
-def download(page: Page) -> list[str]:
-    with page.expect_download() as started:
-        page.get_by_role("button", name="Download original log").click()
-    return Path(started.value.path()).read_text().splitlines()
-
-
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("viewport", "scheme"), [(PHONE, "dark"), pytest.param(DESKTOP, "light", marks=pytest.mark.long)]
-)
+@pytest.mark.parametrize(("viewport", "scheme"), [(PHONE, "dark"), (DESKTOP, "light")])
 def test_an_old_room_says_where_its_replay_stops(site: Server, open_page: Open, viewport: dict, scheme: str) -> None:
-    page = open_page(f"{site.address}r/v6-stopped", viewport, scheme)
+    page = open_page(f"{site.address}r/old-stopped", viewport, scheme)
     notice = page.locator(".notice")
-    expect(notice).to_contain_text(TOLD)
+    expect(notice).to_contain_text(NOTICE)
     check_accessible(page)
-    log = download(page)
-    assert len(log) == 1 + 6, "the header and all six commands"
-    assert '{"type":"write","client":"A","key":"x","value":"pear"}' in log[5]
     page.get_by_role("button", name="Dismiss").click()
     expect(notice).to_have_count(0)
     page.reload()
     live(page)
     expect(notice).to_have_count(0)
     # Rooms that replay completely show no notice. Recordings and embedded players do.
-    page.goto(f"{site.address}r/v6-first")
+    page.goto(f"{site.address}r/old-complete")
     live(page)
     expect(notice).to_have_count(0)
-    page.goto(f"{site.address}run/v6-recording")
-    expect(notice).to_contain_text(TOLD)
-    page.goto(f"{site.address}embed/v6-recording?from=100")
-    expect(page.locator("#caption")).to_contain_text(TOLD)
-
-
-def test_in_a_class_only_members_get_the_original_log(site: Server, open_page: Open) -> None:
-    page = open_page(f"{site.address}teach/v6-class#owner={OWNER}", ready=lambda page: None)
-    expect(page.locator(".notice")).to_contain_text("this version refuses the next command, “promote”")
-    log = download(page)
-    assert len(log) == 1 + 6
-    assert fetch(site, "r/v6-stage/original.jsonl").status == 403
-    exported = page.evaluate(EXPORT, OWNER)
-    (stage,) = [room for room in exported["rooms"] if room["id"] == "v6-stage"]
-    assert stage["original_log"].splitlines() == log
+    page.goto(f"{site.address}run/old-recording")
+    expect(notice).to_contain_text(NOTICE)
+    page.goto(f"{site.address}embed/old-recording?from=150")
+    expect(page.locator("#caption")).to_contain_text(NOTICE)

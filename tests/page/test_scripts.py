@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.support import ROOT
+from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
 
 HERE = Path(__file__).parent
@@ -46,8 +47,10 @@ def test_page_for_long(request: pytest.FixtureRequest, scripts: list[Path]) -> N
 
 @pytest.mark.long
 def test_site_lesson(tmp_path: Path) -> None:
-    older = ROOT / "tests" / "webapp" / "lessons" / "older"
-    with Server(tmp_path, QUORUMSCOPE_LESSONS=str(older), QUORUMSCOPE_ROOMS_MADE="1/2 seconds") as server:
+    (lessons := tmp_path / "lessons").mkdir()
+    (lessons / "17-mine.html").write_text(PROSE)
+    (lessons / "17-mine.yaml").write_text(EXPERIMENT)
+    with Server(tmp_path, QUORUMSCOPE_LESSONS=str(lessons), QUORUMSCOPE_ROOMS_MADE="1/2 seconds") as server:
         run_with(server, [SITE_LESSON])
 
 

@@ -62,7 +62,6 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("post", "/figure", NDJSON, body=FigureRequest),
     Endpoint("post", "/linearizability/check", NDJSON, body="text"),
     Endpoint("get", "/r/<room>/log.jsonl", NDJSON, runs.UntilArguments),
-    Endpoint("get", "/r/<room>/original.jsonl", NDJSON),
     Endpoint("get", "/r/<room>/operations.jsonl", NDJSON, runs.UntilArguments),
     Endpoint("get", "/r/<room>/inspect", _JSON, runs.InspectArguments),
     Endpoint("get", "/guarantees", _JSON, runs.ClusterArguments),

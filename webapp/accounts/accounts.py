@@ -80,7 +80,7 @@ class Accounts:
         fits, anew = self.passwords.check(password, None if row is None else row.password)
         if row is None or not fits:
             raise Refused("wrong_password", "password")
-        if row.closed:
+        if row.deactivated:
             raise Refused("account_closed")
         if anew is not None:
             self._stored(lambda: self._store.set_password(row.id, anew))
@@ -117,7 +117,7 @@ class Accounts:
             raise Refused("no_reset", "invitation")
         hashed = self.passwords.hashed(new)
         row = self._stored(lambda: self._store.reset_password(digest, hashed, self._wall_ms()), gone="no_reset")
-        if row.closed:
+        if row.deactivated:
             raise Refused("account_closed")
         return row
 
@@ -128,7 +128,7 @@ class Accounts:
         row = self._stored(lambda: self._store.account_of_subject(issuer, subject))
         if row is None:
             row = self._first_time(issuer, subject, name, self._invited(invitation))
-        if row.closed:
+        if row.deactivated:
             raise Refused("account_closed")
         return row
 
@@ -158,7 +158,7 @@ class Accounts:
     def signed_in(self, account_id: str, generation: int) -> AccountRow | None:
         """Return a session's account, or None if the session has ended. Raises Refused("not_stored")."""
         row = self._stored(lambda: self._store.account(account_id))
-        return row if row is not None and row.generation == generation and not row.closed else None
+        return row if row is not None and row.generation == generation and not row.deactivated else None
 
     def end_sessions(self, row: AccountRow) -> None:
         self._stored(lambda: self._store.end_sessions(row.id))

@@ -22,7 +22,7 @@ def by_code(store: ClassStore, code: str) -> str:
         raise Refused("unknown_code", "code")
     if (row := store.class_by_code(typed)) is not None:
         return row.id
-    if (row := store.class_by_old_code(typed)) is None:
+    if (row := store.class_by_replaced_code(typed)) is None:
         raise Refused("unknown_code", "code")
     raise Refused("old_code" if row.code is not None else "class_ended", "code")
 

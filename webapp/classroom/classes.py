@@ -77,7 +77,7 @@ class Classes:
         self.store = store
         self.on_lost: Callable[[list[str]], None] = lambda _sids: None
         self.on_moved: Callable[[list[str]], None] = lambda _sids: None
-        self.tokens = Tokens(store.secret("class keys"))
+        self.tokens = Tokens(store.secret("class tokens"))
         self._rooms = rooms
         self._experiments = experiments
         self._emit = emit
@@ -313,12 +313,12 @@ class Classes:
         return None
 
     def _set_stage(self, access: Access, room: str) -> None:
-        """Make a room the class cluster. Raises Refused: not_of_the_class or sealed."""
+        """Make a room the class cluster. Raises Refused: not_of_the_class or is_recording."""
         row = self._rooms.row(room)
         if row.class_id != access.class_id:
             raise Refused("not_of_the_class", "room")
-        if row.sealed:
-            raise Refused("sealed", "room")
+        if row.is_recording:
+            raise Refused("is_recording", "room")
         with self._rooms.lock:
             if self._own(access.class_id).state.stage != room:
                 self.record(access.class_id, actor(access), [events.StageChanged(room)])

@@ -134,10 +134,8 @@ class Receiver:
             raise Refused("not_your_room")
         audience.current.discard(viewer.sid)
         row = self._rooms.row(audience.stage)
-        with self._rooms.lock:
-            stopped = self._rooms.store.stopped(row.id)
         scenario = scenario_of(row.scenario)
-        return Joined(row.id, scenario.name, scenario.title, row.seed, stopped)
+        return Joined(row.id, scenario.name, scenario.title, row.seed)
 
     def update(self, update: RelayUpdate) -> None:
         """Pass an update on to the viewers."""

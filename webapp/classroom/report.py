@@ -334,5 +334,5 @@ def list_rooms(log: ClassLog, rooms: Iterable[tuple[RoomRow, str, int]]) -> list
             row.id, uses.get(row.id, "other"), row.name, groups.get(row.id), copies.get(row.id), made_at, commands
         )
         for row, made_at, commands in rooms
-        if not row.sealed
+        if not row.is_recording
     ]

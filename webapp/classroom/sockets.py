@@ -23,11 +23,11 @@ class Permission:
         access = viewer.access
         if isinstance(request, Join | Peek | Copy):
             row = self._rooms.row(request.room)
-            if row.class_id is not None and not row.sealed and row.class_id != viewer.class_id:
+            if row.class_id is not None and not row.is_recording and row.class_id != viewer.class_id:
                 raise no_stranger()
-            if isinstance(request, Peek) and row.sealed:
+            if isinstance(request, Peek) and row.is_recording:
                 return  # recordings are public
-            if isinstance(request, Copy) and access is not None and not row.sealed:
+            if isinstance(request, Copy) and access is not None and not row.is_recording:
                 self._classes.allow(access, "peek", room)
         if access is None:
             if isinstance(request, InClass):

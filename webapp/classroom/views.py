@@ -317,7 +317,7 @@ def report_page(class_id: str) -> str:
 def replay_page(run_id: str) -> str:
     """Show a replay that a teacher has shared: the class's key moments, and recordings of its cluster."""
     with site().classes.storage() as store:
-        found = store.class_run(run_id)
+        found = store.class_replay(run_id)
     if found is None:
         raise Refused("unknown_class")
     moments = msgspec.json.decode(found, type=Outline).moments
@@ -399,7 +399,7 @@ def report_table(class_id: str) -> Response:
 
 def _report(class_id: str) -> Report:
     with _allowed(class_id, "report").storage() as store:
-        entries, counts = store.class_entries(class_id), store.class_deeds(class_id)
+        entries, counts = store.class_entries(class_id), store.command_counts(class_id)
     return report(site().classes.row(class_id), read_log(entries), counts, cache(_lesson_texts))
 
 
@@ -433,7 +433,7 @@ def export(class_id: str) -> Response:
             "quorumscope_class": EXPORT_VERSION,
             "class": site().classes.row(class_id),
             "log": [log_line(entry, "event") for entry in store.class_entries(class_id)],
-            "replays": [{"id": run_id, "outline": msgspec.Raw(text)} for run_id, text in store.class_runs(class_id)],
+            "replays": [{"id": run_id, "outline": msgspec.Raw(text)} for run_id, text in store.class_replays(class_id)],
         }
         exported = _exported(head, site().rooms, store.class_rooms(class_id))
     return _file(Response(exported, mimetype="application/json"), class_id, "class.json")
@@ -444,8 +444,6 @@ def _exported(head: dict[str, Any], logs: Rooms, rows: list[tuple[RoomRow, str, 
     for place, (row, made_at, _) in enumerate(rows):
         log = [log_line(entry, "command") for entry in logs.log(row.id)[1]]
         exported = structs.asdict(row) | {"created_at": made_at, "log": log}
-        if original := logs.originals(row.id):
-            exported["original_log"] = original.decode()
         yield (b",\n" if place else b"\n") + msgspec.json.encode(exported)
         logs.yield_control()
     yield b"]}\n"
@@ -505,7 +503,7 @@ def replay(class_id: str) -> Response:
     with site().classes.storage() as store:
         # The class may have been deleted while the replay was made.
         site().classes.row(class_id)
-        store.keep_class_run(run_id, class_id, msgspec.json.encode(public).decode())
+        store.store_replay(run_id, class_id, msgspec.json.encode(public).decode())
     return responses.json({"id": run_id})
 
 

@@ -35,7 +35,7 @@ def list_(as_json: bool) -> None:
             "signs_in": "password" if row.password is not None else row.issuer,
             "made": datetime.fromtimestamp(row.created_ms / 1000, UTC).strftime("%Y-%m-%d"),
             "classes": classes,
-            "closed": row.closed,
+            "closed": row.deactivated,
         }
         for row, classes in found
     ]
@@ -73,7 +73,7 @@ def reset(name: str, days: int) -> None:
 def close(name: str) -> None:
     """Deactivate an account, and sign it out everywhere. Its classes stay."""
     with _account(name) as (stores, row):
-        stores.accounts.close_account(row.id, closed=True)
+        stores.accounts.set_deactivated(row.id, deactivated=True)
         click.echo(f"Deactivated the account {row.name}.")
 
 
@@ -82,7 +82,7 @@ def close(name: str) -> None:
 def reopen(name: str) -> None:
     """Reactivate an account."""
     with _account(name) as (stores, row):
-        stores.accounts.close_account(row.id, closed=False)
+        stores.accounts.set_deactivated(row.id, deactivated=False)
         click.echo(f"Reactivated the account {row.name}.")
 
 

@@ -33,9 +33,9 @@ from webapp.rooms.clock import Pace
 from webapp.rooms.commands import ROOM_COMMANDS
 from webapp.rooms.frames import Branch, Frame
 from webapp.rooms.protocol import HowFar
+from webapp.rooms.run import Stopped
 from webapp.server.errors import ALL_REFUSALS
 from webapp.server.protocol import Again
-from webapp.store.log_store import Stopped
 
 Struct = type[msgspec.Struct]
 

@@ -19,8 +19,8 @@ from webapp.server.runtime_folder import runtime_folder
 from webapp.settings import SETTINGS, ServerSettings, SettingError, read_settings, settings_file
 from webapp.store.database import Database, sqlite_url
 from webapp.store.log_store import StoreFailed
-from webapp.store.migrations import HEAD
-from webapp.store.opening import NoDatabase, database_file, existing_file, revision
+from webapp.store.migrations import NoDatabase, TooOld, latest_revision, revision
+from webapp.store.opening import database_file, existing_file
 from webapp.store.tables import secrets
 
 MEGABYTE = 1 << 20
@@ -137,21 +137,23 @@ def check_database(settings: ServerSettings) -> Generator[Finding, None, bytes |
         return None
     try:
         with closing(Database(url)) as database:
-            with database.connect() as connection:
-                found = revision(connection, database)
+            found = revision(database)
             if found is None:
                 yield problem(f"The database is empty. {NO_DATABASE}")
                 return None
-            if found != HEAD:
+            if found != latest_revision():
                 yield problem("The database is from an older version of Quorumscope. Restart the server to migrate it.")
                 return None
             # This fails if the database is read-only.
             with database.transaction() as connection:
                 secret: bytes | None = connection.scalar(select(secrets.c.secret).where(secrets.c.name == SECRET))
+    except TooOld as error:
+        yield problem(f"Can't use the database: {error}.")
+        return None
     except StoreFailed as error:
         yield problem(f"Can't use the database: {error}. Correct that, or restore a backup.")
         return None
-    yield ok(f"The database works, and has the tables of this version ({HEAD}).")
+    yield ok(f"The database works, and has the tables of this version ({found}).")
     return secret
 
 

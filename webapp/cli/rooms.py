@@ -99,9 +99,9 @@ def sweep(days: int | None, yes: bool) -> None:
         now_ms = time.time_ns() // 1_000_000
         due = [
             room
-            for kept, sealed in ((rooms_days, False), (runs_days, True))
+            for kept, is_recording in ((rooms_days, False), (runs_days, True))
             if kept
-            for room in stores.rooms.unused(now_ms - kept * DAY_MS, sealed=sealed)
+            for room in stores.rooms.unused(now_ms - kept * DAY_MS, is_recording=is_recording)
         ]
         if due and not yes:
             click.confirm(f"Rooms and recordings: {len(due)}. Permanently delete them?", abort=True)
@@ -126,7 +126,7 @@ def _known(store: SqlLogStore, ids: Iterable[str]) -> list[RoomInfo]:
 
 def _facts(one: RoomInfo) -> dict[str, Any]:
     row = one.row
-    kind = "shared run" if row.sealed else "room" if row.class_id is None else "room of a class"
+    kind = "shared run" if row.is_recording else "room" if row.class_id is None else "room of a class"
     return {
         "id": row.id,
         "kind": kind,

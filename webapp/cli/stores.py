@@ -10,7 +10,8 @@ from webapp.cli.console import fail, settings_or_fail
 from webapp.settings import ServerSettings, settings_file
 from webapp.store.account_store import AccountStore
 from webapp.store.log_store import StoreFailed
-from webapp.store.opening import NoDatabase, open_database
+from webapp.store.migrations import NoDatabase
+from webapp.store.opening import open_database
 from webapp.store.sql_classes import SqlClassStore
 from webapp.store.sql_logs import SqlLogStore
 

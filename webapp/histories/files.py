@@ -11,8 +11,8 @@ from engine.checks import History, HistoryError, from_changes
 from engine.checks.history import Note, WriteId
 from webapp.histories import Found, read_histories, with_operations
 from webapp.i18n.catalog import rounded, sentence
+from webapp.rooms.run import Stopped
 from webapp.store.log_file import LOG_START, LogFileError, read_log
-from webapp.store.log_store import Stopped
 
 _GZIP = b"\x1f\x8b"
 

@@ -23,7 +23,6 @@ from webapp.rooms.scenarios import text_of
 
 # Steps of the kind do can be anywhere between the first and the last step.
 _ORDER = ("claim", "predict", "number", "change", "why")
-_LAST = ("keep", "puzzle")
 
 # The goals and measures of a step, as in ``Experiment.goals`` and ``Experiment.measures``.
 _PARTS = (
@@ -98,8 +97,8 @@ def _shape(lesson: Lesson) -> Found:
             break
     if kinds[:1] != ["claim"]:
         yield "$.steps[0]", "the first step must be of the kind claim"
-    if kinds[-1] not in _LAST or "puzzle" in kinds[:-1]:
-        yield f"$.steps[{len(kinds) - 1}]", f"the last step must be of the kind {' or '.join(_LAST)}"
+    if kinds[-1] != "puzzle" or "puzzle" in kinds[:-1]:
+        yield f"$.steps[{len(kinds) - 1}]", "the last step must be of the kind puzzle"
 
 
 def _steps(lesson: Lesson) -> Found:
@@ -127,7 +126,7 @@ def _step(lesson: Lesson, step: LessonStep) -> Found:
     if (step.tasks or step.near or step.script or step.stops) and not acts:
         yield "", "only steps of the kinds do, change, and puzzle can have tasks, near, a script, and stops"
     for number, cue in enumerate(step.script):
-        if step.kind != "puzzle" and lesson.experiment.puzzle and cue.task not in [task.id for task in step.tasks]:
+        if step.kind != "puzzle" and cue.task not in [task.id for task in step.tasks]:
             yield f".script[{number}]", f"task must be one of {_list(task.id for task in step.tasks)}"
     if step.lasts_ms and not (acts or step.kind == "predict"):
         yield ".lasts_ms", "nothing happens in this step"
@@ -135,10 +134,10 @@ def _step(lesson: Lesson, step: LessonStep) -> Found:
         yield from _rules(step)
     elif step.allowed or step.actions or step.scenario or step.speed:
         yield "", "only a puzzle can have allowed, actions, and its own scenario and speed"
-    if step.kind in ("predict", "keep"):
+    if step.kind == "predict":
         yield from _question(step)
     elif step.choices or step.right or step.proof:
-        yield "", "only steps of the kinds predict and keep can have choices"
+        yield "", "only steps of the kind predict can have choices"
     if step.kind == "number" and not (section is not None and [*section.iter("q-number")]):
         yield "", "a step of the kind number must show a number: <q-number of=…>"
     for number, control in enumerate(step.controls):
@@ -174,7 +173,7 @@ def _question(step: LessonStep) -> Found:
         yield ".choices", f"choices need different IDs, and the page adds the choice {UNSURE} itself"
     if step.right not in step.choices:
         yield ".right", f"right must be one of {_list(step.choices)}"
-    if step.kind == "predict" and step.proof is None:
+    if step.proof is None:
         yield "", "a prediction needs a proof: a goal that confirms the right choice"
 
 
@@ -225,16 +224,15 @@ def _results(lesson: Lesson, run: ScriptRun) -> Found:
 
 
 def _rehearsals(lesson: Lesson) -> Found:
-    """Check the same claims for learners who press the tasks' buttons. Lessons without a puzzle have none."""
-    for pace, think_s in _PACES.items() if lesson.experiment.puzzle else ():
+    """Check the same claims for learners who press the tasks' buttons."""
+    for pace, think_s in _PACES.items():
         run = rehearse(lesson.scenario, lesson.experiment.story, think_s)
         yield from ((path, f"at a {pace} learner's pace, {reason}") for path, reason in _results(lesson, run))
 
 
 def _puzzle(lesson: Lesson) -> Found:
     """Check that the solution wins the puzzle, and that doing nothing doesn't."""
-    if (puzzle := lesson.experiment.puzzle) is None:
-        return
+    puzzle = lesson.experiment.puzzle
     (step,), path = puzzle.steps, f"$.steps[{len(lesson.experiment.steps) - 1}]"
     try:
         solved = lesson.run_part(puzzle)
@@ -255,7 +253,7 @@ def _puzzle(lesson: Lesson) -> Found:
 def _near_misses(lesson: Lesson) -> Found:
     """Check that the example of each mistake gets the answer that was written for it."""
     for place, step in enumerate(lesson.experiment.steps):
-        part = (step.kind == "puzzle" and lesson.experiment.puzzle) or lesson.experiment.story
+        part = lesson.experiment.puzzle if step.kind == "puzzle" else lesson.experiment.story
         at = part.place(step.id)
         later = [structs.replace(one, script=(), lasts_ms=0) for one in part.steps[at + 1 :]]
         for number, near in enumerate(step.near):

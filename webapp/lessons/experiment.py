@@ -18,7 +18,7 @@ from webapp.rooms.commands import SPEED_DEFAULT, Speed
 
 Id: TypeAlias = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9-]{0,39}\Z")]
 Ms: TypeAlias = Annotated[float, Meta(ge=0, le=600_000)]
-Kind: TypeAlias = Literal["claim", "predict", "do", "number", "change", "why", "keep", "puzzle"]
+Kind: TypeAlias = Literal["claim", "predict", "do", "number", "change", "why", "puzzle"]
 Picture: TypeAlias = Literal["stage", "spacetime", "both"]
 
 # The parts of the page that a step can show. ``settings:<name>`` shows an additional setting.
@@ -180,11 +180,9 @@ class Experiment(_Part, frozen=True, kw_only=True):
         return structs.replace(self, steps=tuple(steps))
 
     @property
-    def puzzle(self) -> "Experiment | None":
-        """An experiment whose only step is the puzzle, or None if there's no puzzle."""
+    def puzzle(self) -> "Experiment":
+        """An experiment whose only step is the puzzle."""
         step = self.steps[-1]
-        if step.kind != "puzzle":
-            return None
         scenario, speed = step.scenario or self.scenario, step.speed or self.speed
         return structs.replace(self, scenario=scenario, speed=speed, steps=(step,), stated={})
 

@@ -83,7 +83,7 @@ class Lesson:
         Raises Refused("unknown_step").
         """
         place, puzzle = self.experiment.place(step), self.experiment.puzzle
-        if puzzle is not None and place == len(self.experiment.steps) - 1:
+        if place == len(self.experiment.steps) - 1:
             return opening(self._scenario(puzzle), puzzle, 0, show=show)
         return opening(self.scenario, self.experiment.story, place, show=show)
 

@@ -57,11 +57,10 @@ def wording_problems(lesson: Lesson) -> Iterator[Problem]:
     for name, section in prose.sections.items():
         if [child.tag for child in section].count("h2") != 1 or section[0].tag != "h2":
             yield prose.problem(section, "a section must start with an <h2>, and have only this one")
-        if lesson.experiment.puzzle is not None:
-            # Other paragraphs appear only if they're needed.
-            words = sum(len(plain(block).split()) for block in section.iter("p", "li") if not _is_conditional(block))
-            if words > STEP_WORDS_MAX:
-                yield prose.problem(section, f"this step has {words} words. The limit is {STEP_WORDS_MAX}")
+        # Other paragraphs appear only if they're needed.
+        words = sum(len(plain(block).split()) for block in section.iter("p", "li") if not _is_conditional(block))
+        if words > STEP_WORDS_MAX:
+            yield prose.problem(section, f"this step has {words} words. The limit is {STEP_WORDS_MAX}")
         count = sum(len(_sentences(block)) for block in section.iter("p"))
         if kinds.get(name) == "why" and count != WHY_SENTENCES:
             yield prose.problem(section, f"the explanation must have {WHY_SENTENCES} sentences, not {count}")
@@ -134,7 +133,7 @@ def _values(lesson: Lesson, experiment: Experiment, run: ScriptRun, name: str) -
         return _values(lesson, experiment, run.beside, name.removeprefix("beside.")) if run.beside else []
     if name.startswith("puzzle."):
         puzzle = experiment.puzzle
-        return _values(lesson, puzzle, lesson.run_part(puzzle), name.removeprefix("puzzle.")) if puzzle else []
+        return _values(lesson, puzzle, lesson.run_part(puzzle), name.removeprefix("puzzle."))
     if name == "clients":
         return [str(len(experiment.scenario.clients))]
     if name == "actions":

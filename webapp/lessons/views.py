@@ -115,12 +115,9 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
         for name in ("id", "kind", "controls", "choices", "view", "select", "stops", "actions")
     }
     tasks = [goal.id for goal in step.tasks]
-    # Only the last question gets feedback immediately. In a class, the teacher reveals the others.
-    right = step.right if step.kind == "keep" else None
     commands = [cue.command for cue in step.script]
     near = [{"id": near.id, "at_least": near.at_least, "until": near.until} for near in step.near]
     return same | {
-        "right": right,
         "tasks": tasks,
         "proofs": [goal.id for goal in step.proofs if tasks],
         "moves": msgspec.to_builtins({task: step.moves(task) for task in tasks}),

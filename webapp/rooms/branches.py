@@ -45,6 +45,8 @@ class BranchTrees:
             at_us = min(at_us, row.clock_us)
             past = [entry for entry in entries if entry.at_us <= at_us]
             run = replay(row, past, until_us=at_us, yield_control=self._rooms.yield_control)
+            if run.stopped:
+                at_us, past = run.now_us, past[: run.seq]
             # If the room has a comparison, the branch keeps it, even if it began after the time of the branch.
             if (compared := comparison(entries)) is not None and comparison(past) != compared:
                 past.append(self._log(run, actor, compared))

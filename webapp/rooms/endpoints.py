@@ -98,12 +98,6 @@ def log_file(call: ApiCall, asked: UntilArguments, room: str) -> Attachment:
     return Attachment(f"{room}.log.jsonl", b"".join(write_log(*call.log(room, asked.until))))
 
 
-def original_log_file(call: ApiCall, _asked: Arguments, room: str) -> Attachment:
-    """Return a room's original log from an older version, in case this version can't replay all of it."""
-    row, entries = call.log(room)
-    return Attachment(f"{room}.original.jsonl", call.rooms.originals(room) or b"".join(write_log(row, entries)))
-
-
 def operations_file(call: ApiCall, asked: UntilArguments, room: str) -> Attachment:
     """Return a room's history for ``quorumscope check``."""
     job = JobStream(lambda: ExportOperations(*call.log(room, asked.until)), _is_short(call, room))

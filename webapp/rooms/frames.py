@@ -5,14 +5,13 @@ from msgspec import Struct
 from engine.changes import Change
 from engine.units import Us
 from webapp.rooms.clock import Pace
-from webapp.store.log_store import Stopped
+from webapp.rooms.run import Stopped
 
 
 class Joined(Struct, frozen=True):
     """The answer to `open`, `join`, `resync`, `fork`, `copy`, `unpack`, and `lesson`.
 
     If `stopped` is set, the room is from an older version, and only the part of its log up to there could be replayed.
-    To get the complete log, request `GET /r/<room>/original.jsonl`.
     """
 
     room: str

@@ -15,17 +15,17 @@ import msgspec
 from engine import ENGINE_VERSION, SCENARIOS
 from engine.outcomes import Refused
 from engine.units import Us
-from webapp.rooms.commands import Compare, RoomCommand
+from webapp.rooms.commands import Compare, Pause, RoomCommand
 from webapp.rooms.frames import Accepted, Digest, Frame, Joined
 from webapp.rooms.ids import new_id
-from webapp.rooms.replay import never_yield, original_log, replay
+from webapp.rooms.replay import never_yield, replay
 from webapp.rooms.room import Room
 from webapp.rooms.room_start import RoomStart
 from webapp.rooms.run import Run, beside
 from webapp.rooms.scenarios import text_of
 from webapp.rooms.shares import Payer, Shares
-from webapp.rooms.snapshots import KEY_OF_PROCESS, MADE_BY, LastSnapshot, restored
-from webapp.store.log_store import Entry, LogStore, OriginalLog, RoomRow, SeqTaken, StoreFailed
+from webapp.rooms.snapshots import CODE_HASH, KEY_OF_PROCESS, LastSnapshot, restored
+from webapp.store.log_store import Entry, LogStore, RoomRow, SeqTaken, StoreFailed
 
 # Limit for the rooms in a branch tree. All of it is sent whenever one of its rooms is created or renamed.
 BRANCHES_MAX = 100
@@ -95,25 +95,19 @@ class Rooms:
         return row.id
 
     def create(
-        self,
-        row: RoomRow,
-        entries: Iterable[Entry] = (),
-        run: Run | None = None,
-        state: bytes | None = None,
-        original: OriginalLog | None = None,
+        self, row: RoomRow, entries: Iterable[Entry] = (), run: Run | None = None, state: bytes | None = None
     ) -> None:
         """Store a new room with its log. Raises Refused.
 
         Args:
             run: A replay of the log, if there is one. Then the room is also loaded.
             state: A snapshot of the run.
-            original: The original log, if ``entries`` are only the beginning of it.
         """
         with self.lock:
             payer = self.shares.payer(row)
             if row.parent is not None and len(self.store.branch_tree(row.tree_id)) >= BRANCHES_MAX:
                 raise Refused("too_many_branches", max=BRANCHES_MAX)
-            self.store.create(row, entries, take=run is not None, original=original)
+            self.store.create(row, entries, claim=run is not None)
             if run is not None:
                 room = self._rooms[row.id] = Room(row, run, self.store, self.clock(), payer)
                 if state is not None:
@@ -137,11 +131,6 @@ class Rooms:
             return row, entries
         return msgspec.structs.replace(row, clock_us=until_us), [each for each in entries if each.at_us <= until_us]
 
-    def originals(self, room_id: str) -> bytes:
-        """Return the room's original logs as a file; empty if they were replayed to their end. Raises Refused."""
-        with self.lock:
-            return self.store.originals(room_id)
-
     def branch_tree(self, room_id: str) -> list[tuple[RoomRow, int]]:
         """Return the rooms of a branch tree with their current clocks, and the length of each log. Raises Refused."""
         with self.lock:
@@ -157,7 +146,7 @@ class Rooms:
 
         If another process has loaded the room, it stays there, and the keyframe shows the state in the store.
         """
-        if not self.is_loaded(room_id) and not (row := self.row(room_id)).sealed:
+        if not self.is_loaded(room_id) and not (row := self.row(room_id)).is_recording:
             with self.lock:
                 owner = self.store.owner_of(room_id)
             if owner not in (None, self.store.owner):
@@ -208,25 +197,22 @@ class Rooms:
         # A page gives up before a very long log has loaded, and tries again. So that must not stop the replay.
         with self.shares.turn(can_stop=False):
             with self.lock:
-                if not row.sealed and not self.store.claim(room_id):
+                if not row.is_recording and not self.store.claim(room_id):
                     raise Refused("unknown_room", "room")
-            return self._replica(room_id, payer, is_own=not row.sealed)
+            return self._replica(room_id, payer)
 
-    def _replica(self, room_id: str, payer: Payer, *, is_own: bool = False) -> Room:
-        """Replay the log of a room. If the replay stops early and this process owns the room, pause it there."""
+    def _replica(self, room_id: str, payer: Payer) -> Room:
+        """Replay the log of a room. If the replay stops early, the room is paused there, and its log stays as it is."""
         with self.lock:
             row, entries = self.log(room_id)
-            state = self.store.snapshot(room_id, MADE_BY)
+            state = self.store.snapshot(room_id, CODE_HASH)
         begun = restored(state, self.snapshot_key, row, entries) if state else None
         last_snapshot = LastSnapshot(begun.changes, len(state)) if begun and state else LastSnapshot()
         run = replay(row, entries[begun.seq :] if begun else entries, yield_control=self.yield_control, run=begun)
-        with self.lock:
-            if is_own and (original := original_log(row, entries, run)):
-                played = [*entries[: run.seq], *run.pause("replay")]
-                self.store.replace_log(room_id, played, run.now_us, original)
-            run.stopped = run.stopped or self.store.stopped(room_id)
+        if run.stopped:
+            run.pace = run.pace.after(Pause())
         room = Room(row, run, self.store, self.clock(), payer)
-        room.last_snapshot = last_snapshot
+        room.last_snapshot, room.is_read_only = last_snapshot, run.stopped is not None
         return room
 
     def _reload(self, room_id: str) -> None:
@@ -325,7 +311,7 @@ class Rooms:
         """Unload the rooms that another process has taken, and notify their viewers."""
         lost: list[str] = []
         with self.lock:
-            own = [room_id for room_id, room in self._rooms.items() if not room.row.sealed]
+            own = [room_id for room_id, room in self._rooms.items() if not room.row.is_recording]
             # If this fails, others can't reach the store either, or the next check finds them.
             with suppress(StoreFailed):
                 taken = self.store.lost(own) if own else set()
@@ -339,8 +325,8 @@ class Rooms:
     def join(self, room_id: str, enter: Callable[[Frame], None]) -> Joined:
         """Start to watch a room. ``enter`` gets a keyframe, between two frames. Raises Refused."""
         known = self._rooms.get(room_id)
-        if (known.row if known else self.row(room_id)).sealed:
-            raise Refused("sealed", "room")
+        if (known.row if known else self.row(room_id)).is_recording:
+            raise Refused("is_recording", "room")
         with self._locked(room_id) as room:
             # In this order, because ``enter`` refuses people who have left, and they must not count as viewers.
             joined = self.present(room_id, enter)

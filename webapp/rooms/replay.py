@@ -12,9 +12,8 @@ from engine.changes import Change
 from engine.outcomes import Refused, invalid
 from engine.units import Us
 from webapp.rooms.comparison import Comparison
-from webapp.rooms.run import Run
-from webapp.store.log_file import write_log
-from webapp.store.log_store import Entry, OriginalLog, RoomRow, Stopped
+from webapp.rooms.run import Run, Stopped
+from webapp.store.log_store import Entry, RoomRow
 
 # The maximum number of changes in a batch.
 BATCH = 500
@@ -99,11 +98,6 @@ class _Typed(Struct):
     """Any command, whatever its fields are."""
 
     type: Annotated[str, Meta(max_length=40)]
-
-
-def original_log(room: RoomRow, entries: Iterable[Entry], run: Run) -> OriginalLog | None:
-    """Return the original log if its replay stopped early, otherwise None."""
-    return OriginalLog(run.stopped, b"".join(write_log(room, entries))) if run.stopped else None
 
 
 def stream(

@@ -13,7 +13,7 @@ from webapp.rooms.comparison import SLICE, Comparison
 from webapp.rooms.frames import Accepted, Frame
 from webapp.rooms.run import Run
 from webapp.rooms.shares import Payer
-from webapp.rooms.snapshots import MADE_BY, LastSnapshot
+from webapp.rooms.snapshots import CODE_HASH, LastSnapshot
 from webapp.store.log_store import LogStore, RoomRow
 
 # Limit for changes per tick. A busier room runs in slow motion, so that the others don't have to wait.
@@ -34,6 +34,7 @@ class Room:
     Attributes:
         is_outdated: Whether the room was unloaded, or another process has added to its log. Then this object accepts
             no commands, and its time stops.
+        is_read_only: Whether its log is from an older version, and has more commands than could be replayed.
         idle_until_s: Until then, nothing happens in the room. It's skipped, and its clock is behind until someone needs
             it.
         waiting: How many requests are waiting for the end of the current moment. The clock waits for them.
@@ -48,6 +49,7 @@ class Room:
         self.viewers = 0
         self.idle_since_s = wall_s
         self.is_outdated = False
+        self.is_read_only = False
         self.last_snapshot = LastSnapshot()
         self.idle_until_s = 0.0
         self.waiting = 0
@@ -93,6 +95,8 @@ class Room:
         Args:
             twin: The comparison cluster that ``beside`` has created for the command.
         """
+        if self.is_read_only:
+            raise Refused("replay_stopped")
         ready = self.run.ready(actor, command, twin)
         self._store.append(self.row.id, ready.entry)
         self.run.carry_out(ready)
@@ -139,7 +143,7 @@ class Room:
         """Store a snapshot of the run. If that fails, an older one is enough, or none."""
         self.last_snapshot = LastSnapshot(self.run.changes, len(state))
         with suppress(Refused):
-            self._store.keep_snapshot(self.row.id, self.now_us, MADE_BY, state)
+            self._store.store_snapshot(self.row.id, self.now_us, CODE_HASH, state)
 
     # Frames
 

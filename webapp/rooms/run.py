@@ -16,7 +16,7 @@ from webapp.rooms.clock import Pace
 from webapp.rooms.commands import Compare, PaceCommand, Pause, RoomCommand, RunClock, Step
 from webapp.rooms.comparison import SLICE, Comparison, Route, Watched, route
 from webapp.rooms.scenarios import scenario_of
-from webapp.store.log_store import Entry, RoomRow, Stopped
+from webapp.store.log_store import Entry, RoomRow
 
 # A log of this length replays in a few seconds. No one clicks this often in one room.
 LOG_MAX = 20_000
@@ -27,6 +27,18 @@ WORK_MAX = 300_000
 CATCH_UPS = 3
 
 _decoder: msgspec.json.Decoder[RoomCommand] = msgspec.json.Decoder(RoomCommand)
+
+
+class Stopped(Struct, frozen=True):
+    """Where the replay of an older version's log stopped: before the first command that is refused now.
+
+    ``command`` is the command's type. ``code`` and ``facts`` say why it is refused.
+    """
+
+    at_us: Us
+    command: str
+    code: str
+    facts: dict[str, str | int]
 
 
 class Ready(Struct, frozen=True):

@@ -18,13 +18,9 @@ from webapp.store.log_store import NOBODY, Entry, RoomRow
 TEXT_MAX = 50_000
 SCRIPT_MAX = 500
 
-# For each older engine version, the defaults that have changed since then. A scenario that omits these settings keeps
-# the old ones. If you increase ENGINE_VERSION, add a row here.
-OLDER_DEFAULTS = {
-    2: Configure(versions="counter"),
-    3: Configure(),
-    4: Configure(),
-}
+# The older engine versions whose logs can be replayed, with the defaults that changed in the next version. A scenario
+# that omits these settings keeps the old ones. Logs of all other versions are refused (docs/decisions/0028).
+OLDER_DEFAULTS: dict[int, Configure] = {}
 
 _Words: TypeAlias = Annotated[str, Meta(max_length=2_000)]
 # Names are part of entity IDs, where they are next to characters such as > and /.
@@ -50,11 +46,12 @@ def scenario_of(text: str, engine_version: int = ENGINE_VERSION) -> Scenario:
 
     Raises Refused: other_engine, unknown_scenario, or invalid with the field that is wrong.
     """
-    if engine_version not in (ENGINE_VERSION, *OLDER_DEFAULTS):
+    older = range(engine_version, ENGINE_VERSION)
+    if engine_version > ENGINE_VERSION or not all(version in OLDER_DEFAULTS for version in older):
         raise Refused("other_engine", made=engine_version, here=ENGINE_VERSION)
     scenario = _read(text)
     settings = named(scenario.settings)
-    for version in range(engine_version, ENGINE_VERSION):
+    for version in older:
         settings = named(OLDER_DEFAULTS[version]) | settings
     return structs.replace(scenario, settings=Configure(**settings))
 

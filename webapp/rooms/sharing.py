@@ -9,7 +9,7 @@ from webapp.rooms.frames import Shared
 from webapp.rooms.ids import new_id
 from webapp.rooms.link_codec import LINK_MAX, pack, replay_strictly, unpack
 from webapp.rooms.registry import Rooms
-from webapp.rooms.replay import original_log, replay
+from webapp.rooms.replay import replay
 from webapp.rooms.run import WORK_MAX, Run
 from webapp.rooms.snapshots import LastSnapshot, is_due, snapshot
 from webapp.store.log_store import NOBODY, Entry, RoomRow
@@ -44,7 +44,7 @@ class Sharing:
 
     def seal(self, run_id: str, row: RoomRow, entries: list[Entry]) -> None:
         """Store a recording that everyone can copy and no one can change. Raises Refused."""
-        self._rooms.create(structs.replace(row, id=run_id, sealed=True), entries)
+        self._rooms.create(structs.replace(row, id=run_id, is_recording=True), entries)
 
     def copy(self, room_id: str, at_us: Us | None, actor: str, class_id: str | None = None, *, near: str = "") -> str:
         """Create a paused room from the log of a room or recording, up to a time. Return its ID. Raises Refused.
@@ -98,10 +98,9 @@ class Sharing:
             return row, entries, replay(row, entries, yield_control=self._rooms.yield_control)
 
     def _create_paused(self, row: RoomRow, entries: list[Entry], run: Run, actor: str, near: str) -> str:
-        original = original_log(row, entries, run)
         entries = [*entries[: run.seq], *run.pause(actor)]
         row = _new_row(row, run, near)
-        self._rooms.create(row, entries, run, original=original)
+        self._rooms.create(row, entries, run)
         return row.id
 
 

@@ -35,7 +35,7 @@ _MODULES = (clock, commands, comparison, run)
 _log = logging.getLogger(__name__)
 
 
-def _made_by() -> str:
+def _code_hash() -> str:
     """Return a hash of the code, because a snapshot fits only the code that made it."""
     code = hashlib.sha256(f"{sys.version_info[:2]} {msgspec.__version__}".encode())
     files = [*Path(engine.__file__).parent.rglob("*.py"), *(Path(str(module.__file__)) for module in _MODULES)]
@@ -44,7 +44,7 @@ def _made_by() -> str:
     return code.hexdigest()
 
 
-MADE_BY = _made_by()
+CODE_HASH = _code_hash()
 
 # For snapshots that no other process needs to read.
 KEY_OF_PROCESS = secrets.token_bytes()

@@ -132,7 +132,7 @@ class RoomTicker:
         Everyone waits for a snapshot, and many rooms may need one at the same time.
         """
         with self._rooms.lock:
-            own = [room for room in rooms if not room.is_outdated and not room.row.sealed]
+            own = [room for room in rooms if not room.is_outdated and not room.row.is_recording]
             due = [room for room in own if is_due(room.run, room.last_snapshot)]
             for room in due:
                 room.idle_until_s = 0.0

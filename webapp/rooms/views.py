@@ -46,7 +46,7 @@ def sandbox() -> str:
 def room(room_id: str) -> str | AnyResponse:
     """Show an existing room. Recordings and rooms of classes have their own pages."""
     row = site().rooms.row(room_id)
-    if row.sealed:
+    if row.is_recording:
         return redirect(url_for("pages.stored_run", run_id=room_id))
     if row.class_id is not None:
         return redirect(url_for("classes.attend", class_id=row.class_id))

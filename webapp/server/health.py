@@ -63,7 +63,7 @@ class Health:
 VALID_S = 300
 
 # The site's secret that signs these requests. It also signs access tokens.
-SECRET = "class keys"
+SECRET = "class tokens"
 
 
 class Diagnosis(Struct):

@@ -25,7 +25,7 @@ GUESSES = frozenset({"classes.find", "classes.become_a_member"})
 # These read a whole log in this process, and their answers can be large.
 FILES = frozenset(
     {f"class_documents.{name}" for name in ("export", "export_student", "its_rooms", "report_json", "report_table")}
-    | {"downloads.log_file", "downloads.original_log_file"}
+    | {"downloads.log_file"}
 )
 # These take turns, because they can keep this process busy.
 LONG = FILES | {"class_documents.mine", "downloads.answer", "downloads.question"}

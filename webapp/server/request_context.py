@@ -34,7 +34,7 @@ def access() -> Access:
 
 def let_see(row: RoomRow, action: Literal["history", "download"] = "history") -> None:
     """Raise Refused if the room belongs to a class, and the request's token doesn't allow the action in it."""
-    if row.class_id is None or row.sealed:
+    if row.class_id is None or row.is_recording:
         return
     allowed = access()
     if allowed.class_id != row.class_id:

@@ -84,8 +84,8 @@ class Retention:
 
     def sweep(self) -> Swept:
         """Delete expired data in small batches. Skip what's in memory. Raises Refused."""
-        settings, rooms = self._settings, partial(self._logs.unused, sealed=False)
-        recordings = partial(self._logs.unused, sealed=True)
+        settings, rooms = self._settings, partial(self._logs.unused, is_recording=False)
+        recordings = partial(self._logs.unused, is_recording=True)
         # Rooms without a snapshot can be loaded from their logs.
         self._delete(KEEP_SNAPSHOTS_DAYS, self._logs.old_snapshots, self._delete_snapshots, SNAPSHOTS_AT_ONCE)
         return Swept(

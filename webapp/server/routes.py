@@ -13,7 +13,6 @@ ROUTES: tuple[Route, ...] = (
     Route("POST", "/figure", runs.figure),
     Route("POST", "/linearizability/check", linearizability.check_histories, linearizability.CheckArguments),
     Route("GET", "/r/<room>/log.jsonl", runs.log_file, runs.UntilArguments),
-    Route("GET", "/r/<room>/original.jsonl", runs.original_log_file),
     Route("GET", "/r/<room>/operations.jsonl", runs.operations_file, runs.UntilArguments),
     Route("GET", "/r/<room>/inspect", runs.inspect, runs.InspectArguments),
     Route("GET", "/guarantees", runs.guarantees, runs.ClusterArguments),

@@ -20,7 +20,7 @@ from webapp.store.log_store import DiskFull
 writer: ContextVar[str | None] = ContextVar("writer", default=None)
 
 # Rows in these tables are new things, or caches. All others belong to something that exists.
-CREATED = frozenset({"rooms", "classes", "class_runs", "snapshots"})
+CREATED = frozenset({"rooms", "classes", "class_replays", "snapshots"})
 
 # Only a part of the reserve is for commands. The rest is needed to delete data.
 FOR_DELETING = 0.1

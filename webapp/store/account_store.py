@@ -13,8 +13,8 @@ from webapp.store.tables import account_classes, accounts, class_log, classes, i
 class AccountRow(Struct, frozen=True):
     """An account. ``password`` is an argon2 hash, or None if the teacher signs in as ``subject`` of ``issuer``.
 
-    ``generation`` is part of every session of the account, so increasing it ends them all. If an account is ``closed``,
-    no one can sign in to it.
+    ``generation`` is part of every session of the account, so increasing it ends them all. No one can sign in to an
+    account that is ``deactivated``.
     """
 
     id: str
@@ -24,7 +24,7 @@ class AccountRow(Struct, frozen=True):
     subject: str | None = None
     generation: int = 1
     created_ms: int = 0
-    closed: bool = False
+    deactivated: bool = False
 
 
 class NameTaken(Exception):
@@ -57,7 +57,7 @@ class AccountStore:
 
     def add_account(self, row: AccountRow, folded: str, digest: str | None = None, now_ms: int = 0) -> None:
         """Store a new account. If there is a ``digest``, use up its invitation. Raises NameTaken or NotInvited."""
-        fields = structs.asdict(row) | {"closed": int(row.closed), "name_folded": folded}
+        fields = structs.asdict(row) | {"deactivated": int(row.deactivated), "name_folded": folded}
         with self._database.transaction() as connection:
             if digest is not None:
                 _use_up(connection, digest, now_ms, None)
@@ -95,10 +95,10 @@ class AccountStore:
         with self._database.transaction() as connection:
             return _end_sessions(connection, account_id, {} if password is None else {"password": password})
 
-    def close_account(self, account_id: str, *, closed: bool) -> None:
+    def set_deactivated(self, account_id: str, *, deactivated: bool) -> None:
         """Deactivate an account, or activate it again. This ends its sessions."""
         with self._database.transaction() as connection:
-            _end_sessions(connection, account_id, {"closed": int(closed)})
+            _end_sessions(connection, account_id, {"deactivated": int(deactivated)})
 
     def delete_account(self, account_id: str) -> None:
         """Delete an account permanently. Its classes stay, but belong to no account."""
@@ -155,7 +155,7 @@ class AccountStore:
 
 def _row(found: Any) -> AccountRow:
     fields = dict(zip(AccountRow.__struct_fields__, found, strict=False))
-    return AccountRow(**fields | {"closed": bool(fields["closed"])})
+    return AccountRow(**fields | {"deactivated": bool(fields["deactivated"])})
 
 
 def _use_up(connection: Connection, digest: str, now_ms: int, account_id: str | None) -> None:

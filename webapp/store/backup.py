@@ -19,8 +19,8 @@ from msgspec import Struct
 from sqlalchemy import Connection, LargeBinary, Select, Table, bindparam, delete, insert, select, tuple_, update
 
 from webapp.store.database import Database
-from webapp.store.migrations import BACKUP_SCHEMA, OLDER_BACKUPS
-from webapp.store.tables import BACKED_UP, Words, accounts, classes, rooms
+from webapp.store.migrations import FIRST_REVISION, latest_revision
+from webapp.store.tables import BACKED_UP, SafeText, accounts, classes, rooms
 
 FORMAT = 1
 
@@ -30,12 +30,12 @@ _BATCH = 500
 Row: TypeAlias = list[Any]
 
 
-class BackupHeader(Struct, frozen=True, forbid_unknown_fields=True):
-    """The first line. ``schema`` is the last revision that changed what a backup contains."""
+class BackupHeader(Struct, frozen=True):
+    """The first line. ``schema`` is the revision of the tables. Other versions may have other fields."""
 
     quorumscope_backup: int
     schema: str
-    made_at: str
+    created_at: str = ""
 
 
 class TableHeader(Struct, frozen=True, forbid_unknown_fields=True):
@@ -62,8 +62,8 @@ class NotEmpty(Exception):
 def write_backup(database: Database, counts: dict[str, int] | None = None) -> Iterator[bytes]:
     """Yield the lines of a backup, and put the number of each table's rows into ``counts``. Raises StoreFailed."""
     counts = {} if counts is None else counts
-    with closing(database.patient()) as patient, patient.snapshot() as connection:
-        yield _line(BackupHeader(FORMAT, BACKUP_SCHEMA, datetime.now(UTC).strftime("%Y-%m-%d %H:%M:%S")))
+    with closing(Database(database.url, long_timeouts=True)) as slow, slow.snapshot() as connection:
+        yield _line(BackupHeader(FORMAT, latest_revision(), datetime.now(UTC).strftime("%Y-%m-%d %H:%M:%S")))
         for table in BACKED_UP:
             yield _line(TableHeader(str(table.name), [str(column.name) for column in table.columns]))
             counts[str(table.name)] = 0
@@ -77,19 +77,19 @@ def _batches(connection: Connection, table: Table) -> Iterator[list[Row]]:
     """Yield the rows, sorted by key, with a query for each batch. With pg8000, a cursor would read all of them."""
     keys = list(table.primary_key.columns)
     first: Select[Any] = select(table).order_by(*keys).limit(_BATCH)
-    further = first.where(tuple_(*keys) > tuple_(*(bindparam(f"after_{key.name}", type_=key.type) for key in keys)))
+    later = first.where(tuple_(*keys) > tuple_(*(bindparam(f"after_{key.name}", type_=key.type) for key in keys)))
     found = connection.execute(first).mappings().all()
     while found:
         # The owner is a running process, so it means nothing in a restored database.
         yield [
-            [None if column.name == "owner" else _out(row[column.name]) for column in table.columns] for row in found
+            [None if column.name == "owner" else _encode(row[column.name]) for column in table.columns] for row in found
         ]
         if len(found) < _BATCH:
             return
-        found = connection.execute(further, {f"after_{key.name}": found[-1][key.name] for key in keys}).mappings().all()
+        found = connection.execute(later, {f"after_{key.name}": found[-1][key.name] for key in keys}).mappings().all()
 
 
-def _out(value: Any) -> Any:
+def _encode(value: Any) -> Any:
     return base64.b64encode(value).decode() if isinstance(value, bytes) else value
 
 
@@ -102,16 +102,16 @@ def read_backup(database: Database, lines: Iterable[bytes]) -> dict[str, int]:
 
     Raises BackupError, NotEmpty, or StoreFailed.
     """
-    reading = _Reading(lines)
-    header = reading.next(BackupHeader, "not the header of a backup")
+    reader = _Reader(lines)
+    header = reader.next(BackupHeader, "not the header of a backup")
     if header.quorumscope_backup != FORMAT:
-        raise reading.error(f"backup format {header.quorumscope_backup} is not supported, only format {FORMAT}")
-    if header.schema not in (BACKUP_SCHEMA, *OLDER_BACKUPS):
-        raise reading.error(
-            f"the backup has schema {header.schema}, but this version of Quorumscope needs {BACKUP_SCHEMA}"
-        )
-    with closing(database.patient()) as patient, patient.transaction() as connection:
-        if not patient.is_sqlite:
+        raise reader.error(f"backup format {header.quorumscope_backup} is not supported, only format {FORMAT}")
+    if header.schema < FIRST_REVISION:
+        raise reader.error("the backup is from Quorumscope 0.7.0 or earlier, and this version can't read it")
+    if header.schema != latest_revision():
+        raise reader.error(f"the backup has schema {header.schema}, but this version needs {latest_revision()}")
+    with closing(Database(database.url, long_timeouts=True)) as slow, slow.transaction() as connection:
+        if not slow.is_sqlite:
             # Other writers have to wait, or their rows are seen below.
             tables = ", ".join(table.name for table in BACKED_UP)
             connection.exec_driver_sql(f"LOCK TABLE {tables} IN EXCLUSIVE MODE")
@@ -120,19 +120,18 @@ def read_backup(database: Database, lines: Iterable[bytes]) -> dict[str, int]:
         # A server that has been started here has already created its secrets.
         for table in reversed(BACKED_UP):
             connection.execute(delete(table))
-        missing = OLDER_BACKUPS.get(header.schema, ())
-        return _restore(connection, reading, [table for table in BACKED_UP if table.name not in missing])
+        return _restore(connection, reader)
 
 
-def _restore(connection: Connection, reading: "_Reading", tables: list[Table]) -> dict[str, int]:
+def _restore(connection: Connection, reader: "_Reader") -> dict[str, int]:
     counts: dict[str, int] = {}
-    for table in tables:
-        header = reading.next(TableHeader, f"expected the table {table.name}")
+    for table in BACKED_UP:
+        header = reader.next(TableHeader, f"expected the table {table.name}")
         if (header.table, header.columns) != (table.name, [column.name for column in table.columns]):
-            raise reading.error(f"expected the table {table.name} with its columns")
+            raise reader.error(f"expected the table {table.name} with its columns")
         counts[header.table] = 0
         parents: list[dict[str, str]] = []
-        rows_ = _rows(reading, table)
+        rows_ = _rows(reader, table)
         while batch := list(islice(rows_, _BATCH)):
             if table is rooms:
                 # A branch may come before its parent, so set the parents at the end.
@@ -143,47 +142,47 @@ def _restore(connection: Connection, reading: "_Reading", tables: list[Table]) -
         if parents:
             branches = update(rooms).where(rooms.c.id == bindparam("id_")).values(parent=bindparam("parent_"))
             connection.execute(branches, parents)
-    end = reading.next(BackupEnd, "expected the last line, with the number of rows")
+    end = reader.next(BackupEnd, "expected the last line, with the number of rows")
     if end.rows != counts:
-        raise reading.error(f"expected {end.rows} rows, but found {counts}")
-    if reading.following:
-        raise reading.error("there is more data after the last line")
+        raise reader.error(f"expected {end.rows} rows, but found {counts}")
+    if reader.next_line:
+        raise reader.error("there is more data after the last line")
     return counts
 
 
-def _rows(reading: "_Reading", table: Table) -> Iterator[dict[str, Any]]:
+def _rows(reader: "_Reader", table: Table) -> Iterator[dict[str, Any]]:
     """Read the rows of a table, up to the header of the next one."""
     columns = list(table.columns)
-    while reading.following.startswith(b"["):
-        row = reading.next(list[Any], "not a row")
+    while reader.next_line.startswith(b"["):
+        row = reader.next(list[Any], "not a row")
         if len(row) != len(columns):
-            raise reading.error(f"{len(row)} values, but {table.name} has {len(columns)} columns")
-        yield {column.name: _in(value, column, reading) for column, value in zip(columns, row, strict=True)}
+            raise reader.error(f"{len(row)} values, but {table.name} has {len(columns)} columns")
+        yield {column.name: _decode(value, column, reader) for column, value in zip(columns, row, strict=True)}
 
 
-def _in(value: Any, column: Any, reading: "_Reading") -> Any:
+def _decode(value: Any, column: Any, reader: "_Reader") -> Any:
     if value is None and column.nullable:
         return None
     if isinstance(column.type, LargeBinary):
         try:
             return base64.b64decode(value, validate=True)
         except (binascii.Error, TypeError, ValueError):
-            raise reading.error(f"{column.name} must be base64") from None
-    if isinstance(column.type, Words):
+            raise reader.error(f"{column.name} must be base64") from None
+    if isinstance(column.type, SafeText):
         if not isinstance(value, str):
-            raise reading.error(f"{column.name} must be text")
+            raise reader.error(f"{column.name} must be text")
     elif type(value) is not int or not -(2**63) <= value < 2**63:
-        raise reading.error(f"{column.name} must be a whole number of 64 bits")
+        raise reader.error(f"{column.name} must be a whole number of 64 bits")
     return value
 
 
-class _Reading:
-    """The lines of a backup. ``following`` is the next one, or empty at the end."""
+class _Reader:
+    """The lines of a backup. ``next_line`` is the next one, or empty at the end."""
 
     def __init__(self, lines: Iterable[bytes]) -> None:
         self._lines = iter(lines)
         self._number = 0
-        self.following = self._read()
+        self.next_line = self._read()
 
     def error(self, reason: str) -> BackupError:
         return BackupError(f"line {self._number}: {reason}")
@@ -195,14 +194,14 @@ class _Reading:
             # From gzip, if it can't read the file or the file is incomplete.
             raise BackupError(f"line {self._number + 1}: the file cannot be read: {error}") from None
 
-    def next(self, kind: type[Any], otherwise: str) -> Any:
+    def next(self, kind: type[Any], problem: str) -> Any:
         """Read the next line, which must be of this type."""
         self._number += 1
-        if not self.following:
+        if not self.next_line:
             raise self.error("the file is incomplete")
         try:
-            found = msgspec.json.decode(self.following, type=kind)
+            found = msgspec.json.decode(self.next_line, type=kind)
         except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
-            raise self.error(f"{otherwise}: {error}") from None
-        self.following = self._read()
+            raise self.error(f"{problem}: {error}") from None
+        self.next_line = self._read()
         return found

@@ -58,7 +58,7 @@ class ClassStore(Ownership, Protocol):
 
     def class_by_code(self, code: str) -> ClassRow | None: ...
 
-    def class_by_old_code(self, code: str) -> ClassRow | None:
+    def class_by_replaced_code(self, code: str) -> ClassRow | None:
         """Return the class that had this join code before it got another one."""
 
     def class_entries(self, class_id: str) -> list[ClassEntry]: ...
@@ -79,15 +79,15 @@ class ClassStore(Ownership, Protocol):
 
     def class_extent(self, class_id: str) -> Extent: ...
 
-    def class_deeds(self, class_id: str) -> list[tuple[str, str, int]]:
+    def command_counts(self, class_id: str) -> list[tuple[str, str, int]]:
         """Count the commands in the rooms of a class, by actor and type of command."""
 
-    def keep_class_run(self, run_id: str, class_id: str, outline: str) -> None: ...
+    def store_replay(self, run_id: str, class_id: str, outline: str) -> None: ...
 
-    def class_run(self, run_id: str) -> str | None:
+    def class_replay(self, run_id: str) -> str | None:
         """Return the outline of a class recording, or None."""
 
-    def class_runs(self, class_id: str) -> list[tuple[str, str]]:
+    def class_replays(self, class_id: str) -> list[tuple[str, str]]:
         """Return the IDs and outlines of a class's recordings."""
 
     def delete_class(self, class_id: str) -> None:

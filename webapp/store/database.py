@@ -21,10 +21,10 @@ from webapp.store.log_store import DiskFull, StoreFailed
 # If a database doesn't answer for this long, it counts as gone. It cancels slow statements itself before that.
 ANSWER_S = 10
 STATEMENT_MS = 5_000
-STANDSTILL_MS = 3_000
+IDLE_TRANSACTION_MS = 3_000
 
 # For migrations and backups, which may take long.
-PATIENCE_S = 3_600
+LONG_TIMEOUT_S = 3_600
 
 _PRAGMAS = (
     "journal_mode = WAL",
@@ -53,12 +53,13 @@ def sqlite_url(path: Path) -> URL:
 class Database:
     """A database. The rooms' lock ensures that only one thread at a time uses it."""
 
-    def __init__(self, url: URL | str, *, patient: bool = False) -> None:
+    def __init__(self, url: URL | str, *, long_timeouts: bool = False, read_only: bool = False) -> None:
         """Prepare the database, but don't connect yet. Raises StoreFailed if the URL is invalid.
 
         Args:
             url: ``sqlite:///file`` or ``postgresql://…``
-            patient: Allow statements to take long.
+            long_timeouts: Allow statements to take long.
+            read_only: Leave a SQLite file exactly as it is.
         """
         try:
             self.url = make_url(url)
@@ -66,12 +67,8 @@ class Database:
             # Don't show the URL, because it may contain a password.
             raise StoreFailed("the database's address cannot be read") from None
         self.is_sqlite = self.url.drivername == "sqlite"
-        self.engine = _sqlite(self.url) if self.is_sqlite else _postgresql(self.url, patient)
+        self.engine = _sqlite(self.url, read_only) if self.is_sqlite else _postgresql(self.url, long_timeouts)
         self._closed = False
-
-    def patient(self) -> "Database":
-        """Return the same database with longer timeouts. For SQLite, that's a separate connection."""
-        return Database(self.url, patient=True)
 
     @contextmanager
     def connect(self) -> Iterator[Connection]:
@@ -163,7 +160,10 @@ def _reason(error: DBAPIError) -> str:
     return str(message.get("M", message)) if isinstance(message, dict) else str(message)
 
 
-def _sqlite(url: URL) -> Engine:
+def _sqlite(url: URL, read_only: bool) -> Engine:
+    if read_only and Path(f"{url.database}-wal").exists():
+        # Otherwise, closing moves this log into the file. Without a log, this mode would leave an empty one behind.
+        url = url.set(database=Path(str(url.database)).absolute().as_uri(), query={"mode": "ro", "uri": "true"})
     engine = create_engine(
         url,
         isolation_level="AUTOCOMMIT",
@@ -175,15 +175,15 @@ def _sqlite(url: URL) -> Engine:
     def connected(connection: sqlite3.Connection, _record: object) -> None:
         # We begin transactions ourselves. Otherwise, sqlite3 would guess from the statements.
         connection.isolation_level = None
-        for pragma in _PRAGMAS:
+        for pragma in () if read_only else _PRAGMAS:
             connection.execute(f"PRAGMA {pragma}")
 
     return engine
 
 
-def _postgresql(url: URL, patient: bool) -> Engine:
+def _postgresql(url: URL, long_timeouts: bool) -> Engine:
     # pg8000 is written in Python. So it works with eventlet and gevent, and needs no system library.
-    statement_ms = 1000 * PATIENCE_S if patient else STATEMENT_MS
+    statement_ms = 1000 * LONG_TIMEOUT_S if long_timeouts else STATEMENT_MS
     return create_engine(
         url.set(drivername="postgresql+pg8000", query={}),
         isolation_level="AUTOCOMMIT",
@@ -194,13 +194,13 @@ def _postgresql(url: URL, patient: bool) -> Engine:
         pool_timeout=ANSWER_S,
         connect_args=_connect_args(url)
         | {
-            "timeout": PATIENCE_S if patient else ANSWER_S,
+            "timeout": LONG_TIMEOUT_S if long_timeouts else ANSWER_S,
             "application_name": "quorumscope",
             "startup_params": {
                 "statement_timeout": str(statement_ms),
                 "lock_timeout": str(statement_ms),
                 # A process that hangs during a transaction must not block the others.
-                "idle_in_transaction_session_timeout": str(1000 * PATIENCE_S if patient else STANDSTILL_MS),
+                "idle_in_transaction_session_timeout": str(statement_ms if long_timeouts else IDLE_TRANSACTION_MS),
             },
         },
     )

@@ -16,8 +16,8 @@ NOBODY = "someone"
 class RoomRow(Struct, frozen=True):
     """A room without its log. ``clock_us`` is its virtual time when it was last saved, or that of its last entry.
 
-    A branch split off from its ``parent`` at ``forked_us``, and ``root`` is the first room of the branch tree. A
-    ``sealed`` room is a recording, which no one can enter. The rooms of a class are deleted with it.
+    A branch split off from its ``parent`` at ``forked_us``, and ``root`` is the first room of the branch tree. No one
+    can enter a recording. The rooms of a class are deleted with it.
     """
 
     id: str
@@ -29,7 +29,7 @@ class RoomRow(Struct, frozen=True):
     parent: str | None = None
     forked_us: Us | None = None
     name: str | None = None
-    sealed: bool = False
+    is_recording: bool = False
     class_id: str | None = None
 
     @property
@@ -45,25 +45,6 @@ class Entry(Struct, frozen=True):
     at_us: Us
     actor: str
     command: str
-
-
-class Stopped(Struct, frozen=True):
-    """Where the replay of an older version's log stopped: before the first command that is refused now.
-
-    ``command`` is the command's type. ``code`` and ``facts`` say why it is refused.
-    """
-
-    at_us: Us
-    command: str
-    code: str
-    facts: dict[str, str | int]
-
-
-class OriginalLog(Struct, frozen=True):
-    """The log of an older version that could not be replayed to its end. ``file`` is all of it, from ``write_log``."""
-
-    stopped: Stopped
-    file: bytes
 
 
 class RoomInfo(Struct, frozen=True):
@@ -123,24 +104,8 @@ class Ownership(Protocol):
 class LogStore(Ownership, Protocol):
     """A store of rooms. All changes are committed when a method returns, or else it raises StoreFailed."""
 
-    def create(
-        self,
-        room: RoomRow,
-        entries: Iterable[Entry] = (),
-        *,
-        take: bool = False,
-        original: OriginalLog | None = None,
-    ) -> None:
-        """Store a new room with the beginning of its log, all or nothing. With ``take``, this process owns it."""
-
-    def replace_log(self, room_id: str, entries: Iterable[Entry], clock_us: Us, original: OriginalLog) -> None:
-        """Replace the room's log with a shorter one, and keep the original. Do nothing if another process owns it."""
-
-    def stopped(self, room_id: str) -> Stopped | None:
-        """Return where the replay of the room's original log stopped."""
-
-    def originals(self, room_id: str) -> bytes:
-        """Return the files of all logs that were replaced, the oldest first."""
+    def create(self, room: RoomRow, entries: Iterable[Entry] = (), *, claim: bool = False) -> None:
+        """Store a new room with the beginning of its log, all or nothing. With ``claim``, this process owns it."""
 
     def rewrite(self, room_id: str, change: Callable[[Entry], Entry], rename: Callable[[str], str]) -> None:
         """Change the entries of a room's log and the room's name, for example to erase data.
@@ -166,10 +131,10 @@ class LogStore(Ownership, Protocol):
     def mark_clocks(self, clocks: Mapping[str, Us]) -> None:
         """Save the virtual times of rooms. Skip those that another process owns."""
 
-    def keep_snapshot(self, room_id: str, clock_us: Us, made_by: str, state: bytes) -> None:
+    def store_snapshot(self, room_id: str, clock_us: Us, code_hash: str, state: bytes) -> None:
         """Replace the room's snapshot, and save its clock. Do nothing if another process owns the room."""
 
-    def snapshot(self, room_id: str, made_by: str) -> bytes | None:
+    def snapshot(self, room_id: str, code_hash: str) -> bytes | None:
         """Return the room's snapshot, or None if there is none from the same code."""
 
     def check(self) -> None:

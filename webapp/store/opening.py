@@ -4,17 +4,14 @@ import logging
 import os
 import secrets
 import tempfile
-from contextlib import closing, suppress
+from contextlib import suppress
 from pathlib import Path
-
-from sqlalchemy import Connection, inspect
 
 from webapp.server import logs
 from webapp.settings import ServerSettings
 from webapp.store.database import Database, sqlite_url
 from webapp.store.log_store import StoreFailed
-from webapp.store.migrations import HEAD, REFUSED_BEFORE_ALEMBIC, REVISIONS
-from webapp.store.tables import metadata
+from webapp.store.migrations import NoDatabase, migrate
 
 # The permissions of other users of the machine.
 _OTHERS = 0o077
@@ -22,14 +19,7 @@ _OTHERS_WRITE = 0o002
 
 _KEY_BYTES = 32
 
-# The lock that a process holds while it migrates.
-_MIGRATION_LOCK = 7_168_014_225
-
 _log = logging.getLogger(__name__)
-
-
-class NoDatabase(StoreFailed):
-    """The database doesn't exist, or it's empty."""
 
 
 def database_file(settings: ServerSettings) -> Path:
@@ -145,62 +135,3 @@ def _ready(database: Database, create: bool) -> Database:
         database.close()
         raise
     return database
-
-
-def migrate(database: Database, *, create: bool = True) -> None:
-    """Migrate a database, in one transaction and by one process at a time.
-
-    Raises StoreFailed, for example if a newer version has written it. If it's empty and ``create`` is False, raises
-    NoDatabase.
-    """
-    with database.connect() as connection:
-        found = revision(connection, database)
-        if found == HEAD:
-            return
-        if found is None and not create:
-            raise NoDatabase("the database is empty")
-    with closing(database.patient()) as patient, patient.transaction() as connection:
-        if not database.is_sqlite:
-            connection.exec_driver_sql(f"SELECT pg_advisory_xact_lock({_MIGRATION_LOCK})")
-        # Another process may have migrated it first.
-        found = revision(connection, database)
-        if found is None:
-            _create(connection)
-        elif found != HEAD:
-            upgrade(connection, found)
-
-
-def revision(connection: Connection, database: Database) -> str | None:
-    """Return the database's revision, or None if it's empty. Raises StoreFailed if it's unknown."""
-    found: str | None = None
-    if inspect(connection).has_table("alembic_version"):
-        found = connection.exec_driver_sql("SELECT version_num FROM alembic_version").scalar()
-    elif database.is_sqlite and (version := connection.exec_driver_sql("PRAGMA user_version").scalar_one()):
-        # Before Alembic, the header of the SQLite file had the revision.
-        found = f"{version:04}"
-    if found is not None and found not in REVISIONS:
-        raise StoreFailed(f"the database is from a newer version of Quorumscope (schema {found}, not {HEAD})")
-    return found
-
-
-def _create(connection: Connection) -> None:
-    """Create all tables in an empty database."""
-    metadata.create_all(connection, checkfirst=False)
-    connection.exec_driver_sql("CREATE TABLE alembic_version (version_num VARCHAR(32) PRIMARY KEY)")
-    connection.exec_driver_sql(f"INSERT INTO alembic_version VALUES ('{HEAD}')")
-    if connection.dialect.name == "sqlite":
-        connection.exec_driver_sql(REFUSED_BEFORE_ALEMBIC)
-
-
-def upgrade(connection: Connection, found: str | None = None) -> None:
-    """Run the migrations after ``found``, or all of them."""
-    # Import this only here, because most starts need no migration.
-    from alembic import command
-    from alembic.config import Config
-
-    config = Config()
-    config.set_main_option("script_location", str(Path(__file__).parent / "migrations").replace("%", "%%"))
-    config.attributes["connection"] = connection
-    if found is not None and not inspect(connection).has_table("alembic_version"):
-        command.stamp(config, found)
-    command.upgrade(config, "head")

@@ -23,7 +23,7 @@ from webapp.store.sql_logs import (
     replace_entries,
     room_of,
 )
-from webapp.store.tables import account_classes, class_log, class_runs, classes, log, old_codes, rooms
+from webapp.store.tables import account_classes, class_log, class_replays, classes, log, replaced_codes, rooms
 from webapp.store.tables import secrets as secrets_
 
 _CLASS = select(*(classes.c[field] for field in ClassRow.__struct_fields__))
@@ -52,7 +52,7 @@ class SqlClassStore(SqlOwnership):
             "id": row.id,
             "code": row.code,
             "created_at": self.created_at(),
-            "made": self.clock_ns(),
+            "created_ns": self.clock_ns(),
             "used_ms": self.now_ms(),
         }
         with self.database.connect() as connection:
@@ -67,8 +67,8 @@ class SqlClassStore(SqlOwnership):
     def class_by_code(self, code: str) -> ClassRow | None:
         return self._class(classes.c.code == code)
 
-    def class_by_old_code(self, code: str) -> ClassRow | None:
-        return self._class(classes.c.id.in_(select(old_codes.c["class"]).where(old_codes.c.code == code)))
+    def class_by_replaced_code(self, code: str) -> ClassRow | None:
+        return self._class(classes.c.id.in_(select(replaced_codes.c["class"]).where(replaced_codes.c.code == code)))
 
     def _class(self, which: ColumnElement[bool]) -> ClassRow | None:
         found = self.database.fetch_all(_CLASS.where(which))
@@ -76,7 +76,7 @@ class SqlClassStore(SqlOwnership):
 
     def all_classes(self) -> list[ClassRow]:
         """Return all classes, the oldest first."""
-        return [ClassRow(*row) for row in self.database.fetch_all(_CLASS.order_by(classes.c.made, classes.c.id))]
+        return [ClassRow(*row) for row in self.database.fetch_all(_CLASS.order_by(classes.c.created_ns, classes.c.id))]
 
     def class_entries(self, class_id: str) -> list[ClassEntry]:
         return [ClassEntry(*row) for row in self.database.fetch_all(_entries(class_id))]
@@ -93,8 +93,10 @@ class SqlClassStore(SqlOwnership):
             if new_code is not None:
                 old = select(classes.c.code, classes.c.id).where(classes.c.id == class_id)
                 # By chance, another class may have had the same code.
-                connection.execute(delete(old_codes).where(old_codes.c.code.in_(old.with_only_columns(classes.c.code))))
-                connection.execute(insert(old_codes).from_select(["code", "class"], old))
+                connection.execute(
+                    delete(replaced_codes).where(replaced_codes.c.code.in_(old.with_only_columns(classes.c.code)))
+                )
+                connection.execute(insert(replaced_codes).from_select(["code", "class"], old))
             if new_code is not None or free_code:
                 connection.execute(update(classes).where(classes.c.id == class_id).values(code=new_code))
 
@@ -107,25 +109,25 @@ class SqlClassStore(SqlOwnership):
 
     def class_rooms(self, class_id: str) -> list[tuple[RoomRow, str, int]]:
         of_class = ROOM.add_columns(rooms.c.created_at, LENGTH).where(rooms.c.class_id == class_id)
-        found = self.database.fetch_all(of_class.order_by(rooms.c.made, rooms.c.id))
+        found = self.database.fetch_all(of_class.order_by(rooms.c.created_ns, rooms.c.id))
         return [(room_of(row), row.created_at, row.entries) for row in found]
 
     def class_extent(self, class_id: str) -> Extent:
-        wall_ms, sealed = class_log.c.wall_ms, rooms.c.sealed
+        wall_ms, is_recording = class_log.c.wall_ms, rooms.c.is_recording
         times = select(func.coalesce(func.min(wall_ms), 0), func.coalesce(func.max(wall_ms), 0))
         latest_ms = func.coalesce(func.max(rooms.c.used_ms), 0)
-        counts = select(func.count().filter(sealed == 0), func.count().filter(sealed == 1), latest_ms)
+        counts = select(func.count().filter(is_recording == 0), func.count().filter(is_recording == 1), latest_ms)
         [(first_ms, last_ms)] = self.database.fetch_all(times.where(class_log.c["class"] == class_id))
         [(rooms_, runs, room_ms)] = self.database.fetch_all(counts.where(rooms.c.class_id == class_id))
         class_ms = self.database.fetch_value(select(classes.c.used_ms).where(classes.c.id == class_id)) or 0
         return Extent(first_ms, last_ms, max(last_ms, room_ms, class_ms), rooms_, runs)
 
-    def class_deeds(self, class_id: str) -> list[tuple[str, str, int]]:
+    def command_counts(self, class_id: str) -> list[tuple[str, str, int]]:
         # A copy's log begins with the original's log. Count commands that are the same in both only once.
         commands = (
             select(rooms.c.scenario, rooms.c.seed, log.c.seq, log.c.at_us, log.c.actor, log.c.command)
             .join_from(log, rooms, rooms.c.id == log.c.room)
-            .where(rooms.c.class_id == class_id, rooms.c.sealed == 0)
+            .where(rooms.c.class_id == class_id, rooms.c.is_recording == 0)
             .distinct()
             .subquery()
         )
@@ -135,17 +137,19 @@ class SqlClassStore(SqlOwnership):
         counts = self.database.fetch_all(select(*order, func.count()).group_by(*order).order_by(*order))
         return [(actor, kind, count) for actor, kind, count in counts]
 
-    def keep_class_run(self, run_id: str, class_id: str, outline: str) -> None:
-        fields = {"id": run_id, "class": class_id, "outline": outline, "made": self.clock_ns()}
-        self.database.execute(insert(class_runs).values(fields))
+    def store_replay(self, run_id: str, class_id: str, outline: str) -> None:
+        fields = {"id": run_id, "class": class_id, "outline": outline, "created_ns": self.clock_ns()}
+        self.database.execute(insert(class_replays).values(fields))
 
-    def class_run(self, run_id: str) -> str | None:
-        outline: str | None = self.database.fetch_value(select(class_runs.c.outline).where(class_runs.c.id == run_id))
+    def class_replay(self, run_id: str) -> str | None:
+        outline: str | None = self.database.fetch_value(
+            select(class_replays.c.outline).where(class_replays.c.id == run_id)
+        )
         return outline
 
-    def class_runs(self, class_id: str) -> list[tuple[str, str]]:
-        runs = select(class_runs.c.id, class_runs.c.outline).where(class_runs.c["class"] == class_id)
-        found = self.database.fetch_all(runs.order_by(class_runs.c.made, class_runs.c.id))
+    def class_replays(self, class_id: str) -> list[tuple[str, str]]:
+        runs = select(class_replays.c.id, class_replays.c.outline).where(class_replays.c["class"] == class_id)
+        found = self.database.fetch_all(runs.order_by(class_replays.c.created_ns, class_replays.c.id))
         return [(run_id, outline) for run_id, outline in found]
 
     def unused_classes(self, before_ms: int) -> list[str]:
@@ -156,7 +160,9 @@ class SqlClassStore(SqlOwnership):
         unused = select(classes.c.id).where(
             classes.c.used_ms < before_ms, ~has_owner(classes, now_ms), ~events.exists(), ~used_rooms.exists()
         )
-        return [class_id for (class_id,) in self.database.fetch_all(unused.order_by(classes.c.made, classes.c.id))]
+        return [
+            class_id for (class_id,) in self.database.fetch_all(unused.order_by(classes.c.created_ns, classes.c.id))
+        ]
 
     def delete_class(self, class_id: str) -> None:
         with self.database.transaction() as connection:
@@ -164,7 +170,7 @@ class SqlClassStore(SqlOwnership):
             connection.execute(_lock(class_id))
             for ids in batches(connection.execute(select(rooms.c.id).where(rooms.c.class_id == class_id)).scalars()):
                 drop_rooms(connection, ids)
-            for table in (class_runs, class_log, account_classes, old_codes):
+            for table in (class_replays, class_log, account_classes, replaced_codes):
                 connection.execute(delete(table).where(table.c["class"] == class_id))
             connection.execute(delete(classes).where(classes.c.id == class_id))
         self.database.erase_deleted()

@@ -2,12 +2,10 @@
 
 import secrets
 import time
-import zlib
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime
 from typing import Any, ClassVar, TypeVar
 
-import msgspec
 from msgspec import structs
 from sqlalchemy import (
     BigInteger,
@@ -31,8 +29,8 @@ from sqlalchemy.exc import IntegrityError
 from engine.units import Us
 from webapp.store.class_store import ClassEntry
 from webapp.store.database import ConnectionBroke, Database
-from webapp.store.log_store import Entry, OriginalLog, RoomInfo, RoomRow, SeqTaken, Stopped
-from webapp.store.tables import Words, log, original_logs, rooms, snapshots
+from webapp.store.log_store import Entry, RoomInfo, RoomRow, SeqTaken
+from webapp.store.tables import SafeText, log, rooms, snapshots
 from webapp.store.tables import secrets as secrets_table
 
 # How often a process marks its rooms and classes as used. If an owner hasn't done that for a day, it no longer exists.
@@ -56,7 +54,7 @@ LENGTH = _LENGTH.label("entries")
 #
 # Append with a single statement, so that nothing can come between the check of seq and owner and the insert. In
 # PostgreSQL, it locks the room's row. So a process that claims the room waits, and then reads the new entry, too.
-_IS_MINE = (rooms.c.id == bindparam("id_", type_=Words)) & (rooms.c.owner == bindparam("me", type_=Words))
+_IS_MINE = (rooms.c.id == bindparam("id_", type_=SafeText)) & (rooms.c.owner == bindparam("me", type_=SafeText))
 _APPEND = insert(log).from_select(
     ["room", *Entry.__struct_fields__],
     select(rooms.c.id, *(bindparam(f"{field}_", type_=log.c[field].type) for field in Entry.__struct_fields__))
@@ -124,60 +122,25 @@ class SqlLogStore(SqlOwnership):
     def __init__(self, database: Database, clock_ns: Callable[[], int] = time.time_ns) -> None:
         super().__init__(database, secrets.token_urlsafe(12), clock_ns)
 
-    def create(
-        self,
-        room: RoomRow,
-        entries: Iterable[Entry] = (),
-        *,
-        take: bool = False,
-        original: OriginalLog | None = None,
-    ) -> None:
+    def create(self, room: RoomRow, entries: Iterable[Entry] = (), *, claim: bool = False) -> None:
         fields = structs.asdict(structs.replace(room, root=room.tree_id)) | {
-            "sealed": int(room.sealed),
+            "is_recording": int(room.is_recording),
             "created_at": self.created_at(),
-            "made": self.clock_ns(),
-            "owner": self.owner if take else None,
+            "created_ns": self.clock_ns(),
+            "owner": self.owner if claim else None,
             "used_ms": self.now_ms(),
         }
         with self.database.transaction() as connection:
             connection.execute(insert(rooms), fields)
-            self._begin_log(connection, room.id, entries, original)
-
-    def replace_log(self, room_id: str, entries: Iterable[Entry], clock_us: Us, original: OriginalLog) -> None:
-        is_mine = (rooms.c.id == room_id) & (rooms.c.owner == self.owner)
-        with self.database.transaction() as connection:
-            # This locks the room's row, so that no other process reads the log before it's replaced.
-            if connection.execute(update(rooms).where(is_mine).values(clock_us=clock_us)).rowcount == 0:
-                return
-            connection.execute(delete(log).where(log.c.room == room_id))
-            connection.execute(delete(snapshots).where(snapshots.c.room == room_id))
-            self._begin_log(connection, room_id, entries, original)
-
-    def _begin_log(
-        self, connection: Connection, room_id: str, entries: Iterable[Entry], original: OriginalLog | None
-    ) -> None:
-        if rows := [{"room": room_id} | structs.asdict(entry) for entry in entries]:
-            connection.execute(insert(log), rows)
-        if original:
-            stopped, file = msgspec.json.encode(original.stopped).decode(), zlib.compress(original.file)
-            fields = {"room": room_id, "made": self.clock_ns(), "stopped": stopped, "file": file}
-            connection.execute(insert(original_logs), fields)
-
-    def stopped(self, room_id: str) -> Stopped | None:
-        of_room = select(original_logs.c.stopped).where(original_logs.c.room == room_id)
-        found = self.database.fetch_value(of_room.order_by(original_logs.c.made.desc()).limit(1))
-        return msgspec.json.decode(found, type=Stopped) if found else None
-
-    def originals(self, room_id: str) -> bytes:
-        of_room = select(original_logs.c.file).where(original_logs.c.room == room_id).order_by(original_logs.c.made)
-        return b"".join(zlib.decompress(file) for (file,) in self.database.fetch_all(of_room))
+            if rows := [{"room": room.id} | structs.asdict(entry) for entry in entries]:
+                connection.execute(insert(log), rows)
 
     def room(self, room_id: str) -> RoomRow | None:
         found = self.database.fetch_all(ROOM.where(rooms.c.id == room_id))
         return room_of(found[0]) if found else None
 
     def branch_tree(self, root: str) -> list[tuple[RoomRow, int]]:
-        of_tree = ROOM.add_columns(LENGTH).where(rooms.c.root == root).order_by(rooms.c.made, rooms.c.id)
+        of_tree = ROOM.add_columns(LENGTH).where(rooms.c.root == root).order_by(rooms.c.created_ns, rooms.c.id)
         return [(room_of(row), row.entries) for row in self.database.fetch_all(of_tree)]
 
     def rename(self, room_id: str, name: str) -> None:
@@ -212,15 +175,15 @@ class SqlLogStore(SqlOwnership):
     def _mark(self, room_id: str, clock_us: Us) -> dict[str, Any]:
         return {"id_": room_id, "me": self.owner, "clock_us_": clock_us, "now_ms": self.now_ms()}
 
-    def keep_snapshot(self, room_id: str, clock_us: Us, made_by: str, state: bytes) -> None:
+    def store_snapshot(self, room_id: str, clock_us: Us, code_hash: str, state: bytes) -> None:
         with self.database.transaction() as connection:
             if connection.execute(_MARK, self._mark(room_id, clock_us)).rowcount:
                 connection.execute(delete(snapshots).where(snapshots.c.room == room_id))
-                connection.execute(insert(snapshots), {"room": room_id, "made_by": made_by, "state": state})
+                connection.execute(insert(snapshots), {"room": room_id, "code_hash": code_hash, "state": state})
 
-    def snapshot(self, room_id: str, made_by: str) -> bytes | None:
+    def snapshot(self, room_id: str, code_hash: str) -> bytes | None:
         state: bytes | None = self.database.fetch_value(
-            select(snapshots.c.state).where(snapshots.c.room == room_id, snapshots.c.made_by == made_by)
+            select(snapshots.c.state).where(snapshots.c.room == room_id, snapshots.c.code_hash == code_hash)
         )
         return state
 
@@ -235,15 +198,15 @@ class SqlLogStore(SqlOwnership):
 
     def all_rooms(self) -> Iterator[RoomInfo]:
         """Yield all rooms and recordings, the oldest first."""
-        columns = (rooms.c.created_at, rooms.c.used_ms, LENGTH, rooms.c.owner, rooms.c.made)
-        order = rooms.c.made, rooms.c.id
+        columns = (rooms.c.created_at, rooms.c.used_ms, LENGTH, rooms.c.owner, rooms.c.created_ns)
+        order = rooms.c.created_ns, rooms.c.id
         last = (-1, "")
         while found := self.database.fetch_all(
             ROOM.add_columns(*columns).where(tuple_(*order) > last).order_by(*order).limit(_BATCH)
         ):
             for row in found:
                 yield RoomInfo(room_of(row), row.created_at, row.used_ms, row.entries, row.owner)
-            last = found[-1].made, found[-1].id
+            last = found[-1].created_ns, found[-1].id
 
     def delete_rooms(self, room_ids: Iterable[str]) -> None:
         """Delete rooms and their logs permanently. Their branches stay, as roots of their own trees."""
@@ -258,15 +221,13 @@ class SqlLogStore(SqlOwnership):
             name = connection.execute(select(rooms.c.name).where(row).with_for_update()).scalar()
             entries = [Entry(*found) for found in connection.execute(_entries(room_id))]
             changed = [change(entry) for entry in entries]
-            # They may contain what the log no longer does.
-            connection.execute(delete(original_logs).where(original_logs.c.room == room_id))
             if (changed, name and rename(name)) == (entries, name):
                 return
             connection.execute(update(rooms).where(row).values(owner=None, name=name and rename(name)))
             connection.execute(delete(snapshots).where(snapshots.c.room == room_id))
             replace_entries(connection, log.c.room, room_id, entries, changed)
 
-    def unused(self, before_ms: int, *, sealed: bool) -> list[str]:
+    def unused(self, before_ms: int, *, is_recording: bool) -> list[str]:
         """Return the unused rooms, or recordings, that belong to no class.
 
         A room is in use if someone has used it or one of its branches since ``before_ms``, or if a process has loaded
@@ -276,9 +237,9 @@ class SqlLogStore(SqlOwnership):
         used = tree.where(in_use(before_ms, self.now_ms())).cte("used", recursive=True)
         used = used.union(tree.where(rooms.c.id == used.c.parent))
         unused = select(rooms.c.id).where(
-            rooms.c.class_id.is_(None), rooms.c.sealed == int(sealed), rooms.c.id.not_in(select(used.c.id))
+            rooms.c.class_id.is_(None), rooms.c.is_recording == int(is_recording), rooms.c.id.not_in(select(used.c.id))
         )
-        return [room_id for (room_id,) in self.database.fetch_all(unused.order_by(rooms.c.made, rooms.c.id))]
+        return [room_id for (room_id,) in self.database.fetch_all(unused.order_by(rooms.c.created_ns, rooms.c.id))]
 
     def check(self) -> None:
         name = f"check {self.owner}"
@@ -317,7 +278,9 @@ def room_of(row: Any) -> RoomRow:
     """
     fields = dict(zip(_FIELDS, row, strict=False))
     last_us = row[len(_FIELDS)] or 0
-    return RoomRow(**fields | {"sealed": bool(fields["sealed"]), "clock_us": max(fields["clock_us"], last_us)})
+    return RoomRow(
+        **fields | {"is_recording": bool(fields["is_recording"]), "clock_us": max(fields["clock_us"], last_us)}
+    )
 
 
 def in_use(before_ms: int, now_ms: int) -> ColumnElement[bool]:
@@ -338,7 +301,7 @@ def batches(items: Iterable[T]) -> Iterator[list[T]]:
 def drop_rooms(connection: Connection, ids: list[str]) -> None:
     """Delete rooms and their logs. Their branches become the roots of new branch trees."""
     roots = connection.execute(select(rooms.c.root).where(rooms.c.id.in_(ids)).distinct()).scalars().all()
-    for table in (log, snapshots, original_logs):
+    for table in (log, snapshots):
         connection.execute(delete(table).where(table.c.room.in_(ids)))
     connection.execute(update(rooms).where(rooms.c.parent.in_(ids)).values(parent=None, forked_us=None))
     connection.execute(delete(rooms).where(rooms.c.id.in_(ids)))

@@ -5,7 +5,7 @@
  * @import { App, LessonStep } from "../app.js"
  * @import { Course } from "./course.js"
  */
-import { byId, make, tell } from "../lib/dom.js";
+import { byId, tell } from "../lib/dom.js";
 import { say } from "../lib/words.js";
 import { Coach } from "./coach.js";
 
@@ -208,13 +208,8 @@ class Choices {
   constructor(course, sections) {
     this.course = course;
     this.sections = sections;
-    for (const [i, section] of sections.entries()) {
+    for (const section of sections) {
       section.addEventListener("change", ({ target }) => course.choose(/** @type {HTMLInputElement} */ (target).value));
-      if (course.steps[i]?.kind !== "keep") continue;
-      // Says whether the answer is right, before its feedback.
-      const judged = make("p", "judged");
-      judged.setAttribute("role", "status");
-      section.querySelector(".choices")?.after(judged);
     }
   }
 
@@ -228,10 +223,6 @@ class Choices {
         // A prediction can't change after the learner has seen the result.
         field.disabled = step.kind === "predict" && course.stands(i);
         /** @type {HTMLElement} */ (field.closest(".choice")).dataset.judged = course.judge(step, field.value);
-      }
-      for (const judged of /** @type {NodeListOf<HTMLElement>} */ (section.querySelectorAll(".judged"))) {
-        judged.dataset.judged = answer === null ? "" : answer === step.right ? "right" : "wrong";
-        tell(judged, answer === null ? "" : say(`lesson.${judged.dataset.judged}`));
       }
       for (const feedback of /** @type {NodeListOf<HTMLElement>} */ (section.querySelectorAll("[data-said]"))) {
         const answers = (feedback.dataset.said ?? "").split(/\s+/).map((one) => one.split(":"));

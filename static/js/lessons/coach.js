@@ -247,7 +247,7 @@ export class Coach {
     const answer = await send();
     if (!answer || answer.error) this.sent = this.sent.filter((one) => one !== entry);
     else {
-      if (!isAsked && course.hasButtons) this.stray();
+      if (!isAsked) this.stray();
       if (isFirst && step.stopped && !this.isAtStop) this.pace("run");
       // On a phone, a node's card would cover the next task.
       if (command.node && app.selection.is("node", command.node) && !app.introduced?.has("inspector"))
@@ -366,11 +366,7 @@ export class Coach {
         this.hasWorkload ? !mistake : this.isInFlight,
       );
     const isOffered =
-      mayAct &&
-      course.hasButtons &&
-      !course.isDone &&
-      step.tasks.length > 0 &&
-      (!isPuzzle || this.sent.length >= step.actions);
+      mayAct && !course.isDone && step.tasks.length > 0 && (!isPuzzle || this.sent.length >= step.actions);
     if (!isOffered && document.activeElement === button)
       byId(isPuzzle ? "lesson-on" : "lesson-next", HTMLElement).focus({ preventScroll: true });
     button.hidden = !isOffered;

@@ -18,8 +18,6 @@ export class Course {
     this.room = null;
     /** Whether the lesson has stopped the room's clock. */
     this.holdsTime = false;
-    /** Whether tasks have buttons. Those in lessons from version 0.6.0 don't. */
-    this.hasButtons = steps.at(-1)?.kind === "puzzle";
     this.place = 0;
     this.place = this.placeOf(this.known.step) ?? 0;
   }
@@ -60,7 +58,7 @@ export class Course {
   /** Whether the step has nothing left to do. */
   get isDone() {
     const { kind, id, tasks } = this.step;
-    if (kind === "predict" || kind === "keep") return this.answer(id) !== null;
+    if (kind === "predict") return this.answer(id) !== null;
     return tasks.every((task) => this.met.has(task));
   }
 
@@ -73,14 +71,13 @@ export class Course {
   }
 
   /**
-   * Return the feedback that a choice can get now.
-   * @param {LessonStep} step
-   * @param {string} choice
+   * Return the feedback that a choice can get now. Only a class has any, after the teacher has shown the results.
+   * @param {LessonStep} _step
+   * @param {string} _choice
    * @returns {"right" | "wrong" | ""}
    */
-  judge({ id, kind, right }, choice) {
-    if (kind !== "keep" || this.answer(id) !== choice) return "";
-    return choice === right ? "right" : "wrong";
+  judge(_step, _choice) {
+    return "";
   }
 
   /** Return the number of a step; null: it isn't reached yet, or doesn't exist. @param {string} id */
@@ -100,8 +97,7 @@ export class Course {
   /** @param {string} choice */
   choose(choice) {
     const { id } = this.step;
-    const isLast = this.place === this.steps.length - 1;
-    this.keep(({ answers, finished }) => ({ answers: { ...answers, [id]: choice }, finished: finished || isLast }));
+    this.keep(({ answers }) => ({ answers: { ...answers, [id]: choice } }));
   }
 
   /** Show one more hint for the step. */

@@ -46,7 +46,7 @@ export class Controls {
     const { app } = this;
     const { steps, place, reached, step } = this.course;
     const limit = this.limit();
-    const isAsked = (step.kind === "puzzle" || step.kind === "keep") && !this.course.isDone;
+    const isAsked = step.kind === "puzzle" && !this.course.isDone;
     app.hasOpenQuestion = isAsked || steps.slice(reached).some(({ kind }) => kind === "predict");
     const shown = `${place} ${reached} ${isAsked} ${limit ? [...limit].join() : ""}`;
     if (shown === this.last_shown) return;

@@ -5,8 +5,7 @@
  * @import { Stopped } from "../protocol.js"
  */
 import { html, render } from "lit";
-import { byId, download, make, toast } from "../lib/dom.js";
-import { fetchFrom } from "../lib/http.js";
+import { byId, make } from "../lib/dom.js";
 import { keep, recall } from "../lib/storage.js";
 import { milliseconds, say } from "../lib/words.js";
 
@@ -19,11 +18,7 @@ export function showStopped(room, stopped) {
     keep(dismissed, "", true);
     notice.remove();
   };
-  const saveLog = () => void save(room).catch(() => toast(say("older.failed")));
-  render(
-    html`<p>${stoppedText(stopped)}</p><button @click=${saveLog}>${say("older.download")}</button><button @click=${dismiss}>${say("older.dismiss")}</button>`,
-    notice,
-  );
+  render(html`<p>${stoppedText(stopped)}</p><button @click=${dismiss}>${say("older.dismiss")}</button>`, notice);
   byId("toasts", HTMLElement).append(notice);
 }
 
@@ -34,11 +29,4 @@ export function stoppedText({ at_us, command, code, facts }) {
     command: command.replace("_", " "),
     reason: say(`refused.${code}`, facts),
   });
-}
-
-/** Download the original log, with the access token if the room belongs to a class. @param {string} room */
-async function save(room) {
-  const answer = await fetchFrom(`r/${room}/original.jsonl`);
-  if (!answer.ok) throw new Error(answer.statusText);
-  download(await answer.blob(), `${room}.original.jsonl`);
 }

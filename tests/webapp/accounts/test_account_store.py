@@ -51,8 +51,8 @@ def test_ending_sessions_increases_the_generation(store: AccountStore) -> None:
     assert store.account("1") == AccountRow("1", "Ada", "rehashed", created_ms=5)
     assert store.end_sessions("1") == 2
     assert store.end_sessions("1", "new") == 3
-    store.close_account("1", closed=True)
-    assert store.account("1") == AccountRow("1", "Ada", "new", generation=4, created_ms=5, closed=True)
+    store.set_deactivated("1", deactivated=True)
+    assert store.account("1") == AccountRow("1", "Ada", "new", generation=4, created_ms=5, deactivated=True)
 
 
 def test_creating_an_account_and_using_its_invitation_happen_together(store: AccountStore) -> None:

@@ -183,7 +183,7 @@ def test_the_first_sign_in_needs_an_invitation_if_the_site_requires_one(oidc: Ma
     assert second.get(sent(second)).status_code == 403
     # A closed account can't sign in, whatever the provider says.
     be(provider, user="grace")
-    known._store.close_account(known._store.account_named("grace").id, closed=True)
+    known._store.set_deactivated(known._store.account_named("grace").id, deactivated=True)
     assert again.name is None
     assert again.get(sent(again)).status_code == 403
     assert "deactivated" in again.problem

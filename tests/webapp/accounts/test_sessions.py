@@ -175,13 +175,13 @@ def test_deactivated_and_deleted_accounts_are_signed_out_immediately(site: Flask
     person, store = Person(site), accounts(site)._store
     person.sign_up("Closed")
     account_id = store.account_named("closed").id
-    store.close_account(account_id, closed=True)
+    store.set_deactivated(account_id, deactivated=True)
     assert person.name is None
     assert Person(site).sign_in("Closed", "some other password").status_code == 403
     told = Person(site)
     assert told.sign_in("Closed").status_code == 403
     assert "has been deactivated" in told.problem
-    store.close_account(account_id, closed=False)
+    store.set_deactivated(account_id, deactivated=False)
     assert told.sign_in("Closed").status_code == 303
     store.delete_account(account_id)
     assert told.name is None

@@ -152,14 +152,14 @@ def test_a_shared_recording_is_public(server: Server, person: Make, rooms: dict[
     assert stranger.ask("peek", {"room": run})["accepted"]
     assert stranger.enter("copy", room=run)["room"] not in (run, stage)
     assert reads(server, f"r/{run}/log.jsonl", None) == ""
-    assert code_of(stranger.ask("join", {"room": run})) == "sealed"
+    assert code_of(stranger.ask("join", {"room": run})) == "is_recording"
     # Members of this class and of others can see it, too.
     for key in (rooms["ben"], rooms["viewer"], new_class(server).key):
         assert person(key).ask("peek", {"room": run})["accepted"]
         assert reads(server, f"r/{run}/log.jsonl", key) == ""
     # It can't be entered, so it can't become the class cluster.
-    assert owner.refused("stage", room=run) == "sealed"
-    assert code_of(owner.ask("join", {"room": run})) == "sealed"
+    assert owner.refused("stage", room=run) == "is_recording"
+    assert code_of(owner.ask("join", {"room": run})) == "is_recording"
     assert person(rooms["owner"]).seen["stage"] == stage
 
 

@@ -16,9 +16,7 @@ from tests.support.classroom import Person, call, new_class
 from tests.support.clients import Raw
 from tests.support.server import Server
 from tests.webapp.classroom.test_state import School
-from tests.webapp.store import test_migrations
 
-SAMPLES = Path(test_migrations.__file__).parent / "samples"
 STUDENTS = 12
 # How many answers the server must accept before the kill, even on a busy machine.
 LEAST = 60
@@ -180,38 +178,15 @@ def test_closed_groups_a_watched_solution_and_a_vote_survive_a_kill(server: Serv
         assert ben.ask("share", {})["error"]["code"] == "predict_first"
 
 
-def test_a_database_of_schema_2_gets_classes(tmp_path: Path) -> None:
-    db = sqlite3.connect(tmp_path / "rooms.sqlite3")
-    db.executescript((SAMPLES / "schema_2.sql").read_text())
-    db.close()
-    school = School(tmp_path)
-    store = school.site.store
-    rows = [row for row, _ in store.branch_tree("v2-first")]
-    assert [(row.id, row.name, row.class_id) for row in rows] == [
-        ("v2-first", "as it was", None),
-        ("v2-branch", "n1 down", None),
-    ]
-    shared = store.room("v2-shared")
-    assert shared is not None
-    assert shared.sealed
-    school.site.rooms.join("v2-branch", lambda frame: None)
-    # Old rooms stay public, and new classes work next to them.
-    class_id, owner, _ = school.open()
-    assert school.site.rooms.row(school.classes.state(class_id).stage).class_id == class_id
-    school.classes.delete(owner.class_id)
-    assert store.room("v2-branch") == rows[1]
-    school.close()
-
-
 def test_deleted_data_is_erased_from_the_file(tmp_path: Path) -> None:
     school = School(tmp_path)
     class_id, _, code = school.open()
     school.classes.join(code, "Wilhelmina")
     kept, _, _ = school.open()
     school.classes.delete(class_id)
-    tables = ("classes", "class_log", "class_runs", "rooms", "log")
+    tables = ("classes", "class_log", "class_replays", "rooms", "log")
     left = {table: school.site.count(table) for table in tables}
-    assert left == {"classes": 1, "class_log": 1, "class_runs": 0, "rooms": 1, "log": 0}
+    assert left == {"classes": 1, "class_log": 1, "class_replays": 0, "rooms": 1, "log": 0}
     for file in tmp_path.iterdir():
         assert b"Wilhelmina" not in file.read_bytes(), file
     assert school.classes.state(kept).title == "Quorums"

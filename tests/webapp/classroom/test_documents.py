@@ -192,7 +192,7 @@ def test_a_replay_is_public_and_has_no_names(busy: Site) -> None:
     question = boot["moments"][1]["poll"]
     assert (question["question"], question["counts"]) == ("What will student-1 read?", [1, 1])
     sealed = boot["run"]
-    assert busy.rooms.row(sealed).sealed
+    assert busy.rooms.row(sealed).is_recording
     told = page + busy.http.get(f"/r/{sealed}/log.jsonl").text
     assert VALUE in told
     for secret in (NAME, "Kim", "Well done", busy.id, '"m1"'):

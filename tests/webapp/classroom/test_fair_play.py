@@ -13,7 +13,7 @@ from tests.webapp.classroom.test_activities import Hall, hall
 from tests.webapp.server.jobs.test_jobs import wait_until
 from webapp.classroom.activities.break_it import TARGETS
 from webapp.classroom.activities.commands import ChooseDesign, JoinGroup
-from webapp.classroom.activities.events import GroupKept, Kind
+from webapp.classroom.activities.events import Kind
 from webapp.classroom.activities.host import CHOOSING_S
 from webapp.server.routes import ROUTES
 
@@ -66,13 +66,6 @@ def test_after_a_minute_latecomers_only_meet_each_other(hall: Hall, kind: Kind) 
     hall.join()
     hall.wait()
     assert [hall.own(student).group for student in (6, 7, 8)] == [3, 3, 4]
-
-
-def test_a_log_of_an_older_version_still_loads(hall: Hall) -> None:
-    hall.start("break_it", 1)
-    hall.classes.record(hall.id, "m1", [GroupKept("m1")])
-    hall.begin_anew()
-    assert hall.own(0).group == 1
 
 
 def test_the_report_credits_only_the_group_that_broke_it(server: Server, person: Callable[..., Person]) -> None:

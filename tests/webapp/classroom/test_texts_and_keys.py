@@ -211,7 +211,7 @@ def test_tokens_with_another_secret_or_purpose_are_invalid(school: School) -> No
     for seat in seats(school):
         with pytest.raises(Refused, match="bad_key"):
             school.classes.access(Tokens(b"another site's secret").sign(seat))
-    secret = school.classes.store.secret("class keys")
+    secret = school.classes.store.secret("class tokens")
     assert secret != school.classes.store.secret("something else")
     assert len(secret) == 32
     for salt, payload in (("other", [seat.class_id, "o", 0]), ("class", "o"), ("class", [seat.class_id, "x", 0])):

@@ -157,7 +157,7 @@ def test_faults_of_the_server(proxy: Proxy, doctor: Callable[..., list[str]], tm
     assert proxies.startswith("UNKNOWN  Can't count the proxies")
     assert not data.exists()
     database = open_file(data / "rooms.sqlite3")
-    SqlClassStore(SqlLogStore(database)).secret("class keys")
+    SqlClassStore(SqlLogStore(database)).secret("class tokens")
     database.close()
     assert "doesn't know the database's secret. Restart it." in doctor(QUORUMSCOPE_DATA=str(data))[0]
 

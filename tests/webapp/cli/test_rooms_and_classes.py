@@ -30,7 +30,7 @@ class Kept:
         self.logs = SqlLogStore(open_file(folder / "rooms.sqlite3"), lambda: time.time_ns() - days * DAY_NS)
         self.classes = SqlClassStore(self.logs)
         self.logs.create(_room("old"), [Entry(1, 5, "viewer-1", '{"type":"crash","node":"n1"}')])
-        self.logs.create(_room("run", sealed=True))
+        self.logs.create(_room("run", is_recording=True))
         self.classes.create_class(ClassRow("klas", "ABC234"))
         self.classes.claim("klas")
         self.logs.create(_room("stage", class_id="klas"))
@@ -48,8 +48,8 @@ class Kept:
         return [one.row.id for one in self.logs.all_rooms()]
 
 
-def _room(room_id: str, *, sealed: bool = False, class_id: str | None = None) -> RoomRow:
-    return RoomRow(room_id, ENGINE_VERSION, "five-masters", 7, sealed=sealed, class_id=class_id)
+def _room(room_id: str, *, is_recording: bool = False, class_id: str | None = None) -> RoomRow:
+    return RoomRow(room_id, ENGINE_VERSION, "five-masters", 7, is_recording=is_recording, class_id=class_id)
 
 
 @pytest.fixture

@@ -140,11 +140,6 @@ def test_a_claim_must_hold_at_any_pace(tmp_path: Path) -> None:
     assert not any("hasty" in problem for problem in found)
 
 
-def test_a_lesson_from_an_older_version_is_still_valid() -> None:
-    (lesson,) = Library(Path(__file__).with_name("older"))
-    assert check(lesson) == []
-
-
 def test_two_lessons_cannot_have_the_same_slug(tmp_path: Path) -> None:
     for number in (17, 18):
         (tmp_path / f"{number}-mine.html").write_text(PROSE)

@@ -89,8 +89,8 @@ def test_after_eight_days_the_snapshot_is_deleted_and_the_room_is_unchanged(
     house.now_ms += 1
     assert site.count("snapshots") == 2
     assert house.keeping().sweep() == Swept()
-    assert site.store.snapshot(old, snapshots.MADE_BY) is None
-    assert site.store.snapshot(recent, snapshots.MADE_BY) is not None
+    assert site.store.snapshot(old, snapshots.CODE_HASH) is None
+    assert site.store.snapshot(recent, snapshots.CODE_HASH) is not None
     assert site.rooms.digest(old) == digest
 
 

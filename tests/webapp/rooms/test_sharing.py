@@ -66,9 +66,9 @@ def test_a_log_from_elsewhere_names_no_member_of_the_class(site: Site) -> None:
     unpacked = site.sharing.unpack(packed, "m2", "other")
     site.sharing.copy(room, None, "m2", "other")
     site.sharing.copy(site.sharing.copy(unpacked, None, "m2"), None, "m2", "other")
-    assert {actor for actor, _, _ in classes.class_deeds("other")} == {"m2", NOBODY}
+    assert {actor for actor, _, _ in classes.command_counts("other")} == {"m2", NOBODY}
     site.sharing.copy(room, None, "m2", "one")
-    assert {actor for actor, _, _ in classes.class_deeds("one")} == {"m1", "m2", "owner"}
+    assert {actor for actor, _, _ in classes.command_counts("one")} == {"m1", "m2", "owner"}
 
 
 def long_room(site: Site) -> str:
@@ -87,9 +87,9 @@ def test_a_long_log_is_stored_as_a_recording(site: Site) -> None:
     assert shared.packed is None
     assert shared.run is not None
     row, log = site.rooms.log(shared.run)
-    assert row.sealed
+    assert row.is_recording
     assert replay(row, log).digest() == shared.digest
-    with pytest.raises(Refused, match="sealed"):
+    with pytest.raises(Refused, match="is_recording"):
         site.rooms.join(shared.run, lambda frame: None)
     copies = [site.sharing.copy(shared.run, at_us, "guest") for at_us in (None, log[10].at_us)]
     assert site.rooms.digest(copies[0]).digest == shared.digest
@@ -186,7 +186,7 @@ def test_a_recording_can_only_be_viewed_and_copied(client: Make) -> None:
     viewer.fill_log()
     shared = viewer.ask("share", {})
     assert shared["packed"] is None
-    assert other.ask("join", {"room": shared["run"]})["error"]["code"] == "sealed"
+    assert other.ask("join", {"room": shared["run"]})["error"]["code"] == "is_recording"
     assert other.ask("resync", {})["error"]["code"] == "not_in_a_room"
     peeked = other.ask("peek", {"room": shared["run"]})["frame"]
     assert lasting(fold([peeked])) == lasting(fold([viewer.resync()]))

@@ -15,7 +15,7 @@ from webapp.rooms import snapshots
 from webapp.rooms.commands import Compare, Pause, SetSpeed
 from webapp.rooms.replay import replay
 from webapp.rooms.run import Run
-from webapp.rooms.snapshots import MADE_BY, restored, snapshot
+from webapp.rooms.snapshots import CODE_HASH, restored, snapshot
 from webapp.store.log_store import Entry, RoomRow
 from webapp.store.tables import snapshots as table
 
@@ -30,7 +30,7 @@ def often(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def kept(site: Site, room: str) -> Run:
     """Return the run from its snapshot."""
-    state = site.store.snapshot(room, MADE_BY)
+    state = site.store.snapshot(room, CODE_HASH)
     assert state is not None
     run = restored(state, site.rooms.snapshot_key, site.store.room(room), site.store.entries(room))
     assert run is not None
@@ -96,7 +96,7 @@ def test_goals_and_measures_of_a_lesson_continue(site: Site, slug: str) -> None:
 
 def test_a_snapshot_that_contradicts_the_log_is_ignored(site: Site) -> None:
     room = busy_room(site)
-    state, entries = site.store.snapshot(room, MADE_BY), site.store.entries(room)
+    state, entries = site.store.snapshot(room, CODE_HASH), site.store.entries(room)
     assert state is not None
     row, run = site.store.room(room), kept(site, room)
     elsewhere = Entry(run.seq + 1, run.now_us - 1, "t", '{"type":"gossip"}')
@@ -106,7 +106,7 @@ def test_a_snapshot_that_contradicts_the_log_is_ignored(site: Site) -> None:
     assert restored(state, b"another key", row, entries) is None
 
 
-@pytest.mark.parametrize("broken", [{"state": b"none"}, {"made_by": "another version"}])
+@pytest.mark.parametrize("broken", [{"state": b"none"}, {"code_hash": "another version"}])
 def test_a_damaged_or_outdated_snapshot_is_ignored(site: Site, broken: dict[str, object]) -> None:
     room = busy_room(site)
     with site.store.database.connect() as connection:
@@ -137,8 +137,8 @@ def test_a_former_owner_stores_no_snapshot(site: Site, tmp_path: Path) -> None:
     site.rooms.submit(room, "t", SetSpeed(1))
     other = Site(tmp_path)
     other.rooms.join(room, lambda frame: None)
-    site.store.keep_snapshot(room, 10**9, MADE_BY, b"late")
-    assert site.store.snapshot(room, MADE_BY) is None
+    site.store.store_snapshot(room, 10**9, CODE_HASH, b"late")
+    assert site.store.snapshot(room, CODE_HASH) is None
     assert other.store.room(room).clock_us < 10**9
 
 
@@ -148,10 +148,10 @@ def test_every_copy_gets_a_snapshot(site: Site) -> None:
     original = replace(site.sharing.original(room, row.clock_us, None, "no class"), row=replace(row, class_id=None))
     copies = [site.sharing.begin_with(original) for _ in range(3)]
     alone = [site.sharing.copy(room, None, "t") for _ in range(3)]
-    assert [site.store.snapshot(copy, MADE_BY) for copy in (*copies, *alone)] == [original.state] * 3 + [None] * 3
+    assert [site.store.snapshot(copy, CODE_HASH) for copy in (*copies, *alone)] == [original.state] * 3 + [None] * 3
     for number in range(1, 4):
         site.ticker.tick()
-        assert sum(site.store.snapshot(copy, MADE_BY) is not None for copy in alone) == number
+        assert sum(site.store.snapshot(copy, CODE_HASH) is not None for copy in alone) == number
     again = Site(site.path.parent)
     played: list[int] = []
     again.rooms.yield_control = lambda: played.append(1)

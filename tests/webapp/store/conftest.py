@@ -9,7 +9,7 @@ import pytest
 from tests.support.fixtures import client, server, site
 from tests.support.services import Postgres
 from webapp.store.database import Database, sqlite_url
-from webapp.store.opening import migrate
+from webapp.store.migrations import migrate
 
 __all__ = ["client", "database", "empty", "postgres", "server", "site"]
 

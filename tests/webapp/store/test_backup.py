@@ -18,16 +18,14 @@ from tests.support.server import CONSOLE
 from tests.support.services import Postgres
 from tests.webapp.store.conftest import NUMBERS
 from tests.webapp.store.test_both import told
-from tests.webapp.store.test_migrations import SAMPLES
+from tests.webapp.store.test_migrations import SAMPLES, TOO_OLD
 from webapp.cli import main
 from webapp.cli.backup import unpack
-from webapp.rooms.registry import Rooms
 from webapp.rooms.replay import replay
 from webapp.settings import ServerSettings
-from webapp.store.backup import BackupError, read_backup, write_backup
+from webapp.store.backup import BackupError, read_backup
 from webapp.store.class_store import ClassRow
 from webapp.store.database import Database
-from webapp.store.log_file import write_log
 from webapp.store.log_store import Entry, RoomRow, StoreFailed
 from webapp.store.opening import open_database
 from webapp.store.sql_classes import SqlClassStore
@@ -85,7 +83,7 @@ class Working(threading.Thread):
         classes = SqlClassStore(self._logs)
         classes.create_class(ClassRow(self.name_, self.name_))
         classes.claim(self.name_)
-        self._logs.create(RoomRow(self.name_, ENGINE_VERSION, "five-masters", 5, class_id=self.name_), take=True)
+        self._logs.create(RoomRow(self.name_, ENGINE_VERSION, "five-masters", 5, class_id=self.name_), claim=True)
         for entry in commands():
             if self.stop.is_set():
                 break
@@ -139,7 +137,7 @@ def whole(tmp_path_factory: pytest.TempPathFactory) -> bytes:
     """An unpacked backup of a small site."""
     place = Place(tmp_path_factory.mktemp("site"), None)
     logs = place.logs()
-    SqlClassStore(logs).secret("class keys")
+    SqlClassStore(logs).secret("class tokens")
     logs.create(RoomRow("one", ENGINE_VERSION, "five-masters", 5), [Entry(1, 0, "t", '{"type":"gossip"}')])
     logs.close()
     done = place.call("backup", "-")
@@ -167,12 +165,12 @@ def test_an_incomplete_backup_is_refused_and_nothing_is_restored(whole: bytes, t
         (gzip.compress(whole + lines[-1]), "there is more data after the last line"),
         (gzip.compress(whole + b"\n"), "there is more data after the last line"),
         (edited(whole, b'"quorumscope_backup":1', b'"quorumscope_backup":2'), "backup format 2 is not supported"),
-        (edited(whole, b'"schema":"0008"', b'"schema":"0005"'), "the backup has schema 0005"),
+        (edited(whole, b'"schema":"00', b'"schema":"99'), "the backup has schema 99"),
         (edited(whole, b'"seed"', b'"luck"'), "expected the table rooms with its columns"),
         (edited(whole, b'"five-masters",5', b'"five-masters","5"'), "seed must be a whole number"),
         (edited(whole, b'"five-masters",5', b'"five-masters",9223372036854775808'), "seed must be a whole number"),
         (edited(whole, b'"five-masters"', b"null"), "scenario must be text"),
-        (edited(whole, b'["class keys","', b'["class keys","!'), "secret must be base64"),
+        (edited(whole, b'["class tokens","', b'["class tokens","!'), "secret must be base64"),
         (edited(whole, b'["one",1,0', b'["one",1'), "4 values, but log has 5 columns"),
         (edited(whole, b'["one",1,0', b'["two",1,0'), "FOREIGN KEY"),
         (edited(whole, b'"log":1', b'"log":2'), "expected {"),
@@ -184,17 +182,10 @@ def test_an_incomplete_backup_is_refused_and_nothing_is_restored(whole: bytes, t
     assert read_backup(database, unpack(io.BytesIO(gzip.compress(whole))))["rooms"] == 1
 
 
-def test_a_backup_of_version_0_6_0_restores_on_both_databases(database: Database) -> None:
-    with (SAMPLES / "version_0.6.0.backup.jsonl").open("rb") as lines:
-        assert read_backup(database, lines)["rooms"] == 6
-    store = SqlLogStore(database)
-    rooms = Rooms(store, lambda frame: None, lambda: 0.0)
-    original = b"".join(write_log(*rooms.log("v6-stopped")))
-    stopped = rooms.join("v6-stopped", lambda frame: None).stopped
-    assert stopped is not None
-    assert (store.stopped("v6-stopped"), store.originals("v6-stopped")) == (stopped, original)
-    assert len(store.entries("v6-stopped")) < original.count(b"\n") - 1
-    assert b'"original_logs":1' in list(write_backup(database))[-1], "the original log is in the next backup"
+def test_a_backup_of_version_0_7_0_is_refused(database: Database) -> None:
+    with (SAMPLES / "version_0.7.0.backup.jsonl").open("rb") as lines, pytest.raises(BackupError, match=TOO_OLD):
+        read_backup(database, lines)
+    assert list(SqlLogStore(database).all_rooms()) == []
 
 
 def test_a_backup_restores_to_a_site_that_a_server_has_created_but_no_one_has_used(
@@ -203,17 +194,17 @@ def test_a_backup_restores_to_a_site_that_a_server_has_created_but_no_one_has_us
     place = Place(tmp_path, None)
     logs = place.logs()
     classes = SqlClassStore(logs)
-    new = classes.secret("class keys")
+    new = classes.secret("class tokens")
 
     def restore(backup: bytes) -> Result:
         return CliRunner().invoke(main, ["restore", "-"], input=gzip.compress(backup), env=place.environment)
 
     assert restore(whole[:-9]).exit_code == 2
-    assert (classes.secret("class keys"), list(logs.all_rooms())) == (new, [])
+    assert (classes.secret("class tokens"), list(logs.all_rooms())) == (new, [])
     done = restore(whole)
     assert done.exit_code == 0, done.output
     assert "Restored 1 room, 0 classes, and 0 accounts.\nIf the server is running, restart it now." in done.output
-    assert classes.secret("class keys") != new
+    assert classes.secret("class tokens") != new
     again = restore(whole)
     assert again.exit_code == 2
     assert "this site already has rooms, classes, or accounts, and nothing was changed" in again.output

@@ -1,7 +1,5 @@
 """What the store guarantees on SQLite and on PostgreSQL."""
 
-from collections.abc import Callable
-
 import pytest
 from msgspec.structs import replace
 from sqlalchemy import insert
@@ -11,10 +9,10 @@ from webapp.store.backup import NotEmpty, read_backup, write_backup
 from webapp.store.class_store import ClassEntry, ClassRow, CodeTaken, Extent
 from webapp.store.database import Database
 from webapp.store.log_store import Entry, RoomRow, SeqTaken, StoreFailed
-from webapp.store.opening import migrate, upgrade
+from webapp.store.migrations import migrate
 from webapp.store.sql_classes import SqlClassStore
 from webapp.store.sql_logs import SqlLogStore
-from webapp.store.tables import BACKED_UP, account_classes, accounts, metadata, rooms
+from webapp.store.tables import BACKED_UP, account_classes, accounts, rooms
 
 DAY_MS = 86_400_000
 
@@ -52,32 +50,6 @@ def classes(logs: SqlLogStore) -> SqlClassStore:
     return SqlClassStore(logs)
 
 
-def migrate_from_the_start(database: Database) -> None:
-    with database.transaction() as connection:
-        upgrade(connection)
-
-
-@pytest.mark.parametrize("create", [migrate, migrate_from_the_start])
-def test_new_and_migrated_databases_have_the_tables_in_the_code(
-    empty: Empty, create: Callable[[Database], None]
-) -> None:
-    from alembic.autogenerate import compare_metadata
-    from alembic.migration import MigrationContext
-
-    database = empty()
-    create(database)
-    with database.connect() as connection:
-        assert compare_metadata(MigrationContext.configure(connection), metadata) == []
-
-
-def test_a_current_database_stays_unchanged_and_a_newer_one_is_refused(database: Database) -> None:
-    migrate(database)
-    with database.connect() as connection:
-        connection.exec_driver_sql("UPDATE alembic_version SET version_num = '0099'")
-    with pytest.raises(StoreFailed, match="from a newer version of Quorumscope"):
-        migrate(database)
-
-
 def test_a_new_room_is_stored_with_its_whole_log_or_not_at_all(logs: SqlLogStore) -> None:
     with pytest.raises(StoreFailed):
         logs.create(room("new"), [entry(1), entry(1)])
@@ -107,7 +79,7 @@ def test_unusual_characters_can_be_stored(logs: SqlLogStore) -> None:
 
 
 def test_only_the_next_entry_can_be_appended(logs: SqlLogStore) -> None:
-    logs.create(room("a"), take=True)
+    logs.create(room("a"), claim=True)
     logs.append("a", entry(1))
     for seq in (0, 1, 3):
         with pytest.raises(SeqTaken):
@@ -123,8 +95,8 @@ def test_only_the_next_entry_can_be_appended(logs: SqlLogStore) -> None:
 
 def test_only_the_owner_of_a_room_can_append(logs: SqlLogStore, database: Database) -> None:
     other = SqlLogStore(database)
-    logs.create(room("a"), take=True)
-    logs.create(room("b"), take=True)
+    logs.create(room("a"), claim=True)
+    logs.create(room("b"), claim=True)
     logs.create(room("nobodys"))
     logs.append("a", entry(1))
     assert (logs.owner_of("a"), logs.owner_of("nobodys"), logs.owner_of("nowhere")) == (logs.owner, None, None)
@@ -153,9 +125,9 @@ def test_all_rooms_are_listed(logs: SqlLogStore, database: Database) -> None:
             [
                 {
                     "id": f"r{number}", "engine_version": 2, "scenario": "five-masters", "seed": number, "clock_us": 0,
-                    "created_at": "2026-11-27 10:00:00", "root": f"r{number}", "sealed": number % 2,
+                    "created_at": "2026-11-27 10:00:00", "root": f"r{number}", "is_recording": number % 2,
                     # Some have the same time.
-                    "made": number // 3, "used_ms": number,
+                    "created_ns": number // 3, "used_ms": number,
                 }
                 for number in range(many)
             ],
@@ -164,7 +136,7 @@ def test_all_rooms_are_listed(logs: SqlLogStore, database: Database) -> None:
     assert {each.row.id for each in held} == {f"r{number}" for number in range(many)}
     assert len(held) == many
     assert [each.used_ms // 3 for each in held] == sorted(number // 3 for number in range(many))
-    assert all(each.row.sealed == each.used_ms % 2 and each.created_at == "2026-11-27 10:00:00" for each in held)
+    assert all(each.row.is_recording == each.used_ms % 2 and each.created_at == "2026-11-27 10:00:00" for each in held)
     logs.delete_rooms([each.row.id for each in held])
     assert list(logs.all_rooms()) == []
 
@@ -185,20 +157,20 @@ def test_unused_rooms_are_found(logs: SqlLogStore, classes: SqlClassStore, clock
     classes.create_class(ClassRow("c", "CODE"))
     logs.create(room("alone"))
     logs.create(room("with a branch"))
-    logs.create(room("in memory"), take=True)
+    logs.create(room("in memory"), claim=True)
     logs.create(room("of a class", class_id="c"))
-    logs.create(room("run", sealed=True))
+    logs.create(room("run", is_recording=True))
     # The room still belongs to a process that was killed.
     SqlLogStore(logs.database, clock).claim("alone")
     clock.ms += DAY_MS
     logs.create(room("branch", root="with a branch", parent="with a branch", forked_us=0))
-    assert logs.unused(clock.ms, sealed=False) == []
+    assert logs.unused(clock.ms, is_recording=False) == []
     clock.ms += 1
     assert logs.lost(["in memory"]) == set()
-    assert logs.unused(clock.ms, sealed=False) == ["alone", "with a branch", "branch"]
-    assert logs.unused(clock.ms, sealed=True) == ["run"]
-    assert logs.unused(clock.ms - 1, sealed=False) == ["alone"]
-    assert logs.unused(clock.ms - DAY_MS - 1, sealed=True) == []
+    assert logs.unused(clock.ms, is_recording=False) == ["alone", "with a branch", "branch"]
+    assert logs.unused(clock.ms, is_recording=True) == ["run"]
+    assert logs.unused(clock.ms - 1, is_recording=False) == ["alone"]
+    assert logs.unused(clock.ms - DAY_MS - 1, is_recording=True) == []
 
 
 def told(seq: int, wall_ms: int = 5) -> ClassEntry:
@@ -226,7 +198,7 @@ def test_a_class_and_its_code(classes: SqlClassStore, logs: SqlLogStore, databas
     assert (classes.lost(["c"]), other.lost(["c"])) == ({"c"}, set())
     other.append_to_class("c", [told(3)], new_code="NEW")
     assert classes.class_by_code("CODE") is None
-    assert classes.class_by_old_code("CODE") == classes.class_by_code("NEW") == classes.class_row("c")
+    assert classes.class_by_replaced_code("CODE") == classes.class_by_code("NEW") == classes.class_row("c")
     other.append_to_class("c", [told(4)], free_code=True)
     assert classes.class_by_code("NEW") is None
     assert classes.class_entries("c") == [told(1), told(2, 9), told(3), told(4)]
@@ -242,8 +214,8 @@ def test_a_class_with_all_its_data(classes: SqlClassStore, logs: SqlLogStore, cl
         clock.ms += 1
         branch = room(f"{name}-copy", class_id=name, root=f"{name}-stage", parent=f"{name}-stage", forked_us=0)
         logs.create(branch, [entry(1, actor="m1"), entry(2, actor="m1")])
-        logs.create(room(f"{name}-sealed", class_id=name, sealed=True), [entry(1, "heal")])
-        classes.keep_class_run(f"{name}-run", name, '{"moments":[]}')
+        logs.create(room(f"{name}-sealed", class_id=name, is_recording=True), [entry(1, "heal")])
+        classes.store_replay(f"{name}-run", name, '{"moments":[]}')
         classes.claim(name)
         classes.append_to_class(name, [told(1, 70), told(2, 90)])
     with logs.database.connect() as connection:
@@ -251,20 +223,23 @@ def test_a_class_with_all_its_data(classes: SqlClassStore, logs: SqlLogStore, cl
         connection.execute(insert(accounts), account)
         connection.execute(insert(account_classes), [{"account": "a1", "class": name} for name in ("kept", "c")])
     # The copy's first entry is also in the original, and counts only once.
-    assert classes.class_deeds("c") == [("m1", "gossip", 2), ("t", "crash", 1)]
+    assert classes.command_counts("c") == [("m1", "gossip", 2), ("t", "crash", 1)]
     assert classes.class_extent("c") == Extent(70, 90, logs.now_ms(), rooms=2, runs=1)
     assert [length for _, _, length in classes.class_rooms("c")] == [2, 2, 1]
-    assert (classes.class_run("c-run"), classes.class_runs("c")) == ('{"moments":[]}', [("c-run", '{"moments":[]}')])
+    assert (classes.class_replay("c-run"), classes.class_replays("c")) == (
+        '{"moments":[]}',
+        [("c-run", '{"moments":[]}')],
+    )
     classes.append_to_class("c", [told(3, 90)], new_code="NEW")
-    secret = classes.secret("class keys")
+    secret = classes.secret("class tokens")
     classes.delete_class("c")
-    assert classes.class_by_old_code("CODE1") is None
+    assert classes.class_by_replaced_code("CODE1") is None
     classes.delete_class("nowhere")
     assert classes.class_row("c") is None
-    assert (classes.class_rooms("c"), classes.class_runs("c"), classes.class_entries("c")) == ([], [], [])
+    assert (classes.class_rooms("c"), classes.class_replays("c"), classes.class_entries("c")) == ([], [], [])
     assert [each.row.class_id for each in logs.all_rooms()] == ["kept"] * 3
-    assert classes.class_deeds("kept") == [("m1", "gossip", 2), ("t", "crash", 1)]
-    assert (len(secret), classes.secret("class keys"), classes.secret("other") != secret) == (32, secret, True)
+    assert classes.command_counts("kept") == [("m1", "gossip", 2), ("t", "crash", 1)]
+    assert (len(secret), classes.secret("class tokens"), classes.secret("other") != secret) == (32, secret, True)
 
 
 def test_inactive_classes_are_found(classes: SqlClassStore, logs: SqlLogStore, clock: Clock) -> None:
@@ -285,13 +260,13 @@ def test_inactive_classes_are_found(classes: SqlClassStore, logs: SqlLogStore, c
 
 def test_a_restored_backup_equals_the_original(empty: Empty, logs: SqlLogStore, classes: SqlClassStore) -> None:
     classes.create_class(ClassRow("c", "CODE"))
-    classes.secret("class keys")
-    logs.create(room("z-root", class_id="c", seed=2**53), [entry(1)], take=True)
+    classes.secret("class tokens")
+    logs.create(room("z-root", class_id="c", seed=2**53), [entry(1)], claim=True)
     logs.create(room("a-branch", root="z-root", parent="z-root", forked_us=0, name="Grüße"), [entry(1)])
     again = empty()
     migrate(again)
     # A server has already been started there.
-    SqlClassStore(SqlLogStore(again)).secret("class keys")
+    SqlClassStore(SqlLogStore(again)).secret("class tokens")
     counts = read_backup(again, list(write_backup(logs.database)))
     assert {table: rows for table, rows in counts.items() if rows} == {"classes": 1, "secrets": 1, "rooms": 2, "log": 2}
     with logs.database.connect() as one, again.connect() as other:

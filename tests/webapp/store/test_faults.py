@@ -21,7 +21,6 @@ from tests.support.http_client import fetch
 from tests.support.programs import needs_linux, program
 from tests.support.server import ANSWER_WITHIN_S, CONSOLE, Server
 from tests.webapp.store.test_both import entry, room, told
-from tests.webapp.store.test_migrations import old_file
 from webapp.store.class_store import ClassRow
 from webapp.store.log_store import StoreFailed
 from webapp.store.opening import open_file
@@ -194,7 +193,7 @@ def test_a_read_only_folder_is_refused_at_the_start_and_not_changed(tmp_path: Pa
 def test_every_request_reports_a_full_disk_and_changes_nothing(tmp_path: Path) -> None:
     logs = SqlLogStore(open_file(tmp_path / "rooms.sqlite3"))
     classes = SqlClassStore(logs)
-    logs.create(room("a"), take=True)
+    logs.create(room("a"), claim=True)
     classes.create_class(ClassRow("c", "CODE"))
     classes.claim("c")
     with logs.database.connect() as connection:
@@ -207,13 +206,13 @@ def test_every_request_reports_a_full_disk_and_changes_nothing(tmp_path: Path) -
         lambda: logs.create(room("b"), [entry(1, large)]),
         lambda: logs.append("a", entry(1, large)),
         lambda: classes.append_to_class("c", [told(1), *(told(seq) for seq in range(2, 400))]),
-        lambda: classes.keep_class_run("r", "c", large),
+        lambda: classes.store_replay("r", "c", large),
     ]
     for act in tries:
         with pytest.raises(StoreFailed, match="full"):
             act()
     assert [(each.row.id, each.entries) for each in logs.all_rooms()] == [("a", 0)]
-    assert (classes.class_entries("c"), classes.class_runs("c")) == ([], [])
+    assert (classes.class_entries("c"), classes.class_replays("c")) == ([], [])
     with logs.database.connect() as connection:
         connection.exec_driver_sql("PRAGMA max_page_count = 1000000")
     for act in tries[1:]:
@@ -236,15 +235,14 @@ open_file(Path(sys.argv[1]))
 """
 
 
-@pytest.mark.parametrize("schema", [1, 3])
-def test_a_kill_during_an_upgrade_leaves_the_old_database(tmp_path: Path, schema: int) -> None:
-    path = old_file(tmp_path, schema)
-    db = sqlite3.connect(path)
-    before = list(db.iterdump())
+def test_a_kill_while_the_tables_are_created_leaves_an_empty_database(tmp_path: Path) -> None:
+    path = tmp_path / "rooms.sqlite3"
     done = subprocess.run([sys.executable, "-c", KILLED, str(path)], capture_output=True, timeout=60, check=False)
     assert done.returncode == -signal.SIGKILL, done.stderr
-    assert list(db.iterdump()) == before
-    assert db.execute("PRAGMA user_version").fetchone() == (schema,)
+    db = sqlite3.connect(path)
+    assert db.execute("SELECT name FROM sqlite_master").fetchall() == []
     db.close()
     logs = SqlLogStore(open_file(path))
-    assert len(list(logs.all_rooms())) == {1: 2, 3: 6}[schema]
+    logs.create(room("a"), [entry(1)])
+    assert logs.entries("a") == [entry(1)]
+    logs.close()

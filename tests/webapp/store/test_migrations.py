@@ -1,100 +1,132 @@
-"""After an upgrade, all rooms and classes of an older schema are still there."""
+"""A database is created or migrated as a whole. One that this version can't use stays exactly as it is."""
 
+import shutil
 import sqlite3
-import time
+from contextlib import closing
 from pathlib import Path
 
 import pytest
+from alembic.autogenerate import compare_metadata
+from alembic.migration import MigrationContext
+from alembic.operations import Operations
+from click.testing import CliRunner
+from sqlalchemy import Column, Text, inspect
 
-from tests.support.rooms import Site
-from tests.webapp.classroom.test_state import School
-from webapp.classroom.commands import RenameClass
+from tests.webapp.store.conftest import Empty
+from webapp.app import create_app
+from webapp.cli import main
+from webapp.settings import ServerSettings
+from webapp.store.database import Database
 from webapp.store.log_store import RoomRow, StoreFailed
-from webapp.store.migrations import HEAD
+from webapp.store.migrations import FIRST_REVISION, MIGRATIONS, migrate, revision
 from webapp.store.opening import open_file
 from webapp.store.sql_logs import SqlLogStore
+from webapp.store.tables import metadata
 
 SAMPLES = Path(__file__).parent / "samples"
 
-# The operations in the sample's first room.
-OUTCOMES = [("apple", "ok"), ("apple", "ok"), ("pear", "pending")]
-KEYS_OF_3 = [
-    "WyJ2My1jbGFzcyIsIm8iLDBd.kifLb0WICRhrWIvuL_q7eRj5BO4",
-    "WyJ2My1jbGFzcyIsIm0iLCJtMSJd.UkQ00O8AEhc1ZHPxP_u4Y0zRm6g",
+TOO_OLD = "from Quorumscope 0.7.0 or earlier"
+
+COMMANDS = [
+    "backup -",
+    "restore -",
+    "export a",
+    "doctor",
+    *(f"rooms {command}" for command in ("list", "show a", "delete a --yes", "sweep")),
+    *(f"classes {command}" for command in ("list", "show a", "delete a --yes", "export-student a b")),
+    *(f"accounts {command}" for command in ("list", "invite", "reset a")),
 ]
 
 
-def old_file(folder: Path, schema: int) -> Path:
-    path = folder / "rooms.sqlite3"
-    db = sqlite3.connect(path)
-    db.executescript((SAMPLES / f"schema_{schema}.sql").read_text())
-    db.close()
-    return path
+def files(folder: Path) -> dict[str, bytes]:
+    """Return the contents of all files. The index of a write-ahead log is only a cache, which every reader rebuilds."""
+    return {path.name: b"" if path.name.endswith("-shm") else path.read_bytes() for path in folder.iterdir()}
 
 
-def test_a_database_of_schema_1_is_migrated_in_place(tmp_path: Path) -> None:
-    path = old_file(tmp_path, 1)
-    upgraded_ms = time.time_ns() // 1_000_000
-    store = SqlLogStore(open_file(path))
-    row, entries = store.room("v1-first"), store.entries("v1-first")
-    assert row == RoomRow("v1-first", 2, "five-masters", 42, 501_064, root="v1-first")
-    assert [entry.seq for entry in entries] == list(range(1, 9))
-    assert store.branch_tree("v1-second") == [(RoomRow("v1-second", 2, "sleeping-node", 7, root="v1-second"), 0)]
-    held = [(room.row.id, room.created_at, room.owner) for room in store.all_rooms()]
-    assert held == [(name, "2026-11-24 23:28:49", None) for name in ("v1-first", "v1-second")]
-    assert store.unused(upgraded_ms, sealed=False) == [], "the retention period starts with the upgrade"
-    store.close()
-    assert SqlLogStore(open_file(path)).entries("v1-first") == entries
+def old_site(tmp_path: Path, state: str, change: str = "") -> Path:
+    """Return a data folder of version 0.7.0, whose server was ``stopped`` or ``killed``, or a ``dumped`` database."""
+    folder = tmp_path / "old"
+    folder.mkdir()
+    with closing(sqlite3.connect(folder / "rooms.sqlite3")) as db:
+        if state != "dumped":
+            db.execute("PRAGMA journal_mode = WAL")
+        db.executescript((SAMPLES / "version_0.7.0.sql").read_text() + change)
+        if state == "killed":
+            return shutil.copytree(folder, tmp_path / "killed?#% site")
+    return folder
 
 
-def test_an_old_room_continues(tmp_path: Path) -> None:
-    old_file(tmp_path, 1)
-    site = Site(tmp_path)
-    site.rooms.join("v1-first", lambda frame: None)
-    site.pass_time(1)
-    assert site.outcomes("v1-first") == OUTCOMES
-    assert site.rooms.row("v1-first").clock_us == 501_064, "it is paused"
+@pytest.mark.parametrize("state", ["stopped", "killed", "dumped"])
+def test_every_command_refuses_a_database_of_0_7_0_and_changes_no_byte(tmp_path: Path, state: str) -> None:
+    folder = old_site(tmp_path, state)
+    before = files(folder)
+    assert ("rooms.sqlite3-wal" in before) == (state == "killed")
+    for command in COMMANDS:
+        done = CliRunner().invoke(main, command.split(), input="", env={"QUORUMSCOPE_DATA": str(folder), "PORT": "0"})
+        assert (done.exit_code != 0, TOO_OLD in done.output) == (True, True), (command, done.output)
+        assert files(folder) == before, command
+    with pytest.raises(StoreFailed, match=TOO_OLD):
+        create_app(ServerSettings(data_dir=folder), "threading")
+    assert files(folder) == before
 
 
-def test_a_class_of_schema_3_continues_with_all_its_data(tmp_path: Path) -> None:
-    old_file(tmp_path, 3)
-    school = School(tmp_path)
-    store, classes = school.site.store, school.classes
-    assert [(row.id, row.name) for row, _ in store.branch_tree("v3-first")] == [
-        ("v3-first", None),
-        ("v3-branch", "n1 down"),
-    ]
-    for name in ("v3-first", "v3-branch"):
-        assert school.site.outcomes(name) == [("apple", "pending"), ("Grüße 🙂", "pending")]
-    shared = store.room("v3-shared")
-    assert shared is not None
-    assert shared.sealed
-    owner, anna = (classes.access(key) for key in KEYS_OF_3)
-    assert (owner.role, anna.member) == ("owner", "m1"), "old access tokens still work"
-    assert [member.name for member in classes.state("v3-class").members.values()] == ["Anna", "Ben"]
-    assert classes.state("v3-class").polls["q1"].tally().counts == [0, 1]
-    assert [row.id for row, _, _ in classes.store.class_rooms("v3-class")] == ["v3-stage", "v3-copy", "v3-sealed"]
-    assert [name for name, _ in classes.store.class_runs("v3-class")] == ["v3-replay"]
-    classes.join("CODE22", "Cleo")
-    classes.do(owner, RenameClass("Reads"))
-    assert [each.seq for each in school.log("v3-class")] == list(range(1, 12))
-    classes.delete("v3-class")
-    assert (school.site.count("classes"), school.site.count("rooms")) == (0, 3)
-    school.close()
+def test_a_database_from_before_the_table_of_revisions_is_too_old(tmp_path: Path) -> None:
+    folder = old_site(tmp_path, "stopped", "DROP TABLE alembic_version; PRAGMA user_version = 3;")
+    before = files(folder)
+    with pytest.raises(StoreFailed, match=TOO_OLD):
+        open_file(folder / "rooms.sqlite3")
+    assert files(folder) == before
 
 
-@pytest.mark.parametrize("how", ["by the number in its head, as before", "by Alembic's table"])
-def test_a_newer_database_is_refused_and_not_changed(tmp_path: Path, how: str) -> None:
-    path = tmp_path / "rooms.sqlite3"
-    newer = "PRAGMA user_version = 99"
-    if how == "by Alembic's table":
-        open_file(path).close()
-        newer = "UPDATE alembic_version SET version_num = '0099'"
-    db = sqlite3.connect(path)
-    db.execute(newer)
-    db.commit()
-    before = list(db.iterdump())
-    with pytest.raises(StoreFailed, match=f"from a newer version of Quorumscope \\(schema 0099, not {HEAD}\\)"):
-        open_file(path)
-    assert list(db.iterdump()) == before
-    db.close()
+def test_all_revisions_of_older_and_newer_versions_are_refused(database: Database) -> None:
+    for found, reason in [*((f"{old:04}", TOO_OLD) for old in range(1, 9)), ("0999", "from a newer version")]:
+        with database.connect() as connection:
+            connection.exec_driver_sql(f"UPDATE alembic_version SET version_num = '{found}'")
+            with pytest.raises(StoreFailed, match=reason):
+                migrate(database)
+            assert connection.exec_driver_sql("SELECT * FROM alembic_version").all() == [(found,)]
+
+
+def differences(database: Database) -> list[object]:
+    with database.connect() as connection:
+        return list(compare_metadata(MigrationContext.configure(connection), metadata))
+
+
+def test_a_new_database_has_the_tables_in_the_code(database: Database) -> None:
+    assert differences(database) == []
+
+
+def test_the_migrations_lead_from_the_first_revision_to_the_tables_in_the_code(tmp_path: Path) -> None:
+    with closing(sqlite3.connect(tmp_path / "rooms.sqlite3")) as db:
+        db.executescript((SAMPLES / f"revision_{FIRST_REVISION}.sql").read_text())
+    with closing(open_file(tmp_path / "rooms.sqlite3")) as database:
+        assert differences(database) == [], "a change to a table needs a migration"
+
+
+def test_later_migrations_run_once_and_all_or_nothing(empty: Empty, monkeypatch: pytest.MonkeyPatch) -> None:
+    def add_column(name: str) -> object:
+        return lambda operations: operations.add_column("rooms", Column(name, Text))
+
+    def fail(operations: Operations) -> None:
+        operations.execute("SELECT nothing FROM nowhere")
+
+    def state() -> tuple[str | None, list[str]]:
+        with database.connect() as connection:
+            columns = [column["name"] for column in inspect(connection).get_columns("rooms")]
+        return revision(database), columns[len(metadata.tables["rooms"].columns) :]
+
+    database = empty()
+    migrate(database)
+    SqlLogStore(database).create(RoomRow("a", 1, "five-masters", 7))
+    monkeypatch.setitem(MIGRATIONS, "0901", add_column("color"))
+    migrate(database)
+    assert state() == ("0901", ["color"])
+    monkeypatch.setitem(MIGRATIONS, "0902", add_column("shape"))
+    monkeypatch.setitem(MIGRATIONS, "0903", fail)
+    with pytest.raises(StoreFailed):
+        migrate(database)
+    assert state() == ("0901", ["color"])
+    monkeypatch.setitem(MIGRATIONS, "0903", add_column("size"))
+    migrate(database)
+    assert state() == ("0903", ["color", "shape", "size"])
+    assert SqlLogStore(database).room("a") is not None

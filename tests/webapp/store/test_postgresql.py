@@ -15,8 +15,7 @@ from tests.webapp.store.conftest import NUMBERS
 from tests.webapp.store.test_both import entry, room
 from webapp.store.database import Database
 from webapp.store.log_store import DiskFull, SeqTaken, StoreFailed
-from webapp.store.migrations import HEAD
-from webapp.store.opening import migrate
+from webapp.store.migrations import latest_revision, migrate
 from webapp.store.sql_logs import SqlLogStore
 
 
@@ -38,7 +37,7 @@ def logs(url: str) -> Iterator[SqlLogStore]:
 
 
 def test_a_full_disk_has_its_own_error(logs: SqlLogStore) -> None:
-    logs.create(room("a"), take=True)
+    logs.create(room("a"), claim=True)
     with logs.database.connect() as connection:
         connection.exec_driver_sql(
             "CREATE FUNCTION full_disk() RETURNS trigger LANGUAGE plpgsql AS "
@@ -97,7 +96,7 @@ def test_two_processes_that_compete_for_a_room_write_one_history(url: str, logs:
 
 
 def test_a_former_owner_cannot_append_after_the_new_one_has_read_the_log(url: str, logs: SqlLogStore) -> None:
-    logs.create(room("a"), take=True)
+    logs.create(room("a"), claim=True)
     other = SqlLogStore(Database(url))
     outcome: list[str] = []
 
@@ -122,7 +121,7 @@ def test_a_former_owner_cannot_append_after_the_new_one_has_read_the_log(url: st
 
 
 def test_after_a_restart_of_the_database_the_next_call_works(postgres: Postgres, logs: SqlLogStore) -> None:
-    logs.create(room("a"), take=True)
+    logs.create(room("a"), claim=True)
     logs.append("a", entry(1))
     postgres.restart()
     logs.append("a", entry(2))
@@ -213,7 +212,7 @@ def test_an_append_without_an_answer_is_found_in_the_log(
     postgres: Postgres, url: str, logs: SqlLogStore, way: Cutting
 ) -> None:
     far = SqlLogStore(Database(url.replace(f":{postgres.port}/", f":{way.port}/")))
-    far.create(room("a"), take=True)
+    far.create(room("a"), claim=True)
     far.append("a", entry(1))
     way.cut_at = b"the one that is cut off"
     far.append("a", entry(2, actor="the one that is cut off"))
@@ -234,8 +233,8 @@ def test_an_append_without_an_answer_is_found_in_the_log(
 
 
 def test_a_hanging_database_does_not_block_forever(url: str, logs: SqlLogStore) -> None:
-    logs.create(room("a"), take=True)
-    other = Database(url, patient=True)
+    logs.create(room("a"), claim=True)
+    other = Database(url, long_timeouts=True)
     with other.transaction() as connection:
         connection.exec_driver_sql("SELECT 1 FROM rooms WHERE id = 'a' FOR UPDATE")
         with pytest.raises(StoreFailed, match="timeout"):
@@ -244,7 +243,7 @@ def test_a_hanging_database_does_not_block_forever(url: str, logs: SqlLogStore) 
     logs.append("a", entry(1))
 
 
-STARTS = "import sys; from webapp.store.database import Database; from webapp.store.opening import migrate;" \
+STARTS = "import sys; from webapp.store.database import Database; from webapp.store.migrations import migrate;" \
     " database = Database(sys.argv[1]); sys.stdin.readline(); migrate(database)"  # fmt: skip
 
 
@@ -262,7 +261,9 @@ def test_two_processes_can_start_together_on_an_empty_database(postgres: Postgre
     assert [process.returncode for process in starting] == [0, 0], said
     database = Database(url)
     with database.connect() as connection:
-        assert connection.exec_driver_sql("SELECT version_num FROM alembic_version").scalars().all() == [HEAD]
+        assert connection.exec_driver_sql("SELECT version_num FROM alembic_version").scalars().all() == [
+            latest_revision()
+        ]
     database.close()
 
 

@@ -67,12 +67,6 @@ class GroupJoined(_Event, frozen=True, tag="group_joined"):
     seat: int
 
 
-class GroupKept(_Event, frozen=True, tag="group_kept"):
-    """Only in logs of version 0.7.0 and earlier. It has no effect, because a move now closes its group."""
-
-    member: str
-
-
 class GroupsClosed(_Event, frozen=True, tag="groups_closed"):
     """The time for choosing a group is over. No one can join or leave the groups that exist now."""
 
@@ -130,5 +124,5 @@ def is_move(event: object) -> TypeGuard[MessageAnswered | AttackMade | DesignCho
 
 ActivityEvent: TypeAlias = (
     ActivityStarted | ActivityAdvanced | ActivityEnded | GroupJoined | MessageAnswered | AttackMade | DesignChosen
-    | GroupKept | GroupsClosed | DesignTested | ReplayChosen | ReplayStarted | ActivityScored
+    | GroupsClosed | DesignTested | ReplayChosen | ReplayStarted | ActivityScored
 )  # fmt: skip

@@ -129,8 +129,7 @@ class BrowserHost:
         room = saved.row.id
         known = self._store.saved.get(room)
         is_news = known is None or known.row.name != saved.row.name
-        # A log only gets shorter when its original is set aside.
-        if known and (len(known.originals), len(known.entries)) >= (len(saved.originals), len(saved.entries)):
+        if known and len(known.entries) >= len(saved.entries):
             known.row = structs.replace(known.row, name=saved.row.name)
         else:
             self._store.saved[room] = saved

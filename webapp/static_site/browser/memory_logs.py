@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Mapping
 from msgspec import Struct, field, structs
 
 from engine.units import Us
-from webapp.store.log_store import Entry, OriginalLog, RoomRow, SeqTaken, Stopped
+from webapp.store.log_store import Entry, RoomRow, SeqTaken
 
 
 class SavedRoom(Struct):
@@ -14,7 +14,6 @@ class SavedRoom(Struct):
 
     row: RoomRow
     entries: list[Entry]
-    originals: list[OriginalLog] = []
     created_s: float = field(default_factory=time.time)
 
 
@@ -33,21 +32,14 @@ class MemoryLogStore:
         self.changed.add(room_id)
         return saved
 
-    def create(
-        self, room: RoomRow, entries: Iterable[Entry] = (), *, take: bool = False, original: OriginalLog | None = None
-    ) -> None:
-        self.saved[room.id] = SavedRoom(room, list(entries), [original] if original else [])
+    def create(self, room: RoomRow, entries: Iterable[Entry] = (), *, claim: bool = False) -> None:
+        self.saved[room.id] = SavedRoom(room, list(entries))
         self.changed.add(room.id)
 
     def append(self, room_id: str, entry: Entry) -> None:
         if entry.seq != len(self.saved[room_id].entries) + 1:
             raise SeqTaken
         self._change(room_id, clock_us=entry.at_us).entries.append(entry)
-
-    def replace_log(self, room_id: str, entries: Iterable[Entry], clock_us: Us, original: OriginalLog) -> None:
-        saved = self._change(room_id, clock_us=clock_us)
-        saved.entries = list(entries)
-        saved.originals.append(original)
 
     def rename(self, room_id: str, name: str) -> None:
         self._change(room_id, name=name)
@@ -67,12 +59,6 @@ class MemoryLogStore:
         rooms = sorted(self.saved.values(), key=lambda saved: saved.created_s)
         return [(saved.row, len(saved.entries)) for saved in rooms if saved.row.tree_id == root]
 
-    def stopped(self, room_id: str) -> Stopped | None:
-        return next((original.stopped for original in reversed(self.saved[room_id].originals)), None)
-
-    def originals(self, room_id: str) -> bytes:
-        return b"".join(original.file for original in self.saved[room_id].originals)
-
     def claim(self, name: str) -> bool:
         return name in self.saved
 
@@ -83,8 +69,8 @@ class MemoryLogStore:
 
     def owner_of(self, name: str) -> None: ...
     def release(self, names: Iterable[str]) -> None: ...
-    def keep_snapshot(self, room_id: str, clock_us: Us, made_by: str, state: bytes) -> None: ...
-    def snapshot(self, room_id: str, made_by: str) -> None: ...
+    def store_snapshot(self, room_id: str, clock_us: Us, code_hash: str, state: bytes) -> None: ...
+    def snapshot(self, room_id: str, code_hash: str) -> None: ...
     def check(self) -> None: ...
     def close(self) -> None: ...
 
