@@ -7,6 +7,7 @@ from pathlib import Path
 from engine.notes import NOTES
 from engine.outcomes import OUTCOMES
 from tests.support import ROOT
+from tests.support.catalog import facts
 from webapp.cli import codegen
 from webapp.i18n.catalog import catalogue
 from webapp.server.errors import ALL_REFUSALS
@@ -53,6 +54,15 @@ def test_only_deployment_tests_and_benchmarks_assume_linux() -> None:
     tests = [path for path in (ROOT / "tests").rglob("*.py") if path.parent.name not in ("bench", "deployment")]
     texts = {path: path.read_text() for path in (*PYTHON, *tests) if path != Path(__file__)}
     assert [path for path, text in texts.items() if linux.search(text) and not is_deliberate.search(text)] == []
+
+
+def test_no_file_imports_from_a_test_module() -> None:
+    """What several tests need belongs in tests/support."""
+    imports = re.compile(
+        r"^ *(?:from|import) (?:tests|\.)[\w.]*?(?: import (?:\([^)]*?|[\w, ]*?))?\b(?:test_\w+|conftest)\b", re.M
+    )
+    files = (ROOT / "tests").rglob("*.py")
+    assert [(path.name, hit) for path in files for hit in imports.findall(path.read_text())] == []
 
 
 def test_only_the_playhead_reads_the_clock_and_scripts_have_no_randomness() -> None:
@@ -145,10 +155,6 @@ def test_generated_files_are_up_to_date() -> None:
     }
     for file, text in generated.items():
         assert (ROOT / file).read_text() == text, f"{file} is out of date: run `make generate`"
-
-
-def facts(sentence: str) -> set[str]:
-    return set(re.findall(r"\{(\w+)\}", sentence))
 
 
 def test_every_code_has_a_message_that_uses_only_its_facts() -> None:

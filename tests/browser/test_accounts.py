@@ -9,9 +9,9 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
-from tests.browser.conftest import DESKTOP, PHONE, address_of, live, watch
 from tests.support.accounts import HASHED, PASSWORD
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.pages import DESKTOP, PHONE, address_of, live, watch
 from tests.support.server import Server
 from webapp.accounts.accounts import INVITED_DAYS, new_account_id, send_out
 from webapp.i18n.text_validation import likeness

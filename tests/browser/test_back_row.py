@@ -5,10 +5,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import Open, live
-from tests.browser.test_branches import branch, forked, room, written
-from tests.browser.test_story import card
-from tests.browser.test_time import moment, where
+from tests.support.browser.pages import Open, live
+from tests.support.browser.sandbox import branch, card, forked, moment, room, where, written
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser

@@ -1,39 +1,14 @@
 """Branches and comparisons fit and are accessible (tests/page/branches.test.js tests what they do)."""
 
 import pytest
-from playwright.sync_api import Locator, Page, expect
+from playwright.sync_api import expect
 
-from tests.browser.conftest import PHONE, Open, address_of, faster, gone_from
-from tests.browser.test_story import act, until_versions
-from tests.browser.test_time import stand, where
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.pages import PHONE, Open
+from tests.support.browser.sandbox import branch, forked, where, written
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
-
-
-def written(page: Page) -> None:
-    faster(page)
-    act(page, "A", "write", "apple")
-    until_versions(page, 1, 1, 1, 1, 1)
-    stand(page)
-
-
-def branch(page: Page, room: str) -> Locator:
-    return page.locator(f"#branch-tree article[data-room='{room}']")
-
-
-def room(page: Page) -> str:
-    return page.evaluate("quorumscope.joined.room")
-
-
-def forked(page: Page) -> str:
-    """Write in the past, and return the original room."""
-    address, original = address_of(page), room(page)
-    act(page, "B", "write", "pear")
-    gone_from(page, address)
-    expect(page.locator("#branch-count")).to_have_text("2")
-    return original
 
 
 @pytest.mark.long

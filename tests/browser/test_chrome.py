@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.browser.conftest import DESKTOP, PHONE, Open, settled
+from tests.support.browser.pages import DESKTOP, PHONE, Open, settled
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser

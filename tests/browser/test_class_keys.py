@@ -3,10 +3,9 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import Open
-from tests.support.classroom import Person
+from tests.support.browser.pages import Open
+from tests.support.classroom import Person, plan_of, start
 from tests.support.server import Server
-from tests.webapp.classroom.test_plans import plan_of, start
 
 pytestmark = pytest.mark.browser
 

@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.conftest import PHONE, Open
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.pages import PHONE, Open
 from tests.support.classroom import Person, new_class
 from tests.support.server import Server
 

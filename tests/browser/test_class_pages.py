@@ -5,8 +5,8 @@ from collections.abc import Callable
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import PHONE, Open, in_scheme
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.pages import PHONE, Open, in_scheme
 from tests.support.classroom import Person, new_class
 from tests.support.server import Server
 

@@ -8,10 +8,10 @@ import re
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Locator, Page, expect
 
-from tests.browser.conftest import DESKTOP, PHONE, Open, watch
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.gestures import Gestures, Hands, Keys, Mouse
 from tests.support.browser.learner import Learner, ready
+from tests.support.browser.pages import DESKTOP, PHONE, Open, watch
 from tests.support.server import Server
 from webapp.classroom import codes
 from webapp.lessons.library import built_in

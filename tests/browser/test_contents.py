@@ -10,9 +10,9 @@ from urllib.parse import urljoin
 import pytest
 from playwright.sync_api import Browser, expect
 
-from tests.browser.conftest import DESKTOP, PHONE, Open, address_of
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.learner import listen, until_heard
+from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser

@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.conftest import DESKTOP, PHONE, Open, drawn
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.pages import DESKTOP, PHONE, Open, drawn
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser

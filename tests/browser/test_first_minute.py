@@ -5,8 +5,8 @@ import time
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from tests.browser.conftest import DESKTOP, PHONE, Open, in_scheme, settled
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.pages import DESKTOP, PHONE, Open, in_scheme, settled
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser

@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import Open
 from tests.support.browser.axe import SIZES, check_fits
+from tests.support.browser.pages import Open
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser

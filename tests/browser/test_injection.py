@@ -10,10 +10,9 @@ from playwright.sync_api import Browser, BrowserContext, Page, expect
 
 from engine.goals import Goal
 from engine.scenario import Scenario
-from tests.browser.conftest import DESKTOP, live, watch
-from tests.browser.test_branches import branch, room
-from tests.browser.test_story import act
 from tests.support.browser import runs
+from tests.support.browser.pages import DESKTOP, live, watch
+from tests.support.browser.sandbox import act, branch, room
 from tests.support.classroom import Person, new_class
 from tests.support.server import Server
 from webapp.rooms.scenarios import text_of

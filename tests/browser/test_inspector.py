@@ -8,8 +8,8 @@ import re
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from tests.browser.conftest import DESKTOP, Open, settled
 from tests.support.browser.axe import SIZES, check_fits
+from tests.support.browser.pages import DESKTOP, Open, settled
 from tests.support.browser.runs import Write, link
 from tests.support.server import Server
 

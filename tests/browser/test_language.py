@@ -8,11 +8,11 @@ from collections.abc import Callable
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import DESKTOP, Open
-from tests.browser.test_pictures import TROUBLED, compare, select, tab, view
 from tests.support import pseudo
 from tests.support.browser import runs
 from tests.support.browser.learner import painted, ready
+from tests.support.browser.pages import DESKTOP, Open
+from tests.support.browser.pictures import TROUBLED, compare, select, tab, view
 from tests.support.browser.pseudo import assert_fits
 from tests.support.server import Server
 from webapp.lessons.library import built_in

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import DESKTOP, PHONE, Open
 from tests.support.browser import runs
 from tests.support.browser.lecture_hall import LectureHall, check_page
+from tests.support.browser.pages import DESKTOP, PHONE, Open
 from tests.support.server import Server
 
 pytestmark = [pytest.mark.browser, pytest.mark.long]

@@ -3,9 +3,9 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.conftest import Open
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.learner import ready
+from tests.support.browser.pages import Open
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser

@@ -10,10 +10,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, BrowserContext, expect
 
-from tests.browser.conftest import DESKTOP, in_scheme, settled
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.gestures import Keys, Mouse
 from tests.support.browser.learner import Learner
+from tests.support.browser.pages import DESKTOP, in_scheme, settled
 from tests.support.server import Server
 from webapp.lessons.library import built_in
 

@@ -8,12 +8,12 @@ from urllib.parse import urlencode
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
-from tests.browser.conftest import PHONE, Open, address_of, watch
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.pages import PHONE, Open, address_of, watch
 from tests.support.data import DATA
 from tests.support.history_damage import damaged
+from tests.support.history_files import picture
 from tests.support.server import UNLIMITED, Server
-from tests.webapp.cli.test_histories import picture
 
 pytestmark = pytest.mark.browser
 

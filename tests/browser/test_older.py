@@ -8,10 +8,10 @@ import pytest
 from msgspec.structs import replace
 from playwright.sync_api import expect
 
-from tests.browser.conftest import DESKTOP, PHONE, Open, live
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.pages import DESKTOP, PHONE, Open, live
 from tests.support.server import Server
-from tests.webapp.store.test_older import ENTRIES, ROW
+from tests.support.store import ENTRIES, ROW
 from webapp.store.opening import open_file
 from webapp.store.sql_logs import SqlLogStore
 

@@ -3,33 +3,12 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.conftest import DESKTOP, PHONE, Open, arrived, faster, in_scheme
-from tests.browser.test_story import act, card, toggle
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.pages import DESKTOP, PHONE, Open, arrived, faster, in_scheme
+from tests.support.browser.sandbox import SAMPLE, act, card, toggle
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
-
-# Each message's position between its two nodes, compared with (now - sent) / (due - sent).
-SAMPLE = """() => {
-  const place = (g) => g.getAttribute("transform").match(/-?[\\d.]+/g).map(Number);
-  const now = Number(document.querySelector("#stage svg").dataset.nowUs);
-  const body = (name) => document.querySelector(`g[data-node="${name}"], g[data-client="${name}"]`);
-  const reach = (g) => {
-    const shape = g.querySelector(".body");
-    return Number(shape.getAttribute("r") ?? shape.getAttribute("width") / 2);
-  };
-  return [...document.querySelectorAll("g.message")].map((dot) => {
-    const [a, b] = [body(dot.dataset.source), body(dot.dataset.target)];
-    const [[ax, ay], [bx, by], [x, y]] = [place(a), place(b), place(dot)];
-    const length = Math.hypot(bx - ax, by - ay);
-    const way = length - reach(a) - reach(b);
-    const { sentUs, dueUs } = dot.dataset;
-    const gone = Math.min(1, Math.max(0, (now - sentUs) / (dueUs - sentUs)));
-    const along = (reach(a) + way * gone) / length;
-    return { gone, off: Math.hypot(x - ax - (bx - ax) * along, y - ay - (by - ay) * along) };
-  });
-}"""
 
 
 # Record the positions in every frame from now on.

@@ -6,7 +6,7 @@ and edges can differ.
 
 import io
 import os
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -14,11 +14,12 @@ import pytest
 from PIL import Image, ImageChops
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import DESKTOP, PHONE, TABLET, Open, in_scheme, settled
 from tests.support import ROOT
 from tests.support.browser import class_scenes, runs
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.learner import painted
+from tests.support.browser.pages import DESKTOP, PHONE, TABLET, Open, in_scheme, settled
+from tests.support.browser.pictures import TROUBLED, State, compare, select, tab, view
 from tests.support.programs import needs_linux
 from tests.support.server import Server
 
@@ -48,15 +49,6 @@ FAILED = [
     *((40.0, runs.Crash(node)) for node in ("n1", "n2", "n3")),
     (41.0, runs.Write("A", "x", "plum")),
 ]
-TROUBLED = [
-    (0.0, runs.Write("A", "x", "apple")),
-    (40.0, runs.Crash("n1")),
-    (40.0, runs.Freeze("n2")),
-    (40.0, runs.Slow("n3", 10)),
-    (40.0, runs.Skew("n4", 5000)),
-    (40.0, runs.Link("A", "n5", loss=0.3)),
-    (41.0, runs.Write("B", "x", "pear")),
-]
 CUT = [
     (0.0, runs.Write("A", "x", "apple")),
     (40.0, runs.Partition((("n1", "n2", "A"), ("n3", "n4", "n5", "B")))),
@@ -65,41 +57,9 @@ CUT = [
 BUSY = [(0.0, runs.Workload(rate=300, read_share=0.5, keys=1)), (20.0, runs.Crash("n2")), (32.0, runs.Restart("n2"))]
 READ = [(0.0, runs.Write("A", "x", "apple")), (30.0, runs.Read("B", "x"))]
 
-State = Callable[[Page], None]
-
 
 def nothing(page: Page) -> None:
     pass
-
-
-def select(kind: str, thing: str) -> State:
-    def act(page: Page) -> None:
-        page.evaluate("([kind, id]) => window.quorumscope.selection.select(kind, id)", [kind, thing])
-        expect(page.locator("#why p" if kind == "operation" else "#inspector-title").first).to_be_visible()
-
-    return act
-
-
-def view(name: str) -> State:
-    def act(page: Page) -> None:
-        page.locator(f"input[name=view][value={name}]").check()
-        expect(page.locator(".st-label").first).to_be_visible()
-
-    return act
-
-
-def tab(name: str) -> State:
-    def act(page: Page) -> None:
-        page.click(f"#tab-{name}")
-
-    return act
-
-
-def compare(page: Page) -> None:
-    page.evaluate(
-        "settings => window.quorumscope.connection.command({type: 'compare', settings})", {"type": "configure", "w": 1}
-    )
-    expect(page.locator("#stages .stage")).to_have_count(2)
 
 
 def measured(page: Page) -> None:

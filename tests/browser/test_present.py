@@ -3,9 +3,9 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import Open, settled
-from tests.browser.test_stage import at, resize
+from tests.support.browser.pages import Open, settled
 from tests.support.browser.runs import link
+from tests.support.browser.sandbox import at, resize
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser

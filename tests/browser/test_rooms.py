@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import Open, address_of, arrived, faster, live
-from tests.browser.test_story import act, card, toggle, until_versions
+from tests.support.browser.pages import Open, address_of, arrived, faster, live
+from tests.support.browser.sandbox import act, card, toggle, until_versions
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.browser.conftest import Open
+from tests.support.browser.pages import Open
 from tests.support.server import CONSOLE, Server
 
 pytestmark = [pytest.mark.browser, pytest.mark.long]

@@ -1,7 +1,6 @@
 """Copying links, and exporting images, a video, and data (tests/page/share.test.js tests the links)."""
 
 import base64
-import re
 import subprocess
 from pathlib import Path
 from xml.etree import ElementTree
@@ -9,9 +8,10 @@ from xml.etree import ElementTree
 import pytest
 from playwright.sync_api import Download, Page, expect
 
-from tests.browser.conftest import DESKTOP, PHONE, Open, arrived, drawn, faster
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.pages import DESKTOP, PHONE, Open, arrived, drawn, faster
 from tests.support.browser.runs import Crash, Read, Write, link
+from tests.support.browser.sandbox import open_dialog, take
 from tests.support.server import CONSOLE, Server
 
 pytestmark = pytest.mark.browser
@@ -43,19 +43,8 @@ def a_run(server: Server, open_page: Open, scheme: str = "light") -> Page:
     return page
 
 
-def open_dialog(page: Page) -> None:
-    page.click("#share")
-    expect(page.locator("#share-digest")).to_have_text(re.compile("^[0-9a-f]{32}$"))
-
-
 def unfold(page: Page, part: str) -> None:
     page.locator("#share-dialog details", has_text=part).locator("summary").click()
-
-
-def take(page: Page, what: str) -> Download:
-    with page.expect_download() as downloading:
-        page.locator(what).click()
-    return downloading.value
 
 
 def content(download: Download) -> bytes:

@@ -5,8 +5,8 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.conftest import Open, live
 from tests.support.browser.learner import ready
+from tests.support.browser.pages import Open, live
 from tests.support.classroom import new_class
 from tests.support.server import Server
 

@@ -5,8 +5,8 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import PHONE, Open, arrived, faster, in_scheme
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.pages import PHONE, Open, arrived, faster, in_scheme
 from tests.support.browser.runs import link
 from tests.support.server import Server
 

@@ -4,8 +4,9 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from engine.commands import AddClient, AddNode
-from tests.browser.conftest import PHONE, Open, settled
+from tests.support.browser.pages import PHONE, Open
 from tests.support.browser.runs import Configure, Hold, Write, link
+from tests.support.browser.sandbox import at, resize
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -40,27 +41,6 @@ def names_over_each_other(page: Page) -> list[str]:
 
 def node(page: Page, name: str) -> Locator:
     return page.locator(f"#stage [data-node={name}]")
-
-
-def at(page: Page, across: float, down: float) -> tuple[float, float]:
-    """Return a point of the stage. ``across`` and ``down`` are fractions of its size."""
-    box = page.locator("#stage svg").bounding_box()
-    assert box is not None
-    return box["x"] + box["width"] * across, box["y"] + box["height"] * down
-
-
-def resize(page: Page, width: int, height: int) -> None:
-    """Resize the window, and wait until the stage fits."""
-    page.set_viewport_size({"width": width, "height": height})
-    page.wait_for_function(
-        """([width, height]) => {
-          const [box, svg] = [document.querySelector("#stage"), document.querySelector("#stage svg")];
-          const off = [box.clientWidth - svg.getAttribute("width"), box.clientHeight - svg.getAttribute("height")];
-          return innerWidth === width && innerHeight === height && off.every((by) => Math.abs(by) <= 1);
-        }""",
-        arg=[width, height],
-    )
-    settled(page)
 
 
 def outside_or_touching(page: Page) -> list[str]:

@@ -12,14 +12,13 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from engine import ENGINE_VERSION, SCENARIOS
-from tests.browser.conftest import Open, address_of, faster, live, watch
-from tests.browser.test_share import open_dialog, take
-from tests.browser.test_story import act, card
 from tests.support import ROOT, pseudo
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.course_page import FIVE_CLUSTERS, TEXT, course_page, scroll_to
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.learner import Learner
+from tests.support.browser.pages import Open, address_of, faster, live, watch
+from tests.support.browser.sandbox import act, card, open_dialog, take
 from tests.support.server import CONSOLE
 from tests.support.static_host import UNTIL_STORED, StaticHost, gzipped
 from webapp.lessons.library import built_in

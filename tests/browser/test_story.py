@@ -5,31 +5,11 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import Open, drawn, faster
+from tests.support.browser.pages import Open, drawn, faster
+from tests.support.browser.sandbox import act, card, toggle, until_versions
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
-
-
-def act(page: Page, client: str, what: str, value: str | None = None) -> None:
-    row = page.locator(f"form[data-client={client}]")
-    if value is not None:
-        row.locator("input").fill(value)
-    row.locator(f"[data-do={what}]").click()
-
-
-def toggle(page: Page, *nodes: str) -> None:
-    """Crash or restart nodes with the inspector."""
-    for node in nodes:
-        page.locator(f"#stage g.node[data-node={node}]").click()
-        expect(page.locator("#inspector-title")).to_have_text(node)
-        page.locator("#inspector :is([data-action=crash], [data-action=restart]):not([aria-disabled=true])").click()
-    page.keyboard.press("Escape")
-    expect(page.locator("#inspector")).to_be_hidden()
-
-
-def card(page: Page, operation: str):
-    return page.locator(f"[data-operation={operation}]")
 
 
 def node(page: Page, name: str):
@@ -38,15 +18,6 @@ def node(page: Page, name: str):
 
 def versions(page: Page) -> list[int]:
     return page.locator("#stages g.node").evaluate_all("nodes => nodes.map((node) => Number(node.dataset.version))")
-
-
-def until_versions(page: Page, *wanted: int) -> None:
-    page.wait_for_function(
-        """wanted => JSON.stringify(wanted) === JSON.stringify(
-          [...document.querySelectorAll('#stages g.node')].map((node) => Number(node.dataset.version))
-        )""",
-        arg=list(wanted),
-    )
 
 
 def log(page: Page) -> list[str]:

@@ -1,35 +1,13 @@
 """Time travel with the mouse, and in hidden tabs (tests/page/time.test.js tests the rest)."""
 
 import pytest
-from playwright.sync_api import Locator, Page, expect
+from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import Open, arrived, faster
-from tests.browser.test_page import SAMPLE
-from tests.browser.test_story import act, until_versions
+from tests.support.browser.pages import Open, faster
+from tests.support.browser.sandbox import SAMPLE, act, moment, stand, until_versions, where
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
-
-
-DRAWN = """() => new Promise((tell) => requestAnimationFrame(() => requestAnimationFrame(
-  () => tell(Number(document.querySelector("#stage svg").dataset.nowUs)))))"""
-
-
-def moment(page: Page) -> float:
-    """Return the moment on display in µs, after pending changes are drawn."""
-    return page.evaluate(DRAWN)
-
-
-def where(page: Page) -> Locator:
-    return page.locator("#where")
-
-
-def stand(page: Page) -> None:
-    """Pause the room. Wait until the page has its history and shows the current time."""
-    page.click("#run")
-    expect(page.locator("#run")).to_have_text("Run")
-    arrived(page)
-    page.wait_for_function("!quorumscope.run.waiting")
 
 
 def two_writes(page: Page) -> None:

@@ -21,7 +21,7 @@ pytestmark = pytest.mark.deploy
 WITHIN_S = 120.0
 
 
-class Site:
+class RelayedSite:
     def __init__(self, folder: Path, stack: ExitStack) -> None:
         self.postgres = stack.enter_context(Postgres(folder / "postgres"))
         self.redis = stack.enter_context(Redis(folder / "redis"))
@@ -86,16 +86,16 @@ def until(people: list[Person], holds: Callable[[], object]) -> None:
 
 
 @pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
+def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RelayedSite]:
     with ExitStack() as stack:
-        site = Site(tmp_path_factory.mktemp("audience"), stack)
+        site = RelayedSite(tmp_path_factory.mktemp("audience"), stack)
         yield site
         for server in (site.a, site.b):
             assert server.is_running
             assert "Traceback" not in server.errors, server.errors
 
 
-def test_viewers_can_watch_from_another_worker(site: Site) -> None:
+def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     made = new_class(site.a)
     class_id = made.id
     assert class_id[0] == "a"
@@ -171,7 +171,7 @@ def test_viewers_can_watch_from_another_worker(site: Site) -> None:
 
 
 @pytest.mark.long
-def test_if_the_worker_of_the_class_is_down_its_viewers_move(site: Site) -> None:
+def test_if_the_worker_of_the_class_is_down_its_viewers_move(site: RelayedSite) -> None:
     made = new_class(site.a)
     teacher = Person(site.a, made.id, made.key)
     key = teacher.line.ask("class", {"command": {"type": "invite", "link": "viewer"}})["key"]

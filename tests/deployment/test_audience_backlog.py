@@ -8,7 +8,7 @@ import pytest
 from engineio.packet import Packet
 from msgspec import Raw
 
-from tests.webapp.classroom.test_state import School
+from tests.support.school import School
 from webapp.classroom.relay import SILENT_S, Receiver
 from webapp.classroom.relay_channel import Channel
 from webapp.classroom.relay_messages import RelayMessage, RelayRequest, RelayUpdate

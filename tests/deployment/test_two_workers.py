@@ -5,8 +5,8 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Browser
 
-from tests.browser.conftest import live
 from tests.deployment.faults import Drill
+from tests.support.browser.pages import live
 from tests.support.deployment.line import Line, new_room
 from tests.support.deployment.site import TwoWorkers
 

@@ -38,7 +38,7 @@ from engine.commands import (
 from engine.outcomes import REFUSALS, Refused
 from engine.scenario import Scripted
 from engine.settings import Settings
-from tests.engine.conftest import Story
+from tests.support.engine import Story
 from webapp.i18n.catalog import sentence
 
 BAD: list[tuple[Any, str, str | None]] = [

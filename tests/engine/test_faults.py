@@ -23,7 +23,7 @@ from engine.commands import (
     Thaw,
     Write,
 )
-from tests.engine.conftest import Story
+from tests.support.engine import Story
 
 
 def messages(story: Story, kind: str) -> list[MessageState]:

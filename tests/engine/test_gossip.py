@@ -1,7 +1,7 @@
 """After a restart, a node finds the writes it missed and pulls them."""
 
 from engine.commands import Configure, Crash, Gossip, Restart, Write
-from tests.engine.conftest import Story
+from tests.support.engine import Story
 
 
 def sleep_through_a_write(story: Story) -> None:

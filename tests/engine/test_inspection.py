@@ -6,7 +6,7 @@ from engine.cluster.merkle import leaf
 from engine.commands import Configure, Crash, Promote, Restart, Skew, Write
 from engine.inspection import Inspection
 from engine.outcomes import Refused
-from tests.engine.conftest import Story
+from tests.support.engine import Story
 
 
 def test_an_empty_node_has_an_empty_tree(story: Story) -> None:

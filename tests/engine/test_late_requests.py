@@ -19,7 +19,7 @@ from engine.commands import (
     Wipe,
     Write,
 )
-from tests.engine.conftest import Story, story_of
+from tests.support.engine import Story, story_of
 
 VERSIONS = ["ask", "counter", "clock", "vector"]
 

@@ -17,7 +17,7 @@ from engine.commands import (
     Wipe,
     Write,
 )
-from tests.engine.conftest import MS, story_of
+from tests.support.engine import MS, story_of
 
 
 @pytest.mark.parametrize("failover_us", [0, 50 * MS])

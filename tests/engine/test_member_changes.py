@@ -20,7 +20,7 @@ from engine.commands import (
     Wipe,
     Write,
 )
-from tests.engine.conftest import MS, Story, story_of
+from tests.support.engine import MS, Story, story_of
 
 
 def statuses(story: Story) -> dict[str, str]:

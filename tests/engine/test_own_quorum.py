@@ -5,7 +5,7 @@ import pytest
 from engine import Scenario, Simulation
 from engine.commands import Configure, Crash, Freeze, Read, Write
 from engine.outcomes import Refused
-from tests.engine.conftest import Story
+from tests.support.engine import Story
 
 
 def cluster(**settings: object) -> Story:

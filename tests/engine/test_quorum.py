@@ -4,7 +4,7 @@ import pytest
 
 from engine.commands import Configure, Crash, Gossip, Read, Restart, Write
 from engine.outcomes import Refused
-from tests.engine.conftest import Story
+from tests.support.engine import Story
 
 
 def test_a_write_is_ok_after_w_acks_and_later_ones_still_arrive(story: Story) -> None:

@@ -9,7 +9,7 @@ import pytest
 from engine import SCENARIOS, Simulation
 from engine.commands import AddNode, Command, Configure, Crash, Gossip, Read, RemoveNode, Restart, Workload, Write
 from engine.outcomes import REFUSALS, Refused
-from tests.engine.conftest import Story
+from tests.support.engine import Story
 
 REFUSED: list[tuple[Command, str, str | None]] = [
     (Write("C", "x", "1"), "unknown_client", "client"),

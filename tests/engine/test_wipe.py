@@ -3,7 +3,7 @@ import pytest
 from engine import Scenario, Simulation
 from engine.commands import Configure, Crash, Freeze, Gossip, Read, RemoveNode, Restart, Wipe, Write
 from engine.outcomes import Refused
-from tests.engine.conftest import Story
+from tests.support.engine import Story
 
 
 def test_a_node_that_is_up_restarts_without_data(story: Story) -> None:

@@ -7,7 +7,7 @@ from engine import Scenario, Simulation
 from engine.changes import Change, OperationState
 from engine.commands import AddClient, Configure, Crash, Partition, Read, Workload, Write
 from engine.outcomes import Refused
-from tests.engine.conftest import Story
+from tests.support.engine import Story
 
 SECOND = 1_000_000
 

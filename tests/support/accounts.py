@@ -1,6 +1,7 @@
 """A visitor's browser, reduced to forms and cookies."""
 
 import re
+from collections.abc import Callable
 from typing import Any
 
 from argon2 import PasswordHasher
@@ -88,3 +89,6 @@ class Person:
             kept.update(session)
             kept.permanent = True
         return self
+
+
+MakeSite = Callable[..., Flask]

@@ -3,9 +3,11 @@
 import contextlib
 import http.client
 import json
+from collections.abc import Callable, Iterator
 from typing import Any
 from urllib.parse import urlsplit
 
+import pytest
 from msgspec import Struct
 
 from tests.support.clients import Client
@@ -110,3 +112,31 @@ def code_of(answer: dict[str, Any]) -> str:
     """Return the error code."""
     assert not answer["accepted"], answer
     return str(answer["error"]["code"])
+
+
+@pytest.fixture
+def person(server: Server) -> Iterator[Callable[..., Person]]:
+    """Connect people, and disconnect them at the end."""
+    made: list[Person] = []
+
+    def make(key: str | None = None) -> Person:
+        made.append(Person(server, key))
+        return made[-1]
+
+    yield make
+    for one in made:
+        one.close()
+
+
+def post(server: Server, path: str, body: Any) -> dict[str, Any]:
+    return json.loads(call(server, "POST", path, body).content)
+
+
+def plan_of(*items: dict[str, Any]) -> dict[str, Any]:
+    return {"quorumscope_plan": 1, "title": "Week 3", "items": items}
+
+
+def start(server: Server, **fields: Any) -> Class:
+    made = post(server, "classes", {"title": "Week 3", **fields})
+    assert "error" not in made, made
+    return Class(server, made["class_id"], made["code"], made["key"])

@@ -17,7 +17,12 @@ from tests.support.server import CONSOLE, Server
 @pytest.fixture(scope="module")
 def server(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest) -> Iterator[Server]:
     """A server with the module's SETTINGS, if there are any."""
-    with Server(tmp_path_factory.mktemp("data"), **getattr(request.module, "SETTINGS", {})) as server:
+    yield from serve(tmp_path_factory.mktemp("data"), **getattr(request.module, "SETTINGS", {}))
+
+
+def serve(folder: Path, **settings: str) -> Iterator[Server]:
+    """Yield a running server, and then check that it stops without having logged an error."""
+    with Server(folder, **settings) as server:
         yield server
         assert server.is_running, server.errors
         assert server.stop() == 0

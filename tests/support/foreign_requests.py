@@ -39,3 +39,6 @@ def shake_hands(server: Server, **headers: str) -> int:
         return int(refused.status_code)
     socket.close()
     return 101
+
+
+SITE = "https://quorum.example.org"

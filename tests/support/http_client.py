@@ -4,6 +4,7 @@ import contextlib
 import gzip
 import http.client
 import json
+import re
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -56,3 +57,10 @@ def fetch(server: Server, path: str, body: bytes | None = None, accept: str = "g
         if 300 <= answer.status < 400:
             return fetch(server, headers["location"], accept=accept)
         return Answer(answer.status, headers, answer.read())
+
+
+def boot(text: str) -> dict[str, Any]:
+    found = re.search(r'<script type="application/json" id="boot">(.*?)</script>', text, re.S)
+    assert found, text[:2000]
+    told: dict[str, Any] = json.loads(found[1])
+    return told

@@ -11,7 +11,7 @@ from engine.checks.verdict import REASONS
 from engine.commands import Configure, Crash, Workload, Write
 from engine.outcomes import OUTCOMES
 from engine.values import Version
-from tests.test_tidy import facts
+from tests.support.catalog import facts
 from webapp.i18n.catalog import catalogue, sentence
 
 

@@ -12,6 +12,9 @@ from engine.units import MS
 from engine.values import Version
 from tests.support.scenario_transcripts import Run
 
+# Rooms use random seeds, so a claim has to hold for more than one.
+OTHER_SEEDS = range(2, 12)
+
 
 def scenario_of(test: str) -> str:
     return test.removeprefix("test_").replace("_", "-")
@@ -359,3 +362,17 @@ def test_node_leaves(run: Run) -> None:
     assert run.entity("node", "n2") is None
     assert run.notes("node_gone") == [{"node": "n2"}]
     assert run.values(6) == ["apple"]
+
+
+# All of the tests above
+CLAIMS = {scenario_of(name): test for name, test in globals().items() if name.startswith("test_")}
+
+
+def test_every_scenario_has_a_test() -> None:
+    assert set(CLAIMS) == set(SCENARIOS)
+
+
+@pytest.mark.parametrize("name", SCENARIOS)
+def test_claims_hold_with_other_seeds(name: str) -> None:
+    for seed in OTHER_SEEDS:
+        CLAIMS[name](Run(name, seed))

@@ -10,7 +10,6 @@ import pytest
 
 from engine import SCENARIOS, Simulation
 from engine.checks import converged
-from tests.engine.scenarios import test_claims
 from tests.support import ROOT
 from tests.support.scenario_transcripts import FOLDER, SEED, Run, transcript_of
 
@@ -19,12 +18,8 @@ RENEW = f"if it is meant, run `{sys.executable} -m tests.engine.scenarios.renew`
 # In these scenarios, replicas differ at the end, and that's the point.
 APART = {"failed-write-surfaces", "one-random-node"}
 
-# Rooms use random seeds, so a claim has to hold for more than one.
-OTHER_SEEDS = range(2, 12)
-
 DIGESTS = """
 from engine import SCENARIOS
-from tests.support import ROOT
 from tests.support.scenario_transcripts import Run
 for name in SCENARIOS:
     print(name, Run(name).digest)
@@ -41,10 +36,8 @@ def test_scenarios_have_kebab_case_names_and_all_texts() -> None:
     assert len(set(titles)) == len(titles)
 
 
-def test_every_scenario_has_a_test_and_a_transcript() -> None:
-    names = set(SCENARIOS)
-    assert {test_claims.scenario_of(test) for test in dir(test_claims) if test.startswith("test_")} == names
-    assert {path.stem for path in FOLDER.glob("*.txt")} == names, RENEW
+def test_every_scenario_has_a_transcript() -> None:
+    assert {path.stem for path in FOLDER.glob("*.txt")} == set(SCENARIOS), RENEW
 
 
 @pytest.mark.parametrize("name", SCENARIOS)
@@ -75,13 +68,6 @@ def test_transcripts_have_not_changed(name: str) -> None:
     assert golden.exists(), f"there is no transcript of {name}: {RENEW}"
     told = Run(name).transcript()
     assert told.splitlines() == golden.read_text().splitlines(), f"{name} tells something else now: {RENEW}"
-
-
-@pytest.mark.parametrize("name", SCENARIOS)
-def test_claims_hold_with_other_seeds(name: str) -> None:
-    check = getattr(test_claims, f"test_{name.replace('-', '_')}")
-    for seed in OTHER_SEEDS:
-        check(Run(name, seed))
 
 
 def test_digests_are_the_same_in_every_process() -> None:

@@ -4,8 +4,8 @@ from collections.abc import Sequence
 
 from playwright.sync_api import Page
 
-from tests.browser.conftest import settled
 from tests.support import ROOT
+from tests.support.browser.pages import settled
 
 AXE = ROOT / "node_modules" / "axe-core" / "axe.min.js"
 

@@ -6,8 +6,8 @@ from contextlib import ExitStack, contextmanager
 import segno
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import Open
 from tests.support.browser import runs
+from tests.support.browser.pages import Open
 from tests.support.classroom import Class, Person, new_class
 from tests.support.server import Server
 

@@ -8,8 +8,8 @@ from typing import Any
 from playwright.sync_api import BrowserContext, Locator, Page, expect
 
 from engine.commands import Heal, Workload
-from tests.browser.conftest import address_of, watch
 from tests.support.browser.gestures import Gestures, Keys, Mouse
+from tests.support.browser.pages import address_of, watch
 from tests.support.server import Server
 from webapp.lessons.experiment import Cue, LessonStep
 from webapp.lessons.lesson import Lesson, shown

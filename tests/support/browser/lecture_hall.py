@@ -7,9 +7,9 @@ from pathlib import Path
 
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import PHONE, Open, in_scheme, watch
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.learner import painted
+from tests.support.browser.pages import PHONE, Open, in_scheme, watch
 from tests.support.classroom import Class, Person
 from tests.support.server import Server
 

@@ -1,6 +1,6 @@
 """Sites with accounts: the real application and a real database, without a listening socket."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
@@ -8,10 +8,9 @@ from typing import Any
 import pytest
 from flask import Flask
 
+from tests.support.accounts import MakeSite
 from webapp.app import create_app
 from webapp.settings import ServerSettings
-
-MakeSite = Callable[..., Flask]
 
 
 @pytest.fixture(scope="module")

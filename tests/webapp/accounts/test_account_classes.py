@@ -2,8 +2,7 @@
 
 from flask import Flask
 
-from tests.support.accounts import Person
-from tests.webapp.accounts.conftest import MakeSite
+from tests.support.accounts import MakeSite, Person
 from webapp.classroom.commands import Revoke
 from webapp.classroom.tokens import Access
 

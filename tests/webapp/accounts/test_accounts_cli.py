@@ -7,8 +7,7 @@ import pytest
 from click.testing import CliRunner, Result
 from flask import Flask
 
-from tests.support.accounts import PASSWORD, Person
-from tests.webapp.accounts.conftest import MakeSite
+from tests.support.accounts import PASSWORD, MakeSite, Person
 from webapp.cli import main
 from webapp.store.opening import open_file
 

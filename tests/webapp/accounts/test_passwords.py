@@ -6,8 +6,7 @@ from argon2 import PasswordHasher
 from flask import Flask
 
 from engine.outcomes import Refused
-from tests.support.accounts import PASSWORD, Person
-from tests.webapp.accounts.conftest import MakeSite
+from tests.support.accounts import PASSWORD, MakeSite, Person
 from webapp.accounts.accounts import DAY_MS, Accounts, send_out
 from webapp.accounts.jobs import HASHER
 from webapp.accounts.login_throttle import LoginThrottle, Visitor

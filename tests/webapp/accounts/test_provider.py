@@ -11,9 +11,8 @@ import pytest
 import requests
 from flask import Flask
 
-from tests.support.accounts import Person
+from tests.support.accounts import MakeSite, Person
 from tests.support.oidc_provider import CLIENT, SECRET
-from tests.webapp.accounts.conftest import MakeSite
 from webapp.accounts.accounts import send_out
 from webapp.accounts.oidc import is_allowed
 

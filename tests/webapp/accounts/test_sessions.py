@@ -7,8 +7,7 @@ from urllib.parse import urlsplit
 import pytest
 from flask import Flask
 
-from tests.support.accounts import Person
-from tests.webapp.accounts.conftest import MakeSite
+from tests.support.accounts import MakeSite, Person
 from webapp.accounts.accounts import Accounts
 from webapp.accounts.views import COOKIE, IDLE_DAYS, local
 

@@ -1,95 +1,24 @@
 """Activities in a class with a real store, whose clock the tests control."""
 
 from collections import Counter
-from collections.abc import Iterator
 from itertools import product
-from pathlib import Path
-from typing import Any
 
 import pytest
 
 from engine import SCENARIOS, Simulation
 from engine.commands import Crash, Mishandle, Read
 from engine.outcomes import Refused
-from tests.webapp.classroom.test_state import School
+from tests.support.school import Hall, hall
 from webapp.classroom.activities import commands as c
 from webapp.classroom.activities.be_the_node import MESSAGES
 from webapp.classroom.activities.break_it import MOVES_MAX, TARGETS
 from webapp.classroom.activities.design_it import CUSTOMERS, FIRST_DESIGN, BadDay, missed
-from webapp.classroom.activities.events import Design, Kind, Move, Reply, Variant
+from webapp.classroom.activities.events import Design, Variant
 from webapp.classroom.activities.host import GRACE_S
 from webapp.classroom.commands import PauseStudents, RemoveMember, SetWaitingRoom
 from webapp.classroom.personal_data import erase_student
-from webapp.classroom.tokens import Access
 
-
-class Hall(School):
-    """One class. Students are known by their numbers, from 0."""
-
-    def start(self, kind: Kind, students: int, variant: Variant | None = None) -> None:
-        self.id, self.owner, self.code = self.open()
-        self.students: list[Access] = []
-        for _ in range(students):
-            self.join()
-        self.teach(c.StartActivity(kind, variant))
-
-    def join(self) -> None:
-        name = f"Student {len(self.students)}"
-        self.students.append(self.classes.access(self.classes.join(self.code, name)[1]))
-        self.classes.arrive(self.students[-1], name)
-
-    def wait(self, seconds: float = 0.2) -> None:
-        self.site.wall_s += seconds
-        self.classes.tick()
-
-    def teach(self, command: Any) -> None:
-        self.classes.do(self.owner, command)
-        self.wait()
-
-    def advance(self, steps: int = 1) -> None:
-        for _ in range(steps):
-            self.teach(c.AdvanceActivity())
-
-    def do(self, student: int, command: Any) -> None:
-        self.classes.do(self.students[student], command)
-        self.wait()
-
-    def answer(self, *replies: Reply) -> None:
-        """Send the next message, and let the first students answer it."""
-        self.advance()
-        for student, reply in enumerate(replies):
-            self.do(student, c.AnswerMessage(self.view.step, reply))
-
-    def attack(self, student: int, move: Move, node: str | None = None) -> None:
-        self.do(student, c.Attack(self.own(student).play.turn, move, node))
-
-    def _sees(self, access: Access, event: str) -> Any:
-        return dict(self.classes.read(self.id).overview(access))[event]
-
-    @property
-    def view(self) -> Any:
-        return self._sees(self.owner, "class").activity
-
-    def own(self, student: int) -> Any:
-        return self._sees(self.students[student], "seat").activity
-
-    def check_replay(self, group: int) -> list[str]:
-        """Check that the class cluster repeats a group's run exactly. Return the reasons of its stale reads."""
-        state = self.classes.state(self.id)
-        assert state.activity is not None
-        assert self.view.replay == group
-        played, room = state.activity.run(group).simulation, self.site.rooms.look_at(state.stage).fork()
-        list(room.advance(played.now_us))
-        assert room.digest() == played.digest()
-        changes: list[Any] = room.present()[0]
-        return [change.fields.reason for change in changes if change.kind == "stale_read"]
-
-
-@pytest.fixture
-def hall(tmp_path: Path) -> Iterator[Hall]:
-    hall = Hall(tmp_path)
-    yield hall
-    hall.close()
+__all__ = ["hall"]
 
 
 @pytest.mark.parametrize(("students", "sizes"), [(0, []), (1, [1]), (5, [5]), (6, [3, 3]), (11, [4, 4, 3])])

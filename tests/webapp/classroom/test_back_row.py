@@ -5,8 +5,7 @@ import pytest
 
 from engine.commands import Mishandle, Read, Write
 from engine.outcomes import Refused
-from tests.webapp.classroom.test_activities import Hall, hall
-from tests.webapp.classroom.test_members import Lab, lab
+from tests.support.school import Hall, Lab, hall, lab
 from webapp.classroom import commands as c
 from webapp.classroom.activities.commands import ChooseDesign
 from webapp.classroom.personal_data import StudentData, erase_student

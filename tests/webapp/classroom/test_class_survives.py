@@ -14,8 +14,8 @@ import websocket
 
 from tests.support.classroom import Person, call, new_class
 from tests.support.clients import Raw
+from tests.support.school import School
 from tests.support.server import Server
-from tests.webapp.classroom.test_state import School
 
 STUDENTS = 12
 # How many answers the server must accept before the kill, even on a busy machine.

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from engine.outcomes import Refused
-from tests.webapp.classroom.test_state import School, everything
+from tests.support.school import School, everything
 from webapp.classroom import commands as c
 from webapp.classroom.classes import EVENTS_OF_MEMBER_MAX
 from webapp.classroom.events import HandChanged

@@ -24,7 +24,7 @@ NAME = "Zerberine"
 VALUE = "quetzalcoatl"
 
 
-class Site:
+class FinishedClass:
     """The application without a server, and a class."""
 
     def __init__(self, folder: Path) -> None:
@@ -66,12 +66,12 @@ class Site:
 
 
 @pytest.fixture
-def site(tmp_path: Path) -> Site:
-    return Site(tmp_path)
+def site(tmp_path: Path) -> FinishedClass:
+    return FinishedClass(tmp_path)
 
 
 @pytest.fixture
-def busy(site: Site) -> Site:
+def busy(site: FinishedClass) -> FinishedClass:
     """A class in which someone with a unique name wrote a unique value."""
     student, other = site.member(NAME), site.member("Kim")
     site.do(site.owner, c.AskQuestion(f"What will {NAME} read?", (VALUE, "nothing")))
@@ -92,7 +92,7 @@ def busy(site: Site) -> Site:
     return site
 
 
-def test_every_address_is_in_the_docs(site: Site) -> None:
+def test_every_address_is_in_the_docs(site: FinishedClass) -> None:
     told = (ROOT / "docs" / "HTTP.md").read_text()
     ours = ("classes.", "class_documents.")
     rules = {rule.rule for rule in site.app.url_map.iter_rules() if rule.endpoint.startswith(ours)}
@@ -100,7 +100,7 @@ def test_every_address_is_in_the_docs(site: Site) -> None:
     assert {rule for rule in rules if f" {rule}" not in told.replace("`", " ")} == set()
 
 
-def test_a_token_for_another_class_opens_nothing(site: Site) -> None:
+def test_a_token_for_another_class_opens_nothing(site: FinishedClass) -> None:
     _, other = site.classes.create("Another", "five-masters")
     for method, what in (("GET", "/report.json"), ("GET", "/export"), ("DELETE", "")):
         answer = site.ask(f"/classes/{site.id}{what}", other, method)
@@ -108,12 +108,12 @@ def test_a_token_for_another_class_opens_nothing(site: Site) -> None:
     assert site.classes.row(site.id).id == site.id
 
 
-def test_a_browser_without_a_token_gets_an_error_page(site: Site) -> None:
+def test_a_browser_without_a_token_gets_an_error_page(site: FinishedClass) -> None:
     answer = site.http.get(f"/classes/{site.id}/export", headers={"Accept": "text/html"})
     assert (answer.status_code, answer.mimetype) == (403, "text/html")
 
 
-def test_the_list_has_classes_for_valid_tokens_and_errors_for_others(busy: Site) -> None:
+def test_the_list_has_classes_for_valid_tokens_and_errors_for_others(busy: FinishedClass) -> None:
     old = busy.invited("assistant")
     new = busy.do(busy.owner, c.Revoke("assistant")) or ""
     mine, not_mine, assistant, nonsense = busy.mine(busy.owner, old, new, "nonsense")
@@ -134,14 +134,14 @@ def test_the_list_has_classes_for_valid_tokens_and_errors_for_others(busy: Site)
     assert busy.ask("/classes/mine", method="POST", json={"keys": ["x"] * 101}).status_code == 400
 
 
-def test_each_room_is_listed_with_its_purpose(busy: Site) -> None:
+def test_each_room_is_listed_with_its_purpose(busy: FinishedClass) -> None:
     held = busy.told("rooms")
     assert [(one["use"], one["member"]) for one in held] == [("stage", None), ("copy", NAME), ("copy", "Kim")]
     # Two writes and a crash, and maybe AddClient and clock commands.
     assert held[0]["commands"] >= 3
 
 
-def test_the_report_counts_copied_commands_once(busy: Site) -> None:
+def test_the_report_counts_copied_commands_once(busy: FinishedClass) -> None:
     told = busy.told("report.json")
     assert told["quorumscope_report"] == 1
     first, other = told["members"]
@@ -158,7 +158,7 @@ def test_the_report_counts_copied_commands_once(busy: Site) -> None:
     ]
 
 
-def test_the_report_has_the_text_of_questions_from_a_lesson(site: Site) -> None:
+def test_the_report_has_the_text_of_questions_from_a_lesson(site: FinishedClass) -> None:
     lesson = next(iter(site.lessons))
     step = next(step for step in lesson.experiment.steps if step.kind == "predict")
     site.do(site.owner, c.GoToStep(lesson.slug, step.id))
@@ -169,7 +169,7 @@ def test_the_report_has_the_text_of_questions_from_a_lesson(site: Site) -> None:
     assert not set(question["choices"]) & set(step.choices)
 
 
-def test_an_export_contains_everything_that_is_stored_for_the_class(busy: Site) -> None:
+def test_an_export_contains_everything_that_is_stored_for_the_class(busy: FinishedClass) -> None:
     busy.told("replay", method="POST")
     told = busy.told("export")
     assert told["quorumscope_class"] == 1
@@ -183,7 +183,7 @@ def test_an_export_contains_everything_that_is_stored_for_the_class(busy: Site) 
     assert len(told["replays"]) == 1
 
 
-def test_a_replay_is_public_and_has_no_names(busy: Site) -> None:
+def test_a_replay_is_public_and_has_no_names(busy: FinishedClass) -> None:
     run = busy.told("replay", method="POST")["id"]
     page = busy.http.get(f"/class-run/{run}").text
     boot = json.loads(page.split('id="boot">')[1].split("</script>")[0])
@@ -203,7 +203,7 @@ def test_a_replay_is_public_and_has_no_names(busy: Site) -> None:
     assert busy.http.get("/class-run/nothing").status_code == 404
 
 
-def test_a_students_data_can_be_exported_and_erased(busy: Site) -> None:
+def test_a_students_data_can_be_exported_and_erased(busy: FinishedClass) -> None:
     state = busy.classes.state(busy.id)
     anna, kim = state.members["m1"], state.members["m2"]
     client = next(event["client"] for event in events_of(busy) if event.get("client") and event["member"] == "m1")
@@ -245,11 +245,11 @@ def test_a_students_data_can_be_exported_and_erased(busy: Site) -> None:
     assert busy.classes.state(busy.id).members["m3"].name == NAME
 
 
-def events_of(site: Site) -> list[dict[str, Any]]:
+def events_of(site: FinishedClass) -> list[dict[str, Any]]:
     return [json.loads(entry.event) for entry in site.classes.store.class_entries(site.id)]
 
 
-def test_deleted_data_is_erased_from_the_file(busy: Site) -> None:
+def test_deleted_data_is_erased_from_the_file(busy: FinishedClass) -> None:
     run = busy.told("replay", method="POST")["id"]
     _, other = busy.classes.create("Another", "five-masters")
     assert NAME.encode() in busy.bytes_kept()

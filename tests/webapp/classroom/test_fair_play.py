@@ -8,9 +8,9 @@ import pytest
 
 from engine.outcomes import Refused
 from tests.support.classroom import Person, call, code_of, new_class
+from tests.support.jobs import wait_until
+from tests.support.school import Hall, hall
 from tests.support.server import Server
-from tests.webapp.classroom.test_activities import Hall, hall
-from tests.webapp.server.jobs.test_jobs import wait_until
 from webapp.classroom.activities.break_it import TARGETS
 from webapp.classroom.activities.commands import ChooseDesign, JoinGroup
 from webapp.classroom.activities.events import Kind

@@ -9,7 +9,7 @@ from flask_socketio.test_client import SocketIOTestClient
 
 from engine.commands import Crash
 from engine.outcomes import Refused
-from tests.webapp.classroom.test_state import School, everything
+from tests.support.school import School, everything
 from webapp.app import create_app
 from webapp.classroom import commands as c
 from webapp.classroom.classes import Classes

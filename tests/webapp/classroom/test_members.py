@@ -1,54 +1,18 @@
 """The waiting room, students who need help, and groups in a lesson."""
 
-from collections.abc import Iterator
-from pathlib import Path
-
 import pytest
 
 from engine.outcomes import Refused
-from tests.webapp.classroom.test_state import LESSONS, School
+from tests.support.school import LESSONS, Lab, lab
 from webapp.classroom import commands as c
 from webapp.classroom.activities.commands import Attack, StartActivity
 from webapp.classroom.needs import StudentNeed
-from webapp.classroom.projections import Roster
-from webapp.classroom.waiting_room import EXPIRES_AFTER_S, MustWait
+from webapp.classroom.waiting_room import EXPIRES_AFTER_S
 from webapp.rooms.scenarios import text_of
 
+__all__ = ["lab"]
+
 LESSON = "who-fans-out"
-
-
-class Lab(School):
-    """A class with a teacher and three students, who are all connected."""
-
-    def __init__(self, folder: Path) -> None:
-        super().__init__(folder)
-        self.id, self.owner, self.code = self.open()
-        self.students = [self.classes.access(self.classes.join(self.code, name)[1]) for name in ("Anna", "Ben", "Cleo")]
-        for access in (self.owner, *self.students):
-            self.classes.arrive(access, access.holder)
-
-    def teach(self, command: c.ClassCommand) -> None:
-        self.classes.do(self.owner, command)
-
-    def waits(self, name: str, returning: bool = False, ticket: str = "") -> MustWait:
-        with pytest.raises(MustWait) as caught:
-            self.classes.join(self.code, name, returning, ticket)
-        return caught.value
-
-    def roster_after(self, seconds: float) -> Roster:
-        self.site.wall_s += seconds
-        self.classes.tick()
-        return next(value for event, value, _ in reversed(self.told) if event == "roster")
-
-    def running(self) -> list[bool]:
-        return [self.site.rooms.look_at(room).pace.running for room in self.classes.state(self.id).group_rooms]
-
-
-@pytest.fixture
-def lab(tmp_path: Path) -> Iterator[Lab]:
-    lab = Lab(tmp_path)
-    yield lab
-    lab.close()
 
 
 def test_only_the_confirmed_device_gets_a_name_back_even_in_a_locked_class(lab: Lab) -> None:

@@ -9,25 +9,11 @@ import pytest
 
 from engine import ENGINE_VERSION
 from engine.commands import Command, Crash, Read, Workload
-from tests.support.classroom import Class, Person, call, new_class
+from tests.support.classroom import Person, call, new_class, plan_of, post, start
 from tests.support.server import Server
 from webapp.paths import TEMPLATES
 from webapp.rooms.link_codec import pack
 from webapp.store.log_store import Entry, RoomRow
-
-
-def post(server: Server, path: str, body: Any) -> dict[str, Any]:
-    return json.loads(call(server, "POST", path, body).content)
-
-
-def plan_of(*items: dict[str, Any]) -> dict[str, Any]:
-    return {"quorumscope_plan": 1, "title": "Week 3", "items": items}
-
-
-def start(server: Server, **fields: Any) -> Class:
-    made = post(server, "classes", {"title": "Week 3", **fields})
-    assert "error" not in made, made
-    return Class(server, made["class_id"], made["code"], made["key"])
 
 
 def packed(*commands: Command, older_by: int = 0, seed: int = 1, until_us: int = 0) -> str:

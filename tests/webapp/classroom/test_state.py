@@ -4,7 +4,6 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Any
 
 import msgspec
 import pytest
@@ -13,79 +12,22 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
 from engine.outcomes import Refused
-from tests.support.rooms import Site
+from tests.support.school import LESSONS, School, everything
 from webapp.classroom import commands as c
-from webapp.classroom.classes import LOG_MAX, LOG_OF_STAFF, Classes
+from webapp.classroom.classes import LOG_MAX, LOG_OF_STAFF
 from webapp.classroom.classroom import Classroom
 from webapp.classroom.events import AnswerShown, Event, QuestionAsked
 from webapp.classroom.handlers import decide
-from webapp.classroom.projections import class_view, own_view, roster
+from webapp.classroom.projections import class_view, roster
 from webapp.classroom.state import ClassState, fold
 from webapp.classroom.tokens import Access
 from webapp.classroom.waiting_room import MustWait
 from webapp.i18n.text_validation import likeness
-from webapp.lessons.library import built_in
 from webapp.rooms.commands import Pause, RunClock
-from webapp.store.class_store import ClassEntry
 from webapp.store.log_store import StoreFailed
 from webapp.store.sql_classes import SqlClassStore
 
-LESSONS = built_in()
 SLUGS = ["one-leader", "no-such-lesson"]
-
-
-class School:
-    """Classes in a real store, and the messages that they sent."""
-
-    def __init__(self, folder: Path) -> None:
-        self.site = Site(folder)
-        self.told: list[tuple[str, Any, str]] = []
-        self.out: list[tuple[str, str]] = []
-        self.classes = self.begin_anew()
-
-    def begin_anew(self) -> Classes:
-        """Start again on the same store, as a new process would."""
-        classes = Classes(
-            SqlClassStore(self.site.store),
-            self.site.rooms,
-            lambda slug: LESSONS.get(slug).experiment,
-            LESSONS.opening,
-            lambda event, value, to: self.told.append((event, value, to)),
-            lambda: self.site.wall_s,
-            lambda: 1_700_000_000_000 + round(1000 * self.site.wall_s),
-        )
-        classes.send_out = lambda sid, seat, refused: self._send_out(classes, sid, seat, refused)
-        self.classes = classes
-        return classes
-
-    def _send_out(self, classes: Classes, sid: str, seat: Access, refused: Refused) -> None:
-        self.out.append((sid, refused.code))
-        classes.depart(seat, sid)
-
-    def open(self) -> tuple[str, Access, str]:
-        """Create a class. Return its ID, its owner's access, and its code."""
-        row, key = self.classes.create("Quorums", "five-masters")
-        assert row.code is not None
-        return row.id, self.classes.access(key), row.code
-
-    def log(self, class_id: str) -> list[ClassEntry]:
-        return SqlClassStore(self.site.store).class_entries(class_id)
-
-    def close(self) -> None:
-        self.site.rooms.close()
-
-
-def everything(state: ClassState) -> dict[str, Any]:
-    """Return everything that anyone can see of a class."""
-    return {
-        "class": class_view(state, "id", "CODE", 0),
-        "roster": roster(state, set(), Counter()),
-        "seats": {member.id: own_view(state, "student", member.id) for member in state.members.values()},
-        "answers": {
-            poll.id: (poll.phase, poll.right, poll.answers, poll.tally().counts) for poll in state.polls.values()
-        },
-        "rest": (state.seq, state.switched, state.generations, state.group_rooms, state.origin, state.comments),
-    }
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from itsdangerous import URLSafeSerializer
 
 from engine.commands import Write
 from engine.outcomes import Refused
-from tests.webapp.classroom.test_state import School
+from tests.support.school import School
 from webapp.classroom import codes
 from webapp.classroom import commands as c
 from webapp.classroom.commands import COMMENT_MAX, NAME_MAX

@@ -15,19 +15,13 @@ from engine import ENGINE_VERSION, SCENARIOS
 from engine.changes import Change
 from engine.checks import History, HistoryError, from_changes, linearizable, linearizable_by_key
 from tests.support.data import DATA
+from tests.support.history_files import PICTURE, READ_1, READ_2, READ_NIL, WRITE_1, edn, picture, read
 from tests.webapp.histories import recorded_histories
 from webapp.histories import read_histories
 from webapp.histories.jepsen import write_edn
 from webapp.histories.shiviz import HEADER, write_shiviz
 from webapp.rooms import replay
 from webapp.store.log_store import RoomRow
-
-
-def read(text: str) -> History:
-    ((_, history),) = read_histories(text.encode().splitlines(keepends=True), "it")
-    if isinstance(history, HistoryError):
-        raise history
-    return history
 
 
 def verdict(text: str) -> str:
@@ -64,19 +58,6 @@ def test_a_missing_folder_of_histories_is_an_error(tmp_path: Path) -> None:
 
 
 # Jepsen
-
-
-def edn(*events: str) -> str:
-    """Return events such as ``0 ok read 1`` in Jepsen's format."""
-    lines = []
-    for index, event in enumerate(events):
-        process, how, f, value = event.split(maxsplit=3)
-        lines.append(f"{{:process {process}, :type :{how}, :f :{f}, :value {value}, :index {index}}}")
-    return "\n".join(lines)
-
-
-WRITE_1 = ("0 invoke write 1", "0 ok write 1")
-READ_1, READ_2, READ_NIL = (("1 invoke read nil", f"1 ok read {value}") for value in ("1", "2", "nil"))
 
 
 @pytest.mark.parametrize(
@@ -135,23 +116,6 @@ def test_times_count_only_if_they_agree_with_the_order() -> None:
 
 
 # Porcupine
-
-
-def picture(*descriptions: str) -> str:
-    """Return a page with these operations, one after another. As in Porcupine, each key has its own partition."""
-    partitions: dict[str, list[dict[str, object]]] = {}
-    for at, text in enumerate(descriptions):
-        operation = {"ClientId": at, "Start": 2 * at, "End": 2 * at + 1, "Description": text}
-        partitions.setdefault(text.split("'")[1], []).append(operation)
-    data = {"Partitions": [{"History": history} for history in partitions.values()]}
-    return f"<html><script>\n  const data = {json.dumps(data)}\n</script></html>"
-
-
-PICTURE = picture(
-    *("put('lost', 'a')", "append('lost', 'b')", "get('lost') -> 'a'"),
-    *("put('fine', 'a')", "append('fine', 'b')", "get('fine') -> 'ab'"),
-    *("put('twice', 'a')", "append('twice', 'b')", "get('twice') -> 'abb'"),
-)
 
 
 def test_a_picture_from_porcupine() -> None:

@@ -10,7 +10,7 @@ from engine import ENGINE_VERSION, SCENARIOS
 from engine.checks import Operation, from_changes, to_json
 from engine.checks.linearizability.search import search
 from tests.support.brute_force import explained, is_linearization
-from tests.webapp.cli.test_histories import PICTURE
+from tests.support.history_files import PICTURE
 from webapp.histories.charts import BARS_MAX, CONTEXT, HISTORIES_MAX, Chart, charts_of
 from webapp.rooms import replay
 from webapp.store.log_file import write_log

@@ -9,57 +9,14 @@ from hypothesis import given
 
 import quorumscope as qs
 from engine.checks import History, HistoryError, Operation
-from tests.engine.checks.test_search import histories
-from tests.webapp.cli.test_histories import READ_1, READ_NIL, WRITE_1, edn, read
+from tests.support.history_files import ANALYSIS, CRASH, EVENTS, PREFIXES, READ_1, READ_NIL, WRITE_1, edn, read
+from tests.support.random_histories import histories
 from webapp.cli.check import check
 from webapp.cli.table import error_sentence
 from webapp.histories import parse_value, read_histories
 from webapp.histories.edn import read_forms
 from webapp.histories.jepsen import write_edn
 from webapp.histories.verdicts import Coverage, judge, witness_of
-
-PREFIXES = [
-    "INFO  jepsen.util - ",
-    "INFO [2023-01-30 20:00:09,733] jepsen worker 3 - jepsen.util ",
-    "INFO\t[jepsen worker 3] jepsen.util: ",
-    "2024-01-01 10:00:00,001{GMT}\tINFO\t[jepsen worker 3] jepsen.util: ",
-    "2026-01-01 10:00:00,001{GMT}\tINFO\t[jepsen worker 3] jepsen.print: ",
-    "07:00:57.636 [jepsen worker 3] INFO  jepsen.util - ",
-    "[jepsen worker 3] INFO j.u.logging - ",
-]
-EVENTS = """\
-0\t:invoke\t:write\t[7 1]
-:nemesis\t:info\t:start-partition\t:majority
-0\t:ok\t:write\t[7 1]
-:nemesis\t:info\t:start-partition\t[:isolated {"n1" #{"n2" "n3"}}]
-1\t:invoke\t:cas\t[7 [1 2]]
-2\t:invoke\t:cas\t[7 [4 0]]
-2\t:fail\t:cas\t[7 [4 0]]\t[:precondition-failed "expected 4, but had 1"]
-1\t:info\t:cas\t[7 [1 2]]\tindeterminate: timeout in jepsen.util (after 5 s
-2\t:invoke\t:read\t[7 nil]
-2\t:ok\t:read\t[7 2]
-0\t:invoke\t:read\t[7 nil]
-0\t:ok\t:read\t[7 1]
-""".splitlines()
-CRASH = """\
-WARN [2023-01-30 20:00:10,318] jepsen worker 1 - jepsen.generator.interpreter Process 1 crashed
-java.net.SocketTimeoutException: Read timed out
-\tat jepsen.util$timeout.invoke(util.clj:12)
-Caused by: ERROR: no leader
-\t... 3 common frames omitted
-INFO [2023-01-30 20:00:10,400] n1 stderr - maelstrom.process Received {:type "read", :key 7}
-""".splitlines()
-ANALYSIS = """\
-INFO [2023-01-30 20:00:11,000] jepsen test runner - jepsen.core {:valid? false,
- :op {:process 0, :type :ok, :f :read, :value 1, :index 11},
- :previous-ok
- {:type :ok :f :read :value 2}
- :value [1
-         2],
- :failures [7]}
-
-Analysis invalid! (ﾉಥ益ಥ）ﾉ ┻━┻
-""".splitlines()
 
 
 def summary(text: str) -> tuple[str, Coverage, list[str]]:

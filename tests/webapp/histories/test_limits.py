@@ -14,8 +14,7 @@ from engine.checks.history import NOTES, REFUSED
 from engine.checks.linearizability import search
 from tests.support.history_attacks import CHECKING, READING
 from tests.support.history_damage import histories, text_of
-from tests.webapp.cli.test_histories import picture, read
-from tests.webapp.histories.test_jepsen import ANALYSIS, CRASH, EVENTS, PREFIXES
+from tests.support.history_files import ANALYSIS, CRASH, EVENTS, PREFIXES, picture, read
 from webapp.histories import read_histories
 from webapp.histories.charts import charts_of
 from webapp.histories.verdicts import judge

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from werkzeug.datastructures import LanguageAccept
 
+from tests.support.catalog import write
 from tests.support.clients import Client
 from tests.support.http_client import fetch
 from tests.support.pseudo import TAG, pseudo, write_translation
@@ -63,13 +64,6 @@ msgctxt "scenario.overlap.title"
 msgid "Overlap"
 msgstr "Nakładanie"
 """
-
-
-def write(folder: Path, tag: str, text: str) -> Path:
-    path = folder / tag / "LC_MESSAGES" / "messages.po"
-    path.parent.mkdir(parents=True)
-    path.write_text(text, encoding="utf-8")
-    return path
 
 
 @pytest.fixture

@@ -13,13 +13,13 @@ from engine import Scenario
 from engine.commands import Configure, Workload
 from engine.goals import Goal
 from engine.scenario import Scripted
+from tests.support.catalog import write
 from tests.support.clients import Client, Raw
+from tests.support.custom_scenario import row_of
 from tests.support.http_client import fetch
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
+from tests.support.links import HEADER, packed
 from tests.support.server import CONSOLE, Server
-from tests.webapp.i18n.test_languages import write
-from tests.webapp.rooms.test_custom_scenarios import row_of
-from tests.webapp.rooms.test_link_codec import HEADER, packed
 from webapp.i18n.po_files import read_all
 from webapp.lessons.checking import misfits
 from webapp.lessons.lesson import SLUG_MAX, Lesson

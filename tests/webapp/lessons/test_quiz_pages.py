@@ -2,9 +2,8 @@
 
 import pytest
 
-from tests.support.http_client import fetch
+from tests.support.http_client import boot, fetch
 from tests.support.server import Server
-from tests.webapp.server.test_pages import boot
 from webapp.lessons.quiz.quiz import MAKERS, feedback, question_of
 
 

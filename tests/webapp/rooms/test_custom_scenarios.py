@@ -11,13 +11,14 @@ import pytest
 from click.testing import CliRunner
 
 from engine import ENGINE_VERSION, SCENARIOS, Scenario
-from engine.changes import Change, GoalState, MeasureState
-from engine.commands import Configure, Workload, Write
-from engine.goals import Goal, Measure
+from engine.changes import GoalState, MeasureState
+from engine.commands import Configure, Workload
+from engine.goals import Goal
 from engine.outcomes import Refused
 from engine.scenario import Scripted
+from tests.support.custom_scenario import DONE, OWN, goals, row_of
+from tests.support.links import HEADER, packed
 from tests.support.rooms import Site
-from tests.webapp.rooms.test_link_codec import HEADER, packed
 from webapp.cli import main
 from webapp.rooms import replay
 from webapp.rooms.commands import Compare
@@ -26,38 +27,6 @@ from webapp.rooms.room_start import RoomStart
 from webapp.rooms.scenarios import SCRIPT_MAX, TEXT_MAX, scenario_of, text_of
 from webapp.store.log_file import read_log, write_log
 from webapp.store.log_store import RoomRow
-
-OWN = Scenario(
-    name="own",
-    title="One of our own “”",
-    claim="A write is there once two nodes have it.",
-    nodes=3,
-    settings=Configure(versions="counter", w=2, r=2, latency="EVEN"),
-    script=(Scripted(1_000, Write("A", "x", "apple")), Scripted(20_000, Write("A", "x", "pear"))),
-    ends_us=40_000,
-    goals=(
-        Goal(id="first", kind="operation", where={"type": "write", "outcome": "ok"}),
-        Goal(id="second", kind="operation", where={"type": "write", "outcome": ("ok", "fail")}, after="first"),
-        Goal(id="never", kind="node", where={"status": "down"}),
-    ),
-    measures=(Measure(id="acks", kind="operation", where={"type": "write"}, what="last", of="acks"),),
-)
-
-
-def row_of(scenario: Scenario, clock_us: int = 40_000) -> RoomRow:
-    return RoomRow("room", ENGINE_VERSION, text_of(scenario), 1, clock_us)
-
-
-def goals(changes: list[Change]) -> dict[str, Any]:
-    return {change.id: change.fields for change in changes if isinstance(change.fields, GoalState | MeasureState)}
-
-
-DONE = {
-    "first": GoalState(3_000, "op1", 1, 1),
-    "second": GoalState(22_000, "op2", 1, 1),
-    "never": GoalState(None, None, 0, 1),
-    "acks": MeasureState(3, 2),
-}
 
 
 def test_built_in_scenarios_are_stored_by_name_and_others_as_json() -> None:

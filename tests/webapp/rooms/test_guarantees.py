@@ -9,8 +9,8 @@ import pytest
 from engine.commands import Configure
 from engine.counterexamples import SearchSpace
 from tests.support.http_client import fetch
+from tests.support.jobs import children_of, wait_until
 from tests.support.server import ANSWER_WITHIN_S, Server
-from tests.webapp.server.jobs.test_jobs import children_of, wait_until
 from webapp.rooms.searching import search_with_progress
 
 SAFE = {"nodes": 7, "settings": {"read_repair": "blocking"}}

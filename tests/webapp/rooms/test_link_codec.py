@@ -9,27 +9,12 @@ from typing import Any
 
 import pytest
 
-from engine import ENGINE_VERSION
 from engine.outcomes import Refused
 from tests.support.clients import Client
+from tests.support.links import HEADER, log, packed
 from tests.support.rooms import Site, busy_room
 from webapp.rooms.link_codec import UNPACKED_BYTES_MAX, pack, unpack
 from webapp.rooms.run import LOG_MAX
-
-HEADER = {"quorumscope_log": 1, "engine_version": ENGINE_VERSION, "scenario": "five-masters", "seed": 1, "clock_us": 0}
-
-
-def packed(data: bytes) -> str:
-    return base64.urlsafe_b64encode(zlib.compress(data, 9)).rstrip(b"=").decode()
-
-
-def log(*lines: Any, **header: Any) -> str:
-    """Pack a log of these entries, which are commands or complete lines."""
-    written = [HEADER | header]
-    for seq, line in enumerate(lines, start=1):
-        whole = line if "command" in line else {"command": line}
-        written.append({"seq": seq, "at_us": 0, "actor": "t"} | whole)
-    return packed(b"".join(json.dumps(line).encode() + b"\n" for line in written))
 
 
 def refusal(site: Site, text: str) -> tuple[str, str | None, dict[str, Any]]:

@@ -9,7 +9,7 @@ import pytest
 from engine.commands import Crash, Restart, Write
 from engine.outcomes import Refused
 from tests.support.rooms import Site, busy_room
-from tests.webapp.classroom.test_state import School
+from tests.support.school import School
 from webapp.classroom import commands as c
 from webapp.rooms.commands import SetSpeed
 from webapp.rooms.ids import new_id

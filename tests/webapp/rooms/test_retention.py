@@ -9,7 +9,7 @@ import pytest
 from engine.commands import Crash
 from engine.outcomes import Refused
 from tests.support.rooms import busy_room
-from tests.webapp.classroom.test_state import School
+from tests.support.school import School
 from webapp.rooms import snapshots
 from webapp.rooms.ticker import UNLOAD_AFTER_S
 from webapp.server.retention import DAY_MS, ROOMS_AT_ONCE, Retention, Swept

@@ -11,10 +11,10 @@ from engine import SCENARIOS
 from engine.changes import OperationState
 from engine.outcomes import Refused
 from tests.support.clients import Client
+from tests.support.custom_scenario import DONE, OWN, goals
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.rooms import Site
 from tests.support.server import Server
-from tests.webapp.rooms.test_custom_scenarios import DONE, OWN, goals
 from webapp.rooms.clock import Pace
 from webapp.rooms.commands import SPEED_DEFAULT
 from webapp.rooms.frames import Frame

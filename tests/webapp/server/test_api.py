@@ -17,8 +17,8 @@ from engine.checks import from_json
 from tests.support import ROOT
 from tests.support.clients import Client, fold, lasting
 from tests.support.http_client import fetch
+from tests.support.jobs import children_of, wait_until
 from tests.support.server import CONSOLE, Server
-from tests.webapp.server.jobs.test_jobs import children_of, wait_until
 from webapp.rooms import replay
 from webapp.rooms.link_codec import pack
 from webapp.rooms.views import pages

@@ -16,7 +16,7 @@ from engine import SCENARIOS
 from engine.settings import Settings
 from tests.support import ROOT
 from tests.support.clients import Client
-from tests.support.http_client import fetch
+from tests.support.http_client import boot, fetch
 from tests.support.server import UNLIMITED, Server
 from webapp.app import create_app
 from webapp.rooms.views import settings
@@ -29,13 +29,6 @@ Make = Callable[..., Client]
 
 # The test sends hundreds of commands, to make the log too long for a link.
 SETTINGS = UNLIMITED
-
-
-def boot(text: str) -> dict[str, Any]:
-    found = re.search(r'<script type="application/json" id="boot">(.*?)</script>', text, re.S)
-    assert found, text[:2000]
-    told: dict[str, Any] = json.loads(found[1])
-    return told
 
 
 def test_the_sandbox_gets_its_initial_data(server: Server) -> None:

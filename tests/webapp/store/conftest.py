@@ -1,21 +1,17 @@
 """Tests that use ``database`` run on both SQLite and PostgreSQL, each with an empty database."""
 
-from collections.abc import Callable, Iterator
-from itertools import count
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
 from tests.support.fixtures import client, server, site
 from tests.support.services import Postgres
+from tests.support.store import NUMBERS, Empty
 from webapp.store.database import Database, sqlite_url
 from webapp.store.migrations import migrate
 
 __all__ = ["client", "database", "empty", "postgres", "server", "site"]
-
-NUMBERS = count(1)
-
-Empty = Callable[[], Database]
 
 
 @pytest.fixture(scope="session")

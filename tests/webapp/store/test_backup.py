@@ -16,9 +16,7 @@ from engine import ENGINE_VERSION
 from engine.commands import Crash, Gossip, Restart, Write
 from tests.support.server import CONSOLE
 from tests.support.services import Postgres
-from tests.webapp.store.conftest import NUMBERS
-from tests.webapp.store.test_both import told
-from tests.webapp.store.test_migrations import SAMPLES, TOO_OLD
+from tests.support.store import NUMBERS, SAMPLES, TOO_OLD, told
 from webapp.cli import main
 from webapp.cli.backup import unpack
 from webapp.rooms.replay import replay

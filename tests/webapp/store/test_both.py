@@ -1,14 +1,13 @@
 """What the store guarantees on SQLite and on PostgreSQL."""
 
 import pytest
-from msgspec.structs import replace
 from sqlalchemy import insert
 
-from tests.webapp.store.conftest import Empty
+from tests.support.store import Empty, entry, room, told
 from webapp.store.backup import NotEmpty, read_backup, write_backup
-from webapp.store.class_store import ClassEntry, ClassRow, CodeTaken, Extent
+from webapp.store.class_store import ClassRow, CodeTaken, Extent
 from webapp.store.database import Database
-from webapp.store.log_store import Entry, RoomRow, SeqTaken, StoreFailed
+from webapp.store.log_store import SeqTaken, StoreFailed
 from webapp.store.migrations import migrate
 from webapp.store.sql_classes import SqlClassStore
 from webapp.store.sql_logs import SqlLogStore
@@ -25,14 +24,6 @@ class Clock:
 
     def __call__(self) -> int:
         return self.ms * 1_000_000
-
-
-def room(room_id: str, **more: object) -> RoomRow:
-    return replace(RoomRow(room_id, 2, "five-masters", 1), **more)
-
-
-def entry(seq: int, command: str = "gossip", actor: str = "t") -> Entry:
-    return Entry(seq, seq * 10, actor, f'{{"type":"{command}"}}')
 
 
 @pytest.fixture
@@ -171,10 +162,6 @@ def test_unused_rooms_are_found(logs: SqlLogStore, classes: SqlClassStore, clock
     assert logs.unused(clock.ms, is_recording=True) == ["run"]
     assert logs.unused(clock.ms - 1, is_recording=False) == ["alone"]
     assert logs.unused(clock.ms - DAY_MS - 1, is_recording=True) == []
-
-
-def told(seq: int, wall_ms: int = 5) -> ClassEntry:
-    return ClassEntry(seq, wall_ms, "owner", "stage", 0, '{"type":"hand"}')
 
 
 def test_a_class_and_its_code(classes: SqlClassStore, logs: SqlLogStore, database: Database) -> None:

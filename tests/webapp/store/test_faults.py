@@ -20,7 +20,7 @@ from tests.support.clients import Raw
 from tests.support.http_client import fetch
 from tests.support.programs import needs_linux, program
 from tests.support.server import ANSWER_WITHIN_S, CONSOLE, Server
-from tests.webapp.store.test_both import entry, room, told
+from tests.support.store import entry, room, told
 from webapp.store.class_store import ClassRow
 from webapp.store.log_store import StoreFailed
 from webapp.store.opening import open_file

@@ -12,7 +12,7 @@ from alembic.operations import Operations
 from click.testing import CliRunner
 from sqlalchemy import Column, Text, inspect
 
-from tests.webapp.store.conftest import Empty
+from tests.support.store import SAMPLES, TOO_OLD, Empty
 from webapp.app import create_app
 from webapp.cli import main
 from webapp.settings import ServerSettings
@@ -22,10 +22,6 @@ from webapp.store.migrations import FIRST_REVISION, MIGRATIONS, migrate, revisio
 from webapp.store.opening import open_file
 from webapp.store.sql_logs import SqlLogStore
 from webapp.store.tables import metadata
-
-SAMPLES = Path(__file__).parent / "samples"
-
-TOO_OLD = "from Quorumscope 0.7.0 or earlier"
 
 COMMANDS = [
     "backup -",

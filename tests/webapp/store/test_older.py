@@ -3,17 +3,16 @@
 from collections.abc import Iterator
 from pathlib import Path
 
-import msgspec
 import pytest
 from click.testing import CliRunner
 from msgspec.structs import replace
 
 from engine import ENGINE_VERSION
 from engine.changes import ClusterState
-from engine.commands import Configure, Crash, Write
+from engine.commands import Configure, Write
 from engine.outcomes import Refused
 from tests.support.rooms import Site
-from tests.webapp.store.test_migrations import SAMPLES
+from tests.support.store import ENTRIES, ROW, SAMPLES
 from webapp.cli import main
 from webapp.rooms.link_codec import pack
 from webapp.rooms.prepared_cluster import PreparedCluster, describe
@@ -21,12 +20,7 @@ from webapp.rooms.replay import replay
 from webapp.rooms.run import Stopped
 from webapp.rooms.scenarios import OLDER_DEFAULTS
 from webapp.store.log_file import write_log
-from webapp.store.log_store import Entry, RoomRow
 
-# Imagine an older engine that allowed crashing a node twice.
-COMMANDS = [Write("A", "x", "apple"), Crash("n1"), Crash("n1"), Write("A", "x", "pear")]
-ENTRIES = [Entry(seq, seq * 50_000, "t", msgspec.json.encode(each).decode()) for seq, each in enumerate(COMMANDS, 1)]
-ROW = RoomRow("old", ENGINE_VERSION - 1, "five-masters", 42, 300_000)
 STOPPED = Stopped(150_000, "crash", "already_down", {"node": "n1"})
 
 

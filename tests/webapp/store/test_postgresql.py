@@ -11,8 +11,7 @@ import pytest
 from sqlalchemy import text
 
 from tests.support.services import Postgres
-from tests.webapp.store.conftest import NUMBERS
-from tests.webapp.store.test_both import entry, room
+from tests.support.store import NUMBERS, entry, room
 from webapp.store.database import Database
 from webapp.store.log_store import DiskFull, SeqTaken, StoreFailed
 from webapp.store.migrations import latest_revision, migrate

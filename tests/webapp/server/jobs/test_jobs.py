@@ -5,38 +5,26 @@ import signal
 import subprocess
 import sys
 import threading
-import time
-from collections.abc import Callable, Iterable, Iterator
-from contextlib import suppress
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 from urllib.request import urlopen
 
 import msgspec
-import psutil
 import pytest
 
-from engine import ENGINE_VERSION, SCENARIOS
+from engine import SCENARIOS
 from engine.changes import Change
 from engine.checks import from_changes, to_json
 from engine.outcomes import Refused
+from tests.support.jobs import ENTRIES, LONG, ROW, WITHIN_S, children_of, is_there, told, wait_until
 from tests.support.server import Server
 from webapp.rooms import replay
 from webapp.rooms.jobs import ExportOperations, InspectNode, PredictStaleness, StreamHistory
 from webapp.server.jobs import Job
 from webapp.server.pool import JobLimits, Pool
 from webapp.server.turns import Sender
-from webapp.store.log_store import Entry, RoomRow
-
-WITHIN_S = 120.0
-
-ROW = RoomRow("room", ENGINE_VERSION, "sleeping-node", 7, 900_000)
-ENTRIES = [
-    Entry(1, 400_000, "viewer", '{"type":"write","client":"B","key":"y","value":"plum"}'),
-    Entry(2, 650_000, "viewer", '{"type":"read","client":"A","key":"y"}'),
-]
-# This takes minutes, and no test waits for the end.
-LONG = PredictStaleness("WAN", 9, 5, 4, 20_000_000)
+from webapp.store.log_store import Entry
 
 
 @pytest.fixture
@@ -46,24 +34,6 @@ def pool() -> Iterator[Pool]:
     pids = made.pids
     made.close()
     assert not any(is_there(pid) for pid in pids)
-
-
-def is_there(pid: int) -> bool:
-    """Return True if the process runs. Zombies don't count."""
-    with suppress(psutil.NoSuchProcess):
-        return psutil.Process(pid).status() != psutil.STATUS_ZOMBIE
-    return False
-
-
-def wait_until(holds: Callable[[], bool]) -> None:
-    deadline = time.monotonic() + WITHIN_S
-    while not holds():
-        assert time.monotonic() < deadline, "it did not come to pass"
-        time.sleep(0.02)
-
-
-def told(pool: Pool, job: Job) -> list[dict[str, Any]]:
-    return [msgspec.json.decode(line) for line in pool.run(lambda: job)]
 
 
 def as_sent(changes: Iterable[Change]) -> list[dict[str, Any]]:
@@ -217,7 +187,7 @@ def test_the_queue_is_limited(pool: Pool) -> None:
 
 def test_child_processes_end_when_their_parent_is_killed() -> None:
     script = (
-        "from tests.webapp.server.jobs.test_jobs import LONG\n"
+        "from tests.support.jobs import LONG\n"
         "from webapp.server.pool import Pool\n"
         "pool = Pool(); pool.warm(); run = pool.run(lambda: LONG); next(run)\n"
         "print(*pool.pids, flush=True)\n"
@@ -232,10 +202,6 @@ def test_child_processes_end_when_their_parent_is_killed() -> None:
     parent.wait()
     parent.stdout.close()
     wait_until(lambda: not any(is_there(pid) for pid in pids))
-
-
-def children_of(pid: int) -> list[int]:
-    return [child.pid for child in psutil.Process(pid).children()]
 
 
 @pytest.mark.parametrize("how", ["kill", "stop"])

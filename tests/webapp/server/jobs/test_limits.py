@@ -12,9 +12,9 @@ import psutil
 import pytest
 
 from tests.support.http_client import fetch
+from tests.support.jobs import ENTRIES, LONG, ROW, is_there, told, wait_until
 from tests.support.programs import needs_linux
 from tests.support.server import Server
-from tests.webapp.server.jobs.test_jobs import ENTRIES, LONG, ROW, is_there, told, wait_until
 from webapp.rooms.jobs import ExportOperations, InspectNode
 from webapp.server.jobs import Job
 from webapp.server.pool import JobLimits, Pool

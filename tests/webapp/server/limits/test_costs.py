@@ -15,8 +15,8 @@ from engine import ENGINE_VERSION
 from tests.support.classroom import call
 from tests.support.clients import Client, Raw
 from tests.support.http_client import fetch
+from tests.support.jobs import is_there, wait_until
 from tests.support.server import ANSWER_WITHIN_S, Server
-from tests.webapp.server.jobs.test_jobs import is_there, wait_until
 from webapp.rooms.link_codec import pack
 from webapp.server.pool import JOB_S_MAX
 from webapp.store.log_store import Entry, RoomRow

@@ -18,8 +18,8 @@ import websocket
 
 from tests.support.clients import Raw
 from tests.support.http_client import Answer
+from tests.support.links import log
 from tests.support.server import ANSWER_WITHIN_S, Server
-from tests.webapp.rooms.test_link_codec import log
 
 _networks = itertools.count(1)
 

@@ -7,7 +7,7 @@ from itertools import count
 import pytest
 
 from engine.outcomes import Refused
-from tests.webapp.server.jobs.test_jobs import wait_until
+from tests.support.jobs import wait_until
 from webapp.server.long_work import PROCESSOR_S_MAX, LongWork, visitor
 from webapp.server.turns import Sender
 

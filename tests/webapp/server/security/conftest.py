@@ -4,12 +4,11 @@ from collections.abc import Iterator
 
 import pytest
 
+from tests.support.classroom import person
+from tests.support.foreign_requests import SITE
 from tests.support.server import Server
-from tests.webapp.classroom.conftest import person
 
 __all__ = ["person"]
-
-SITE = "https://quorum.example.org"
 
 
 @pytest.fixture(scope="package")

@@ -11,10 +11,9 @@ from lxml import html
 
 from tests.support.classroom import new_class
 from tests.support.clients import Client
-from tests.support.foreign_requests import ask
+from tests.support.foreign_requests import SITE, ask
 from tests.support.http_client import Answer
 from tests.support.server import Server
-from tests.webapp.server.security.conftest import SITE
 from webapp.app import create_app
 from webapp.settings import ServerSettings
 

@@ -6,9 +6,8 @@ from collections.abc import Callable
 
 import pytest
 
-from tests.support.foreign_requests import HANDSHAKE, ask, shake_hands
+from tests.support.foreign_requests import HANDSHAKE, SITE, ask, shake_hands
 from tests.support.server import Server
-from tests.webapp.server.security.conftest import SITE
 
 POLLING = f"{HANDSHAKE}polling"
 HOST = SITE.partition("//")[2]

@@ -1,4 +1,4 @@
-"""Run the socket tests again on gevent, the other server library."""
+"""Long and invalid messages on gevent, the other server library. test_sockets.py runs on it, too."""
 
 import contextlib
 import json
@@ -10,14 +10,10 @@ import websocket
 
 from tests.support.clients import Client, Raw
 from tests.support.server import Server
-from tests.webapp.server.stream import test_sockets
 from webapp.server.codec import PACKET_BYTES_MAX
 
 # test_connections.py has the sample that runs each time.
 pytestmark = pytest.mark.long
-
-# pytest collects these tests here again, with this module's fixtures.
-globals().update({name: test for name, test in vars(test_sockets).items() if name.startswith("test_")})
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -25,7 +21,6 @@ def on_gevent() -> Iterator[None]:
     """Run all servers on gevent, including those of the fixtures."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setitem(os.environ, "QUORUMSCOPE_ASYNC", "gevent")
-        patch.setattr(test_sockets, "ATTEMPTS", 1)
         yield
 
 

@@ -6,7 +6,7 @@ import threading
 import time
 import urllib.error
 import urllib.request
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -14,13 +14,28 @@ import pytest
 import websocket
 
 from tests.support.clients import Client, Raw, fold, lasting
-from tests.support.fixtures import entries, told_log
+from tests.support.fixtures import entries, serve, told_log
 from tests.support.server import Server
 
 Make = Callable[..., Client]
 
 # How many times to send a signal during a request.
-ATTEMPTS = 2
+ATTEMPTS = {"eventlet": 2, "gevent": 1}
+
+
+@pytest.fixture(scope="module", autouse=True, params=["eventlet", pytest.param("gevent", marks=pytest.mark.long)])
+def library(request: pytest.FixtureRequest) -> Iterator[str]:
+    """Run all servers on each library, including those that the tests start."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("QUORUMSCOPE_ASYNC", request.param)
+        yield request.param
+
+
+@pytest.fixture(scope="module")
+def server(library: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
+    for server in serve(tmp_path_factory.mktemp("data")):
+        assert server.environment["QUORUMSCOPE_ASYNC"] == library
+        yield server
 
 
 def _wait_for_ok(client: Client, count: int = 1) -> None:
@@ -367,7 +382,7 @@ def test_sigterm_right_after_the_start(tmp_path: Path) -> None:
     assert server.complaints == ""
 
 
-def test_sigterm_works_under_load(tmp_path: Path) -> None:
+def test_sigterm_works_under_load(library: str, tmp_path: Path) -> None:
     """The signal arrives during a request, and no library may swallow it."""
 
     def hammer(server: Server) -> None:
@@ -379,7 +394,7 @@ def test_sigterm_works_under_load(tmp_path: Path) -> None:
         except (websocket.WebSocketException, OSError):
             return
 
-    for attempt in range(ATTEMPTS):
+    for attempt in range(ATTEMPTS[library]):
         with Server(tmp_path / str(attempt)) as server:
             hammers = [threading.Thread(target=hammer, args=(server,), daemon=True) for _ in range(3)]
             for one in hammers:

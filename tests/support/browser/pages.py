@@ -1,0 +1,96 @@
+"""Open pages, watch them for errors, and wait for what they show."""
+
+from collections.abc import Callable
+
+from playwright.sync_api import ConsoleMessage, Page
+
+from tests.support import ROOT
+from tests.support.browser.strain import strain
+
+DESKTOP = {"width": 1280, "height": 800}
+TABLET = {"width": 820, "height": 1180}
+PHONE = {"width": 375, "height": 812}
+
+Open = Callable[..., Page]
+
+# Errors on this test's pages.
+mistakes: list[str] = []
+
+# Draw at most 15 frames a second. Without a graphics card, drawing takes most of the browser's time.
+_DRAW_LESS_OFTEN = (ROOT / "tests" / "support" / "page" / "frames.js").read_text().replace("export ", "")
+_FEWER_FRAMES = f"""if (!window.drawsLessOften) ({_DRAW_LESS_OFTEN})(window, 50, requestAnimationFrame.bind(window));
+window.drawsLessOften = true;"""
+
+
+def watch(page: Page) -> None:
+    """Fail the test if the page has an error, lacks a text, or violates its security policy.
+
+    The test fails only at its end. Otherwise Playwright would lose its browser.
+    """
+    page.on("pageerror", lambda error: mistakes.append(f"{page.url}: {error.stack or error}"))
+    page.on("console", lambda said: mistakes.append(f"{page.url}: {said.text}") if _is_mistake(said) else None)
+    # This includes the windows that the page opens.
+    page.context.add_init_script(_FEWER_FRAMES)
+    strain(page)
+
+
+def _is_mistake(said: ConsoleMessage) -> bool:
+    return said.type == "error" and ("Content Security Policy" in said.text or "Missing text" in said.text)
+
+
+def live(page: Page) -> None:
+    """Wait until the page shows the room and has joined it. The first frame comes before the answer."""
+    page.wait_for_selector("#gossip:not([disabled])")
+    page.wait_for_selector("g.node")
+    page.wait_for_function("() => window.quorumscope.joined !== null")
+
+
+def address_of(page: Page) -> str:
+    """Return the page's own address. ``page.url`` may lag behind if a script changed it."""
+    address: str = page.evaluate("location.href")
+    return address
+
+
+def gone_from(page: Page, address: str) -> None:
+    """Wait until the page has left this address."""
+    page.wait_for_function("address => location.href !== address", arg=address)
+
+
+def drawn(page: Page) -> None:
+    """Wait until the page has drawn everything. Hidden tabs may be drawn later."""
+    # Redrawing may not have started yet.
+    page.wait_for_function("(({ due, drawn }) => !due.size && drawn.changes >= 0)(window.quorumscope)")
+
+
+def arrived(page: Page) -> None:
+    """Wait until the animation reaches the clock of a paused room."""
+    page.wait_for_function(
+        """() => {
+          const { playhead, view } = window.quorumscope;
+          const stands = !playhead.pace.running && playhead.present() === playhead.limit_us;
+          return stands && view.at_us === playhead.now();
+        }"""
+    )
+
+
+def settled(page: Page) -> None:
+    """Wait until everything is drawn and all animations have ended."""
+    page.wait_for_function(
+        """() => {
+          const { due, drawn } = window.quorumscope ?? {};
+          return !due?.size && !(drawn?.changes < 0) && document.getAnimations().every(
+            ({ playState, effect }) => playState !== "running" || effect.getComputedTiming().endTime === Infinity
+          );
+        }"""
+    )
+
+
+def in_scheme(page: Page, scheme: str) -> None:
+    """Switch the system to "light" or "dark"."""
+    page.emulate_media(color_scheme=scheme)
+    settled(page)
+
+
+def faster(page: Page, log10: float = -2) -> None:
+    """Set the speed slider: -2 is 1 ms in a tenth of a second."""
+    page.locator("#speed").fill(str(log10))

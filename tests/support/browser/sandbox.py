@@ -1,0 +1,136 @@
+"""Use the sandbox in a real browser, and read what it shows."""
+
+import re
+
+from playwright.sync_api import Download, Locator, Page, expect
+
+from tests.support.browser.pages import address_of, arrived, faster, gone_from, settled
+
+
+def act(page: Page, client: str, what: str, value: str | None = None) -> None:
+    row = page.locator(f"form[data-client={client}]")
+    if value is not None:
+        row.locator("input").fill(value)
+    row.locator(f"[data-do={what}]").click()
+
+
+def toggle(page: Page, *nodes: str) -> None:
+    """Crash or restart nodes with the inspector."""
+    for node in nodes:
+        page.locator(f"#stage g.node[data-node={node}]").click()
+        expect(page.locator("#inspector-title")).to_have_text(node)
+        page.locator("#inspector :is([data-action=crash], [data-action=restart]):not([aria-disabled=true])").click()
+    page.keyboard.press("Escape")
+    expect(page.locator("#inspector")).to_be_hidden()
+
+
+def card(page: Page, operation: str):
+    return page.locator(f"[data-operation={operation}]")
+
+
+def until_versions(page: Page, *wanted: int) -> None:
+    page.wait_for_function(
+        """wanted => JSON.stringify(wanted) === JSON.stringify(
+          [...document.querySelectorAll('#stages g.node')].map((node) => Number(node.dataset.version))
+        )""",
+        arg=list(wanted),
+    )
+
+
+DRAWN = """() => new Promise((tell) => requestAnimationFrame(() => requestAnimationFrame(
+  () => tell(Number(document.querySelector("#stage svg").dataset.nowUs)))))"""
+
+
+def moment(page: Page) -> float:
+    """Return the moment on display in µs, after pending changes are drawn."""
+    return page.evaluate(DRAWN)
+
+
+def where(page: Page) -> Locator:
+    return page.locator("#where")
+
+
+def stand(page: Page) -> None:
+    """Pause the room. Wait until the page has its history and shows the current time."""
+    page.click("#run")
+    expect(page.locator("#run")).to_have_text("Run")
+    arrived(page)
+    page.wait_for_function("!quorumscope.run.waiting")
+
+
+def at(page: Page, across: float, down: float) -> tuple[float, float]:
+    """Return a point of the stage. ``across`` and ``down`` are fractions of its size."""
+    box = page.locator("#stage svg").bounding_box()
+    assert box is not None
+    return box["x"] + box["width"] * across, box["y"] + box["height"] * down
+
+
+def resize(page: Page, width: int, height: int) -> None:
+    """Resize the window, and wait until the stage fits."""
+    page.set_viewport_size({"width": width, "height": height})
+    page.wait_for_function(
+        """([width, height]) => {
+          const [box, svg] = [document.querySelector("#stage"), document.querySelector("#stage svg")];
+          const off = [box.clientWidth - svg.getAttribute("width"), box.clientHeight - svg.getAttribute("height")];
+          return innerWidth === width && innerHeight === height && off.every((by) => Math.abs(by) <= 1);
+        }""",
+        arg=[width, height],
+    )
+    settled(page)
+
+
+def written(page: Page) -> None:
+    faster(page)
+    act(page, "A", "write", "apple")
+    until_versions(page, 1, 1, 1, 1, 1)
+    stand(page)
+
+
+def branch(page: Page, room: str) -> Locator:
+    return page.locator(f"#branch-tree article[data-room='{room}']")
+
+
+def room(page: Page) -> str:
+    return page.evaluate("quorumscope.joined.room")
+
+
+def forked(page: Page) -> str:
+    """Write in the past, and return the original room."""
+    address, original = address_of(page), room(page)
+    act(page, "B", "write", "pear")
+    gone_from(page, address)
+    expect(page.locator("#branch-count")).to_have_text("2")
+    return original
+
+
+def open_dialog(page: Page) -> None:
+    page.click("#share")
+    expect(page.locator("#share-digest")).to_have_text(re.compile("^[0-9a-f]{32}$"))
+
+
+def take(page: Page, what: str) -> Download:
+    with page.expect_download() as downloading:
+        page.locator(what).click()
+    return downloading.value
+
+
+# Each message's position between its two nodes, compared with (now - sent) / (due - sent).
+SAMPLE = """() => {
+  const place = (g) => g.getAttribute("transform").match(/-?[\\d.]+/g).map(Number);
+  const now = Number(document.querySelector("#stage svg").dataset.nowUs);
+  const body = (name) => document.querySelector(`g[data-node="${name}"], g[data-client="${name}"]`);
+  const reach = (g) => {
+    const shape = g.querySelector(".body");
+    return Number(shape.getAttribute("r") ?? shape.getAttribute("width") / 2);
+  };
+  return [...document.querySelectorAll("g.message")].map((dot) => {
+    const [a, b] = [body(dot.dataset.source), body(dot.dataset.target)];
+    const [[ax, ay], [bx, by], [x, y]] = [place(a), place(b), place(dot)];
+    const length = Math.hypot(bx - ax, by - ay);
+    const way = length - reach(a) - reach(b);
+    const { sentUs, dueUs } = dot.dataset;
+    const gone = Math.min(1, Math.max(0, (now - sentUs) / (dueUs - sentUs)));
+    const along = (reach(a) + way * gone) / length;
+    return { gone, off: Math.hypot(x - ax - (bx - ax) * along, y - ay - (by - ay) * along) };
+  });
+}"""
