@@ -155,6 +155,7 @@ def test_generated_files_are_up_to_date() -> None:
     }
     for file, text in generated.items():
         assert (ROOT / file).read_text() == text, f"{file} is out of date: run `make generate`"
+        assert f"/{file} linguist-generated" in (ROOT / ".gitattributes").read_text()
 
 
 def test_every_code_has_a_message_that_uses_only_its_facts() -> None:

@@ -1,11 +1,12 @@
 """Compare the page's main states with the approved screenshots in docs/gallery.
 
-``make pictures`` updates them, in several screen sizes. Runs are links with exact times, so only the rendering of text
-and edges can differ.
+``make pictures`` updates them, and puts each state on every screen into dist/gallery. Runs are links with exact times,
+so only the rendering of text and edges can differ.
 """
 
 import io
 import os
+import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -26,6 +27,7 @@ from tests.support.server import Server
 pytestmark = pytest.mark.browser
 
 GALLERY = ROOT / "docs" / "gallery"
+ALL_PICTURES = ROOT / "dist" / "gallery"
 
 # Shrink both images first. A pixel differs if a color is off by more than this, out of 255.
 TOLERANCE = 40
@@ -159,47 +161,68 @@ CLASSES: dict[str, class_scenes.Scene] = {
 
 ALL = (*STATES, *PAGES, *CLASSES)
 
-# `make test` compares each kind of page once. `make test-long` compares everything.
-SAMPLE = {
-    ("both-views", "desktop"),
-    ("why", "phone"),
-    ("lessons", "phone"),
-    ("lesson", "desktop-dark"),
-    ("review", "phone"),
-    ("class-teacher", "desktop-dark"),
-    ("class-student", "phone"),
-    ("class-projector", "desktop"),
+# Git has one approved screenshot of each state. This is its screen.
+APPROVED = dict.fromkeys(ALL, "desktop") | {
+    "why": "phone",
+    "lessons": "phone",
+    "lesson": "desktop-dark",
+    "review": "phone",
+    "class-teacher": "desktop-dark",
+    "class-student": "phone",
+    "trouble": "desktop-dark",
+    "partition": "tablet",
+    "challenge": "tablet",
 }
+
+# `make test` compares each kind of page once. `make test-long` compares everything.
+SAMPLE = {"both-views", "why", "lessons", "lesson", "review", "class-teacher", "class-student", "class-projector"}
 
 
 # Other systems draw text differently, and their Chromium ignores our choice of fonts.
 @needs_linux
 @pytest.mark.parametrize(
     ("state", "screen"),
-    [
-        pytest.param(state, screen, marks=() if (state, screen) in SAMPLE else pytest.mark.long)
-        for state in ALL
-        for screen in SCREENS
-    ],
+    [pytest.param(*pair, marks=() if pair[0] in SAMPLE else pytest.mark.long) for pair in APPROVED.items()],
 )
 def test_the_page_looks_like_the_approved_screenshot(
     server: Server, open_page: Open, tmp_path: Path, subtests: pytest.Subtests, state: str, screen: str
 ) -> None:
-    """Also run axe, in light and dark mode. The pages of a class have their own tests for that."""
     name = f"{state}-{screen}.png"
     with taken(server, open_page, state, *SCREENS[screen]) as page:
         if os.environ.get("TEST_PICTURES"):
-            save(page, GALLERY / name)
+            save(page, ALL_PICTURES / name)
+            shutil.copy(ALL_PICTURES / name, GALLERY)
             return
         save(page, tmp_path / name)
         share = difference(tmp_path / name, GALLERY / name)
         assert share <= SHARE_MAX, (
             f"{share:.1%} of {name} is different: look at {tmp_path / name}, then `make pictures`"
         )
-        for scheme in ("light", "dark") if state in STATES and screen == "desktop" else ():
-            with subtests.test(scheme=scheme):
-                in_scheme(page, scheme)
-                check_accessible(page)
+        check_page(page, subtests, state, screen)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("state", "screen"), [(state, screen) for state in ALL for screen in SCREENS if screen != APPROVED[state]]
+)
+def test_the_page_fits_the_other_screens(
+    server: Server, open_page: Open, subtests: pytest.Subtests, state: str, screen: str
+) -> None:
+    with taken(server, open_page, state, *SCREENS[screen]) as page:
+        if os.environ.get("TEST_PICTURES"):
+            save(page, ALL_PICTURES / f"{state}-{screen}.png")
+            return
+        settled(page)
+        check_page(page, subtests, state, screen)
+
+
+def check_page(page: Page, subtests: pytest.Subtests, state: str, screen: str) -> None:
+    """Check that the page doesn't scroll sideways. Run axe on the sandbox, because other pages have tests for that."""
+    assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+    for scheme in ("light", "dark") if state in STATES and screen == "desktop" else ():
+        with subtests.test(scheme=scheme):
+            in_scheme(page, scheme)
+            check_accessible(page)
 
 
 @pytest.mark.long
@@ -256,7 +279,7 @@ def save(page: Page, file: Path) -> None:
     page.evaluate("document.fonts.ready")
     painted(page)
     settled(page)
-    file.parent.mkdir(exist_ok=True)
+    file.parent.mkdir(parents=True, exist_ok=True)
     with Image.open(io.BytesIO(page.screenshot(caret="hide"))) as picture:
         picture.convert("RGB").quantize(256, Image.Quantize.MEDIANCUT, dither=Image.Dither.NONE).save(
             file, optimize=True
@@ -264,7 +287,7 @@ def save(page: Page, file: Path) -> None:
 
 
 def test_the_gallery_has_exactly_these_screenshots() -> None:
-    named = {f"{state}-{screen}.png" for state in ALL for screen in SCREENS}
+    named = {f"{state}-{screen}.png" for state, screen in APPROVED.items()}
     assert {path.name for path in GALLERY.glob("*.png")} == named
     told = (GALLERY / "README.md").read_text()
     assert {name for name in named if name not in told} == set()

@@ -3,6 +3,7 @@
 Text without brackets on a page isn't from the catalog. Text that doesn't fit wouldn't fit in German, either.
 """
 
+import io
 import math
 import re
 from pathlib import Path
@@ -10,7 +11,7 @@ from pathlib import Path
 from babel.messages.catalog import Catalog
 from babel.messages.pofile import read_po, write_po
 
-from webapp.i18n.po_files import TRANSLATIONS
+from webapp.cli.translations import template
 
 TAG = "en-XA"
 
@@ -41,10 +42,8 @@ def _padding(length: int) -> str:
 
 def write_translation(folder: Path) -> None:
     """Write this language into a folder for QUORUMSCOPE_TRANSLATIONS."""
-    with (TRANSLATIONS / "messages.pot").open("rb") as file:
-        template = read_po(file)
     told = Catalog(charset="utf-8")
-    for entry in template:
+    for entry in read_po(io.StringIO(template())):
         if entry.id:
             forms = tuple(map(pseudo, entry.id)) if isinstance(entry.id, tuple) else pseudo(entry.id)
             told.add(entry.id, forms, context=entry.context)

@@ -1,4 +1,4 @@
-"""Translations, in ``<language>/``, and the template for new ones, ``messages.pot``.
+"""Translations, in ``<language>/``.
 
-``python -m webapp.cli.translations`` updates the template, and checks all translations.
+``python -m webapp.cli.translations`` writes the template for new ones, and checks all translations.
 """

@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
+from babel.messages.pofile import read_po
 from werkzeug.datastructures import LanguageAccept
 
 from tests.support.catalog import write
@@ -12,7 +13,7 @@ from tests.support.clients import Client
 from tests.support.http_client import fetch
 from tests.support.pseudo import TAG, pseudo, write_translation
 from tests.support.server import Server
-from webapp.cli.translations import scenarios, template
+from webapp.cli.translations import main, messages, scenarios
 from webapp.i18n.catalog import catalogue, narrate, sentence
 from webapp.i18n.checks import BadTranslation, fault
 from webapp.i18n.languages import Languages
@@ -73,9 +74,12 @@ def polish(tmp_path: Path) -> Translation:
     return found
 
 
-def test_the_template_is_up_to_date() -> None:
-    told = (TRANSLATIONS / "messages.pot").read_text(encoding="utf-8")
-    assert told == template(), "webapp/i18n/messages.pot is out of date: run `make generate`"
+def test_the_command_writes_a_template_with_every_text(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    assert main() == 0
+    with (tmp_path / "dist" / "messages.pot").open("rb") as file:
+        written = {(entry.context, entry.id[0] if entry.pluralizable else entry.id) for entry in read_po(file)}
+    assert written - {(None, "")} == {(message.context, message.text) for message in messages()}
 
 
 def test_the_built_in_translations_have_no_errors() -> None:
