@@ -72,10 +72,15 @@ class Read(_Command, frozen=True, tag="read"):
     r: Count | None = None
 
     kind: ClassVar[OperationKind] = "read"
+    value: ClassVar[None] = None
 
     @property
     def own_quorum(self) -> int | None:
         return self.r
+
+
+OperationCommand: TypeAlias = Write | Read
+"""The commands that begin an operation: one for each row of ``OPERATION_TYPES``."""
 
 
 class Workload(_Command, frozen=True, tag="workload"):
@@ -279,8 +284,7 @@ class Configure(_Command, frozen=True, kw_only=True, tag="configure"):
 
 
 Command: TypeAlias = (
-    Write
-    | Read
+    OperationCommand
     | Workload
     | AddClient
     | Crash

@@ -176,10 +176,10 @@ def _where_problems(kind: str, where: Where) -> Iterator[Problem]:
         if shape is None:
             yield field, f"{kind} has no field {field}"
             continue
-        words = _words(shape)
+        choices = _choices(shape)
         for wanted in _scalars(test):
-            if words is not None and wanted not in words:
-                yield field, f"{field} must be one of {', '.join(sorted(map(str, words)))}, not {wanted}"
+            if choices is not None and wanted not in choices:
+                yield field, f"{field} must be one of {', '.join(sorted(map(str, choices)))}, not {wanted}"
 
 
 def _scalars(test: Test) -> tuple[Scalar, ...]:
@@ -231,16 +231,16 @@ def _can_be(shape: shapes.Type, kinds: tuple[type[shapes.Type], ...]) -> bool:
     return any(isinstance(member, kinds) for member in _members(shape))
 
 
-def _words(shape: shapes.Type) -> set[Scalar] | None:
+def _choices(shape: shapes.Type) -> set[Scalar] | None:
     """Return all values that a field can have, or None if there is no short list of them."""
-    words: set[Scalar] = set()
+    choices: set[Scalar] = set()
     for member in _members(shape):
         if isinstance(member, shapes.LiteralType):
-            words |= set(member.values)
+            choices |= set(member.values)
         elif isinstance(member, shapes.BoolType):
-            words |= {True, False}
+            choices |= {True, False}
         elif isinstance(member, shapes.NoneType):
-            words.add(None)
+            choices.add(None)
         else:
             return None
-    return words
+    return choices

@@ -1,4 +1,8 @@
-"""The table of operations."""
+"""The table of operations: what each one means for quorums, histories, checks, permissions, and labels.
+
+Code asks this table, and never compares the name of an operation. Looking up an unknown one raises KeyError.
+CONTRIBUTING.md says how to add one.
+"""
 
 from typing import Literal, TypeAlias
 
@@ -6,22 +10,48 @@ from msgspec import Struct
 
 from engine.values import Says
 
-OperationKind: TypeAlias = Literal["write", "read"]
+OperationKind: TypeAlias = Literal["read", "write"]
 
 
-class OperationType(Struct, frozen=True, gc=False):
-    """What distinguishes an operation from others.
+class OperationType(Struct, frozen=True, kw_only=True, gc=False):
+    """One row of the table. The operation's name is also that of its command, and its ``:f`` in Jepsen's histories.
 
-    If it ``writes``, it gives the key a new version. ``quorum`` is the setting with the size of its quorum, and
-    ``says`` is the positive answer of a node.
+    Attributes:
+        writes: It gives the key a new version. If it doesn't end with OK, it may still take effect at any later time.
+        reads: It returns what the key has. If it doesn't end with OK, it says nothing, and the checks leave it out.
+        takes_value: Its command has a ``value``.
+        quorum: The setting with the size of its quorum.
+        says: The positive answer of a node.
+        letter: Its short name in diagrams and in JSON histories.
+        is_basic: Each client has a button for it. Other operations are among the further controls.
+        permission: What a student needs for it. With "operate", they can use it on their own client.
     """
 
-    writes: bool
+    writes: bool = False
+    reads: bool = False
+    takes_value: bool = False
     quorum: Literal["w", "r"]
     says: Says
+    letter: str
+    is_basic: bool = False
+    permission: Literal["operate", "break", "arrange"] = "operate"
+
+    def __post_init__(self) -> None:
+        if self.writes == self.reads:
+            raise NotImplementedError("The protocols and the live checks need an operation to either read or write.")
 
 
 OPERATION_TYPES: dict[OperationKind, OperationType] = {
-    "write": OperationType(writes=True, quorum="w", says="ack"),
-    "read": OperationType(writes=False, quorum="r", says="value"),
+    "read": OperationType(reads=True, quorum="r", says="value", letter="r", is_basic=True),
+    "write": OperationType(writes=True, takes_value=True, quorum="w", says="ack", letter="w", is_basic=True),
 }
+
+
+def writes(kind: OperationKind) -> bool:
+    """Return True if the operation gives its key a new version."""
+    return OPERATION_TYPES[kind].writes
+
+
+def reads(kind: OperationKind) -> bool:
+    """Return True if the operation returns what its key has."""
+    return OPERATION_TYPES[kind].reads

@@ -9,7 +9,7 @@ from msgspec import structs
 
 from engine import checks
 from engine.checks import History, HistoryError, Operation
-from engine.checks.history import WriteId, from_state
+from engine.checks.history import WriteId, from_states
 from quorumscope._simulation import Simulation
 from quorumscope._text import Table, as_html, as_text, explained
 from webapp.cli.table import covered, error_sentence, note_sentence, operation_rows
@@ -127,8 +127,7 @@ def history_of(subject: Simulation | History | Iterable[Operation]) -> History:
     if isinstance(subject, History):
         return subject
     if isinstance(subject, Simulation):
-        seen = (from_state(name, state) for name, state in subject.operations.items())
-        return History(subject.scenario.name, [operation for operation in seen if operation], unit="us")
+        return History(subject.scenario.name, from_states(subject.operations), unit="us")
     if isinstance(subject, Iterable) and not isinstance(subject, str | bytes):
         operations = list(subject)
         if all(isinstance(operation, Operation) for operation in operations):

@@ -67,7 +67,7 @@ class Simulation(engine.Simulation):
 
     @property
     def operations(self) -> dict[str, OperationState]:
-        """Every read and write so far, by ID: op1, op2, and so on. Each has an ``outcome`` and a ``value``."""
+        """Every operation so far, by ID: op1, op2, and so on. Each has an ``outcome`` and a ``value``."""
         self._collect()
         return dict(self._operations)
 

@@ -17,7 +17,7 @@ _Value: TypeAlias = int | float | str
 _EVENTS = ("coordination", "message", "note", "operation")
 
 
-class _Tally:
+class _PatternTracker:
     """The progress of one pattern. It is open once its ``after`` goal is met, and closed when it no longer counts."""
 
     def __init__(self, pattern: Goal | Measure, derived: Derived) -> None:
@@ -54,14 +54,14 @@ class _Tally:
         self.is_open, self._first = True, begun
 
 
-class _GoalTally(_Tally):
+class _GoalTracker(_PatternTracker):
     def __init__(self, goal: Goal, derived: Derived) -> None:
         super().__init__(goal, derived)
         self._at_least = goal.at_least
         self._found: dict[str, None] = {}
         self._met: tuple[Us, str] | None = None
 
-    def see(self, entity: str, state: State | None) -> bool:
+    def observe(self, entity: str, state: State | None) -> bool:
         """Add a new version of an entity. Return True if that changes the count."""
         matches = state is not None and self._matches(entity, state)
         if matches == (entity in self._found) or not (matches or self.pattern.together):
@@ -85,7 +85,7 @@ class _GoalTally(_Tally):
         return GoalState(done_us, by, len(self._found) if self.is_open else 0, self._at_least)
 
 
-class _MeasureTally(_Tally):
+class _MeasureTracker(_PatternTracker):
     def __init__(self, measure: Measure, derived: Derived) -> None:
         self._measure = measure
         super().__init__(measure, derived)
@@ -97,7 +97,7 @@ class _MeasureTally(_Tally):
         self._among = None if among is None else matcher(kind, among, self._derived)
         self._read = None if of is None else reader(kind, of, self._derived)
 
-    def see(self, entity: str, state: State | None) -> bool:
+    def observe(self, entity: str, state: State | None) -> bool:
         """Add a new version of an entity. Return True if that may change the number."""
         value = None if state is None else self._value(entity, state)
         # Once an entity has counted, it still does.
@@ -170,104 +170,104 @@ def _number(value: _Value | None) -> int | float:
     return value if isinstance(value, int | float) else 0
 
 
-_AnyTally: TypeAlias = _GoalTally | _MeasureTally
+_Tracker: TypeAlias = _GoalTracker | _MeasureTracker
 
 
 class LiveGoals:
     """The goals and measures of a run. They need all changes from the start, in order, including the verdicts.
 
-    ``looked`` counts how many times an entity was compared with a pattern. That's what determines the cost.
+    ``comparisons`` counts how many times an entity was compared with a pattern. That's what determines the cost.
     """
 
     def __init__(self, scenario: Scenario) -> None:
         patterns: list[Pattern] = [*scenario.goals, *scenario.measures]
         wanted = {field for pattern in patterns for field in _fields(pattern)}
         self._derived = Derived(wanted)
-        self._tallies: list[_AnyTally] = [
-            *(_GoalTally(goal, self._derived) for goal in scenario.goals),
-            *(_MeasureTally(measure, self._derived) for measure in scenario.measures),
+        self._trackers: list[_Tracker] = [
+            *(_GoalTracker(goal, self._derived) for goal in scenario.goals),
+            *(_MeasureTracker(measure, self._derived) for measure in scenario.measures),
         ]
-        self._of_kind: dict[str, list[_AnyTally]] = {}
-        self._of_copies: list[_AnyTally] = []
-        self._sort()
+        self._of_kind: dict[str, list[_Tracker]] = {}
+        self._of_copies: list[_Tracker] = []
+        self._index()
         # The position of each operation. It's needed only if operations count after a goal.
         self._places: dict[str, int] | None = (
             {} if any(pattern.after and pattern.kind == "operation" for pattern in patterns) else None
         )
         self._present: dict[tuple[str, str], Change] = {}
-        self.looked = 0
+        self.comparisons = 0
 
-    def _sort(self) -> None:
-        """Update which tallies look at which kind of entity. A goal that is met no longer looks at any."""
-        going_on = [tally for tally in self._tallies if not tally.is_closed]
-        kinds = {tally.pattern.kind for tally in going_on} | self._derived.kinds
-        self._of_kind = {kind: [tally for tally in going_on if tally.pattern.kind == kind] for kind in kinds}
-        self._of_copies = [tally for tally in going_on if "copies" in _fields(tally.pattern)]
+    def _index(self) -> None:
+        """Update which trackers look at which kind of entity. A goal that is met no longer looks at any."""
+        active = [tracker for tracker in self._trackers if not tracker.is_closed]
+        kinds = {tracker.pattern.kind for tracker in active} | self._derived.kinds
+        self._of_kind = {kind: [tracker for tracker in active if tracker.pattern.kind == kind] for kind in kinds}
+        self._of_copies = [tracker for tracker in active if "copies" in _fields(tracker.pattern)]
 
     def watch(self, changes: list[Change]) -> list[Change]:
         """Return the changes, each followed by its effects on goals and measures.
 
         The first call begins with their initial states.
         """
-        if not self._tallies:
+        if not self._trackers:
             return changes
         watched: list[Change] = []
         if not self._present:
-            watched += self._emit(changes[0].at_us if changes else 0, self._tallies)
+            watched += self._emit(changes[0].at_us if changes else 0, self._trackers)
         for change in changes:
             watched.append(change)
-            tallies = self._of_kind.get(change.kind)
-            if tallies is not None and (moved := self._look(change, tallies)):
-                watched += self._settle(change.at_us, moved)
+            trackers = self._of_kind.get(change.kind)
+            if trackers is not None and (affected := self._observe(change, trackers)):
+                watched += self._settle(change.at_us, affected)
         return watched
 
-    def _look(self, change: Change, tallies: list[_AnyTally]) -> list[_AnyTally]:
-        """Show a change to the tallies for its kind. Return the ones that it affected."""
+    def _observe(self, change: Change, trackers: list[_Tracker]) -> list[_Tracker]:
+        """Show a change to the trackers for its kind. Return the ones that it affected."""
         copied = self._derived.observe(change)
         entity, state = change.id, change.fields
         place = 0
         if self._places is not None and change.kind == "operation":
             place = self._places.setdefault(entity, len(self._places))
-        moved = [tally for tally in tallies if tally.counts(place) and tally.see(entity, state)]
-        self.looked += len(tallies)
+        affected = [one for one in trackers if one.counts(place) and one.observe(entity, state)]
+        self.comparisons += len(trackers)
         for write, its_state in copied:
-            moved += self._look_again(write, its_state)
-        return list(dict.fromkeys(moved)) if copied else moved
+            affected += self._observe_copies(write, its_state)
+        return list(dict.fromkeys(affected)) if copied else affected
 
-    def _look_again(self, operation: str, state: State) -> list[_AnyTally]:
+    def _observe_copies(self, operation: str, state: State) -> list[_Tracker]:
         """Look at a write again, because the number of nodes that store its value has changed."""
         place = 0 if self._places is None else self._places[operation]
-        self.looked += len(self._of_copies)
-        return [tally for tally in self._of_copies if tally.counts(place) and tally.see(operation, state)]
+        self.comparisons += len(self._of_copies)
+        return [tracker for tracker in self._of_copies if tracker.counts(place) and tracker.observe(operation, state)]
 
-    def _settle(self, at_us: Us, moved: list[_AnyTally]) -> list[Change]:
+    def _settle(self, at_us: Us, affected: list[_Tracker]) -> list[Change]:
         """Meet all goals that can be met, and then those that depend on them. Return the new states."""
         emitted: list[Change] = []
-        while moved:
-            met = [tally for tally in moved if isinstance(tally, _GoalTally) and tally.is_open and tally.is_enough]
-            for tally in met:
-                tally.meet(at_us)
-            emitted += self._emit(at_us, moved)
-            moved = self._met({tally.pattern.id for tally in met}) if met else []
+        while affected:
+            met = [one for one in affected if isinstance(one, _GoalTracker) and one.is_open and one.is_enough]
+            for tracker in met:
+                tracker.meet(at_us)
+            emitted += self._emit(at_us, affected)
+            affected = self._met({tracker.pattern.id for tracker in met}) if met else []
         return emitted
 
-    def _met(self, goals: set[str]) -> list[_AnyTally]:
-        """Open and close the tallies that depend on these goals. Return the ones that count from now on."""
-        opened: list[_AnyTally] = []
-        for tally in self._tallies:
-            if tally.pattern.until in goals:
-                tally.is_closed = True
-            if tally.pattern.after in goals:
-                tally.open(len(self._places or ()))
-                if not tally.is_closed:
-                    opened.append(tally)
-        self._sort()
+    def _met(self, goals: set[str]) -> list[_Tracker]:
+        """Open and close the trackers that depend on these goals. Return the ones that count from now on."""
+        opened: list[_Tracker] = []
+        for tracker in self._trackers:
+            if tracker.pattern.until in goals:
+                tracker.is_closed = True
+            if tracker.pattern.after in goals:
+                tracker.open(len(self._places or ()))
+                if not tracker.is_closed:
+                    opened.append(tracker)
+        self._index()
         return opened
 
-    def _emit(self, at_us: Us, tallies: list[_AnyTally]) -> Iterator[Change]:
-        for tally in tallies:
-            state: GoalState | MeasureState = tally.state()
-            kind, entity = state.kind, tally.pattern.id
+    def _emit(self, at_us: Us, trackers: list[_Tracker]) -> Iterator[Change]:
+        for tracker in trackers:
+            state: GoalState | MeasureState = tracker.state()
+            kind, entity = state.kind, tracker.pattern.id
             known = self._present.get((kind, entity))
             if known is None or known.fields != state:
                 change = self._present[kind, entity] = Change(at_us, kind, entity, state)

@@ -6,17 +6,24 @@ first? A clock can't say, so the two count as concurrent, and no check calls a r
 """
 
 import re
-from collections.abc import Iterable
-from typing import Literal, Self, TypeAlias, get_args
+from collections.abc import Iterable, Mapping
+from typing import Literal, Self, TypeAlias
 
 from msgspec import Struct
 
 from engine.changes import Change, Fact, OperationState
+from engine.operations import OPERATION_TYPES, OperationKind, writes
 from engine.units import Us
 from engine.values import Version
 
 WriteId: TypeAlias = str | int
-Kind: TypeAlias = Literal["read", "write", "cas", "append", "put", "refused", "maybe"]
+Kind: TypeAlias = Literal[OperationKind, "cas", "append", "put", "refused", "maybe"]
+
+# Whether each kind can change its key. Those that aren't in the table of operations only occur in files of other tools.
+WRITES: dict[Kind, bool] = {kind: row.writes for kind, row in OPERATION_TYPES.items()}
+WRITES |= {"cas": True, "append": True, "put": True, "refused": False, "maybe": True}
+READS = frozenset[Kind](kind for kind, row in OPERATION_TYPES.items() if row.reads)
+TAKES_VALUE = frozenset(WRITES) - {kind for kind, row in OPERATION_TYPES.items() if not row.takes_value}
 
 # Large enough for Unix time in nanoseconds.
 TIME_MAX = 2**63 - 1
@@ -146,7 +153,8 @@ class Operation(Struct, frozen=True, gc=False):
 
     ``kind`` is one of:
 
-    - read, write, append
+    - an operation of the simulator, such as read or write
+    - append
     - cas: compare-and-set, which found the value ``expected``
     - put: a write that succeeded because the key was at version ``expected``; the next version is one higher
     - refused: a put that didn't happen, because the key was at another version
@@ -170,11 +178,10 @@ class Operation(Struct, frozen=True, gc=False):
     expected: WriteId | None = None
 
     def __post_init__(self) -> None:
-        if self.kind != "read":
-            if self.kind not in _KINDS:
-                raise HistoryError("unknown_op", "kind", value=str(self.kind), known=", ".join(_KINDS))
-            if self.value is None:
-                raise HistoryError("write_of_nothing", "value")
+        if self.kind not in WRITES:
+            raise HistoryError("unknown_op", "kind", value=str(self.kind), known=", ".join(WRITES))
+        if self.value is None and self.kind in TAKES_VALUE:
+            raise HistoryError("write_of_nothing", "value")
         end_us = self.end_us
         if not -TIME_MAX <= self.start_us <= TIME_MAX:
             raise HistoryError("out_of_range", "start_us", value=self.start_us, min=-TIME_MAX, max=TIME_MAX)
@@ -185,12 +192,19 @@ class Operation(Struct, frozen=True, gc=False):
                 raise HistoryError("out_of_range", "end_us", value=end_us, min=-TIME_MAX, max=TIME_MAX)
 
     @property
-    def says(self) -> WriteId:
-        """The value as a sentence shows it; "" for the initial value."""
+    def writes(self) -> bool:
+        """Whether it can change its key."""
+        return WRITES[self.kind]
+
+    @property
+    def reads(self) -> bool:
+        """Whether ``value`` is what it found."""
+        return self.kind in READS
+
+    @property
+    def label(self) -> WriteId:
+        """The value as a sentence shows it, or "" if there is none."""
         return quoted(self.value) if self.shown is None else self.shown
-
-
-_KINDS: tuple[str, ...] = get_args(Kind)
 
 
 def quoted(value: WriteId | None) -> WriteId:
@@ -244,28 +258,29 @@ def from_changes(changes: Iterable[Change]) -> list[Operation]:
     A read that didn't end with OK says nothing, so it's left out. A write that didn't may still take effect, so it
     never ends.
     """
-    last: dict[str, OperationState] = {}
-    for change in changes:
-        if isinstance(change.fields, OperationState):
-            last[change.id] = change.fields
-    told = (from_state(operation, state) for operation, state in last.items())
-    return [operation for operation in told if operation is not None]
+    return from_states({change.id: change.fields for change in changes if isinstance(change.fields, OperationState)})
+
+
+def from_states(states: Mapping[str, OperationState]) -> list[Operation]:
+    """Return the history of a run, given the last state of each operation by its ID."""
+    return [operation for name, state in states.items() if (operation := from_state(name, state))]
 
 
 def from_state(operation: str, state: OperationState) -> Operation | None:
     """Return the current state of one operation, or None for a read that didn't end with OK."""
     ok = state.outcome == "ok"
-    if not ok and state.type == "read":
+    if not ok and not writes(state.type):
         return None
+    write = operation if writes(state.type) else state.write
     return Operation(
         id=operation,
         client=state.client,
         kind=state.type,
         key=state.key,
-        value=operation if state.type == "write" else state.write,
+        value=None if state.value is None else write,
         start_us=state.invoked_us,
         end_us=state.responded_us if ok else None,
         shown=state.value,
         version=state.version,
-        siblings=max(1, len(getattr(state, "siblings", ()))),
+        siblings=max(1, len(state.siblings)),
     )

@@ -1,7 +1,6 @@
 """Read and write a history as a line of JSON."""
 
 from collections.abc import Iterable
-from typing import get_args
 
 import msgspec
 from msgspec import UNSET, Struct, UnsetType
@@ -10,7 +9,9 @@ from engine.checks.history import (
     DIGITS_MAX,
     INITIAL,
     ONLY_KEY,
+    READS,
     TIME_MAX,
+    WRITES,
     History,
     HistoryError,
     Kind,
@@ -21,9 +22,10 @@ from engine.checks.history import (
     check_digits,
     clipped,
 )
+from engine.operations import OPERATION_TYPES
 
-_NAMES: dict[str, str] = {"read": "r", "write": "w"}
-_OPS: dict[str, Kind] = {_NAMES.get(kind, kind): kind for kind in get_args(Kind)}
+_NAMES: dict[str, str] = {kind: row.letter for kind, row in OPERATION_TYPES.items()}
+_OPS: dict[str, Kind] = {_NAMES.get(kind, kind): kind for kind in WRITES}
 _TYPES = ("ok", "fail", "info")
 # The errors for what msgspec expected.
 _EXPECTED = {
@@ -62,10 +64,13 @@ _decoder = msgspec.json.Decoder(_Line)
 def from_json(line: bytes | str, initial: WriteId | None = None) -> History:
     """Read a history from a line of JSON: ``{"id", "ops": [{"client", "op", "value", "start", "end"}]}``.
 
-    ``op`` is ``r``, ``w``, ``append``, ``cas`` with the ``value`` [old, new], or ``put`` with a ``version``. Times are
-    whole numbers from -TIME_MAX to TIME_MAX, in any unit. ``type`` is how an operation ended: ``ok``, ``fail`` if it
-    definitely didn't happen, or ``info`` if no one knows. Optional are ``key``, ``shown`` (the value in sentences),
-    ``siblings`` (how many values a read returned), and the register's ``initial`` value, which the argument replaces.
+    ``op`` is the letter of an operation, such as ``r`` or ``w``. It can also be ``append``, ``cas`` with the ``value``
+    [old, new], or ``put`` with a ``version``.
+
+    Times are whole numbers from -TIME_MAX to TIME_MAX, in any unit. ``type`` is how an operation ended: ``ok``,
+    ``fail`` if it definitely didn't happen, or ``info`` if no one knows. Optional are ``key``, ``shown`` (the value in
+    sentences), ``siblings`` (how many values a read returned), and the register's ``initial`` value, which the argument
+    replaces.
 
     Raises HistoryError, which names the field.
     """
@@ -96,7 +101,8 @@ def _gaps(ops: list[_Op]) -> list[Note]:
     if UNSET in keys and len(keys) > 1 and ONLY_KEY not in keys:
         places = [place for place, op in enumerate(ops) if op.key is UNSET]
         notes.append(Note("no_key", {"count": len(places), "first": f"ops[{places[0]}]", "key": ONLY_KEY}))
-    places = [place for place, op in enumerate(ops) if op.op == "r" and op.version is None and op.end is not None]
+    unversioned = (_OPS[op.op] in READS and op.version is None and op.end is not None for op in ops)
+    places = [place for place, is_unversioned in enumerate(unversioned) if is_unversioned]
     if places and any(op.version is not None for op in ops):
         notes.append(Note("no_version", {"count": len(places), "first": f"ops[{places[0]}]"}))
     return notes
@@ -144,8 +150,8 @@ def _operation(name: str, op: _Op) -> Operation:
     expected, value = op.value if isinstance(op.value, tuple) else (op.version, op.value)
     check_digits("value" if kind == "cas" else "version", expected)
     check_digits("value", value)
-    if op.siblings < 1 or (op.siblings > 1 and kind != "read"):
-        raise HistoryError("out_of_range", "siblings", value=op.siblings, min=1, max=TIME_MAX if kind == "read" else 1)
+    if op.siblings < 1 or (op.siblings > 1 and kind not in READS):
+        raise HistoryError("out_of_range", "siblings", value=op.siblings, min=1, max=TIME_MAX if kind in READS else 1)
     key = ONLY_KEY if op.key is UNSET else op.key
     operation = Operation(
         name, str(op.client), kind, key, value, op.start, op.end, op.shown, siblings=op.siblings, expected=expected

@@ -12,6 +12,7 @@ from msgspec import UNSET
 from engine.changes import STATES, Change, ClusterState, CoordinationState, OperationState, RecordState, State
 from engine.checks.staleness import LOWEST, Acknowledged, Rank, rank_of
 from engine.goals import DERIVED, Bounds, Saw, Scalar, Test, Where
+from engine.operations import reads, writes
 
 # Returns the current value of a field, given an entity's id and state.
 Read: TypeAlias = Callable[[str, Any], Any]
@@ -44,7 +45,7 @@ class Derived:
         self._behind_ms: dict[str, float | None] = {}
         self._outcomes: dict[str, Saw] = {}
         self._saw: dict[str, Saw | None] = {}
-        self._held: dict[str, tuple[str, ...]] = {}
+        self._writes_in: dict[str, tuple[str, ...]] = {}
         self._copies: dict[str, int] = {}
         self._writes: dict[str, OperationState] = {}
 
@@ -67,13 +68,13 @@ class Derived:
         return ()
 
     def _operation(self, operation: str, state: OperationState) -> None:
-        if state.type == "write":
+        if writes(state.type):
             if self._wants_copies:
                 self._writes[operation] = state
             self._outcomes[operation] = state.outcome
             if self._wants_stale and state.outcome == "ok" and operation not in self._ranks:
                 self._acknowledge(operation, state)
-        elif state.outcome == "ok":
+        elif reads(state.type) and state.outcome == "ok":
             if self._wants_saw and operation not in self._saw:
                 saw: Saw = "nothing" if state.write is None else self._outcomes.get(state.write, "unknown")
                 self._saw[operation] = None if len(state.siblings) > 1 else saw
@@ -95,11 +96,11 @@ class Derived:
         return newer, (read.invoked_us - since_us) / 1000
 
     def _record(self, record: str, state: State | None) -> Sequence[tuple[str, OperationState]]:
-        before = self._held.get(record, ())
-        now = tuple(_writes(state)) if isinstance(state, RecordState) else ()
+        before = self._writes_in.get(record, ())
+        now = tuple(_write_ids(state)) if isinstance(state, RecordState) else ()
         if now == before:
             return ()
-        self._held[record] = now
+        self._writes_in[record] = now
         changed = [write for write in before if write not in now]
         for write in changed:
             self._copies[write] -= 1
@@ -111,26 +112,26 @@ class Derived:
 
     def read(self, field: str) -> Read:
         """Return the function that reads a derived field."""
-        reads: dict[str, Read] = {
+        readers: dict[str, Read] = {
             "acks": _acks,
             "took_ms": _took_ms,
             "stale": lambda operation, _: self._stale.get(operation),
             "behind_ms": lambda operation, _: self._behind_ms.get(operation),
             "saw": lambda operation, _: self._saw.get(operation),
-            "copies": lambda operation, state: self._copies.get(operation, 0) if state.type == "write" else None,
+            "copies": lambda operation, state: self._copies.get(operation, 0) if writes(state.type) else None,
         }
-        return reads[field]
+        return readers[field]
 
 
 def _acks(_: str, state: OperationState | CoordinationState) -> int:
-    return 0 if state.type == "write" and state.round == 0 else state.have
+    return 0 if writes(state.type) and state.round == 0 else state.have
 
 
 def _took_ms(_: str, state: OperationState) -> float | None:
     return None if state.responded_us is None else (state.responded_us - state.invoked_us) / 1000
 
 
-def _writes(record: RecordState) -> dict[str, None]:
+def _write_ids(record: RecordState) -> dict[str, None]:
     """Return the writes whose values are in a record, without duplicates."""
     return dict.fromkeys([sibling.write for sibling in record.siblings] or [record.write])
 

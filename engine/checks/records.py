@@ -71,14 +71,14 @@ def durable(
     """
     disks = {key: frozenset[tuple[Version, str]]().union(*nodes.values()) for key, nodes in _stored(snapshot).items()}
     doubt: Verdict | None = None
-    acknowledged = [write for write in history if write.kind == "write" and write.end_us is not None]
+    acknowledged = [write for write in history if write.writes and write.end_us is not None]
     for write in sorted(acknowledged, key=lambda write: write.end_us or 0):
         on_disk, version = disks.get(write.key, frozenset()), write.version
-        if any(name == write.value or (version and newer(other, version)) for other, name in on_disk):
+        if any(name in (write.id, write.value) or (version and newer(other, version)) for other, name in on_disk):
             continue
         facts: dict[str, Fact] = {"key": write.key, "operation": write.id}
         if version or not on_disk:
-            facts |= {"writer": write.client, "value": write.says}
+            facts |= {"writer": write.client, "value": write.label}
             return Verdict("violated", "lost_from_disk", facts, (write.id,))
         doubt = doubt or Verdict("unknown", "no_versions", facts | {"client": write.client}, (write.id,))
     return doubt or Verdict("ok", "durable")

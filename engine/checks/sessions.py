@@ -13,38 +13,35 @@ from operator import attrgetter
 from typing import TypeAlias
 
 from engine.changes import Fact
-from engine.checks.history import Kind, Operation
-from engine.checks.verdict import Verdict, initial, once
+from engine.checks.history import Operation
+from engine.checks.staleness import rank_of
+from engine.checks.verdict import Verdict, distinct, initial
 
+_Selects: TypeAlias = Callable[[Operation], bool]
 _Fails: TypeAlias = Callable[[Operation, Operation], bool]
-
-
-def _rank(operation: Operation) -> tuple[int, str]:
-    assert operation.version is not None
-    return operation.version.counter, operation.version.writer
 
 
 def _older(later: Operation, earlier: Operation) -> bool:
     # A write that was sent in several rounds has several versions. It isn't older than itself.
-    if later.value == earlier.value or earlier.value is None:
-        return False
-    return later.value is None or _rank(later) < _rank(earlier)
+    return later.value != earlier.value and rank_of(later.version) < rank_of(earlier.version)
 
 
 def _not_newer(later: Operation, earlier: Operation) -> bool:
-    return earlier.value is not None and _rank(later) <= _rank(earlier)
+    return rank_of(later.version) <= rank_of(earlier.version)
 
+
+_READ, _WRITE = attrgetter("reads"), attrgetter("writes")
 
 # For each guarantee: an earlier and a later operation, the fact with the earlier value, and what violates it.
-_GUARANTEES: dict[str, tuple[Kind, Kind, str, _Fails]] = {
+_GUARANTEES: dict[str, tuple[_Selects, _Selects, str, _Fails]] = {
     # A read returns the client's newest write that was acknowledged before, or something newer.
-    "read_your_writes": ("write", "read", "own", _older),
+    "read_your_writes": (_WRITE, _READ, "own", _older),
     # A read returns what the client has read before, or something newer.
-    "monotonic_reads": ("read", "read", "before", _older),
+    "monotonic_reads": (_READ, _READ, "before", _older),
     # A write is newer than the client's earlier ones, so that no node can keep an earlier one instead.
-    "monotonic_writes": ("write", "write", "before", _not_newer),
+    "monotonic_writes": (_WRITE, _WRITE, "before", _not_newer),
     # A write is newer than what the client has read, so that no one sees them in the wrong order.
-    "writes_follow_reads": ("read", "write", "before", _not_newer),
+    "writes_follow_reads": (_READ, _WRITE, "before", _not_newer),
 }
 
 
@@ -54,42 +51,45 @@ def sessions(history: Iterable[Operation]) -> dict[str, Verdict]:
     return {code: _check(operations, code, *guarantee) for code, guarantee in _GUARANTEES.items()}
 
 
-def _check(history: Iterable[Operation], code: str, earlier: Kind, later: Kind, name: str, fails: _Fails) -> Verdict:
-    """Compare each operation of kind ``later`` with the newest ``earlier`` one before it in its session.
+def _check(
+    history: Iterable[Operation], code: str, earlier: _Selects, later: _Selects, name: str, fails: _Fails
+) -> Verdict:
+    """Compare each ``later`` operation with the newest ``earlier`` one before it in its session.
 
     If there are several violations, the first offending response counts. ``name`` is the name of the fact with the
     earlier value.
     """
-    threads: dict[tuple[str, str], list[Operation]] = {}
+    by_session: dict[tuple[str, str], list[Operation]] = {}
     doubt: Verdict | None = None
     for operation in history:
-        if operation.end_us is None or operation.kind not in (earlier, later):
+        if operation.end_us is None or not (earlier(operation) or later(operation)):
             continue
         if unclear := _unclear(operation):
             doubt = doubt or unclear
             continue
-        threads.setdefault((operation.client, operation.key), []).append(operation)
-    found = [pair for thread in threads.values() if (pair := _first_failing(thread, earlier, later, fails))]
+        by_session.setdefault((operation.client, operation.key), []).append(operation)
+    found = [pair for session in by_session.values() if (pair := _first_failing(session, earlier, later, fails))]
     if not found:
         return doubt or Verdict("ok", "session")
-    bad, held = min(found, key=lambda pair: pair[0].end_us or 0)
-    facts: dict[str, Fact] = {"key": bad.key, "client": bad.client, name: held.says}
-    if bad.value is not None:
-        facts["value"] = bad.says
-    return Verdict("violated", initial(code, bad.value is None), facts, once(bad.id, held.id))
+    offending, contradicted = min(found, key=lambda pair: pair[0].end_us or 0)
+    facts: dict[str, Fact] = {"key": offending.key, "client": offending.client, name: contradicted.label}
+    found_nothing = offending.reads and offending.value is None
+    if not found_nothing:
+        facts["value"] = offending.label
+    return Verdict("violated", initial(code, found_nothing), facts, distinct(offending.id, contradicted.id))
 
 
 def _first_failing(
-    thread: list[Operation], earlier: Kind, later: Kind, fails: _Fails
+    session: list[Operation], earlier: _Selects, later: _Selects, fails: _Fails
 ) -> tuple[Operation, Operation] | None:
     """Return the first response that fails, and the operation that it contradicts."""
-    ended = sorted((op for op in thread if op.kind == earlier), key=attrgetter("end_us"))
+    ended = sorted(filter(earlier, session), key=attrgetter("end_us"))
     newest: Operation | None = None
     place = 0
     failing: list[tuple[Operation, Operation]] = []
-    for operation in sorted((op for op in thread if op.kind == later), key=attrgetter("start_us")):
+    for operation in sorted(filter(later, session), key=attrgetter("start_us")):
         while place < len(ended) and (ended[place].end_us or 0) < operation.start_us:
-            if newest is None or _older(newest, ended[place]):
+            if newest is None or rank_of(newest.version) < rank_of(ended[place].version):
                 newest = ended[place]
             place += 1
         if newest is not None and fails(operation, newest):

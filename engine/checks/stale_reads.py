@@ -13,6 +13,7 @@ from msgspec import Struct
 from engine.changes import Change, ClusterState, OperationState, StaleReadState
 from engine.checks.staleness import LOWEST, Rank, rank_of
 from engine.journal import OPERATIONS_KEPT
+from engine.operations import reads, writes
 from engine.units import Us
 
 
@@ -87,7 +88,7 @@ class LiveStaleReads:
 
     def _observe(self, operation: str, state: OperationState, at_us: Us) -> StaleReadState | None:
         acknowledged, returned = self._acknowledged[state.key], self._returned[state.key]
-        if state.type == "write" and operation not in self._writes:
+        if writes(state.type) and operation not in self._writes:
             self._writes[operation] = _Write(state.invoked_us)
         if state.outcome == "pending":
             if operation not in self._pending:
@@ -98,16 +99,16 @@ class LiveStaleReads:
             return None
         got: dict[str, _Write] = {}
         for record in state.siblings or (state,):
-            name = operation if state.type == "write" else record.write
+            name = operation if writes(state.type) else record.write
             if name is None or record.value is None:
                 continue
             write = got[name] = self._writes[name]
             write.rank = max(write.rank, rank_of(record.version))
             if write.known_us is None:
                 write.known_us = at_us
-            newest = acknowledged if state.type == "write" else returned
+            newest = acknowledged if writes(state.type) else returned
             newest.add(_Sighting(name, record.value, state.client, at_us, write.began_us, write.rank))
-        return self._judge(got, *known) if state.type == "read" else None
+        return self._judge(got, *known) if reads(state.type) else None
 
     def _judge(
         self, got: dict[str, _Write], acknowledged: tuple[_Sighting, ...], returned: tuple[_Sighting, ...]

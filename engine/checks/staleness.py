@@ -87,8 +87,8 @@ def read_staleness(history: Iterable[Operation], by_version: bool = True) -> tup
         by_version: Order writes by version if possible. Use False if versions aren't totally ordered.
     """
     ended = [op for op in history if op.end_us is not None]
-    reads = sorted((op for op in ended if op.kind == "read" and op.siblings == 1), key=attrgetter("start_us"))
-    writes = deque(sorted((op for op in ended if op.kind == "write"), key=attrgetter("end_us")))
+    reads = sorted((op for op in ended if op.reads and op.siblings == 1), key=attrgetter("start_us"))
+    writes = deque(sorted((op for op in ended if op.writes), key=attrgetter("end_us")))
     # The keys whose writes are ordered by real time.
     timed = {op.key for op in (*writes, *reads) if not by_version or (op.value is not None and op.version is None)}
     # If a write was sent in several rounds, its highest version counts.

@@ -77,6 +77,6 @@ def initial(code: str, missing: bool) -> str:
     return f"{code}_initial" if missing else code
 
 
-def once(*operations: str | None) -> tuple[str, ...]:
+def distinct(*operations: str | None) -> tuple[str, ...]:
     """Return the ids in the given order, without None and duplicates."""
     return tuple(dict.fromkeys(operation for operation in operations if operation is not None))

@@ -6,7 +6,7 @@ from typing import TypeAlias
 from msgspec import Struct, structs
 
 from engine.changes import Change, MessageState, OperationState
-from engine.commands import Command, Drop, Hold, Read, Release, Write
+from engine.commands import Command, Drop, Hold, OperationCommand, Release
 from engine.outcomes import Refused
 from engine.scenario import Scenario, Scripted
 from engine.simulation import Simulation
@@ -34,7 +34,7 @@ class Gap(Struct, frozen=True):
 class Overlapping(Struct, frozen=True):
     """Start an operation, but don't wait for its outcome."""
 
-    operation: Write | Read
+    operation: OperationCommand
 
 
 PlanStep: TypeAlias = Command | Intercept | Gap | Overlapping
@@ -61,11 +61,11 @@ class PlannedRun:
         self._last_command_us = 0
         self._wait_until(MS)
         for step in plan:
-            self._take(step)
+            self._perform(step)
         self._wait_until(self.simulation.now_us + MS)
         self.scenario = structs.replace(cluster, script=tuple(self._script), ends_us=self.simulation.now_us)
 
-    def _take(self, step: PlanStep) -> None:
+    def _perform(self, step: PlanStep) -> None:
         match step:
             case Gap(us):
                 self._wait_until(self._last_command_us + us)
@@ -75,8 +75,8 @@ class PlannedRun:
                     self._apply(Release(message))
             case Intercept():
                 self._intercepts[step.type, step.target, step.operation] = step
-            case Write() | Read():
-                self._take(Overlapping(step))
+            case _ if isinstance(step, OperationCommand):
+                self._perform(Overlapping(step))
                 while next(reversed(self.operations.values())).outcome == "pending":
                     self._wait_until(self.simulation.next_event_us or 0)
                 self._wait_until(self.simulation.now_us + MS)
@@ -142,7 +142,7 @@ def plan_of(scenario: Scenario, seed: int) -> list[PlanStep]:
             continue
         plan.append(Gap(step.at_us - last_us))
         last_us, last_place = step.at_us, len(plan)
-        if isinstance(command, Write | Read):
+        if isinstance(command, OperationCommand):
             responded_us = operations.pop(0).responded_us
             overlaps = operations and (responded_us is None or responded_us > operations[0].invoked_us)
             plan.append(Overlapping(command) if overlaps else command)

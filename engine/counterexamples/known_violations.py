@@ -14,6 +14,7 @@ from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster.configuration import first_settings
 from engine.commands import Crash, Drop, Heal, Hold, Partition, Read, Skew, Wipe, Write
 from engine.counterexamples.fault_plan import Gap, Intercept, Overlapping, PlannedRun, PlanStep, plan_of
+from engine.operations import reads, writes
 from engine.scenario import Scenario
 from engine.units import MS, SECOND
 
@@ -33,11 +34,9 @@ def known_violation(name: PromiseName, cluster: Scenario) -> PlannedRun | None:
     seed = effort = 0
     while effort < EFFORT_MAX:
         seed += 1
-        rehearsal = PlannedRun(cluster, seed, [_OLD, _NEW, *[_READ] * (2 if name == "monotonic" else 1)])
-        effort += len(rehearsal.changes)
-        plans = (
-            _with_leader(name, settings) if settings.strategy == "leader" else _leaderless(name, settings, rehearsal)
-        )
+        dry_run = PlannedRun(cluster, seed, [_OLD, _NEW, *[_READ] * (2 if name == "monotonic" else 1)])
+        effort += len(dry_run.changes)
+        plans = _with_leader(name, settings) if settings.strategy == "leader" else _leaderless(name, settings, dry_run)
         runs = [PlannedRun(cluster, seed, plan) for plan in plans]
         effort += sum(len(run.changes) for run in runs)
         if broken := [_shrunk(name, run) for run in runs if breach(name, run) is not None]:
@@ -77,12 +76,12 @@ def breach(name: PromiseName, run: PlannedRun) -> dict[str, Fact] | None:
     if name == "durable":
         stored = [one.fields for one in run.simulation.snapshot() if isinstance(one.fields, RecordState | HintState)]
         kept = {one.write for state in stored for one in (state, *getattr(state, "siblings", ()))}
-        write = [state for state in run.operations.values() if state.type == "write"][-1]
+        write = [state for state in run.operations.values() if writes(state.type)][-1]
         is_lost = write.write not in kept or (stale is not None and stale.reason == "outranked")
         return {"client": write.client, "value": write.value or ""} if write.outcome == "ok" and is_lost else None
     if stale is None:
         return None
-    was_read = any((state.type, state.outcome, state.write) == ("read", "ok", stale.write) for _, state in earlier)
+    was_read = any(reads(state.type) and (state.outcome, state.write) == ("ok", stale.write) for _, state in earlier)
     has_broken = was_read if name == "monotonic" else stale.reason != "inversion"
     return {"client": last.client, "value": stale.value} if has_broken else None
 
@@ -105,13 +104,13 @@ def _asked(run: PlannedRun, kind: str, operation: str) -> list[str]:
     return [*dict.fromkeys(one.target for one in sent if (one.type, one.operation) == (kind, operation))]
 
 
-def _leaderless(name: PromiseName, settings: ClusterState, rehearsal: PlannedRun) -> Iterator[list[PlanStep]]:
+def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) -> Iterator[list[PlanStep]]:
     def others(nodes: list[str]) -> list[str]:
         return [node for node in _nodes(settings) if node not in nodes]
 
-    replicas = list(rehearsal.simulation.replicas_of("x"))
-    written = _asked(rehearsal, "put_request", "op2") or replicas
-    heard = (_asked(rehearsal, "get_request", [*rehearsal.operations][-1]) or replicas)[: replies(settings)]
+    replicas = list(dry_run.simulation.replicas_of("x"))
+    written = _asked(dry_run, "put_request", "op2") or replicas
+    heard = (_asked(dry_run, "get_request", [*dry_run.operations][-1]) or replicas)[: replies(settings)]
     if name == "available":
         yield [_OLD, Crash(written[0]), Gap(MS), _NEW]
         yield [_OLD, Crash(heard[0]), Gap(MS), _READ]
@@ -125,8 +124,8 @@ def _leaderless(name: PromiseName, settings: ClusterState, rehearsal: PlannedRun
             yield [_OLD, _NEW, _READ, *_delay("get_request", "op4", written), _READ]
         if settings.strategy == "coordinator" and (rest := others(heard)):
             write = Overlapping(structs.replace(_NEW, via=rest[0]))
-            reads = [structs.replace(_READ, via=side[0]) for side in (rest, heard)]
-            yield [_OLD, Partition((tuple(heard), tuple(rest))), Gap(MS), write, _STORED, *reads]
+            both_sides = [structs.replace(_READ, via=side[0]) for side in (rest, heard)]
+            yield [_OLD, Partition((tuple(heard), tuple(rest))), Gap(MS), write, _STORED, *both_sides]
         if settings.sloppy:
             behind = replicas[settings.n - len(heard) + 1 :] + others(replicas)
             yield [_OLD, *_keep_behind(behind), *partial, _READ, *_delay("get_request", "op4", others(behind)), _READ]
@@ -143,7 +142,7 @@ def _leaderless(name: PromiseName, settings: ClusterState, rehearsal: PlannedRun
         elif settings.versions == "clock":
             yield [Skew("n1", 50 * MS), Gap(MS), structs.replace(first, via="n1"), _NEW, read]
         else:
-            both = PlannedRun(rehearsal.scenario, rehearsal.simulation.seed, [first, _NEW])
+            both = PlannedRun(dry_run.scenario, dry_run.simulation.seed, [first, _NEW])
             consulted = _asked(both, "get_request", "op2")[: settings.r]
             yield [*_delay("put_request", "op1", consulted), first, _NEW, read]
             informed = _asked(both, "put_request", "op1")[: settings.w]

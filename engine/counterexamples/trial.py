@@ -6,7 +6,7 @@ from msgspec import structs
 
 from engine.changes import OperationState
 from engine.checks import Operation, Verdict, converged, durable, linearizable, sessions
-from engine.checks.history import from_state
+from engine.checks.history import from_states
 from engine.cluster.preconditions import check
 from engine.cluster.versions import has_seen
 from engine.commands import (
@@ -217,7 +217,7 @@ class Trial(Simulation):
     def _history(self) -> list[Operation]:
         """Return the operations so far. Call it before ``snapshot``, which clears the journal's lines."""
         last = {str(name): state for _, name, state in self._journal.lines if isinstance(state, OperationState)}
-        return [operation for name, state in last.items() if (operation := from_state(name, state))]
+        return from_states(last)
 
     def _judge(self) -> Verdict:
         match self._space.guarantee:
@@ -239,7 +239,7 @@ class Trial(Simulation):
         self._wait_for_hints()
         settings, first = self._cluster.settings, self._program[0]
         has_leader = settings.strategy == "leader"
-        writes = [operation for operation in self._history() if operation.kind == "write"]
+        writes = [operation for operation in self._history() if operation.writes]
         if settings.versions == "vector" and not has_leader:
             disks = [replica.storage.records.get(first.key, ()) for replica in self._cluster.replicas.values()]
             past = {record.version: record.past or () for records in disks for record in records}

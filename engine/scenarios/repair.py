@@ -122,7 +122,7 @@ SLOPPY_QUORUM = Scenario(
     ends_us=28 * MS,
 )
 
-RUMOUR = Scenario(
+RUMOR = Scenario(
     name="rumour",
     title="A rumor among 16 nodes",
     claim="If every node gossips with one random peer, a value reaches all n nodes in about log n rounds.",

@@ -7,6 +7,7 @@ from msgspec import Struct
 from engine.changes import Change
 from engine.counterexamples import InjectedFault, SearchSpace
 from engine.counterexamples.space import LASTING_DELAYS
+from engine.operations import reads, writes
 from engine.outcomes import Refused
 from engine.units import Us
 from webapp.challenges.playthrough import HALFWAY_US, Playthrough, violation
@@ -105,24 +106,24 @@ def _next_messages(run: Playthrough, from_us: Us, until_us: Us) -> tuple[Injecte
 
 def _why_it_held(space: SearchSpace, run: Playthrough) -> Sentence:
     """Name what stood in the learner's way."""
-    writes = [one for one in run.operations.values() if one.type == "write"]
+    written = [one for one in run.operations.values() if writes(one.type)]
     name, last = list(run.operations.items())[-1]
     if space.guarantee == "convergence":
         repairs = [one for one in run.messages.values() if one.type == "repair_ack"]
         if nodes := tuple(sorted({one.source for one in repairs})):
             return Sentence("challenges.held.repaired", nodes=nodes)
-    elif writes and last.type == "read":
-        write = writes[-1]
+    elif written and reads(last.type):
+        write = written[-1]
         facts: dict[str, str | int] = {"reader": last.client, "writer": write.client, "value": write.value or ""}
         if last.outcome != "ok":
             return Sentence("challenges.held.no_answer", facts)
         if last.value == write.value:
             return Sentence("challenges.held.fresh", facts, run.sources(name))
-        seen = {one.value for one in run.operations.values() if one.type == "read" and one.client == last.client}
+        seen = {one.value for one in run.operations.values() if reads(one.type) and one.client == last.client}
         if space.guarantee == "monotonic_reads" and write.value not in seen:
             return Sentence("challenges.held.never_seen", facts)
         if write.outcome != "ok":
             return Sentence("challenges.held.no_promise", facts)
-        if late := next((one for one in writes if one.value == last.value and one.outcome != "ok"), None):
+        if late := next((one for one in written if one.value == last.value and one.outcome != "ok"), None):
             return Sentence("challenges.held.late_write", facts | {"writer": late.client, "value": late.value or ""})
     return Sentence(f"check.{run.trial.verdict.code}", run.trial.verdict.facts)

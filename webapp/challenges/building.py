@@ -11,7 +11,7 @@ from engine.cluster.configuration import first_settings
 from engine.commands import Configure, Read, Write
 from engine.counterexamples import InjectedFault, SearchSpace, find
 from engine.counterexamples.space import FaultKind, Program
-from engine.operations import OperationKind
+from engine.operations import OperationKind, writes
 from engine.outcomes import Refused
 from webapp.challenges.playthrough import Playthrough, halfway, old_value, violation
 from webapp.rooms.walkthrough import Sentence, Walkthrough, walkthrough
@@ -31,7 +31,7 @@ class Availability(Struct, frozen=True, tag_field="kind", tag="availability"):
 
     def refute(self, cluster: SearchSpace) -> Walkthrough | None:
         """Return a run in which the operation fails, with the fewest crashes."""
-        space = structs.replace(cluster, operations=(_WRITE,) if self.operation == "write" else (_WRITE, _READ))
+        space = structs.replace(cluster, operations=(_WRITE,) if writes(self.operation) else (_WRITE, _READ))
         turn = len(space.operations) - 1
         crashes = [InjectedFault("crash", f"n{place + 1}", turn) for place in range(space.nodes)]
         for count in range(self.crashes + 1):

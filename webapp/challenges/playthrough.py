@@ -4,10 +4,11 @@ from msgspec import structs
 
 from engine.changes import CoordinationState, MessageState, OperationState
 from engine.checks import Verdict
-from engine.commands import Drop, Hold, Release, Write
+from engine.commands import Drop, Hold, Release
 from engine.counterexamples import InjectedFault, SearchSpace
 from engine.counterexamples.space import Program
 from engine.counterexamples.trial import Trial
+from engine.operations import writes
 from engine.outcomes import Refused
 from engine.scenario import Scenario, Scripted
 from webapp.rooms.walkthrough import Sentence, Walkthrough, walkthrough
@@ -62,7 +63,7 @@ class Playthrough:
 
 def old_value(operations: Program) -> str | None:
     """Return a value for stale reads to find. With two writes, they can find the first one."""
-    return "apple" if sum(isinstance(one, Write) for one in operations) == 1 else None
+    return "apple" if sum(writes(one.kind) for one in operations) == 1 else None
 
 
 def violation(verdict: Verdict) -> Sentence:

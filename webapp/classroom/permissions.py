@@ -9,6 +9,7 @@ from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
+from engine.operations import OPERATION_TYPES
 from webapp.classroom.events import Hands, Mode
 from webapp.classroom.projections import Role
 
@@ -37,7 +38,7 @@ YES = ""
 
 
 def _operate(now: Situation) -> str:
-    """Check a read or write."""
+    """Check an operation of a client."""
     if now.mode == "hands_on":
         return _paused(now) or _in_own_room(now) or (YES if now.is_mine else "not_your_client")
     return _break(now)
@@ -109,6 +110,7 @@ _PLAYING = _rules("students_only", "students_only", _paused, "viewers_look")
 _OPERATIONS = _rules(YES, YES, _operate, "viewers_look")
 _FAULTS = _rules(YES, YES, _break, "viewers_look")
 _ARRANGING = _rules(YES, YES, _arrange, "viewers_look")
+_PERMISSIONS = {"operate": _OPERATIONS, "break": _FAULTS, "arrange": _ARRANGING}
 _LOOKING = _rules(YES, YES, _enter, _on_stage)
 _MAKING = _rules(YES, YES, _alone, "viewers_look")
 
@@ -128,7 +130,7 @@ TABLE: dict[str, Rules] = {
     "unpack": _MAKING,
     "fork": _ARRANGING,
     "rename": _ARRANGING,
-    **_each("command", "write read", _OPERATIONS),
+    **{f"command.{kind}": _PERMISSIONS[row.permission] for kind, row in OPERATION_TYPES.items()},
     **_each("command", "crash restart wipe freeze thaw slow skew promote gossip", _FAULTS),
     **_each("command", "partition link heal hold release drop duplicate deliver mishandle", _FAULTS),
     **_each("command", "add_client add_node remove_node workload configure compare", _ARRANGING),

@@ -10,6 +10,7 @@ from typing import Any
 import msgspec
 from msgspec import structs
 
+from engine.operations import OPERATION_TYPES
 from engine.outcomes import Refused
 from webapp.classroom import commands, events
 from webapp.classroom.activities.events import ActivityEvent
@@ -99,7 +100,7 @@ class StudentData:
     def erased_from_room(self, entry: Entry) -> Entry:
         """Return the entry of a room's log without the student's data. The run continues in the same way."""
         is_own, command = entry.actor == self.member, msgspec.json.decode(entry.command)
-        if command.get("type") == "write":
+        if command.get("type") in OPERATION_TYPES and OPERATION_TYPES[command["type"]].takes_value:
             value = self._number if is_own else self.erased_from_text(command["value"])[:VALUE_MAX]
             if value != command["value"]:
                 entry = structs.replace(entry, command=_json(command | {"value": value}))

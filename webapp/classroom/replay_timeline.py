@@ -6,7 +6,7 @@ from typing import Any, Literal
 import msgspec
 from msgspec import Struct, structs
 
-from engine.commands import Write
+from engine.commands import OperationCommand
 from engine.units import Us
 from webapp.classroom import events
 from webapp.classroom.events import Event, Hands, Mode
@@ -120,6 +120,7 @@ class NameFilter:
         """
         text = entry.command
         command = _commands.decode(text)
-        if isinstance(command, Write) and (value := self.replace(command.value)) != command.value:
+        written = command.value if isinstance(command, OperationCommand) else None
+        if written is not None and (value := self.replace(written)) != written:
             text = msgspec.json.encode(structs.replace(command, value=value[:VALUE_MAX])).decode()
         return Entry(entry.seq, entry.at_us, NOBODY, text)

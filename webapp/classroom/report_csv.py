@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 from typing import Literal, TypeAlias
 
+from engine.operations import OPERATION_TYPES
 from webapp.classroom.report import Report, ReportedAnswer, ReportedQuestion
 from webapp.i18n.catalog import sentence
 
@@ -64,8 +65,8 @@ def _columns(report: Report, decimal: DecimalMark) -> Iterator[_Column]:
         yield f"A{number}: {sentence(f'activity.{activity.kind}', {})}, group", groups
         yield f"A{number} result", [results[group] if group else "" for group in groups]
         yield f"A{number} own moves", [moves.get(member.id) for member in members]
-    yield "reads", [member.commands.get("read", 0) for member in members]
-    yield "writes", [member.commands.get("write", 0) for member in members]
+    for kind in OPERATION_TYPES:
+        yield f"{kind}s", [member.commands.get(kind, 0) for member in members]
     yield "all commands", [sum(member.commands.values()) for member in members]
     yield "removed", [int(member.removed) for member in members]
     yield "member", [member.id for member in members]

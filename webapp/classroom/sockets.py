@@ -2,7 +2,7 @@
 
 from msgspec import Struct
 
-from engine.commands import Read, Write
+from engine.commands import OperationCommand
 from engine.outcomes import Refused
 from webapp.classroom.classes import Classes
 from webapp.classroom.permissions import Situation, why_not
@@ -35,7 +35,7 @@ class Permission:
         elif isinstance(request, InClass):
             self._classes.allow(access, f"class.{_kind(request.command)}")
         elif isinstance(request, Do):
-            client = request.command.client if isinstance(request.command, Write | Read) else None
+            client = request.command.client if isinstance(request.command, OperationCommand) else None
             self._classes.allow(access, f"command.{_kind(request.command)}", room, client)
         elif not isinstance(request, Enter):
             self._classes.allow(access, event, room)

@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterable, Sequence
 from engine.changes import OperationState
 from engine.checks import History, HistoryError, Operation, Verdict
 from engine.checks.history import INITIAL, Note, quoted
+from engine.operations import OPERATION_TYPES, reads
 from webapp.histories.verdicts import Coverage
 from webapp.i18n.catalog import counted, sentence
 
@@ -49,7 +50,7 @@ def row_maker(history: History) -> Callable[[Iterable[Operation]], list[tuple[st
         return f"{sign}{(at - zero) / (1_000_000 if unit == 'ns' else 1000):,.3f}"
 
     return lambda operations: [
-        ("at the start", "", f"{op.key} = {op.says}")
+        ("at the start", "", f"{op.key} = {op.label}")
         if op.id == INITIAL
         else (
             f"{time(op.start_us)} – {'?' if op.end_us is None else time(op.end_us)}{' ms' if unit else ''}",
@@ -77,7 +78,7 @@ def run_rows(states: Iterable[OperationState]) -> list[tuple[str, ...]]:
 
 def _request(op: OperationState) -> str:
     if op.value is None:
-        return f"{op.type} {op.key}{': nothing' if op.outcome == 'ok' else ''}"
+        return f"{op.type} {op.key}{': nothing' if reads(op.type) and op.outcome == 'ok' else ''}"
     return f"{op.type} {op.key} = {' or '.join(str(one.value) for one in op.siblings or (op,))}"
 
 
@@ -97,15 +98,17 @@ def deed(op: Operation) -> str:
     """Describe what an operation did, such as ``write x = 1``."""
     if op.siblings > 1:
         return f"read {op.key}: {op.siblings} values"
-    if op.kind == "read":
-        return f"read {op.key} = {op.says}" if op.value not in (None, "") else f"read {op.key}: nothing"
+    if op.reads and op.value in (None, ""):
+        return f"{op.kind} {op.key}: nothing"
+    if op.kind in OPERATION_TYPES:
+        return f"{op.kind} {op.key}{'' if op.value is None else f' = {op.label}'}"
     if op.kind == "cas":
-        return f"change {op.key} from {'nil' if op.expected is None else quoted(op.expected)} to {op.says}"
+        return f"change {op.key} from {'nil' if op.expected is None else quoted(op.expected)} to {op.label}"
     if op.kind == "append":
-        return f"append {op.says} to {op.key}"
+        return f"append {op.label} to {op.key}"
     version = "" if op.expected is None else f", if the version is {op.expected}"
-    answer = {"refused": ": refused", "maybe": ": no clear answer"}.get(op.kind, "")
-    return f"write {op.key} = {op.says}{version}{answer}"
+    answer = {"put": "", "refused": ": refused", "maybe": ": no clear answer"}[op.kind]
+    return f"write {op.key} = {op.label}{version}{answer}"
 
 
 def aligned(rows: Sequence[Sequence[str]]) -> list[str]:

@@ -16,6 +16,7 @@ from engine.checks import History, HistoryError, Operation, Verdict, linearizati
 from engine.checks.history import INITIAL, Kind, Note, WriteId, clipped, quoted
 from engine.checks.linearizability.search import BUDGET
 from engine.checks.verdict import Word
+from engine.operations import OPERATION_TYPES
 from webapp.histories import Found, read_histories
 from webapp.histories.files import read_room_log
 from webapp.histories.verdicts import Coverage, judge, witness_of
@@ -199,7 +200,7 @@ def _excerpt(operations: list[Operation], verdict: Verdict, witness: list[Operat
 
 def _arrows(witness: list[Operation]) -> list[tuple[Operation, Operation]]:
     """If a witness is about two values, return the closest pair of operations that puts each before the other."""
-    if len({op.value for op in witness}) != 2 or any(op.kind not in ("read", "write") for op in witness):
+    if len({op.value for op in witness}) != 2 or any(op.kind not in OPERATION_TYPES for op in witness):
         return []
     gaps_us = {
         (earlier, later): later.start_us - earlier.end_us

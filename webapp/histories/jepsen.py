@@ -14,7 +14,19 @@ from typing import Any, TypeAlias
 from msgspec import Struct
 
 from engine.checks import History, HistoryError, Operation
-from engine.checks.history import DIGITS_MAX, ONLY_KEY, TIME_MAX, Kind, Note, WriteId, beginning_with, clipped
+from engine.checks.history import (
+    DIGITS_MAX,
+    ONLY_KEY,
+    READS,
+    TAKES_VALUE,
+    TIME_MAX,
+    Kind,
+    Note,
+    WriteId,
+    beginning_with,
+    clipped,
+)
+from engine.operations import OPERATION_TYPES
 from webapp.histories.edn import Keyword, Map, read_forms, written
 
 # The fields by name. "client", "shown", and "siblings" are our own, for what the others can't say.
@@ -22,8 +34,7 @@ Event: TypeAlias = Mapping[str, Any]
 
 TYPES = ("invoke", "ok", "fail", "info")
 KINDS: dict[str, Kind] = {
-    "read": "read",
-    "write": "write",
+    **{kind: kind for kind in OPERATION_TYPES},
     "cas": "cas",
     "get": "read",
     "put": "write",
@@ -140,12 +151,12 @@ class _Reader:
     def _invoke(self, line: int, event: Event, process: WriteId, f: str) -> _Call:
         kind = KINDS[f]
         key, value, expected = _arguments(event, kind)
-        if kind != "read" and value is None:
+        if kind in TAKES_VALUE and value is None:
             raise HistoryError("write_of_nothing", ":value")
-        if kind != "read" or key is not None:
+        if kind not in READS or key is not None:
             self._check_key(line, key)
         client = str(_name(event, "client") if event.get("client") is not None else process)
-        value = None if kind == "read" else value
+        value = None if kind in READS else value
         call = _Call(line, len(self._times) - 1, client, f, key, value, expected, _value(event.get("shown"), ":shown"))
         self._calls.append(call)
         return call
@@ -153,7 +164,7 @@ class _Reader:
     def _succeed(self, line: int, event: Event, call: _Call) -> bool:
         """Take the result of an operation. Return False if the completion is about another key or value."""
         kind = KINDS[call.f]
-        if kind != "read":
+        if kind not in READS:
             reply = event.get("value")
             last = reply[-1] if isinstance(reply, list) and reply else reply
             if type(last) is not int and written(last) == "false":
@@ -272,7 +283,7 @@ def write_edn(operations: Iterable[Operation]) -> Iterator[str]:
     history = list(operations)
     has_keys = any(operation.key != ONLY_KEY for operation in history)
     # If the same text was written twice, only the ID says which write a read returned.
-    writes = [(operation.key, operation.shown) for operation in history if operation.kind == "write"]
+    writes = [(operation.key, operation.shown) for operation in history if operation.kind in TAKES_VALUE]
     is_clear = len(set(writes)) == len(writes)
     moments = [(op.start_us, False, place) for place, op in enumerate(history)]
     moments += [(op.end_us, True, place) for place, op in enumerate(history) if op.end_us is not None]
@@ -285,7 +296,7 @@ def write_edn(operations: Iterable[Operation]) -> Iterator[str]:
         else:
             heappush(free, processes[place])
         value = operation.shown if is_clear else operation.value
-        if operation.kind == "read" and not has_ended:
+        if operation.reads and not has_ended:
             value = None
         event: dict[str, object] = {
             "index": index,

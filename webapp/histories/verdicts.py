@@ -75,12 +75,12 @@ def _blame(verdict: Verdict, operations: list[Operation], failed: list[Operation
     read = next(op for op in operations if op.id == verdict.witness[0])
     start = operations[0]
     got_nothing = read.value is None or (read.value == "" and INITIAL in verdict.witness)
-    if read.kind == "read" and got_nothing and start.id == INITIAL and start.value != "":
-        facts = {"key": read.key, "client": read.client, "newer": start.says}
+    if read.reads and got_nothing and start.id == INITIAL and start.value != "":
+        facts = {"key": read.key, "client": read.client, "newer": start.label}
         return Verdict("violated", "nothing_after_initial", facts, (read.id, INITIAL))
     if verdict.code == "value_from_nowhere":
         for write in reversed(failed):
-            if write.kind != "read" and write.value == read.value and write.start_us <= (read.end_us or 0):
+            if write.writes and write.value == read.value and write.start_us <= (read.end_us or 0):
                 facts = verdict.facts | {"writer": write.client}
                 return Verdict("violated", "failed_write", facts, (read.id, write.id))
     return verdict
@@ -96,10 +96,10 @@ def _other_initial(operations: list[Operation], budget: int) -> WriteId | None:
         return None  # nothing can come earlier
     first_end_us = min(op.end_us for op in rest if op.end_us is not None)
     found = dict.fromkeys(
-        op.value if op.kind == "read" else op.expected
+        op.value if op.reads else op.expected
         for op in rest
         # In a simulation, values are the IDs of writes, and keys begin empty.
-        if op.kind in ("read", "cas") and op.start_us <= first_end_us and op.end_us is not None and op.shown is None
+        if (op.reads or op.kind == "cas") and op.start_us <= first_end_us and op.end_us is not None and op.shown is None
     )
     for value in [value for value in found if value not in (None, "")][:GUESSES_MAX]:
         (verdict,) = linearizable_by_key(beginning_with(value, rest), budget).values()

@@ -7,7 +7,7 @@ from msgspec import Struct, structs
 
 from engine import Scenario, Simulation
 from engine.changes import Change, ClusterState, GoalState, MeasureState, MessageState
-from engine.commands import Command, Gossip, Promote, Read, Write
+from engine.commands import Command, Gossip, OperationCommand, Promote
 from engine.outcomes import Refused
 from engine.scenario import Scripted
 from engine.units import MS, SECOND, Us
@@ -63,7 +63,7 @@ def preparation(setup: Setup) -> tuple[tuple[Scripted, ...], Us]:
     script, at_us = [], 0
     for command in setup.prepared:
         script.append(Scripted(at_us, command))
-        at_us += PREPARED_US if isinstance(command, Write | Read | Gossip | Promote) else 0
+        at_us += PREPARED_US if isinstance(command, OperationCommand | Gossip | Promote) else 0
     return tuple(script), at_us
 
 
@@ -172,7 +172,7 @@ class _Player:
         """Take a step by the same rules as the page (static/js/lessons/coach.js)."""
         for task in step.tasks:
             for number, move in enumerate(step.moves(task.id)):
-                if number and isinstance(move[0], Write | Read | Gossip):
+                if number and isinstance(move[0], OperationCommand | Gossip):
                     self._wait_until(self._is_quiet)
                 self._wait(think_s)
                 for command in move if not self._is_met(task.id) else ():

@@ -78,7 +78,7 @@ class Watched:
         changes = self._goals.watch(self._verdict.watch(self._stale_reads.watch(changes)))
         self._news += changes
         self.changes += len(changes)
-        looked, self._looked = self._looked, self._goals.looked // LOOKS_PER_CHANGE
+        looked, self._looked = self._looked, self._goals.comparisons // LOOKS_PER_CHANGE
         return len(changes) + self._looked - looked
 
     def drain(self) -> list[Change]:

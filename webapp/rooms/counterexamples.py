@@ -14,6 +14,7 @@ from engine.counterexamples import SearchSpace
 from engine.counterexamples.fault_plan import PlannedRun, plan_of
 from engine.counterexamples.known_violations import breach, known_violation
 from engine.counterexamples.space import Program
+from engine.operations import writes
 from webapp.rooms.searching import search_with_progress
 from webapp.rooms.walkthrough import Sentence, walkthrough
 
@@ -68,5 +69,5 @@ def _fixed(name: PromiseName, settings: ClusterState, broken: Scenario, seed: in
 def _revives_a_failed_write(run: PlannedRun) -> bool:
     """Return True if the first write fails, but wins in the end. That's allowed, but looks just like the problem."""
     first, *later = run.operations.values()
-    was_replaced = any(operation.type == "write" and operation.outcome == "ok" for operation in later)
+    was_replaced = any(writes(operation.type) and operation.outcome == "ok" for operation in later)
     return first.outcome != "ok" and was_replaced and later[-1].write == first.write

@@ -204,7 +204,7 @@ def _measured(changes: Iterable[Change]) -> list[Answer]:
     start_us = {operation.id: operation.start_us for operation in history}
     ends_us: dict[str, list[Us]] = {}
     for operation in history:
-        if operation.kind == "write" and operation.end_us is not None:
+        if operation.writes and operation.end_us is not None:
             insort(ends_us.setdefault(operation.key, []), operation.end_us)
     measured: list[Answer] = []
     for read in read_staleness(history, by_version=ordered):

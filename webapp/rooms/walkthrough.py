@@ -16,6 +16,7 @@ from engine.changes import (
     OperationState,
     StaleReadState,
 )
+from engine.operations import reads, writes
 from engine.units import Us
 from webapp.rooms import replay
 from webapp.rooms.link_codec import pack
@@ -101,7 +102,7 @@ class _Narrator:
                     else:
                         ended = change.id
                         fan_out = self._coordinations.get(change.id, state)
-                        if state.type == "read" and fan_out.round == 1 and fan_out.needed > self._r:
+                        if reads(state.type) and fan_out.round == 1 and fan_out.needed > self._r:
                             events.append(Sentence("walkthrough.read_more", {"needed": fan_out.needed}))
                         events.append(_outcome(state, fan_out))
         events += self._in_groups(notes)
@@ -136,7 +137,7 @@ def _outcome(operation: OperationState, fan_out: OperationState | CoordinationSt
     facts: dict[str, Fact] = {"client": operation.client, "value": value}
     if operation.outcome != "ok":
         return Sentence(f"walkthrough.{operation.outcome}", facts | {"code": operation.code})
-    if operation.type == "write":
+    if writes(operation.type):
         code = "acknowledged"
         nodes = [answer.node for answer in fan_out.answers if answer.says == "ack" and answer.round == fan_out.round]
     elif fan_out.round > 1:

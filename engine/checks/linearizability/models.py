@@ -22,7 +22,7 @@ _CHARACTERS_PER_STEP = 500
 _APPEND_BYTES = 300
 
 
-class Spent(Exception):
+class OverBudget(Exception):
     """The budget is used up."""
 
 
@@ -36,17 +36,17 @@ class Budget:
         self.bytes_kept = 0
 
     def spend(self, steps: int, bytes_used: int = 0) -> None:
-        """Count steps, while ``bytes_used`` are needed in addition to ``bytes_kept``. Raises Spent."""
+        """Count steps, while ``bytes_used`` are needed in addition to ``bytes_kept``. Raises OverBudget."""
         self.steps -= steps
         if self.steps < 0 or self.bytes_kept + bytes_used > self.bytes_max:
-            raise Spent
+            raise OverBudget
 
 
 def model(operations: Sequence[Operation], start: WriteId | None, budget: Budget) -> tuple[list[Step], State]:
-    """Return the step of each operation on a key, and the key's initial state. This and the steps may raise Spent."""
-    asked = [op.value if op.kind == "read" else op.expected for op in operations if op.kind in ("read", "cas")]
+    """Return the step of each operation on a key, and the key's initial state. All of it may raise OverBudget."""
+    observed = [op.value if op.reads else op.expected for op in operations if op.reads or op.kind == "cas"]
     has_appends = any(operation.kind == "append" for operation in operations)
-    values = _Texts(asked, budget) if has_appends else _Values(asked)
+    values = _Texts(observed, budget) if has_appends else _Values(observed)
     steps = [values.step(operation) for operation in operations]
     if any(operation.kind != "cas" and operation.expected is not None for operation in operations):
         return list(map(_versioned, operations, steps)), (values.state(start), 0)
@@ -56,15 +56,15 @@ def model(operations: Sequence[Operation], start: WriteId | None, budget: Budget
 class _Values:
     """The states of a register: a number for each value that an operation asks for."""
 
-    def __init__(self, asked: Sequence[WriteId | None]) -> None:
-        self._numbers = {value: number for number, value in enumerate(asked)}
+    def __init__(self, observed: Sequence[WriteId | None]) -> None:
+        self._numbers = {value: number for number, value in enumerate(observed)}
 
     def state(self, value: WriteId | None) -> State:
         return self._numbers.get(value, _OTHER)
 
     def step(self, operation: Operation) -> Step:
         after = self.state(operation.value)
-        if operation.kind == "read":
+        if operation.reads:
             return {after: after}.get
         if operation.kind == "cas":
             return {self.state(operation.expected): after}.get
@@ -78,10 +78,10 @@ class _Texts(_Values):
     sorted texts that begin with it, and its length. No state has a copy of the text.
     """
 
-    def __init__(self, asked: Sequence[WriteId | None], budget: Budget) -> None:
-        super().__init__([value for value in asked if isinstance(value, int)])
+    def __init__(self, observed: Sequence[WriteId | None], budget: Budget) -> None:
+        super().__init__([value for value in observed if isinstance(value, int)])
         self._digits = {state: str(value) for value, state in self._numbers.items()}
-        self._texts = sorted({value or "" for value in asked if not isinstance(value, int)})
+        self._texts = sorted({value or "" for value in observed if not isinstance(value, int)})
         self._budget = budget
 
     def state(self, value: WriteId | None) -> State:
@@ -128,6 +128,6 @@ def _versioned(operation: Operation, step: Step) -> Step:
         after = None if kind == "refused" else step(value)
         if after is None:
             return None
-        return state if kind == "read" else (after, version + 1)
+        return state if operation.reads else (after, version + 1)
 
     return versioned

@@ -4,6 +4,7 @@ Each key is checked separately: a history is linearizable if and only if the his
 "Linearizability", ACM TOPLAS 12(3), 1990, section 3.1: locality).
 """
 
+from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from itertools import accumulate
 from operator import attrgetter, itemgetter
@@ -12,7 +13,8 @@ from engine.changes import Change, OperationState, VerdictState
 from engine.checks.history import HistoryError, Operation, from_state
 from engine.checks.linearizability.search import BUDGET, search, search_order
 from engine.checks.linearizability.zones import LINEARIZABLE, Register, zone_order
-from engine.checks.verdict import Verdict
+from engine.checks.verdict import Verdict, Word
+from engine.operations import OPERATION_TYPES
 from engine.units import Us
 
 
@@ -24,30 +26,39 @@ class Monitor:
     """
 
     def __init__(self) -> None:
-        self._registers: dict[str, Register] = {}
-        self._violated: Register | None = None
-        self._unknown: Register | None = None
+        self._registers: defaultdict[str, Register] = defaultdict(Register)
+        # The registers that have had each verdict other than ok, in the order in which they got it.
+        self._flagged: dict[Word, dict[Register, None]] = {"violated": {}, "unknown": {}}
         self._now_us: Us | None = None
         self._begun: set[str] = set()
-        self._told: set[str] = set()
+        self._ended: set[str] = set()
 
     @property
     def verdict(self) -> Verdict:
         """The first violation of any key. Without one, the first key that can't be judged, or else ok."""
-        register = self._violated or self._unknown
-        return register.verdict if register else LINEARIZABLE
+        for word, registers in self._flagged.items():
+            for register in registers:
+                if register.verdict.word == word:
+                    return register.verdict
+        return LINEARIZABLE
 
     def begin(self, operation: Operation) -> None:
-        """Add the invocation of an operation. Those of reads don't matter. Raises HistoryError (written_twice)."""
-        if operation.kind == "write":
-            self._register(operation.key).begin(operation)
+        """Add the invocation of an operation. Those of reads don't matter.
+
+        Raises:
+            HistoryError: Only the search can check its kind (unknown_op), or its value was written before
+                (written_twice).
+        """
+        register = self._register(operation)
+        if operation.writes:
+            register.begin(operation)
 
     def observe(self, operation: Operation) -> Verdict:
         """Add an operation that has ended, and return the verdict so far.
 
         Raises:
             HistoryError: The operation has no end (no_response), it ended before the last one (time_runs_forward), or
-                its value was written before (written_twice).
+                ``begin`` would refuse it.
         """
         end_us = operation.end_us
         if end_us is None:
@@ -55,10 +66,10 @@ class Monitor:
         if self._now_us is not None and end_us < self._now_us:
             raise HistoryError("time_runs_forward", "end_us", value=end_us, min=self._now_us)
         self._now_us = end_us
-        register = self._register(operation.key)
+        register = self._register(operation)
         register.respond(operation)
         if register.verdict.word != "ok":
-            self._note(register)
+            self._flagged[register.verdict.word][register] = None
         return self.verdict
 
     def observe_change(self, change: Change) -> Verdict:
@@ -68,33 +79,26 @@ class Monitor:
         it may still take effect, so it never ends.
         """
         state = change.fields
-        if not isinstance(state, OperationState) or change.id in self._told:
+        if not isinstance(state, OperationState) or change.id in self._ended:
             return self.verdict
         if state.outcome != "pending":
-            self._told.add(change.id)
+            self._ended.add(change.id)
         operation = from_state(change.id, state)
         if operation is None:
             return self.verdict
-        if operation.kind == "write" and change.id not in self._begun:
+        if operation.writes and change.id not in self._begun:
             self._begun.add(change.id)
             self.begin(operation)
-        if change.id in self._told:
+        if change.id in self._ended:
             self._begun.discard(change.id)
             if operation.end_us is not None:
                 return self.observe(operation)
         return self.verdict
 
-    def _register(self, key: str) -> Register:
-        register = self._registers.get(key)
-        if register is None:
-            register = self._registers[key] = Register()
-        return register
-
-    def _note(self, register: Register) -> None:
-        if register.verdict.word == "violated":
-            self._violated = self._violated or register
-        else:
-            self._unknown = self._unknown or register
+    def _register(self, operation: Operation) -> Register:
+        if operation.kind not in OPERATION_TYPES:
+            raise HistoryError("unknown_op", "kind", value=operation.kind, known=", ".join(OPERATION_TYPES))
+        return self._registers[operation.key]
 
 
 class LiveVerdict:
@@ -102,25 +106,25 @@ class LiveVerdict:
 
     def __init__(self) -> None:
         self._monitor = Monitor()
-        self._told: Verdict | None = None
+        self._reported: Verdict | None = None
         self._present: Change | None = None
 
     def watch(self, changes: list[Change]) -> list[Change]:
         """Return the changes, each followed by its new verdict, if any. The first call begins with the verdict ok."""
         watched: list[Change] = []
-        if self._told is None:
-            watched.append(self._tell(changes[0].at_us if changes else 0, self._monitor.verdict))
+        if self._reported is None:
+            watched.append(self._report(changes[0].at_us if changes else 0, self._monitor.verdict))
         observe = self._monitor.observe_change
         for change in changes:
             watched.append(change)
             if change.kind == "operation":
                 verdict = observe(change)
-                if verdict is not self._told and verdict != self._told:
-                    watched.append(self._tell(change.at_us, verdict))
+                if verdict is not self._reported and verdict != self._reported:
+                    watched.append(self._report(change.at_us, verdict))
         return watched
 
-    def _tell(self, at_us: int, verdict: Verdict) -> Change:
-        self._told = verdict
+    def _report(self, at_us: int, verdict: Verdict) -> Change:
+        self._reported = verdict
         state = VerdictState(verdict.word, verdict.code, verdict.facts, verdict.witness)
         self._present = Change(at_us, "verdict", "verdict", state)
         return self._present
@@ -188,10 +192,10 @@ def _zones(history: list[Operation]) -> Verdict | None:
     register = Register()
     try:
         for operation in history:
-            if operation.kind == "write":
-                register.begin(operation)
-            elif operation.kind != "read" or operation.expected is not None:
+            if operation.kind not in OPERATION_TYPES or (operation.reads and operation.expected is not None):
                 return None
+            if operation.writes:
+                register.begin(operation)
     except HistoryError:
         return None
     for operation in sorted((op for op in history if op.end_us is not None), key=attrgetter("end_us")):

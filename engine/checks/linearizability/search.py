@@ -21,9 +21,9 @@ import msgspec
 
 from engine.changes import Fact
 from engine.checks.history import INITIAL, TIME_MAX, Operation, WriteId, quoted
-from engine.checks.linearizability.models import Budget, Spent, State, Step, model
+from engine.checks.linearizability.models import Budget, OverBudget, State, Step, model
 from engine.checks.linearizability.zones import LINEARIZABLE, from_nowhere, undecidable
-from engine.checks.verdict import Verdict, initial, once
+from engine.checks.verdict import Verdict, distinct, initial
 from engine.units import Us
 
 # The limits of a search: a few seconds, and its memory at any time. `make bench NAME=histories` tries both.
@@ -35,9 +35,6 @@ _CONFIGURATION_BYTES = 500
 _TRAIL_BYTES = 64
 # Storing a configuration, or preparing an operation for a sweep, takes as long as this many steps.
 _STEPS_TO_STORE = 8
-
-# These never change the state.
-PASSIVE = ("read", "refused")
 
 # The writes that led to a configuration, as a linked list: the latest one's place, when it took effect, and the rest.
 _Trail: TypeAlias = "tuple[int, Us, _Trail] | None"
@@ -54,7 +51,7 @@ def search(history: Sequence[Operation], budget: int = BUDGET) -> Verdict:
     allowed = Budget(budget, BYTES_MAX)
     try:
         offending = _Sweep(operations, start, allowed).offending()
-    except Spent:
+    except OverBudget:
         if allowed.steps < 0:
             return Verdict("unknown", "undecided", {"key": history[0].key, "count": budget})
         return Verdict("unknown", "too_large", {"key": history[0].key, "megabytes": BYTES_MAX // 10**6})
@@ -70,22 +67,19 @@ def search_order(history: Sequence[Operation], budget: int = BUDGET) -> list[Ope
     try:
         sweep = _Sweep(operations, start, Budget(budget, BYTES_MAX), records=True)
         return None if sweep.offending() else [op for op in history if op.id == INITIAL] + sweep.order()
-    except Spent:
+    except OverBudget:
         return None
 
 
 def _relevant(history: Sequence[Operation]) -> tuple[list[Operation], WriteId | None]:
     """Return the operations that the search has to explain, and the key's initial value."""
     start = next((operation.value for operation in history if operation.id == INITIAL), None)
-    return [op for op in history if op.siblings == 1 and op.id != INITIAL and not _says_nothing(op)], start
-
-
-def _says_nothing(operation: Operation) -> bool:
-    return operation.end_us is None and operation.kind in PASSIVE
+    informative = (op for op in history if op.writes or op.end_us is not None)
+    return [op for op in informative if op.siblings == 1 and op.id != INITIAL], start
 
 
 class _Sweep:
-    """One pass through the operations of a key. All methods may raise Spent.
+    """One pass through the operations of a key. All methods may raise OverBudget.
 
     The writes in ``optional`` may not have happened. Only with ``records`` is there an order, which costs memory.
     """
@@ -137,13 +131,13 @@ class _Sweep:
         while trail:
             place, at_us, trail = trail
             writes.append((at_us, place))
-        reads = [(op.start_us, place) for place, op in enumerate(self._operations) if op.kind in PASSIVE]
+        reads = [(op.start_us, place) for place, op in enumerate(self._operations) if not op.writes]
         # Replay the writes. As in the search, each read takes effect as soon as the state is right.
         state, steps = self._start, self._steps
         order: list[int] = []
         waiting: list[int] = []
         for _, place in sorted([*reads, *reversed(writes)], key=itemgetter(0)):
-            if self._operations[place].kind in PASSIVE:
+            if not self._operations[place].writes:
                 (waiting if steps[place](state) is None else order).append(place)
                 continue
             self._budget.spend(len(waiting))
@@ -158,7 +152,7 @@ class _Sweep:
         self._used |= bit
         self._budget.bytes_kept += bit.bit_length() // 7
         self._budget.spend(len(self._configurations) * self._weight())
-        if operation.kind in PASSIVE:
+        if not operation.writes:
             self._passive[place] = bit, step
             self._configurations = {
                 (state, must if step(state) is None else must | bit): choices
@@ -279,11 +273,11 @@ def _witness(
     def is_proof(chosen: list[Operation]) -> bool:
         budget.steps -= _STEPS_TO_STORE * len(known)
         needed = {offending.id, *(operation.id for operation in chosen)}
-        left = [op for op in known if op.id in needed or op.kind not in PASSIVE]
+        left = [op for op in known if op.id in needed or op.writes]
         optional = frozenset(op.id for op in left if op.id not in needed and op.end_us is not None)
         try:
             return _Sweep(left, start, budget, optional).offending() is not None
-        except Spent:
+        except OverBudget:
             return False
 
     def fewest(given: list[Operation], among: list[Operation], has_grown: bool) -> list[Operation]:
@@ -302,20 +296,22 @@ def _witness(
 def _explain(offending: Operation, others: Sequence[Operation], history: Sequence[Operation]) -> Verdict:
     """Return the reason and the witness, with the write that the offending operation depends on."""
     source = _source(offending, history)
-    if offending.kind == "read" and not others and source is None:
-        return from_nowhere(offending, (op for op in history if op.kind not in PASSIVE))
+    if offending.reads and not others and source is None:
+        return from_nowhere(offending, (op for op in history if op.writes))
     facts: dict[str, Fact] = {"key": offending.key}
     code = f"unexplained_{offending.kind}"
-    twin = next((op for op in others if op.kind == offending.kind == "put" and op.expected == offending.expected), None)
-    if twin:
+    rival = next(
+        (op for op in others if op.kind == offending.kind == "put" and op.expected == offending.expected), None
+    )
+    if rival:
         code = "same_version"
-        facts |= {"writer": offending.client, "other": twin.client, "version": offending.expected or 0}
-    elif offending.kind == "read":
+        facts |= {"writer": offending.client, "other": rival.client, "version": offending.expected or 0}
+    elif offending.reads:
         found_nothing = offending.value in (None, "")
         if not found_nothing:
-            facts["value"] = offending.says
+            facts["value"] = offending.label
         if len(others) == 1 and (others[0].end_us or 0) < offending.start_us and others[0].value != offending.value:
-            facts |= {"reader": offending.client, "newer": others[0].says}
+            facts |= {"reader": offending.client, "newer": others[0].label}
             code = initial("changed_back", found_nothing)
             if others[0].kind == "append":
                 facts["writer"] = others[0].client
@@ -325,8 +321,8 @@ def _explain(offending: Operation, others: Sequence[Operation], history: Sequenc
             code = initial(code, found_nothing)
     else:
         expected = "nil" if offending.expected is None else quoted(offending.expected)
-        facts |= {"client": offending.client, "value": offending.says, "expected": expected}
-    witness = once(offending.id, *(op.id for op in others), source.id if source else None)
+        facts |= {"client": offending.client, "value": offending.label, "expected": expected}
+    witness = distinct(offending.id, *(op.id for op in others), source.id if source else None)
     return Verdict("violated", code, facts, witness)
 
 
@@ -336,9 +332,9 @@ def _source(offending: Operation, history: Sequence[Operation]) -> Operation | N
     writes = [
         op
         for op in history
-        if op.kind not in PASSIVE
+        if op.writes
         and op.id != offending.id
         and op.start_us <= (offending.end_us or 0)
         and (op.value == found or (op.kind == "append" and str(found).endswith(str(op.value))))
     ]
-    return max(writes, key=attrgetter("start_us"), default=None) if offending.kind in ("read", "cas") else None
+    return max(writes, key=attrgetter("start_us"), default=None) if offending.reads or offending.kind == "cas" else None

@@ -24,7 +24,7 @@ from msgspec import Struct
 
 from engine.changes import Fact
 from engine.checks.history import INITIAL, HistoryError, Operation, WriteId, quoted
-from engine.checks.verdict import Verdict, initial, once
+from engine.checks.verdict import Verdict, distinct, initial
 from engine.units import Us
 
 # Before and after every time that an operation may have.
@@ -70,28 +70,28 @@ class Register:
         self._backward_firsts: list[Us] = []
         self._backward_lasts: list[Us] = []
         self._lost: Zone | None = None
-        self._because: tuple[Operation, Zone, Zone] | None = None
+        self._violation: tuple[Operation, Zone, Zone] | None = None
 
     def begin(self, write: Operation) -> None:
         """Add a write that has begun. Raises HistoryError (written_twice)."""
         known = self._zones.setdefault(write.value, _zone(write))
         if known.write is not write:
             first = known.write.id if known.write else ""
-            raise HistoryError("written_twice", "value", value=write.says, first=first)
+            raise HistoryError("written_twice", "value", value=write.label, first=first)
 
     def respond(self, operation: Operation) -> None:
         """Add an operation that has ended, in order of time. Raises HistoryError (written_twice)."""
         zone = self._zones.get(operation.value)
-        if operation.kind == "write":
+        if operation.writes:
             if zone is None or zone.write is None or zone.write.id != operation.id:
                 self.begin(operation)
                 zone = self._zones[operation.value]
             zone.write = operation
             if zone.first_us == _NEVER:
-                self._first(zone, operation)
+                self._add_first_response(zone, operation)
         elif self.verdict.word == "violated":
             if zone is not None and zone is self._lost:
-                self._is_not_lost(operation)
+                self._reclassify_as_stale(operation)
         elif operation.siblings > 1:
             if self.verdict.word == "ok":
                 self.verdict = undecidable(operation)
@@ -103,17 +103,17 @@ class Register:
             if zone.first_us == _NEVER:
                 if operation.start_us > zone.last_us:
                     zone.last, zone.last_us = operation, operation.start_us
-                self._first(zone, operation)
+                self._add_first_response(zone, operation)
             elif operation.start_us > zone.last_us:
-                self._later(zone, operation)
+                self._extend(zone, operation)
 
-    def _first(self, zone: Zone, operation: Operation) -> None:
+    def _add_first_response(self, zone: Zone, operation: Operation) -> None:
         """Add a zone's first operation that has ended. Nothing that began later has ended, so it always fits."""
         assert operation.end_us is not None
         zone.first, zone.first_us = operation, operation.end_us
         self._add_backward(zone)
 
-    def _later(self, zone: Zone, read: Operation) -> None:
+    def _extend(self, zone: Zone, read: Operation) -> None:
         """Add a read that began later than the rest of its zone. Only such a read can extend a zone."""
         was_forward = zone.last_us > zone.first_us
         zone.last, zone.last_us = read, read.start_us
@@ -141,13 +141,13 @@ class Register:
             found = self._backward[place]
         own = bisect_left(self._forward_firsts, zone.first_us)
         newest = bisect_left(self._forward_firsts, zone.last_us) - 1
-        beside: Zone | None = None
+        overlapping: Zone | None = None
         if newest >= own + was_forward:
-            beside = self._forward[newest]
+            overlapping = self._forward[newest]
         elif own > 0 and self._forward[own - 1].last_us > zone.first_us:
-            beside = self._forward[own - 1]
-        if beside is not None and (found is None or beside.last_us > found.last_us):
-            found = beside
+            overlapping = self._forward[own - 1]
+        if overlapping is not None and (found is None or overlapping.last_us > found.last_us):
+            found = overlapping
         if found is None and not was_forward:
             self._forward.insert(own, zone)
             self._forward_firsts.insert(own, zone.first_us)
@@ -169,17 +169,17 @@ class Register:
     # Reasons
 
     def _violated(self, read: Operation, seen: Zone, newer: Zone) -> None:
-        self._because = (read, seen, newer)
+        self._violation = (read, seen, newer)
         self.verdict = explain(read, seen, newer)
         if self.verdict.kind == "lost_write":
             self._lost = newer
 
-    def _is_not_lost(self, read: Operation) -> None:
+    def _reclassify_as_stale(self, read: Operation) -> None:
         """Correct the verdict: a read has returned the write that seemed lost, so the offending read was only stale."""
-        assert self._lost is not None and self._because is not None
+        assert self._lost is not None and self._violation is not None
         self._lost.first_read = read
         self._lost = None
-        self.verdict = explain(*self._because)
+        self.verdict = explain(*self._violation)
 
 
 def zone_order(history: Iterable[Operation]) -> list[Operation]:
@@ -189,8 +189,8 @@ def zone_order(history: Iterable[Operation]) -> list[Operation]:
     sorts the zones.
     """
     zones: dict[WriteId | None, list[Operation]] = {}
-    for operation in sorted(history, key=lambda op: (op.kind == "read", op.start_us)):
-        if operation.kind == "write" or operation.end_us is not None:
+    for operation in sorted(history, key=lambda op: (op.reads, op.start_us)):
+        if operation.writes or operation.end_us is not None:
             zones.setdefault(operation.value, []).append(operation)
     order = zones.pop(None, [])
     sums_us = {
@@ -218,27 +218,27 @@ def explain(read: Operation, seen: Zone, newer: Zone) -> Verdict:
     """
     write, first, last = newer.write, newer.first_read, newer.last
     assert write is not None
-    facts: dict[str, Fact] = {"key": read.key, "reader": read.client, "newer": write.says, "writer": write.client}
+    facts: dict[str, Fact] = {"key": read.key, "reader": read.client, "newer": write.label, "writer": write.client}
     missing = seen.write is None or (seen.write.id == INITIAL and seen.write.value == "")
     if seen.write and not missing:
-        facts["value"] = seen.write.says
+        facts["value"] = seen.write.label
     # The writes alone show which value is newer.
     in_order = seen.first_us < write.start_us
     if in_order and write.end_us is not None and write.end_us < read.start_us:
         code = "stale_read" if first else "lost_write"
-        return Verdict("violated", initial(code, missing), facts, once(read.id, write.id, *_before(write, seen)))
+        return Verdict("violated", initial(code, missing), facts, distinct(read.id, write.id, *_before(write, seen)))
     assert first is not None and first.end_us is not None and last is not None
     if first.end_us >= read.start_us:
         facts["other"] = last.client
-        return Verdict("violated", "disagreement", facts, once(read.id, last.id, write.id, *_before(last, seen)))
+        return Verdict("violated", "disagreement", facts, distinct(read.id, last.id, write.id, *_before(last, seen)))
     facts["other"] = first.client
     if in_order:
-        witness = once(read.id, first.id, write.id, *_before(write, seen))
+        witness = distinct(read.id, first.id, write.id, *_before(write, seen))
         return Verdict("violated", initial("new_old_inversion", missing), facts, witness)
     if first.start_us > seen.first_us:
         last = first
     facts["last"] = last.client
-    witness = once(read.id, first.id, write.id, last.id, *_before(last, seen))
+    witness = distinct(read.id, first.id, write.id, last.id, *_before(last, seen))
     return Verdict("violated", "new_old_inversion_by_read", facts, witness)
 
 
@@ -256,7 +256,7 @@ def _before(operation: Operation, seen: Zone) -> tuple[str, ...]:
 
 def from_nowhere(read: Operation, writes: Iterable[Operation]) -> Verdict:
     """Explain a read of a value that no one wrote. 1 and "1" are easily confused."""
-    facts: dict[str, Fact] = {"key": read.key, "reader": read.client, "value": read.says}
+    facts: dict[str, Fact] = {"key": read.key, "reader": read.client, "value": read.label}
     text, end_us = str(read.value), read.end_us or 0
     for write in writes:
         if write.start_us <= end_us and write.value != read.value and str(write.value) == text:

@@ -105,16 +105,16 @@ def test_a_scenario_without_goals_costs_nothing() -> None:
     changes = [node(0, "n1")]
     assert live.watch(changes) is changes
     assert live.present() == []
-    assert live.looked == 0
+    assert live.comparisons == 0
 
 
 def test_a_goal_stays_met_and_is_no_longer_checked() -> None:
     live = watching(goal(where={"status": "down"}, together=True))
     live.watch([node(1, "n1", "down")])
-    looked = live.looked
+    looked = live.comparisons
     assert live.watch([node(2, "n1", "up"), node(3, "n2", "down")]) == [node(2, "n1", "up"), node(3, "n2", "down")]
     assert done(final(live, "g")) == (1, "n1")
-    assert live.looked == looked
+    assert live.comparisons == looked
 
 
 ASKED: list[Goal | Measure] = [

@@ -6,6 +6,7 @@ from engine import Scenario, Scripted, Simulation
 from engine.changes import MessageState, OperationState, RecordState, StaleReadState
 from engine.checks.stale_reads import LiveStaleReads
 from engine.commands import Command, Configure, Read, Write
+from engine.operations import writes
 from engine.units import MS, Us
 from webapp.classroom.activities.views import OperationResult, Versioned
 from webapp.i18n.catalog import sentence
@@ -42,7 +43,7 @@ class GroupRun:
 
     @property
     def next_value(self) -> str:
-        return VALUES[sum(operation.type == "write" for operation in self.operations.values()) % len(VALUES)]
+        return VALUES[sum(writes(operation.type) for operation in self.operations.values()) % len(VALUES)]
 
     def do(self, command: Command) -> dict[str, str]:
         """Run a command now. Return the IDs of the messages that it sent, by target."""

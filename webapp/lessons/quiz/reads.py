@@ -3,6 +3,7 @@
 from msgspec.structs import replace
 
 from engine.commands import Configure, Crash, Freeze, Heal, Link, Partition, Promote, Restart, Thaw
+from engine.operations import reads
 from engine.settings import ReadRepair
 from engine.units import MS
 from webapp.lessons.quiz.draft import Draft, Phrase, Question, QuizRun, names, phrase, read, took_ms, write
@@ -203,7 +204,7 @@ def random_replica(draft: Draft) -> Question | None:
         draft.at(12 + 3 * number, read("B"))
     settings = Configure(w=draft.randint(1, len(reached)), read_from="one")
     run = draft.run(nodes, settings, asked_ms=11.5, ends_ms=12 + 3 * READS)
-    stale = sum(operation.type == "read" and operation.value == draft.old for operation in run.operations)
+    stale = sum(reads(operation.type) and operation.value == draft.old for operation in run.operations)
     outdated = len(run.holders(draft.old))
     return Question(
         start=run.start,

@@ -7,7 +7,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.changes import HintState, NodeState, RecordState
-from engine.commands import Command, Configure, Crash, Link, Partition, Read, Skew, Write
+from engine.commands import Command, Configure, Crash, Link, OperationCommand, Partition, Skew
 from engine.scenario import Scripted
 from engine.settings import majority, named
 from engine.simulation import Simulation
@@ -96,7 +96,7 @@ def _sentence(commands: list[Command]) -> Phrase:
             return phrase("story.ahead" if skew_us > 0 else "story.behind", actor=actor, ms=rounded(abs(skew_us) / MS))
         case Crash(disk="lost"):
             code = "disk_lost"
-        case Write(via=str()) | Read(via=str()):
+        case _ if isinstance(first, OperationCommand) and first.via:
             code += "_via"
     nodes = [getattr(command, "node", "") for command in commands]
     return Phrase(f"story.{code}", named(first) | {"nodes": names(nodes), "count": len(nodes)})
