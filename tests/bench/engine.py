@@ -8,22 +8,21 @@ from collections.abc import Callable
 import msgspec
 
 from engine import ENGINE_VERSION, Scenario, Simulation
+from engine.changes import MessageState
 from engine.commands import Command, Configure, Crash, Gossip, Read, Restart, Write
 from tests.bench import quorum_simpy
 from webapp.rooms.replay import replay
 from webapp.store.log_store import Entry, RoomRow
 
 OPERATIONS = 5_000
+ROUNDS = 3
 
 
-def seconds(work: Callable[[], object], times: int = 3) -> float:
-    """Return the lowest CPU time of a few tries."""
-    best = float("inf")
-    for _ in range(times):
-        start = time.process_time()
-        work()
-        best = min(best, time.process_time() - start)
-    return best
+def seconds(work: Callable[[], object]) -> float:
+    """Return the CPU time of some work."""
+    start = time.process_time()
+    work()
+    return time.process_time() - start
 
 
 def cluster(nodes: int = 5, **settings: object) -> Scenario:
@@ -31,15 +30,20 @@ def cluster(nodes: int = 5, **settings: object) -> Scenario:
     return Scenario(name="bench", title="", claim="", nodes=nodes, settings=Configure(**usual))
 
 
-def ours(operations: int, drain: bool = False) -> int:
-    """Run a client's operations one after another, with w = r = 3 of 5. Return the number of messages sent."""
+def ours(operations: int, drain: bool = False) -> Simulation:
+    """Run a client's operations one after another, with w = r = 3 of 5."""
     sim = Simulation(cluster(), seed=1)
     for operation in range(operations):
         sim.apply(Write("A", "x", str(operation)) if operation % 4 < 2 else Read("A", "x"))
         sim.run_until(sim.now_us + 200_000)
         if drain:
             msgspec.json.encode(sim.take_changes())
-    return operations * 10
+    return sim
+
+
+def delivered(sim: Simulation) -> int:
+    """Count the messages that a run has delivered."""
+    return sum(isinstance(one.fields, MessageState) and one.fields.fate == "delivered" for one in sim.take_changes())
 
 
 def heap(messages: int) -> None:
@@ -52,26 +56,33 @@ def heap(messages: int) -> None:
 
 
 def compare() -> None:
-    messages = OPERATIONS * 10
-    recorded = messages / seconds(lambda: ours(OPERATIONS))
-    streamed = messages / seconds(lambda: ours(OPERATIONS, drain=True))
-    simpy = messages / seconds(lambda: quorum_simpy.run(OPERATIONS))
-    bare = messages / seconds(lambda: heap(messages))
-    print(f"messages a second, {messages:,} messages of quorum operations on 5 nodes, w = r = 3")
+    messages, in_simpy = delivered(ours(OPERATIONS)), quorum_simpy.run(OPERATIONS)
+    if messages != in_simpy:
+        raise SystemExit(f"The workloads differ: the engine delivers {messages:,} messages, and SimPy {in_simpy:,}.")
+    contenders = (
+        lambda: ours(OPERATIONS),
+        lambda: ours(OPERATIONS, drain=True),
+        lambda: quorum_simpy.run(OPERATIONS),
+        lambda: heap(messages),
+    )
+    # They take turns, so that a busy moment of the machine doesn't count against only one of them.
+    rounds = [[seconds(work) for work in contenders] for _ in range(ROUNDS)]
+    recorded, streamed, simpy, bare = (messages / min(took) for took in zip(*rounds, strict=True))
+    print(f"messages a second: {OPERATIONS:,} operations on 5 nodes, w = r = 3, {messages:,} messages on each side")
     print(f"  engine, every change recorded            {recorded:10,.0f}   {recorded / simpy:5.2f} x SimPy")
     print(f"  engine, every change encoded as JSON too {streamed:10,.0f}   {streamed / simpy:5.2f} x SimPy")
     print(f"  the same workload in SimPy, no record    {simpy:10,.0f}")
     print(f"  a bare heap                              {bare:10,.0f}   engine: {recorded / bare:.3f} of it")
     for operations in (1_250, 2_500, 5_000, 10_000):
-        took = seconds(lambda count=operations: ours(count), times=1)
-        print(f"  growth: {operations * 10:7,} messages in {took:.2f} s")
+        took = seconds(lambda count=operations: ours(count))
+        print(f"  growth: {operations:6,} operations in {took:.2f} s")
 
 
 def hour(commands: int) -> tuple[RoomRow, list[Entry]]:
     """Return a class's log: this many commands in an hour, one in ten about faults."""
-    luck, entries, down = random.Random(7), [], False
+    rng, entries, down = random.Random(7), [], False
     for seq in range(1, commands + 1):
-        choice = luck.random()
+        choice = rng.random()
         command: Command
         if choice < 0.1:
             command = Restart("n2") if down else Crash("n2")
@@ -79,9 +90,9 @@ def hour(commands: int) -> tuple[RoomRow, list[Entry]]:
         elif choice < 0.2:
             command = Gossip()
         elif choice < 0.6:
-            command = Write(luck.choice("AB"), luck.choice("xyz"), f"v{seq}")
+            command = Write(rng.choice("AB"), rng.choice("xyz"), f"v{seq}")
         else:
-            command = Read(luck.choice("AB"), luck.choice("xyz"))
+            command = Read(rng.choice("AB"), rng.choice("xyz"))
         at_us = seq * 3_600_000_000 // commands
         entries.append(Entry(seq, at_us, "bench", msgspec.json.encode(command).decode()))
     return RoomRow("bench", ENGINE_VERSION, "five-masters", 1, 3_600_000_000), entries
@@ -91,7 +102,7 @@ def replays() -> None:
     print("replay of a class's log of an hour")
     for commands in (1_250, 2_500, 5_000, 10_000):
         row, entries = hour(commands)
-        print(f"  {commands:6,} commands in {seconds(lambda r=row, e=entries: replay(r, e), times=1):.2f} s")
+        print(f"  {commands:6,} commands in {seconds(lambda r=row, e=entries: replay(r, e)):.2f} s")
 
 
 def forks() -> None:
@@ -105,7 +116,7 @@ def forks() -> None:
             sim.apply(Write("AB"[number % 2], f"k{number % 10}", "w"))
         sim.take_changes()
         flying = sum(change.kind == "message" for change in sim.snapshot())
-        took = seconds(lambda s=sim: [s.fork() for _ in range(200)]) / 200
+        took = min(seconds(lambda s=sim: [s.fork() for _ in range(200)]) for _ in range(ROUNDS)) / 200
         print(f"  {flying:4} messages in flight: {took * 1000:.2f} ms")
 
 

@@ -10,17 +10,20 @@ TIMEOUT_MS = 200
 
 
 def run(operations: int, seed: int = 1) -> int:
-    """Run one client's operations one after another. Return the number of messages delivered."""
+    """Run one client's operations one after another. Return the number of messages delivered.
+
+    As in the engine, a write first asks a quorum for its versions, and then sends the value.
+    """
     env = simpy.Environment()
-    luck = random.Random(seed)
+    rng = random.Random(seed)
     inboxes = [simpy.Store(env) for _ in range(NODES)]
     answers: simpy.Store = simpy.Store(env)
     delivered = 0
 
     def latency_ms() -> float:
-        if luck.random() < 0.9122:
-            return 0.235 * (1 - luck.random()) ** -0.1
-        return luck.expovariate(1.66)
+        if rng.random() < 0.9122:
+            return 0.235 * (1 - rng.random()) ** -0.1
+        return rng.expovariate(1.66)
 
     def carry(store: simpy.Store, message: tuple):
         nonlocal delivered
@@ -31,31 +34,38 @@ def run(operations: int, seed: int = 1) -> int:
     def node(inbox: simpy.Store):
         held: dict[str, tuple[int, str]] = {}
         while True:
-            kind, operation, key, version, value = yield inbox.get()
+            kind, request, key, version, value = yield inbox.get()
             if kind == "put":
                 if key not in held or held[key][0] < version:
                     held[key] = (version, value)
-                env.process(carry(answers, (operation, version, value)))
+                env.process(carry(answers, (request, version, value)))
             else:
                 found_version, found = held.get(key, (0, ""))
-                env.process(carry(answers, (operation, found_version, found)))
+                env.process(carry(answers, (request, found_version, found)))
+
+    def quorum(kind: str, operation: int, version: int, deadline: simpy.Event):
+        """Send a request to all nodes, and return the newest of the first answers."""
+        request = operation, kind
+        for inbox in inboxes:
+            env.process(carry(inbox, (kind, request, "x", version, str(operation))))
+        have, newest = 0, (0, "")
+        while have < NEEDED:
+            answer = answers.get()
+            yield answer | deadline
+            if deadline.processed:
+                break
+            answered, version, value = answer.value
+            if answered == request:
+                have += 1
+                newest = max(newest, (version, value))
+        return newest
 
     def client():
         for operation in range(operations):
-            kind = "put" if operation % 4 < 2 else "get"
-            for inbox in inboxes:
-                env.process(carry(inbox, (kind, operation, "x", operation + 1, str(operation))))
-            have, newest = 0, (0, "")
             deadline = env.timeout(TIMEOUT_MS)
-            while have < NEEDED:
-                answer = answers.get()
-                yield answer | deadline
-                if deadline.processed:
-                    break
-                answered, version, value = answer.value
-                if answered == operation:
-                    have += 1
-                    newest = max(newest, (version, value))
+            version, _ = yield from quorum("get", operation, 0, deadline)
+            if operation % 4 < 2:
+                yield from quorum("put", operation, version + 1, deadline)
 
     for inbox in inboxes:
         env.process(node(inbox))
