@@ -7,16 +7,16 @@ import { startDialog, startPops } from "./lib/dialogs.js";
 import { byId } from "./lib/dom.js";
 import { startTabs } from "./lib/tabs.js";
 import { ActiveFaults } from "./rooms/active_faults.js";
-import { Branches } from "./rooms/time/branches.js";
+import { Narration } from "./rooms/analysis/narration.js";
+import { OperationCards } from "./rooms/analysis/operations.js";
+import { Verdict } from "./rooms/analysis/verdict.js";
 import { ClientControls, WorkloadControls } from "./rooms/clients.js";
 import { Inspector } from "./rooms/inspector/inspector.js";
 import { startKeys } from "./rooms/inspector/keys.js";
-import { Narration } from "./rooms/analysis/narration.js";
-import { OperationCards } from "./rooms/analysis/operations.js";
 import { startPresenting } from "./rooms/presentation.js";
 import { SettingsControls } from "./rooms/settings/settings.js";
+import { Branches } from "./rooms/time/branches.js";
 import { TimeControls, Travel } from "./rooms/time/time.js";
-import { Verdict } from "./rooms/analysis/verdict.js";
 import { Stages, Views } from "./rooms/views.js";
 
 /** @param {App} app @returns {Part[]} */

@@ -72,7 +72,7 @@ test("a report shows the answers, members, and events, and can be replayed witho
     "another cluster",
   ];
   assert.equal(chapters.length, wanted.length);
-  wanted.forEach((text, i) => assert.ok(chapters[i].includes(text), `${chapters[i]}: ${text}`));
+  for (const [i, text] of wanted.entries()) assert.ok(chapters[i].includes(text), `${chapters[i]}: ${text}`);
   assert.match(visitor.texts(".chapter-poll")[0], /What will student-1 read\?/);
   assert.doesNotMatch(visitor.document.documentElement.outerHTML, /Robin|Kimberly/);
 

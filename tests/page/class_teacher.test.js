@@ -1,7 +1,7 @@
 /** A teacher manages a class: its name, modes, members, and access links. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { does, newClass } from "../support/page/classes.js";
+import { newClass } from "../support/page/classes.js";
 import { openPage, SERVER, until } from "../support/page/page.js";
 
 const week = await newClass();

@@ -1,7 +1,7 @@
 /** The player's controls and tasks. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, until } from "../support/page/page.js";
+import { openPage } from "../support/page/page.js";
 
 /** @param {Record<string, string>} options */
 function openFigure(options) {

@@ -148,7 +148,10 @@ test("a history that's over a limit isn't requested again, and the page says why
   const page = await openPage();
   let requests = 0;
   const error = { code: "too_much_memory", sentence: "This needed more than 480 MB." };
-  page.window.fetch = async () => ((requests += 1), new Response(JSON.stringify({ error }), { status: 503 }));
+  page.window.fetch = async () => {
+    requests += 1;
+    return new Response(JSON.stringify({ error }), { status: 503 });
+  };
   await page.command({ type: "pause" });
   await page.app.connection.resync();
   await page.says("#toasts", "Couldn’t load the earlier part of this run. This needed more than 480 MB.");

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beside, courseOf, eventsOn, isMessageIn, pastOf, sent } from "../../static/js/draw/spacetime/causality.js";
 import { drawAll } from "../../static/js/draw/spacetime/diagram.js";
-import { GAP_MAX, GAP_MIN, layLanes, ticks, TimeScale } from "../../static/js/draw/spacetime/layout.js";
+import { GAP_MAX, GAP_MIN, layLanes, TimeScale, ticks } from "../../static/js/draw/spacetime/layout.js";
 import { CROWD, HAIRS, MessageMarks } from "../../static/js/draw/spacetime/messages.js";
 import { openPage, runAt, until } from "../support/page/page.js";
 import { timelineOf, useDocument } from "../support/page/runs.js";

@@ -1,12 +1,13 @@
 /** The challenges page: the list, a challenge, or the teacher's form, as the link says. */
-import { Game } from "./game.js";
-import { readLink } from "./links.js";
-import { challengeList } from "./list.js";
-import { ChallengeMaker } from "./maker.js";
+
 import { byId, make } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { say } from "../lib/words.js";
+import { Game } from "./game.js";
+import { readLink } from "./links.js";
+import { challengeList } from "./list.js";
+import { ChallengeMaker } from "./maker.js";
 
 const { challenges } = startReadingPage();
 

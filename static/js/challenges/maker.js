@@ -44,7 +44,7 @@ export class ChallengeMaker {
 
   /** @param {HTMLFormElement} form */
   async create(form) {
-    const revision = (this.revision += 1);
+    const revision = ++this.revision;
     const data = new FormData(form);
     // Without a latency profile, every message takes 1 ms, so messages travel in waves that are easy to pick from.
     const { nodes, kind: _kind, overlap: _overlap, latency: _latency, ...settings } = this.cluster;

@@ -1,12 +1,13 @@
 /** The projector's page of a class. */
-import { mountActivity } from "./activities/mount.js";
-import { openClass } from "./classroom.js";
-import { showOut, startBoard, startScreen } from "./projector.js";
+
 import { startPops } from "../lib/dialogs.js";
 import { byId } from "../lib/dom.js";
 import { startThemes } from "../lib/theme.js";
 import { say, useWords } from "../lib/words.js";
 import { Stages } from "../rooms/views.js";
+import { mountActivity } from "./activities/mount.js";
+import { openClass } from "./classroom.js";
+import { showOut, startBoard, startScreen } from "./projector.js";
 
 /** @type {import("../app.js").Boot} */
 const boot = JSON.parse(byId("boot", HTMLScriptElement).text);

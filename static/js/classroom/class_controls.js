@@ -21,7 +21,9 @@ export function startControls(app, classroom, prompt) {
   byId("class-say", HTMLButtonElement).addEventListener("click", () => prompt.write(null));
   const newCode = /** @type {NodeListOf<HTMLButtonElement>} */ (document.querySelectorAll("[data-new-code]"));
   for (const button of newCode) button.addEventListener("click", () => askForNewCode(classroom, prompt));
-  classroom.on(["class"], () => newCode.forEach((button) => (button.hidden = classroom.seen?.ended === true)));
+  classroom.on(["class"], () => {
+    for (const button of newCode) button.hidden = classroom.seen?.ended === true;
+  });
   const end = byId("class-end", HTMLButtonElement);
   end.addEventListener("click", () => {
     closePops();

@@ -66,7 +66,7 @@ export class Invitations {
       hint: say("invite.replace_hint"),
       go: say("invite.replace_go"),
       command: () => ({ type: "revoke", link }),
-      then: ({ key }) => key && this.take(link, key),
+      onDone: ({ key }) => key && this.take(link, key),
     });
   }
 }

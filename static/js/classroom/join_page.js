@@ -1,11 +1,11 @@
 /** The page for joining a class with a code and a name. */
 import { html, render } from "lit";
-import { keepKey, keyTo, knownClasses } from "./access_tokens.js";
 import { byId, tell } from "../lib/dom.js";
 import { keepLanguage, send } from "../lib/http.js";
-import { JOINED_AS, keep, recall, REMOVED } from "../lib/storage.js";
+import { JOINED_AS, keep, REMOVED, recall } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { say } from "../lib/words.js";
+import { keepKey, keyTo, knownClasses } from "./access_tokens.js";
 
 /** How many of the classes that this browser is already in to list, the newest first. */
 const KNOWN_SHOWN = 3;

@@ -59,7 +59,8 @@ class AttendedLesson {
     const { seen, seat } = this.classroom;
     // Another lesson needs another page.
     if (!seen || !seat || seen.slug !== this.lesson.slug) return;
-    const course = (this.course ??= new AttendedCourse(this.lesson, this.loadProgress(seat), this.own));
+    this.course ??= new AttendedCourse(this.lesson, this.loadProgress(seat), this.own);
+    const { course } = this;
     const before = course.place;
     const at = Math.max(
       0,

@@ -4,14 +4,14 @@
  * @import { Item, Plan } from "./plans.js"
  */
 import { html, keyed, nothing, repeat } from "lit";
-import { createClass } from "./access_tokens.js";
-import { ItemForm, newItem } from "./plan_item.js";
-import { exportPlan, newPlanId, problemOf, storedPlans, storePlan, summaryOf } from "./plans.js";
 import { byId, tell } from "../lib/dom.js";
 import { send } from "../lib/http.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { say } from "../lib/words.js";
+import { createClass } from "./access_tokens.js";
+import { ItemForm, newItem } from "./plan_item.js";
+import { exportPlan, newPlanId, problemOf, storedPlans, storePlan, summaryOf } from "./plans.js";
 
 const KINDS = /** @type {const} */ (["question", "cluster", "lesson", "activity", "note"]);
 

@@ -13,7 +13,7 @@
  * @property {{ label: string, options: [value: string, text: string][], value: string }} [choice]
  * @property {string} go the button's label
  * @property {(text: string, choice: string) => ClassCommand} command
- * @property {(answer: any) => void} [then]
+ * @property {(answer: any) => void} [onDone]
  */
 import { startDialog } from "../lib/dialogs.js";
 import { byId, options, tell } from "../lib/dom.js";
@@ -74,8 +74,11 @@ export class Prompt {
       hint: say("classroom.word_hint"),
       field: { label: say("classroom.word"), value: "", max: this.app.boot.limits?.comment ?? 0 },
       go: say("classroom.send"),
-      command: (typed) => ({ type: "comment", text: (text = typed), member: first }),
-      then: () => others.forEach((member) => void this.classroom.do({ type: "comment", text, member })),
+      command: (typed) => {
+        text = typed;
+        return { type: "comment", text, member: first };
+      },
+      onDone: () => others.forEach((member) => void this.classroom.do({ type: "comment", text, member })),
     });
   }
 
@@ -93,7 +96,7 @@ export class Prompt {
     else if ("error" in answer) this.showProblem(answer.error.sentence);
     else {
       this.dialog.close();
-      question.then?.(answer);
+      question.onDone?.(answer);
     }
   }
 

@@ -17,12 +17,12 @@
  *   right: number | null }} [poll]
  */
 import { html, nothing, render } from "lit";
-import { after } from "./documents.js";
-import { pollResults } from "./poll_results.js";
 import { byId } from "../lib/dom.js";
 import { say, useWords } from "../lib/words.js";
 import { openPage } from "../page.js";
 import { parts } from "../parts.js";
+import { after } from "./documents.js";
+import { pollResults } from "./poll_results.js";
 
 /** @implements {Part} */
 class Moments {

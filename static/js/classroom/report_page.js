@@ -53,16 +53,16 @@
  *   steps
  */
 import { html, nothing, render } from "lit";
-import { keyTo } from "./access_tokens.js";
-import { after, ask, fileName, moment, saveFile } from "./documents.js";
-import { lessonResult } from "./lesson_result.js";
-import { pollResults } from "./poll_results.js";
 import { startDialog } from "../lib/dialogs.js";
 import { byId, copy, tell, toast } from "../lib/dom.js";
 import { keepLanguage } from "../lib/http.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { isolated, say } from "../lib/words.js";
+import { keyTo } from "./access_tokens.js";
+import { after, ask, fileName, moment, saveFile } from "./documents.js";
+import { lessonResult } from "./lesson_result.js";
+import { pollResults } from "./poll_results.js";
 
 /** How many names to list when several students join in a row. */
 const NAMES_MAX = 12;

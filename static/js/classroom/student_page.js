@@ -1,17 +1,18 @@
 /** A student's page in a class. */
-import { mountActivity } from "./activities/mount.js";
-import { openClass } from "./classroom.js";
-import { startAttendingLesson } from "./lesson_attending.js";
-import { PhoneStage } from "./phone_stage.js";
-import { OwnAnswer } from "./own_answer.js";
-import { PollAnswering } from "./poll_answering.js";
-import { AssignedRoom } from "./student_room.js";
-import { showNoAccess, startAttending } from "./student_status.js";
+
 import { byId } from "../lib/dom.js";
 import { startThemes } from "../lib/theme.js";
 import { useWords } from "../lib/words.js";
-import { Stages } from "../rooms/views.js";
 import { parts } from "../parts.js";
+import { Stages } from "../rooms/views.js";
+import { mountActivity } from "./activities/mount.js";
+import { openClass } from "./classroom.js";
+import { startAttendingLesson } from "./lesson_attending.js";
+import { OwnAnswer } from "./own_answer.js";
+import { PhoneStage } from "./phone_stage.js";
+import { PollAnswering } from "./poll_answering.js";
+import { AssignedRoom } from "./student_room.js";
+import { showNoAccess, startAttending } from "./student_status.js";
 
 /** @type {import("../app.js").Boot} */
 const boot = JSON.parse(byId("boot", HTMLScriptElement).text);

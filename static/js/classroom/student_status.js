@@ -9,7 +9,7 @@
 import { startDialog } from "../lib/dialogs.js";
 import { byId, tell, toast } from "../lib/dom.js";
 import { keepLanguage } from "../lib/http.js";
-import { JOINED_AS, keep, recall, REMOVED } from "../lib/storage.js";
+import { JOINED_AS, keep, REMOVED, recall } from "../lib/storage.js";
 import { say } from "../lib/words.js";
 import { forgetKey, keyTo } from "./access_tokens.js";
 import { TYPED } from "./classroom.js";

@@ -1,10 +1,11 @@
 /** The teacher's plans, classes, and rooms that this browser knows. */
-import { AccountClasses, createClass, wantedBefore } from "./access_tokens.js";
-import { ClassList, drawRooms } from "./class_list.js";
-import { PlanList } from "./plans.js";
+
 import { byId, tell } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
 import { say } from "../lib/words.js";
+import { AccountClasses, createClass, wantedBefore } from "./access_tokens.js";
+import { ClassList, drawRooms } from "./class_list.js";
+import { PlanList } from "./plans.js";
 
 const boot = startReadingPage();
 

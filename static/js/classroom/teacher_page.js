@@ -1,4 +1,10 @@
 /** A teacher's page of a class. */
+
+import { byId } from "../lib/dom.js";
+import { keepLanguage } from "../lib/http.js";
+import { useWords } from "../lib/words.js";
+import { parts } from "../parts.js";
+import { Scenarios } from "../rooms/settings/scenarios.js";
 import { startActivities } from "./activities/launcher.js";
 import { startControls } from "./class_controls.js";
 import { openClass } from "./classroom.js";
@@ -10,11 +16,6 @@ import { Members } from "./members.js";
 import { Prompt } from "./prompt.js";
 import { TeacherView } from "./shared_view.js";
 import { Visiting } from "./student_clusters.js";
-import { byId } from "../lib/dom.js";
-import { keepLanguage } from "../lib/http.js";
-import { useWords } from "../lib/words.js";
-import { Scenarios } from "../rooms/settings/scenarios.js";
-import { parts } from "../parts.js";
 
 /** @type {import("../app.js").Boot} */
 const boot = JSON.parse(byId("boot", HTMLScriptElement).text);

@@ -39,7 +39,10 @@ export class Batches {
   add(state, family, x, y) {
     const kind = `${state.role} ${family}`;
     let batch = this.kinds.get(kind);
-    if (!batch) this.kinds.set(kind, (batch = this.enter(kind, state)));
+    if (!batch) {
+      batch = this.enter(kind, state);
+      this.kinds.set(kind, batch);
+    }
     batch.text += state.operation ? `M${x} ${y}h0` : `M${x} ${y - this.radius * 1.2}${this.diamond}`;
   }
 

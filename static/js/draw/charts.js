@@ -177,7 +177,8 @@ function binned(measured, last_ms) {
   for (const { since_us, fresh } of measured) {
     const ms = Math.min(last_ms, since_us / 1000);
     const place = Math.min(BINS - 1, Math.floor(Math.sqrt(ms / last_ms) * BINS));
-    const bin = (bins[place] ??= { ms: 0, count: 0, fresh: 0 });
+    bins[place] ??= { ms: 0, count: 0, fresh: 0 };
+    const bin = bins[place];
     bin.ms += ms;
     bin.count += 1;
     bin.fresh += Number(fresh);

@@ -174,7 +174,10 @@ const rosters = new WeakMap();
 /** Return the names of all nodes and clients. It's called in every frame. @param {Scene} scene */
 function rosterOf(scene) {
   let roster = rosters.get(scene);
-  if (roster === undefined) rosters.set(scene, (roster = actorsOf(scene).join(" ")));
+  if (roster === undefined) {
+    roster = actorsOf(scene).join(" ");
+    rosters.set(scene, roster);
+  }
   return roster;
 }
 
@@ -205,7 +208,8 @@ let count = 0;
  * @param {SVGSVGElement} svg
  */
 function addPatterns(svg) {
-  const [hatch, arrow] = [`hatch-${(count += 1)}`, `arrow-${count}`];
+  count += 1;
+  const [hatch, arrow] = [`hatch-${count}`, `arrow-${count}`];
   const pattern = mark("pattern", {
     id: hatch,
     width: 8,

@@ -10,7 +10,7 @@ export const LETTER = 0.56;
 export function fit(text, width, size) {
   const most = Math.max(2, Math.floor(width / (size * LETTER)));
   const letters = [...text];
-  return letters.length <= most ? text : letters.slice(0, most - 1).join("") + "…";
+  return letters.length <= most ? text : `${letters.slice(0, most - 1).join("")}…`;
 }
 
 /**
@@ -48,7 +48,10 @@ const aspects = new Map();
  */
 export function changed(groups, sign, aspect = "") {
   let told = aspects.get(aspect);
-  if (!told) aspects.set(aspect, (told = new WeakMap()));
+  if (!told) {
+    told = new WeakMap();
+    aspects.set(aspect, told);
+  }
   const known = told;
   return groups.filter(function (datum) {
     const now = JSON.stringify(sign(datum));

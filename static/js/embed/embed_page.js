@@ -6,14 +6,14 @@
  * @import { Source } from "./figure.js"
  */
 import { App } from "../app.js";
-import { givenOptions, loadFigure } from "./figure.js";
-import { followColors, notifyHost, untilVisible } from "./host.js";
-import { Player } from "./player.js";
 import { byId, tell } from "../lib/dom.js";
 import { say, useWords } from "../lib/words.js";
 import { Playhead } from "../model/playhead.js";
 import { Selection } from "../model/selection.js";
 import { Stages } from "../rooms/views.js";
+import { givenOptions, loadFigure } from "./figure.js";
+import { followColors, notifyHost, untilVisible } from "./host.js";
+import { Player } from "./player.js";
 
 /** @type {Boot & Source} */
 const boot = JSON.parse(byId("boot", HTMLScriptElement).text);

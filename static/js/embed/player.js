@@ -100,7 +100,8 @@ export class Player {
 
   /** @param {() => unknown} change */
   enqueue(change) {
-    return (this.queue = this.queue.then(change));
+    this.queue = this.queue.then(change);
+    return this.queue;
   }
 
   restart() {

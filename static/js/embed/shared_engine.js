@@ -18,7 +18,8 @@ export function withSharedEngine(request) {
   if (!own) return request();
   /** @type {Lender} */
   const lender = Array.from({ length: parent.length }, (_, place) => parent[place]).find(canLend) ?? window;
-  useEngine((lender.lentEngine ??= own));
+  lender.lentEngine ??= own;
+  useEngine(lender.lentEngine);
   if (lender === window) return request();
   return new Promise((resolve, reject) => {
     const answered = new AbortController();

@@ -72,9 +72,8 @@ export class Checker {
     this.#isBusy = false;
     this.error = answer.problems[0] ?? answer.error;
     if (!this.error)
-      missing.forEach((chart, index) =>
-        this.#verdicts.set(`${initial}\n${drawingOf(chart)}`, answer.charts[index].verdict),
-      );
+      for (const [index, chart] of missing.entries())
+        this.#verdicts.set(`${initial}\n${drawingOf(chart)}`, answer.charts[index].verdict);
     if (this.#wanted !== charts) void this.request(this.#wanted);
     this.#onAnswer();
   }

@@ -14,7 +14,7 @@
 import { toast } from "../lib/dom.js";
 import { say } from "../lib/words.js";
 import { columnOf, fits, nearest, newBar, newChart, positions, replaced, textOf, widened } from "./chart.js";
-import { check, Checker } from "./checker.js";
+import { Checker, check } from "./checker.js";
 
 const UNDO_MAX = 200;
 const BLANK = newChart();
@@ -85,7 +85,8 @@ export class Editor {
    *   typing
    */
   async load(text, { initial = this.initial, number = this.sheet.number, after_ms = 0 } = {}) {
-    const loading = (this.loading = { text, initial });
+    const loading = { text, initial };
+    this.loading = loading;
     this.select(null);
     await new Promise((resolve) => setTimeout(resolve, after_ms));
     if (this.loading !== loading) return;

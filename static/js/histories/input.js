@@ -6,7 +6,7 @@
  * @typedef {{ x: number, y: number, sheet: Sheet, chart: Chart, old: Bar | null, grip: Grip, lane: number,
  *   column: number }} Drag how it began
  */
-import { columnOf, nearest, NEW_WIDTH, newBar, positions } from "./chart.js";
+import { columnOf, NEW_WIDTH, nearest, newBar, positions } from "./chart.js";
 
 // A press that moves less than this is a click.
 const SLOP_PX = 5;

@@ -146,7 +146,8 @@ export class Coach {
     const { app, course } = this;
     app.leave();
     this.wasReset = false;
-    const request = (this.beginning = { isNeeded });
+    const request = { isNeeded };
+    this.beginning = request;
     const answer = await app.connection.begin({ slug: course.slug, step: course.step.id, show });
     const wait_s = isNeeded && answer?.error?.retry_s;
     if (wait_s) await new Promise((done) => setTimeout(done, wait_s * 1000));
@@ -212,7 +213,8 @@ export class Coach {
 
   /** In a class, a puzzle continues after a reload and on another device, so get its actions from the room's log. */
   async countActions() {
-    const room = (this.counted = this.app.run.room);
+    const room = this.app.run.room;
+    this.counted = room;
     this.isCounting = true;
     const used = await this.puzzle.usedIn(room);
     this.isCounting = false;

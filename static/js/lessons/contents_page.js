@@ -4,9 +4,6 @@
  * @typedef {{ slug: string, number: number, title: string, minutes: number, steps: number }} Lesson
  */
 import { exportScores, importScores } from "../challenges/scores.js";
-import { nextLesson } from "./next_lesson.js";
-import { Progress, ProgressError } from "./progress.js";
-import { forgetReviews, reviewsKept, takeReviews } from "./quiz_record.js";
 import { startDialog } from "../lib/dialogs.js";
 import { byId, copy, download, make, tell } from "../lib/dom.js";
 import { engine } from "../lib/http.js";
@@ -14,6 +11,9 @@ import { keptRooms } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { say } from "../lib/words.js";
+import { nextLesson } from "./next_lesson.js";
+import { Progress, ProgressError } from "./progress.js";
+import { forgetReviews, reviewsKept, takeReviews } from "./quiz_record.js";
 
 const FILE = "quorumscope-progress.json";
 /** Far more than a complete progress file needs. Without a server, the file also has all rooms. */

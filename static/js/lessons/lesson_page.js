@@ -1,13 +1,14 @@
 /** A lesson's page: the sandbox, with an experiment in its panel that introduces the controls one by one. */
+
+import { byId } from "../lib/dom.js";
+import { useWords } from "../lib/words.js";
+import { openPage } from "../page.js";
+import { parts } from "../parts.js";
 import { Card } from "./card.js";
 import { Course } from "./course.js";
 import { Controls, Results, StepView } from "./experiment.js";
 import { Progress } from "./progress.js";
 import { startTerms } from "./terms.js";
-import { byId } from "../lib/dom.js";
-import { useWords } from "../lib/words.js";
-import { openPage } from "../page.js";
-import { parts } from "../parts.js";
 
 /** @type {import("../app.js").Boot & { lesson: import("../app.js").LessonPlan }} */
 const boot = JSON.parse(byId("boot", HTMLScriptElement).text);

@@ -69,7 +69,9 @@ export class Puzzle {
     );
     if (isShowing) course.noteSolution(false);
     if (room === this.solution.room || solved_us === Infinity) return;
-    const solution = (this.solution = /** @type {Puzzle["solution"]} */ ({ room, isOwn: null }));
+    /** @type {Puzzle["solution"]} */
+    const solution = { room, isOwn: null };
+    this.solution = solution;
     const member = app.classroom?.seat?.member;
     let isOwn = !isShowing && !course.isWatching;
     if (isOwn && member) {

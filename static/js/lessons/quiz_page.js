@@ -30,11 +30,11 @@
  *   Feedback
  */
 import { html, keyed, nothing, render } from "lit";
-import { ReviewRecord } from "./quiz_record.js";
 import { byId, copy } from "../lib/dom.js";
 import { fetchFrom, keepLanguage } from "../lib/http.js";
 import { startReadingPage } from "../lib/theme.js";
 import { say } from "../lib/words.js";
+import { ReviewRecord } from "./quiz_record.js";
 
 /** Show a run in about this many seconds, but never slower than one second per virtual millisecond. */
 const RUN_S = 7;

@@ -22,7 +22,8 @@ function open() {
  * @param {(store: IDBObjectStore) => Promise<T>} work it may only wait for the store
  */
 export async function transaction(work) {
-  const database = await (opened ??= open());
+  opened ??= open();
+  const database = await opened;
   // Don't block a newer version in another tab.
   database.onversionchange = () => database.close();
   const begun = database.transaction(ROOMS, "readwrite");

@@ -80,12 +80,18 @@ export class LocalEngine extends EventTarget {
     const stop = new AbortController();
     /** @type {ReadableStreamDefaultController<Uint8Array>} */
     let parts;
-    const stream = new ReadableStream({ start: (controller) => void (parts = controller), cancel: () => stop.abort() });
+    const stream = new ReadableStream({
+      start(controller) {
+        parts = controller;
+      },
+      cancel: () => stop.abort(),
+    });
     return new Promise((resolve, reject) => {
       /** @type {Response | undefined} */
       let response;
       const onPart = (/** @type {Report} */ { status, text }) => {
-        resolve((response ??= new Response(stream, { status })));
+        response ??= new Response(stream, { status });
+        resolve(response);
         if (!stop.signal.aborted) parts.enqueue(new TextEncoder().encode(text));
       };
       const fail = (/** @type {unknown} */ reason) => {

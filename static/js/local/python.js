@@ -35,7 +35,7 @@ export async function takeSnapshot(runtime) {
 function load(runtime, more) {
   return new Promise((resolve, reject) => {
     // If a file is missing or forbidden, Pyodide only logs it, and waits forever.
-    onunhandledrejection = (event) => {
+    self.onunhandledrejection = (event) => {
       event.preventDefault();
       reject(event.reason);
     };
@@ -72,7 +72,7 @@ function load(runtime, more) {
     import(`${runtime}pyodide.js`)
       .then(({ loadPyodide }) => loadPyodide(options))
       .then((python) => {
-        onunhandledrejection = null;
+        self.onunhandledrejection = null;
         resolve(python);
       }, reject);
   });

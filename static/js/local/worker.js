@@ -84,7 +84,7 @@ const CALLS = {
   disconnect: (/** @type {number} */ viewer) => host.disconnect(viewer),
 };
 
-onmessage = (/** @type {MessageEvent<Call>} */ { data: [name, ...values] }) =>
+self.onmessage = (/** @type {MessageEvent<Call>} */ { data: [name, ...values] }) =>
   inTurn(async () => {
     try {
       postMessage({ result: await /** @type {Function} */ (CALLS[name])(...values) });

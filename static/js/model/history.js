@@ -61,8 +61,10 @@ export async function history(path, request, isWanted = () => true) {
     if (line.error) throw new Error(line.error.sentence, { cause: line.error });
     if (line.done) return { timeline, twin, ending: line };
     timeline.take(line.changes);
-    if (line.twin) (twin ??= new Timeline()).take(line.twin);
-    else twin = null;
+    if (line.twin) {
+      twin ??= new Timeline();
+      twin.take(line.twin);
+    } else twin = null;
   }
   return null;
 }

@@ -146,7 +146,7 @@ function newestBefore(writes, ordered) {
     const write = entry[1];
     if (write.outcome === "ok" && (!newest || isLater(write, newest[1], ordered))) newest = entry;
   }
-  return newest && newest[0];
+  return newest?.[0] ?? null;
 }
 
 /** @param {OperationState} write @param {OperationState} other @param {boolean} ordered */

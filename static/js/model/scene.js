@@ -141,7 +141,7 @@ function nodesAt(timeline, at_us, key, cluster, records, hints, operations) {
         state,
         record,
         behind: record ? versions.findIndex((version) => compare(version, record.version) === 0) : versions.length,
-        replica: replicas && replicas.has(id),
+        replica: replicas?.has(id) ?? null,
         hints: hints.filter((hint) => hint.holder === id).length,
       };
     });

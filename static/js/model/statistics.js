@@ -136,7 +136,10 @@ const known = new WeakMap();
 /** @param {Timeline} timeline */
 export function talliesOf(timeline) {
   let tallies = known.get(timeline);
-  if (!tallies) known.set(timeline, (tallies = new Tallies(timeline)));
+  if (!tallies) {
+    tallies = new Tallies(timeline);
+    known.set(timeline, tallies);
+  }
   return tallies;
 }
 
@@ -166,7 +169,10 @@ class Traffic {
     const { operation, type } = /** @type {import("../protocol.js").MessageState} */ (flight.versions[0]?.fields) ?? {};
     if (!operation) return;
     let sent = this.operations.get(operation);
-    if (!sent) this.operations.set(operation, (sent = { sent: [], requests: [] }));
+    if (!sent) {
+      sent = { sent: [], requests: [] };
+      this.operations.set(operation, sent);
+    }
     sent.sent.push(flight.from_us);
     if (type === "client_request") sent.requests.push(flight.from_us);
   }
@@ -178,7 +184,10 @@ const traffic = new WeakMap();
 /** @param {Timeline} timeline @param {string} id @returns {Sent | undefined} */
 function sentFor(timeline, id) {
   let found = traffic.get(timeline);
-  if (!found) traffic.set(timeline, (found = new Traffic()));
+  if (!found) {
+    found = new Traffic();
+    traffic.set(timeline, found);
+  }
   found.follow(timeline);
   return found.operations.get(id);
 }

@@ -87,9 +87,15 @@ export class Timeline {
       return;
     }
     let entities = this.kinds.get(change.kind);
-    if (!entities) this.kinds.set(change.kind, (entities = new Map()));
+    if (!entities) {
+      entities = new Map();
+      this.kinds.set(change.kind, entities);
+    }
     let versions = entities.get(change.id);
-    if (!versions) entities.set(change.id, (versions = []));
+    if (!versions) {
+      versions = [];
+      entities.set(change.id, versions);
+    }
     versions.push({ at_us: change.at_us, fields: change.fields });
     if (change.kind === "message") this.follow(change.id, versions, change.at_us, change.fields);
     if (change.kind === "operation" && change.fields) this.turn(change.id, versions, change.fields);

@@ -5,8 +5,8 @@ import { keepRoom, recall, WANTED } from "../lib/storage.js";
 import { currentPath } from "../lib/urls.js";
 import { say, useWords } from "../lib/words.js";
 import { openPage } from "../page.js";
-import { Scenarios } from "./settings/scenarios.js";
 import { parts } from "../parts.js";
+import { Scenarios } from "./settings/scenarios.js";
 
 /** @type {import("../app.js").Boot} */
 const boot = JSON.parse(byId("boot", HTMLScriptElement).text);

@@ -292,7 +292,9 @@ function fillGaps(window) {
   // A browser stops a page's scripts when you leave it. happy-dom lets them run on, so their document has to stay
   // intact.
   const { document } = window;
-  document[PropertySymbol.destroy] = () => void (document[PropertySymbol.appendChild] = () => {});
+  document[PropertySymbol.destroy] = () => {
+    document[PropertySymbol.appendChild] = () => {};
+  };
   window.HTMLElement.prototype.hidePopover = () => {};
   // Without style sheets, this is the same, but a hundred times as fast.
   window.getComputedStyle = (/** @type {HTMLElement} */ { style }) => {

@@ -25,7 +25,7 @@ import { say } from "../../lib/words.js";
 import { mark, px } from "../svg.js";
 import { isMessageIn, pastOf } from "./causality.js";
 import { ConditionMarks } from "./faults.js";
-import { layLanes, ticks, TimeScale } from "./layout.js";
+import { layLanes, TimeScale, ticks } from "./layout.js";
 import { MessageMarks } from "./messages.js";
 import { Boxes, OperationMarks } from "./operations.js";
 

@@ -11,7 +11,7 @@
  *
  * @typedef {{ x: number, y: number }} Point
  */
-import { mark, Marks, px } from "../svg.js";
+import { Marks, mark, px } from "../svg.js";
 import { courseOf, sent } from "./causality.js";
 
 /** With more messages than HAIRS in the window, draw thin lines. With more than CROWD, draw bars. */
@@ -80,7 +80,7 @@ export class MessageMarks {
 
 /** @param {Flight} flight */
 function lastDue(flight) {
-  return /** @type {MessageState} */ (flight.versions.at(-1)?.fields).due_us;
+  return /** @type {MessageState} */ (flight.versions[flight.versions.length - 1].fields).due_us;
 }
 
 /** @param {Flight} flight @param {Window["selected"]} selected */
@@ -174,7 +174,10 @@ function crowd(flights, window) {
   const count = (/** @type {string} */ lane, /** @type {0 | 1} */ side, /** @type {number} */ at_us) => {
     const bin = Math.floor((scale.x(at_us) - from) / BIN);
     const of = counts.get(lane)?.[side];
-    if (of && bin >= 0 && bin < bins) most = Math.max(most, (of[bin] = (of[bin] ?? 0) + 1));
+    if (of && bin >= 0 && bin < bins) {
+      of[bin] = (of[bin] ?? 0) + 1;
+      most = Math.max(most, of[bin]);
+    }
   };
   for (const flight of flights) {
     const { source, target, sent_us } = sent(flight);

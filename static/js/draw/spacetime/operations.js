@@ -16,7 +16,7 @@
 import { isolated, say } from "../../lib/words.js";
 import { outcomeOf, valuesOf } from "../../model/descriptions.js";
 import { countUntil } from "../../model/timeline.js";
-import { fit, mark, Marks, px } from "../svg.js";
+import { fit, Marks, mark, px } from "../svg.js";
 import { start } from "./faults.js";
 import { ROW } from "./layout.js";
 
@@ -62,7 +62,8 @@ export class Boxes {
     this.rows.set(state.client, rows);
     let row = rows.findIndex((boxes) => endOf(/** @type {Box} */ (boxes.at(-1)).versions) <= state.invoked_us);
     if (row < 0) row = Math.min(rows.length, ROWS_MAX - 1);
-    (rows[row] ??= []).push({ id, versions, from_us: state.invoked_us, row });
+    rows[row] ??= [];
+    rows[row].push({ id, versions, from_us: state.invoked_us, row });
     this.clients.set(id, state.client);
   }
 

@@ -15,8 +15,8 @@ import { show } from "../../lib/templates.js";
 import { milliseconds, say } from "../../lib/words.js";
 import { staleText } from "../../model/descriptions.js";
 import { talliesOf } from "../../model/statistics.js";
-import { titlesOf } from "./comparison_titles.js";
 import { nameOf, settingField, valueText } from "../settings/setting_fields.js";
+import { titlesOf } from "./comparison_titles.js";
 
 /** @type {Record<string, string>} */
 const SIGNS = { ok: "✓", violated: "✗", unknown: "?" };
@@ -141,7 +141,7 @@ export class ComparisonDialog {
 
   /** @param {string} name */
   current(name) {
-    return /** @type {Record<string, any>} */ (this.app.view?.scene.cluster ?? {})[name];
+    return /** @type {Record<string, any> | undefined} */ (this.app.view?.scene.cluster)?.[name];
   }
 
   draw() {
@@ -167,7 +167,9 @@ export class ComparisonDialog {
       this.draw();
       byId("compare-more", HTMLButtonElement).focus();
     };
-    const onChange = (/** @type {any} */ value) => void (chosen.value = value);
+    const onChange = (/** @type {any} */ value) => {
+      chosen.value = value;
+    };
     const fields = boot.settings
       .filter(({ name }) => name === chosen.name)
       .map((setting) => settingField(setting, boot, chosen.value, { label: nameOf(setting.name), onChange }));

@@ -132,7 +132,7 @@ export class Narration {
 
   /** @param {KeyboardEvent} event */
   press(event) {
-    const place = this.shown.findIndex((line) => line === this.current);
+    const place = this.current ? this.shown.indexOf(this.current) : -1;
     const next = { ArrowUp: place - 1, ArrowDown: place + 1, Home: 0, End: this.shown.length - 1 }[event.key];
     if (next === undefined) return;
     event.preventDefault();

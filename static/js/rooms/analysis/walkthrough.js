@@ -48,7 +48,8 @@ export class WalkthroughPlayer {
    */
   async load(walkthrough, ending = nothing) {
     this.stop();
-    const loading = (this.loading = history("history", { method: "POST", body: walkthrough.packed }).catch(() => null));
+    const loading = history("history", { method: "POST", body: walkthrough.packed }).catch(() => null);
+    this.loading = loading;
     const [found] = await Promise.all([loading, this.styled]);
     if (this.loading !== loading) return;
     if (!found) return show(html`<p class="caption" role="alert">${say("walkthrough.failed")}</p>`, this.root);

@@ -84,7 +84,7 @@ function message(card, view, thing) {
   const { type, operation, source, target, fate, due_us, bytes } = state;
   const versions = timeline.versions("message", thing.id);
   // When a held message is released, its `sent_us` moves forward. So take the time from the first version.
-  const { sent_us } = versions[0]?.fields;
+  const { sent_us } = versions[0].fields;
   const changed_us = timeline.changedAt("message", thing.id, at_us);
   const at = (/** @type {number} */ us) => say("inspector.at", { ms: milliseconds(us) });
   return {
@@ -339,7 +339,7 @@ function traffic({ timeline, at_us }, id) {
   const bytes = { sent: 0, received: 0 };
   for (const { versions, from_us, until_us } of timeline.flights) {
     if (from_us > at_us) break;
-    const { type, source, target, bytes: size } = versions[0]?.fields;
+    const { type, source, target, bytes: size } = versions[0].fields;
     const isReceived = target === id && until_us <= at_us && versions.at(-1)?.fields?.fate === "delivered";
     if (source !== id && !isReceived) continue;
     const way = source === id ? "sent" : "received";

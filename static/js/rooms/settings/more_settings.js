@@ -69,7 +69,7 @@ export class MoreSettings {
   row(setting, cluster, before) {
     const { app, requested } = this;
     const { name } = setting;
-    const current = valueOf(cluster, name);
+    const current = currentValue(cluster, name);
     const isIntroduced = app.introduced?.has(`settings:${name}`) ?? true;
     const reset = (/** @type {{ currentTarget: HTMLElement }} */ { currentTarget: button }) => {
       const field = /** @type {HTMLInputElement} */ (byId(`setting-${name}`, HTMLElement));
@@ -97,7 +97,7 @@ export class MoreSettings {
     const isValid = field.checkValidity();
     if (!isValid) toast(`${say(`setting.${name}`)}: ${field.validationMessage}`);
     const isDone = isValid && (await this.send(name, value));
-    if (!isDone && app.view) write(field, setting, valueOf(app.view.scene.cluster, name));
+    if (!isDone && app.view) write(field, setting, currentValue(app.view.scene.cluster, name));
     app.redraw();
   }
 
@@ -126,7 +126,7 @@ function applies(name, { strategy, sloppy }) {
 }
 
 /** @param {ClusterState} cluster @param {string} name */
-function valueOf(cluster, name) {
+function currentValue(cluster, name) {
   return /** @type {Record<string, any>} */ (cluster)[name];
 }
 

@@ -233,7 +233,7 @@ export class SpaceTime {
     const { flight: message, op } = found.dataset;
     const flight = timeline.flights[timeline.flightOf.get(message ?? "") ?? -1];
     if (flight) {
-      const { source, target, sent_us } = flight.versions[0]?.fields;
+      const { source, target, sent_us } = flight.versions[0].fields;
       return [
         side,
         isTaken(flight)
