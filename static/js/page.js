@@ -28,6 +28,7 @@ export function openPage(boot, where, onRoom) {
       playhead.take(frame);
       app.run.take(frame);
       app.wake();
+      if (!isUp) app.redraw();
       showLink(frame.pace.running ? "live" : "paused");
       if (frame.whole) enable(true);
     },
@@ -55,6 +56,7 @@ export function openPage(boot, where, onRoom) {
     onLost() {
       showLink("lost");
       enable(false);
+      app.redraw();
     },
   });
   const { classroom } = where;

@@ -10,7 +10,7 @@ from playwright.sync_api import Locator, Page, expect
 
 from tests.support.browser.axe import SIZES, check_fits
 from tests.support.browser.pages import DESKTOP, Open, settled
-from tests.support.browser.runs import Write, link
+from tests.support.browser.runs import Crash, Write, link
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -108,7 +108,7 @@ def test_the_context_menu_and_the_card_with_the_mouse(server: Server, open_page:
     page.locator("#caption").click()
     expect(menu).to_be_hidden()
     node(page, "n1").click()
-    # A click on a disabled button must not hide its explanation, because that would move the page.
+    # A click on a disabled button doesn't hide its explanation.
     page.locator("#inspector [data-action=gossip]").hover()
     expect(page.locator("#inspector .why-not")).to_have_text("n1 is down. Restart it first.")
     page.mouse.down()
@@ -151,3 +151,20 @@ def test_the_cards_and_the_menu_fit_and_are_accessible(
     page.keyboard.press("m")
     for edge in ("crash", "remove"):
         expect(page.locator(f"#thing-menu [data-action={edge}]")).to_be_in_viewport(ratio=0.5)
+
+
+def test_explaining_a_disabled_button_moves_nothing(server: Server, open_page: Open) -> None:
+    page = open_page(link(server, (0.0, Crash("n1")), until_ms=5))
+    node(page, "n1").click()
+    page.locator("#inspector summary", has_text="More actions").click()
+    disabled = page.locator("#inspector [data-action][aria-disabled]")
+    expect(disabled.nth(1)).to_be_visible()
+    layout = """panel => [panel.scrollHeight, ...[...panel.querySelectorAll("button")].map(
+      (button) => Math.round(button.getBoundingClientRect().top - panel.getBoundingClientRect().top + panel.scrollTop)
+    )]"""
+    settled(page)
+    before = page.locator(".panel").evaluate(layout)
+    for button in disabled.all():
+        button.hover()
+        expect(page.locator("#inspector .why-not")).to_have_text(button.get_attribute("aria-description"))
+        assert page.locator(".panel").evaluate(layout) == before

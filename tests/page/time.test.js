@@ -163,3 +163,12 @@ async function now() {
   await until(() => app.drawn.changes >= 0 && app.due.size === 0 && app.view.at_us === app.playhead.now());
   return app.playhead.now();
 }
+
+test("the time bar doesn't say Live while the connection is lost", async () => {
+  const page = await openPage("sandbox");
+  await page.command({ type: "pause" });
+  await page.says("#where", /^Live$/);
+  page.app.connection.socket.io.engine.close();
+  await page.says("#where", /^Offline$/);
+  await page.says("#where", /^Live$/);
+});

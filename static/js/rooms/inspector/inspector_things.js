@@ -159,14 +159,20 @@ function actions(card, view, thing, settings = nothing) {
     </div>`;
   };
   /**
-   * Explain a disabled button while the pointer is on it, or while it has the keyboard focus. A clicked button isn't
-   * enough: its explanation would disappear during the next click, and move the page under the pointer.
+   * Explain a disabled button while the pointer is on it, or while it has the keyboard focus. The text floats below
+   * the button. If it took up space, it would push the button away from the pointer.
    */
   const explain = (/** @type {Event} */ { type, target, currentTarget }) => {
     if (type.startsWith("focus") && /** @type {Element} */ (currentTarget).matches(":hover")) return;
     const at =
       type === "pointerover" ? /** @type {Element} */ (target) : document.activeElement?.closest(":focus-visible");
-    const explained = /** @type {HTMLElement | null} */ (at?.closest("[aria-disabled]"))?.dataset.action;
+    const disabled = /** @type {HTMLElement | null} */ (at?.closest("[aria-disabled]"));
+    if (disabled)
+      /** @type {HTMLElement} */ (currentTarget).style.setProperty(
+        "--button-bottom",
+        `${disabled.offsetTop + disabled.offsetHeight}px`,
+      );
+    const explained = disabled?.dataset.action;
     if (explained === input.explained) return;
     input.explained = explained;
     card.redraw();

@@ -113,10 +113,11 @@ export class TimeControls {
     const bar = this.where.closest(".time");
     bar?.toggleAttribute("data-looks", looks);
     bar?.toggleAttribute("data-stands", looks && !isMoving);
-    const where = isLive ? "live" : "past";
+    const present = document.documentElement.dataset.line === "down" ? "offline" : "live";
+    const where = isLive ? present : "past";
     if (this.where.dataset.where === where) return;
     this.where.dataset.where = where;
-    const text = say(isLive ? "time.live" : "time.past");
+    const text = say({ live: "time.live", offline: "time.offline", past: "time.past" }[where]);
     tell(this.where, text);
     this.where.setAttribute("aria-label", isLive ? text : `${text}: ${say("time.back_to_live")}`);
     this.where.title = isLive ? "" : say("time.back_to_live");
