@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from engine import Refused
 from webapp.cli.table import aligned
-from webapp.i18n.catalog import sentence
+from webapp.i18n.catalog import explain
 
 
 @contextmanager
@@ -17,8 +17,7 @@ def explained() -> Iterator[None]:
     try:
         yield
     except Refused as refused:
-        field = f"{refused.field}: " if refused.field else ""
-        refused.args = (field + sentence(f"refused.{refused.code}", refused.facts),)
+        refused.args = (explain(refused),)
         raise
 
 

@@ -9,7 +9,7 @@ from engine.outcomes import OUTCOMES
 from tests.support import ROOT
 from tests.support.catalog import facts
 from webapp.cli import codegen
-from webapp.i18n.catalog import catalogue
+from webapp.i18n.catalog import ENGLISH
 from webapp.server.errors import ALL_REFUSALS
 
 JS = ROOT / "static" / "js"
@@ -159,7 +159,7 @@ def test_generated_files_are_up_to_date() -> None:
 
 
 def test_every_code_has_a_message_that_uses_only_its_facts() -> None:
-    words = catalogue()
+    words = ENGLISH.words
     assert {f"refused.{code}" for code in ALL_REFUSALS} == {key for key in words if key.startswith("refused.")}
     for code, known in NOTES.items():
         for key in (f"note.{code}", f"note.{code}.zero"):
@@ -172,7 +172,7 @@ def test_every_code_has_a_message_that_uses_only_its_facts() -> None:
 
 
 def test_the_catalog_has_exactly_the_messages_that_are_used() -> None:
-    words = catalogue()
+    words = ENGLISH.words
     scripts = "\n".join(path.read_text() for path in SCRIPTS)
     templates = "\n".join(path.read_text() for path in (ROOT / "templates").rglob("*.html"))
     python = "\n".join(path.read_text() for path in PYTHON)

@@ -3,14 +3,12 @@
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
-from datetime import UTC, datetime
 
 import click
-import msgspec
 
 from webapp.accounts.accounts import INVITED_DAYS, RESET_DAYS, send_out
 from webapp.cli.console import fail
-from webapp.cli.stores import Stores, open_stores
+from webapp.cli.stores import Stores, format_time, json_option, open_stores, print_list, yes_option
 from webapp.i18n.text_validation import likeness
 from webapp.settings import ServerSettings
 from webapp.store.account_store import AccountRow
@@ -24,8 +22,8 @@ def accounts() -> None:
 
 
 @accounts.command("list")
-@click.option("--json", "as_json", is_flag=True, help="Print a JSON array.")
-def list_(as_json: bool) -> None:
+@json_option
+def list_accounts(as_json: bool) -> None:
     """List all accounts, with their number of classes."""
     with open_stores() as stores:
         found = stores.accounts.all_accounts()
@@ -33,18 +31,14 @@ def list_(as_json: bool) -> None:
         {
             "name": row.name,
             "signs_in": "password" if row.password is not None else row.issuer,
-            "made": datetime.fromtimestamp(row.created_ms / 1000, UTC).strftime("%Y-%m-%d"),
+            "made": format_time(row.created_ms)[:10],
             "classes": classes,
             "closed": row.deactivated,
         }
         for row, classes in found
     ]
-    if as_json:
-        click.echo(msgspec.json.encode(facts))
-        return
-    for line in facts:
-        closed = "  deactivated" if line["closed"] else ""
-        click.echo(f"{line['made']}  {line['classes']:>4} classes  {line['signs_in']}  {line['name']}{closed}")
+    line = "{made}  {classes:>4} classes  {signs_in}  {name}"
+    print_list(facts, as_json, lambda one: line.format_map(one) + ("  deactivated" if one["closed"] else ""))
 
 
 @accounts.command()
@@ -86,10 +80,10 @@ def reopen(name: str) -> None:
         click.echo(f"Reactivated the account {row.name}.")
 
 
-@accounts.command()
+@accounts.command("delete")
 @click.argument("name")
-@click.option("--yes", is_flag=True, help="Don't ask for confirmation.")
-def delete(name: str, yes: bool) -> None:
+@yes_option
+def delete_account(name: str, yes: bool) -> None:
     """Permanently delete an account. Its classes stay, and their access links still work."""
     with _account(name) as (stores, row):
         if not yes:

@@ -17,7 +17,7 @@ from webapp.cli.table import aligned, covered, error_sentence, note_sentence, ro
 from webapp.histories import Found, parse_value
 from webapp.histories.files import read_file
 from webapp.histories.verdicts import judge, witness_of, witnesses_of
-from webapp.i18n.catalog import sentence
+from webapp.i18n.catalog import explain, sentence
 
 STDIN = "-"
 
@@ -73,7 +73,7 @@ def check(files: tuple[str, ...], initial: str, as_json: bool, exit_code: bool) 
                     elif _print_verdict(history, as_json) != "ok" and exit_code:
                         status = max(status, 1)
             except Refused as refused:
-                status = _complain(f"{file}: {sentence(f'refused.{refused.code}', refused.facts)}")
+                status = _complain(f"{file}: {explain(refused, with_field=False)}")
     sys.exit(status)
 
 

@@ -4,10 +4,9 @@ import os
 import sys
 import time
 from collections.abc import Iterable, Iterator
-from typing import Any, NoReturn, TypeVar
+from typing import NoReturn, TypeVar
 
 import click
-import msgspec
 
 from webapp.settings import ServerSettings, SettingError, read_settings
 
@@ -36,15 +35,6 @@ def settings_or_fail(**options: str | int | None) -> ServerSettings:
         return read_settings(os.environ | {name: str(value) for name, value in options.items() if value is not None})
     except SettingError as error:
         fail(str(error))
-
-
-def print_facts(facts: dict[str, Any], as_json: bool) -> None:
-    """Print facts as one JSON object, or as one line each."""
-    if as_json:
-        click.echo(msgspec.json.encode(facts))
-        return
-    for name, value in facts.items():
-        click.echo(f"{name:12}  {'' if value is None else value}")
 
 
 class Progress:

@@ -9,19 +9,18 @@ import msgspec
 from msgspec import structs
 
 from engine import Refused
-from engine.changes import NoteState, OperationState
 from engine.checks.guarantees import GUARANTEES, NEEDS, Guarantee, missing, rules_for
 from engine.cluster.configuration import first_settings
 from engine.commands import Read, Write
-from engine.counterexamples import FAULT_KINDS, Counterexample, SearchResult, SearchSpace, search
+from engine.counterexamples import FAULT_KINDS, SearchResult, SearchSpace, search
 from engine.counterexamples.deepening import FAULTS_DEFAULT, RUNS_DEFAULT
 from engine.counterexamples.space import FaultKind, Program
 from engine.settings import NODES_MAX
 from engine.simulation import SEED_MAX
 from webapp.cli.console import Progress, fail, settings_or_fail
-from webapp.cli.run import parse_settings
-from webapp.cli.table import aligned, run_rows, violation_sentence
-from webapp.i18n.catalog import counted, narrate, sentence
+from webapp.cli.run import print_run, settings_from
+from webapp.cli.table import violation_sentence
+from webapp.i18n.catalog import counted, explain
 from webapp.rooms import replay
 from webapp.rooms.link_codec import pack
 from webapp.rooms.scenarios import log_of
@@ -90,7 +89,7 @@ def find(
       quorumscope find --set versions=clock --guarantee no_lost_writes
       quorumscope find --fault loss --fault wipe
     """
-    configure = parse_settings((*settings, *(f"{name}={size}" for name, size in quorums.items() if size)))
+    configure = settings_from((*settings, *(f"{name}={size}" for name, size in quorums.items() if size)))
     space = SearchSpace(
         nodes=nodes or configure.n or 3,
         settings=configure,
@@ -106,7 +105,8 @@ def find(
     if as_json:
         click.echo(msgspec.json.encode(structs.asdict(result) | {"link": link}))
     elif found:
-        _print_run(found)
+        print_run(replay.stream(*log_of(found.scenario, found.seed)))
+        click.echo(f"\n{violation_sentence(found.verdict)}\n")
         _print_search(space, result)
         click.echo(f"\nTo watch it, start `quorumscope serve` and open this link:\n{link}")
     else:
@@ -137,19 +137,7 @@ def _search(space: SearchSpace, faults_max: int, runs_max: int) -> SearchResult:
             results = progress.over(search(space, faults_max, runs_max))
             return next(result for result in results if result.status != "searching")
     except Refused as refused:
-        field = f"{refused.field}: " if refused.field else ""
-        fail(field + sentence(f"refused.{refused.code}", refused.facts))
-
-
-def _print_run(found: Counterexample) -> None:
-    operations: dict[str, OperationState] = {}
-    for change in replay.stream(*log_of(found.scenario, found.seed)):
-        if isinstance(change.fields, NoteState):
-            click.echo(f"{change.at_us / 1000:12.3f} ms  {narrate(change.fields.code, change.fields.facts)}")
-        elif isinstance(change.fields, OperationState):
-            operations[change.id] = change.fields
-    reason = violation_sentence(found.verdict)
-    click.echo("\n".join(["", sentence("operations.title"), *aligned(run_rows(operations.values())), "", reason, ""]))
+        fail(explain(refused))
 
 
 def _print_search(space: SearchSpace, result: SearchResult) -> None:

@@ -1,15 +1,14 @@
 """``quorumscope export`` and ``quorumscope rooms``: export, list, show, and delete rooms."""
 
 import sys
-import time
 from collections.abc import Iterable
-from typing import Any
 
 import click
 import msgspec
 
-from webapp.cli.console import fail, print_facts
-from webapp.cli.stores import format_time, open_stores
+from webapp.cli.accounts import _now_ms
+from webapp.cli.console import fail
+from webapp.cli.stores import Facts, format_time, json_option, open_stores, print_facts, print_list, yes_option
 from webapp.i18n.catalog import sentence
 from webapp.store.log_file import write_log
 from webapp.store.log_store import RoomInfo
@@ -18,7 +17,7 @@ from webapp.store.sql_logs import SqlLogStore
 DAY_MS = 24 * 3_600 * 1_000
 
 # How many rooms to delete in one transaction. A running server has to wait for it.
-AT_ONCE = 100
+ROOMS_PER_TRANSACTION = 100
 
 
 @click.command()
@@ -39,43 +38,39 @@ def rooms() -> None:
 
 
 @rooms.command("list")
-@click.option("--json", "as_json", is_flag=True, help="Print a JSON array.")
-def list_(as_json: bool) -> None:
+@json_option
+def list_rooms(as_json: bool) -> None:
     """List all rooms and recordings. The oldest come first.
 
     Each line has the ID, the last use, the number of log entries, the scenario, and the kind.
     """
+    line = "{id}  {used}  {entries:>6}  {scenario}, {kind}"
     with open_stores() as stores:
-        found = map(_facts, stores.rooms.all_rooms())
-        if as_json:
-            click.echo(msgspec.json.encode(list(found)))
-            return
-        for facts in found:
-            about = [facts["scenario"], facts["kind"], *(["in memory"] if facts["in_memory"] else [])]
-            click.echo(f"{facts['id']}  {facts['used']}  {facts['entries']:>6}  {', '.join(about)}")
+        found = map(_room_facts, stores.rooms.all_rooms())
+        print_list(found, as_json, lambda one: line.format_map(one) + (", in memory" if one["in_memory"] else ""))
 
 
-@rooms.command()
+@rooms.command("show")
 @click.argument("room")
-@click.option("--json", "as_json", is_flag=True, help="Print a JSON object.")
-def show(room: str, as_json: bool) -> None:
+@json_option
+def show_room(room: str, as_json: bool) -> None:
     """Show a room's details."""
     with open_stores() as stores:
-        [found] = _known(stores.rooms, [room])
-    print_facts(_facts(found), as_json)
+        [found] = _room_infos(stores.rooms, [room])
+    print_facts(_room_facts(found), as_json)
 
 
-@rooms.command()
+@rooms.command("delete")
 @click.argument("ids", metavar="ROOM...", nargs=-1, required=True)
-@click.option("--yes", is_flag=True, help="Don't ask for confirmation.")
-def delete(ids: tuple[str, ...], yes: bool) -> None:
+@yes_option
+def delete_rooms(ids: tuple[str, ...], yes: bool) -> None:
     """Permanently delete rooms and their logs. Anyone who has one open is notified. Branches of these rooms stay."""
     with open_stores() as stores:
-        found = _known(stores.rooms, ids)
+        found = _room_infos(stores.rooms, ids)
         if not yes:
             inside = sum(one.owner is not None for one in found)
             click.confirm(f"Rooms: {len(found)}, in memory: {inside}. Permanently delete them?", abort=True)
-        _delete(stores.rooms, [one.row.id for one in found])
+        _delete_in_batches(stores.rooms, [one.row.id for one in found])
     click.echo(f"Deleted rooms: {len(found)}")
 
 
@@ -85,7 +80,7 @@ def delete(ids: tuple[str, ...], yes: bool) -> None:
     type=click.IntRange(1, 36_500),
     help="Delete what hasn't been used for this many days, whatever the settings say.",
 )
-@click.option("--yes", is_flag=True, help="Don't ask for confirmation.")
+@yes_option
 def sweep(days: int | None, yes: bool) -> None:
     """Delete expired rooms and recordings.
 
@@ -96,7 +91,7 @@ def sweep(days: int | None, yes: bool) -> None:
         rooms_days, runs_days = days or stores.settings.keep_rooms_days, days or stores.settings.keep_runs_days
         if not (rooms_days or runs_days):
             fail("QUORUMSCOPE_KEEP_ROOMS and QUORUMSCOPE_KEEP_RUNS are 0, so nothing expires. Set them, or use --days.")
-        now_ms = time.time_ns() // 1_000_000
+        now_ms = _now_ms()
         due = [
             room
             for kept, is_recording in ((rooms_days, False), (runs_days, True))
@@ -105,16 +100,16 @@ def sweep(days: int | None, yes: bool) -> None:
         ]
         if due and not yes:
             click.confirm(f"Rooms and recordings: {len(due)}. Permanently delete them?", abort=True)
-        _delete(stores.rooms, due)
+        _delete_in_batches(stores.rooms, due)
     click.echo(f"Deleted rooms and recordings: {len(due)}")
 
 
-def _delete(store: SqlLogStore, ids: list[str]) -> None:
-    for start in range(0, len(ids), AT_ONCE):
-        store.delete_rooms(ids[start : start + AT_ONCE])
+def _delete_in_batches(store: SqlLogStore, ids: list[str]) -> None:
+    for start in range(0, len(ids), ROOMS_PER_TRANSACTION):
+        store.delete_rooms(ids[start : start + ROOMS_PER_TRANSACTION])
 
 
-def _known(store: SqlLogStore, ids: Iterable[str]) -> list[RoomInfo]:
+def _room_infos(store: SqlLogStore, ids: Iterable[str]) -> list[RoomInfo]:
     """Return these rooms. If one doesn't exist, exit before anything is changed."""
     wanted = dict.fromkeys(ids)
     found = {one.row.id: one for one in store.all_rooms() if one.row.id in wanted}
@@ -124,7 +119,7 @@ def _known(store: SqlLogStore, ids: Iterable[str]) -> list[RoomInfo]:
     return list(found.values())
 
 
-def _facts(one: RoomInfo) -> dict[str, Any]:
+def _room_facts(one: RoomInfo) -> Facts:
     row = one.row
     kind = "shared run" if row.is_recording else "room" if row.class_id is None else "room of a class"
     return {

@@ -5,7 +5,6 @@ import sys
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any
 
 import click
 import msgspec
@@ -14,37 +13,25 @@ from engine import SCENARIOS
 from engine.changes import Change, GoalState, MeasureState, NoteState, OperationState, StaleReadState, VerdictState
 from engine.checks import from_changes
 from engine.commands import Configure
-from engine.outcomes import Refused, invalid
+from engine.outcomes import Refused
 from engine.simulation import SEED_MAX
 from webapp.cli.console import Progress, fail
 from webapp.cli.table import aligned, run_rows
 from webapp.histories.files import facts_of_stop
-from webapp.i18n.catalog import narrate, sentence
+from webapp.histories.jepsen import write_edn
+from webapp.histories.shiviz import write_shiviz
+from webapp.i18n.catalog import explain, narrate, sentence
 from webapp.rooms import replay
+from webapp.rooms.figure_options import parse_settings
 from webapp.rooms.run import Run
 from webapp.rooms.scenarios import row_of
 from webapp.store.log_file import LogFileError, read_log
 from webapp.store.log_store import Entry, RoomRow
 
 
-class Milliseconds(click.FloatRange):
-    """A time in milliseconds. NaN isn't less than any limit, so click alone would accept it."""
-
-    def __init__(self) -> None:
-        super().__init__(0, 1e9)
-
-    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> float:
-        found: float = super().convert(value, param, ctx)
-        if math.isnan(found):
-            self.fail(f"{value!r} isn't a number.", param, ctx)
-        return found
-
-
 @click.command()
 @click.argument("what", metavar="SCENARIO|LOG")
-@click.option(
-    "--until", "until_ms", metavar="MS", type=Milliseconds(), help="Stop at this virtual time, in milliseconds."
-)
+@click.option("--until", metavar="MS", type=click.FloatRange(0, 1e9), help="Stop at this virtual time, in ms.")
 @click.option("--seed", type=click.IntRange(0, SEED_MAX), help="The random seed of a scenario. [default: 1]")
 @click.option("--set", "settings", metavar="NAME=VALUE", multiple=True, help="Change a setting, such as w=1.")
 @click.option("--digest", is_flag=True, help="Print only the run's digest.")
@@ -53,7 +40,7 @@ class Milliseconds(click.FloatRange):
 @click.option("--shiviz", "export", flag_value="shiviz", help="Print all messages for ShiViz.")
 def run(
     what: str,
-    until_ms: float | None,
+    until: float | None,
     seed: int | None,
     settings: tuple[str, ...],
     digest: bool,
@@ -77,27 +64,34 @@ def run(
       quorumscope run sleeping-node --edn | quorumscope check -
     """
     row, entries = _source(what, seed)
-    until_us = None if until_ms is None else round(until_ms * 1000)
-    with replaying(what, row, parse_settings(settings)) as played, Progress("Running", len(entries)) as progress:
+    if until is not None and math.isnan(until):
+        fail("--until must be a number.")  # NaN isn't outside of any range, so click accepts it.
+    until_us = None if until is None else round(until * 1000)
+    with replaying(what, row, settings_from(settings)) as played, Progress("Running", len(entries)) as progress:
         watched = progress.over(entries)
+        changes = replay.stream(row, watched, until_us, played)
         if digest:
             click.echo(replay.replay(row, watched, until_us=until_us, run=played).digest())
-            return
-        changes = replay.stream(row, watched, until_us, played)
-        if export:
-            _export(export, changes)
-            return
-        operations: dict[str, OperationState] = {}
-        for change in changes:
-            if isinstance(change.fields, VerdictState | StaleReadState | GoalState | MeasureState):
-                continue  # not part of the run; the digest doesn't include them either
-            if as_json:
-                sys.stdout.buffer.write(msgspec.json.encode(change) + b"\n")
-            elif isinstance(change.fields, NoteState):
-                text = narrate(change.fields.code, change.fields.facts)
-                click.echo(f"{change.at_us / 1000:12.3f} ms  {text}")
-            elif isinstance(change.fields, OperationState):
-                operations[change.id] = change.fields
+        elif export:
+            for line in write_edn(from_changes(changes)) if export == "edn" else write_shiviz(changes):
+                click.echo(line)
+        elif as_json:
+            for change in changes:
+                # These aren't part of the run. The digest doesn't include them either.
+                if not isinstance(change.fields, VerdictState | StaleReadState | GoalState | MeasureState):
+                    sys.stdout.buffer.write(msgspec.json.encode(change) + b"\n")
+        else:
+            print_run(changes)
+
+
+def print_run(changes: Iterable[Change]) -> None:
+    """Print the narration of a run, and then the table of its operations."""
+    operations: dict[str, OperationState] = {}
+    for change in changes:
+        if isinstance(change.fields, NoteState):
+            click.echo(f"{change.at_us / 1000:12.3f} ms  {narrate(change.fields.code, change.fields.facts)}")
+        elif isinstance(change.fields, OperationState):
+            operations[change.id] = change.fields
     if operations:
         click.echo("\n".join(["", sentence("operations.title"), *aligned(run_rows(operations.values()))]))
 
@@ -112,21 +106,11 @@ def replaying(file: str, row: RoomRow, settings: Configure | None = None) -> Ite
         run = Run(row, settings)
         yield run
     except Refused as refused:
-        field = f"{refused.field}: " if refused.field else ""
-        fail(f"{file}: {field}{sentence(f'refused.{refused.code}', refused.facts)}")
+        fail(f"{file}: {explain(refused)}")
     except msgspec.ValidationError as error:
         fail(f"{file}: the log has an unknown command: {error}")
     if run.stopped:
         click.echo(f"{file}: {sentence('older.stopped', facts_of_stop(run.stopped))}", err=True)
-
-
-def _export(form: str, changes: Iterable[Change]) -> None:
-    # Imported here because most runs don't need them.
-    from webapp.histories.jepsen import write_edn
-    from webapp.histories.shiviz import write_shiviz
-
-    for line in write_edn(from_changes(changes)) if form == "edn" else write_shiviz(changes):
-        click.echo(line)
 
 
 def _source(what: str, seed: int | None) -> tuple[RoomRow, list[Entry]]:
@@ -143,21 +127,12 @@ def _source(what: str, seed: int | None) -> tuple[RoomRow, list[Entry]]:
         fail(str(error))
 
 
-def parse_settings(settings: tuple[str, ...]) -> Configure:
-    """Return the settings from ``--set``."""
-    asked: dict[str, str | int | bool] = {"type": "configure"}
-    for setting in settings:
-        name, equals, value = setting.partition("=")
-        if not equals or name not in Configure.__struct_fields__:
-            fail(f"--set {setting!r} is not NAME=VALUE; the names are {', '.join(Configure.__struct_fields__)}")
-        words: dict[str, bool] = {"true": True, "on": True, "false": False, "off": False}
-        is_switch = name in ("sloppy", "follower_reads")
-        asked[name] = words.get(value, value) if is_switch else int(value) if value.lstrip("-").isdigit() else value
+def settings_from(options: Iterable[str]) -> Configure:
+    """Return the settings from ``--set``. If one is invalid, exit with an error message."""
     try:
-        return msgspec.convert(asked, Configure)
-    except msgspec.ValidationError as error:
-        refused = invalid(error)
-        fail(f"--set {refused.field}: {sentence('refused.invalid', refused.facts)}")
+        return parse_settings(options)
+    except Refused as refused:
+        fail(explain(refused).replace("settings.", "--set ", 1).replace("settings: ", "--set: ", 1))
 
 
 @click.command()

@@ -10,7 +10,7 @@ from engine.outcomes import Refused
 from engine.pbs import Staleness
 from engine.pbs import staleness as measure
 from webapp.cli.console import Progress, fail
-from webapp.i18n.catalog import sentence
+from webapp.i18n.catalog import explain
 
 
 @click.command()
@@ -53,19 +53,12 @@ def staleness(profile: str, n: int, r: int, w: int, trials: int, at: str, seed: 
             found = measure(profile, n=n, r=r, w=w, trials=trials, seed=seed, at_ms=times, progress=progress.advance)
     except Refused as refused:
         option = {"at_ms": "--at", "n": "-n", "r": "-r", "w": "-w"}.get(refused.field or "", f"--{refused.field}")
-        fail(f"{option}: {sentence(f'refused.{refused.code}', refused.facts)}")
+        fail(f"{option}: {explain(refused, with_field=False)}")
     # As given: "10.0" stays "10.0".
     shares = {text: found.consistent_at[str(time)] for text, time in zip(texts, times, strict=True)}
     if as_json:
-        told = {
-            "consistent_at": shares,
-            "t_visibility_ms": found.t_visibility_ms,
-            "read_ms": found.read_ms,
-            "write_ms": found.write_ms,
-            "k_staleness": found.k_staleness,
-            "trials": found.trials,
-        }
-        click.echo(msgspec.json.encode(told))
+        fields = ("t_visibility_ms", "read_ms", "write_ms", "k_staleness", "trials")
+        click.echo(msgspec.json.encode({"consistent_at": shares} | {name: getattr(found, name) for name in fields}))
     else:
         _tell(found, shares, f"{profile}, n = {n}, r = {r}, w = {w}, {trials:,} trials")
 

@@ -1,10 +1,13 @@
 """Open a site's data for a command. The server may be running."""
 
 import os
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing, contextmanager
 from datetime import UTC, datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple, TypeAlias
+
+import click
+import msgspec
 
 from webapp.cli.console import fail, settings_or_fail
 from webapp.settings import ServerSettings, settings_file
@@ -14,6 +17,11 @@ from webapp.store.migrations import NoDatabase
 from webapp.store.opening import open_database
 from webapp.store.sql_classes import SqlClassStore
 from webapp.store.sql_logs import SqlLogStore
+
+Facts: TypeAlias = dict[str, Any]
+
+json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+yes_option = click.option("--yes", is_flag=True, help="Don't ask for confirmation.")
 
 
 class Stores(NamedTuple):
@@ -41,6 +49,21 @@ def open_stores() -> Iterator[Stores]:
         )
     except StoreFailed as error:
         fail(f"cannot use the database: {error}")
+
+
+def print_facts(facts: Facts, as_json: bool) -> None:
+    """Print facts as one JSON object, or as one line each."""
+    if as_json:
+        click.echo(msgspec.json.encode(facts))
+        return
+    for name, value in facts.items():
+        click.echo(f"{name:12}  {'' if value is None else value}")
+
+
+def print_list(items: Iterable[Facts], as_json: bool, line: Callable[[Facts], str]) -> None:
+    """Print the facts about several things as one JSON array, or as one line each."""
+    for text in [msgspec.json.encode(list(items))] if as_json else map(line, items):
+        click.echo(text)
 
 
 def format_time(ms: int) -> str:

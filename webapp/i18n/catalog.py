@@ -1,17 +1,17 @@
 """The word catalog: sentences by code. All other code uses only codes and facts.
 
 The English sentences are in static/words/en, and webapp.i18n adds other languages. In the browser,
-static/js/words.js does the same as this module.
+static/js/lib/words.js does the same as this module.
 """
 
 from collections.abc import Callable, Mapping
-from functools import cache
 from pathlib import Path
 from typing import Literal
 
 import msgspec
 from msgspec import Struct
 
+from engine.outcomes import Refused
 from webapp.paths import STATIC
 
 Facts = Mapping[str, str | int]
@@ -19,15 +19,11 @@ Facts = Mapping[str, str | int]
 # The name of both the URL parameter and the cookie that choose a language.
 LANG = "lang"
 
-
-@cache
-def catalogue() -> dict[str, str]:
-    """Return the English sentences by code, with placeholders like ``{name}``. Raises ValueError for duplicates."""
-    return merged(STATIC / "words" / "en")
+ENGLISH_FILES = STATIC / "words" / "en"
 
 
 def merged(folder: Path) -> dict[str, str]:
-    """Return the sentences from all JSON files in a folder. Raises ValueError for duplicate codes."""
+    """Return the sentences by code from all JSON files in a folder. Raises ValueError for duplicate codes."""
     words: dict[str, str] = {}
     for file in sorted(folder.glob("*.json")):
         more = msgspec.json.decode(file.read_bytes(), type=dict[str, str])
@@ -43,7 +39,7 @@ class Language(Struct, frozen=True):
     Attributes:
         code: The language tag, such as pt-BR.
         name: The language's own name for itself.
-        words: The sentences by code. A sentence with a count has more forms, such as ``code.few``.
+        words: The sentences by code, with placeholders like ``{name}``. Some have plural forms, such as ``code.few``.
         category: Returns the plural category of a number (Unicode CLDR). For "other", the form is ``code`` itself.
         text: Translates texts without a code, by their context and the English text.
     """
@@ -65,7 +61,7 @@ ENGLISH = Language(
     "en",
     "English",
     "ltr",
-    catalogue(),
+    merged(ENGLISH_FILES),
     category=lambda count: "one" if count == 1 else "other",
     text=lambda _context, english: english,
 )
@@ -80,6 +76,12 @@ def sentence(code: str, facts: Facts | None = None, language: Language = ENGLISH
     """Return the sentence for a code. Raises KeyError if the code or one of its facts is missing."""
     facts = facts or {}
     return _formed(code, facts.get("count"), language).format_map(facts)
+
+
+def explain(refused: Refused, *, with_field: bool = True) -> str:
+    """Return the English sentence for a refusal, by default after the name of the wrong field."""
+    field = f"{refused.field}: " if with_field and refused.field else ""
+    return field + sentence(f"refused.{refused.code}", refused.facts)
 
 
 def narrate(code: str, facts: Facts, language: Language = ENGLISH) -> str:

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 import msgspec
 from msgspec import Struct
 
-from webapp.i18n.catalog import catalogue
+from webapp.i18n.catalog import ENGLISH
 from webapp.paths import STATIC
 
 
@@ -20,7 +20,7 @@ class SourceText(Struct, frozen=True):
 
 def sentences() -> Iterator[SourceText]:
     """Yield the sentences of the word catalog. Their context is their code, and those with a count have a plural."""
-    all_codes = catalogue()
+    all_codes = ENGLISH.words
     for file in sorted((STATIC / "words" / "en").glob("*.json")):
         where = f"static/words/en/{file.name}"
         words = msgspec.json.decode(file.read_bytes(), type=dict[str, str])

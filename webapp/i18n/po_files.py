@@ -12,7 +12,7 @@ from babel.messages.mofile import write_mo
 from babel.messages.pofile import PoFileError, read_po
 from msgspec import Struct
 
-from webapp.i18n.catalog import Language, catalogue, form_code
+from webapp.i18n.catalog import ENGLISH, Language, form_code
 from webapp.i18n.checks import BadTranslation, fault
 from webapp.i18n.messages import SourceText, sentences
 from webapp.settings import TRANSLATION
@@ -60,7 +60,7 @@ def read(path: Path, tag: str) -> Translation:
     except (OSError, ValueError, PoFileError) as error:
         raise BadTranslation(f"{path}: {error}") from None
     locale = _locale(tag)
-    words = dict(catalogue())
+    words = dict(ENGLISH.words)
     for message in sentences():
         _say(words, message, told, locale, is_told=(message.context, message.text) in known)
     language = Language(

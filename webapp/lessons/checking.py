@@ -13,7 +13,7 @@ from engine.goals import problems as pattern_problems
 from engine.outcomes import Refused
 from engine.settings import Settings
 from engine.units import Us
-from webapp.i18n.catalog import sentence
+from webapp.i18n.catalog import explain
 from webapp.lessons.experiment import CONTROLS, UNSURE, LessonStep
 from webapp.lessons.lesson import Lesson, shown
 from webapp.lessons.problems import Problem
@@ -66,14 +66,9 @@ def _refusals(lesson: Lesson) -> Found:
         _ = lesson.run
     except RefusedCue as error:
         where = f"$.steps[{error.step}].script[{error.cue}]"
-        yield where, f"the simulation refuses this: {_told(error.refused)}"
+        yield where, f"the simulation refuses this: {explain(error.refused)}"
     except Refused as refused:
-        yield "$.scenario", f"the scenario is invalid: {_told(refused)}"
-
-
-def _told(refused: Refused) -> str:
-    field = f"{refused.field}: " if refused.field else ""
-    return field + sentence(f"refused.{refused.code}", refused.facts)
+        yield "$.scenario", f"the scenario is invalid: {explain(refused)}"
 
 
 def _shape(lesson: Lesson) -> Found:
@@ -237,7 +232,7 @@ def _puzzle(lesson: Lesson) -> Found:
     try:
         solved = lesson.run_part(puzzle)
     except RefusedCue as error:
-        yield f"{path}.script[{error.cue}]", f"the simulation refuses this: {_told(error.refused)}"
+        yield f"{path}.script[{error.cue}]", f"the simulation refuses this: {explain(error.refused)}"
         return
     for number, goal in enumerate(step.tasks):
         if not _met(solved.results[-1].goals[goal.id]):
@@ -253,8 +248,7 @@ def _puzzle(lesson: Lesson) -> Found:
 def _near_misses(lesson: Lesson) -> Found:
     """Check that the example of each mistake gets the answer that was written for it."""
     for place, step in enumerate(lesson.experiment.steps):
-        part = lesson.experiment.puzzle if step.kind == "puzzle" else lesson.experiment.story
-        at = part.place(step.id)
+        part, at = lesson.experiment.part_of(step.id)
         later = [structs.replace(one, script=(), lasts_ms=0) for one in part.steps[at + 1 :]]
         for number, near in enumerate(step.near):
             path = f"$.steps[{place}].near[{number}].example"
@@ -263,7 +257,7 @@ def _near_misses(lesson: Lesson) -> Found:
             try:
                 run = lesson.run_part(structs.replace(part, steps=(*part.steps[:at], mistaken, *later)))
             except RefusedCue as error:
-                yield f"{path}[{error.cue}]", f"the simulation refuses this: {_told(error.refused)}"
+                yield f"{path}[{error.cue}]", f"the simulation refuses this: {explain(error.refused)}"
                 continue
             if (answer := _answers(step, run, begins_us(part, at))[-1]) != near.id:
                 yield path, f"in the end, the page answers this with {answer or 'nothing'}, not with {near.id}"

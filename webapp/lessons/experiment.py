@@ -161,6 +161,10 @@ class Experiment(_Part, frozen=True, kw_only=True):
                 return place
         raise Refused("unknown_step", "step")
 
+    def part_of(self, step: str) -> tuple["Experiment", int]:
+        """Return the puzzle or the story, whichever has a step, and its position there. Raises like ``place``."""
+        return (self.puzzle, 0) if step == self.steps[-1].id else (self.story, self.place(step))
+
     def awaited(self, place: int) -> str | None:
         """Return the goal that the run must meet before a step is shown, because the step tells the result."""
         before = self.steps[place - 1]

@@ -4,12 +4,14 @@ import re
 from functools import cached_property
 from pathlib import Path
 
-from engine import Scenario
+from msgspec import structs
+
+from engine import Scenario, Scripted
 from webapp.i18n.catalog import rounded
 from webapp.lessons.experiment import Experiment, read_experiment
 from webapp.lessons.problems import BrokenLesson, Problem
 from webapp.lessons.prose import Prose
-from webapp.lessons.script_run import ScriptRun, begins_us, opening, preparation, run_scripts
+from webapp.lessons.script_run import ScriptRun, begins_us, cue_us, preparation, run_scripts
 from webapp.rooms.room_start import RoomStart
 
 # The limit for slugs in the ``lesson`` event and in the browser's storage.
@@ -80,12 +82,23 @@ class Lesson:
     def opening(self, step: str, *, show: bool) -> RoomStart:
         """Return a room at the start of a step: all earlier ones have happened, or it's the puzzle's own cluster.
 
-        Raises Refused("unknown_step").
+        With ``show``, the step's own script then runs, too. Raises Refused("unknown_step").
         """
-        place, puzzle = self.experiment.place(step), self.experiment.puzzle
-        if place == len(self.experiment.steps) - 1:
-            return opening(self._scenario(puzzle), puzzle, 0, show=show)
-        return opening(self.scenario, self.experiment.story, place, show=show)
+        part, place = self.experiment.part_of(step)
+        bare = self._scenario(part)
+        script = tuple(
+            Scripted(cue_us(part, number, cue), cue.command)
+            for number, earlier in enumerate(part.steps[: place + 1 if show else place])
+            for cue in earlier.script
+        )
+        return RoomStart(
+            scenario=structs.replace(bare, script=bare.script + script),
+            seed=part.seed,
+            clock_us=begins_us(part, place),
+            speed=part.speed,
+            beside=part.scenario.beside,
+            is_paused=part.is_stopped(place) and not show,
+        )
 
 
 def number_and_slug(name: str) -> tuple[int, str]:

@@ -11,7 +11,7 @@ from typing import Any, TypeAlias
 
 from lxml import etree
 
-from webapp.i18n.catalog import catalogue
+from webapp.i18n.catalog import ENGLISH
 from webapp.lessons.problems import BrokenLesson, Problem
 
 # lxml has no type hints.
@@ -38,7 +38,7 @@ ATTRIBUTES = {
 }
 
 # The glossary terms that ``q-term`` can explain in place.
-TERMS = tuple(sorted(re.findall(r"^term\.(.+)\.word$", "\n".join(catalogue()), re.MULTILINE)))
+TERMS = tuple(sorted(re.findall(r"^term\.(.+)\.word$", "\n".join(ENGLISH.words), re.MULTILINE)))
 
 # A path has no colon before its first slash. Browsers ignore spaces and control characters in a scheme.
 _LINK = re.compile(r"https?://|mailto:|[^:/?#]*(?:[/?#]|\Z)")

@@ -14,84 +14,76 @@ from webapp.lessons.prose import BLOCKS, CONDITIONAL, Element, plain, source
 Translate: TypeAlias = Callable[[str], str]
 
 
-class _Page:
-    def __init__(self, lesson: Lesson, translate: Translate, unsure: str, *, feedback: bool) -> None:
-        self._lesson = lesson
-        self._translate = translate
-        self._unsure = unsure
-        self._has_feedback = feedback
+def _section(lesson: Lesson, step: LessonStep, translate: Translate, unsure: str, *, feedback: bool) -> Element:
+    section = copy.deepcopy(lesson.prose.sections[step.id])
+    for block in [*section.iter(*BLOCKS)]:
+        _translate(block, translate)
+    for mark in [*section.iter("q-client", "q-number", "q-run", "q-term")]:
+        _mark(mark, lesson)
+    # The prefix avoids clashes with other IDs on the page.
+    name = f"step-{step.id}"
+    section.attrib.update({"id": name, "class": "step", "data-step": step.id, "data-kind": step.kind, "hidden": ""})
+    if awaited := lesson.experiment.awaited(lesson.experiment.place(step.id)):
+        section.set("data-awaits", awaited)
+    if step.kind == "puzzle":
+        section.set("data-goals", " ".join(goal.id for goal in step.tasks))
+    for heading in section.iter("h2"):
+        heading.attrib.update({"id": f"{name}-title", "tabindex": "-1"})
+    for kind in CONDITIONAL:
+        for paragraph in section.iterfind(f".//p[@data-{kind}]"):
+            paragraph.attrib.update({"class": kind, "hidden": ""})
+    for paragraph in section.findall(".//p[@data-said]") if not feedback else ():
+        paragraph[:] = []
+        paragraph.text = None
+    for item in section.findall(".//li[@data-task]"):
+        _task(item)
+    if choices := section.findall(".//li[@data-choice]"):
+        _choices(choices, step, unsure)
+    return section
 
-    def section(self, element: Element, step: LessonStep) -> Element:
-        section = copy.deepcopy(element)
-        for block in [*section.iter(*BLOCKS)]:
-            self._translated(block)
-        for mark in [*section.iter("q-client", "q-number", "q-run", "q-term")]:
-            self._mark(mark)
-        # The prefix avoids clashes with other IDs on the page.
-        name = f"step-{step.id}"
-        section.attrib.update({"id": name, "class": "step", "data-step": step.id, "data-kind": step.kind, "hidden": ""})
-        experiment = self._lesson.experiment
-        if awaited := experiment.awaited(experiment.place(step.id)):
-            section.set("data-awaits", awaited)
-        if step.kind == "puzzle":
-            section.set("data-goals", " ".join(goal.id for goal in step.tasks))
-        for heading in section.iter("h2"):
-            heading.attrib.update({"id": f"{name}-title", "tabindex": "-1"})
-        for kind in CONDITIONAL:
-            for paragraph in section.iterfind(f".//p[@data-{kind}]"):
-                paragraph.attrib.update({"class": kind, "hidden": ""})
-        for paragraph in section.findall(".//p[@data-said]") if not self._has_feedback else ():
-            paragraph[:] = []
-            paragraph.text = None
-        for item in section.findall(".//li[@data-task]"):
-            _task(item)
-        if choices := section.findall(".//li[@data-choice]"):
-            self._choices(choices, step)
-        return section
 
-    def _translated(self, block: Element) -> None:
-        """Replace a block's content with its translation. Its attributes stay."""
-        told = etree.fromstring(f"<x>{self._translate(source(block))}</x>")
-        for child in [*block]:
-            block.remove(child)
-        block.text = told.text
-        block.extend([*told])
+def _translate(block: Element, translate: Translate) -> None:
+    """Replace a block's content with its translation. Its attributes stay."""
+    told = etree.fromstring(f"<x>{translate(source(block))}</x>")
+    block.text, block[:] = told.text, [*told]
 
-    def _mark(self, mark: Element) -> None:
-        of = mark.attrib.pop("of", "")
-        side = mark.attrib.pop("side", "")
-        match mark.tag:
-            case "q-client":
-                clients = self._lesson.experiment.scenario.clients
-                place = clients.index(mark.text) if mark.text in clients else 0
-                mark.set("class", f"who-{place % 2}")
-            case "q-number":
-                mark.tag, mark.text = "output", "–"
-                mark.attrib.update({"class": "number", "data-number": of, "aria-live": "off"})
-                if after := next(one.after for one in self._lesson.experiment.measures if one.id == of):
-                    mark.set("data-after", after)
-                if side:
-                    mark.set("data-side", side)
-            case "q-run":
-                mark.tag, mark.text = "span", self._lesson.result(of, beside=bool(side))
-                mark.set("class", "number")
-            case "q-term":
-                mark.tag = "button"
-                mark.attrib.update({"type": "button", "class": "term", "data-term": of})
 
-    def _choices(self, choices: list[Element], step: LessonStep) -> None:
-        group = choices[0].getparent()
-        group.attrib.update({"class": "choices", "role": "radiogroup", "aria-labelledby": f"step-{step.id}-title"})
-        if step.kind == "predict":
-            choices.append(etree.SubElement(group, "li", {"data-choice": UNSURE}))
-            choices[-1].text = self._unsure
-        for item in choices:
-            item.set("role", "presentation")
-            label = etree.Element("label", {"class": "choice"})
-            value = item.attrib.pop("data-choice")
-            etree.SubElement(label, "input", {"type": "radio", "name": step.id, "value": value})
-            label.append(_inside(item, "span"))
-            item.append(label)
+def _mark(mark: Element, lesson: Lesson) -> None:
+    of = mark.attrib.pop("of", "")
+    side = mark.attrib.pop("side", "")
+    match mark.tag:
+        case "q-client":
+            clients = lesson.experiment.scenario.clients
+            place = clients.index(mark.text) if mark.text in clients else 0
+            mark.set("class", f"who-{place % 2}")
+        case "q-number":
+            mark.tag, mark.text = "output", "–"
+            mark.attrib.update({"class": "number", "data-number": of, "aria-live": "off"})
+            if after := next(one.after for one in lesson.experiment.measures if one.id == of):
+                mark.set("data-after", after)
+            if side:
+                mark.set("data-side", side)
+        case "q-run":
+            mark.tag, mark.text = "span", lesson.result(of, beside=bool(side))
+            mark.set("class", "number")
+        case "q-term":
+            mark.tag = "button"
+            mark.attrib.update({"type": "button", "class": "term", "data-term": of})
+
+
+def _choices(choices: list[Element], step: LessonStep, unsure: str) -> None:
+    group = choices[0].getparent()
+    group.attrib.update({"class": "choices", "role": "radiogroup", "aria-labelledby": f"step-{step.id}-title"})
+    if step.kind == "predict":
+        choices.append(etree.SubElement(group, "li", {"data-choice": UNSURE}))
+        choices[-1].text = unsure
+    for item in choices:
+        item.set("role", "presentation")
+        label = etree.Element("label", {"class": "choice"})
+        value = item.attrib.pop("data-choice")
+        etree.SubElement(label, "input", {"type": "radio", "name": step.id, "value": value})
+        label.append(_inside(item, "span"))
+        item.append(label)
 
 
 def _task(item: Element) -> None:
@@ -107,8 +99,7 @@ def _inside(item: Element, tag: str) -> Element:
     """Move the element's content into a new element."""
     inner = etree.Element(tag)
     inner.text, item.text = item.text, None
-    for child in [*item]:
-        inner.append(child)
+    inner.extend([*item])
     return inner
 
 
@@ -124,8 +115,7 @@ def render(lesson: Lesson, translate: Translate, unsure: str, *, feedback: bool 
         unsure: The label of the choice “I don't know”.
         feedback: Whether to include the feedback to answers. It gives away which one is right.
     """
-    page = _Page(lesson, translate, unsure, feedback=feedback)
-    sections = (page.section(lesson.prose.sections[step.id], step) for step in lesson.experiment.steps)
+    sections = (_section(lesson, step, translate, unsure, feedback=feedback) for step in lesson.experiment.steps)
     return "\n".join(
         etree.tostring(section, encoding="unicode", method="html", with_tail=False) for section in sections
     )

@@ -1,19 +1,21 @@
 """Run a lesson: by its scripts, or as a learner would. Its claims and numbers are checked against these runs."""
 
+from collections import deque
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 
 from msgspec import Struct, structs
 
-from engine import Scenario, Simulation
+from engine import Scenario
 from engine.changes import Change, ClusterState, GoalState, MeasureState, MessageState
 from engine.commands import Command, Gossip, OperationCommand, Promote
 from engine.outcomes import Refused
 from engine.scenario import Scripted
 from engine.units import MS, SECOND, Us
 from webapp.lessons.experiment import Cue, Experiment, LessonStep, Setup
-from webapp.rooms.comparison import Comparison, Watched, route
+from webapp.rooms.comparison import Watched
 from webapp.rooms.room_start import RoomStart
+from webapp.rooms.run import Run
 
 
 class StepResults(Struct, frozen=True):
@@ -78,25 +80,8 @@ def _virtual_us(experiment: Experiment, wall_s: float) -> Us:
     return round(wall_s * experiment.speed * SECOND)
 
 
-def _cue_us(experiment: Experiment, place: int, cue: Cue) -> Us:
+def cue_us(experiment: Experiment, place: int, cue: Cue) -> Us:
     return begins_us(experiment, place) + _virtual_us(experiment, LEAD_S) + round(cue.at_ms * MS)
-
-
-def opening(bare: Scenario, experiment: Experiment, place: int, *, show: bool) -> RoomStart:
-    """Return a room in which all earlier steps have happened. With ``show``, the step's own script then runs, too."""
-    happens = tuple(
-        Scripted(_cue_us(experiment, number, cue), cue.command)
-        for number, step in enumerate(experiment.steps[: place + 1 if show else place])
-        for cue in step.script
-    )
-    return RoomStart(
-        scenario=structs.replace(bare, script=bare.script + happens),
-        seed=experiment.seed,
-        clock_us=begins_us(experiment, place),
-        speed=experiment.speed,
-        beside=experiment.scenario.beside,
-        is_paused=experiment.is_stopped(place) and not show,
-    )
 
 
 def run_scripts(bare: Scenario, experiment: Experiment) -> ScriptRun:
@@ -110,7 +95,7 @@ def run_scripts(bare: Scenario, experiment: Experiment) -> ScriptRun:
     for place, step in enumerate(experiment.steps):
         end_us = begins_us(experiment, place + 1)
         for number, cue in enumerate(step.script):
-            at_us = _cue_us(experiment, place, cue)
+            at_us = cue_us(experiment, place, cue)
             try:
                 if at_us > end_us:
                     raise Refused("time_runs_forward", "at_ms", now_us=end_us)
@@ -133,28 +118,24 @@ def rehearse(bare: Scenario, experiment: Experiment, think_s: float) -> ScriptRu
 
 
 class _Player:
-    """A lesson's cluster and its comparison cluster, with their results after each step."""
+    """A lesson's run, with the results of its cluster and its comparison cluster after each step."""
 
     def __init__(self, bare: Scenario, experiment: Experiment) -> None:
         self._experiment = experiment
-        self._first = Watched(Simulation(bare, experiment.seed))
-        beside = experiment.scenario.beside
-        self._others = [Comparison(bare, experiment.seed, beside)] if beside is not None else []
-        self._results: dict[Watched, list[StepResults]] = {cluster: [] for cluster in (self._first, *self._others)}
+        row, entries = RoomStart(scenario=bare, seed=experiment.seed, beside=experiment.scenario.beside).log()
+        self._run = Run(row)
+        for entry in entries:
+            deque(self._run.play(entry), maxlen=0)
+        self._results: dict[Watched, list[StepResults]] = {cluster: [] for cluster in self._run.clusters}
         self._is_stopped = False
         self.advance(begins_us(experiment, 0))
         self.record()
 
     def advance(self, at_us: Us) -> None:
-        for cluster in self._results:
-            for _ in cluster.advance(at_us):
-                pass
+        deque(self._run.advance(at_us, in_step=False), maxlen=0)
 
     def apply(self, command: Command) -> None:
-        about = route(self._first.simulation, command)
-        self._first.simulation.apply(command)
-        for other in self._others:
-            other.do(command, about)
+        self._run.apply("lesson", command)
         self._is_stopped = False
 
     def record(self) -> None:
@@ -162,11 +143,11 @@ class _Player:
             results.append(_results(cluster))
 
     def finish(self) -> ScriptRun:
-        run, *beside = (
+        run, *others = (
             ScriptRun(tuple(results), tuple(cluster.drain()), cluster.simulation.digest())
             for cluster, results in self._results.items()
         )
-        return structs.replace(run, beside=beside[0] if beside else None)
+        return structs.replace(run, beside=others[0] if others else None)
 
     def take(self, step: LessonStep, think_s: float) -> None:
         """Take a step by the same rules as the page (static/js/lessons/coach.js)."""
@@ -188,7 +169,7 @@ class _Player:
 
     def _wait(self, wall_s: float) -> None:
         if not self._is_stopped:
-            self.advance(self._first.simulation.now_us + _virtual_us(self._experiment, wall_s))
+            self.advance(self._run.now_us + _virtual_us(self._experiment, wall_s))
 
     def _wait_until(self, is_there: Callable[[], bool]) -> None:
         for _ in range(round(PATIENCE_S / REACTION_S)):
@@ -197,10 +178,10 @@ class _Player:
             self._wait(REACTION_S)
 
     def _is_met(self, goal: str) -> bool:
-        return _results(self._first).goals[goal].done_us is not None
+        return _results(self._run.first).goals[goal].done_us is not None
 
     def _is_quiet(self) -> bool:
-        states = (entity.fields for entity in self._first.present())
+        states = (entity.fields for entity in self._run.first.present())
         return not any(isinstance(state, MessageState) and state.fate == "in_flight" for state in states)
 
 

@@ -64,9 +64,7 @@ class BranchTrees:
         """Run another command, and return its log entry."""
         for _ in run.advance(run.now_us):
             self._rooms.yield_control()
-        ready = run.ready(actor, command, beside(run, command, self._rooms.yield_control))
-        run.carry_out(ready)
-        return ready.entry
+        return run.apply(actor, command, beside(run, command, self._rooms.yield_control))
 
     def branches(self, room_id: str) -> Branches:
         return Branches(

@@ -14,6 +14,7 @@ from engine.commands import Command, Configure
 from engine.outcomes import Refused
 from engine.settings import named
 from engine.units import Us
+from webapp.rooms.scenarios import with_settings
 
 # Limit for the events or changes in a slice of work: about a millisecond. With many patterns to match, there are fewer.
 SLICE = 80
@@ -114,7 +115,7 @@ class Comparison(Watched):
         script = tuple(
             structs.replace(scripted, command=self._without_fixed(scripted.command)) for scripted in scenario.script
         )
-        return structs.replace(scenario, settings=structs.replace(scenario.settings, **named(settings)), script=script)
+        return structs.replace(with_settings(scenario, settings), script=script)
 
     def _without_fixed(self, command: Command) -> Command:
         return structs.replace(command, **self._fixed) if isinstance(command, Configure) else command

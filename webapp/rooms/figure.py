@@ -7,14 +7,13 @@ from msgspec import Meta, Struct, structs
 from engine import Scripted
 from engine.changes import ClusterState, GoalState, HintState, MessageState, OperationState
 from engine.outcomes import Refused
-from engine.settings import named
 from engine.units import MS, Us
-from webapp.i18n.catalog import sentence
+from webapp.i18n.catalog import explain
 from webapp.rooms.figure_options import TASK, FigureOptions, parse_goals, parse_settings
 from webapp.rooms.link_codec import replay_strictly, unpack
 from webapp.rooms.replay import replay
 from webapp.rooms.run import WORK_MAX, Run
-from webapp.rooms.scenarios import entries_of, row_of, scenario_of, text_of
+from webapp.rooms.scenarios import entries_of, row_of, scenario_of, text_of, with_settings
 from webapp.store.log_store import Entry, RoomRow
 
 MOVES_MAX = 200
@@ -68,8 +67,7 @@ def _authors_log(options: FigureOptions) -> tuple[RoomRow, list[Entry]]:
     if options.can_act or options.settings or options.goal:
         scenario = scenario_of(row.scenario, row.engine_version)
         scenario = structs.replace(
-            scenario,
-            settings=structs.replace(scenario.settings, **named(parse_settings(options.settings))),
+            with_settings(scenario, parse_settings(options.settings.split())),
             script=tuple(step for step in scenario.script if step.at_us <= end_us),
             goals=parse_goals(options.goal),
             measures=(),
@@ -84,7 +82,7 @@ def _check_start(row: RoomRow, entries: list[Entry], options: FigureOptions) -> 
         try:
             Run(row)
         except Refused as refused:
-            reason = sentence(f"refused.{refused.code}", refused.facts).rstrip(".")
+            reason = explain(refused, with_field=False).rstrip(".")
             raise Refused("invalid", f"settings.{refused.field}", reason=reason) from None
     if options.goal:
         start_us = min(row.clock_us, round(options.from_ms * MS))

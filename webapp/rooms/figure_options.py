@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Collection, Iterable, Mapping
-from typing import Annotated, Any, TypeAlias, get_args
+from typing import Annotated, Any, TypeAlias, get_args, get_type_hints
 
 import msgspec
 from msgspec import Meta, Struct
@@ -24,6 +24,7 @@ THEMES = ("auto", "light", "dark")
 TASK = "task"
 # In a goal, these count once they've happened. All other entities must match at the same time.
 _EVENTS = ("coordination", "message", "note", "operation", "stale_read")
+_SWITCHES = {name for name, kind in get_type_hints(Configure).items() if bool in get_args(kind)}
 
 _Ms: TypeAlias = Annotated[float, Meta(ge=0, le=3_600_000)]
 _Text: TypeAlias = Annotated[str, Meta(max_length=300)]
@@ -78,11 +79,15 @@ def parse_options(given: Mapping[str, str]) -> FigureOptions:
     return msgspec.structs.replace(options, task=mark_hidden(" ".join(options.task.split())))
 
 
-def parse_settings(text: str) -> Configure:
-    """Parse a text such as ``w=1 sloppy=true``. Raises Refused("invalid")."""
-    values = _pairs("settings", text.split())
-    for name in values:
+def parse_settings(words: Iterable[str]) -> Configure:
+    """Parse words such as ``w=1`` and ``sloppy=on``. Raises Refused("invalid")."""
+    values = _pairs("settings", words)
+    for name, value in values.items():
         _check_choice("settings", name, Configure.__struct_fields__)
+        if value in ("on", "off") and name in _SWITCHES:
+            values[name] = value == "on"
+        elif value is None:
+            raise Refused("invalid", f"settings.{name}", reason="expected a value, not null")
     try:
         return msgspec.convert(values, Configure)
     except msgspec.ValidationError as error:
@@ -128,7 +133,7 @@ def _pairs(option: str, words: Iterable[str]) -> dict[str, Any]:
             raise Refused("invalid", option, reason=f"expected name=value without spaces, not “{word}”")
         try:
             pairs[name] = msgspec.json.decode(value)
-        except msgspec.DecodeError:
+        except (msgspec.DecodeError, UnicodeEncodeError):
             pairs[name] = value
     return pairs
 

@@ -12,7 +12,7 @@ from msgspec import structs
 
 from engine.outcomes import Refused
 from engine.units import Us
-from webapp.i18n.catalog import sentence
+from webapp.i18n.catalog import explain
 from webapp.i18n.text_validation import each_text, mark_hidden
 from webapp.rooms.commands import RoomCommand
 from webapp.rooms.replay import never_yield, replay
@@ -116,9 +116,8 @@ def blaming_lines(entries: Iterable[Entry]) -> Iterator[Iterator[Entry]]:
             raise
         if refused.code in _OF_THE_WHOLE:
             raise Refused(refused.code, "packed", **refused.facts) from None
-        reason = sentence(f"refused.{refused.code}", refused.facts)
         # The reason doesn't name the field yet if the scenario is invalid. For a command, msgspec's error above does.
-        raise _bad(line, f"{refused.field}: {reason}" if refused.code == "invalid" else reason) from None
+        raise _bad(line, explain(refused, with_field=refused.code == "invalid")) from None
 
 
 def _bad(line: int, reason: str) -> Refused:

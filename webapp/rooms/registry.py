@@ -22,7 +22,6 @@ from webapp.rooms.replay import never_yield, replay
 from webapp.rooms.room import Room
 from webapp.rooms.room_start import RoomStart
 from webapp.rooms.run import Run, beside
-from webapp.rooms.scenarios import text_of
 from webapp.rooms.shares import Payer, Shares
 from webapp.rooms.snapshots import CODE_HASH, KEY_OF_PROCESS, LastSnapshot, restored
 from webapp.store.log_store import Entry, LogStore, RoomRow, SeqTaken, StoreFailed
@@ -86,9 +85,8 @@ class Rooms:
 
     def begin(self, start: RoomStart, class_id: str | None = None, near: str = "") -> str:
         """Create a room that begins in the middle of a scenario, and return its ID. Raises Refused."""
-        scenario, room_id = text_of(start.scenario), new_id(class_id or near)
-        row = RoomRow(room_id, ENGINE_VERSION, scenario, start.seed, start.clock_us, class_id=class_id)
-        entries = start.entries()
+        row, entries = start.log()
+        row = msgspec.structs.replace(row, id=new_id(class_id or near), class_id=class_id)
         with self.shares.turn():
             run = replay(row, entries, yield_control=self.yield_control)
         self.create(row, entries, run)

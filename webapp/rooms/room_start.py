@@ -3,11 +3,12 @@
 import msgspec
 from msgspec import Struct
 
-from engine import Scenario
+from engine import ENGINE_VERSION, Scenario
 from engine.commands import Configure
 from engine.units import Us
 from webapp.rooms.commands import SPEED_DEFAULT, Compare, Pause, RoomCommand, SetSpeed, Speed
-from webapp.store.log_store import Entry
+from webapp.rooms.scenarios import text_of
+from webapp.store.log_store import Entry, RoomRow
 
 
 class RoomStart(Struct, frozen=True, kw_only=True):
@@ -24,14 +25,12 @@ class RoomStart(Struct, frozen=True, kw_only=True):
     beside: Configure | None = None
     is_paused: bool = False
 
-    def entries(self) -> list[Entry]:
-        """Return the beginning of the room's log."""
+    def log(self) -> tuple[RoomRow, list[Entry]]:
+        """Return the beginning of the room's log. The row's ID means nothing. Raises Refused like ``text_of``."""
         commands: list[RoomCommand] = [SetSpeed(self.speed)] if self.speed != SPEED_DEFAULT else []
         if self.beside is not None:
             commands.append(Compare(self.beside))
         if self.is_paused:
             commands.append(Pause())
-        return [
-            Entry(seq, 0, "lesson", msgspec.json.encode(command).decode())
-            for seq, command in enumerate(commands, start=1)
-        ]
+        entries = [Entry(seq, 0, "lesson", msgspec.json.encode(one).decode()) for seq, one in enumerate(commands, 1)]
+        return RoomRow(self.scenario.name, ENGINE_VERSION, text_of(self.scenario), self.seed, self.clock_us), entries

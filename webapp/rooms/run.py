@@ -9,13 +9,12 @@ from engine import Scenario, Simulation
 from engine.changes import Change
 from engine.commands import Configure
 from engine.outcomes import Refused
-from engine.settings import named
 from engine.snapshot import fork, without
 from engine.units import Us
 from webapp.rooms.clock import Pace
 from webapp.rooms.commands import Compare, PaceCommand, Pause, RoomCommand, RunClock, Step
 from webapp.rooms.comparison import SLICE, Comparison, Route, Watched, route
-from webapp.rooms.scenarios import scenario_of
+from webapp.rooms.scenarios import scenario_of, with_settings
 from webapp.store.log_store import Entry, RoomRow
 
 # A log of this length replays in a few seconds. No one clicks this often in one room.
@@ -65,10 +64,7 @@ class Run:
             Refused: other_engine, unknown_scenario, or a problem with the scenario or the settings.
         """
         scenario = scenario_of(room.scenario, room.engine_version)
-        if settings is not None:
-            merged = msgspec.structs.replace(scenario.settings, **named(settings))
-            scenario = msgspec.structs.replace(scenario, settings=merged)
-        self.first = Watched(Simulation(scenario, room.seed))
+        self.first = Watched(Simulation(with_settings(scenario, settings) if settings else scenario, room.seed))
         self.twin: Comparison | None = None
         self.pace = Pace()
         self.work = 0
@@ -87,6 +83,10 @@ class Run:
         return self.first.simulation.scenario
 
     @property
+    def clusters(self) -> tuple[Watched, ...]:
+        return (self.first, self.twin) if self.twin else (self.first,)
+
+    @property
     def seq(self) -> int:
         """The number of log entries that have been played."""
         return len(self._past)
@@ -98,12 +98,12 @@ class Run:
     @property
     def changes(self) -> int:
         """The number of changes so far in both clusters."""
-        return self.first.changes + (self.twin.changes if self.twin else 0)
+        return sum(cluster.changes for cluster in self.clusters)
 
     @property
     def next_event_us(self) -> Us | None:
         """The time of the next event in either cluster, or None."""
-        due = [cluster.simulation.next_event_us for cluster in (self.first, self.twin) if cluster is not None]
+        due = [cluster.simulation.next_event_us for cluster in self.clusters]
         return min((at_us for at_us in due if at_us is not None), default=None)
 
     def digest(self) -> str:
@@ -153,13 +153,15 @@ class Run:
                 break
         self._do(ready.entry.at_us, ready.command, ready.twin)
 
+    def apply(self, actor: str, command: RoomCommand, twin: Comparison | None = None) -> Entry:
+        """Check and run a command that needn't be stored first, and return its log entry. Raises Refused."""
+        ready = self.ready(actor, command, twin)
+        self.carry_out(ready)
+        return ready.entry
+
     def pause(self, actor: str) -> list[Entry]:
         """Pause the clock if it's running, and return the new log entries."""
-        if not self.pace.running:
-            return []
-        ready = self.ready(actor, Pause())
-        self.carry_out(ready)
-        return [ready.entry]
+        return [self.apply(actor, Pause())] if self.pace.running else []
 
     # Time
 
@@ -172,7 +174,7 @@ class Run:
         Args:
             in_step: Never let one cluster get more than a moment ahead of the other. That's slower.
         """
-        clusters = [cluster for cluster in (self.first, self.twin) if cluster is not None]
+        clusters = self.clusters
         if in_step and self.twin is not None:
             until_us = max(until_us, *(cluster.simulation.now_us for cluster in clusters))
             while (next_us := self.next_event_us) is not None and next_us <= until_us:

@@ -85,6 +85,11 @@ def text_of(scenario: Scenario) -> str:
     return text
 
 
+def with_settings(scenario: Scenario, settings: Configure) -> Scenario:
+    """Return a scenario in which ``settings`` replace its own. The others stay."""
+    return structs.replace(scenario, settings=structs.replace(scenario.settings, **named(settings)))
+
+
 def row_of(name: str, seed: int, until_us: Us | None = None) -> RoomRow:
     """Return a built-in scenario's run, by default to its end. It needs no log. Raises Refused("unknown_scenario")."""
     if name not in SCENARIOS:

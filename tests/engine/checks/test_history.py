@@ -12,7 +12,7 @@ from engine.commands import Configure, Crash, Workload, Write
 from engine.outcomes import OUTCOMES
 from engine.values import Version
 from tests.support.catalog import facts
-from webapp.i18n.catalog import catalogue, sentence
+from webapp.i18n.catalog import ENGLISH, sentence
 
 
 def change(
@@ -193,7 +193,7 @@ def test_an_invalid_line(line: bytes, told: str) -> None:
 
 
 def test_every_reason_has_a_sentence_with_exactly_its_facts() -> None:
-    words = {code: text for code, text in catalogue().items() if code.startswith("check.")}
+    words = {code: text for code, text in ENGLISH.words.items() if code.startswith("check.")}
     known = {f"check.{code}": names for code, names in REASONS.items()}
     known |= {f"check.refused.{code}": names for code, names in REFUSED.items()}
     known |= {f"check.note.{code}": names for code, names in NOTES.items()}

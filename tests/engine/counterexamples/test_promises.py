@@ -20,7 +20,7 @@ from engine.counterexamples.known_violations import breach, faults_in, known_vio
 from engine.counterexamples.space import FAULT_KINDS
 from tests.engine.properties import guarantees
 from tests.support import random_runs
-from webapp.i18n.catalog import catalogue, sentence
+from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.rooms.counterexamples import break_promise, space_of
 from webapp.rooms.walkthrough import Walkthrough
 
@@ -67,7 +67,7 @@ def told(run: Walkthrough) -> list[str]:
 def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int) -> None:
     settings = random_cluster(seed)
     for name, promise in promises(settings).items():
-        assert {f"guarantees.{promise.holds}.{name}", f"guarantees.why.{promise.reason}"} <= catalogue().keys()
+        assert {f"guarantees.{promise.holds}.{name}", f"guarantees.why.{promise.reason}"} <= ENGLISH.words.keys()
         if promise.holds == "no":
             answer = break_promise(name, settings, print)
             assert answer["broken"] and told(answer["broken"]), promise

@@ -14,7 +14,7 @@ from engine.outcomes import Refused
 from webapp.challenges.breaking import BreakChallenge, attack
 from webapp.challenges.building import BuildChallenge, Design, Safety, assess
 from webapp.challenges.catalog import BREAK, BUILD
-from webapp.i18n.catalog import catalogue, sentence
+from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.rooms import replay
 from webapp.rooms.link_codec import unpack
 from webapp.rooms.walkthrough import Sentence
@@ -54,9 +54,9 @@ def designs(challenge: BuildChallenge) -> Iterator[Design]:
 
 def test_each_challenge_has_its_texts() -> None:
     wanted = {f"challenge.{one.slug}.{part}" for one in BREAK + BUILD for part in ("title", "goal", "hint", "takeaway")}
-    assert {code for code in catalogue() if code.startswith("challenge.")} == wanted
+    assert {code for code in ENGLISH.words if code.startswith("challenge.")} == wanted
     names = {need.name for one in BUILD for need in one.requirements if isinstance(need, Safety)}
-    assert {f"challenges.requirement.{name}" for name in names} <= catalogue().keys()
+    assert {f"challenges.requirement.{name}" for name in names} <= ENGLISH.words.keys()
 
 
 @each_break

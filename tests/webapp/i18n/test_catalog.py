@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
-from webapp.i18n.catalog import catalogue, merged, narrate, sentence
+from webapp.i18n.catalog import ENGLISH, merged, narrate, sentence
 
 
 def test_all_files_form_one_catalog() -> None:
-    words = catalogue()
+    words = ENGLISH.words
     assert words["app.name"] == "Quorumscope"
     assert sentence("refused.unknown_node", {"nodes": "n1, n2"}) == "Unknown node. Choose from n1, n2."
     assert any(code.startswith("note.") for code in words)

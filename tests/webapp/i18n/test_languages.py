@@ -14,7 +14,7 @@ from tests.support.http_client import fetch
 from tests.support.pseudo import TAG, pseudo, write_translation
 from tests.support.server import Server
 from webapp.cli.translations import main, messages, scenarios
-from webapp.i18n.catalog import catalogue, narrate, sentence
+from webapp.i18n.catalog import ENGLISH, narrate, sentence
 from webapp.i18n.checks import BadTranslation, fault
 from webapp.i18n.languages import Languages
 from webapp.i18n.messages import sentences
@@ -89,7 +89,7 @@ def test_the_built_in_translations_have_no_errors() -> None:
 def test_every_code_is_in_the_template_once_and_plurals_are_one_message() -> None:
     found = {message.context: message for message in (*sentences(), *scenarios())}
     assert len(found) == sum(1 for _ in (*sentences(), *scenarios()))
-    folded = {code for code in catalogue() if code not in found}
+    folded = {code for code in ENGLISH.words if code not in found}
     assert "cost.trips.one" in folded
     assert {code.rpartition(".")[2] for code in folded} == {"one"}
     # Here, "one" is a setting's value and not a plural form.

@@ -12,7 +12,7 @@ from engine.changes import MessageState, OperationState, RecordState
 from engine.commands import Configure, Read, Write
 from engine.kernel.latency import PROFILES, Profile, Uniform
 from engine.units import MS
-from webapp.i18n.catalog import catalogue, sentence
+from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.lessons.quiz.draft import Draft, Phrase, Question
 from webapp.lessons.quiz.quiz import LEVELS, MAKERS, QUESTIONS, card, feedback, lessons_of, packed, question_of
 from webapp.lessons.quiz.story import picture, story
@@ -261,7 +261,7 @@ def test_every_sentence_is_used(many: dict[str, list[Made]]) -> None:
         used |= {said.code for said in (question.asks, question.why, *(line.says for line in (*past, *then)))}
         used |= {says.code for says in (*question.choices.values(), *picture(question).rules)}
     begun = {code.partition(".")[0] for code in used}
-    codes = {re.sub(r"^review\.|\.(one|zero)$", "", code) for code in catalogue() if code.startswith("review.")}
+    codes = {re.sub(r"^review\.|\.(one|zero)$", "", code) for code in ENGLISH.words if code.startswith("review.")}
     assert {code for code in codes if code.partition(".")[0] in begun} == used
     # The page itself uses the others.
     page = "\n".join(path.read_text() for path in PAGE)

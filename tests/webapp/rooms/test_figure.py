@@ -74,6 +74,7 @@ def test_a_readers_run_can_be_embedded_and_a_command_replaces_its_future() -> No
         ({"settings": "w = 2"}, "settings", "name=value"),
         ({"settings": "quorum=2"}, "settings", "read_repair"),
         ({"settings": "w=many"}, "settings.w", "int"),
+        ({"settings": "w=on"}, "settings.w", "int"),
         ({"settings": "w=9"}, "settings.w", "5"),
         ({"task": "Go."}, "goal", "together"),
         ({"task": "Go.", "goal": "write"}, "goal", "operation"),

@@ -147,6 +147,12 @@ def phrase(code: str, **facts: Fact) -> Phrase:
     return Phrase(code, facts)
 
 
+def how_many(run: QuizRun, numbers: Iterable[int], right: int, label: Phrase, asks: Phrase, why: Phrase) -> Question:
+    """Ask for a number. Each choice is the ``label``, with one of the ``numbers`` as its count."""
+    choices = {f"{count}": Phrase(label.code, label.facts | {"count": count}) for count in numbers}
+    return Question(start=run.start, asks=asks, choices=choices, in_order=True, right=f"{right}", why=why)
+
+
 def write(client: str, value: str, via: str | None = None) -> Write:
     return Write(client, KEY, value, via)
 

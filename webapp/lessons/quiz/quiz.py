@@ -4,18 +4,14 @@ from collections.abc import Callable, Mapping
 from functools import lru_cache
 from random import Random
 
-import msgspec
 from msgspec import Struct
+from msgspec.structs import replace
 
-from engine import ENGINE_VERSION
 from engine.units import MS, Us
 from webapp.lessons.quiz import reads, replicas, writes
 from webapp.lessons.quiz.draft import Draft, Phrase, Question, QuizRun
 from webapp.lessons.quiz.story import ClusterPicture, StoryLine, picture, story
-from webapp.rooms.commands import Compare
 from webapp.rooms.link_codec import pack
-from webapp.rooms.scenarios import text_of
-from webapp.store.log_store import Entry, RoomRow
 
 # Returns None if the random cluster doesn't make a good question. Then it's called again with other random values.
 Maker = Callable[[Draft], Question | None]
@@ -174,11 +170,6 @@ def feedback(question: Question, choice: str) -> Feedback:
 
 def packed(question: Question) -> str:
     """Return the run in a form that fits into a URL."""
-    start = question.start
-    room = RoomRow("review", ENGINE_VERSION, text_of(start.scenario), start.seed, start.scenario.ends_us)
-    entries = []
-    if start.beside is not None:
-        entries.append(Entry(1, 0, "review", msgspec.json.encode(Compare(start.beside)).decode()))
-    found = pack(room, entries)
+    found = pack(*replace(question.start, clock_us=question.start.scenario.ends_us).log())
     assert found is not None
     return found

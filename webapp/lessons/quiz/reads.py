@@ -6,25 +6,25 @@ from engine.commands import Configure, Crash, Freeze, Heal, Link, Partition, Pro
 from engine.operations import reads
 from engine.settings import ReadRepair
 from engine.units import MS
-from webapp.lessons.quiz.draft import Draft, Phrase, Question, QuizRun, names, phrase, read, took_ms, write
+from webapp.lessons.quiz.draft import Draft, Phrase, Question, QuizRun, how_many, names, phrase, read, took_ms, write
 
 LEADER = "n1"
 
 
-def _result(draft: Draft, run: QuizRun) -> str:
+def _read_result(draft: Draft, run: QuizRun) -> str:
     """Return the choice that matches the last read."""
     last = run.operations[-1]
     return "fail" if last.outcome != "ok" else "new" if last.value == draft.new else "old"
 
 
-def _question(draft: Draft, run: QuizRun, asks: Phrase, why: Phrase) -> Question:
+def _read_question(draft: Draft, run: QuizRun, asks: Phrase, why: Phrase) -> Question:
     """Ask for the value that the last read returns."""
     choices = {
         "new": phrase("choice.reads", value=draft.new),
         "old": phrase("choice.reads", value=draft.old),
         "fail": phrase("choice.read_fails"),
     }
-    return Question(start=run.start, asks=asks, choices=choices, right=_result(draft, run), why=why)
+    return Question(start=run.start, asks=asks, choices=choices, right=_read_result(draft, run), why=why)
 
 
 def after_failover(draft: Draft) -> Question | None:
@@ -44,9 +44,9 @@ def after_failover(draft: Draft) -> Question | None:
     settings = Configure(strategy="leader", w=draft.randint(1, len(nodes)), timeout_us=5 * MS)
     run = draft.run(nodes, settings, asked_ms=6, ends_ms=32)
     old = "heir.lost" if run.operations[1].outcome == "ok" else "heir.missed"
-    code = {"fail": "heir.nobody", "new": "heir.has", "old": old}[_result(draft, run)]
+    code = {"fail": "heir.nobody", "new": "heir.has", "old": old}[_read_result(draft, run)]
     why = phrase(code, node=follower, value=draft.new, old=draft.old)
-    return _question(draft, run, phrase("heir", client="B", node=follower), why)
+    return _read_question(draft, run, phrase("heir", client="B", node=follower), why)
 
 
 def after_ok(draft: Draft) -> Question | None:
@@ -64,7 +64,7 @@ def after_ok(draft: Draft) -> Question | None:
     run = draft.run(nodes, Configure(w=w, r=r), asked_ms=14.1, ends_ms=30)
     if took_ms(run.operations[1]) != 2:
         return None
-    last, right = run.operations[-1], _result(draft, run)
+    last, right = run.operations[-1], _read_result(draft, run)
     replies = [answer for answer in last.answers if answer.says == "value"][: last.needed]
     why = phrase(
         "after.fail" if right == "fail" else f"after.{right}_{'overlap' if w + r > n else 'luck'}",
@@ -75,7 +75,7 @@ def after_ok(draft: Draft) -> Question | None:
         n=n,
         needed=r,
     )
-    return _question(draft, run, phrase("after", client="B"), why)
+    return _read_question(draft, run, phrase("after", client="B"), why)
 
 
 def newest_reply(draft: Draft) -> Question | None:
@@ -93,9 +93,9 @@ def newest_reply(draft: Draft) -> Question | None:
     draft.at(13, read("B"))
     run = draft.run(nodes, Configure(w=1, r=r), asked_ms=12.5, ends_ms=20)
     versions = [f"{answer.version.counter}" for answer in run.operations[-1].answers if answer.version is not None]
-    code = f"newest.{_result(draft, run)}"
+    code = f"newest.{_read_result(draft, run)}"
     why = phrase(code, versions=", ".join(versions), value=draft.new, needed=r, count=len(versions))
-    return _question(draft, run, phrase("newest", client="B", needed=r), why)
+    return _read_question(draft, run, phrase("newest", client="B", needed=r), why)
 
 
 def after_fail(draft: Draft) -> Question | None:
@@ -117,14 +117,14 @@ def after_fail(draft: Draft) -> Question | None:
         return None
     heard = [answer.node for answer in run.operations[-1].answers if answer.says == "value"]
     why = phrase(
-        f"surfaces.{_result(draft, run)}",
+        f"surfaces.{_read_result(draft, run)}",
         value=draft.new,
         holding=names(run.holders(draft.new, 10)),
         heard=names(heard),
         needed=r,
         count=len(heard),
     )
-    return _question(draft, run, phrase("surfaces", client="B"), why)
+    return _read_question(draft, run, phrase("surfaces", client="B"), why)
 
 
 def _still_up(draft: Draft, nodes: list[str], outdated: list[str], r: int) -> list[str]:
@@ -153,10 +153,10 @@ def second_read(draft: Draft) -> Question | None:
     run = draft.run(nodes, Configure(w=r, r=r, read_repair=repair, timeout_us=40 * MS), asked_ms=16, ends_ms=75)
     if run.operations[2].value != draft.new or took_ms(run.operations[2]) > 7:
         return None
-    right = _result(draft, run)
+    right = _read_result(draft, run)
     code = f"second.new_{repair}" if right == "new" else f"second.{right}"
     why = phrase(code, count=len(run.holders(draft.new, 20)), value=draft.new)
-    return _question(draft, run, phrase("second", client="B", value=draft.new), why)
+    return _read_question(draft, run, phrase("second", client="B", value=draft.new), why)
 
 
 def across_partition(draft: Draft) -> Question | None:
@@ -184,8 +184,8 @@ def across_partition(draft: Draft) -> Question | None:
     # If only fallback nodes reply, the read finds no value, and that isn't one of the choices.
     if run.operations[-1].outcome == "ok" and run.operations[-1].value is None:
         return None
-    why = phrase(f"other_side.{_result(draft, run)}", value=draft.new, count=held, needed=r)
-    return _question(draft, run, phrase("other_side", client="B"), why)
+    why = phrase(f"other_side.{_read_result(draft, run)}", value=draft.new, count=held, needed=r)
+    return _read_question(draft, run, phrase("other_side", client="B"), why)
 
 
 READS = 10
@@ -206,18 +206,10 @@ def random_replica(draft: Draft) -> Question | None:
     run = draft.run(nodes, settings, asked_ms=11.5, ends_ms=12 + 3 * READS)
     stale = sum(reads(operation.type) and operation.value == draft.old for operation in run.operations)
     outdated = len(run.holders(draft.old))
-    return Question(
-        start=run.start,
-        then=(phrase("story.many_reads", client="B", count=READS),),
-        asks=phrase("one_of", old=draft.old),
-        choices={
-            f"{number}": phrase("choice.chance", count=number, of=n)
-            for number in draft.numbers(outdated, {0, n - outdated}, range(n + 1))
-        },
-        in_order=True,
-        right=f"{outdated}",
-        why=phrase("one_of.why", count=stale, of=READS, lacking=outdated, n=n, old=draft.old),
-    )
+    numbers = draft.numbers(outdated, {0, n - outdated}, range(n + 1))
+    why = phrase("one_of.why", count=stale, of=READS, lacking=outdated, n=n, old=draft.old)
+    question = how_many(run, numbers, outdated, phrase("choice.chance", of=n), phrase("one_of", old=draft.old), why)
+    return replace(question, then=(phrase("story.many_reads", client="B", count=READS),))
 
 
 def stale_reads(draft: Draft) -> Question | None:
@@ -237,13 +229,7 @@ def stale_reads(draft: Draft) -> Question | None:
     near = sorted(order[-r:])
     arrived_us = max(change.at_us for change in run.changes if change.kind == "record")
     code = "commit.overlap" if w + r > len(nodes) else "commit.why"
-    return Question(
-        start=run.start,
-        asks=phrase("commit", old=draft.old),
-        choices={f"{count}": phrase("choice.stale", count=count) for count in range(4)},
-        in_order=True,
-        right=f"{stale}",
-        why=phrase(code, count=stale, nodes=names(near), value=draft.new, at_us=arrived_us, sum=w + r, n=len(nodes)),
-        # The stale reads come first. Stop at the last of them.
-        decided_us=run.operations[1 + stale].responded_us if stale else None,
-    )
+    why = phrase(code, count=stale, nodes=names(near), value=draft.new, at_us=arrived_us, sum=w + r, n=len(nodes))
+    question = how_many(run, range(4), stale, phrase("choice.stale"), phrase("commit", old=draft.old), why)
+    # The stale reads come first. Stop at the last of them.
+    return replace(question, decided_us=run.operations[1 + stale].responded_us if stale else None)

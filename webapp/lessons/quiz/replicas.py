@@ -1,11 +1,26 @@
 """Questions about what the nodes store in the end: after faults, gossip, and conflicting writes."""
 
+from msgspec.structs import replace
+
 from engine.changes import Fact, MessageState
 from engine.commands import Configure, Crash, Gossip, Link, Restart, Skew, Write
 from engine.settings import GossipDigestKind
 from engine.units import MS
 from webapp.i18n.catalog import rounded
-from webapp.lessons.quiz.draft import FRUIT, KEY, Draft, Phrase, Question, QuizRun, acks, phrase, read, values, write
+from webapp.lessons.quiz.draft import (
+    FRUIT,
+    KEY,
+    Draft,
+    Phrase,
+    Question,
+    QuizRun,
+    acks,
+    how_many,
+    phrase,
+    read,
+    values,
+    write,
+)
 
 
 def _stored(draft: Draft, run: QuizRun, node: str) -> str:
@@ -14,7 +29,7 @@ def _stored(draft: Draft, run: QuizRun, node: str) -> str:
     return "nothing" if record is None else "new" if record.value == draft.new else "old"
 
 
-def _question(draft: Draft, run: QuizRun, node: str, why: Phrase) -> Question:
+def _stored_question(draft: Draft, run: QuizRun, node: str, why: Phrase) -> Question:
     """Ask for the value that a node stores in the end."""
     choices = {
         "new": phrase("choice.holds", value=draft.new),
@@ -47,7 +62,7 @@ def after_restart(draft: Draft) -> Question | None:
         read_repair="async" if event == "repair" else "off" if event == "read" else None,
     )
     run = draft.run(nodes, settings, asked_ms=9, ends_ms=24)
-    return _question(draft, run, node, phrase(f"wakes.{event}", node=node, value=draft.new))
+    return _stored_question(draft, run, node, phrase(f"wakes.{event}", node=node, value=draft.new))
 
 
 def hinted_handoff(draft: Draft) -> Question | None:
@@ -67,7 +82,7 @@ def hinted_handoff(draft: Draft) -> Question | None:
     run = draft.run(nodes, settings, asked_ms=12, ends_ms=45)
     code = "hint.none" if not hints else "hint.home" if _stored(draft, run, node) == "new" else "hint.lost"
     why = phrase(code, node=node, value=draft.new, holder=hints[-1].holder if hints else "")
-    return _question(draft, run, node, why)
+    return _stored_question(draft, run, node, why)
 
 
 def missed_versions(draft: Draft) -> Question | None:
@@ -86,17 +101,9 @@ def missed_versions(draft: Draft) -> Question | None:
     version = run.records()[node].version.counter
     received = writes - (restart - crash)
     code = "overslept.back_in_time" if version == writes else "overslept.too_late"
-    return Question(
-        start=run.start,
-        asks=phrase("overslept", node=node),
-        choices={
-            f"{number}": phrase("choice.version", version=number)
-            for number in draft.numbers(version, {writes, crash - 1, received}, range(1, writes + 1))
-        },
-        in_order=True,
-        right=f"{version}",
-        why=phrase(code, node=node, version=version, count=received),
-    )
+    numbers = draft.numbers(version, {writes, crash - 1, received}, range(1, writes + 1))
+    why = phrase(code, node=node, version=version, count=received)
+    return how_many(run, numbers, version, phrase("choice.version"), phrase("overslept", node=node), why)
 
 
 def copies(draft: Draft) -> Question | None:
@@ -114,17 +121,9 @@ def copies(draft: Draft) -> Question | None:
     draft.at(12, *map(Restart, down))
     run = draft.run(nodes, Configure(w=w, r=1, timeout_us=5 * MS), asked_ms=5.5, ends_ms=18)
     last, stored = run.operations[-1], len(run.holders(draft.new))
-    return Question(
-        start=run.start,
-        asks=phrase("copies", value=draft.new),
-        choices={
-            f"{count}": phrase("choice.copies", count=count)
-            for count in draft.numbers(stored, {0, acks(last), w, n, n - acks(last)}, range(n + 1))
-        },
-        in_order=True,
-        right=f"{stored}",
-        why=phrase(f"copies.{last.outcome}", count=stored, acks=acks(last), needed=w, value=draft.new),
-    )
+    numbers = draft.numbers(stored, {0, acks(last), w, n, n - acks(last)}, range(n + 1))
+    why = phrase(f"copies.{last.outcome}", count=stored, acks=acks(last), needed=w, value=draft.new)
+    return how_many(run, numbers, stored, phrase("choice.copies"), phrase("copies", value=draft.new), why)
 
 
 def two_clocks(draft: Draft) -> Question | None:
@@ -185,18 +184,10 @@ def gossip_rounds(draft: Draft) -> Question | None:
     # The run has to show the best case.
     if most != (1 + fanout) ** rounds:
         return None
-    return Question(
-        start=run.start,
-        then=(phrase("story.steps", count=rounds),),
-        asks=phrase("rumour", value=draft.new),
-        choices={
-            f"{count}": phrase("choice.copies", count=count)
-            for count in draft.numbers(most, {1 + fanout * rounds, len(nodes)}, range(2, len(nodes) + 1))
-        },
-        in_order=True,
-        right=f"{most}",
-        why=phrase("rumour.why", fanout=fanout, counts=" → ".join(map(str, counts))),
-    )
+    numbers = draft.numbers(most, {1 + fanout * rounds, len(nodes)}, range(2, len(nodes) + 1))
+    why = phrase("rumour.why", fanout=fanout, counts=" → ".join(map(str, counts)))
+    question = how_many(run, numbers, most, phrase("choice.copies"), phrase("rumour", value=draft.new), why)
+    return replace(question, then=(phrase("story.steps", count=rounds),))
 
 
 def compared_keys(draft: Draft) -> Question | None:

@@ -5,9 +5,8 @@ from msgspec.structs import replace
 from engine.commands import Configure, Crash, Freeze, Partition, Slow, Thaw
 from engine.units import MS
 from webapp.i18n.catalog import rounded
-from webapp.lessons.quiz.draft import FRUIT, Draft, Question, acks, names, phrase, read, took_ms, write
-
-LEADER = "n1"
+from webapp.lessons.quiz.draft import FRUIT, Draft, Question, acks, how_many, names, phrase, read, took_ms, write
+from webapp.lessons.quiz.reads import LEADER
 
 
 def some_unreachable(draft: Draft) -> Question | None:
@@ -80,19 +79,11 @@ def crashes(draft: Draft) -> Question | None:
     # After each crash, there's a write and a read.
     pairs = zip(run.operations[1::2], run.operations[2::2], strict=True)
     survived = sum(written.outcome == found.outcome == "ok" for written, found in pairs)
-    return Question(
-        start=run.start,
-        then=(phrase("story.one_by_one", nodes=names(crashing)),),
-        asks=phrase("crashes"),
-        choices={
-            f"{count}": phrase("choice.down", count=count)
-            for count in draft.numbers(survived, {n - w, n - r, n - 1, n // 2}, range(n))
-        },
-        in_order=True,
-        right=f"{survived}",
-        why=phrase("crashes.why", count=survived, w=w, r=r, up=n - survived),
-        decided_us=next((one.responded_us for one in run.operations if one.outcome != "ok"), None),
-    )
+    numbers = draft.numbers(survived, {n - w, n - r, n - 1, n // 2}, range(n))
+    why = phrase("crashes.why", count=survived, w=w, r=r, up=n - survived)
+    question = how_many(run, numbers, survived, phrase("choice.down"), phrase("crashes"), why)
+    failed_us = next((one.responded_us for one in run.operations if one.outcome != "ok"), None)
+    return replace(question, then=(phrase("story.one_by_one", nodes=names(crashing)),), decided_us=failed_us)
 
 
 def coordinator_crashes(draft: Draft) -> Question | None:
