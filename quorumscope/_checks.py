@@ -12,9 +12,9 @@ from engine.checks import History, HistoryError, Operation
 from engine.checks.history import WriteId, from_states
 from quorumscope._simulation import Simulation
 from quorumscope._text import Table, as_html, as_text, explained
-from webapp.cli.table import covered, error_sentence, note_sentence, operation_rows
-from webapp.histories.files import read_file
+from webapp.histories import read_file
 from webapp.histories.jepsen import write_edn
+from webapp.histories.text import covered, error_sentence, note_sentence, operation_rows
 from webapp.histories.verdicts import NO_ANSWERS, coverage_of, judge, witness_of
 from webapp.i18n.catalog import sentence
 

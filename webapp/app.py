@@ -10,7 +10,7 @@ from webapp.challenges.views import challenge_page
 from webapp.classroom.views import account_classes, class_documents, class_pages, plan_pages
 from webapp.histories.views import history_pages
 from webapp.i18n.languages import Languages, speak
-from webapp.i18n.po_files import TRANSLATIONS
+from webapp.i18n.translations import TRANSLATIONS
 from webapp.lessons.views import home_page, lesson_pages, review_pages
 from webapp.paths import TEMPLATES
 from webapp.rooms.views import embed_pages, pages

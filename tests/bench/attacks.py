@@ -29,7 +29,7 @@ from tests.bench.crowd import Crowd, Line, gathered
 from tests.bench.measuring import cpu_s, table
 from tests.support.classroom import Class, call
 from tests.support.server import Server
-from webapp.rooms.link_codec import pack
+from webapp.rooms.replay import pack
 from webapp.store.log_store import Entry, RoomRow
 
 MEGABYTES_MAX = 500

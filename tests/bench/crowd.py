@@ -25,7 +25,7 @@ import msgspec
 from msgspec import Struct
 from picows import WSFrame, WSListener, WSMsgType, WSTransport, ws_connect
 
-from webapp.rooms.clock import Pace
+from webapp.rooms.commands import Pace
 
 ANSWER_WITHIN_S = 30.0
 

@@ -17,8 +17,7 @@ from msgspec import Struct
 from tests.bench.crowd import Crowd, Line, act
 from tests.bench.measuring import Lags, cores, percentiles, serving, spending
 from tests.support.server import Server
-from webapp.lessons.lesson import Lesson
-from webapp.lessons.library import SHIPPED, Library, built_in
+from webapp.lessons.lesson import SHIPPED, Lesson, Library, built_in
 
 # Spread out the learners' clicks on *Next*.
 STAY_S_MAX = 15.0

@@ -7,7 +7,7 @@ from engine.commands import Configure
 from engine.counterexamples import SearchSpace, find
 from tests.support.delivery_orders import STATE, explore
 from tests.support.search_cases import CLASSICS, space_for, unsafe
-from webapp.cli.find import parse_operations
+from webapp.cli.run import parse_operations
 
 
 def row(name: str, space: SearchSpace, **limits: int) -> bool:

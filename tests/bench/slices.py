@@ -15,15 +15,12 @@ import msgspec
 from engine import ENGINE_VERSION, Scenario
 from engine.commands import Command, Configure, Gossip, Read, Workload, Write
 from engine.units import MS
-from webapp.rooms.branches import BranchTrees
 from webapp.rooms.commands import Compare, SetSpeed
 from webapp.rooms.frames import Frame
-from webapp.rooms.registry import Rooms
+from webapp.rooms.registry import Rooms, RoomTicker, TimeSlice
 from webapp.rooms.run import LOG_MAX
 from webapp.rooms.scenarios import text_of
-from webapp.rooms.sharing import Sharing
-from webapp.rooms.ticker import RoomTicker
-from webapp.rooms.yielding import TimeSlice
+from webapp.rooms.sharing import BranchTrees, Sharing
 from webapp.server.lifecycle import COLLECT_AFTER
 from webapp.store.log_store import Entry, RoomRow
 from webapp.store.opening import open_file

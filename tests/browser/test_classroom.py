@@ -14,7 +14,7 @@ from tests.support.browser.learner import Learner, ready
 from tests.support.browser.pages import DESKTOP, PHONE, Open, watch
 from tests.support.server import Server
 from webapp.classroom import codes
-from webapp.lessons.library import built_in
+from webapp.lessons.lesson import built_in
 
 pytestmark = pytest.mark.browser
 

@@ -15,7 +15,7 @@ from tests.support.browser.pages import DESKTOP, Open
 from tests.support.browser.pictures import TROUBLED, compare, select, tab, view
 from tests.support.browser.pseudo import assert_fits
 from tests.support.server import Server
-from webapp.lessons.library import built_in
+from webapp.lessons.lesson import built_in
 
 pytestmark = pytest.mark.browser
 

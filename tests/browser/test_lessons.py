@@ -15,7 +15,7 @@ from tests.support.browser.gestures import Keys, Mouse
 from tests.support.browser.learner import Learner
 from tests.support.browser.pages import DESKTOP, in_scheme, settled
 from tests.support.server import Server
-from webapp.lessons.library import built_in
+from webapp.lessons.lesson import built_in
 
 pytestmark = pytest.mark.browser
 

@@ -21,7 +21,7 @@ from tests.support.browser.pages import Open, address_of, faster, live, watch
 from tests.support.browser.sandbox import act, card, open_dialog, take
 from tests.support.server import CONSOLE
 from tests.support.static_host import UNTIL_STORED, StaticHost, gzipped
-from webapp.lessons.library import built_in
+from webapp.lessons.lesson import built_in
 from webapp.rooms.replay import replay
 from webapp.rooms.scenarios import text_of
 from webapp.static_site import build, read_files

@@ -7,7 +7,7 @@ from lxml import html
 from engine import Scripted
 from engine.commands import Command
 from webapp.paths import TEMPLATES
-from webapp.rooms.figure import FigureRequest
+from webapp.rooms.embed import FigureRequest
 from webapp.rooms.jobs import StreamFigure
 
 

@@ -7,8 +7,7 @@ from engine.changes import GoalState, NoteState
 from engine.units import MS
 from tests.support import ROOT
 from webapp.i18n.catalog import narrate
-from webapp.lessons.lesson import Lesson, shown
-from webapp.lessons.script_run import ScriptRun, begins_us
+from webapp.lessons.lesson import Lesson, ScriptRun, begins_us, shown
 
 FOLDER = ROOT / "tests" / "webapp" / "lessons" / "transcripts"
 

@@ -14,7 +14,7 @@ from webapp.classroom import views
 from webapp.classroom.plan import ClassPlan
 from webapp.lessons import endpoints as quiz
 from webapp.rooms import endpoints as runs
-from webapp.rooms.figure import FigureRequest
+from webapp.rooms.embed import FigureRequest
 from webapp.rooms.jobs import FindCounterexample
 from webapp.server.endpoints import NDJSON
 from webapp.server.protocol import Error

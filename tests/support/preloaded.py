@@ -96,7 +96,7 @@ def main() -> None:
     os.environ["EVENTLET_NO_GREENDNS"] = "yes"
     for module in MODULES:
         import_module(module)
-    import_module("webapp.lessons.library").built_in()
+    import_module("webapp.lessons.lesson").built_in()
     # Translate each template only once, not in each server.
     templates = tempfile.mkdtemp()
     cache = import_module("jinja2").FileSystemBytecodeCache(templates)

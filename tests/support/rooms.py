@@ -9,12 +9,10 @@ from sqlalchemy import func, select
 from engine.changes import OperationState
 from engine.commands import Configure, Crash, Gossip, Read, Restart, Write
 from engine.outcomes import Refused
-from webapp.rooms.branches import BranchTrees
 from webapp.rooms.commands import Pause, RunClock, SetSpeed, Step
 from webapp.rooms.frames import Branches, Frame
-from webapp.rooms.registry import Rooms
-from webapp.rooms.sharing import Sharing
-from webapp.rooms.ticker import RoomTicker
+from webapp.rooms.registry import Rooms, RoomTicker
+from webapp.rooms.sharing import BranchTrees, Sharing
 from webapp.store.opening import open_file
 from webapp.store.sql_logs import SqlLogStore
 from webapp.store.tables import metadata

@@ -17,7 +17,7 @@ from webapp.classroom.projections import Roster, class_view, own_view, roster
 from webapp.classroom.state import ClassState
 from webapp.classroom.tokens import Access
 from webapp.classroom.waiting_room import MustWait
-from webapp.lessons.library import built_in
+from webapp.lessons.lesson import built_in
 from webapp.store.class_store import ClassEntry
 from webapp.store.sql_classes import SqlClassStore
 

@@ -7,7 +7,7 @@ from engine.cluster.configuration import first_settings
 from engine.commands import Configure
 from engine.counterexamples import FAULT_KINDS, SearchSpace
 from tests.engine.properties.guarantees import changes
-from webapp.cli.find import parse_operations
+from webapp.cli.run import parse_operations
 
 # For each need: the settings that meet it, if the defaults don't, and settings that lack it.
 NEEDS: dict[str, tuple[dict, dict]] = {

@@ -10,9 +10,7 @@ from engine.commands import Configure, Read, Write
 from engine.counterexamples import InjectedFault, SearchSpace
 from engine.counterexamples.space import FaultKind, Program
 from engine.units import MS
-from webapp.challenges.breaking import BreakChallenge
-from webapp.challenges.building import Availability, BuildChallenge, Safety
-from webapp.challenges.playthrough import old_value
+from webapp.challenges.rules import Availability, BreakChallenge, BuildChallenge, Safety, old_value
 
 _ADA_WRITES, _BEN_WRITES = Write("A", "x", "pear"), Write("B", "x", "plum")
 _ADA_READS, _BEN_READS = Read("A", "x"), Read("B", "x")

@@ -18,7 +18,7 @@ class PlayAttack(Job, frozen=True, forbid_unknown_fields=True):
     faults: Annotated[tuple[InjectedFault, ...], Meta(max_length=SEARCH_FAULTS_MAX)]
 
     def run(self, emit: Emit) -> Answer:
-        from webapp.challenges.breaking import attack
+        from webapp.challenges.rules import attack
 
         return msgspec.structs.asdict(attack(self.space, self.faults))
 
@@ -30,8 +30,8 @@ class AssessDesign(Job, frozen=True, forbid_unknown_fields=True):
     design: dict[str, bool | int | str]
 
     def run(self, emit: Emit) -> Answer:
-        from webapp.challenges.building import assess
         from webapp.challenges.catalog import BUILD
+        from webapp.challenges.rules import assess
 
         challenges = {one.slug: one for one in BUILD}
         if self.challenge not in challenges:

@@ -25,11 +25,9 @@ from webapp.classroom.plan import ClassPlan
 from webapp.classroom.state import ClassState
 from webapp.classroom.tokens import Access, Tokens, actor, check, is_staff
 from webapp.i18n.text_validation import line
-from webapp.rooms.ids import new_id
-from webapp.rooms.registry import Rooms
-from webapp.rooms.room_start import RoomStart
+from webapp.rooms.registry import MARK_EVERY_S, Rooms, new_id
+from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.sharing import Sharing
-from webapp.rooms.ticker import MARK_EVERY_S
 from webapp.store.class_store import ClassEntry, ClassRow, ClassStore, CodeTaken
 from webapp.store.log_store import SeqTaken, StoreFailed
 

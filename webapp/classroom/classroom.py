@@ -15,7 +15,7 @@ from webapp.classroom.projections import ClassView, OwnView, Roster, TeacherView
 from webapp.classroom.state import ClassState
 from webapp.classroom.tokens import Access, is_staff
 from webapp.classroom.waiting_room import PendingJoin, WaitingRoom
-from webapp.rooms.room_start import RoomStart
+from webapp.rooms.scenarios import RoomStart
 from webapp.store.class_store import ClassEntry, ClassRow
 
 # How often to send updates. Many answers within this time make one update. After a quiet period, updates are immediate.

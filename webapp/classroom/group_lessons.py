@@ -9,7 +9,7 @@ from webapp.classroom.handlers import Experiments
 from webapp.lessons.experiment import Experiment
 from webapp.rooms.commands import RunClock
 from webapp.rooms.registry import Rooms
-from webapp.rooms.room_start import RoomStart
+from webapp.rooms.scenarios import RoomStart
 
 
 class GroupLessons:

@@ -19,7 +19,7 @@ from webapp.classroom.tokens import Access, actor, check
 from webapp.rooms.commands import Pause, RoomCommand, RunClock, Step
 from webapp.rooms.prepared_cluster import PreparedLog, names_in
 from webapp.rooms.registry import Rooms
-from webapp.rooms.room_start import RoomStart
+from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.sharing import Sharing
 
 # The actor in a room's log that pauses and resumes it for a question.

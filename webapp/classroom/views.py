@@ -37,12 +37,10 @@ from webapp.lessons.experiment import UNSURE
 from webapp.lessons.rendering import heard
 from webapp.lessons.views import lesson_boot, lesson_told
 from webapp.paths import TEMPLATES
-from webapp.rooms.branches import detached
-from webapp.rooms.ids import new_id
-from webapp.rooms.link_codec import pack
 from webapp.rooms.prepared_cluster import PACKED_MAX, ClusterDescription, PreparedCluster
-from webapp.rooms.registry import Rooms
-from webapp.rooms.sharing import Sharing
+from webapp.rooms.registry import Rooms, new_id
+from webapp.rooms.replay import pack
+from webapp.rooms.sharing import Sharing, detached
 from webapp.rooms.views import sandbox_boot
 from webapp.server import responses
 from webapp.server.long_work import visitor

@@ -16,21 +16,21 @@ from webapp.cli.console import fail
 # library before other modules create locks.
 COMMANDS = {
     "serve": "webapp.cli.serve:serve",
-    "build-site": "webapp.cli.build_site:build_site",
-    "build-runtime": "webapp.cli.build_runtime:build_runtime",
+    "build-site": "webapp.cli.build:build_site",
+    "build-runtime": "webapp.cli.build:build_runtime",
     "doctor": "webapp.cli.doctor:doctor",
     "run": "webapp.cli.run:run",
     "scenarios": "webapp.cli.run:scenarios",
     "lessons": "webapp.cli.lessons:lessons",
     "check": "webapp.cli.check:check",
-    "find": "webapp.cli.find:find",
+    "find": "webapp.cli.run:find",
     "staleness": "webapp.cli.staleness:staleness",
-    "export": "webapp.cli.rooms:export",
-    "rooms": "webapp.cli.rooms:rooms",
-    "classes": "webapp.cli.classes:classes",
+    "export": "webapp.cli.admin:export",
+    "rooms": "webapp.cli.admin:rooms",
+    "classes": "webapp.cli.admin:classes",
     "backup": "webapp.cli.backup:backup",
     "restore": "webapp.cli.backup:restore",
-    "accounts": "webapp.cli.accounts:accounts",
+    "accounts": "webapp.cli.admin:accounts",
 }
 
 

@@ -14,8 +14,8 @@ from typing import IO
 import click
 from sqlalchemy import select
 
+from webapp.cli.admin import open_stores
 from webapp.cli.console import fail, settings_or_fail
-from webapp.cli.stores import open_stores
 from webapp.i18n.catalog import counted
 from webapp.store.backup import BackupError, NotEmpty, read_backup, write_backup
 from webapp.store.log_store import StoreFailed

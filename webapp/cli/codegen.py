@@ -29,8 +29,7 @@ from webapp.classroom.projections import ClassView, LessonProgress, OwnView, Ros
 from webapp.classroom.protocol import ANSWERS, REQUESTS
 from webapp.classroom.state import Comment
 from webapp.classroom.waiting_room import PendingJoin
-from webapp.rooms.clock import Pace
-from webapp.rooms.commands import ROOM_COMMANDS
+from webapp.rooms.commands import ROOM_COMMANDS, Pace
 from webapp.rooms.frames import Branch, Frame
 from webapp.rooms.protocol import HowFar
 from webapp.rooms.run import Stopped

@@ -7,10 +7,9 @@ import click
 
 from webapp.cli.console import fail
 from webapp.lessons.checking import check as check_lesson
-from webapp.lessons.lesson import Lesson, number_and_slug
-from webapp.lessons.library import SHIPPED, built_in, lesson_files
-from webapp.lessons.problems import BrokenLesson, Problem
-from webapp.lessons.text_checks import terms_problems
+from webapp.lessons.checking import terms_problems
+from webapp.lessons.experiment import BrokenLesson, Problem
+from webapp.lessons.lesson import SHIPPED, Lesson, built_in, lesson_files, number_and_slug
 
 
 @click.group()

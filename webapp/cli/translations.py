@@ -11,10 +11,8 @@ from babel.messages.catalog import Catalog
 from babel.messages.pofile import write_po
 
 from engine import SCENARIOS
-from webapp.i18n.checks import BadTranslation
-from webapp.i18n.messages import SourceText, sentences
-from webapp.i18n.po_files import TRANSLATIONS, read_all
-from webapp.lessons.library import built_in
+from webapp.i18n.translations import TRANSLATIONS, BadTranslation, SourceText, read_all, sentences
+from webapp.lessons.lesson import built_in
 from webapp.lessons.prose import source
 from webapp.lessons.quiz import draft
 

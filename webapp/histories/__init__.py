@@ -4,19 +4,26 @@ No reader skips anything silently. It understands a line, knows that it isn't an
 or as a note on the history.
 """
 
+import gzip
 import re
+import zlib
 from collections.abc import Iterable, Iterator
-from typing import TypeAlias
+from io import BufferedReader
+from typing import IO, TypeAlias, cast
 
 import msgspec
 
-from engine.checks import History, HistoryError, from_json
+from engine.changes import Fact
+from engine.checks import History, HistoryError, from_changes, from_json
 from engine.checks.history import DIGITS_MAX, Note, WriteId
 from engine.checks.history_json import json_error
 from webapp.histories.drawing import read_drawings
 from webapp.histories.jepsen import events_in_edn, history_of_events
 from webapp.histories.jepsen_log import EVENT_IN_LINE, events_in
 from webapp.histories.porcupine import read_picture
+from webapp.i18n.catalog import rounded, sentence
+from webapp.rooms.run import Stopped
+from webapp.store.log_file import LOG_START, LogFileError, read_log
 
 # The line of a history or an error, and the history or the reason why it can't be read.
 Found: TypeAlias = tuple[int, History | HistoryError]
@@ -168,3 +175,52 @@ def _attempt(line: bytes, initial: WriteId | None) -> History | HistoryError:
         return from_json(line, initial)
     except HistoryError as error:
         return error
+
+
+_GZIP = b"\x1f\x8b"
+
+
+def read_file(file: BufferedReader, name: str, initial: WriteId | None = None) -> Iterator[Found]:
+    """Yield the histories in a file, like ``read_histories``. If it's damaged, that's an error in a history.
+
+    Raises Refused like ``read_room_log``.
+    """
+    line = 0
+    try:
+        stream = cast(BufferedReader, gzip.GzipFile(fileobj=file)) if file.peek(2).startswith(_GZIP) else file
+        if stream.peek(len(LOG_START)).startswith(LOG_START):
+            yield read_room_log(stream, name)
+            return
+        for line, history in read_histories(stream, name, initial):
+            yield line, history
+    except (EOFError, gzip.BadGzipFile, zlib.error):
+        yield line + 1, HistoryError("damaged_gzip", "")
+
+
+def read_room_log(log: IO[bytes], name: str, work_max: int | None = None) -> Found:
+    """Replay a room's log, and return what its clients saw. Its keys always begin empty.
+
+    Raises:
+        Refused: The log can't be replayed (bad_log), or that costs more than ``work_max`` (too_long).
+    """
+    # Other files don't need rooms, which take longer to import than most histories take to check.
+    from webapp.rooms import replay
+    from webapp.rooms.replay import blaming_lines
+    from webapp.rooms.run import Run
+
+    try:
+        row, entries = read_log(log, name)
+    except LogFileError as error:
+        return error.line, HistoryError("not_a_log", "", reason=error.reason)
+    with blaming_lines(entries) as numbered:
+        run = Run(row)
+        batches = replay.run_of(row, numbered, run=run, work_max=work_max)
+        operations = from_changes(change for changes, _ in batches for change in changes)
+    notes = [Note("partly_replayed", facts_of_stop(run.stopped))] if run.stopped else []
+    return 1, with_operations(History(name, operations, unit="us", notes=notes))
+
+
+def facts_of_stop(stopped: Stopped) -> dict[str, Fact]:
+    """Return the facts for a sentence about where and why the replay of an older log has stopped."""
+    reason = sentence(f"refused.{stopped.code}", stopped.facts)
+    return {"ms": rounded(stopped.at_us / 1000), "command": stopped.command.replace("_", " "), "reason": reason}

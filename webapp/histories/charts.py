@@ -17,8 +17,7 @@ from engine.checks.history import INITIAL, Kind, Note, WriteId, clipped, quoted
 from engine.checks.linearizability.search import BUDGET
 from engine.checks.verdict import Word
 from engine.operations import OPERATION_TYPES
-from webapp.histories import Found, read_histories
-from webapp.histories.files import read_room_log
+from webapp.histories import Found, read_histories, read_room_log
 from webapp.histories.verdicts import Coverage, judge, witness_of
 from webapp.rooms.run import WORK_MAX
 from webapp.store.log_file import LOG_START

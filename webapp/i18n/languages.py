@@ -12,7 +12,7 @@ from flask import Flask, Response, current_app, g, request
 from werkzeug.datastructures import LanguageAccept
 
 from webapp.i18n.catalog import ENGLISH, LANG, Language, sentence
-from webapp.i18n.po_files import read_all
+from webapp.i18n.translations import read_all
 
 _KEPT_S = 365 * 24 * 3600
 

@@ -12,7 +12,7 @@ from typing import Any, TypeAlias
 from lxml import etree
 
 from webapp.i18n.catalog import ENGLISH
-from webapp.lessons.problems import BrokenLesson, Problem
+from webapp.lessons.experiment import BrokenLesson, Problem
 
 # lxml has no type hints.
 Element: TypeAlias = Any

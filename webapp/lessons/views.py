@@ -17,7 +17,7 @@ from webapp.lessons.lesson import Lesson
 from webapp.lessons.prose import TERMS
 from webapp.lessons.quiz.quiz import LEVELS, MAKERS, QUESTIONS, SEED_MAX
 from webapp.lessons.rendering import heard, render
-from webapp.rooms.bakery import BAKERY
+from webapp.rooms.scenarios import BAKERY
 from webapp.rooms.views import sandbox_boot
 from webapp.server.pages import SERVERLESS, page
 from webapp.server.request_context import arguments, site

@@ -44,6 +44,22 @@ PaceCommand: TypeAlias = RunClock | Pause | Step | SetSpeed
 PACE_COMMANDS: tuple[type[PaceCommand], ...] = (RunClock, Pause, Step, SetSpeed)
 
 
+class Pace(Struct, frozen=True):
+    """Whether the room's clock is running, and its speed in virtual seconds per second of wall-clock time."""
+
+    running: bool = True
+    speed: Speed = SPEED_DEFAULT
+
+    def after(self, command: PaceCommand) -> "Pace":
+        match command:
+            case RunClock():
+                return Pace(True, self.speed)
+            case Pause() | Step():
+                return Pace(False, self.speed)
+            case SetSpeed():
+                return Pace(self.running, command.speed)
+
+
 class Compare(Struct, frozen=True, tag_field="type", tag="compare", forbid_unknown_fields=True, omit_defaults=True):
     """Compare the cluster with a second one that has other settings.
 

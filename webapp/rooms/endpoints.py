@@ -11,7 +11,7 @@ from engine.outcomes import Refused
 from engine.settings import Count, Settings
 from engine.simulation import SEED_MAX
 from engine.units import SECOND, Us
-from webapp.rooms.figure import FigureRequest
+from webapp.rooms.embed import FigureRequest
 from webapp.rooms.jobs import (
     BreakPromise,
     ExportOperations,

@@ -4,7 +4,7 @@ from msgspec import Struct
 
 from engine.changes import Change
 from engine.units import Us
-from webapp.rooms.clock import Pace
+from webapp.rooms.commands import Pace
 from webapp.rooms.run import Stopped
 
 

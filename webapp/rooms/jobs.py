@@ -14,9 +14,8 @@ from engine.counterexamples import SearchSpace
 from engine.outcomes import Refused
 from engine.units import Us
 from webapp.rooms import replay
-from webapp.rooms.figure import FigureRequest, figure_log
-from webapp.rooms.figure_options import parse_options
-from webapp.rooms.link_codec import blaming_lines, pack, unpack
+from webapp.rooms.embed import FigureRequest, figure_log, parse_options
+from webapp.rooms.replay import blaming_lines, pack, unpack
 from webapp.rooms.run import WORK_MAX, Run
 from webapp.rooms.scenarios import log_of
 from webapp.rooms.searching import SEARCH_FAULTS_MAX, SEARCH_RUNS_MAX, search_with_progress

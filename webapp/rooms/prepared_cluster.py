@@ -11,7 +11,7 @@ from engine.commands import Read, Write
 from engine.outcomes import Refused
 from webapp.i18n.catalog import sentence
 from webapp.rooms.commands import RoomCommand
-from webapp.rooms.link_codec import blaming_lines, pack, replay_strictly, unpack
+from webapp.rooms.replay import blaming_lines, pack, replay_strictly, unpack
 from webapp.rooms.run import Run
 from webapp.rooms.scenarios import row_of, scenario_of, text_of
 from webapp.store.log_store import NOBODY, Entry

@@ -10,7 +10,7 @@ from msgspec import Meta, Struct
 from engine.units import Us
 from webapp.rooms.commands import RoomCommand, RoomId
 from webapp.rooms.frames import Frame
-from webapp.rooms.link_codec import PACKED_MAX
+from webapp.rooms.replay import PACKED_MAX
 from webapp.server.protocol import SocketRequest
 
 Moment: TypeAlias = Annotated[Us, Meta(ge=0, le=2**53 - 1)]

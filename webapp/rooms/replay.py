@@ -1,19 +1,27 @@
-"""Replay a log. Live recovery, the history of a room, the command line, and the tests all use this."""
+"""Replay a log, and pack it into a link. Live recovery, a room's history, the command line, and the tests use this."""
 
+import base64
+import io
+import zlib
 from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
 from itertools import chain
-from typing import Annotated
+from typing import Annotated, Any
 
 import msgspec
-from msgspec import Meta, Struct
+from msgspec import Meta, Struct, structs
 
 from engine import ENGINE_VERSION
 from engine.changes import Change
 from engine.outcomes import Refused, invalid
 from engine.units import Us
-from webapp.rooms.comparison import Comparison
-from webapp.rooms.run import Run, Stopped
-from webapp.store.log_store import Entry, RoomRow
+from webapp.i18n.catalog import explain
+from webapp.i18n.text_validation import each_text, mark_hidden
+from webapp.rooms.commands import RoomCommand
+from webapp.rooms.run import LOG_MAX, WORK_MAX, Comparison, Run, Stopped
+from webapp.rooms.scenarios import TEXT_MAX
+from webapp.store.log_file import LogFileError, read_log, write_log
+from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 # The maximum number of changes in a batch.
 BATCH = 500
@@ -140,3 +148,109 @@ def _steps(
 def _bound(run: Run, work_max: int | None) -> None:
     if work_max is not None and run.work > work_max:
         raise Refused("too_long", max=work_max)
+
+
+# Links. A packed log is its compressed file, in characters that are allowed in a URL.
+
+
+# Packed logs up to this length fit into a link. Some browsers and chat apps truncate longer ones.
+LINK_MAX = 6_000
+# Longer ones are still accepted up to this length.
+PACKED_MAX = 10 * LINK_MAX
+
+# Limit for an unpacked log, because a short link can contain a very long one.
+UNPACKED_BYTES_MAX = 1_000_000
+
+# These refusals concern the whole log. All others are about one of its lines.
+_OF_THE_WHOLE = frozenset({"other_engine", "unknown_scenario", "too_long"})
+# These are about the server.
+_OF_THE_SERVER = frozenset({"busy", "canceled", "took_too_long"})
+
+_any: msgspec.json.Decoder[Any] = msgspec.json.Decoder()
+_command: msgspec.json.Decoder[RoomCommand] = msgspec.json.Decoder(RoomCommand)
+
+
+def pack(room: RoomRow, entries: Iterable[Entry]) -> str | None:
+    """Pack a log. Return None if it's too large for ``unpack``."""
+    log = b"".join(write_log(room, entries))
+    if len(log) > UNPACKED_BYTES_MAX:
+        return None
+    return base64.urlsafe_b64encode(zlib.compress(log, 9)).rstrip(b"=").decode()
+
+
+def unpack(packed: str, yield_control: Callable[[], None] = never_yield) -> tuple[RoomRow, list[Entry]]:
+    """Unpack a log. Raises Refused (bad_log or too_long).
+
+    The row's ID means nothing, and all actors are NOBODY. Hidden characters become �.
+    """
+    try:
+        data = base64.b64decode(packed + "=" * (-len(packed) % 4), altchars=b"-_", validate=True)
+        stream = zlib.decompressobj()
+        log = stream.decompress(data, UNPACKED_BYTES_MAX)
+    except (ValueError, zlib.error) as error:
+        raise _bad(1, f"not a valid packed log ({error})") from None
+    if stream.unconsumed_tail:
+        raise Refused("too_long", "packed", max=WORK_MAX)
+    if not stream.eof or stream.unused_data:
+        raise _bad(1, "not a valid packed log (incomplete, or with extra data at the end)")
+    try:
+        room, entries = read_log(io.BytesIO(log), "log")
+    except LogFileError as error:
+        raise _bad(error.line, error.reason) from None
+    if len(entries) > LOG_MAX:
+        raise Refused("too_long", "packed", max=WORK_MAX)
+    is_json = room.scenario.lstrip().startswith("{") and len(room.scenario) <= TEXT_MAX
+    scenario = _plain(room.scenario, _any) if is_json else room.scenario
+    for place, entry in enumerate(entries):
+        entries[place] = structs.replace(entry, actor=NOBODY, command=_plain(entry.command, _command))
+        yield_control()
+    return structs.replace(room, scenario=scenario), entries
+
+
+def _plain(text: str, decoder: msgspec.json.Decoder[Any]) -> str:
+    """Return JSON in our own format, without hidden characters. Leave invalid JSON to the replay."""
+    try:
+        value = msgspec.to_builtins(decoder.decode(text))
+        return msgspec.json.encode(each_text(value, lambda typed, _: mark_hidden(typed))).decode()
+    except (msgspec.DecodeError, RecursionError):
+        return text
+
+
+def replay_strictly(
+    room: RoomRow, entries: list[Entry], yield_control: Callable[[], None] = never_yield, until_us: Us | None = None
+) -> Run:
+    """Replay an unpacked log.
+
+    Raises:
+        Refused: bad_log with the line, too_long, other_engine, or unknown_scenario.
+    """
+    with blaming_lines(entries) as numbered:
+        return replay(room, numbered, until_us=until_us, yield_control=yield_control, work_max=WORK_MAX)
+
+
+@contextmanager
+def blaming_lines(entries: Iterable[Entry]) -> Iterator[Iterator[Entry]]:
+    """Provide the entries for a replay inside this context. Refusals then name the line, as in ``replay_strictly``."""
+    line = 1
+
+    def numbered() -> Iterator[Entry]:
+        nonlocal line
+        for entry in entries:
+            line += 1
+            yield entry
+
+    try:
+        yield numbered()
+    except (msgspec.DecodeError, RecursionError) as error:
+        raise _bad(line, f"{error}.") from None
+    except Refused as refused:
+        if refused.code in _OF_THE_SERVER:
+            raise
+        if refused.code in _OF_THE_WHOLE:
+            raise Refused(refused.code, "packed", **refused.facts) from None
+        # The reason doesn't name the field yet if the scenario is invalid. For a command, msgspec's error above does.
+        raise _bad(line, explain(refused, with_field=refused.code == "invalid")) from None
+
+
+def _bad(line: int, reason: str) -> Refused:
+    return Refused("bad_log", "packed", line=line, reason=reason if len(reason) <= 200 else reason[:197] + "...")

@@ -6,10 +6,7 @@ from typing import Generic, Protocol, TypeAlias, TypeVar
 from msgspec import Struct, structs
 
 from webapp.i18n.catalog import Language
-from webapp.rooms.bakery import BAKERY
-from webapp.rooms.branches import BranchTrees, Tell
 from webapp.rooms.frames import Accepted, Branches, Digest, Frame, Joined, Shared
-from webapp.rooms.link_codec import LINK_MAX
 from webapp.rooms.protocol import (
     Copy,
     Do,
@@ -27,8 +24,9 @@ from webapp.rooms.protocol import (
     Unpack,
 )
 from webapp.rooms.registry import Rooms
-from webapp.rooms.room_start import RoomStart
-from webapp.rooms.sharing import Sharing
+from webapp.rooms.replay import LINK_MAX
+from webapp.rooms.scenarios import BAKERY, RoomStart
+from webapp.rooms.sharing import BranchTrees, Sharing, Tell
 
 # Returns the start of a lesson's step, by its slug, step, and whether to run the step's script. Raises Refused.
 LessonOpening: TypeAlias = Callable[[str, str, bool], RoomStart]

@@ -2,19 +2,79 @@
 
 import math
 import secrets
-from contextlib import suppress
+from collections.abc import Callable
+from contextlib import AbstractContextManager, nullcontext, suppress
+from typing import TypeAlias
 
 from engine.changes import Change
 from engine.outcomes import Refused
-from engine.units import Us
-from webapp.rooms.clock import Pace, RoomClock
-from webapp.rooms.commands import PaceCommand, RoomCommand
-from webapp.rooms.comparison import SLICE, Comparison
+from engine.units import SECOND, Us
+from webapp.rooms.commands import Pace, PaceCommand, RoomCommand
 from webapp.rooms.frames import Accepted, Frame
-from webapp.rooms.run import Run
-from webapp.rooms.shares import Payer
+from webapp.rooms.run import SLICE, Comparison, Run
 from webapp.rooms.snapshots import CODE_HASH, LastSnapshot
 from webapp.store.log_store import LogStore, RoomRow
+
+# The account that a room counts for: the network that has loaded it, and whether it belongs to a class. So sandboxes in
+# a lecture hall can't take anything from its class.
+Payer: TypeAlias = tuple[str, bool]
+
+
+class Shares:
+    """The shares of all visitors. By default, there's only one visitor, who never waits.
+
+    Attributes:
+        turn: Returns the context for a replay. It waits for the visitor's turn, and inside it, ``yield_control`` may
+            raise Refused. Don't load a room in there: another request may be loading it, and waiting for this turn.
+        address: Returns the network that the current request comes from.
+        over_limit: The payers whose rooms use too much memory. Their rooms wait, and they get no new ones.
+    """
+
+    def __init__(self) -> None:
+        self.turn: Callable[..., AbstractContextManager[None]] = lambda **_options: nullcontext()
+        self.address: Callable[[], str] = str
+        self.over_limit: set[Payer] = set()
+
+    def payer(self, row: RoomRow) -> Payer:
+        """Return the payer for a room that the current request needs. Raises Refused like ``check``."""
+        payer = self.address(), row.class_id is not None
+        self.check(payer)
+        return payer
+
+    def check(self, payer: Payer) -> None:
+        """Raise Refused("memory_full") if a payer is over the limit."""
+        if payer in self.over_limit:
+            raise Refused("memory_full")
+
+
+class RoomClock:
+    """The virtual time that is due, counted from an anchor: a moment at which both times are known.
+
+    The speed never changes what happens, only when you see it.
+    """
+
+    def __init__(self, pace: Pace) -> None:
+        self.pace = pace
+        self._anchor_s = 0.0
+        self._anchor_us: Us = 0
+
+    def anchor(self, wall_s: float, now_us: Us) -> None:
+        """Set the anchor: virtual time is ``now_us`` at ``wall_s``."""
+        self._anchor_s, self._anchor_us = wall_s, now_us
+
+    def target_us(self, wall_s: float, now_us: Us) -> Us:
+        """Return the virtual time that is due at ``wall_s``. It's never before ``now_us``."""
+        if not self.pace.running:
+            return now_us
+        elapsed_s = max(0.0, wall_s - self._anchor_s)
+        return max(now_us, self._anchor_us + int(elapsed_s * self.pace.speed * SECOND))
+
+    def reaches_s(self, at_us: Us | None) -> float:
+        """Return the wall-clock time when virtual time reaches ``at_us``, or infinity if it never does."""
+        if at_us is None or not self.pace.running:
+            return math.inf
+        return self._anchor_s + (at_us - self._anchor_us) / (self.pace.speed * SECOND)
+
 
 # Limit for changes per tick. A busier room runs in slow motion, so that the others don't have to wait.
 CHANGES_PER_TICK = 1_000

@@ -1,10 +1,10 @@
-"""The scenario of a room, as it's stored: the name of a built-in one, or the JSON of any other."""
+"""How a room starts. Its scenario is stored as the name of a built-in one, or as the JSON of any other."""
 
 from collections.abc import Iterable
 from typing import Annotated, TypeAlias
 
 import msgspec
-from msgspec import Meta, structs
+from msgspec import Meta, Struct, structs
 
 from engine import ENGINE_VERSION, SCENARIOS, Scenario, Scripted
 from engine.commands import Configure
@@ -12,6 +12,7 @@ from engine.goals import problems
 from engine.outcomes import Refused, invalid
 from engine.settings import named
 from engine.units import Us
+from webapp.rooms.commands import SPEED_DEFAULT, Compare, Pause, RoomCommand, SetSpeed, Speed
 from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 # Limits for scenarios in JSON, because they may come from unknown users. The first one is in bytes.
@@ -113,3 +114,43 @@ def log_of(scenario: Scenario, seed: int) -> tuple[RoomRow, list[Entry]]:
 
 def _wrong(reason: str, field: str | None = None) -> Refused:
     return Refused("invalid", f"scenario.{field}" if field else "scenario", reason=reason)
+
+
+class RoomStart(Struct, frozen=True, kw_only=True):
+    """How a room starts.
+
+    Everything that the scenario's script does up to ``clock_us`` has already happened. ``beside`` has the settings of a
+    comparison cluster. If the room ``is_paused``, its clock waits.
+    """
+
+    scenario: Scenario
+    seed: int
+    clock_us: Us = 0
+    speed: Speed = SPEED_DEFAULT
+    beside: Configure | None = None
+    is_paused: bool = False
+
+    def log(self) -> tuple[RoomRow, list[Entry]]:
+        """Return the beginning of the room's log. The row's ID means nothing. Raises Refused like ``text_of``."""
+        commands: list[RoomCommand] = [SetSpeed(self.speed)] if self.speed != SPEED_DEFAULT else []
+        if self.beside is not None:
+            commands.append(Compare(self.beside))
+        if self.is_paused:
+            commands.append(Pause())
+        entries = [Entry(seq, 0, "lesson", msgspec.json.encode(one).decode()) for seq, one in enumerate(commands, 1)]
+        return RoomRow(self.scenario.name, ENGINE_VERSION, text_of(self.scenario), self.seed, self.clock_us), entries
+
+
+# The cluster on the home page. static/js/rooms/bakery.js tells its story.
+BAKERY = RoomStart(
+    scenario=Scenario(
+        name="bakery",
+        title="The bakery",
+        claim="A read from one node can miss a write that was OK.",
+        nodes=3,
+        clients=("Ada", "Ben"),
+        settings=Configure(versions="counter", w=2, r=1, read_from="one", latency="EVEN"),
+    ),
+    # Ben's first reads go to n2, n1, and n3, so he soon finds whichever node the visitor crashed.
+    seed=8,
+)

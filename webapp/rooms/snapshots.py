@@ -17,7 +17,7 @@ from msgspec import Struct
 
 import engine
 from engine.snapshot import TooLarge, freeze, thaw
-from webapp.rooms import clock, commands, comparison, run
+from webapp.rooms.commands import Pace
 from webapp.rooms.run import Run
 from webapp.store.log_store import Entry, RoomRow
 
@@ -30,7 +30,8 @@ BYTES_PER_CHANGE = 5
 # If a run gets larger, everything after its last snapshot is replayed.
 FROZEN_MAX = 1_500_000
 
-_MODULES = (clock, commands, comparison, run)
+# The modules outside of the engine whose objects are in a snapshot.
+_MODULES = (Pace.__module__, Run.__module__)
 
 _log = logging.getLogger(__name__)
 
@@ -38,7 +39,7 @@ _log = logging.getLogger(__name__)
 def _code_hash() -> str:
     """Return a hash of the code, because a snapshot fits only the code that made it."""
     code = hashlib.sha256(f"{sys.version_info[:2]} {msgspec.__version__}".encode())
-    files = [*Path(engine.__file__).parent.rglob("*.py"), *(Path(str(module.__file__)) for module in _MODULES)]
+    files = [*Path(engine.__file__).parent.rglob("*.py"), *(Path(str(sys.modules[name].__file__)) for name in _MODULES)]
     for file in sorted(files):
         code.update(file.read_bytes())
     return code.hexdigest()
@@ -78,7 +79,7 @@ def snapshot(run: Run, key: bytes) -> bytes | None:
 def restored(state: bytes, key: bytes, row: RoomRow, entries: Sequence[Entry]) -> Run | None:
     """Restore a run from a snapshot. Return None if it is damaged, has another key, or doesn't fit the log."""
     try:
-        run = thaw(zlib.decompressobj().decompress(state, FROZEN_MAX), key, tuple(each.__name__ for each in _MODULES))
+        run = thaw(zlib.decompressobj().decompress(state, FROZEN_MAX), key, _MODULES)
         # A process that had lost the room may have continued it for a moment, without the commands of the new owner.
         later = entries[run.seq].at_us if run.seq < len(entries) else row.clock_us
     except Exception as error:

@@ -18,7 +18,7 @@ from engine.simulation import SEED_MAX
 from webapp.i18n.catalog import LANG
 from webapp.i18n.languages import spoken
 from webapp.paths import STATIC
-from webapp.rooms.figure_options import FigureOptions, parse_options
+from webapp.rooms.embed import FigureOptions, parse_options
 from webapp.server.pages import failed, page, refused_page
 from webapp.server.request_context import arguments, site
 

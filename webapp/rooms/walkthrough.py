@@ -19,7 +19,7 @@ from engine.changes import (
 from engine.operations import reads, writes
 from engine.units import Us
 from webapp.rooms import replay
-from webapp.rooms.link_codec import pack
+from webapp.rooms.replay import pack
 from webapp.rooms.scenarios import log_of
 
 _MESSAGE_FAULTS = ("held", "dropped", "released")

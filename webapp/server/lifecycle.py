@@ -9,8 +9,8 @@ import time
 from collections.abc import Callable
 
 from webapp.app import create_app
-from webapp.i18n.checks import BadTranslation
-from webapp.lessons.problems import BrokenLesson
+from webapp.i18n.translations import BadTranslation
+from webapp.lessons.experiment import BrokenLesson
 from webapp.server import logs
 from webapp.server.backend import CONNECTIONS_MAX, Backend, CannotServe, listen
 from webapp.server.connections import Connections, RequestTracker

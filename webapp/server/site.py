@@ -10,13 +10,11 @@ from webapp.accounts.accounts import Accounts
 from webapp.classroom.classes import Classes
 from webapp.classroom.relay import Relay
 from webapp.lessons.checking import misfits
-from webapp.lessons.library import SHIPPED, Library, built_in
-from webapp.lessons.problems import BrokenLesson
+from webapp.lessons.experiment import BrokenLesson
+from webapp.lessons.lesson import SHIPPED, Library, built_in
 from webapp.rooms.frames import Frame
-from webapp.rooms.registry import Rooms
-from webapp.rooms.room_start import RoomStart
-from webapp.rooms.ticker import RoomTicker
-from webapp.rooms.yielding import TimeSlice
+from webapp.rooms.registry import Rooms, RoomTicker, TimeSlice
+from webapp.rooms.scenarios import RoomStart
 from webapp.server.health import SECRET, Health, doctor_signer
 from webapp.server.limits import Limits, network
 from webapp.server.long_work import LongWork

@@ -6,13 +6,11 @@ from msgspec import structs
 from engine import ENGINE_VERSION, SCENARIOS, Scenario, Scripted
 from engine.commands import Read, Write
 from engine.units import MS
-from webapp.lessons.library import Library
+from webapp.lessons.lesson import Library
 from webapp.rooms import replay
-from webapp.rooms.bakery import BAKERY
-from webapp.rooms.clock import Pace
-from webapp.rooms.commands import SPEED_DEFAULT
+from webapp.rooms.commands import SPEED_DEFAULT, Pace
 from webapp.rooms.frames import Frame
-from webapp.rooms.scenarios import text_of
+from webapp.rooms.scenarios import BAKERY, text_of
 from webapp.static_site import Files
 from webapp.store.log_store import RoomRow
 

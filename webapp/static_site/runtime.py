@@ -14,7 +14,7 @@ import msgspec
 
 from engine import SCENARIOS
 from webapp.i18n.catalog import ENGLISH, Language
-from webapp.lessons.library import Library
+from webapp.lessons.lesson import Library
 from webapp.static_site import Files, below, downloads, read_files, write_files
 from webapp.static_site.browser.archives import INDEX, MORE
 from webapp.static_site.browser.content import CONTENTS, Contents, Phrasebook, language_file, lesson_file

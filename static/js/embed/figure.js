@@ -1,6 +1,6 @@
 /**
  * The run that the player shows. It has no room: after each of the reader's commands, the engine replays it with all of
- * them (webapp/rooms/figure.py).
+ * them (webapp/rooms/embed.py).
  *
  * @import { Ending } from "../model/history.js"
  * @import { Timeline } from "../model/timeline.js"

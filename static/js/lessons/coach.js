@@ -3,7 +3,7 @@
  * and stops time before a prediction. After a detour, the next step gets the scripts' cluster, so its text is still
  * true.
  *
- * `rehearse` in webapp/lessons/script_run.py checks lessons by the same rules.
+ * `rehearse` in webapp/lessons/lesson.py checks lessons by the same rules.
  *
  * @import { App, LessonStep, Part } from "../app.js"
  * @import { Course } from "./course.js"

@@ -2,7 +2,7 @@
  * The story on the home page: the visitor crashes a node and restarts it, and Ben reads an old order.
  *
  * The run alone says where the story is. Ada and Ben send one command at a time, and wait until it's on screen, so it
- * doesn't matter when the visitor clicks, or whether the connection drops. The cluster is in webapp/rooms/bakery.py.
+ * doesn't matter when the visitor clicks, or whether the connection drops. The cluster is in webapp/rooms/scenarios.py.
  *
  * @import { App, Part, View } from "../app.js"
  * @import { Scene } from "../model/scene.js"

@@ -10,7 +10,7 @@ from engine.checks.staleness import read_staleness
 from engine.commands import Configure, Crash, Read, Restart, Workload, Write
 from engine.scenario import Scenario
 from tests.support.scenario_transcripts import Run
-from webapp.rooms.comparison import Watched
+from webapp.rooms.run import Watched
 
 
 def stale_reads(changes: list[Change]) -> dict[str, StaleReadState]:

@@ -15,9 +15,9 @@ from engine.counterexamples.trial import Trial
 from tests.support.delivery_orders import explore
 from tests.support.search_cases import CLASSICS, space_for, unsafe
 from webapp.cli import main
-from webapp.cli.find import parse_operations
+from webapp.cli.run import parse_operations
 from webapp.rooms import replay
-from webapp.rooms.link_codec import pack, replay_strictly, unpack
+from webapp.rooms.replay import pack, replay_strictly, unpack
 from webapp.rooms.scenarios import log_of
 
 UNSAFE = dict(unsafe())

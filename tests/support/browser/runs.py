@@ -22,7 +22,7 @@ from engine.commands import (
 from engine.units import MS
 from tests.support.server import Server
 from webapp.rooms.commands import Pause, RoomCommand
-from webapp.rooms.link_codec import pack
+from webapp.rooms.replay import pack
 from webapp.store.log_store import Entry, RoomRow
 
 __all__ = [

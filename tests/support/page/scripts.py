@@ -2,6 +2,6 @@
 
 import msgspec
 
-from webapp.lessons.library import built_in
+from webapp.lessons.lesson import built_in
 
 print(msgspec.json.encode({lesson.slug: lesson.experiment for lesson in built_in()}).decode())

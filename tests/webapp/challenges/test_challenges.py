@@ -11,12 +11,11 @@ from engine.commands import Configure, Read, Write
 from engine.counterexamples import InjectedFault, SearchSpace, find
 from engine.counterexamples.trial import Trial
 from engine.outcomes import Refused
-from webapp.challenges.breaking import BreakChallenge, attack
-from webapp.challenges.building import BuildChallenge, Design, Safety, assess
 from webapp.challenges.catalog import BREAK, BUILD
+from webapp.challenges.rules import BreakChallenge, BuildChallenge, Design, Safety, assess, attack
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.rooms import replay
-from webapp.rooms.link_codec import unpack
+from webapp.rooms.replay import unpack
 from webapp.rooms.walkthrough import Sentence
 
 SPACES = {one.slug: one.space for one in BREAK}

@@ -8,7 +8,7 @@ from collections.abc import Callable
 
 from tests.support.classroom import Class, Person, call, code_of, new_class
 from tests.support.server import Server
-from webapp.lessons.library import built_in
+from webapp.lessons.lesson import built_in
 
 Make = Callable[..., Person]
 

@@ -12,7 +12,7 @@ from engine.commands import Command, Crash, Read, Workload
 from tests.support.classroom import Person, call, new_class, plan_of, post, start
 from tests.support.server import Server
 from webapp.paths import TEMPLATES
-from webapp.rooms.link_codec import pack
+from webapp.rooms.replay import pack
 from webapp.store.log_store import Entry, RoomRow
 
 

@@ -19,8 +19,7 @@ from tests.support.http_client import fetch
 from tests.support.server import ANSWER_WITHIN_S, Server
 from tests.support.services import free_port
 from webapp.cli import main
-from webapp.cli.doctor import check_files, check_settings
-from webapp.cli.doctor_requests import FAULTS, check_clock
+from webapp.cli.doctor import FAULTS, check_clock, check_files, check_settings
 from webapp.server.health import Fault
 from webapp.settings import ServerSettings
 from webapp.store.opening import open_file

@@ -18,8 +18,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from engine.checks import HistoryError
-from webapp.cli.table import error_sentence
 from webapp.histories import read_histories
+from webapp.histories.text import error_sentence
 from webapp.histories.verdicts import judge
 
 KNOWN = "known.json"

@@ -12,10 +12,10 @@ from engine.checks import History, HistoryError, Operation
 from tests.support.history_files import ANALYSIS, CRASH, EVENTS, PREFIXES, READ_1, READ_NIL, WRITE_1, edn, read
 from tests.support.random_histories import histories
 from webapp.cli.check import check
-from webapp.cli.table import error_sentence
 from webapp.histories import parse_value, read_histories
 from webapp.histories.edn import read_forms
 from webapp.histories.jepsen import write_edn
+from webapp.histories.text import error_sentence
 from webapp.histories.verdicts import Coverage, judge, witness_of
 
 

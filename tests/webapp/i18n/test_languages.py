@@ -15,10 +15,8 @@ from tests.support.pseudo import TAG, pseudo, write_translation
 from tests.support.server import Server
 from webapp.cli.translations import main, messages, scenarios
 from webapp.i18n.catalog import ENGLISH, narrate, sentence
-from webapp.i18n.checks import BadTranslation, fault
 from webapp.i18n.languages import Languages
-from webapp.i18n.messages import sentences
-from webapp.i18n.po_files import TRANSLATIONS, Translation, read_all
+from webapp.i18n.translations import TRANSLATIONS, BadTranslation, Translation, fault, read_all, sentences
 from webapp.settings import SettingError, from_environment
 
 Make = Callable[..., Client]

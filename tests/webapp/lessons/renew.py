@@ -1,7 +1,7 @@
 """Update the lessons' transcripts and list those that changed: ``python -m tests.webapp.lessons.renew``."""
 
 from tests.support.lesson_transcripts import FOLDER, transcript, transcript_of
-from webapp.lessons.library import built_in
+from webapp.lessons.lesson import built_in
 
 
 def renew() -> None:

@@ -10,9 +10,8 @@ from click.testing import CliRunner
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from webapp.cli import main
 from webapp.lessons.checking import check
-from webapp.lessons.lesson import Lesson
-from webapp.lessons.library import Library
-from webapp.lessons.problems import BrokenLesson
+from webapp.lessons.experiment import BrokenLesson
+from webapp.lessons.lesson import Lesson, Library
 
 Change = Callable[[str], str]
 

@@ -20,11 +20,10 @@ from tests.support.http_client import fetch
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.links import HEADER, packed
 from tests.support.server import CONSOLE, Server
-from webapp.i18n.po_files import read_all
+from webapp.i18n.translations import read_all
 from webapp.lessons.checking import misfits
-from webapp.lessons.lesson import SLUG_MAX, Lesson
-from webapp.lessons.library import SHIPPED, Library
-from webapp.lessons.problems import BrokenLesson
+from webapp.lessons.experiment import BrokenLesson
+from webapp.lessons.lesson import SHIPPED, SLUG_MAX, Lesson, Library
 from webapp.lessons.prose import source
 from webapp.lessons.rendering import render
 from webapp.rooms.replay import replay

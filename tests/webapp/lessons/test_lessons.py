@@ -6,12 +6,9 @@ import pytest
 
 from engine import Simulation
 from tests.support.lesson_transcripts import FOLDER, transcript, transcript_of
-from webapp.lessons.checking import check
-from webapp.lessons.lesson import Lesson
-from webapp.lessons.library import built_in
+from webapp.lessons.checking import check, terms_problems
+from webapp.lessons.lesson import Lesson, begins_us, built_in
 from webapp.lessons.prose import TERMS
-from webapp.lessons.script_run import begins_us
-from webapp.lessons.text_checks import terms_problems
 from webapp.rooms.scenarios import scenario_of, text_of
 
 RENEW = f"if it is meant, run `{sys.executable} -m tests.webapp.lessons.renew` and read the difference"

@@ -14,11 +14,20 @@ from engine.kernel.latency import PROFILES, Profile, Uniform
 from engine.units import MS
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.lessons.quiz.draft import Draft, Phrase, Question
-from webapp.lessons.quiz.quiz import LEVELS, MAKERS, QUESTIONS, card, feedback, lessons_of, packed, question_of
-from webapp.lessons.quiz.story import picture, story
+from webapp.lessons.quiz.quiz import (
+    LEVELS,
+    MAKERS,
+    QUESTIONS,
+    card,
+    feedback,
+    lessons_of,
+    packed,
+    picture,
+    question_of,
+    story,
+)
 from webapp.paths import STATIC, TEMPLATES
-from webapp.rooms.link_codec import unpack
-from webapp.rooms.replay import run_of
+from webapp.rooms.replay import run_of, unpack
 
 # Enough for each kind of question.
 SEEDS = range(8)

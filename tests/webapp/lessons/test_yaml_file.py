@@ -6,10 +6,8 @@ from typing import Any
 
 import pytest
 
-from webapp.lessons.experiment import read_experiment
-from webapp.lessons.library import SHIPPED
-from webapp.lessons.problems import BrokenLesson
-from webapp.lessons.yaml_file import LEVELS_MAX, YamlFile
+from webapp.lessons.experiment import LEVELS_MAX, BrokenLesson, YamlFile, read_experiment
+from webapp.lessons.lesson import SHIPPED
 
 
 def load(text: str) -> Any:

@@ -23,8 +23,7 @@ from webapp.cli import main
 from webapp.rooms import replay
 from webapp.rooms.commands import Compare
 from webapp.rooms.jobs import StreamHistory
-from webapp.rooms.room_start import RoomStart
-from webapp.rooms.scenarios import SCRIPT_MAX, TEXT_MAX, scenario_of, text_of
+from webapp.rooms.scenarios import SCRIPT_MAX, TEXT_MAX, RoomStart, scenario_of, text_of
 from webapp.store.log_file import read_log, write_log
 from webapp.store.log_store import RoomRow
 

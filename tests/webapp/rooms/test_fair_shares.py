@@ -5,9 +5,9 @@ import pytest
 from engine.commands import Workload, Write
 from engine.outcomes import Refused
 from tests.support.rooms import Site
-from webapp.rooms import ticker
+from webapp.rooms import registry
 from webapp.rooms.commands import SetSpeed
-from webapp.rooms.ticker import CHANGES_OF_PAYER, RoomTicker
+from webapp.rooms.registry import CHANGES_OF_PAYER, RoomTicker
 
 
 def busy_rooms(site: Site, address: str, count: int) -> list[str]:
@@ -33,7 +33,7 @@ def test_many_busy_rooms_share_the_time_of_one_address(site: Site) -> None:
 
 
 def test_if_memory_is_short_only_the_address_with_too_much_waits(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(ticker, "BYTES_OF_PAYER", 900_000)
+    monkeypatch.setattr(registry, "BYTES_OF_PAYER", 900_000)
     is_short = True
     site.ticker = RoomTicker(site.rooms, is_short_of_memory=lambda: is_short)
     one, (unwatched, *many) = busy_rooms(site, "modest", 1), busy_rooms(site, "greedy", 6)

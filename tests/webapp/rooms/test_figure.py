@@ -9,7 +9,7 @@ from engine.commands import Command, Configure, Crash, Partition, Read, Restart,
 from engine.outcomes import Refused
 from tests.support import ROOT
 from tests.support.embedded import Figure, template
-from webapp.rooms.figure_options import CONTROLS, FigureOptions, parse_goals
+from webapp.rooms.embed import CONTROLS, FigureOptions, parse_goals
 
 EMPTY = {"scenario": "five-masters", "controls": "write"}
 APPLE = Write("A", "x", "apple")

@@ -13,7 +13,7 @@ from engine.outcomes import Refused
 from tests.support.clients import Client
 from tests.support.links import HEADER, log, packed
 from tests.support.rooms import Site, busy_room
-from webapp.rooms.link_codec import UNPACKED_BYTES_MAX, pack, unpack
+from webapp.rooms.replay import UNPACKED_BYTES_MAX, pack, unpack
 from webapp.rooms.run import LOG_MAX
 
 
@@ -95,7 +95,7 @@ def test_an_invalid_log_is_refused_with_the_line(site: Site, text: str, line: in
 def test_logs_that_are_too_long_or_from_another_engine_are_refused(
     site: Site, monkeypatch: pytest.MonkeyPatch, text: str, code: str
 ) -> None:
-    monkeypatch.setattr("webapp.rooms.link_codec.WORK_MAX", 10_000)
+    monkeypatch.setattr("webapp.rooms.replay.WORK_MAX", 10_000)
     monkeypatch.setattr("webapp.rooms.run.WORK_MAX", 10_000)
     assert refusal(site, text)[:2] == (code, "packed")
 

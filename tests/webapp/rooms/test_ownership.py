@@ -12,9 +12,8 @@ from tests.support.rooms import Site, busy_room
 from tests.support.school import School
 from webapp.classroom import commands as c
 from webapp.rooms.commands import SetSpeed
-from webapp.rooms.ids import new_id
+from webapp.rooms.registry import MARK_EVERY_S, UNLOAD_AFTER_S, new_id
 from webapp.rooms.replay import replay
-from webapp.rooms.ticker import MARK_EVERY_S, UNLOAD_AFTER_S
 from webapp.store.log_store import Entry, StoreFailed
 from webapp.store.sql_logs import SqlLogStore
 

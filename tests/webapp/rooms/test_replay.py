@@ -14,8 +14,8 @@ from engine.outcomes import Refused
 from tests.support.rooms import Site, busy_room
 from tests.support.server import CONSOLE
 from webapp.rooms.commands import Compare, RoomCommand
+from webapp.rooms.registry import UNLOAD_AFTER_S
 from webapp.rooms.replay import replay, run_of, stream
-from webapp.rooms.ticker import UNLOAD_AFTER_S
 from webapp.store.log_file import write_log
 from webapp.store.log_store import Entry, RoomRow, StoreFailed
 from webapp.store.sql_logs import SqlLogStore

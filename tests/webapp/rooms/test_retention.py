@@ -11,7 +11,7 @@ from engine.outcomes import Refused
 from tests.support.rooms import busy_room
 from tests.support.school import School
 from webapp.rooms import snapshots
-from webapp.rooms.ticker import UNLOAD_AFTER_S
+from webapp.rooms.registry import UNLOAD_AFTER_S
 from webapp.server.retention import DAY_MS, ROOMS_AT_ONCE, Retention, Swept
 from webapp.settings import ServerSettings
 

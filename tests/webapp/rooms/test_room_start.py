@@ -15,10 +15,9 @@ from tests.support.custom_scenario import DONE, OWN, goals
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.rooms import Site
 from tests.support.server import Server
-from webapp.rooms.clock import Pace
-from webapp.rooms.commands import SPEED_DEFAULT
+from webapp.rooms.commands import SPEED_DEFAULT, Pace
 from webapp.rooms.frames import Frame
-from webapp.rooms.room_start import RoomStart
+from webapp.rooms.scenarios import RoomStart
 
 # Rooms that the test ticks
 

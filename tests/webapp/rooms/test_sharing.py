@@ -12,8 +12,7 @@ from tests.support.fixtures import export
 from tests.support.rooms import Site, busy_room
 from tests.support.server import UNLIMITED, Server
 from webapp.rooms.commands import Compare, Pause, SetSpeed
-from webapp.rooms.link_codec import LINK_MAX
-from webapp.rooms.replay import replay
+from webapp.rooms.replay import LINK_MAX, replay
 from webapp.store.class_store import ClassRow
 from webapp.store.log_store import NOBODY
 from webapp.store.sql_classes import SqlClassStore

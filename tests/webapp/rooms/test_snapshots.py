@@ -9,8 +9,7 @@ from sqlalchemy import update
 from engine.commands import Configure, Write
 from engine.snapshot import freeze
 from tests.support.rooms import Site, busy_room
-from webapp.lessons.library import built_in
-from webapp.lessons.script_run import begins_us
+from webapp.lessons.lesson import begins_us, built_in
 from webapp.rooms import snapshots
 from webapp.rooms.commands import Compare, Pause, SetSpeed
 from webapp.rooms.replay import replay

@@ -20,7 +20,7 @@ from tests.support.http_client import fetch
 from tests.support.jobs import children_of, wait_until
 from tests.support.server import CONSOLE, Server
 from webapp.rooms import replay
-from webapp.rooms.link_codec import pack
+from webapp.rooms.replay import pack
 from webapp.rooms.views import pages
 from webapp.server.api import downloads
 from webapp.store.log_file import read_log

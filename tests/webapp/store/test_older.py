@@ -14,9 +14,8 @@ from engine.outcomes import Refused
 from tests.support.rooms import Site
 from tests.support.store import ENTRIES, ROW, SAMPLES
 from webapp.cli import main
-from webapp.rooms.link_codec import pack
 from webapp.rooms.prepared_cluster import PreparedCluster, describe
-from webapp.rooms.replay import replay
+from webapp.rooms.replay import pack, replay
 from webapp.rooms.run import Stopped
 from webapp.rooms.scenarios import OLDER_DEFAULTS
 from webapp.store.log_file import write_log

@@ -8,7 +8,7 @@ from webapp.classroom.activities.events import GroupsClosed, ReplayStarted
 from webapp.classroom.activities.group_run import SEED
 from webapp.classroom.events import Event, StageChanged
 from webapp.classroom.state import ClassState
-from webapp.rooms.room_start import RoomStart
+from webapp.rooms.scenarios import RoomStart
 
 # How long a group waits for a student who has lost their connection. That's enough to reload the page.
 GRACE_S = 5.0

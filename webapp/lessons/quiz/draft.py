@@ -16,7 +16,7 @@ from engine.scenario import Scenario, timed
 from engine.settings import named
 from engine.simulation import Simulation
 from engine.units import MS, Us
-from webapp.rooms.room_start import RoomStart
+from webapp.rooms.scenarios import RoomStart
 
 # The key that clients read and write.
 KEY = "x"

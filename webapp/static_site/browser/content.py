@@ -7,7 +7,7 @@ from msgspec import Struct
 
 from engine.outcomes import Refused
 from webapp.i18n.catalog import ENGLISH, Language
-from webapp.rooms.room_start import RoomStart
+from webapp.rooms.scenarios import RoomStart
 
 CONTENTS = "contents.json"
 

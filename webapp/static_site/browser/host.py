@@ -9,13 +9,12 @@ from msgspec import Struct, structs
 
 from engine.outcomes import Refused
 from webapp.i18n.catalog import Language
-from webapp.rooms.branches import BranchTrees
 from webapp.rooms.frames import Branches, Frame, Joined
-from webapp.rooms.link_codec import PACKED_MAX
 from webapp.rooms.protocol import ROOM_REQUESTS
-from webapp.rooms.registry import Rooms
+from webapp.rooms.registry import Rooms, RoomTicker
+from webapp.rooms.replay import PACKED_MAX
 from webapp.rooms.requests import RoomRequests
-from webapp.rooms.ticker import RoomTicker
+from webapp.rooms.sharing import BranchTrees
 from webapp.server.protocol import parse, rejected
 from webapp.static_site.browser.content import PreparedContent
 from webapp.static_site.browser.memory_logs import MemoryLogStore, SavedRoom

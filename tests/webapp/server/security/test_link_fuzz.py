@@ -24,13 +24,11 @@ from webapp.challenges.jobs import PlayAttack
 from webapp.classroom.plan import ClassPlan
 from webapp.classroom.preparation import checked
 from webapp.i18n import text_validation
-from webapp.lessons.library import built_in
-from webapp.rooms.figure import FigureRequest, figure_log
-from webapp.rooms.figure_options import parse_options
-from webapp.rooms.link_codec import blaming_lines, unpack
+from webapp.lessons.lesson import built_in
+from webapp.rooms.embed import FigureRequest, figure_log, parse_options
 from webapp.rooms.prepared_cluster import PreparedCluster, PreparedLog, describe
 from webapp.rooms.protocol import Unpack
-from webapp.rooms.replay import replay
+from webapp.rooms.replay import blaming_lines, replay, unpack
 from webapp.server.endpoints import JOB_BYTES_MAX, parse_json
 from webapp.server.protocol import parse
 

@@ -18,7 +18,7 @@ from tests.support.clients import Client, Raw
 from tests.support.server import UNLIMITED, Server
 from webapp.i18n.catalog import ENGLISH
 from webapp.rooms.broadcast import ASK_BYTES, ASK_FRAMES, BACKLOG_BYTES, BACKLOG_FRAMES, Broadcaster
-from webapp.rooms.clock import Pace
+from webapp.rooms.commands import Pace
 from webapp.rooms.frames import Frame
 from webapp.server.viewer import Viewer, framed
 

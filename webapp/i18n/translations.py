@@ -1,11 +1,14 @@
-"""Read translations from PO files."""
+"""Read translations from PO files, and find their errors: placeholders or markup that don't match."""
 
 import gettext
 import io
 import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from pathlib import Path
+from xml.etree import ElementTree
 
+import msgspec
 from babel import Locale, UnknownLocaleError
 from babel.messages.catalog import Catalog
 from babel.messages.mofile import write_mo
@@ -13,9 +16,101 @@ from babel.messages.pofile import PoFileError, read_po
 from msgspec import Struct
 
 from webapp.i18n.catalog import ENGLISH, Language, form_code
-from webapp.i18n.checks import BadTranslation, fault
-from webapp.i18n.messages import SourceText, sentences
+from webapp.paths import STATIC
 from webapp.settings import TRANSLATION
+
+
+class SourceText(Struct, frozen=True):
+    """A text with its context and file. If it has a count, ``text`` is the singular and ``plural`` the plural."""
+
+    context: str
+    text: str
+    where: str
+    plural: str | None = None
+
+
+def sentences() -> Iterator[SourceText]:
+    """Yield the sentences of the word catalog. Their context is their code, and those with a count have a plural."""
+    all_codes = ENGLISH.words
+    for file in sorted((STATIC / "words" / "en").glob("*.json")):
+        where = f"static/words/en/{file.name}"
+        words = msgspec.json.decode(file.read_bytes(), type=dict[str, str])
+        for code, text in words.items():
+            if is_counted(text):
+                yield SourceText(code, all_codes.get(f"{code}.one", text), where, plural=text)
+            elif not (code.endswith(".one") and is_counted(all_codes.get(code.removesuffix(".one"), ""))):
+                yield SourceText(code, text, where)
+
+
+def is_counted(text: str) -> bool:
+    return "{count}" in text
+
+
+# Starts the contexts of texts from lessons, which contain markup.
+PROSE = "lesson."
+
+_FACT = re.compile(r"\{(\w*)\}")
+# These contain names or values, which are the same in all languages.
+_DATA = frozenset({"q-node", "q-client", "q-value", "q-key", "code"})
+
+
+class BadTranslation(Exception):
+    """A translation file that can't be read. The message says which one, and why."""
+
+
+def fault(context: str, english: tuple[str, ...], told: tuple[str, ...]) -> str | None:
+    """Return what's wrong with a translation, or None if it's correct.
+
+    It needs the same placeholders as the English text and, in lessons, the same markup. Texts with a count have several
+    forms.
+    """
+    known = [_facts(text) for text in english]
+    # The forms for one and none can leave out the number.
+    needed = known[0] if len(known) == 1 else frozenset.intersection(*known) - {"count"}
+    for text in told:
+        facts = _facts(text)
+        if missing := sorted(needed - facts):
+            return f"{_braced(missing)} is missing"
+        if strange := sorted(facts - frozenset().union(*known)):
+            return f"unknown placeholder {_braced(strange)}"
+        if context.startswith(PROSE) and (wrong := _marks_wrong(english[0], text)):
+            return wrong
+    return None
+
+
+def _facts(text: str) -> frozenset[str]:
+    return frozenset(_FACT.findall(text))
+
+
+def _braced(names: list[str]) -> str:
+    return ", ".join(f"{{{name}}}" for name in names)
+
+
+def _marks_wrong(english: str, told: str) -> str | None:
+    try:
+        wanted = Counter(_marks(english))
+    except ElementTree.ParseError:
+        return None  # a label of the lesson page, not a text with markup
+    try:
+        marks = Counter(_marks(told))
+    except ElementTree.ParseError as error:
+        return f"its markup is broken: {error}"
+    if missing := wanted - marks:
+        return f"{', '.join(missing)} is missing"
+    if strange := marks - wanted:
+        return f"{', '.join(strange)} is not in the English text"
+    return None
+
+
+def _marks(text: str) -> Iterator[str]:
+    """Yield each tag of a text with its attributes. Raises ElementTree.ParseError."""
+    root = ElementTree.fromstring(f"<x>{text}</x>")
+    for mark in root.iter():
+        if mark is not root:
+            attributes = "".join(f' {name}="{value}"' for name, value in sorted(mark.attrib.items()))
+            inside = "".join(mark.itertext()).strip() if mark.tag in _DATA else ""
+            yield f"<{mark.tag}{attributes}>{inside}"
+
 
 # The built-in translations.
 TRANSLATIONS = Path(__file__).parent

@@ -1,6 +1,7 @@
-"""``quorumscope build-runtime``: build the files that run the engine in a browser."""
+"""``quorumscope build-site`` and ``build-runtime``: build a site without a server, or only the engine for browsers."""
 
 import gzip
+import shlex
 import shutil
 import tempfile
 from pathlib import Path
@@ -10,6 +11,33 @@ import click
 from webapp.cli.console import fail, settings_or_fail
 from webapp.server.runtime_folder import runtime_folder
 from webapp.settings import ServerSettings
+
+
+@click.command("build-site")
+@click.argument("folder", type=click.Path(path_type=Path))
+def build_site(folder: Path) -> None:
+    """Build a site that needs no server.
+
+    FOLDER gets everything for a single learner, for any host of static files. If its name ends in .zip, it's a ZIP
+    file. The site includes QUORUMSCOPE_LESSONS and QUORUMSCOPE_TRANSLATIONS. See docs/STATIC_SITE.md.
+    """
+    # Imported here, so that listing the commands doesn't load the web application.
+    from webapp.i18n.translations import BadTranslation
+    from webapp.lessons.experiment import BrokenLesson
+    from webapp.static_site import CannotBuild, below, build, runtime, write_files
+
+    settings = settings_or_fail()
+    try:
+        if folder.suffix == ".zip":
+            files = below(f"{folder.stem}/", build.build_site(settings))
+            write_files(folder.parent, {folder.name: runtime.zipped(files)})
+            click.echo(f"Built {folder}")
+        else:
+            build.check_folder(folder)
+            build.save_site(folder, build.build_site(settings))
+            click.echo(f"Built the site. To try it: python3 -m http.server -b 127.0.0.1 -d {shlex.quote(str(folder))}")
+    except (CannotBuild, BrokenLesson, BadTranslation, OSError) as error:
+        fail(str(error))
 
 
 @click.command("build-runtime")
@@ -30,11 +58,10 @@ def build_runtime() -> None:
 
 def _build(settings: ServerSettings, folder: Path) -> None:
     # Imported here, because most calls have nothing to do.
-    from webapp.i18n.checks import BadTranslation
     from webapp.i18n.languages import Languages
-    from webapp.i18n.po_files import TRANSLATIONS
-    from webapp.lessons.library import SHIPPED, Library
-    from webapp.lessons.problems import BrokenLesson
+    from webapp.i18n.translations import TRANSLATIONS, BadTranslation
+    from webapp.lessons.experiment import BrokenLesson
+    from webapp.lessons.lesson import SHIPPED, Library
     from webapp.static_site import CannotBuild, runtime, write_files
 
     try:

@@ -1,0 +1,326 @@
+"""The two kinds of challenges, and how an attempt at each is judged."""
+
+from collections.abc import Mapping, Sequence
+from itertools import combinations
+from typing import Any, TypeAlias
+
+from msgspec import Struct, structs
+
+from engine.changes import Change, CoordinationState, MessageState, OperationState
+from engine.checks import Verdict
+from engine.checks.guarantees import Guarantee, missing, rules_for
+from engine.cluster.configuration import first_settings
+from engine.commands import Configure, Drop, Hold, Read, Release, Write
+from engine.counterexamples import InjectedFault, SearchSpace, find
+from engine.counterexamples.space import LASTING_DELAYS, FaultKind, Program
+from engine.counterexamples.trial import Trial
+from engine.operations import OperationKind, reads, writes
+from engine.outcomes import Refused
+from engine.scenario import Scenario, Scripted
+from engine.units import Us
+from webapp.rooms import replay
+from webapp.rooms.scenarios import log_of
+from webapp.rooms.walkthrough import Sentence, Walkthrough, walkthrough
+
+CHANGES_MAX = 20_000
+# In a challenge, every message takes 1 ms.
+HALFWAY_US = 500
+
+
+class Playthrough:
+    """The run of a search space's ``operations`` with some faults. Raises Refused if it has too many changes.
+
+    Attributes:
+        operations: The last state of each of those operations by ID, in order. A check may add a final read.
+        messages: The first state of each message, by ID.
+    """
+
+    def __init__(self, space: SearchSpace, faults: tuple[InjectedFault, ...]) -> None:
+        self.faults = faults
+        self.trial = Trial(space, space.operations, faults)
+        self._changes = self.trial.take_changes()
+        if len(self._changes) > CHANGES_MAX:
+            raise Refused("too_long", max=CHANGES_MAX)
+        self.operations = {one.id: one.fields for one in self._changes if isinstance(one.fields, OperationState)}
+        if space.old_value is not None:
+            del self.operations[next(iter(self.operations))]
+        self.messages = {one.id: one.fields for one in reversed(self._changes) if isinstance(one.fields, MessageState)}
+
+    def start_us(self, turn: int) -> int:
+        """Return when an operation starts, or the end of the run if there is none."""
+        operations = list(self.operations.values())
+        return operations[turn].invoked_us if turn < len(operations) else self.trial.now_us
+
+    def sources(self, read: str) -> tuple[str, ...]:
+        """Return the nodes whose replies gave a successful read its value. Late replies don't count."""
+        states = [one.fields for one in self._changes if one.id.partition("@")[0] == read]
+        first = next(
+            one for one in states if isinstance(one, OperationState | CoordinationState) and one.outcome == "ok"
+        )
+        result = self.operations[read]
+        nodes = tuple(one.node for one in first.answers if one.says == "value" and one.value == result.value)
+        return nodes or (result.via or "",)
+
+    @property
+    def scenario(self) -> Scenario:
+        """The scenario that shows this run."""
+        return halfway(self.trial.recording)
+
+    def walkthrough(self, conclusion: Sentence) -> Walkthrough:
+        return walkthrough(self.scenario, self.trial.seed, conclusion)
+
+
+def old_value(operations: Program) -> str | None:
+    """Return a value for stale reads to find. With two writes, they can find the first one."""
+    return "apple" if sum(writes(one.kind) for one in operations) == 1 else None
+
+
+def violation(verdict: Verdict) -> Sentence:
+    """Say what went wrong. Operations take turns here, so a stale read needs no proof of their order."""
+    own = {"siblings": "challenges.siblings", "stale_read": "challenges.stale", "lost_write": "challenges.stale"}
+    return Sentence(own.get(verdict.code, f"check.{verdict.code}"), verdict.facts)
+
+
+def halfway(scenario: Scenario) -> Scenario:
+    """Stop messages in the middle of their path, where learners can see them, and not as they're sent.
+
+    Releases move by the same time, so every message still arrives when it did.
+    """
+    script = [
+        Scripted(step.at_us + HALFWAY_US, step.command) if isinstance(step.command, Drop | Hold | Release) else step
+        for step in scenario.script
+    ]
+    return structs.replace(scenario, script=tuple(sorted(script, key=lambda step: step.at_us)))
+
+
+# Break it: the learner picks faults from the search's own choices, so no one can beat its par.
+
+
+OPERATIONS_MAX = 6
+
+
+class BreakChallenge(Struct, frozen=True, tag_field="kind", tag="break"):
+    """Violate the guarantee of ``space``. ``best`` does it with the fewest faults, and their number is the par."""
+
+    slug: str
+    space: SearchSpace
+    best: tuple[InjectedFault, ...]
+
+
+class ChoicePoint(Struct, frozen=True):
+    """A moment when the run waits for the learner: before operation ``turn``, or while its messages are in flight."""
+
+    at_us: Us
+    turn: int
+    options: tuple[InjectedFault, ...]
+
+
+class AttackResult(Struct, frozen=True):
+    """The whole run with the learner's faults. ``score`` is their number, and ``feedback`` explains ``won``.
+
+    ``ends_us`` is when the result is certain. After that, delayed messages would only hide the reason.
+    """
+
+    won: bool
+    score: int
+    feedback: Sentence
+    walkthrough: Walkthrough
+    points: list[ChoicePoint]
+    changes: list[Change]
+    ends_us: Us
+
+
+def attack(space: SearchSpace, faults: Sequence[InjectedFault]) -> AttackResult:
+    """Play the operations of a search space with some faults, in any order.
+
+    Raises:
+        Refused: The search space is invalid or too large, or the run doesn't offer one of the faults.
+    """
+    _check_playable(space)
+    run, points = _play(space, faults)
+    if len(run.faults) < len(faults):
+        raise Refused("invalid", "faults", reason="Expected only faults that this run offers, at most one per message")
+    won = run.trial.is_violation
+    feedback = violation(run.trial.verdict) if won else _why_it_held(space, run)
+    changes = list(replay.stream(*log_of(run.scenario, space.seed)))
+    answered_us = max(one.responded_us or 0 for one in run.operations.values())
+    ends_us = run.trial.now_us if space.looks_at_disks else max([answered_us, *(one.at_us for one in points)])
+    return AttackResult(won, len(faults), feedback, run.walkthrough(feedback), points, changes, ends_us)
+
+
+def _check_playable(space: SearchSpace) -> None:
+    if not 1 <= len(space.operations) <= OPERATIONS_MAX:
+        raise Refused("invalid", "space.operations", reason=f"Expected 1 to {OPERATIONS_MAX} operations")
+    if space.settings.latency or set(space.faults) & set(LASTING_DELAYS):
+        raise Refused("invalid", "space", reason="Expected no latency profile, and no delays of whole links or nodes")
+
+
+def _play(space: SearchSpace, wanted: Sequence[InjectedFault]) -> tuple[Playthrough, list[ChoicePoint]]:
+    """Go through the choice points in order. Each fault changes what follows, so the run starts over with it."""
+
+    def choose(run: Playthrough, options: tuple[InjectedFault, ...]) -> Playthrough:
+        chosen = {one.target if one.is_of_message else one: one for one in options if one in wanted}
+        return Playthrough(space, (*run.faults, *chosen.values())) if chosen else run
+
+    run, points = Playthrough(space, ()), []
+    actor_faults = space.actor_faults(space.operations)
+    # After the last operation, a fault only matters to a check of the disks.
+    for turn in range(len(space.operations) + space.looks_at_disks):
+        # A wipe follows its operation.
+        if options := tuple(one for one in actor_faults if one.turn + (one.kind == "wipe") == turn):
+            run = choose(run, options)
+            points.append(ChoicePoint(run.start_us(turn) - 1, turn, options))
+        from_us = run.start_us(turn)
+        while options := _next_messages(run, from_us, run.start_us(turn + 1)):
+            sent_us = run.messages[options[0].target].sent_us
+            points.append(ChoicePoint(sent_us + HALFWAY_US, turn, options))
+            run, from_us = choose(run, options), sent_us + 1
+    return run, points
+
+
+def _next_messages(run: Playthrough, from_us: Us, until_us: Us) -> tuple[InjectedFault, ...]:
+    """Return the faults of the first messages that are sent at the same moment, within a period."""
+    sent_us = {fault: run.messages[fault.target].sent_us for fault in run.trial.further}
+    first_us = min((at_us for at_us in sent_us.values() if from_us <= at_us < until_us), default=None)
+    return tuple(fault for fault, at_us in sent_us.items() if at_us == first_us)
+
+
+def _why_it_held(space: SearchSpace, run: Playthrough) -> Sentence:
+    """Name what stood in the learner's way."""
+    written = [one for one in run.operations.values() if writes(one.type)]
+    name, last = list(run.operations.items())[-1]
+    if space.guarantee == "convergence":
+        repairs = [one for one in run.messages.values() if one.type == "repair_ack"]
+        if nodes := tuple(sorted({one.source for one in repairs})):
+            return Sentence("challenges.held.repaired", nodes=nodes)
+    elif written and reads(last.type):
+        write = written[-1]
+        facts: dict[str, str | int] = {"reader": last.client, "writer": write.client, "value": write.value or ""}
+        if last.outcome != "ok":
+            return Sentence("challenges.held.no_answer", facts)
+        if last.value == write.value:
+            return Sentence("challenges.held.fresh", facts, run.sources(name))
+        seen = {one.value for one in run.operations.values() if reads(one.type) and one.client == last.client}
+        if space.guarantee == "monotonic_reads" and write.value not in seen:
+            return Sentence("challenges.held.never_seen", facts)
+        if write.outcome != "ok":
+            return Sentence("challenges.held.no_promise", facts)
+        if late := next((one for one in written if one.value == last.value and one.outcome != "ok"), None):
+            return Sentence("challenges.held.late_write", facts | {"writer": late.client, "value": late.value or ""})
+    return Sentence(f"check.{run.trial.verdict.code}", run.trial.verdict.facts)
+
+
+# Build it: the learner picks the settings, and the search attacks them.
+
+
+SettingValue: TypeAlias = bool | int | str
+Design: TypeAlias = Mapping[str, SettingValue]
+"""Values of settings by name. ``nodes`` counts as a setting."""
+
+_WRITE, _READ = Write("A", "x", "apple"), Read("B", "x")
+
+
+class Availability(Struct, frozen=True, tag_field="kind", tag="availability"):
+    """Reads or writes succeed while any ``crashes`` nodes are down."""
+
+    operation: OperationKind
+    crashes: int
+
+    def refute(self, cluster: SearchSpace) -> Walkthrough | None:
+        """Return a run in which the operation fails, with the fewest crashes."""
+        space = structs.replace(cluster, operations=(_WRITE,) if writes(self.operation) else (_WRITE, _READ))
+        turn = len(space.operations) - 1
+        crashes = [InjectedFault("crash", f"n{place + 1}", turn) for place in range(space.nodes)]
+        for count in range(self.crashes + 1):
+            for faults in combinations(crashes, count):
+                run = Playthrough(space, faults)
+                if list(run.operations.values())[turn].outcome != "ok":
+                    nodes = tuple(fault.target for fault in faults)
+                    return run.walkthrough(Sentence(f"challenges.unavailable.{self.operation}", nodes=nodes))
+        return None
+
+
+class Safety(Struct, frozen=True, tag_field="kind", tag="safety"):
+    """A guarantee holds with up to ``faults_max`` of these faults. Its text is ``challenges.requirement.<name>``."""
+
+    name: str
+    guarantee: Guarantee
+    faults: tuple[FaultKind, ...]
+    operations: Program = ()
+    faults_max: int = 4
+
+    def is_proven(self, cluster: SearchSpace) -> bool:
+        """Return True if the table of guarantees covers it, so that a search would find nothing."""
+        settings = first_settings(cluster.scenario((_WRITE,)))
+        rule = rules_for(settings)[self.guarantee]
+        return not missing(rule, settings) and ("wipe" not in self.faults or "lost_disks" in rule.faults)
+
+    def refute(self, cluster: SearchSpace) -> Walkthrough | None:
+        """Return a run that violates the guarantee, with the fewest faults."""
+        space = structs.replace(
+            cluster,
+            guarantee=self.guarantee,
+            faults=self.faults,
+            operations=self.operations,
+            old_value=old_value(self.operations),
+        )
+        if self.is_proven(cluster) or (found := find(space, self.faults_max).counterexample) is None:
+            return None
+        return walkthrough(halfway(found.scenario), found.seed, violation(found.verdict))
+
+
+class BuildChallenge(Struct, frozen=True, tag_field="kind", tag="build"):
+    """Meet all requirements at the lowest price. ``best`` does, and its price is the par.
+
+    ``fixed`` has the settings that the learner can't change. For each of the others, ``prices`` has pairs of a value
+    and its price in coins.
+    """
+
+    slug: str
+    fixed: Design
+    prices: Mapping[str, tuple[tuple[SettingValue, int], ...]]
+    requirements: tuple[Availability | Safety, ...]
+    best: Design
+
+    def price(self, design: Design) -> int:
+        """Return the price in coins. Raises Refused unless the design has one offered value for each setting."""
+        if design.keys() != self.prices.keys():
+            raise Refused("invalid", "design", reason=f"Expected {', '.join(self.prices)}")
+        for name, value in design.items():
+            if not any(value == offered and type(value) is type(offered) for offered, _ in self.prices[name]):
+                raise Refused("invalid", f"design.{name}", reason="Expected a value that this challenge offers")
+        return sum(dict(self.prices[name])[value] for name, value in design.items())
+
+    def cluster(self, design: Design) -> SearchSpace:
+        settings: dict[str, Any] = {"versions": "counter", **self.fixed, **design}
+        return SearchSpace(nodes=settings.pop("nodes"), settings=Configure(**settings), faults=())
+
+
+class Assessment(Struct, frozen=True):
+    """How a design did. ``score`` is its price, and it ``met`` this many requirements before one failed.
+
+    The ``walkthrough`` shows that failure, or the cluster at work.
+    """
+
+    won: bool
+    score: int
+    feedback: Sentence
+    walkthrough: Walkthrough
+    met: int
+
+
+def assess(challenge: BuildChallenge, design: Design) -> Assessment:
+    """Test a design against each requirement in order. Raises Refused if it isn't offered, or its settings conflict."""
+    price, cluster = challenge.price(design), challenge.cluster(design)
+    for met, requirement in enumerate(challenge.requirements):
+        if failure := requirement.refute(cluster):
+            return Assessment(False, price, failure.steps[-1].sentences[0], failure, met)
+    # Show it with the crashes that it was built for.
+    down = {one.operation: one.crashes for one in challenge.requirements if isinstance(one, Availability)}
+    space = structs.replace(cluster, operations=(_WRITE, _READ))
+    faults = [InjectedFault("crash", f"n{place + 1}", 0) for place in range(down.get("write", 0))]
+    faults += [InjectedFault("crash", f"n{space.nodes - place}", 1) for place in range(down.get("read", 0))]
+    holds = Sentence("challenges.holds")
+    return Assessment(
+        True, price, holds, Playthrough(space, tuple(faults)).walkthrough(holds), len(challenge.requirements)
+    )

@@ -1,0 +1,424 @@
+"""``quorumscope accounts``, ``classes``, ``rooms``, and ``export``: manage a site's data. The server may be running."""
+
+import os
+import sys
+import time
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import closing, contextmanager
+from datetime import UTC, datetime
+from typing import Any, NamedTuple, TypeAlias
+
+import click
+import msgspec
+
+from webapp.accounts.accounts import INVITED_DAYS, RESET_DAYS, send_out
+from webapp.classroom.events import read_event
+from webapp.classroom.personal_data import StudentData, erase_student
+from webapp.classroom.report import ClassLog, read_log
+from webapp.classroom.state import fold
+from webapp.cli.console import fail, settings_or_fail
+from webapp.i18n.catalog import sentence
+from webapp.i18n.text_validation import likeness
+from webapp.settings import ServerSettings, settings_file
+from webapp.store.account_store import AccountRow, AccountStore
+from webapp.store.class_store import ClassRow
+from webapp.store.log_file import write_log
+from webapp.store.log_store import RoomInfo, StoreFailed
+from webapp.store.migrations import NoDatabase
+from webapp.store.opening import open_database
+from webapp.store.sql_classes import SqlClassStore
+from webapp.store.sql_logs import SqlLogStore
+
+Facts: TypeAlias = dict[str, Any]
+
+json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+yes_option = click.option("--yes", is_flag=True, help="Don't ask for confirmation.")
+
+
+class Stores(NamedTuple):
+    """The data of a site, and its settings."""
+
+    settings: ServerSettings
+    rooms: SqlLogStore
+    classes: SqlClassStore
+    accounts: AccountStore
+
+
+@contextmanager
+def open_stores() -> Iterator[Stores]:
+    """Open the site's database. If there is none, or it can't be opened, exit with an error message."""
+    settings = settings_or_fail()
+    try:
+        with closing(open_database(settings, create=False)) as database:
+            rooms = SqlLogStore(database)
+            yield Stores(settings, rooms, SqlClassStore(rooms), AccountStore(database))
+    except NoDatabase:
+        where = "at DATABASE_URL" if settings.database_url else f"in the data directory {settings.data_dir.absolute()}"
+        fail(
+            f"there is no database {where}. The server creates it when it starts. If the server uses another one, set"
+            f" QUORUMSCOPE_DATA or DATABASE_URL to the same value, for example in {settings_file(os.environ)}."
+        )
+    except StoreFailed as error:
+        fail(f"cannot use the database: {error}")
+
+
+def print_facts(facts: Facts, as_json: bool) -> None:
+    """Print facts as one JSON object, or as one line each."""
+    if as_json:
+        click.echo(msgspec.json.encode(facts))
+        return
+    for name, value in facts.items():
+        click.echo(f"{name:12}  {'' if value is None else value}")
+
+
+def print_list(items: Iterable[Facts], as_json: bool, line: Callable[[Facts], str]) -> None:
+    """Print the facts about several things as one JSON array, or as one line each."""
+    for text in [msgspec.json.encode(list(items))] if as_json else map(line, items):
+        click.echo(text)
+
+
+def format_time(ms: int) -> str:
+    """Format a time in ms since 1970 as UTC."""
+    return datetime.fromtimestamp(ms / 1000, UTC).strftime("%Y-%m-%d %H:%M") if ms else "never"
+
+
+# Accounts
+
+
+_DAYS = click.IntRange(1, 365)
+
+
+@click.group()
+def accounts() -> None:
+    """Manage teacher accounts. The server can be running."""
+
+
+@accounts.command("list")
+@json_option
+def list_accounts(as_json: bool) -> None:
+    """List all accounts, with their number of classes."""
+    with open_stores() as stores:
+        found = stores.accounts.all_accounts()
+    facts = [
+        {
+            "name": row.name,
+            "signs_in": "password" if row.password is not None else row.issuer,
+            "made": format_time(row.created_ms)[:10],
+            "classes": classes,
+            "closed": row.deactivated,
+        }
+        for row, classes in found
+    ]
+    line = "{made}  {classes:>4} classes  {signs_in}  {name}"
+    print_list(facts, as_json, lambda one: line.format_map(one) + ("  deactivated" if one["closed"] else ""))
+
+
+@accounts.command()
+@click.option("--days", type=_DAYS, default=INVITED_DAYS, show_default=True, help="How many days the link works.")
+def invite(days: int) -> None:
+    """Print an invitation link. One person can use it to create an account."""
+    with open_stores() as stores:
+        if stores.settings.accounts == "none":
+            fail("this site has no accounts, because QUORUMSCOPE_ACCOUNTS is none")
+        click.echo(_link(stores.settings, "sign-up", send_out(stores.accounts, _now_ms(), days)))
+
+
+@accounts.command()
+@click.argument("name")
+@click.option("--days", type=_DAYS, default=RESET_DAYS, show_default=True, help="How many days the link works.")
+def reset(name: str, days: int) -> None:
+    """Print a link to set a new password. It works once."""
+    with _account(name) as (stores, row):
+        if row.password is None:
+            fail(f"{row.name} has no password on this site, and signs in at {row.issuer}")
+        click.echo(_link(stores.settings, "new-password", send_out(stores.accounts, _now_ms(), days, row.id)))
+
+
+@accounts.command()
+@click.argument("name")
+def close(name: str) -> None:
+    """Deactivate an account, and sign it out everywhere. Its classes stay."""
+    with _account(name) as (stores, row):
+        stores.accounts.set_deactivated(row.id, deactivated=True)
+        click.echo(f"Deactivated the account {row.name}.")
+
+
+@accounts.command()
+@click.argument("name")
+def reopen(name: str) -> None:
+    """Reactivate an account."""
+    with _account(name) as (stores, row):
+        stores.accounts.set_deactivated(row.id, deactivated=False)
+        click.echo(f"Reactivated the account {row.name}.")
+
+
+@accounts.command("delete")
+@click.argument("name")
+@yes_option
+def delete_account(name: str, yes: bool) -> None:
+    """Permanently delete an account. Its classes stay, and their access links still work."""
+    with _account(name) as (stores, row):
+        if not yes:
+            click.confirm(f"Permanently delete the account {row.name}?", abort=True)
+        stores.accounts.delete_account(row.id)
+        click.echo(f"Deleted the account {row.name}.")
+
+
+@contextmanager
+def _account(name: str) -> Iterator[tuple[Stores, AccountRow]]:
+    with open_stores() as stores:
+        row = stores.accounts.account_named(likeness(" ".join(name.split())))
+        if row is None:
+            fail(f"there is no account {name!r}")
+        yield stores, row
+
+
+def _link(settings: ServerSettings, page: str, token: str) -> str:
+    """Return a link with the token after the ``#``. Browsers don't send that part, so no server logs it."""
+    return f"{settings.address}/account/{page}#{token}"
+
+
+def _now_ms() -> int:
+    return time.time_ns() // 1_000_000
+
+
+# Classes
+
+
+@click.group()
+def classes() -> None:
+    """Manage the site's classes. The server can be running."""
+
+
+@classes.command("list")
+@json_option
+def list_classes(as_json: bool) -> None:
+    """List all classes. The oldest come first.
+
+    Each line has the ID, the last activity, the number of rooms, and the join code.
+    """
+    with open_stores() as stores:
+        found = [_class_facts(stores.classes, row) for row in stores.classes.all_classes()]
+    print_list(
+        found, as_json, lambda one: "{id}  {last}  {rooms:>5} rooms  ".format_map(one) + (one["code"] or "ended")
+    )
+
+
+@classes.command("show")
+@click.argument("class_id", metavar="CLASS")
+@json_option
+def show_class(class_id: str, as_json: bool) -> None:
+    """Show a class's details, without its members' names."""
+    with open_stores() as stores:
+        facts = _class_facts(stores.classes, _class_row(stores.classes, class_id))
+        entries = stores.classes.class_entries(class_id)
+    state = fold([read_event(entry.event) for entry in entries])
+    facts |= {"title": state.title, "members": len(state.members), "polls": len(state.polls), "events": len(entries)}
+    print_facts(facts, as_json)
+
+
+@classes.command("delete")
+@click.argument("ids", metavar="CLASS...", nargs=-1, required=True)
+@yes_option
+def delete_classes(ids: tuple[str, ...], yes: bool) -> None:
+    """Permanently delete classes and their rooms. Anyone who has one open is notified."""
+    with open_stores() as stores:
+        found = [_class_row(stores.classes, class_id) for class_id in dict.fromkeys(ids)]
+        if not yes:
+            rooms = sum(stores.classes.class_extent(row.id).rooms for row in found)
+            click.confirm(f"Classes: {len(found)}, rooms: {rooms}. Permanently delete them?", abort=True)
+        for row in found:
+            stores.classes.delete_class(row.id)
+    click.echo(f"Deleted classes: {len(found)}")
+
+
+@classes.command("export-student")
+@click.argument("class_id", metavar="CLASS")
+@click.argument("student", metavar="STUDENT")
+def export_student(class_id: str, student: str) -> None:
+    """Print everything that a class stores about a student, as JSON. STUDENT is a name, or an ID such as m3."""
+    with open_stores() as stores:
+        log = read_log(stores.classes.class_entries(_class_row(stores.classes, class_id).id))
+        data = StudentData(log, _member(log, student))
+        rooms = [row.id for row, _, _ in stores.classes.class_rooms(class_id)]
+        click.echo(msgspec.json.encode(data.export(class_id, ((room, stores.rooms.entries(room)) for room in rooms))))
+
+
+@classes.command("delete-student")
+@click.argument("class_id", metavar="CLASS")
+@click.argument("student", metavar="STUDENT")
+@yes_option
+def delete_student(class_id: str, student: str, yes: bool) -> None:
+    """Permanently delete a student's data from a class. STUDENT is a name, or an ID such as m3.
+
+    Results that the class has seen don't change.
+    """
+    with open_stores() as stores:
+        member = _member(read_log(stores.classes.class_entries(_class_row(stores.classes, class_id).id)), student)
+        if not yes:
+            click.confirm(f"Permanently delete the data of {student} ({member})?", abort=True)
+        for _ in erase_student(stores.classes, stores.rooms, class_id, member):
+            pass
+    click.echo(f"Deleted the data of {member}")
+
+
+def _member(log: ClassLog, student: str) -> str:
+    """Return the ID of a student. If several had the name, that's the latest one."""
+    members, looks = fold(event for _, event in log).members.values(), likeness(student)
+    found = [member.id for member in members if student == member.id or looks == likeness(member.name)]
+    if not found:
+        fail(f"the class has no student {student}", code=1)
+    return found[-1]
+
+
+def _class_row(store: SqlClassStore, class_id: str) -> ClassRow:
+    row = store.class_row(class_id)
+    if row is None:
+        fail(f"there is no class {class_id}", code=1)
+    return row
+
+
+def _class_facts(store: SqlClassStore, row: ClassRow) -> Facts:
+    extent = store.class_extent(row.id)
+    return {
+        "id": row.id,
+        "code": row.code,
+        "made": row.created_at[:16],
+        "last": format_time(extent.last_ms),
+        "rooms": extent.rooms,
+        "runs": extent.runs,
+    }
+
+
+# Rooms
+
+
+DAY_MS = 24 * 3_600 * 1_000
+
+# How many rooms to delete in one transaction. A running server has to wait for it.
+ROOMS_PER_TRANSACTION = 100
+
+
+@click.command()
+@click.argument("room")
+def export(room: str) -> None:
+    """Print a room's log. You can replay it with `quorumscope run`. The server can be running."""
+    with open_stores() as stores:
+        row = stores.rooms.room(room)
+        if row is None:
+            fail(sentence("refused.unknown_room"))
+        for line in write_log(row, stores.rooms.entries(room)):
+            sys.stdout.buffer.write(line)
+
+
+@click.group()
+def rooms() -> None:
+    """Manage the site's rooms and recordings. The server can be running."""
+
+
+@rooms.command("list")
+@json_option
+def list_rooms(as_json: bool) -> None:
+    """List all rooms and recordings. The oldest come first.
+
+    Each line has the ID, the last use, the number of log entries, the scenario, and the kind.
+    """
+    line = "{id}  {used}  {entries:>6}  {scenario}, {kind}"
+    with open_stores() as stores:
+        found = map(_room_facts, stores.rooms.all_rooms())
+        print_list(found, as_json, lambda one: line.format_map(one) + (", in memory" if one["in_memory"] else ""))
+
+
+@rooms.command("show")
+@click.argument("room")
+@json_option
+def show_room(room: str, as_json: bool) -> None:
+    """Show a room's details."""
+    with open_stores() as stores:
+        [found] = _room_infos(stores.rooms, [room])
+    print_facts(_room_facts(found), as_json)
+
+
+@rooms.command("delete")
+@click.argument("ids", metavar="ROOM...", nargs=-1, required=True)
+@yes_option
+def delete_rooms(ids: tuple[str, ...], yes: bool) -> None:
+    """Permanently delete rooms and their logs. Anyone who has one open is notified. Branches of these rooms stay."""
+    with open_stores() as stores:
+        found = _room_infos(stores.rooms, ids)
+        if not yes:
+            inside = sum(one.owner is not None for one in found)
+            click.confirm(f"Rooms: {len(found)}, in memory: {inside}. Permanently delete them?", abort=True)
+        _delete_in_batches(stores.rooms, [one.row.id for one in found])
+    click.echo(f"Deleted rooms: {len(found)}")
+
+
+@rooms.command()
+@click.option(
+    "--days",
+    type=click.IntRange(1, 36_500),
+    help="Delete what hasn't been used for this many days, whatever the settings say.",
+)
+@yes_option
+def sweep(days: int | None, yes: bool) -> None:
+    """Delete expired rooms and recordings.
+
+    QUORUMSCOPE_KEEP_ROOMS and QUORUMSCOPE_KEEP_RUNS set after how many unused days they expire. A running server
+    does this every hour. It doesn't delete rooms that belong to a class or are in memory.
+    """
+    with open_stores() as stores:
+        rooms_days, runs_days = days or stores.settings.keep_rooms_days, days or stores.settings.keep_runs_days
+        if not (rooms_days or runs_days):
+            fail("QUORUMSCOPE_KEEP_ROOMS and QUORUMSCOPE_KEEP_RUNS are 0, so nothing expires. Set them, or use --days.")
+        now_ms = _now_ms()
+        due = [
+            room
+            for kept, is_recording in ((rooms_days, False), (runs_days, True))
+            if kept
+            for room in stores.rooms.unused(now_ms - kept * DAY_MS, is_recording=is_recording)
+        ]
+        if due and not yes:
+            click.confirm(f"Rooms and recordings: {len(due)}. Permanently delete them?", abort=True)
+        _delete_in_batches(stores.rooms, due)
+    click.echo(f"Deleted rooms and recordings: {len(due)}")
+
+
+def _delete_in_batches(store: SqlLogStore, ids: list[str]) -> None:
+    for start in range(0, len(ids), ROOMS_PER_TRANSACTION):
+        store.delete_rooms(ids[start : start + ROOMS_PER_TRANSACTION])
+
+
+def _room_infos(store: SqlLogStore, ids: Iterable[str]) -> list[RoomInfo]:
+    """Return these rooms. If one doesn't exist, exit before anything is changed."""
+    wanted = dict.fromkeys(ids)
+    found = {one.row.id: one for one in store.all_rooms() if one.row.id in wanted}
+    for room in wanted:
+        if room not in found:
+            fail(f"there is no room {room}", code=1)
+    return list(found.values())
+
+
+def _room_facts(one: RoomInfo) -> Facts:
+    row = one.row
+    kind = "shared run" if row.is_recording else "room" if row.class_id is None else "room of a class"
+    return {
+        "id": row.id,
+        "kind": kind,
+        "name": row.name,
+        "scenario": _name_of(row.scenario),
+        "seed": row.seed,
+        "made": one.created_at[:16],
+        "used": format_time(one.used_ms),
+        "entries": one.entries,
+        "clock_ms": row.clock_us // 1_000,
+        "parent": row.parent,
+        "class": row.class_id,
+        "in_memory": one.owner is not None,
+    }
+
+
+def _name_of(scenario: str) -> str:
+    """Return a scenario's name. Rooms may have custom scenarios, or ones that no longer exist."""
+    if not scenario.startswith("{"):
+        return scenario
+    return str(msgspec.json.decode(scenario).get("name", "?"))

@@ -1,0 +1,614 @@
+"""The kinds of questions. Each function makes one from a random draft, or returns None if it wouldn't be fair."""
+
+from msgspec.structs import replace
+
+from engine.changes import Fact, MessageState
+from engine.commands import (
+    Configure,
+    Crash,
+    Freeze,
+    Gossip,
+    Heal,
+    Link,
+    Partition,
+    Promote,
+    Restart,
+    Skew,
+    Slow,
+    Thaw,
+    Write,
+)
+from engine.operations import reads
+from engine.settings import GossipDigestKind, ReadRepair
+from engine.units import MS
+from webapp.i18n.catalog import rounded
+from webapp.lessons.quiz.draft import (
+    FRUIT,
+    KEY,
+    Draft,
+    Phrase,
+    Question,
+    QuizRun,
+    acks,
+    how_many,
+    names,
+    phrase,
+    read,
+    took_ms,
+    values,
+    write,
+)
+
+# Questions about what a client reads, and whether the latest write is in the replies that it gets.
+
+
+LEADER = "n1"
+
+
+def _read_result(draft: Draft, run: QuizRun) -> str:
+    """Return the choice that matches the last read."""
+    last = run.operations[-1]
+    return "fail" if last.outcome != "ok" else "new" if last.value == draft.new else "old"
+
+
+def _read_question(draft: Draft, run: QuizRun, asks: Phrase, why: Phrase) -> Question:
+    """Ask for the value that the last read returns."""
+    choices = {
+        "new": phrase("choice.reads", value=draft.new),
+        "old": phrase("choice.reads", value=draft.old),
+        "fail": phrase("choice.read_fails"),
+    }
+    return Question(start=run.start, asks=asks, choices=choices, right=_read_result(draft, run), why=why)
+
+
+def after_failover(draft: Draft) -> Question | None:
+    """Ask what a follower returns after its leader crashed. The leader's last write happened during a partition."""
+    nodes = draft.nodes(3, 4, 5)
+    followers = nodes[1:]
+    near = draft.some(followers, 0, len(followers) - 1)
+    follower = draft.choice(followers)
+    draft.at(0, write("A", draft.old, LEADER))
+    draft.at(6, Partition(((LEADER, *near), tuple(node for node in followers if node not in near))))
+    draft.at(7, write("A", draft.new, LEADER))
+    draft.at(13, Crash(LEADER))
+    draft.at(14, Heal())
+    if draft.random() < 0.8:
+        draft.at(15, Promote(follower))
+    draft.at(20, read("B", follower))
+    settings = Configure(strategy="leader", w=draft.randint(1, len(nodes)), timeout_us=5 * MS)
+    run = draft.run(nodes, settings, asked_ms=6, ends_ms=32)
+    old = "heir.lost" if run.operations[1].outcome == "ok" else "heir.missed"
+    code = {"fail": "heir.nobody", "new": "heir.has", "old": old}[_read_result(draft, run)]
+    why = phrase(code, node=follower, value=draft.new, old=draft.old)
+    return _read_question(draft, run, phrase("heir", client="B", node=follower), why)
+
+
+def after_ok(draft: Draft) -> Question | None:
+    """Ask about a read right after a write was OK. Each client has slow links to some nodes."""
+    nodes = draft.nodes(3, 4, 5, 6)
+    n = len(nodes)
+    w, r = (draft.randint(1, n if draft.random() < 0.3 else n // 2) for _ in "wr")
+    draft.at(0, write("A", draft.old))
+    draft.at(5, *(Link("A", node, reorder=1.0) for node in draft.some(nodes, n - w)))
+    draft.at(5, *(Link("B", node, reorder=1.0) for node in draft.some(nodes, n - r)))
+    draft.at(12, write("A", draft.new))
+    if draft.random() < 0.2:
+        draft.at(14.2, *(Crash(node) for node in draft.some(nodes, min(n - 1, n - r + 1))))
+    draft.at(14.4, read("B"))
+    run = draft.run(nodes, Configure(w=w, r=r), asked_ms=14.1, ends_ms=30)
+    if took_ms(run.operations[1]) != 2:
+        return None
+    last, right = run.operations[-1], _read_result(draft, run)
+    replies = [answer for answer in last.answers if answer.says == "value"][: last.needed]
+    why = phrase(
+        "after.fail" if right == "fail" else f"after.{right}_{'overlap' if w + r > n else 'luck'}",
+        heard=names(reply.node for reply in replies),
+        count=sum(reply.value == draft.new for reply in replies),
+        value=draft.new,
+        sum=w + r,
+        n=n,
+        needed=r,
+    )
+    return _read_question(draft, run, phrase("after", client="B"), why)
+
+
+def newest_reply(draft: Draft) -> Question | None:
+    """Ask what a read returns if few nodes have the latest version, and exactly these nodes reply."""
+    nodes = draft.nodes(3, 5)
+    n = len(nodes)
+    down = draft.some(nodes, n // 2, n - 1)
+    r = draft.randint(2, n - 1)
+    up = _still_up(draft, nodes, down, r)
+    draft.at(0, write("A", draft.old))
+    draft.at(5, *map(Crash, down))
+    draft.at(6, write("A", draft.new))
+    draft.at(10, *map(Restart, down))
+    draft.at(12, *(Crash(node) for node in nodes if node not in up))
+    draft.at(13, read("B"))
+    run = draft.run(nodes, Configure(w=1, r=r), asked_ms=12.5, ends_ms=20)
+    versions = [f"{answer.version.counter}" for answer in run.operations[-1].answers if answer.version is not None]
+    code = f"newest.{_read_result(draft, run)}"
+    why = phrase(code, versions=", ".join(versions), value=draft.new, needed=r, count=len(versions))
+    return _read_question(draft, run, phrase("newest", client="B", needed=r), why)
+
+
+def after_fail(draft: Draft) -> Question | None:
+    """Ask what a client reads after a write failed, its nodes came back, and others crashed."""
+    nodes = draft.nodes(3, 4, 5)
+    n = len(nodes)
+    w = n // 2 + 1
+    down = draft.some(nodes, n - w + 1, n - 1)
+    r = draft.randint(1, w)
+    up = _still_up(draft, nodes, down, r)
+    draft.at(0, write("A", draft.old))
+    draft.at(5, *map(Crash, down))
+    draft.at(6, write("A", draft.new))
+    draft.at(11, *map(Restart, down))
+    draft.at(13, *(Crash(node) for node in nodes if node not in up))
+    draft.at(14, read("B"))
+    run = draft.run(nodes, Configure(w=w, r=r), asked_ms=10, ends_ms=22)
+    if run.operations[1].outcome != "fail":
+        return None
+    heard = [answer.node for answer in run.operations[-1].answers if answer.says == "value"]
+    why = phrase(
+        f"surfaces.{_read_result(draft, run)}",
+        value=draft.new,
+        holding=names(run.holders(draft.new, 10)),
+        heard=names(heard),
+        needed=r,
+        count=len(heard),
+    )
+    return _read_question(draft, run, phrase("surfaces", client="B"), why)
+
+
+def _still_up(draft: Draft, nodes: list[str], outdated: list[str], r: int) -> list[str]:
+    """Return the nodes that can answer the last read: usually r, and often only outdated ones."""
+    count = r if draft.random() < 0.85 else r - 1
+    return draft.some(outdated if len(outdated) >= count and draft.random() < 0.5 else nodes, count)
+
+
+def second_read(draft: Draft) -> Question | None:
+    """Ask what a second read returns, while a write is in progress and a first read has already seen it."""
+    nodes = draft.nodes(3, 3, 5)
+    r = len(nodes) // 2 + 1
+    reached = draft.some(nodes, 1, r - 1)
+    rest = [node for node in nodes if node not in reached]
+    first = {reached[0], *draft.some([node for node in nodes if node != reached[0]], r - 1)}
+    second = _still_up(draft, nodes, rest, r)
+    draft.at(0, write("A", draft.old))
+    draft.at(5, *(Link("A", node, cut=True) for node in rest))
+    draft.at(6, write("A", draft.new))
+    draft.at(8.2, *(Freeze(node) for node in nodes if node not in first))
+    draft.at(9, read("B"))
+    draft.at(17, *(Thaw(node) for node in second if node not in first))
+    draft.at(19, *(Freeze(node) for node in nodes if node in first and node not in second))
+    draft.at(20, read("B"))
+    repair: ReadRepair = draft.choice(("off", "off", "async", "blocking", "blocking"))
+    run = draft.run(nodes, Configure(w=r, r=r, read_repair=repair, timeout_us=40 * MS), asked_ms=16, ends_ms=75)
+    if run.operations[2].value != draft.new or took_ms(run.operations[2]) > 7:
+        return None
+    right = _read_result(draft, run)
+    code = f"second.new_{repair}" if right == "new" else f"second.{right}"
+    why = phrase(code, count=len(run.holders(draft.new, 20)), value=draft.new)
+    return _read_question(draft, run, phrase("second", client="B", value=draft.new), why)
+
+
+def across_partition(draft: Draft) -> Question | None:
+    """Ask about a read on the other side of a network partition, with or without a sloppy quorum."""
+    nodes = draft.nodes(5)
+    sloppy = draft.random() < 0.75
+    w, r = draft.choice(((2, 2), (2, 2), (1, 2), (2, 1), (3, 1)))
+    near = draft.some(nodes, 1, 4)
+    heals = draft.random() < 0.4
+    draft.at(0, write("A", draft.old))
+    draft.at(6, Partition((("A", *near), ("B", *(node for node in nodes if node not in near)))))
+    draft.at(7, write("A", draft.new))
+    if heals:
+        draft.at(20, Heal())
+    draft.at(40 if heals else 20, read("B"))
+    settings = Configure(n=3, w=w, r=r, sloppy=sloppy, timeout_us=10 * MS)
+    if sloppy:
+        settings = replace(settings, suspect_after_us=3 * MS, handoff_every_us=6 * MS)
+    run = draft.run(nodes, settings, asked_ms=6.5, ends_ms=56)
+    held = len(run.holders(draft.new, run.operations[-1].invoked_us / MS))
+    # If enough nodes can answer but too few have the value, the result depends on which replies come first. That's not
+    # a fair question.
+    if heals and 0 < held <= 3 - r:
+        return None
+    # If only fallback nodes reply, the read finds no value, and that isn't one of the choices.
+    if run.operations[-1].outcome == "ok" and run.operations[-1].value is None:
+        return None
+    why = phrase(f"other_side.{_read_result(draft, run)}", value=draft.new, count=held, needed=r)
+    return _read_question(draft, run, phrase("other_side", client="B"), why)
+
+
+READS = 10
+
+
+def random_replica(draft: Draft) -> Question | None:
+    """Ask how likely a read is stale if it asks one random node, and only some nodes have the latest write."""
+    nodes = draft.nodes(4, 5, 6)
+    n = len(nodes)
+    reached = draft.some(nodes, 1, n - 1)
+    lacking = [node for node in nodes if node not in reached]
+    draft.at(0, write("A", draft.old))
+    draft.at(5, Partition((("A", *reached), tuple(lacking))))
+    draft.at(6, write("A", draft.new))
+    for number in range(READS):
+        draft.at(12 + 3 * number, read("B"))
+    settings = Configure(w=draft.randint(1, len(reached)), read_from="one")
+    run = draft.run(nodes, settings, asked_ms=11.5, ends_ms=12 + 3 * READS)
+    stale = sum(reads(operation.type) and operation.value == draft.old for operation in run.operations)
+    outdated = len(run.holders(draft.old))
+    numbers = draft.numbers(outdated, {0, n - outdated}, range(n + 1))
+    why = phrase("one_of.why", count=stale, of=READS, lacking=outdated, n=n, old=draft.old)
+    question = how_many(run, numbers, outdated, phrase("choice.chance", of=n), phrase("one_of", old=draft.old), why)
+    return replace(question, then=(phrase("story.many_reads", client="B", count=READS),))
+
+
+def stale_reads(draft: Draft) -> Question | None:
+    """Ask how many of three reads are stale, while a write that was OK is still in flight to the reader's nodes."""
+    nodes = draft.nodes(3)
+    w, r = draft.choice(((1, 1), (1, 1), (1, 2), (2, 1), (2, 2)))
+    order = draft.sample(nodes, 3)
+    draft.at(0, write("A", draft.old))
+    draft.at(5, *(Link("A", node, reorder=1.0) for node in order[w:]))
+    draft.at(5, *(Link("B", node, reorder=1.0) for node in order[:-r]))
+    draft.at(10, write("A", draft.new))
+    # Not at 14 ms: that read would arrive together with the write.
+    for ms in draft.sample((12.5, 13, 13.5, 14.5, 16), 3):
+        draft.at(ms, read("B"))
+    run = draft.run(nodes, Configure(w=w, r=r), asked_ms=6, ends_ms=24)
+    stale = sum(operation.value == draft.old for operation in run.operations[2:])
+    near = sorted(order[-r:])
+    arrived_us = max(change.at_us for change in run.changes if change.kind == "record")
+    code = "commit.overlap" if w + r > len(nodes) else "commit.why"
+    why = phrase(code, count=stale, nodes=names(near), value=draft.new, at_us=arrived_us, sum=w + r, n=len(nodes))
+    question = how_many(run, range(4), stale, phrase("choice.stale"), phrase("commit", old=draft.old), why)
+    # The stale reads come first. Stop at the last of them.
+    return replace(question, decided_us=run.operations[1 + stale].responded_us if stale else None)
+
+
+# Questions about the outcome of a write: enough acknowledgments, how long they take, and what faults change.
+
+
+def some_unreachable(draft: Draft) -> Question | None:
+    """Ask about a write while some nodes are down or frozen."""
+    nodes = draft.nodes(3, 4, 5, 6, 7)
+    w = draft.randint(1, len(nodes))
+    missing = draft.some(nodes, 1, len(nodes) - 1)
+    draft.at(0, write("A", draft.old))
+    draft.at(6, write("A", draft.new))
+    if draft.random() < 0.6:
+        draft.at(5, *map(Freeze, missing))
+        draft.at(16, *map(Thaw, missing))
+    else:
+        draft.at(5, *map(Crash, missing))
+    settings = Configure(w=w, r=1, timeout_us=(30 if draft.random() < 0.8 else 8) * MS)
+    run = draft.run(nodes, settings, asked_ms=5.5, ends_ms=40)
+    last = run.operations[-1]
+    took = took_ms(last)
+    right = "fail" if last.outcome != "ok" else "soon" if took <= 2 else "late"
+    return Question(
+        start=run.start,
+        asks=phrase("missing", client="A", value=draft.new),
+        choices={choice: phrase(f"choice.write_{choice}") for choice in ("soon", "late", "fail")},
+        right=right,
+        why=phrase(f"missing.{right}", acks=acks(last), count=w, needed=w, ms=rounded(took), missing=names(missing)),
+    )
+
+
+def slow_nodes(draft: Draft) -> Question | None:
+    """Ask how long an operation takes if some nodes are slow or very slow."""
+    nodes = draft.nodes(4, 5, 6, 7)
+    factors = (1, draft.randint(2, 4), draft.randint(6, 10))
+    factor_of = dict(zip(draft.sample(nodes, len(nodes)), [*factors, *draft.choices(factors, k=4)], strict=False))
+    needed = draft.randint(1, len(nodes))
+    draft.at(0, write("A", draft.old))
+    for factor in factors[1:]:
+        draft.at(5, *(Slow(node, factor) for node in nodes if factor_of[node] == factor))
+    if draft.random() < 0.5:
+        what, settings = "read", Configure(w=1, r=needed)
+        draft.at(6, read("B"))
+    else:
+        what, settings = "write", Configure(w=needed, r=1)
+        draft.at(6, write("A", draft.new))
+    run = draft.run(nodes, settings, asked_ms=5.5, ends_ms=40)
+    last = run.operations[-1]
+    round_trips = sorted(2 * factor for factor in factor_of.values())
+    return Question(
+        start=run.start,
+        asks=phrase(f"slow.{what}", client=last.client, value=draft.new, needed=needed),
+        choices={f"trip-{place}": phrase("choice.takes", ms=2 * factor) for place, factor in enumerate(factors)},
+        in_order=True,
+        right=f"trip-{factors.index(round(took_ms(last) / 2))}",
+        why=phrase(
+            f"slow.{what}_why", needed=needed, ms=rounded(took_ms(last)), trips=", ".join(map(str, round_trips))
+        ),
+    )
+
+
+def crashes(draft: Draft) -> Question | None:
+    """Ask how many nodes can crash before reads or writes fail."""
+    nodes = draft.nodes(3, 4, 5, 6, 7)
+    n = len(nodes)
+    w, r = (draft.randint(1, n if draft.random() < 0.4 else n - 1) for _ in "wr")
+    crashing = draft.sample(nodes, n - 1)
+    draft.at(0, write("A", draft.old))
+    for number, node in enumerate(crashing, start=1):
+        draft.at(10 * number, Crash(node))
+        draft.at(10 * number + 1, write("A", FRUIT[number]), read("B"))
+    run = draft.run(nodes, Configure(w=w, r=r), asked_ms=5, ends_ms=10 * n + 5)
+    # After each crash, there's a write and a read.
+    pairs = zip(run.operations[1::2], run.operations[2::2], strict=True)
+    survived = sum(written.outcome == found.outcome == "ok" for written, found in pairs)
+    numbers = draft.numbers(survived, {n - w, n - r, n - 1, n // 2}, range(n))
+    why = phrase("crashes.why", count=survived, w=w, r=r, up=n - survived)
+    question = how_many(run, numbers, survived, phrase("choice.down"), phrase("crashes"), why)
+    failed_us = next((one.responded_us for one in run.operations if one.outcome != "ok"), None)
+    return replace(question, then=(phrase("story.one_by_one", nodes=names(crashing)),), decided_us=failed_us)
+
+
+def coordinator_crashes(draft: Draft) -> Question | None:
+    """Ask about a write whose coordinator crashes before, during, or after the operation."""
+    nodes = draft.nodes(3, 4, 5)
+    n = len(nodes)
+    coordinator = draft.choice(nodes)
+    # With w = 1, the answer would depend on how fast the coordinator reaches itself.
+    w = draft.randint(2, n)
+    draft.at(0, write("A", draft.old, coordinator))
+    if draft.random() < 0.4:
+        draft.at(7, *map(Crash, draft.some([node for node in nodes if node != coordinator], 1, n - 1)))
+    draft.at(9, write("A", draft.new, coordinator))
+    draft.at(9 + draft.choice((0.5, 1.5, 5)), Crash(coordinator))
+    settings = Configure(strategy="coordinator", w=w, r=1, timeout_us=8 * MS)
+    run = draft.run(nodes, settings, asked_ms=8, ends_ms=34)
+    last = run.operations[-1]
+    tried_another = last.outcome == "ok" and any(answer.says == "refused" for answer in last.answers)
+    return Question(
+        start=run.start,
+        asks=phrase("coordinator", client="A", value=draft.new, node=coordinator),
+        choices={outcome: phrase(f"choice.told_{outcome}") for outcome in ("ok", "fail", "unknown")},
+        right=last.outcome,
+        why=phrase(
+            "coordinator.elsewhere" if tried_another else f"coordinator.{last.outcome}",
+            node=coordinator,
+            value=draft.new,
+            count=len(run.holders(draft.new)),
+            needed=w,
+        ),
+    )
+
+
+def leader_or_leaderless(draft: Draft) -> Question | None:
+    """Ask whether a write succeeds with a leader, and without one, if the same faults happen."""
+    nodes = draft.nodes(3, 4, 5)
+    n = len(nodes)
+    w = draft.randint(1, n - 1)
+    if draft.random() < 0.6:
+        # If the client can reach the leader but not the other nodes, the leader makes the difference.
+        lost = draft.some(nodes[1:] if draft.random() < 0.7 else nodes, 1, n - 1)
+        draft.at(0, Partition((("A",), tuple(lost))))
+    else:
+        lost = draft.some(nodes, 1, n - 1)
+        draft.at(0, *map(Crash, lost))
+    draft.at(1, write("A", draft.new, LEADER))
+    settings = Configure(strategy="leader", w=w, timeout_us=8 * MS)
+    leaderless = Configure(strategy="client")
+    led = draft.run(nodes, settings, asked_ms=0.5, ends_ms=24)
+    free = draft.run(nodes, replace(settings, strategy="client"), asked_ms=0.5, ends_ms=24)
+    right = {(True, True): "both", (True, False): "led", (False, True): "free", (False, False): "neither"}[
+        led.operations[-1].outcome == "ok", free.operations[-1].outcome == "ok"
+    ]
+    return Question(
+        start=replace(led.start, beside=leaderless),
+        asks=phrase("both_ways", value=draft.new, needed=w, count=w),
+        choices={choice: phrase(f"choice.{choice}") for choice in ("both", "led", "free", "neither")},
+        right=right,
+        why=phrase(f"both_ways.{right}", needed=w, acks=acks(free.operations[-1]), nodes=names(lost)),
+        decided_us=max(led.decided_us(), free.decided_us()),
+    )
+
+
+# Questions about what the nodes store in the end: after faults, gossip, and conflicting writes.
+
+
+def _stored(draft: Draft, run: QuizRun, node: str) -> str:
+    """Return the choice that matches what a node stores in the end."""
+    record = run.records().get(node)
+    return "nothing" if record is None else "new" if record.value == draft.new else "old"
+
+
+def _stored_question(draft: Draft, run: QuizRun, node: str, why: Phrase) -> Question:
+    """Ask for the value that a node stores in the end."""
+    choices = {
+        "new": phrase("choice.holds", value=draft.new),
+        "old": phrase("choice.holds", value=draft.old),
+        "nothing": phrase("choice.holds_nothing"),
+    }
+    return Question(
+        start=run.start, asks=phrase("holds", node=node), choices=choices, right=_stored(draft, run, node), why=why
+    )
+
+
+def after_restart(draft: Draft) -> Question | None:
+    """Ask what a node stores after it missed a write. Its disk may be lost, and gossip or a read may have helped."""
+    nodes = draft.nodes(3, 4, 5)
+    n = len(nodes)
+    node = draft.choice(nodes)
+    event = draft.choice(("nothing", "nothing", "read", "repair", "pull", "push", "push"))
+    draft.at(0, write("A", draft.old))
+    draft.at(5, Crash(node, draft.choice(("kept", "lost"))))
+    draft.at(6, write("A", draft.new))
+    draft.at(12, Restart(node))
+    if event in ("read", "repair"):
+        draft.at(14, read("B"))
+    elif event != "nothing":
+        draft.at(14, Gossip(node))
+    settings = Configure(
+        w=n // 2 + 1,
+        r=n,
+        gossip_mode="push" if event == "push" else "pull" if event == "pull" else None,
+        read_repair="async" if event == "repair" else "off" if event == "read" else None,
+    )
+    run = draft.run(nodes, settings, asked_ms=9, ends_ms=24)
+    return _stored_question(draft, run, node, phrase(f"wakes.{event}", node=node, value=draft.new))
+
+
+def hinted_handoff(draft: Draft) -> Question | None:
+    """Ask what a node stores after it was down for a write. A fallback may have stored a hint for it."""
+    nodes = draft.nodes(4, 5, 6)
+    sloppy = draft.random() < 0.8
+    settings = Configure(n=3, w=3, r=1, sloppy=sloppy, handoff_every_us=6 * MS if sloppy else None)
+    draft.at(0, write("A", draft.old))
+    node = draft.choice(draft.run(nodes, settings, asked_ms=0, ends_ms=5).replicas)
+    draft.at(5, Crash(node, draft.choice(("kept", "lost"))))
+    draft.at(6, write("A", draft.new))
+    # Only a run can tell which node stores the hint.
+    hints = draft.run(nodes, settings, asked_ms=0, ends_ms=12).hints(node)
+    if hints and draft.random() < 0.5:
+        draft.at(15, Crash(hints[-1].holder, "lost"))
+    draft.at(17, Restart(node))
+    run = draft.run(nodes, settings, asked_ms=12, ends_ms=45)
+    code = "hint.none" if not hints else "hint.home" if _stored(draft, run, node) == "new" else "hint.lost"
+    why = phrase(code, node=node, value=draft.new, holder=hints[-1].holder if hints else "")
+    return _stored_question(draft, run, node, why)
+
+
+def missed_versions(draft: Draft) -> Question | None:
+    """Ask which version a node has in the end, if it was down for some of a client's writes."""
+    nodes = draft.nodes(3, 4, 5)
+    node = draft.choice(nodes)
+    writes = draft.randint(3, 6)
+    crash = draft.randint(2, writes)
+    # In some cases, the node is back before the last write, so it has the latest version like all others.
+    restart = draft.randint(crash + 1, writes) if crash < writes and draft.random() < 0.45 else writes + 1
+    for number, value in enumerate(draft.sample(FRUIT, writes), start=1):
+        draft.at(10 * number, write("A", value))
+    draft.at(10 * crash - 3, Crash(node))
+    draft.at(10 * restart - 3, Restart(node))
+    run = draft.run(nodes, Configure(w=1, r=1), asked_ms=5, ends_ms=10 * writes + 12)
+    version = run.records()[node].version.counter
+    received = writes - (restart - crash)
+    code = "overslept.back_in_time" if version == writes else "overslept.too_late"
+    numbers = draft.numbers(version, {writes, crash - 1, received}, range(1, writes + 1))
+    why = phrase(code, node=node, version=version, count=received)
+    return how_many(run, numbers, version, phrase("choice.version"), phrase("overslept", node=node), why)
+
+
+def copies(draft: Draft) -> Question | None:
+    """Ask how many nodes have a value in the end, whatever outcome the client saw. Some acknowledgments are lost."""
+    nodes = draft.nodes(3, 4, 5, 6)
+    n = len(nodes)
+    down = draft.some(nodes, 0, n)
+    up = [node for node in nodes if node not in down]
+    w = draft.randint(n // 2 + 1, n)
+    draft.at(0, write("A", draft.old))
+    draft.at(5, *map(Crash, down))
+    if draft.random() < 0.6:
+        draft.at(5, *(Link(node, "A", cut=True) for node in draft.some(up, 0, len(up))))
+    draft.at(6, write("A", draft.new))
+    draft.at(12, *map(Restart, down))
+    run = draft.run(nodes, Configure(w=w, r=1, timeout_us=5 * MS), asked_ms=5.5, ends_ms=18)
+    last, stored = run.operations[-1], len(run.holders(draft.new))
+    numbers = draft.numbers(stored, {0, acks(last), w, n, n - acks(last)}, range(n + 1))
+    why = phrase(f"copies.{last.outcome}", count=stored, acks=acks(last), needed=w, value=draft.new)
+    return how_many(run, numbers, stored, phrase("choice.copies"), phrase("copies", value=draft.new), why)
+
+
+def two_clocks(draft: Draft) -> Question | None:
+    """Ask which value wins if wall clocks decide, and one of them may be wrong."""
+    a_ms, b_ms = draft.choice(((56, 62), (62, 56)))
+    draft.at(0, Skew(draft.choice("AB"), draft.choice((-40, -2, 2, 40, 40)) * MS))
+    draft.at(a_ms, write("A", draft.old))
+    draft.at(b_ms, write("B", draft.new))
+    run = draft.run(draft.nodes(3), Configure(versions="clock", w=2, r=2), asked_ms=50, ends_ms=70)
+    times = {one.client: rounded(one.version.counter / MS) for one in run.operations if one.version}
+    return _two_writers(draft, run, "clocked", a_ms=times["A"], b_ms=times["B"])
+
+
+def two_versions(draft: Draft) -> Question | None:
+    """Ask what remains with version vectors, if one client may have read the other's value first."""
+    first, second = draft.sample([("A", draft.old), ("B", draft.new)], 2)
+    reads_first = draft.random() < 0.5
+    draft.at(6, write(*first, "n1"))
+    if reads_first:
+        draft.at(13, read(second[0], "n3"))
+    draft.at(20, write(*second, draft.choice(("n1", "n2"))))
+    settings = Configure(strategy="coordinator", versions="vector", w=2, r=2)
+    run = draft.run(draft.nodes(3), settings, asked_ms=3, ends_ms=32)
+    return _two_writers(draft, run, "merged.seen" if reads_first else "merged.unseen", client=second[0])
+
+
+def _two_writers(draft: Draft, run: QuizRun, code: str, **facts: Fact) -> Question | None:
+    """Ask whether client A's value remains (``draft.old``), or client B's (``draft.new``), or both."""
+    a, b = draft.old, draft.new
+    stored = {values(record) for record in run.records().values()}
+    if len(stored) != 1:
+        return None
+    (remaining,) = stored
+    return Question(
+        start=run.start,
+        asks=phrase("writers"),
+        choices={
+            "a": phrase("choice.holds", value=a),
+            "b": phrase("choice.holds", value=b),
+            "both": phrase("choice.both_values", value=a, other=b),
+        },
+        right="both" if len(remaining) > 1 else "a" if remaining == (a,) else "b",
+        why=phrase(code, a=a, b=b, value=remaining[0], **facts),
+    )
+
+
+def gossip_rounds(draft: Draft) -> Question | None:
+    """Ask how many nodes gossip can reach at most. Peers are random, so only this limit is certain."""
+    nodes = draft.nodes(16)
+    fanout, rounds = draft.choice(((1, 2), (1, 3), (1, 3), (2, 2), (2, 2)))
+    draft.at(0, write("A", draft.new))
+    for number in range(rounds):
+        draft.at(5 + 6 * number, Gossip())
+    settings = Configure(w=1, r=1, write_to="exact", gossip_mode="push", gossip_fanout=fanout)
+    run = draft.run(nodes, settings, asked_ms=4, ends_ms=6 * rounds + 8)
+    counts = [len(run.holders(draft.new, 5 + 6 * number)) for number in range(rounds + 1)]
+    most = counts[-1]
+    # The run has to show the best case.
+    if most != (1 + fanout) ** rounds:
+        return None
+    numbers = draft.numbers(most, {1 + fanout * rounds, len(nodes)}, range(2, len(nodes) + 1))
+    why = phrase("rumour.why", fanout=fanout, counts=" → ".join(map(str, counts)))
+    question = how_many(run, numbers, most, phrase("choice.copies"), phrase("rumour", value=draft.new), why)
+    return replace(question, then=(phrase("story.steps", count=rounds),))
+
+
+def compared_keys(draft: Draft) -> Question | None:
+    """Ask how many keys two nodes compare during gossip, with a list of all versions or with a Merkle tree."""
+    digest: GossipDigestKind = draft.choice(("versions", "merkle", "merkle"))
+    # The picture shows only one key, so that's the first to change.
+    keys = [KEY, *(f"k{number}" for number in range(1, draft.randint(12, 24)))]
+    missed = keys[: draft.choice((0, 1, 1, 2))]
+    for number, key in enumerate(keys):
+        draft.at(3 * number, Write("A", key, draft.old))
+    crash_ms = 3 * len(keys) + 2
+    draft.at(crash_ms, Crash("n2"))
+    for number, key in enumerate(missed):
+        draft.at(crash_ms + 3 * number + 1, Write("A", key, draft.new))
+    restart_ms = crash_ms + 3 * len(missed) + 4
+    draft.at(restart_ms, Restart("n2"))
+    draft.at(restart_ms + 2, Gossip("n2"))
+    settings = Configure(w=1, r=1, gossip_digest=digest, gossip_mode="pull")
+    run = draft.run(draft.nodes(2), settings, asked_ms=restart_ms + 1, ends_ms=restart_ms + 20)
+    messages = {change.id: change.fields for change in run.changes if isinstance(change.fields, MessageState)}
+    compared = sum(message.count or 0 for message in messages.values() if message.type == "gossip_digest")
+    return Question(
+        start=run.start,
+        past=(phrase("story.keys", count=len(keys)), phrase("story.missed", node="n2", count=len(missed))),
+        asks=phrase("keys", node="n2", count=len(keys)),
+        choices={
+            "none": phrase("choice.keys_none"),
+            "some": phrase("choice.keys_some"),
+            "all": phrase("choice.keys_all", count=len(keys)),
+        },
+        in_order=True,
+        right="none" if compared == 0 else "all" if compared == len(keys) else "some",
+        why=phrase(f"keys.{digest}", named=compared, count=len(missed), keys=len(keys)),
+    )
