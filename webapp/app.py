@@ -9,9 +9,9 @@ from webapp.accounts.views import account_pages, keep_sessions, password_pages, 
 from webapp.challenges.views import challenge_page
 from webapp.classroom.views import account_classes, class_documents, class_pages, plan_pages
 from webapp.histories.views import history_pages
-from webapp.i18n.languages import Languages, speak
+from webapp.i18n.languages import Languages, add_languages
 from webapp.i18n.translations import TRANSLATIONS
-from webapp.lessons.views import home_page, lesson_pages, review_pages
+from webapp.lessons.views import home_page, lesson_pages, quiz_pages
 from webapp.paths import TEMPLATES
 from webapp.rooms.views import embed_pages, pages
 from webapp.server.api import downloads
@@ -28,7 +28,7 @@ PAGES = (
     pages,
     embed_pages,
     lesson_pages,
-    review_pages,
+    quiz_pages,
     history_pages,
     challenge_page,
     privacy_page,
@@ -52,7 +52,7 @@ def create_app(settings: ServerSettings, async_mode: str) -> tuple[Flask, Site]:
     app = Flask(__name__, static_folder=None, template_folder=str(TEMPLATES))
     guard_pages(app, settings)
     serve_assets(app)
-    speak(app, Languages(TRANSLATIONS, *([settings.translations] if settings.translations else [])))
+    add_languages(app, Languages(TRANSLATIONS, *([settings.translations] if settings.translations else [])))
     socketio = SocketIO(
         app,
         async_mode=async_mode,

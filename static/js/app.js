@@ -151,7 +151,7 @@ export class App {
      * Another run to compare with: a branch. A live comparison cluster is part of the run itself.
      * @type {Side | null}
      */
-    this.beside = null;
+    this.comparedBranch = null;
     /** The key that reads, writes, and the picture are about. */
     this.key = "x";
     /**
@@ -224,8 +224,8 @@ export class App {
 
   /** The comparison cluster, if there is one. @returns {Side | null} */
   get other() {
-    const { twin } = this.stretch;
-    return this.beside ?? (twin && { title: "", timeline: twin });
+    const { comparison } = this.stretch;
+    return this.comparedBranch ?? (comparison && { title: "", timeline: comparison });
   }
 
   /** Redraw everything in the next frame, even if nothing has happened. */
@@ -246,7 +246,7 @@ export class App {
 
   /** Clear what belongs to this room before the page shows another one. */
   leave() {
-    this.beside = null;
+    this.comparedBranch = null;
     this.selection.clear();
     this.playhead.goLive();
   }
@@ -348,7 +348,7 @@ export class App {
     const scene = sceneAt(timeline, at_us, this.key);
     if (!scene) return null;
     const { selection } = this;
-    const beside = other && sceneAt(other.timeline, at_us, this.key);
+    const otherScene = other && sceneAt(other.timeline, at_us, this.key);
     this.otherChanges = other?.timeline.changesBy(at_us);
     this.drawn = { changes, timeline, other: other?.timeline ?? null, isLive, isMoving };
     this.made_ms = wall_ms;
@@ -359,7 +359,7 @@ export class App {
       isMoving,
       timeline,
       scene,
-      other: other && beside ? { ...other, scene: beside } : null,
+      other: other && otherScene ? { ...other, scene: otherScene } : null,
       selection,
     };
     for (const part of this.parts) this.due.add(part);

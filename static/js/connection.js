@@ -173,7 +173,7 @@ export class Connection {
 
   /** @param {Frame} frame */
   receive(frame) {
-    if (frame.whole) {
+    if (frame.is_keyframe) {
       this.epoch = frame.epoch;
       this.number = frame.number;
     } else if (frame.epoch !== this.epoch || frame.number > this.number + 1) {

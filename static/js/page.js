@@ -30,7 +30,7 @@ export function openPage(boot, where, onRoom) {
       app.wake();
       if (!isUp) app.redraw();
       showLink(frame.pace.running ? "live" : "paused");
-      if (frame.whole) enable(true);
+      if (frame.is_keyframe) enable(true);
     },
     onJoined(joined) {
       onRoom(app, joined);

@@ -401,28 +401,28 @@ export interface States {
 }
 
 /**
- * Event `frame`: the changes in a room, or its full state if `whole` is true.
+ * Event `frame`: the changes in a room, or its full state if `is_keyframe` is true.
  *
  * - `epoch` and `number`: Frames are numbered without gaps. If one is missing, request a `resync`. When the server
  *   loads the room again, a new epoch starts.
  * - `quiet_until_us`: Nothing happens before this time unless someone sends a command. If it is null, nothing is
  *   scheduled.
  * - `seq`: The number of log entries so far.
- * - `twin`: The changes in the comparison cluster, or null if there is none. After a null, the first frame starts its
- *   whole history, which the next frames may continue. If the comparison cluster is replaced, there is a frame with
- *   null in between.
+ * - `comparison`: The changes in the comparison cluster, or null if there is none. After a null, the first frame
+ *   starts its whole history, which the next frames may continue. If the comparison cluster is replaced, there is a
+ *   frame with null in between.
  */
 export interface Frame {
   readonly room: string;
   readonly epoch: string;
   readonly number: number;
-  readonly whole: boolean;
+  readonly is_keyframe: boolean;
   readonly now_us: number;
   readonly quiet_until_us: number | null;
   readonly seq: number;
   readonly pace: Pace;
   readonly changes: Change[];
-  readonly twin: Change[] | null;
+  readonly comparison: Change[] | null;
 }
 
 /**
@@ -1696,7 +1696,7 @@ export interface ConfirmDevice {
 /**
  * Event `open`: create a room and join it. Without a `seed`, the server picks a random one.
  *
- * The scenario `bakery` is the cluster on the home page. It always has the same seed.
+ * The scenario `home` is the cluster on the home page. It always has the same seed.
  */
 export interface OpenRequest {
   readonly scenario?: string;

@@ -3,7 +3,7 @@ scenario:
   clients: [B]
   # With clock times as versions, a write that another one overtakes isn't sent again.
   settings: {versions: clock, w: 3, r: 3, read_from: one, latency: LNKD-DISK}
-  beside: {read_from: all}
+  comparison: {read_from: all}
 speed: 0.014
 steps:
   - id: claim
@@ -23,8 +23,8 @@ steps:
     proofs:
       - {id: some-old, kind: operation, where: {type: read, stale: {min: 1}}, after: load, until: reads, at_least: 7}
     numbers:
-      - {id: old-reads, kind: operation, where: {type: read, stale: {min: 1}}, after: load, until: reads, what: count, is: 9, beside: 0}
-      - {id: requests, kind: operation, where: {type: read, outcome: ok}, after: load, until: reads, what: sum, of: asked.count, is: 100, beside: 500}
+      - {id: old-reads, kind: operation, where: {type: read, stale: {min: 1}}, after: load, until: reads, what: count, is: 9, comparison: 0}
+      - {id: requests, kind: operation, where: {type: read, outcome: ok}, after: load, until: reads, what: sum, of: asked.count, is: 100, comparison: 500}
     script:
       - {at_ms: 0, task: load, command: {type: workload, rate: 1000, read_share: 0.8}}
     lasts_ms: 156
@@ -34,7 +34,7 @@ steps:
     kind: number
     select: some-old
     numbers:
-      - {id: asked, kind: operation, where: {type: read, outcome: ok}, until: reads, what: mean, of: asked.count, is: 1, beside: 5}
+      - {id: asked, kind: operation, where: {type: read, outcome: ok}, until: reads, what: mean, of: asked.count, is: 1, comparison: 5}
 
   - id: change
     kind: change
@@ -45,7 +45,7 @@ steps:
     proofs:
       - {id: no-answer, kind: operation, where: {type: read, outcome: fail}, after: down, until: more-reads, at_least: 2}
     numbers:
-      - {id: failed, kind: operation, where: {type: read, outcome: fail}, after: down, until: more-reads, what: count, beside: 0}
+      - {id: failed, kind: operation, where: {type: read, outcome: fail}, after: down, until: more-reads, what: count, comparison: 0}
     near:
       - {id: wrong-node, kind: node, where: {id: {not: n2}, status: down}, together: true, after: reads, until: more-reads,
          example: [{command: {type: crash, node: n1}}]}
@@ -99,6 +99,6 @@ stated:
   "3": puzzle.w
   "5": puzzle.w
   two: [general, actions]
-  three: [w, beside.r]
+  three: [w, comparison.r]
   four: general
-  five: [nodes, beside.asked]
+  five: [nodes, comparison.asked]

@@ -3,7 +3,7 @@ scenario:
   clients: [A, B]
   # A client waits 1.5 times the timeout for its coordinator.
   settings: {versions: counter, strategy: coordinator, w: 3, r: 3, latency: EVEN, timeout_us: 5000}
-  beside: {strategy: client}
+  comparison: {strategy: client}
 steps:
   - id: claim
     kind: claim
@@ -14,8 +14,8 @@ steps:
     tasks:
       - {id: calm, kind: operation, where: {type: write, client: A, value: pear, outcome: ok}}
     numbers:
-      - {id: requests, kind: message, where: {source: A, role: request}, until: calm, what: count, is: 1, beside: 5}
-      - {id: calm-ms, kind: operation, where: {type: write, outcome: ok}, until: calm, what: last, of: took_ms, is: 4, beside: 2}
+      - {id: requests, kind: message, where: {source: A, role: request}, until: calm, what: count, is: 1, comparison: 5}
+      - {id: calm-ms, kind: operation, where: {type: write, outcome: ok}, until: calm, what: last, of: took_ms, is: 4, comparison: 2}
     near:
       - {id: not-pear, kind: operation, where: {type: write, client: A, value: {not: pear}}, until: calm,
          example: [{command: {type: write, client: A, key: x, value: fig}}]}
@@ -67,8 +67,8 @@ steps:
     proofs:
       - {id: unheard, kind: operation, where: {type: write, client: A, value: plum, outcome: unknown}}
     numbers:
-      - {id: unknowns, kind: operation, where: {type: write, outcome: unknown}, what: count, is: 1, beside: 0}
-      - {id: oks, kind: operation, where: {type: write, value: plum, outcome: ok}, what: count, is: 0, beside: 1}
+      - {id: unknowns, kind: operation, where: {type: write, outcome: unknown}, what: count, is: 1, comparison: 0}
+      - {id: oks, kind: operation, where: {type: write, value: plum, outcome: ok}, what: count, is: 0, comparison: 1}
       - {id: others, kind: node, where: {status: up}, together: true, what: count, is: 4}
 
   - id: change
@@ -90,7 +90,7 @@ steps:
     numbers:
       - {id: seen, kind: operation, where: {type: read, client: B, outcome: ok}, until: there, what: last, of: value, is: plum}
       - {id: copies, kind: operation, where: {type: write, value: plum}, until: there, what: last, of: copies, is: 4}
-      - {id: silent-ms, kind: operation, where: {type: write, value: plum}, until: there, what: last, of: took_ms, is: 7.5, beside: 2}
+      - {id: silent-ms, kind: operation, where: {type: write, value: plum}, until: there, what: last, of: took_ms, is: 7.5, comparison: 2}
       - {id: check-ms, kind: operation, where: {type: read, client: B, outcome: ok}, until: there, what: last, of: took_ms, is: 4}
 
   - id: why

@@ -2,7 +2,7 @@ scenario:
   nodes: 3
   clients: [A, B]
   settings: {w: 2, r: 2, latency: EVEN, versions: clock}
-  beside: {versions: vector}
+  comparison: {versions: vector}
 steps:
   - id: claim
     kind: claim
@@ -41,7 +41,7 @@ steps:
       - {id: overwritten, kind: operation, where: {type: write, client: A, value: plum, outcome: ok, copies: 0}}
     numbers:
       - {id: oks, kind: operation, where: {type: write, outcome: ok}, until: told, what: count, is: 2}
-      - {id: copies, kind: operation, where: {type: write, client: A, value: plum}, until: told, what: last, of: copies, is: 0, beside: 3}
+      - {id: copies, kind: operation, where: {type: write, client: A, value: plum}, until: told, what: last, of: copies, is: 0, comparison: 3}
 
   - id: change
     kind: change
@@ -62,7 +62,7 @@ steps:
       - {id: merged, kind: operation, where: {type: write, client: B, value: plum and pear, outcome: ok}, after: look}
       - {id: one, kind: operation, where: {type: read, client: A, value: plum and pear, outcome: ok}, after: merged}
     numbers:
-      - {id: values, kind: operation, where: {type: read, client: B, outcome: ok}, until: look, what: last, of: siblings.count, is: 0, beside: 2}
+      - {id: values, kind: operation, where: {type: read, client: B, outcome: ok}, until: look, what: last, of: siblings.count, is: 0, comparison: 2}
     near:
       - {id: not-both, kind: operation, where: {type: write, client: B, value: {not: plum and pear}}, after: look, until: merged,
          example: [{command: {type: write, client: B, key: x, value: fig}}]}
@@ -79,8 +79,8 @@ steps:
     kind: number
     select: merged
     numbers:
-      - {id: final, kind: operation, where: {type: read, client: A, outcome: ok, siblings.count: 0}, until: one, what: last, of: value, beside: plum and pear}
-      - {id: writes, kind: operation, where: {type: write}, until: one, what: count, beside: 3}
+      - {id: final, kind: operation, where: {type: read, client: A, outcome: ok, siblings.count: 0}, until: one, what: last, of: value, comparison: plum and pear}
+      - {id: writes, kind: operation, where: {type: write}, until: one, what: count, comparison: 3}
 
   - id: why
     kind: why

@@ -2,7 +2,7 @@ scenario:
   nodes: 3
   clients: [A, B]
   settings: {strategy: leader, w: 2, latency: EVEN}
-  beside: {strategy: client, versions: vector, w: 2, r: 2}
+  comparison: {strategy: client, versions: vector, w: 2, r: 2}
 steps:
   - id: claim
     kind: claim
@@ -33,7 +33,7 @@ steps:
     select: looked
     numbers:
       - {id: last, kind: operation, where: {type: read, client: A, outcome: ok}, until: looked, what: last, of: value, is: pear}
-      - {id: values, kind: operation, where: {type: read, client: A, outcome: ok}, until: looked, what: last, of: siblings.count, is: 0, beside: 2}
+      - {id: values, kind: operation, where: {type: read, client: A, outcome: ok}, until: looked, what: last, of: siblings.count, is: 0, comparison: 2}
 
   - id: fuse
     kind: do
@@ -67,9 +67,9 @@ steps:
     proofs:
       - {id: refused, kind: operation, where: {type: write, client: A, value: plum, outcome: fail}, after: down}
     numbers:
-      - {id: fails, kind: operation, where: {type: write, outcome: fail}, after: down, what: count, is: 1, beside: 0}
-      - {id: oks, kind: operation, where: {type: write, outcome: ok}, after: down, what: count, is: 0, beside: 1}
-      - {id: copies, kind: operation, where: {type: write, value: plum}, after: down, until: refused, what: last, of: copies, is: 0, beside: 2}
+      - {id: fails, kind: operation, where: {type: write, outcome: fail}, after: down, what: count, is: 1, comparison: 0}
+      - {id: oks, kind: operation, where: {type: write, outcome: ok}, after: down, what: count, is: 0, comparison: 1}
+      - {id: copies, kind: operation, where: {type: write, value: plum}, after: down, until: refused, what: last, of: copies, is: 0, comparison: 2}
 
   - id: change
     kind: change
@@ -94,7 +94,7 @@ steps:
     kind: number
     select: checked
     numbers:
-      - {id: cake, kind: operation, where: {type: read, client: B, outcome: ok, siblings.count: 0}, after: down, what: last, of: value, is: plum, beside: plum}
+      - {id: cake, kind: operation, where: {type: read, client: B, outcome: ok, siblings.count: 0}, after: down, what: last, of: value, is: plum, comparison: plum}
 
   - id: why
     kind: why
@@ -143,6 +143,6 @@ steps:
 stated:
   "1": [puzzle.w, puzzle.r]
   "3": puzzle.nodes
-  two: [w, beside.values, puzzle.w]
+  two: [w, comparison.values, puzzle.w]
   three: nodes
   five: actions

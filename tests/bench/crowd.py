@@ -46,7 +46,7 @@ class Heard(Struct):
     room: str
     epoch: str
     number: int
-    whole: bool
+    is_keyframe: bool
     now_us: int
     pace: Pace
     changes: list[At]
@@ -200,7 +200,7 @@ class Line(WSListener):
 
     def _take(self, frame: Heard, wall_s: float) -> None:
         self.frames += 1
-        if frame.whole:
+        if frame.is_keyframe:
             self.wholes += 1
             if self._watched is None or frame.room != self.room:
                 self._watch(self._crowd.rooms.setdefault(frame.room, Watched()))

@@ -90,7 +90,7 @@ def row_of(name: str, scenario: Scenario, clock_us: int) -> RoomRow:
 
 def long(bench: Bench) -> None:
     entries = long_log(LOG_MAX - 1)
-    print(f"a log of {len(entries):,} commands, {NODES} nodes, a second cluster beside")
+    print(f"a log of {len(entries):,} commands, {NODES} nodes, a comparison cluster")
     bench.rooms.create(row_of("long", cluster(), entries[-1].at_us), entries)
     with bench.watch("woken"):
         bench.rooms.load("long")
@@ -144,7 +144,7 @@ def dense(bench: Bench, name: str, scenario: Scenario, *commands: Command, ticks
         tick()
     with bench.watch("command Compare"):
         bench.rooms.submit(name, "t", Compare(Configure(r=2)))
-    with bench.watch(f"{ticks} ticks, a second cluster beside"):
+    with bench.watch(f"{ticks} ticks, a comparison cluster"):
         tick()
     with bench.watch("whole frame, encoded"):
         msgspec.json.encode(bench.rooms.peek(name))

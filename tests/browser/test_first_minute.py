@@ -45,7 +45,7 @@ def is_alive(page: Page) -> None:
 @pytest.mark.parametrize(
     ("viewport", "target"),
     [
-        pytest.param(PHONE, "#bakery-next", id="phone"),
+        pytest.param(PHONE, "#home-story-next", id="phone"),
         # Ben asks n3 last, so this takes longest.
         pytest.param(DESKTOP, "g.node[data-node=n3]", id="desktop", marks=pytest.mark.long),
     ],
@@ -56,8 +56,8 @@ def test_the_first_surprise_takes_under_a_minute(server: Server, open_page: Open
     hand = Hand(page)
     texts = page.locator("h1").all_inner_texts()
     for label in ("Crash a node", "Restart"):
-        expect(page.locator("#bakery-next")).to_contain_text(label)
-        texts += page.locator(".caption, #bakery-next").all_inner_texts()
+        expect(page.locator("#home-story-next")).to_contain_text(label)
+        texts += page.locator(".caption, #home-story-next").all_inner_texts()
         hand.click(page.locator(target))
     expect(page.locator("#caption")).to_contain_text(SURPRISE)
     playing_s, reading_s = time.monotonic() - started_s, len(" ".join(texts).split()) / WORDS_PER_S
@@ -72,7 +72,7 @@ def test_the_first_surprise_takes_under_a_minute(server: Server, open_page: Open
 @pytest.mark.long
 def test_the_keyboard_leads_to_the_first_lesson_and_back(server: Server, open_page: Open) -> None:
     page = open_page(server.address, ready=is_alive)
-    page.focus("#bakery-next")
+    page.focus("#home-story-next")
     for label, key in (("Crash a node", "Enter"), ("Restart n2", "Enter"), ("Why?", "Enter"), ("Play again", "Tab")):
         expect(page.locator(":focus")).to_have_text(label)
         page.keyboard.press(key)

@@ -183,7 +183,7 @@ def test_in_an_address(server: Server, page: Page) -> None:
         f"embed#{said}=1",
         f"embed?view={said}",
         f"lessons/one-leader#{said}",
-        f"lessons/review#{said}",
+        f"lessons/quiz#{said}",
         f"class/{week.id}#student={said}",
         f"teach/{week.id}#owner={said}",
         f"class/{week.id}/board#viewer={said}",
@@ -208,7 +208,7 @@ def test_in_a_progress_file(server: Server, page: Page, tmp_path: Path) -> None:
             # The page resets the field after reading the file.
             page.wait_for_function("() => document.getElementById('progress-file').value === ''")
             untouched(page)
-    kept = ("progress", "review", "classes", "rooms", "account", "wanted", "word", "class")
+    kept = ("progress", "quiz", "classes", "rooms", "account", "wanted", "word", "class")
     hostile = {f"quorumscope.{name}": json.dumps([[IMAGE, {"title": IMAGE, "owner": SCRIPT}], SCRIPT]) for name in kept}
     page.evaluate("(kept) => Object.assign(localStorage, kept)", hostile)
     for path in ("", "lessons", "teach", "join", "lessons/one-leader"):

@@ -145,7 +145,7 @@ PAGES: dict[str, tuple[str, str, State]] = {
     "show-me": ("scenario/smallest-quorums#guarantees", "[data-promise]", refuted),
     "challenge": ("challenges#play=slow_mail", "g.node", delayed),
     "history": ("linearizability", "text=No order works", nothing),
-    "review": ("lessons/review?seed=5", "input[type=radio]", nothing),
+    "quiz": ("lessons/quiz?seed=5", "input[type=radio]", nothing),
 }
 
 # Pages of a class, as its members see them.
@@ -166,7 +166,7 @@ APPROVED = dict.fromkeys(ALL, "desktop") | {
     "why": "phone",
     "lessons": "phone",
     "lesson": "desktop-dark",
-    "review": "phone",
+    "quiz": "phone",
     "class-teacher": "desktop-dark",
     "class-student": "phone",
     "trouble": "desktop-dark",
@@ -175,7 +175,7 @@ APPROVED = dict.fromkeys(ALL, "desktop") | {
 }
 
 # `make test` compares each kind of page once. `make test-long` compares everything.
-SAMPLE = {"both-views", "why", "lessons", "lesson", "review", "class-teacher", "class-student", "class-projector"}
+SAMPLE = {"both-views", "why", "lessons", "lesson", "quiz", "class-teacher", "class-student", "class-projector"}
 
 
 # Other systems draw text differently, and their Chromium ignores our choice of fonts.

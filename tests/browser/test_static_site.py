@@ -196,7 +196,7 @@ def test_two_tabs_share_a_room_and_a_file_takes_it_to_another_browser(host: Stat
     def carry_over() -> None:
         other.goto(f"{host.address}lessons/")
         other.set_input_files("#progress-file", take(first, "#progress-export").path())
-        expect(other.locator("#progress-said")).to_contain_text("Imported one run.")
+        expect(other.locator("#progress-status")).to_contain_text("Imported one run.")
 
     score = "localStorage['quorumscope.challenge.old-order']"
     first.evaluate(f"{score} = 2")

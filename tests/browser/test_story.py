@@ -23,7 +23,7 @@ def versions(page: Page) -> list[int]:
 def log(page: Page) -> list[str]:
     page.click("#tab-story")
     drawn(page)
-    lines = page.locator("#log .said").all_inner_texts()
+    lines = page.locator("#log .line-text").all_inner_texts()
     page.click("#tab-act")
     return lines
 

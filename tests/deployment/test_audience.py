@@ -64,7 +64,7 @@ class Person:
         if event == "frame":
             before = self.frames[-1] if self.frames else None
             follows = before and before["epoch"] == value["epoch"] and before["number"] + 1 == value["number"]
-            self.gaps += not value["whole"] and not follows
+            self.gaps += not value["is_keyframe"] and not follows
             self.frames.append(value)
         elif event == "how_far":
             last = self.frames[-1]
@@ -119,7 +119,7 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     # They see the current state: the class, their role, and the class cluster.
     assert {one.entered["role"] for one in viewers} == {"viewer"}
     until(people, lambda: all(one.frames for one in viewers))
-    assert all(one.frames[0]["whole"] and one.told["seat"]["role"] == "viewer" for one in viewers)
+    assert all(one.frames[0]["is_keyframe"] and one.told["seat"]["role"] == "viewer" for one in viewers)
     joined = [one.line.ask("join", {"room": stage}) for one in viewers]
     assert {(one["room"], one["scenario"]) for one in joined} == {(stage, "five-masters")}
     owners = site.owners()
@@ -184,7 +184,7 @@ def test_if_the_worker_of_the_class_is_down_its_viewers_move(site: RelayedSite) 
     back = Person(site.b, made.id, key)
     assert back.entered["role"] == "viewer"
     assert back.line.ask("join", {"room": back.told["class"]["stage"]})["accepted"]
-    assert back.frames[0]["whole"]
+    assert back.frames[0]["is_keyframe"]
     site.a.start()
     for one in (teacher, viewer, back):
         one.line.close()

@@ -45,7 +45,7 @@ test("the class takes a lesson together", async () => {
   await anna.says("#lesson-with", "Choose an answer.");
   // Not even the page's source has the right answer.
   assert.equal(anna.app.boot.lesson.steps.find((/** @type {any} */ { id }) => id === "guess").right, null);
-  const feedback = anna.document.querySelector('[data-said="guess:old"]');
+  const feedback = anna.document.querySelector('[data-feedback="guess:old"]');
   assert.equal(feedback.textContent, "");
   await anna.press("[data-step=guess] input[value=new]");
   await anna.says("#lesson-with", "Your answer is in. You can still change it.");

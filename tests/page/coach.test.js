@@ -183,7 +183,7 @@ test("time stops only once both clusters have had all their reads (long)", async
   await until(() => page.app.run.timeline.at("goal", "reads", Infinity).count >= 95);
   await page.command({ type: "set_speed", speed: 0.001 });
   await until(() => isMet(page, "reads") && !page.app.playhead.pace.running);
-  await page.reads("[data-number=requests][data-side=beside]", "500");
+  await page.reads("[data-number=requests][data-side=comparison]", "500");
 });
 
 test("a lost puzzle doesn't ask the learner to wait for the end of a workload (long)", async () => {

@@ -47,31 +47,31 @@ test("each lesson shows your progress, and the list says where to continue", asy
 });
 
 test("progress can be exported, reset, and imported", async () => {
-  const review = { version: 1, taken: 2, best: 7, lessons: { "five-masters": { right: 3, asked: 4 } } };
+  const quiz = { version: 1, taken: 2, best: 7, lessons: { "five-masters": { right: 3, asked: 4 } } };
   const page = await openContents({
     "quorumscope.progress": file({ "five-masters": DONE }),
-    "quorumscope.review": JSON.stringify(review),
+    "quorumscope.quiz": JSON.stringify(quiz),
   });
   /** @type {Blob[]} */
   const exported = [];
   page.window.URL.createObjectURL = (/** @type {Blob} */ blob) => `#${exported.push(blob)}`;
   page.one("#progress-export").click();
-  await page.says("#progress-said", "Saved as quorumscope-progress.json.");
+  await page.says("#progress-status", "Saved as quorumscope-progress.json.");
   page.one("#progress-forget").click();
   page.one("#forget [data-close]").click();
   await page.reads(STATE, "Done");
   page.one("#progress-forget").click();
   page.one("#forget-yes").click();
-  await page.says("#progress-said", "Your progress was reset.");
+  await page.says("#progress-status", "Your progress was reset.");
   await page.reads(STATE, "Not started");
-  assert.equal(page.localStorage.getItem("quorumscope.review"), null);
+  assert.equal(page.localStorage.getItem("quorumscope.quiz"), null);
 
   importFile(page, await /** @type {Blob} */ (exported[0]).text());
-  await page.says("#progress-said", "Imported your progress in one lesson.");
+  await page.says("#progress-status", "Imported your progress in one lesson.");
   await page.reads(STATE, "Done");
-  assert.deepEqual(JSON.parse(page.localStorage.getItem("quorumscope.review") ?? ""), review);
+  assert.deepEqual(JSON.parse(page.localStorage.getItem("quorumscope.quiz") ?? ""), quiz);
   importFile(page, file({ "five-masters": { ...FIVE, answers: { guess: "no" } } }));
-  await page.says("#progress-said", "Your lessons are already up to date with this file.");
+  await page.says("#progress-status", "Your lessons are already up to date with this file.");
   await page.reads(STATE, "Done");
 });
 
@@ -119,15 +119,15 @@ test("a lesson can be shared and embedded", async () => {
 
 /** @param {string} [query] @param {object} [kept] results from earlier visits */
 async function openQuiz(query = "?seed=5", kept = {}) {
-  const saved = { "quorumscope.review": JSON.stringify({ version: 1, taken: 0, best: 0, lessons: {}, ...kept }) };
-  const page = await openPage(`lessons/review${query}`, { saved, isReady: isAsked });
-  // tests/browser/test_review.py watches the player.
+  const saved = { "quorumscope.quiz": JSON.stringify({ version: 1, taken: 0, best: 0, lessons: {}, ...kept }) };
+  const page = await openPage(`lessons/quiz${query}`, { saved, isReady: isAsked });
+  // tests/browser/test_quiz.py watches the player.
   page.browser.settings.navigation.disableChildFrameNavigation = true;
   return page;
 }
 
 /** @param {Page} page */
-const resultsOf = (page) => JSON.parse(page.localStorage.getItem("quorumscope.review") ?? "");
+const resultsOf = (page) => JSON.parse(page.localStorage.getItem("quorumscope.quiz") ?? "");
 
 /** Return earlier answers. @param {string} marks + for right, - for wrong */
 const answers = (marks) => [...marks].map((mark) => ({ lesson: "five-masters", right: mark === "+" }));
@@ -139,11 +139,11 @@ async function solve(page, number) {
   await page.says("#place", new RegExp(`uestion ${number} `));
   const choice = page.all("#choices input")[0].value;
   const { correct } = await (
-    await fetch(`${SERVER}lessons/review/answer?seed=5&number=${number}&choice=${choice}`)
+    await fetch(`${SERVER}lessons/quiz/answer?seed=5&number=${number}&choice=${choice}`)
   ).json();
   page.one(`#choices input[value="${correct}"]`).click();
   page.one("#go").click();
-  await page.says(".review-verdict", "That’s right.");
+  await page.says(".quiz-verdict", "That’s right.");
   page.one("#go").click();
 }
 
@@ -159,20 +159,20 @@ test("a quiz: ten questions, their answers, and the score", async () => {
     assert(page.one("#go").disabled);
     page.all("#choices input")[0].click();
     page.one("#go").click();
-    await page.says(".review-verdict", /right\.|Not quite\./);
-    right += Number(page.text(".review-verdict").includes("right."));
+    await page.says(".quiz-verdict", /right\.|Not quite\./);
+    right += Number(page.text(".quiz-verdict").includes("right."));
     assert.equal(page.all("#choices [data-judged=right]").length, 1);
     if (number === 1) {
       // A reload continues with the next question.
-      await page.goto("lessons/review?seed=5", isAsked);
+      await page.goto("lessons/quiz?seed=5", isAsked);
       assert.equal(page.all("#marks [data-judged=right], #marks [data-judged=wrong]").length, 1);
     } else page.one("#go").click();
   }
   await page.says("#score", `You got ${right} of 10 right`);
-  assert.equal(page.texts(".review-statistics dd")[2], `${right}/10`);
-  assert.equal(page.all(".review-row[data-judged=wrong]").length, 10 - right);
+  assert.equal(page.texts(".quiz-statistics dd")[2], `${right}/10`);
+  assert.equal(page.all(".quiz-row[data-judged=wrong]").length, 10 - right);
   // A finished quiz counts once, even after a reload.
-  await page.goto("lessons/review?seed=5", isAsked);
+  await page.goto("lessons/quiz?seed=5", isAsked);
   const { taken, best } = resultsOf(page);
   assert.deepEqual([taken, best], [1, right]);
 });
@@ -187,10 +187,10 @@ test("streaks grow, the result is ready to share, and a second try doesn't chang
   await page.reads("#streak", "3 in a row");
   await solve(page, 10);
   await page.says("#duel", "You beat");
-  assert.deepEqual(page.texts(".review-statistics dd"), ["4", "5", "8/10", "3/16"]);
+  assert.deepEqual(page.texts(".quiz-statistics dd"), ["4", "5", "8/10", "3/16"]);
   assert.deepEqual(page.one("#shared").value.split("\n").slice(1), [
     "✓✗✓✓✓✗✓✓✓✓",
-    `${SERVER}lessons/review?seed=5&beat=8`,
+    `${SERVER}lessons/quiz?seed=5&beat=8`,
   ]);
   const before = resultsOf(page);
   page.one("#missed").click();
@@ -218,7 +218,7 @@ test("a day counts once, and a day without a quiz ends the streak (long)", async
 test("after today's quiz, you see its result and get other questions", async () => {
   const page = await openQuiz("", { recent: [{ seed: localDay(), given: answers("++++++++++") }] });
   await page.says("#badges", "Today’s quiz");
-  assert.match(page.one("#another").href, /review\?seed=\d+$/);
+  assert.match(page.one("#another").href, /quiz\?seed=\d+$/);
 });
 
 test("without an answer from the server, you can try again, and it counts once", async () => {
@@ -231,7 +231,7 @@ test("without an answer from the server, you can try again, and it counts once",
   page.window.fetch = fetch;
   page.one("#retry").click();
   page.one("form").requestSubmit();
-  await page.says(".review-verdict", /./);
+  await page.says(".quiz-verdict", /./);
   await page.gone("#trouble");
   assert.equal(resultsOf(page).recent[0].given.length, 1);
 });

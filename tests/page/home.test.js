@@ -6,7 +6,7 @@ import { openPage, SERVER, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
 
-const NEXT = "#bakery-next";
+const NEXT = "#home-story-next";
 const FAST = { type: "set_speed", speed: 0.1 };
 
 test("an impatient visitor gets the surprise, its reason, and another round", async () => {
@@ -15,7 +15,7 @@ test("an impatient visitor gets the surprise, its reason, and another round", as
   await page.press(NEXT);
   await page.command(FAST);
   await finish(page, "n3", 3);
-  assert.equal(page.one("#bakery-lesson", "lesson 1").href, `${SERVER}lessons/one-leader`);
+  assert.equal(page.one("#home-story-lesson", "lesson 1").href, `${SERVER}lessons/one-leader`);
   await page.press(NEXT, "Play again");
   await page.press(NEXT, "Crash a node");
   await page.command(FAST);
@@ -26,13 +26,13 @@ test("an impatient visitor gets the surprise, its reason, and another round", as
 
 test("the story can be paused, and the visitor's next move resumes it", async () => {
   const page = await openPage("");
-  await page.press("#bakery-pause", "Pause");
-  await page.reads("#bakery-pause", "Resume");
+  await page.press("#home-story-pause", "Pause");
+  await page.reads("#home-story-pause", "Resume");
   assert.equal(page.app.playhead.isMoving, false);
   await page.command(FAST);
   await page.press(NEXT, "Crash a node");
   await page.reads(NEXT, "Restart n2");
-  await page.reads("#bakery-pause", "Pause");
+  await page.reads("#home-story-pause", "Pause");
 });
 
 test("the story waits for a slow visitor, and survives a lost connection (long)", async () => {

@@ -61,7 +61,7 @@ test("a lesson introduces its steps and controls one by one, and continues where
   assert(isIntroduced("#clients"));
   page.one("#lesson-hint").click();
   await act(page, { type: "write", client: "A", key: "x", value: "apple" });
-  await page.says("#lesson-said", "Done: Write apple as client A.");
+  await page.says("#lesson-status", "Done: Write apple as client A.");
   const { room } = saved(page);
   await page.goto(LESSON);
   assert.deepEqual([step(page), page.app.joined.room, page.all(".hint").length], ["write", room, 1]);
@@ -97,7 +97,7 @@ test("a learner can always continue, whatever they did to the cluster", async ()
   await until(() => seen(page, "n1").includes("no value"));
   ({ room } = page.app.joined);
   page.one("#lesson-show").click();
-  await page.says("#lesson-said", "The step is playing from the start.");
+  await page.says("#lesson-status", "The step is playing from the start.");
   await anotherRoom(page, room);
   await pass(page.app, 20);
   await page.says("#lesson-next", "Next");

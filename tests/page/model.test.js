@@ -96,8 +96,8 @@ test("the playhead follows the server, but is never ahead of it", () => {
   let wall_ms = 1000;
   const playhead = new Playhead(() => wall_ms);
   const frame = (now_us, more = {}) =>
-    playhead.take({ now_us, whole: false, quiet_until_us: null, pace: { running: true, speed: 0.01 }, ...more });
-  frame(0, { whole: true });
+    playhead.take({ now_us, is_keyframe: false, quiet_until_us: null, pace: { running: true, speed: 0.01 }, ...more });
+  frame(0, { is_keyframe: true });
   let last_us = playhead.now();
   for (let i = 1; i <= 50; i++) {
     wall_ms += 20;
@@ -124,7 +124,7 @@ test("the playhead follows the server, but is never ahead of it", () => {
 test("the past plays until it's live", () => {
   let wall_ms = 0;
   const playhead = new Playhead(() => wall_ms);
-  playhead.take({ now_us: 20_000, whole: true, quiet_until_us: null, pace: { running: false, speed: 0.01 } });
+  playhead.take({ now_us: 20_000, is_keyframe: true, quiet_until_us: null, pace: { running: false, speed: 0.01 } });
   playhead.seek(5000);
   wall_ms += 100;
   assert.deepEqual([playhead.now(), playhead.isLive, playhead.isMoving], [5000, false, false]);

@@ -80,7 +80,7 @@ test("a violation is announced, and leads to the operations that prove it", asyn
   await page.press("#run");
   await page.says("#verdict", "Not linearizable");
   assert.ok(page.one("#verdict").classList.contains("new"));
-  await page.says("#verdict-said", /client A had already replaced it with pear/);
+  await page.says("#verdict-status", /client A had already replaced it with pear/);
   assert.equal(page.all("#verdict-why [data-witness]").length, 3);
   page.one("[data-witness=op2]").click();
   await page.says("#inspector-title", "op2");
@@ -157,7 +157,7 @@ test("a joining node is shown everywhere, also as tables", async () => {
   await page.press("#tab-story");
   await page.says("#log li", "n6 has its data and can answer reads now.");
   // Only important messages are announced.
-  await page.says("#said", /./);
+  await page.says("#narration-status", /./);
 });
 
 test("a stale read is marked everywhere, with a way to its explanation", async () => {
@@ -168,7 +168,7 @@ test("a stale read is marked everywhere, with a way to its explanation", async (
   await page.fill("#speed", "-1");
   await page.press("#run");
   await page.reads("#caption", `${sentence} Why?`);
-  await page.says("#said", sentence);
+  await page.says("#narration-status", sentence);
   assert.match(page.one("#stage [data-client=B]").getAttribute("aria-label"), /Stale: apple/);
   page.one("#stage [data-why=op3]").focus();
   page.key("Enter");

@@ -63,7 +63,7 @@ test("the text of every page is translated", async () => {
     "glossary",
     "linearizability",
     "privacy",
-    "lessons/review",
+    "lessons/quiz",
     "embed/scenario/overlap",
     "r/none",
   ]) {

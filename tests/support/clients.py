@@ -82,7 +82,7 @@ class Client:
         """Open a room and wait for its keyframe. Return its ID."""
         answer = self.ask("open", {"seed": seed})
         assert answer["accepted"], answer
-        self.until(lambda: any(f["whole"] and f["room"] == answer["room"] for f in self.frames))
+        self.until(lambda: any(f["is_keyframe"] and f["room"] == answer["room"] for f in self.frames))
         return str(answer["room"])
 
     def join(self, room: str) -> dict[str, Any]:
@@ -99,8 +99,8 @@ class Client:
         return whole
 
     def whole_after(self, before: int) -> dict[str, Any]:
-        self.until(lambda: any(f["whole"] for f in self.frames[before:]))
-        return next(f for f in self.frames[before:] if f["whole"])
+        self.until(lambda: any(f["is_keyframe"] for f in self.frames[before:]))
+        return next(f for f in self.frames[before:] if f["is_keyframe"])
 
     def resync(self) -> dict[str, Any]:
         before = len(self.frames)
@@ -151,7 +151,7 @@ def fold(frames: list[dict[str, Any]]) -> dict[Entity, dict[str, Any]]:
     world: dict[Entity, dict[str, Any]] = {}
     expected: tuple[str, int] | None = None
     for frame in frames:
-        if frame["whole"]:
+        if frame["is_keyframe"]:
             world = {}
         else:
             assert (frame["epoch"], frame["number"]) == expected, "frames are numbered without a gap"

@@ -7,25 +7,25 @@ from lxml import html
 from engine import Scripted
 from engine.commands import Command
 from webapp.paths import TEMPLATES
-from webapp.rooms.embed import FigureRequest
-from webapp.rooms.jobs import StreamFigure
+from webapp.rooms.embed import EmbedRequest
+from webapp.rooms.jobs import StreamEmbed
 
 
-class Figure:
+class EmbeddedRun:
     """An embedded cluster at the end of its run."""
 
     def __init__(self, options: dict[str, str], *moves: Scripted) -> None:
         self.options, self.moves = options, moves
         lines: list[dict[str, Any]] = []
-        self.ending = StreamFigure(FigureRequest(options, moves)).run(lines.append)
+        self.ending = StreamEmbed(EmbedRequest(options, moves)).run(lines.append)
         self._changes = [change for line in lines for change in line["changes"]]
 
-    def then(self, *commands: Command, wait_us: int = 1) -> "Figure":
+    def then(self, *commands: Command, wait_us: int = 1) -> "EmbeddedRun":
         """Run each command when the player has stopped."""
-        figure = self
+        embedded = self
         for command in commands:
-            figure = Figure(self.options, *figure.moves, Scripted(figure.ending["at_us"] + wait_us, command))
-        return figure
+            embedded = EmbeddedRun(self.options, *embedded.moves, Scripted(embedded.ending["at_us"] + wait_us, command))
+        return embedded
 
     def all(self, kind: str) -> dict[str, Any]:
         return {change.id: change.fields for change in self._changes if change.kind == kind and change.fields}

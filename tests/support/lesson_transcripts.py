@@ -26,9 +26,9 @@ def transcript(lesson: Lesson) -> str:
         f"seed {lesson.experiment.seed}, engine {ENGINE_VERSION}, digest {run.digest}",
     ]
     lines += _steps(lesson, run, "")
-    if run.beside is not None:
-        lines += ["", f"Comparison cluster, digest {run.beside.digest}"]
-        lines += _steps(lesson, run.beside, "comparison: ")
+    if run.comparison is not None:
+        lines += ["", f"Comparison cluster, digest {run.comparison.digest}"]
+        lines += _steps(lesson, run.comparison, "comparison: ")
     return "\n".join(lines) + "\n"
 
 

@@ -14,7 +14,7 @@ from webapp.classroom import views
 from webapp.classroom.plan import ClassPlan
 from webapp.lessons import endpoints as quiz
 from webapp.rooms import endpoints as runs
-from webapp.rooms.embed import FigureRequest
+from webapp.rooms.embed import EmbedRequest
 from webapp.rooms.jobs import FindCounterexample
 from webapp.server.endpoints import NDJSON
 from webapp.server.protocol import Error
@@ -59,7 +59,7 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("get", "/r/<room>/history", NDJSON, runs.HistoryArguments),
     Endpoint("get", "/scenarios/<name>/history", NDJSON, runs.ScenarioArguments),
     Endpoint("post", "/history", NDJSON, body="text"),
-    Endpoint("post", "/figure", NDJSON, body=FigureRequest),
+    Endpoint("post", "/embed-history", NDJSON, body=EmbedRequest),
     Endpoint("post", "/linearizability/check", NDJSON, body="text"),
     Endpoint("get", "/r/<room>/log.jsonl", NDJSON, runs.UntilArguments),
     Endpoint("get", "/r/<room>/operations.jsonl", NDJSON, runs.UntilArguments),
@@ -70,8 +70,8 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("post", "/challenges/attack", NDJSON, body=PlayAttack),
     Endpoint("post", "/challenges/design", NDJSON, body=AssessDesign),
     Endpoint("get", "/staleness", NDJSON, runs.StalenessArguments),
-    Endpoint("get", "/lessons/review/question", _JSON, quiz.QuestionArguments),
-    Endpoint("get", "/lessons/review/answer", _JSON, quiz.AnswerArguments),
+    Endpoint("get", "/lessons/quiz/question", _JSON, quiz.QuestionArguments),
+    Endpoint("get", "/lessons/quiz/answer", _JSON, quiz.AnswerArguments),
     Endpoint("get", "/join/<code>/qr.svg", "image/svg+xml"),
     Endpoint("post", "/classes", _JSON, body=views.StartClass),
     Endpoint("post", "/plan/check", _JSON, body=ClassPlan),

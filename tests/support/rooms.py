@@ -38,12 +38,12 @@ class Site:
 
     def keyframe(self, room: str) -> Frame:
         seen: list[Frame] = []
-        self.rooms.present(room, seen.append)
+        self.rooms.resync(room, seen.append)
         return seen[0]
 
     def outcomes(self, room: str) -> list[tuple[str | None, str]]:
         """Return the value and outcome of each operation in the room."""
-        changes, _ = self.rooms.look_at(room).present()
+        changes, _ = self.rooms.current_run(room).present()
         return [(each.fields.value, each.fields.outcome) for each in changes if isinstance(each.fields, OperationState)]
 
     def pass_time(self, seconds: float, tick_s: float = 0.05) -> None:

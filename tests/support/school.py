@@ -133,7 +133,7 @@ class Hall(School):
         state = self.classes.state(self.id)
         assert state.activity is not None
         assert self.view.replay == group
-        played, room = state.activity.run(group).simulation, self.site.rooms.look_at(state.stage).fork()
+        played, room = state.activity.run(group).simulation, self.site.rooms.current_run(state.stage).fork()
         list(room.advance(played.now_us))
         assert room.digest() == played.digest()
         changes: list[Any] = room.present()[0]
@@ -171,7 +171,7 @@ class Lab(School):
         return next(value for event, value, _ in reversed(self.told) if event == "roster")
 
     def running(self) -> list[bool]:
-        return [self.site.rooms.look_at(room).pace.running for room in self.classes.state(self.id).group_rooms]
+        return [self.site.rooms.current_run(room).pace.running for room in self.classes.state(self.id).group_rooms]
 
 
 @pytest.fixture

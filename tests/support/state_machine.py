@@ -67,7 +67,7 @@ class ClusterMachine(RuleBasedStateMachine):
         self.monitor = Monitor()
         self.changes: list[Change] = []
         self.trace: list[tuple[int, Command]] = []
-        self.twin: Simulation | None = None
+        self.forked: Simulation | None = None
         self.disks_lost = 0
         self.smallest_w = self.nodes
         self.values = 0
@@ -89,12 +89,12 @@ class ClusterMachine(RuleBasedStateMachine):
         except Refused:
             return False
         self.trace.append((self.sim.now_us, command))
-        if self.twin is not None:
+        if self.forked is not None:
             # Split the time and take the changes in between. Neither may make a difference.
-            self.twin.run_until((self.twin.now_us + self.sim.now_us) // 2)
-            self.twin.take_changes()
-            self.twin.run_until(self.sim.now_us)
-            self.twin.apply(command)
+            self.forked.run_until((self.forked.now_us + self.sim.now_us) // 2)
+            self.forked.take_changes()
+            self.forked.run_until(self.sim.now_us)
+            self.forked.apply(command)
         return True
 
     def node(self, place: int) -> str:

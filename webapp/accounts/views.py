@@ -22,7 +22,7 @@ from webapp.accounts.accounts import NAME_MAX, Accounts
 from webapp.accounts.login_throttle import Visitor
 from webapp.accounts.passwords import PASSWORD_MAX, PASSWORD_MIN
 from webapp.i18n.catalog import sentence
-from webapp.i18n.languages import spoken
+from webapp.i18n.languages import current_language
 from webapp.server import responses
 from webapp.server.pages import page
 from webapp.server.request_context import site
@@ -192,7 +192,7 @@ def show(template: str, refused: Refused | None = None, at: str = "", **values: 
     """Render a page with forms. ``at`` names the form that was refused."""
     problem = None
     if refused is not None:
-        reason = sentence(f"refused.{refused.code}", refused.facts, spoken())
+        reason = sentence(f"refused.{refused.code}", refused.facts, current_language())
         problem = {"field": refused.field, "sentence": reason, "at": at}
     return page(
         template,

@@ -155,11 +155,11 @@ def _check_playable(space: SearchSpace) -> None:
         raise Refused("invalid", "space", reason="Expected no latency profile, and no delays of whole links or nodes")
 
 
-def _play(space: SearchSpace, wanted: Sequence[InjectedFault]) -> tuple[Playthrough, list[ChoicePoint]]:
+def _play(space: SearchSpace, faults: Sequence[InjectedFault]) -> tuple[Playthrough, list[ChoicePoint]]:
     """Go through the choice points in order. Each fault changes what follows, so the run starts over with it."""
 
     def choose(run: Playthrough, options: tuple[InjectedFault, ...]) -> Playthrough:
-        chosen = {one.target if one.is_of_message else one: one for one in options if one in wanted}
+        chosen = {one.target if one.is_of_message else one: one for one in options if one in faults}
         return Playthrough(space, (*run.faults, *chosen.values())) if chosen else run
 
     run, points = Playthrough(space, ()), []

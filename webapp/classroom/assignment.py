@@ -42,7 +42,7 @@ class Assignment:
         self._state_of = state_of
         self._record = record
         self._sharing = Sharing(rooms)
-        self._original = lru_cache(ORIGINALS_MAX)(self._sharing.original)
+        self._original = lru_cache(ORIGINALS_MAX)(self._sharing.checkpoint)
         # A lock for each class, so that its students get their places one after another.
         self._placing: WeakValueDictionary[str, threading.Lock] = WeakValueDictionary()
 
@@ -50,7 +50,7 @@ class Assignment:
         """Change the student mode. Groups get their clusters now, other places are made on request. Raises Refused."""
         class_id = access.class_id
         stage = self._state_of(class_id).stage
-        run = self._rooms.look_at(stage)
+        run = self._rooms.current_run(stage)
         at_us, seq = run.now_us, run.seq
         groups: tuple[str, ...] = ()
         if command.mode == "hands_on" and command.groups > 1:
@@ -93,7 +93,7 @@ class Assignment:
 
     def _copy(self, room: str, at_us: Us, seq: int | None, class_id: str) -> str:
         """Create a room that starts from another room's state at this time."""
-        return self._sharing.begin_with(self._original(room, at_us, seq, class_id))
+        return self._sharing.open_checkpoint(self._original(room, at_us, seq, class_id))
 
     def _place_at_client(self, state: ClassState, member: Member) -> MemberPlaced:
         """Pick the student's group or the smallest one, and a free client there, or else the least used one."""

@@ -25,7 +25,7 @@ from webapp.classroom.plan import ClassPlan
 from webapp.classroom.state import ClassState
 from webapp.classroom.tokens import Access, Tokens, actor, check, is_staff
 from webapp.i18n.text_validation import line
-from webapp.rooms.registry import MARK_EVERY_S, Rooms, new_id
+from webapp.rooms.registry import SAVE_EVERY_S, Rooms, new_id
 from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.sharing import Sharing
 from webapp.store.class_store import ClassEntry, ClassRow, ClassStore, CodeTaken
@@ -105,7 +105,7 @@ class Classes:
                 store.create_class(row)
                 break
         try:
-            copy = source and Sharing(self._rooms).bring(source, class_id)
+            copy = source and Sharing(self._rooms).copy_into_class(source, class_id)
             room = copy or self._rooms.open(scenario, None, class_id)
             planned = [events.PlanLoaded(msgspec.to_builtins(list(plan.items)))] if plan else []
             self.record(class_id, "owner", [events.ClassOpened(title, room), *planned])
@@ -197,7 +197,7 @@ class Classes:
                 if not classroom.here and wall_s - classroom.idle_since_s > self._unload_after_s
             )
             if wall_s >= self._next_check_s and self._loaded:
-                self._next_check_s = wall_s + MARK_EVERY_S
+                self._next_check_s = wall_s + SAVE_EVERY_S
                 with suppress(StoreFailed):  # Try again next time.
                     for class_id in self.store.lost(self._loaded):
                         self._lose(class_id)

@@ -52,7 +52,7 @@ class GroupLessons:
         waits = experiment.steps[place].kind == "predict" or experiment.is_stopped(place)
         if not state.is_predicting and (experiment.steps[place].tasks or experiment.awaited(place) or not waits):
             for room in rooms:
-                if not self._rooms.look_at(room).pace.running:
+                if not self._rooms.current_run(room).pace.running:
                     self._rooms.submit(room, "class", RunClock())
 
 

@@ -73,7 +73,9 @@ class Lecture:
                 do(start)
         if isinstance(start, AskQuestion):
             # Without its own cluster, a question may name a node that doesn't exist now. Ask it anyway.
-            is_gone = start.kind == "node" and start.right not in names_in(self._rooms.look_at(state.stage), NodeState)
+            is_gone = start.kind == "node" and start.right not in names_in(
+                self._rooms.current_run(state.stage), NodeState
+            )
             self.ask(access, structs.replace(start, right=None) if is_gone else start)
 
     def _prepare(self, access: Access, item: plan.PlanItem) -> tuple[str | None, ClassCommand | None]:
@@ -89,12 +91,12 @@ class Lecture:
         if item.cluster is None:
             return None, ask
         log = PreparedLog(item.cluster)
-        room = Sharing(self._rooms).restore(log.row, log.entries, actor(access), access.class_id)
+        room = Sharing(self._rooms).import_log(log.row, log.entries, actor(access), access.class_id)
         return room, ask and structs.replace(ask, action=log.action or ask.action)
 
     def ask(self, access: Access, command: AskQuestion) -> None:
         """Ask a question about the class cluster. Raises Refused."""
-        nodes = names_in(self._rooms.look_at(self._state_of(access.class_id).stage), NodeState)
+        nodes = names_in(self._rooms.current_run(self._state_of(access.class_id).stage), NodeState)
         with self._teaching(access) as state:
             asked = poll_handlers.question(f"q{len(state.polls) + 1}", command, nodes)
             self._record(access.class_id, actor(access), poll_handlers.asking(state, asked))
@@ -114,7 +116,7 @@ class Lecture:
             raise
         finally:
             # If the client is busy, the class sees its current operation end.
-            if not self._rooms.look_at(room).pace.running:
+            if not self._rooms.current_run(room).pace.running:
                 self._rooms.submit(room, actor(access), RunClock())
 
     @contextmanager
@@ -147,7 +149,7 @@ class Lecture:
         stage = self._state_of(class_id).stage
         for room in sorted(rooms, key=lambda each: each != stage):
             try:
-                if self._rooms.look_at(room).pace.running and self._state_of(class_id).is_predicting:
+                if self._rooms.current_run(room).pace.running and self._state_of(class_id).is_predicting:
                     self._rooms.submit(room, _QUESTION, Pause())
             except Refused:
                 # A student who has filled their copy's log must not be able to stop the question.

@@ -331,4 +331,4 @@ class Relay:
             if left is not None and left != stage:
                 self._rooms.leave(left)
         elif found.needs_state:
-            self._rooms.present(stage, enter)
+            self._rooms.resync(stage, enter)

@@ -32,10 +32,10 @@ from webapp.classroom.report import QuestionTexts, Report, list_rooms, question_
 from webapp.classroom.report_csv import DecimalMark, report_csv
 from webapp.classroom.tokens import TOKEN_MAX, Access, is_staff
 from webapp.classroom.waiting_room import MustWait
-from webapp.i18n.languages import spoken, translating
+from webapp.i18n.languages import current_language, translating
 from webapp.lessons.experiment import UNSURE
-from webapp.lessons.rendering import heard
-from webapp.lessons.views import lesson_boot, lesson_told
+from webapp.lessons.rendering import plain_translation
+from webapp.lessons.views import lesson_boot, lesson_summary
 from webapp.paths import TEMPLATES
 from webapp.rooms.prepared_cluster import PACKED_MAX, ClusterDescription, PreparedCluster
 from webapp.rooms.registry import Rooms, new_id
@@ -210,7 +210,7 @@ def _class(template: str, entry: str, class_id: str, slug: str | None) -> str:
         "class_id": class_id,
         "audience": site().relay is not None,
         "limits": LIMITS,
-        "lessons": [lesson_told(one) | {"first": one.experiment.steps[0].id} for one in site().lessons],
+        "lessons": [lesson_summary(one) | {"first": one.experiment.steps[0].id} for one in site().lessons],
     }
     # Students get the feedback to a prediction when the class has moved on.
     told = {} if lesson is None else lesson_boot(lesson, feedback=not template.endswith("student.html"))
@@ -231,7 +231,7 @@ class ClusterSource(PreparedCluster, frozen=True):
 def editor() -> str:
     boot = {
         "scenarios": sandbox_boot()["scenarios"],
-        "lessons": [lesson_told(lesson) for lesson in site().lessons],
+        "lessons": [lesson_summary(lesson) for lesson in site().lessons],
         "activities": {name: list(kind.variants) for name, kind in KINDS.items()},
         "limits": LIMITS | {"notes": NOTES_MAX, "items": ITEMS_MAX},
     }
@@ -252,7 +252,7 @@ def describe_cluster() -> Response:
     source, rooms = body(ClusterSource), site().rooms
     packed = source.packed
     if source.room is not None:
-        with rooms.shares.turn():
+        with rooms.quotas.turn():
             row, entries = rooms.log(source.room)
             let_see(row, "download")
             # The ID of a room lets anyone change it, and plans are shared.
@@ -357,7 +357,7 @@ def _summary(token: str) -> dict[str, Any]:
         with site().classes.storage() as store:
             extent = store.class_extent(allowed.class_id)
     except Refused as error:
-        return {"error": rejected(error, spoken()).error}
+        return {"error": rejected(error, current_language()).error}
     state, kept_days = classroom.state, site().settings.keep_classes_days
     return {
         "id": allowed.class_id,
@@ -407,17 +407,21 @@ def _lesson_texts(slug: str, step: str | None) -> QuestionTexts:
         lesson = site().lessons.get(slug)
     except Refused:
         return QuestionTexts(slug, step or "", {})
-    title = lesson_told(lesson)["title"]
+    title = lesson_summary(lesson)["title"]
     section = lesson.prose.sections.get(step or "")
     if section is None:
         return QuestionTexts(title, step or "", {})
     translate = translating(lesson.context)
     heading = next(section.iter("h2"), None)
     choices = {
-        item.get("data-choice"): heard(item, translate) for item in section.iter("li") if item.get("data-choice")
+        item.get("data-choice"): plain_translation(item, translate)
+        for item in section.iter("li")
+        if item.get("data-choice")
     }
-    unsure = {UNSURE: spoken().words["lesson.unsure"]}
-    return QuestionTexts(title, heard(heading, translate) if heading is not None else step or "", choices | unsure)
+    unsure = {UNSURE: current_language().words["lesson.unsure"]}
+    return QuestionTexts(
+        title, plain_translation(heading, translate) if heading is not None else step or "", choices | unsure
+    )
 
 
 # Export and delete
@@ -494,7 +498,7 @@ def replay(class_id: str) -> Response:
     for room_id, recording in recordings.items():
         row, entries = site().rooms.log(room_id)
         row = structs.replace(detached(row), class_id=class_id)
-        sharing.seal(recording, row, [names.entry(entry) for entry in entries])
+        sharing.store_recording(recording, row, [names.entry(entry) for entry in entries])
         site().rooms.yield_control()
     public = Outline(1, [structs.replace(moment, room=recordings[moment.room]) for moment in moments])
     run_id = new_id(class_id)

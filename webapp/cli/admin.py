@@ -264,8 +264,8 @@ def delete_student(class_id: str, student: str, yes: bool) -> None:
 
 def _member(log: ClassLog, student: str) -> str:
     """Return the ID of a student. If several had the name, that's the latest one."""
-    members, looks = fold(event for _, event in log).members.values(), likeness(student)
-    found = [member.id for member in members if student == member.id or looks == likeness(member.name)]
+    members, normalized = fold(event for _, event in log).members.values(), likeness(student)
+    found = [member.id for member in members if student == member.id or normalized == likeness(member.name)]
     if not found:
         fail(f"the class has no student {student}", code=1)
     return found[-1]
@@ -373,9 +373,9 @@ def sweep(days: int | None, yes: bool) -> None:
         now_ms = _now_ms()
         due = [
             room
-            for kept, is_recording in ((rooms_days, False), (runs_days, True))
-            if kept
-            for room in stores.rooms.unused(now_ms - kept * DAY_MS, is_recording=is_recording)
+            for retained_days, is_recording in ((rooms_days, False), (runs_days, True))
+            if retained_days
+            for room in stores.rooms.unused(now_ms - retained_days * DAY_MS, is_recording=is_recording)
         ]
         if due and not yes:
             click.confirm(f"Rooms and recordings: {len(due)}. Permanently delete them?", abort=True)
@@ -390,9 +390,9 @@ def _delete_in_batches(store: SqlLogStore, ids: list[str]) -> None:
 
 def _room_infos(store: SqlLogStore, ids: Iterable[str]) -> list[RoomInfo]:
     """Return these rooms. If one doesn't exist, exit before anything is changed."""
-    wanted = dict.fromkeys(ids)
-    found = {one.row.id: one for one in store.all_rooms() if one.row.id in wanted}
-    for room in wanted:
+    requested = dict.fromkeys(ids)
+    found = {one.row.id: one for one in store.all_rooms() if one.row.id in requested}
+    for room in requested:
         if room not in found:
             fail(f"there is no room {room}", code=1)
     return list(found.values())

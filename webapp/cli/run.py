@@ -77,10 +77,10 @@ def run(
         fail("--until must be a number.")  # NaN isn't outside of any range, so click accepts it.
     until_us = None if until is None else round(until * 1000)
     with replaying(what, row, settings_from(settings)) as played, Progress("Running", len(entries)) as progress:
-        watched = progress.over(entries)
-        changes = replay.stream(row, watched, until_us, played)
+        counted_entries = progress.over(entries)
+        changes = replay.stream(row, counted_entries, until_us, played)
         if digest:
-            click.echo(replay.replay(row, watched, until_us=until_us, run=played).digest())
+            click.echo(replay.replay(row, counted_entries, until_us=until_us, run=played).digest())
         elif export:
             for line in write_edn(from_changes(changes)) if export == "edn" else write_shiviz(changes):
                 click.echo(line)
@@ -149,8 +149,8 @@ def settings_from(options: Iterable[str]) -> Configure:
 def scenarios(as_json: bool) -> None:
     """List the scenarios, and what each one shows. To run one, use `quorumscope run NAME`."""
     if as_json:
-        told = [{"name": one.name, "title": one.title, "claim": one.claim} for one in SCENARIOS.values()]
-        click.echo(msgspec.json.format(msgspec.json.encode(told), indent=2).decode())
+        found = [{"name": one.name, "title": one.title, "claim": one.claim} for one in SCENARIOS.values()]
+        click.echo(msgspec.json.format(msgspec.json.encode(found), indent=2).decode())
         return
     width = max(map(len, SCENARIOS))
     for scenario in SCENARIOS.values():

@@ -60,10 +60,10 @@ def staleness(profile: str, n: int, r: int, w: int, trials: int, at: str, seed: 
         fields = ("t_visibility_ms", "read_ms", "write_ms", "k_staleness", "trials")
         click.echo(msgspec.json.encode({"consistent_at": shares} | {name: getattr(found, name) for name in fields}))
     else:
-        _tell(found, shares, f"{profile}, n = {n}, r = {r}, w = {w}, {trials:,} trials")
+        _print_summary(found, shares, f"{profile}, n = {n}, r = {r}, w = {w}, {trials:,} trials")
 
 
-def _tell(found: Staleness, shares: dict[str, float], heading: str) -> None:
+def _print_summary(found: Staleness, shares: dict[str, float], heading: str) -> None:
     click.echo(heading)
     for text, share in shares.items():
         margin = found.margin[str(float(text))]

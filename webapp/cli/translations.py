@@ -70,8 +70,8 @@ def main() -> int:
     """Return the exit code: 1 if a translation has errors, otherwise 0."""
     _TEMPLATE.parent.mkdir(exist_ok=True)
     _TEMPLATE.write_text(template(), encoding="utf-8")
-    wanted = {(message.context, message.text) for message in messages()}
-    print(f"{_TEMPLATE}: {len(wanted)} texts")
+    texts = {(message.context, message.text) for message in messages()}
+    print(f"{_TEMPLATE}: {len(texts)} texts")
     try:
         found = read_all(TRANSLATIONS)
     except BadTranslation as error:
@@ -79,7 +79,7 @@ def main() -> int:
         return 1
     for translation in found:
         code = translation.language.code
-        print(f"{code}: {len(wanted & translation.known)} of {len(wanted)} texts are translated")
+        print(f"{code}: {len(texts & translation.known)} of {len(texts)} texts are translated")
         for context, reason in translation.faults:
             print(f"{code}: {context}: {reason}, so the text stays in English")
     return 1 if any(translation.faults for translation in found) else 0

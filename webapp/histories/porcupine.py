@@ -82,22 +82,22 @@ def read_picture(text: str, name: str, initial: WriteId | None) -> History:
 
 
 def _operation(name: str, shown: _Shown, is_original: bool) -> Operation:
-    kind, key, said = _described(shown.description)
-    version = said.get("version")
+    kind, key, parts = _described(shown.description)
+    version = parts.get("version")
     if version is not None:
         answers = _ANSWERS[kind]
-        if said["answer"] not in answers:
-            raise HistoryError("unknown_op", "Description", value=said["answer"], known=", ".join(answers))
-        kind = answers[said["answer"]]
-        if said["answer"] == "ErrNoKey":
+        if parts["answer"] not in answers:
+            raise HistoryError("unknown_op", "Description", value=parts["answer"], known=", ".join(answers))
+        kind = answers[parts["answer"]]
+        if parts["answer"] == "ErrNoKey":
             # Whatever was asked, this answer says that no one has written the key yet.
-            kind, version, said["value"] = "read", "0", ""
+            kind, version, parts["value"] = "read", "0", ""
     return Operation(
         id=name,
         client=str(shown.client_id),
         kind=kind,
         key=key,
-        value=said["value"],
+        value=parts["value"],
         start_us=_time(shown.original_start, "OriginalStart") if is_original else shown.start,
         end_us=_time(shown.original_end, "OriginalEnd") if is_original else shown.end,
         expected=None if version is None else int(version),

@@ -55,7 +55,7 @@ def row_maker(history: History) -> Callable[[Iterable[Operation]], list[tuple[st
         else (
             f"{time(op.start_us)} – {'?' if op.end_us is None else time(op.end_us)}{' ms' if unit else ''}",
             f"client {op.client}",
-            f"{deed(op)}{': failed' if op.id in failed else ''}",
+            f"{describe_operation(op)}{': failed' if op.id in failed else ''}",
         )
         for op in sorted(operations, key=lambda op: op.start_us)
         # Keys of a key-value store begin empty, as everyone expects.
@@ -94,7 +94,7 @@ def violation_sentence(verdict: Verdict) -> str:
     return sentence(f"check.{verdict.code}", verdict.facts)
 
 
-def deed(op: Operation) -> str:
+def describe_operation(op: Operation) -> str:
     """Describe what an operation did, such as ``write x = 1``."""
     if op.siblings > 1:
         return f"read {op.key}: {op.siblings} values"

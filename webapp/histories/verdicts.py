@@ -110,9 +110,9 @@ def _other_initial(operations: list[Operation], budget: int) -> WriteId | None:
 
 def witnesses_of(history: History, verdicts: Mapping[str, Verdict]) -> dict[str, list[Operation]]:
     """Return the operations that prove the verdict on each key. Keys without a proof are left out."""
-    wanted = {(key, name) for key, verdict in verdicts.items() for name in verdict.witness}
+    names = {(key, name) for key, verdict in verdicts.items() for name in verdict.witness}
     operations: Iterable[Operation] = (*history.operations, *history.failed)
-    return by_key(op for op in operations if (op.key, op.id) in wanted)
+    return by_key(op for op in operations if (op.key, op.id) in names)
 
 
 def witness_of(history: History, verdict: Verdict) -> list[Operation]:

@@ -53,8 +53,8 @@ class Language(Struct, frozen=True):
 
     def title(self, scenario: str, english: str) -> str:
         """Return the title of a scenario, or of a lesson's cluster (``lesson-<slug>``)."""
-        told = self.text(f"scenario.{scenario}.title", english)
-        return told if told != english else self.text(f"lesson.{scenario.removeprefix('lesson-')}", english)
+        title = self.text(f"scenario.{scenario}.title", english)
+        return title if title != english else self.text(f"lesson.{scenario.removeprefix('lesson-')}", english)
 
 
 ENGLISH = Language(
@@ -87,18 +87,18 @@ def explain(refused: Refused, *, with_field: bool = True) -> str:
 def narrate(code: str, facts: Facts, language: Language = ENGLISH) -> str:
     """Return the text of a note in the narration."""
     words = language.words
-    told = {name: _show(name, value) for name, value in facts.items()}
+    texts = {name: _show(name, value) for name, value in facts.items()}
     reason = words.get(f"reason.{facts.get('code')}")
     if reason is not None:
-        told["reason"] = reason
+        texts["reason"] = reason
     if "type" in facts:
-        told["type"] = words[f"message.{facts['type']}"]
+        texts["type"] = words[f"message.{facts['type']}"]
     if code == "setting":
         name, value = str(facts["name"]), facts["value"]
-        told["name"] = words[f"setting.{name}"]
-        told["value"] = words.get(f"setting.{name}.is_{value}") or words.get(f"settings.{value}") or _show(name, value)
+        texts["name"] = words[f"setting.{name}"]
+        texts["value"] = words.get(f"setting.{name}.is_{value}") or words.get(f"settings.{value}") or _show(name, value)
     count = next((facts[name] for name in ("acks", "records", "count", "needed") if name in facts), None)
-    return _formed(f"note.{code}", count, language).format_map(told)
+    return _formed(f"note.{code}", count, language).format_map(texts)
 
 
 def _formed(code: str, count: str | int | None, language: Language) -> str:

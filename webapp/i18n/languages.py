@@ -14,7 +14,7 @@ from werkzeug.datastructures import LanguageAccept
 from webapp.i18n.catalog import ENGLISH, LANG, Language, sentence
 from webapp.i18n.translations import read_all
 
-_KEPT_S = 365 * 24 * 3600
+_COOKIE_S = 365 * 24 * 3600
 
 
 class Languages:
@@ -34,13 +34,13 @@ class Languages:
     def get(self, code: str | None) -> Language | None:
         return self._known.get((code or "").replace("_", "-"))
 
-    def choose(self, asked: str | None, kept: str | None, accepted: LanguageAccept) -> Language:
+    def choose(self, from_url: str | None, from_cookie: str | None, accepted: LanguageAccept) -> Language:
         """Return the first available language from the URL, the cookie, or the browser's settings."""
         best = self.get(accepted.best_match(list(self._known)))
-        return self.get(asked) or self.get(kept) or best or ENGLISH
+        return self.get(from_url) or self.get(from_cookie) or best or ENGLISH
 
 
-def spoken() -> Language:
+def current_language() -> Language:
     """Return the language of the current request."""
     if "language" not in g:
         languages: Languages = current_app.extensions["languages"]
@@ -51,11 +51,11 @@ def spoken() -> Language:
 
 def translating(context: str) -> Callable[[str], str]:
     """Return a function that translates a context's texts for the current request."""
-    return partial(spoken().text, context)
+    return partial(current_language().text, context)
 
 
-def _say(code: str, **facts: str | int) -> str:
-    return sentence(code, facts, spoken())
+def _translate(code: str, **facts: str | int) -> str:
+    return sentence(code, facts, current_language())
 
 
 def _in_language(code: str) -> str:
@@ -63,24 +63,24 @@ def _in_language(code: str) -> str:
     return f"?{urlencode(request.args.to_dict() | {LANG: code})}"
 
 
-def speak(app: Flask, languages: Languages) -> None:
+def add_languages(app: Flask, languages: Languages) -> None:
     """Add the languages to the app: choose one for each page, and remember choices from URLs."""
     app.extensions["languages"] = languages
 
     @app.context_processor
-    def tell() -> dict[str, object]:
-        return {"language": spoken(), "languages": languages, "say": _say, "in_language": _in_language}
+    def template_values() -> dict[str, object]:
+        return {"language": current_language(), "languages": languages, "say": _translate, "in_language": _in_language}
 
     @app.after_request
-    def keep(response: Response) -> Response:
+    def remember_choice(response: Response) -> Response:
         # Only pages set the cookie. Requests from their scripts already use the page's language.
         if response.mimetype == "text/html":
             response.vary.update(("Accept-Language", "Cookie"))
-            if (asked := languages.get(request.args.get(LANG))) and asked.code != request.cookies.get(LANG):
+            if (from_url := languages.get(request.args.get(LANG))) and from_url.code != request.cookies.get(LANG):
                 response.set_cookie(
                     LANG,
-                    asked.code,
-                    max_age=_KEPT_S,
+                    from_url.code,
+                    max_age=_COOKIE_S,
                     path=current_app.config["APPLICATION_ROOT"],
                     secure=current_app.config["SESSION_COOKIE_SECURE"],
                     httponly=True,

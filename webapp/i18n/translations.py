@@ -58,7 +58,7 @@ class BadTranslation(Exception):
     """A translation file that can't be read. The message says which one, and why."""
 
 
-def fault(context: str, english: tuple[str, ...], told: tuple[str, ...]) -> str | None:
+def fault(context: str, english: tuple[str, ...], translated: tuple[str, ...]) -> str | None:
     """Return what's wrong with a translation, or None if it's correct.
 
     It needs the same placeholders as the English text and, in lessons, the same markup. Texts with a count have several
@@ -67,12 +67,12 @@ def fault(context: str, english: tuple[str, ...], told: tuple[str, ...]) -> str 
     known = [_facts(text) for text in english]
     # The forms for one and none can leave out the number.
     needed = known[0] if len(known) == 1 else frozenset.intersection(*known) - {"count"}
-    for text in told:
+    for text in translated:
         facts = _facts(text)
         if missing := sorted(needed - facts):
             return f"{_braced(missing)} is missing"
-        if strange := sorted(facts - frozenset().union(*known)):
-            return f"unknown placeholder {_braced(strange)}"
+        if unknown := sorted(facts - frozenset().union(*known)):
+            return f"unknown placeholder {_braced(unknown)}"
         if context.startswith(PROSE) and (wrong := _marks_wrong(english[0], text)):
             return wrong
     return None
@@ -86,19 +86,19 @@ def _braced(names: list[str]) -> str:
     return ", ".join(f"{{{name}}}" for name in names)
 
 
-def _marks_wrong(english: str, told: str) -> str | None:
+def _marks_wrong(english: str, translated: str) -> str | None:
     try:
-        wanted = Counter(_marks(english))
+        expected = Counter(_marks(english))
     except ElementTree.ParseError:
         return None  # a label of the lesson page, not a text with markup
     try:
-        marks = Counter(_marks(told))
+        marks = Counter(_marks(translated))
     except ElementTree.ParseError as error:
         return f"its markup is broken: {error}"
-    if missing := wanted - marks:
+    if missing := expected - marks:
         return f"{', '.join(missing)} is missing"
-    if strange := marks - wanted:
-        return f"{', '.join(strange)} is not in the English text"
+    if unknown := marks - expected:
+        return f"{', '.join(unknown)} is not in the English text"
     return None
 
 
@@ -151,20 +151,20 @@ def read(path: Path, tag: str) -> Translation:
         mo = io.BytesIO()
         write_mo(mo, found)
         mo.seek(0)
-        told = gettext.GNUTranslations(mo)
+        translated = gettext.GNUTranslations(mo)
     except (OSError, ValueError, PoFileError) as error:
         raise BadTranslation(f"{path}: {error}") from None
     locale = _locale(tag)
     words = dict(ENGLISH.words)
     for message in sentences():
-        _say(words, message, told, locale, is_told=(message.context, message.text) in known)
+        _add_forms(words, message, translated, locale, is_translated=(message.context, message.text) in known)
     language = Language(
         tag.replace("_", "-"),
         _name(locale, tag),
         "rtl" if locale.text_direction == "rtl" else "ltr",
         words,
         category=locale.plural_form,
-        text=told.pgettext,
+        text=translated.pgettext,
     )
     return Translation(language, faults, known)
 
@@ -172,10 +172,10 @@ def read(path: Path, tag: str) -> Translation:
 def _without_faults(found: Catalog) -> Iterator[tuple[str, str]]:
     """Remove unfinished and incorrect translations. Yield the incorrect ones with the reason."""
     for entry in [entry for entry in found if entry.id]:
-        told = _texts(entry.string)
-        if entry.fuzzy or not all(told):
+        translated = _texts(entry.string)
+        if entry.fuzzy or not all(translated):
             found.delete(entry.id, entry.context)
-        elif reason := fault(entry.context or "", _texts(entry.id), told):
+        elif reason := fault(entry.context or "", _texts(entry.id), translated):
             found.delete(entry.id, entry.context)
             yield entry.context or _texts(entry.id)[0], reason
 
@@ -185,25 +185,30 @@ def _texts(text: str | Sequence[str] | None) -> tuple[str, ...]:
     return (text or "",) if isinstance(text, str) or text is None else tuple(text)
 
 
-def _say(
-    words: dict[str, str], message: SourceText, told: gettext.GNUTranslations, locale: Locale, *, is_told: bool
+def _add_forms(
+    words: dict[str, str],
+    message: SourceText,
+    translated: gettext.GNUTranslations,
+    locale: Locale,
+    *,
+    is_translated: bool,
 ) -> None:
     """Add all forms of a sentence to the catalog."""
     code, one, plural = message.context, message.text, message.plural
     if plural is None:
-        words[code] = told.pgettext(code, one)
+        words[code] = translated.pgettext(code, one)
         return
     samples = {locale.plural_form(count): count for count in reversed(_SAMPLES)}
-    if not is_told:
+    if not is_translated:
         # The English singular is only for 1. In some languages, the form "one" also covers 21, so remove it there.
         if [count for count in _SAMPLES if locale.plural_form(count) == "one"] != [1]:
             words.pop(f"{code}.one", None)
         return
     words.pop(f"{code}.one", None)
     for category, count in samples.items():
-        words[form_code(code, category)] = told.npgettext(code, one, plural, count)
+        words[form_code(code, category)] = translated.npgettext(code, one, plural, count)
     other = samples.get("other", samples.get("many", _SAMPLES[-1]))
-    words[code] = told.npgettext(code, one, plural, other)
+    words[code] = translated.npgettext(code, one, plural, other)
 
 
 def _locale(tag: str) -> Locale:

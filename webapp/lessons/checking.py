@@ -43,13 +43,13 @@ Found: TypeAlias = Iterator[tuple[str, str]]
 
 def check(lesson: Lesson) -> list[Problem]:
     """Return all problems of a lesson, sorted by line. If there are none, the lesson is ready to publish."""
-    if problems := [*misfits(lesson), *wording_problems(lesson)]:
+    if problems := [*blocking_problems(lesson), *wording_problems(lesson)]:
         return sorted(problems)
     found = [*_results(lesson, lesson.run), *_puzzle(lesson)] or [*_rehearsals(lesson), *_near_misses(lesson)]
     return sorted([*_located(lesson, found), *number_problems(lesson, lesson.run)])
 
 
-def misfits(lesson: Lesson) -> list[Problem]:
+def blocking_problems(lesson: Lesson) -> list[Problem]:
     """Return the problems that keep a lesson from being shown, such as files that don't match or invalid commands."""
     found = _located(lesson, chain(_shape(lesson), _steps(lesson), _patterns(lesson)))
     return sorted([*found, *reference_problems(lesson)]) or _located(lesson, _refusals(lesson))
@@ -178,8 +178,8 @@ def _patterns(lesson: Lesson) -> Found:
         for kind, part in _PARTS:
             places[kind] += (f"steps[{place}].{part}[{number}]" for number in range(len(getattr(step, part))))
     for path, reason in pattern_problems(lesson.experiment.goals, lesson.experiment.measures):
-        told = re.sub(r"^(goals|measures)\[(\d+)\]", lambda at: places[at[1]][int(at[2])], path)
-        yield f"$.{told}", reason
+        in_file = re.sub(r"^(goals|measures)\[(\d+)\]", lambda at: places[at[1]][int(at[2])], path)
+        yield f"$.{in_file}", reason
 
 
 def _results(lesson: Lesson, run: ScriptRun) -> Found:
@@ -196,13 +196,16 @@ def _results(lesson: Lesson, run: ScriptRun) -> Found:
         for near in dict.fromkeys(filter(None, _answers(step, run, run.results[place].at_us))):
             yield f"{path}.near", f"the script looks like the mistake {near}"
         for number, measure in enumerate(step.numbers):
-            expectations = (("is", measure.expected, run), ("beside", measure.expected_beside, run.beside))
+            expectations = (
+                ("is", measure.expected, run),
+                ("comparison", measure.expected_in_comparison, run.comparison),
+            )
             for field, expected, side in expectations:
                 where = f"{path}.numbers[{number}].{field}"
                 if expected is None:
                     continue
                 if side is None:
-                    yield where, "there is no comparison cluster. Describe it in `scenario.beside`"
+                    yield where, "there is no comparison cluster. Describe it in `scenario.comparison`"
                 elif (value := shown(side.results[place + 1].measures[measure.id].value)) != shown(expected):
                     yield where, f"{measure.id} is {value} when the scripts run"
         if step.proof is not None:
@@ -367,16 +370,16 @@ def reference_problems(lesson: Lesson) -> Iterator[Problem]:
             yield prose.problem(element, f"the glossary has no term {of}. Choose from {', '.join(TERMS)}")
         if element.tag in ("q-number", "q-run") and of not in measures:
             yield prose.problem(element, f"unknown number {of}")
-        if side is not None and (side != "beside" or experiment.scenario.beside is None):
-            reason = "side can only be `beside`, and this needs a comparison cluster: `scenario.beside`"
+        if side is not None and (side != "comparison" or experiment.scenario.comparison is None):
+            reason = "side can only be `comparison`, and this needs a comparison cluster: `scenario.comparison`"
             yield prose.problem(element, reason)
-        for name in element.get("data-said", "").split():
+        for name in element.get("data-feedback", "").split():
             answered.add(name)
             if name not in choices.keys() | unsure:
                 yield prose.problem(element, f"unknown choice {name}")
     for name, place in choices.items():
         if name not in answered:
-            reason = f"the choice {name.partition(':')[2]} has no feedback. Add a <p data-said>"
+            reason = f"the choice {name.partition(':')[2]} has no feedback. Add a <p data-feedback>"
             yield lesson.yaml.problem(f"$.steps[{place}].choices", reason)
 
 
@@ -407,10 +410,10 @@ def _values(lesson: Lesson, experiment: Experiment, run: ScriptRun, name: str) -
     """Return the values that a number in the text can have, or an empty list if the name is unknown.
 
     For a measure or setting, these are its values before and after each step. For a goal, it's the count that the goal
-    needs. With the prefix ``beside.``, they're from the comparison cluster, and with ``puzzle.``, from the puzzle.
+    needs. With the prefix ``comparison.``, they're from the comparison cluster, and with ``puzzle.``, from the puzzle.
     """
-    if name.startswith("beside."):
-        return _values(lesson, experiment, run.beside, name.removeprefix("beside.")) if run.beside else []
+    if name.startswith("comparison."):
+        return _values(lesson, experiment, run.comparison, name.removeprefix("comparison.")) if run.comparison else []
     if name.startswith("puzzle."):
         puzzle = experiment.puzzle
         return _values(lesson, puzzle, lesson.run_part(puzzle), name.removeprefix("puzzle."))

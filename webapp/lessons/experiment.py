@@ -204,14 +204,14 @@ class _Part(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 class Setup(_Part, frozen=True, kw_only=True):
     """The lesson's cluster at the start.
 
-    The commands in ``prepared`` have run before, one after another. ``beside`` has a comparison cluster's settings.
+    The commands in ``prepared`` have run before, one after another. ``comparison`` has a comparison cluster's settings.
     """
 
     nodes: Count = 5
     clients: Annotated[tuple[ClientId, ...], Meta(min_length=1, max_length=CLIENTS_MAX)] = ("A", "B")
     settings: Configure = Configure()
     prepared: Annotated[tuple[Command, ...], Meta(max_length=50)] = ()
-    beside: Configure | None = None
+    comparison: Configure | None = None
 
 
 class Cue(_Part, frozen=True, kw_only=True):
@@ -233,11 +233,11 @@ class Number(Measure, frozen=True, kw_only=True, forbid_unknown_fields=True):
 
     Attributes:
         expected: ``is`` in the file. None if it isn't checked.
-        expected_beside: ``beside`` in the file: the value in the comparison cluster.
+        expected_in_comparison: ``comparison`` in the file: the value in the comparison cluster.
     """
 
     expected: float | str | None = field(default=None, name="is")
-    expected_beside: float | str | None = field(default=None, name="beside")
+    expected_in_comparison: float | str | None = field(default=None, name="comparison")
 
 
 class LessonStep(_Part, frozen=True, kw_only=True):

@@ -21,7 +21,7 @@ from webapp.i18n.catalog import rounded
 from webapp.lessons.experiment import BrokenLesson, Cue, Experiment, LessonStep, Problem, Setup, read_experiment
 from webapp.lessons.prose import Prose
 from webapp.paths import TEMPLATES
-from webapp.rooms.run import Run, Watched
+from webapp.rooms.run import MonitoredCluster, Run
 from webapp.rooms.scenarios import RoomStart
 
 
@@ -47,13 +47,13 @@ class ScriptRun(Struct, frozen=True):
 
     Attributes:
         results: The results before the first step, and then after each step.
-        beside: The run of the comparison cluster, if there's one.
+        comparison: The run of the comparison cluster, if there's one.
     """
 
     results: tuple[StepResults, ...]
     changes: tuple[Change, ...]
     digest: str
-    beside: "ScriptRun | None" = None
+    comparison: "ScriptRun | None" = None
 
 
 # “Show me” waits this long before the first command, in wall-clock time, so that learners see the starting point.
@@ -119,7 +119,7 @@ def rehearse(bare: Scenario, experiment: Experiment, think_s: float) -> ScriptRu
     """Run a lesson like a learner who presses each task's button, ``think_s`` seconds after the page offers it."""
     player = _Player(bare, experiment)
     for step in experiment.steps:
-        player.take(step, think_s)
+        player.take_step(step, think_s)
         player.record()
     return player.finish()
 
@@ -129,11 +129,11 @@ class _Player:
 
     def __init__(self, bare: Scenario, experiment: Experiment) -> None:
         self._experiment = experiment
-        row, entries = RoomStart(scenario=bare, seed=experiment.seed, beside=experiment.scenario.beside).log()
+        row, entries = RoomStart(scenario=bare, seed=experiment.seed, comparison=experiment.scenario.comparison).log()
         self._run = Run(row)
         for entry in entries:
             deque(self._run.play(entry), maxlen=0)
-        self._results: dict[Watched, list[StepResults]] = {cluster: [] for cluster in self._run.clusters}
+        self._results: dict[MonitoredCluster, list[StepResults]] = {cluster: [] for cluster in self._run.clusters}
         self._is_stopped = False
         self.advance(begins_us(experiment, 0))
         self.record()
@@ -154,9 +154,9 @@ class _Player:
             ScriptRun(tuple(results), tuple(cluster.drain()), cluster.simulation.digest())
             for cluster, results in self._results.items()
         )
-        return structs.replace(run, beside=others[0] if others else None)
+        return structs.replace(run, comparison=others[0] if others else None)
 
-    def take(self, step: LessonStep, think_s: float) -> None:
+    def take_step(self, step: LessonStep, think_s: float) -> None:
         """Take a step by the same rules as the page (static/js/lessons/coach.js)."""
         for task in step.tasks:
             for number, move in enumerate(step.moves(task.id)):
@@ -178,9 +178,9 @@ class _Player:
         if not self._is_stopped:
             self.advance(self._run.now_us + _virtual_us(self._experiment, wall_s))
 
-    def _wait_until(self, is_there: Callable[[], bool]) -> None:
+    def _wait_until(self, is_true: Callable[[], bool]) -> None:
         for _ in range(round(PATIENCE_S / REACTION_S)):
-            if is_there():
+            if is_true():
                 return
             self._wait(REACTION_S)
 
@@ -192,7 +192,7 @@ class _Player:
         return not any(isinstance(state, MessageState) and state.fate == "in_flight" for state in states)
 
 
-def _results(cluster: Watched) -> StepResults:
+def _results(cluster: MonitoredCluster) -> StepResults:
     entities = cluster.present()
     (settings,) = (entity.fields for entity in entities if isinstance(entity.fields, ClusterState))
     return StepResults(
@@ -207,7 +207,7 @@ def _results(cluster: Watched) -> StepResults:
 SLUG_MAX = 64
 
 # These URLs below /lessons belong to other pages.
-_TAKEN = ("review",)
+_TAKEN = ("quiz",)
 
 _NAME = re.compile(r"(?P<number>\d\d)-(?P<slug>[a-z][a-z0-9]*(?:-[a-z0-9]+)*)")
 
@@ -259,12 +259,12 @@ class Lesson:
         """Run the puzzle, or a variation of the story. Raises RefusedCue or Refused."""
         return run_scripts(self._scenario(part), part)
 
-    def result(self, name: str, *, beside: bool) -> str:
+    def result(self, name: str, *, in_comparison: bool) -> str:
         """Return the result of a measure as text: the expected one or, if the file doesn't say, that of the run."""
         (number,) = (number for step in self.experiment.steps for number in step.numbers if number.id == name)
-        expected = number.expected_beside if beside else number.expected
+        expected = number.expected_in_comparison if in_comparison else number.expected
         if expected is None:
-            run = self.run.beside if beside and self.run.beside else self.run
+            run = self.run.comparison if in_comparison and self.run.comparison else self.run
             expected = run.results[-1].measures[name].value
         return shown(expected)
 
@@ -285,7 +285,7 @@ class Lesson:
             seed=part.seed,
             clock_us=begins_us(part, place),
             speed=part.speed,
-            beside=part.scenario.beside,
+            comparison=part.scenario.comparison,
             is_paused=part.is_stopped(place) and not show,
         )
 

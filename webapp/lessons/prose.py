@@ -24,7 +24,7 @@ MARKS = frozenset({"q-node", "q-client", "q-value", "q-key", "q-term", "q-number
 INLINE = MARKS | {"strong", "em", "code", "sup", "sub", "br", "a"}
 
 # Paragraphs with ``data-hint`` and so on appear only when they're needed.
-CONDITIONAL = ("hint", "near", "next", "said", "won")
+CONDITIONAL = ("hint", "near", "next", "feedback", "won")
 
 ATTRIBUTES = {
     "article": {"data-minutes"},

@@ -32,7 +32,7 @@ def _section(lesson: Lesson, step: LessonStep, translate: Translate, unsure: str
     for kind in CONDITIONAL:
         for paragraph in section.iterfind(f".//p[@data-{kind}]"):
             paragraph.attrib.update({"class": kind, "hidden": ""})
-    for paragraph in section.findall(".//p[@data-said]") if not feedback else ():
+    for paragraph in section.findall(".//p[@data-feedback]") if not feedback else ():
         paragraph[:] = []
         paragraph.text = None
     for item in section.findall(".//li[@data-task]"):
@@ -44,8 +44,8 @@ def _section(lesson: Lesson, step: LessonStep, translate: Translate, unsure: str
 
 def _translate(block: Element, translate: Translate) -> None:
     """Replace a block's content with its translation. Its attributes stay."""
-    told = etree.fromstring(f"<x>{translate(source(block))}</x>")
-    block.text, block[:] = told.text, [*told]
+    translated = etree.fromstring(f"<x>{translate(source(block))}</x>")
+    block.text, block[:] = translated.text, [*translated]
 
 
 def _mark(mark: Element, lesson: Lesson) -> None:
@@ -64,7 +64,7 @@ def _mark(mark: Element, lesson: Lesson) -> None:
             if side:
                 mark.set("data-side", side)
         case "q-run":
-            mark.tag, mark.text = "span", lesson.result(of, beside=bool(side))
+            mark.tag, mark.text = "span", lesson.result(of, in_comparison=bool(side))
             mark.set("class", "number")
         case "q-term":
             mark.tag = "button"
@@ -103,7 +103,7 @@ def _inside(item: Element, tag: str) -> Element:
     return inner
 
 
-def heard(block: Element, translate: Translate) -> str:
+def plain_translation(block: Element, translate: Translate) -> str:
     """Return a block's translation without markup."""
     return plain(etree.fromstring(f"<x>{translate(source(block))}</x>"))
 

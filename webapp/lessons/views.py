@@ -10,14 +10,14 @@ from msgspec import Meta, Struct
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine.commands import Workload, Write
-from webapp.i18n.languages import spoken, translating
+from webapp.i18n.languages import current_language, translating
 from webapp.lessons.endpoints import Seed
 from webapp.lessons.experiment import Experiment, LessonStep
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.prose import TERMS
 from webapp.lessons.quiz.quiz import LEVELS, MAKERS, QUESTIONS, SEED_MAX
-from webapp.lessons.rendering import heard, render
-from webapp.rooms.scenarios import BAKERY
+from webapp.lessons.rendering import plain_translation, render
+from webapp.rooms.scenarios import HOME
 from webapp.rooms.views import sandbox_boot
 from webapp.server.pages import SERVERLESS, page
 from webapp.server.request_context import arguments, site
@@ -27,7 +27,7 @@ lesson_pages = Blueprint("lessons", __name__)
 
 @lesson_pages.get("/lessons")
 def contents() -> str:
-    lessons = [lesson_told(lesson) for lesson in site().lessons]
+    lessons = [lesson_summary(lesson) for lesson in site().lessons]
     return page("lessons/contents.html", "js/lessons/contents_page.js", {"lessons": lessons}, lessons=lessons)
 
 
@@ -50,8 +50,8 @@ def embedded_lesson(slug: str) -> str:
 @lesson_pages.get("/glossary")
 def glossary() -> str:
     """Show all terms in alphabetical order, each with the first lesson that uses it."""
-    words, lessons = spoken().words, site().lessons
-    first = {term: lesson_told(lessons.get(slug)) for term, slug in lessons.introduced().items()}
+    words, lessons = current_language().words, site().lessons
+    first = {term: lesson_summary(lessons.get(slug)) for term, slug in lessons.introduced().items()}
     terms = sorted(TERMS, key=lambda term: words[f"term.{term}.word"].casefold())
     return page("lessons/glossary.html", "js/lessons/glossary_page.js", {}, terms=terms, first=first)
 
@@ -61,28 +61,30 @@ def _lesson(slug: str, *, embedded: bool) -> str:
     lesson = site().lessons.get(slug)
     order = list(site().lessons)
     following = order[order.index(lesson) + 1 :]
-    told = lesson_boot(lesson)
+    data = lesson_boot(lesson)
     return page(
         "lessons/lesson.html",
         "js/lessons/lesson_page.js",
-        sandbox_boot(scenario=None) | told.pop("boot"),
-        next=lesson_told(following[0]) if following else None,
+        sandbox_boot(scenario=None) | data.pop("boot"),
+        next=lesson_summary(following[0]) if following else None,
         embedded=embedded,
-        **told,
+        **data,
     )
 
 
 def lesson_boot(lesson: Lesson, *, feedback: bool = True) -> dict[str, Any]:
     """Return a lesson's data for the template, and for the page's script as ``boot``. See ``render``."""
-    told = lesson_told(lesson)
+    data = lesson_summary(lesson)
     steps = [_step(lesson.experiment, place) for place in range(len(lesson.experiment.steps))]
     if feedback:
         # The name of this goal can give a prediction away.
         steps = [each | {"proof": step.proof} for each, step in zip(steps, lesson.experiment.steps, strict=True)]
     return {
-        "boot": {"lesson": {"slug": lesson.slug, "title": told["title"], "steps": steps}},
-        "lesson": told,
-        "prose": render(lesson, translating(lesson.context), spoken().words["lesson.unsure"], feedback=feedback),
+        "boot": {"lesson": {"slug": lesson.slug, "title": data["title"], "steps": steps}},
+        "lesson": data,
+        "prose": render(
+            lesson, translating(lesson.context), current_language().words["lesson.unsure"], feedback=feedback
+        ),
     }
 
 
@@ -94,8 +96,8 @@ def _workload(step: LessonStep) -> dict[str, float] | None:
     return None
 
 
-def lesson_told(lesson: Lesson) -> dict[str, Any]:
-    title, claim = (heard(block, translating(lesson.context)) for block in lesson.prose.root[:2])
+def lesson_summary(lesson: Lesson) -> dict[str, Any]:
+    title, claim = (plain_translation(block, translating(lesson.context)) for block in lesson.prose.root[:2])
     return {
         "slug": lesson.slug,
         "number": lesson.number,
@@ -141,12 +143,12 @@ def home() -> str | AnyResponse:
     query = request.args
     if name := query.get("scenario"):
         return redirect(url_for("pages.scenario", name=name, seed=query.get("seed"), lang=query.get("lang")))
-    lessons = [lesson_told(lesson) for lesson in site().lessons]
-    boot = {"room": None, "scenario": BAKERY.scenario.name, "seed": None, "run": None, "lessons": lessons}
+    lessons = [lesson_summary(lesson) for lesson in site().lessons]
+    boot = {"room": None, "scenario": HOME.scenario.name, "seed": None, "run": None, "lessons": lessons}
     return page("lessons/home.html", "js/rooms/home_page.js", boot)
 
 
-review_pages = Blueprint("review", __name__)
+quiz_pages = Blueprint("quiz", __name__)
 
 
 class PageArguments(Struct, frozen=True, forbid_unknown_fields=True):
@@ -156,8 +158,8 @@ class PageArguments(Struct, frozen=True, forbid_unknown_fields=True):
     beat: Annotated[int, Meta(ge=0, le=QUESTIONS)] | None = None
 
 
-@review_pages.get("/lessons/review")
-def review() -> Response:
+@quiz_pages.get("/lessons/quiz")
+def quiz_page() -> Response:
     """Show a quiz. The page picks today's seed, because only the browser knows the learner's time zone."""
     wanted = arguments(PageArguments)
     quiz = {
@@ -166,11 +168,11 @@ def review() -> Response:
         "next_seed": secrets.randbelow(SEED_MAX),
         "wall_ms": round(time.time() * 1000),
         "levels": [level.name for level in LEVELS for _ in range(level.questions)],
-        "lessons": [lesson_told(lesson) for lesson in site().lessons if lesson.slug in MAKERS],
+        "lessons": [lesson_summary(lesson) for lesson in site().lessons if lesson.slug in MAKERS],
     }
     if SERVERLESS in request.environ:
         # The browser sets these. Otherwise, each build would look like a new version.
         del quiz["next_seed"], quiz["wall_ms"]
-    response = make_response(page("lessons/review.html", "js/lessons/quiz_page.js", {"review": quiz}))
+    response = make_response(page("lessons/quiz.html", "js/lessons/quiz_page.js", {"quiz": quiz}))
     response.headers["Cache-Control"] = "no-store"
     return response

@@ -40,7 +40,7 @@ _Ms: TypeAlias = Annotated[float, Meta(ge=0, le=3_600_000)]
 _Text: TypeAlias = Annotated[str, Meta(max_length=300)]
 
 
-class FigureOptions(Struct, frozen=True, rename={"from_ms": "from", "to_ms": "to"}):
+class EmbedOptions(Struct, frozen=True, rename={"from_ms": "from", "to_ms": "to"}):
     """The attributes of ``<quorum-scope>``, which are also the parameters of the player's address."""
 
     scenario: str | None = None
@@ -64,14 +64,14 @@ class FigureOptions(Struct, frozen=True, rename={"from_ms": "from", "to_ms": "to
         return any(control in ACTIONS for control in self.controls.split())
 
 
-def parse_options(given: Mapping[str, str]) -> FigureOptions:
+def parse_options(given: Mapping[str, str]) -> EmbedOptions:
     """Check the options, as far as that's possible without a run. Raises Refused("invalid") with the wrong one."""
     for name in given:
-        _check_choice(name[:40], name, FigureOptions.__struct_encode_fields__)
+        _check_choice(name[:40], name, EmbedOptions.__struct_encode_fields__)
     # In HTML, a switch is on if its attribute is empty, or repeats its name.
     switches = {name: "1" for name in ("paused", "loop") if given.get(name) in ("", name)}
     try:
-        options = msgspec.convert({**given, **switches}, FigureOptions, strict=False)
+        options = msgspec.convert({**given, **switches}, EmbedOptions, strict=False)
     except msgspec.ValidationError as error:
         raise invalid(error) from None
     if options.scenario is not None:
@@ -158,15 +158,15 @@ MOVES_MAX = 200
 SETTLE_MOMENTS_MAX = 200
 
 
-class FigureRequest(Struct, frozen=True, forbid_unknown_fields=True):
+class EmbedRequest(Struct, frozen=True, forbid_unknown_fields=True):
     """The author's options, as they were written, and the reader's commands, in the order of their times."""
 
     options: Annotated[dict[str, str], Meta(max_length=50)]
     moves: Annotated[tuple[Scripted, ...], Meta(max_length=MOVES_MAX)] = ()
 
 
-def figure_log(options: FigureOptions, moves: tuple[Scripted, ...] = ()) -> tuple[RoomRow, list[Entry]]:
-    """Return the log of a figure. After a move, it lasts until the cluster has settled.
+def embed_log(options: EmbedOptions, moves: tuple[Scripted, ...] = ()) -> tuple[RoomRow, list[Entry]]:
+    """Return the log of an embedded cluster. After a move, it lasts until the cluster has settled.
 
     As in a branch, a scenario's script continues after the first move, but the commands of a recording don't.
 
@@ -189,7 +189,7 @@ def figure_log(options: FigureOptions, moves: tuple[Scripted, ...] = ()) -> tupl
     return structs.replace(row, clock_us=run.now_us), entries
 
 
-def _authors_log(options: FigureOptions) -> tuple[RoomRow, list[Entry]]:
+def _authors_log(options: EmbedOptions) -> tuple[RoomRow, list[Entry]]:
     entries: list[Entry] = []
     if options.run and not options.scenario:
         # Authors may paste the whole link.
@@ -213,7 +213,7 @@ def _authors_log(options: FigureOptions) -> tuple[RoomRow, list[Entry]]:
     return structs.replace(row, clock_us=end_us), [entry for entry in entries if entry.at_us <= end_us]
 
 
-def _check_start(row: RoomRow, entries: list[Entry], options: FigureOptions) -> None:
+def _check_start(row: RoomRow, entries: list[Entry], options: EmbedOptions) -> None:
     """Raise Refused if the settings don't fit the cluster, or if the task leaves nothing to do."""
     if options.settings:
         try:

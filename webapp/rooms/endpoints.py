@@ -11,14 +11,14 @@ from engine.outcomes import Refused
 from engine.settings import Count, Settings
 from engine.simulation import SEED_MAX
 from engine.units import SECOND, Us
-from webapp.rooms.embed import FigureRequest
+from webapp.rooms.embed import EmbedRequest
 from webapp.rooms.jobs import (
     BreakPromise,
     ExportOperations,
     FindCounterexample,
     InspectNode,
     PredictStaleness,
-    StreamFigure,
+    StreamEmbed,
     StreamHistory,
     StreamPackedHistory,
 )
@@ -87,10 +87,10 @@ def packed_history(call: ApiCall, _asked: Arguments) -> JobStream:
     return JobStream(lambda: StreamPackedHistory(packed.strip()), is_short=True)
 
 
-def figure(call: ApiCall, _: Arguments) -> JobStream:
+def embed_history(call: ApiCall, _: Arguments) -> JobStream:
     """Stream the run of an embedded cluster, with the reader's commands."""
-    request = parse_json(call.body(PACKED_BYTES_MAX, Refused("too_long", "run", max=WORK_MAX)), FigureRequest)
-    return JobStream(lambda: StreamFigure(request), is_short=True)
+    request = parse_json(call.body(PACKED_BYTES_MAX, Refused("too_long", "run", max=WORK_MAX)), EmbedRequest)
+    return JobStream(lambda: StreamEmbed(request), is_short=True)
 
 
 def log_file(call: ApiCall, asked: UntilArguments, room: str) -> Attachment:
@@ -123,7 +123,7 @@ def staleness(call: ApiCall, asked: StalenessArguments) -> JobStream:
 
 def _is_short(call: ApiCall, room: str) -> bool:
     """Return True if a room is known to replay in a few seconds at most."""
-    return call.rooms.is_loaded(room) and call.rooms.look_at(room).work <= WORK_MAX
+    return call.rooms.is_loaded(room) and call.rooms.current_run(room).work <= WORK_MAX
 
 
 class ClusterArguments(Settings, frozen=True, kw_only=True, forbid_unknown_fields=True):

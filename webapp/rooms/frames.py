@@ -31,28 +31,28 @@ class Accepted(Struct, frozen=True):
 
 
 class Frame(Struct, frozen=True):
-    """Event `frame`: the changes in a room, or its full state if `whole` is true.
+    """Event `frame`: the changes in a room, or its full state if `is_keyframe` is true.
 
     - `epoch` and `number`: Frames are numbered without gaps. If one is missing, request a `resync`. When the server
       loads the room again, a new epoch starts.
     - `quiet_until_us`: Nothing happens before this time unless someone sends a command. If it is null, nothing is
       scheduled.
     - `seq`: The number of log entries so far.
-    - `twin`: The changes in the comparison cluster, or null if there is none. After a null, the first frame starts its
-      whole history, which the next frames may continue. If the comparison cluster is replaced, there is a frame with
-      null in between.
+    - `comparison`: The changes in the comparison cluster, or null if there is none. After a null, the first frame
+      starts its whole history, which the next frames may continue. If the comparison cluster is replaced, there is a
+      frame with null in between.
     """
 
     room: str
     epoch: str
     number: int
-    whole: bool
+    is_keyframe: bool
     now_us: Us
     quiet_until_us: Us | None
     seq: int
     pace: Pace
     changes: list[Change]
-    twin: list[Change] | None
+    comparison: list[Change] | None
 
 
 class Branch(Struct, frozen=True):

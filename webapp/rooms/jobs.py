@@ -14,7 +14,7 @@ from engine.counterexamples import SearchSpace
 from engine.outcomes import Refused
 from engine.units import Us
 from webapp.rooms import replay
-from webapp.rooms.embed import FigureRequest, figure_log, parse_options
+from webapp.rooms.embed import EmbedRequest, embed_log, parse_options
 from webapp.rooms.replay import blaming_lines, pack, unpack
 from webapp.rooms.run import WORK_MAX, Run
 from webapp.rooms.scenarios import log_of
@@ -50,14 +50,14 @@ class StreamPackedHistory(Job, frozen=True):
             return _replay(row, numbered, emit, work_max=WORK_MAX)
 
 
-class StreamFigure(Job, frozen=True):
+class StreamEmbed(Job, frozen=True):
     """Return all changes of an embedded cluster, then its checked ``options``, and the ``packed`` log for a copy."""
 
-    request: FigureRequest
+    request: EmbedRequest
 
     def run(self, emit: Emit) -> Answer:
         options = parse_options(self.request.options)
-        row, entries = figure_log(options, self.request.moves)
+        row, entries = embed_log(options, self.request.moves)
         with blaming_lines(entries) as numbered:
             ending = _replay(row, numbered, emit, work_max=WORK_MAX)
         is_built_in = row.scenario == options.scenario and not entries
@@ -177,8 +177,8 @@ def _replay(
     row: RoomRow, entries: Iterable[Entry], emit: Emit, seq: int | None = None, work_max: int | None = None
 ) -> Answer:
     run = Run(row)
-    for changes, twin in replay.run_of(row, entries, seq, run=run, work_max=work_max):
-        emit({"changes": changes, "twin": twin})
+    for changes, comparison in replay.run_of(row, entries, seq, run=run, work_max=work_max):
+        emit({"changes": changes, "comparison": comparison})
     return {
         "digest": run.digest(),
         "at_us": run.now_us,

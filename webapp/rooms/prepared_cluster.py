@@ -97,7 +97,7 @@ def describe(cluster: PreparedCluster, action: Read | Write | None) -> ClusterDe
         raise Refused("bad_log", "packed", line=run.seq + 2, reason=reason)
     if (command := log.action or action) is not None:
         try:
-            run.ready(NOBODY, command)
+            run.prepare(NOBODY, command)
         except Refused as refused:
             raise Refused(refused.code, "action", **refused.facts) from None
     nodes, clients = names_in(run, NodeState), names_in(run, ClientState)

@@ -20,7 +20,7 @@ Name: TypeAlias = Annotated[str, Meta(min_length=1, max_length=40, pattern=r"\S"
 class Open(SocketRequest, frozen=True):
     """Event `open`: create a room and join it. Without a `seed`, the server picks a random one.
 
-    The scenario `bakery` is the cluster on the home page. It always has the same seed.
+    The scenario `home` is the cluster on the home page. It always has the same seed.
     """
 
     scenario: Annotated[str, Meta(max_length=64)] = "five-masters"

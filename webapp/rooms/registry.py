@@ -21,10 +21,10 @@ from engine.units import Us
 from webapp.rooms.commands import Compare, Pause, RoomCommand
 from webapp.rooms.frames import Accepted, Digest, Frame, Joined
 from webapp.rooms.replay import never_yield, replay
-from webapp.rooms.room import CHANGES_PER_TICK, Payer, Room, Shares
-from webapp.rooms.run import Run, beside
+from webapp.rooms.room import CHANGES_PER_TICK, Quotas, Room, Tenant
+from webapp.rooms.run import Run, comparison_for
 from webapp.rooms.scenarios import RoomStart
-from webapp.rooms.snapshots import CODE_HASH, KEY_OF_PROCESS, LastSnapshot, is_due, restored, snapshot
+from webapp.rooms.snapshots import CODE_HASH, PROCESS_KEY, LastSnapshot, is_due, restored, snapshot
 from webapp.store.log_store import Entry, LogStore, RoomRow, SeqTaken, StoreFailed
 
 
@@ -67,13 +67,13 @@ class Rooms:
         clock: Callable[[], float],
         yield_control: Callable[[], None] = never_yield,
         yield_now: Callable[[], None] = never_yield,
-        snapshot_key: bytes = KEY_OF_PROCESS,
+        snapshot_key: bytes = PROCESS_KEY,
     ) -> None:
         self.store = store
         self.yield_control = yield_control
         self.lock = threading.RLock()
         self.on_lost: Callable[[list[str]], None] = lambda _room_ids: None
-        self.shares = Shares()
+        self.quotas = Quotas()
         self.snapshot_key = snapshot_key
         self.clock = clock
         self.yield_now = yield_now
@@ -81,7 +81,7 @@ class Rooms:
         self._rooms: dict[str, Room] = {}
         # A lock for each room that is being loaded, as long as someone needs it.
         self._loading: WeakValueDictionary[str, threading.Lock] = WeakValueDictionary()
-        self._marked: dict[str, int] = {}
+        self._saved_us: dict[str, int] = {}
 
     # Create rooms
 
@@ -101,7 +101,7 @@ class Rooms:
         """Create a room that begins in the middle of a scenario, and return its ID. Raises Refused."""
         row, entries = start.log()
         row = msgspec.structs.replace(row, id=new_id(class_id or near), class_id=class_id)
-        with self.shares.turn():
+        with self.quotas.turn():
             run = replay(row, entries, yield_control=self.yield_control)
         self.create(row, entries, run)
         return row.id
@@ -116,12 +116,12 @@ class Rooms:
             state: A snapshot of the run.
         """
         with self.lock:
-            payer = self.shares.payer(row)
+            tenant = self.quotas.tenant(row)
             if row.parent is not None and len(self.store.branch_tree(row.tree_id)) >= BRANCHES_MAX:
                 raise Refused("too_many_branches", max=BRANCHES_MAX)
             self.store.create(row, entries, claim=run is not None)
             if run is not None:
-                room = self._rooms[row.id] = Room(row, run, self.store, self.clock(), payer)
+                room = self._rooms[row.id] = Room(row, run, self.store, self.clock(), tenant)
                 if state is not None:
                     room.store_snapshot(state)
 
@@ -162,13 +162,13 @@ class Rooms:
             with self.lock:
                 owner = self.store.owner_of(room_id)
             if owner not in (None, self.store.owner):
-                with self.shares.turn():
-                    return self._replica(room_id, self.shares.payer(row)).keyframe()
+                with self.quotas.turn():
+                    return self._replayed(room_id, self.quotas.tenant(row)).keyframe()
         with self._locked(room_id) as room:
             self.publish_changes(room)
             return room.keyframe()
 
-    def look_at(self, room_id: str) -> Run:
+    def current_run(self, room_id: str) -> Run:
         """Return the current run of a room. Read it before you yield to other tasks. Raises Refused."""
         with self._locked(room_id) as room:
             return room.run
@@ -198,22 +198,22 @@ class Rooms:
         """
         with self._loading.setdefault(room_id, threading.Lock()):
             if room_id not in self._rooms:
-                room = self._take(room_id)
+                room = self._claim(room_id)
                 with self.lock:
                     self._rooms.setdefault(room_id, room)
 
-    def _take(self, room_id: str) -> Room:
+    def _claim(self, room_id: str) -> Room:
         """Take ownership of a room, and only then read its log. A recording has no owner."""
         row = self.row(room_id)
-        payer = self.shares.payer(row)
+        tenant = self.quotas.tenant(row)
         # A page gives up before a very long log has loaded, and tries again. So that must not stop the replay.
-        with self.shares.turn(can_stop=False):
+        with self.quotas.turn(can_stop=False):
             with self.lock:
                 if not row.is_recording and not self.store.claim(room_id):
                     raise Refused("unknown_room", "room")
-            return self._replica(room_id, payer)
+            return self._replayed(room_id, tenant)
 
-    def _replica(self, room_id: str, payer: Payer) -> Room:
+    def _replayed(self, room_id: str, tenant: Tenant) -> Room:
         """Replay the log of a room. If the replay stops early, the room is paused there, and its log stays as it is."""
         with self.lock:
             row, entries = self.log(room_id)
@@ -223,7 +223,7 @@ class Rooms:
         run = replay(row, entries[begun.seq :] if begun else entries, yield_control=self.yield_control, run=begun)
         if run.stopped:
             run.pace = run.pace.after(Pause())
-        room = Room(row, run, self.store, self.clock(), payer)
+        room = Room(row, run, self.store, self.clock(), tenant)
         room.last_snapshot, room.is_read_only = last_snapshot, run.stopped is not None
         return room
 
@@ -236,7 +236,7 @@ class Rooms:
             outdated = self._rooms.get(room_id)
             if outdated is None or not outdated.is_outdated:
                 return
-            room = self._take(room_id)
+            room = self._claim(room_id)
             with self.lock:
                 if self._rooms.get(room_id) is outdated:
                     room.viewers, room.idle_since_s = outdated.viewers, outdated.idle_since_s
@@ -290,7 +290,7 @@ class Rooms:
             for room_id in room_ids:
                 if room := self._rooms.pop(room_id, None):
                     room.is_outdated = True
-                self._marked.pop(room_id, None)
+                self._saved_us.pop(room_id, None)
 
     def close(self) -> None:
         """Save all clocks, release all rooms, and close the store. Don't use the rooms after that."""
@@ -304,13 +304,13 @@ class Rooms:
         for room in self._rooms.values():
             room.sync_clock(self.clock())
         clocks = {
-            room_id: room.now_us for room_id, room in self._rooms.items() if self._marked.get(room_id) != room.now_us
+            room_id: room.now_us for room_id, room in self._rooms.items() if self._saved_us.get(room_id) != room.now_us
         }
         # It's a cache: the next save is enough, or a replay from the last command.
         with suppress(StoreFailed):
             if clocks:
                 self.store.mark_clocks(clocks)
-                self._marked.update(clocks)
+                self._saved_us.update(clocks)
 
     def unload(self, room_ids: list[str]) -> None:
         """Remove rooms from memory, and let other processes take them. Needs the lock."""
@@ -341,7 +341,7 @@ class Rooms:
             raise Refused("is_recording", "room")
         with self._locked(room_id) as room:
             # In this order, because ``enter`` refuses people who have left, and they must not count as viewers.
-            joined = self.present(room_id, enter)
+            joined = self.resync(room_id, enter)
             room.join(self.clock())
             return joined
 
@@ -350,7 +350,7 @@ class Rooms:
             if room := self._loaded(room_id):
                 room.leave(self.clock())
 
-    def present(self, room_id: str, enter: Callable[[Frame], None]) -> Joined:
+    def resync(self, room_id: str, enter: Callable[[Frame], None]) -> Joined:
         """Send another keyframe to a viewer who missed a frame. Raises Refused."""
         with self._locked(room_id) as room:
             self.publish_changes(room)
@@ -367,14 +367,14 @@ class Rooms:
 
     def submit(self, room_id: str, actor: str, command: RoomCommand) -> Accepted:
         """Run a command in a room. Raises Refused."""
-        run = twin = None
+        run = comparison = None
         if isinstance(command, Compare):
             # Create the comparison cluster while the room and all others continue.
-            run = self.look_at(room_id)
-            with self.shares.turn():
-                twin = beside(run, command, self.yield_control)
+            run = self.current_run(room_id)
+            with self.quotas.turn():
+                comparison = comparison_for(run, command, self.yield_control)
         with self._locked(room_id) as room:
-            self.shares.check(room.payer)
+            self.quotas.check(room.tenant)
             if not room.is_outdated:
                 room.advance(room.due_us(self.clock()))
         try:
@@ -384,7 +384,7 @@ class Rooms:
                 if run not in (None, room.run):
                     raise Refused("moved")
                 try:
-                    return room.submit(actor, command, self.clock(), twin)
+                    return room.submit(actor, command, self.clock(), comparison)
                 except SeqTaken:
                     room.is_outdated = True
                     raise
@@ -403,7 +403,7 @@ UNLOAD_AFTER_S = 60.0
 
 # How often to save the clocks of running rooms, and to look for rooms that another process has taken. So a crash can
 # turn a clock back by this much, but it loses no commands, because they are in the log.
-MARK_EVERY_S = 1.0
+SAVE_EVERY_S = 1.0
 
 # If a moment has more changes than this, show it in parts.
 MOMENT_MAX = 4 * CHANGES_PER_TICK
@@ -411,11 +411,11 @@ MOMENT_MAX = 4 * CHANGES_PER_TICK
 # During a tick, publish a frame after this many changes.
 CHANGES_PER_FRAME = 300
 
-# Limit for the changes per tick in all rooms of one payer. The rest of its rooms come first in the next tick.
-CHANGES_OF_PAYER = 2 * CHANGES_PER_TICK
+# Limit for the changes per tick in all rooms of one tenant. The rest of its rooms come first in the next tick.
+CHANGES_PER_TENANT = 2 * CHANGES_PER_TICK
 
-# If the process is short of memory, no payer gets more than this many bytes.
-BYTES_OF_PAYER = 50_000_000
+# If the process is short of memory, no tenant gets more than this many bytes.
+BYTES_PER_TENANT = 50_000_000
 
 # The time from one snapshot to the next, as a multiple of what the first one took.
 SNAPSHOTS_APART = 10
@@ -433,23 +433,23 @@ class RoomTicker:
         self._ticks = 0
         self._rooms = rooms
         self._unload_after_s = unload_after_s
-        self._next_mark_s = 0.0
+        self._next_save_s = 0.0
         self._next_snapshot_s = 0.0
 
     def tick(self) -> None:
         """Advance all watched rooms to the wall-clock time, and unload rooms that no one has watched for a while."""
         rooms = self._rooms
         busy = []
-        spent: Counter[Payer] = Counter()
+        spent: Counter[Tenant] = Counter()
         self._ticks += 1
         for room in sorted(rooms.loaded, key=lambda room: room.last_tick):
             # Read the clock again for each room, so that the last ones aren't behind.
             wall_s = rooms.clock()
-            if room.payer in rooms.shares.over_limit:
+            if room.tenant in rooms.quotas.over_limit:
                 room.slow_down(wall_s)
-            elif room.idle_until_s <= wall_s and spent[room.payer] < CHANGES_OF_PAYER:
+            elif room.idle_until_s <= wall_s and spent[room.tenant] < CHANGES_PER_TENANT:
                 room.last_tick = self._ticks
-                spent[room.payer] += self._advance(room, wall_s)
+                spent[room.tenant] += self._advance(room, wall_s)
                 rooms.yield_now()
                 busy.append(room)
         self._make_snapshot(busy)
@@ -460,31 +460,31 @@ class RoomTicker:
                 for room in rooms.loaded
                 if room.is_unused and wall_s - room.idle_since_s > self._unload_after_s
             ]
-            if unused or wall_s >= self._next_mark_s:
+            if unused or wall_s >= self._next_save_s:
                 rooms.save_clocks()
             if unused:
                 rooms.unload(unused)
-            if wall_s < self._next_mark_s:
+            if wall_s < self._next_save_s:
                 return
-            self._next_mark_s = wall_s + MARK_EVERY_S
+            self._next_save_s = wall_s + SAVE_EVERY_S
             self._limit_memory()
         rooms.unload_lost()
 
     def _limit_memory(self) -> None:
-        """If memory is short, unload the unwatched rooms of large payers, and stop their others. Needs the lock."""
+        """If memory is short, unload the unwatched rooms of large tenants, and stop their others. Needs the lock."""
         rooms = self._rooms
         if not self._is_short_of_memory():
-            rooms.shares.over_limit = set()
+            rooms.quotas.over_limit = set()
             return
-        payers = self._large_payers()
-        rooms.unload([room.row.id for room in rooms.loaded if room.payer in payers and room.is_unused])
-        rooms.shares.over_limit = self._large_payers()
+        tenants = self._large_tenants()
+        rooms.unload([room.row.id for room in rooms.loaded if room.tenant in tenants and room.is_unused])
+        rooms.quotas.over_limit = self._large_tenants()
 
-    def _large_payers(self) -> set[Payer]:
-        sizes: Counter[Payer] = Counter()
+    def _large_tenants(self) -> set[Tenant]:
+        sizes: Counter[Tenant] = Counter()
         for room in self._rooms.loaded:
-            sizes[room.payer] += room.size
-        return {payer for payer, size in sizes.items() if size > BYTES_OF_PAYER}
+            sizes[room.tenant] += room.size
+        return {tenant for tenant, size in sizes.items() if size > BYTES_PER_TENANT}
 
     def _advance(self, room: Room, wall_s: float) -> int:
         """Advance a room in slices, and let other tasks run in between. Return the cost."""

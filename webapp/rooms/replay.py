@@ -79,27 +79,27 @@ def run_of(
     run = run or Run(room)
     compared: Comparison | None = None
     changes: list[Change] = []
-    beside: list[Change] = []
+    others: list[Change] = []
     for _ in _steps(run, room, entries, seq, until_us, present_only=False):
         _bound(run, work_max)
-        if run.twin is not compared:
-            yield from _batches(changes, beside if compared else None)
+        if run.comparison is not compared:
+            yield from _batches(changes, others if compared else None)
             if compared is not None:
                 yield [], None
-            compared, changes, beside = run.twin, [], []
-        news, second = run.drain()
-        changes += news
-        beside += second or []
-        if max(len(changes), len(beside)) >= BATCH:
-            yield from _batches(changes, beside if compared else None)
-            changes, beside = [], []
-    yield from _batches(changes, beside if compared else None)
+            compared, changes, others = run.comparison, [], []
+        more, more_others = run.drain()
+        changes += more
+        others += more_others or []
+        if max(len(changes), len(others)) >= BATCH:
+            yield from _batches(changes, others if compared else None)
+            changes, others = [], []
+    yield from _batches(changes, others if compared else None)
 
 
-def _batches(changes: list[Change], beside: list[Change] | None) -> Iterator[Batch]:
-    for start in range(0, max(len(changes), len(beside or ())), BATCH):
+def _batches(changes: list[Change], others: list[Change] | None) -> Iterator[Batch]:
+    for start in range(0, max(len(changes), len(others or ())), BATCH):
         end = start + BATCH
-        yield changes[start:end], None if beside is None else beside[start:end]
+        yield changes[start:end], None if others is None else others[start:end]
 
 
 class _Typed(Struct):

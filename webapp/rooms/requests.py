@@ -25,8 +25,8 @@ from webapp.rooms.protocol import (
 )
 from webapp.rooms.registry import Rooms
 from webapp.rooms.replay import LINK_MAX
-from webapp.rooms.scenarios import BAKERY, RoomStart
-from webapp.rooms.sharing import BranchTrees, Sharing, Tell
+from webapp.rooms.scenarios import HOME, RoomStart
+from webapp.rooms.sharing import BranchTrees, Notify, Sharing
 
 # Returns the start of a lesson's step, by its slug, step, and whether to run the step's script. Raises Refused.
 LessonOpening: TypeAlias = Callable[[str, str, bool], RoomStart]
@@ -65,7 +65,7 @@ class RoomRequests(Generic[V]):
     Args:
         watch: Moves a viewer to a room. The last argument says whether the room is new.
         subscriber: Returns a function that sends a viewer a keyframe of a room.
-        tell: Sends a branch tree to the viewers of its rooms.
+        notify: Sends a branch tree to the viewers of its rooms.
         link_max: If a packed run has more characters, it is shared as a recording.
     """
 
@@ -75,21 +75,21 @@ class RoomRequests(Generic[V]):
         lesson_opening: LessonOpening,
         watch: Callable[[V, str, bool], Joined],
         subscriber: Callable[[V, str], Callable[[Frame], None]],
-        tell: Tell,
+        notify: Notify,
         link_max: int = LINK_MAX,
     ) -> None:
         self._rooms = rooms
         self._lesson_opening = lesson_opening
         self._watch = watch
         self._subscriber = subscriber
-        self._branch_trees = BranchTrees(rooms, tell)
+        self._branch_trees = BranchTrees(rooms, notify)
         self._sharing = Sharing(rooms, link_max)
 
     def answer(self, viewer: V, request: Struct) -> RoomAnswer:
         """Answer a request that the viewer is allowed to make. Raises Refused."""
         match request:
-            case Open(BAKERY.scenario.name):
-                room = self._rooms.begin(BAKERY, viewer.class_id, viewer.shard)
+            case Open(HOME.scenario.name):
+                room = self._rooms.begin(HOME, viewer.class_id, viewer.shard)
             case Open(scenario, seed):
                 room = self._rooms.open(scenario, seed, viewer.class_id, viewer.shard)
             case Join():
@@ -112,7 +112,7 @@ class RoomRequests(Generic[V]):
             case Do(command):
                 return self._rooms.submit(room, viewer.actor, command)
             case Resync():
-                return titled(self._rooms.present(room, self._subscriber(viewer, room)), viewer.language)
+                return titled(self._rooms.resync(room, self._subscriber(viewer, room)), viewer.language)
             case Fork():
                 branch = self._branch_trees.fork(room, viewer.actor, *structs.astuple(request))
                 joined = self._watch(viewer, branch, True)

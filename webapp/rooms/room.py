@@ -17,33 +17,35 @@ from webapp.store.log_store import LogStore, RoomRow
 
 # The account that a room counts for: the network that has loaded it, and whether it belongs to a class. So sandboxes in
 # a lecture hall can't take anything from its class.
-Payer: TypeAlias = tuple[str, bool]
+Tenant: TypeAlias = tuple[str, bool]
 
 
-class Shares:
-    """The shares of all visitors. By default, there's only one visitor, who never waits.
+class Quotas:
+    """Each network's share of a process's time and memory for rooms.
+
+    By default, there's only one visitor, who never waits.
 
     Attributes:
         turn: Returns the context for a replay. It waits for the visitor's turn, and inside it, ``yield_control`` may
             raise Refused. Don't load a room in there: another request may be loading it, and waiting for this turn.
         address: Returns the network that the current request comes from.
-        over_limit: The payers whose rooms use too much memory. Their rooms wait, and they get no new ones.
+        over_limit: The tenants whose rooms use too much memory. Their rooms wait, and they get no new ones.
     """
 
     def __init__(self) -> None:
         self.turn: Callable[..., AbstractContextManager[None]] = lambda **_options: nullcontext()
         self.address: Callable[[], str] = str
-        self.over_limit: set[Payer] = set()
+        self.over_limit: set[Tenant] = set()
 
-    def payer(self, row: RoomRow) -> Payer:
-        """Return the payer for a room that the current request needs. Raises Refused like ``check``."""
-        payer = self.address(), row.class_id is not None
-        self.check(payer)
-        return payer
+    def tenant(self, row: RoomRow) -> Tenant:
+        """Return the tenant for a room that the current request needs. Raises Refused like ``check``."""
+        tenant = self.address(), row.class_id is not None
+        self.check(tenant)
+        return tenant
 
-    def check(self, payer: Payer) -> None:
-        """Raise Refused("memory_full") if a payer is over the limit."""
-        if payer in self.over_limit:
+    def check(self, tenant: Tenant) -> None:
+        """Raise Refused("memory_full") if a tenant is over the limit."""
+        if tenant in self.over_limit:
             raise Refused("memory_full")
 
 
@@ -80,7 +82,7 @@ class RoomClock:
 CHANGES_PER_TICK = 1_000
 
 # Limit for changes per frame in the history of a comparison cluster.
-TWIN_CHANGES_MAX = 2_000
+COMPARISON_CHANGES_MAX = 2_000
 
 # A rough, high estimate of a room's memory in bytes: at its start, for each unit of work, and for each log entry.
 _BYTES = 200_000
@@ -101,11 +103,11 @@ class Room:
         last_tick: The number of the tick that has last advanced it.
     """
 
-    def __init__(self, row: RoomRow, run: Run, store: LogStore, wall_s: float, payer: Payer) -> None:
+    def __init__(self, row: RoomRow, run: Run, store: LogStore, wall_s: float, tenant: Tenant) -> None:
         """Continue from a replay of the room's log."""
         self.row = row
         self.run = run
-        self.payer = payer
+        self.tenant = tenant
         self.viewers = 0
         self.idle_since_s = wall_s
         self.is_outdated = False
@@ -121,7 +123,7 @@ class Room:
         self._number = 0
         run.drain()
         self._published = self._status()
-        self._published_twin = run.twin
+        self._published_comparison = run.comparison
         self._keyframe: Frame | None = None
 
     @property
@@ -147,23 +149,23 @@ class Room:
         self.viewers -= 1
         self.idle_since_s = wall_s
 
-    def submit(self, actor: str, command: RoomCommand, wall_s: float, twin: Comparison | None = None) -> Accepted:
+    def submit(self, actor: str, command: RoomCommand, wall_s: float, comparison: Comparison | None = None) -> Accepted:
         """Log a command, then run it. This is only allowed between two moments.
 
         If it raises Refused or SeqTaken, nothing has changed.
 
         Args:
-            twin: The comparison cluster that ``beside`` has created for the command.
+            comparison: The comparison cluster that ``comparison_for`` has created for the command.
         """
         if self.is_read_only:
             raise Refused("replay_stopped")
-        ready = self.run.ready(actor, command, twin)
-        self._store.append(self.row.id, ready.entry)
-        self.run.carry_out(ready)
+        prepared = self.run.prepare(actor, command, comparison)
+        self._store.append(self.row.id, prepared.entry)
+        self.run.execute(prepared)
         if isinstance(command, PaceCommand):
             self._clock.pace = self.run.pace
             self._clock.anchor(wall_s, self.now_us)
-        return Accepted(ready.entry.seq, ready.entry.at_us)
+        return Accepted(prepared.entry.seq, prepared.entry.at_us)
 
     # Time
 
@@ -209,16 +211,16 @@ class Room:
 
     def new_frames(self) -> list[Frame]:
         """Return the next frames for viewers, or none if nothing is new."""
-        changes, twin = self.run.drain()
+        changes, comparison = self.run.drain()
         status = self._status()
-        if not changes and not twin and status == self._published:
+        if not changes and not comparison and status == self._published:
             return []
-        before, self._published, self._published_twin = self._published_twin, status, self.run.twin
-        if twin is None:
+        before, self._published, self._published_comparison = self._published_comparison, status, self.run.comparison
+        if comparison is None:
             return [self._next(changes, None)]
-        frames = [self._next([], None)] if before is not None and before is not self.run.twin else []
-        for start in range(0, max(1, len(twin)), TWIN_CHANGES_MAX):
-            frames.append(self._next(changes, twin[start : start + TWIN_CHANGES_MAX]))
+        frames = [self._next([], None)] if before is not None and before is not self.run.comparison else []
+        for start in range(0, max(1, len(comparison)), COMPARISON_CHANGES_MAX):
+            frames.append(self._next(changes, comparison[start : start + COMPARISON_CHANGES_MAX]))
             changes = []
         return frames
 
@@ -235,12 +237,12 @@ class Room:
         """Return the parts of a frame that aren't changes."""
         return self.run.next_event_us, self.run.seq, self.run.pace
 
-    def _next(self, changes: list[Change], twin: list[Change] | None) -> Frame:
+    def _next(self, changes: list[Change], comparison: list[Change] | None) -> Frame:
         self._number += 1
         self._keyframe = None
-        return self._frame(changes, twin, is_keyframe=False)
+        return self._frame(changes, comparison, is_keyframe=False)
 
-    def _frame(self, changes: list[Change], twin: list[Change] | None, *, is_keyframe: bool) -> Frame:
+    def _frame(self, changes: list[Change], comparison: list[Change] | None, *, is_keyframe: bool) -> Frame:
         return Frame(
             self.row.id,
             self._epoch,
@@ -249,5 +251,5 @@ class Room:
             self.now_us,
             *self._status(),
             changes=changes,
-            twin=twin,
+            comparison=comparison,
         )

@@ -25,7 +25,7 @@ SLICE = 80
 PATTERNS_PER_SLICE = 10
 
 # This many pattern matches cost as much as one change.
-LOOKS_PER_CHANGE = 4
+MATCHES_PER_CHANGE = 4
 
 
 Route = tuple[str, str, str, str | None]
@@ -39,7 +39,7 @@ def route(simulation: Simulation, command: object) -> Route | None:
     return message.type, message.source, message.target, message.operation
 
 
-class Watched:
+class MonitoredCluster:
     """A cluster whose changes include the verdict on its history, its stale reads, its goals, and its measures.
 
     ``work`` is the cost so far: the number of changes, or of events without any. ``changes`` is the number of changes.
@@ -52,13 +52,13 @@ class Watched:
         self._verdict = LiveVerdict()
         self._stale_reads = LiveStaleReads()
         self._goals = LiveGoals(simulation.scenario)
-        self._looked = 0
-        self._news: list[Change] = []
+        self._match_cost = 0
+        self._undrained: list[Change] = []
 
     def __getstate__(self) -> dict[str, object]:
         """Evaluate the changes that weren't taken yet, and leave them out. They stay with the original."""
         self._gather()
-        return vars(self) | {"_news": []}
+        return vars(self) | {"_undrained": []}
 
     def advance(self, until_us: Us) -> Iterator[int]:
         """Advance to a time, in slices, so that other tasks can run. Yield the cost of each.
@@ -68,10 +68,10 @@ class Watched:
         scenario = self.simulation.scenario
         patterns = len(scenario.goals) + len(scenario.measures)
         slice_max = SLICE * PATTERNS_PER_SLICE // max(PATTERNS_PER_SLICE, patterns)
-        there = False
-        while not there:
-            there = self.simulation.go_on(until_us, slice_max)
-            cost = max(1 if there else slice_max, self._gather())
+        is_done = False
+        while not is_done:
+            is_done = self.simulation.go_on(until_us, slice_max)
+            cost = max(1 if is_done else slice_max, self._gather())
             self.work += cost
             yield cost
 
@@ -81,16 +81,16 @@ class Watched:
         if not changes:
             return 0
         changes = self._goals.watch(self._verdict.watch(self._stale_reads.watch(changes)))
-        self._news += changes
+        self._undrained += changes
         self.changes += len(changes)
-        looked, self._looked = self._looked, self._goals.comparisons // LOOKS_PER_CHANGE
-        return len(changes) + self._looked - looked
+        before, self._match_cost = self._match_cost, self._goals.comparisons // MATCHES_PER_CHANGE
+        return len(changes) + self._match_cost - before
 
     def drain(self) -> list[Change]:
         """Return the changes since the last call, in order."""
         self._gather()
-        news, self._news = self._news, []
-        return news
+        changes, self._undrained = self._undrained, []
+        return changes
 
     def present(self) -> list[Change]:
         """Return the latest version of every existing entity."""
@@ -100,7 +100,7 @@ class Watched:
         return [*self.simulation.snapshot(), *stale_reads, *([verdict] if verdict else []), *self._goals.present()]
 
 
-class Comparison(Watched):
+class Comparison(MonitoredCluster):
     """A comparison cluster. While it catches up, ``seq`` is the number of log entries that it has played."""
 
     def __init__(self, scenario: Scenario, seed: int, settings: Configure) -> None:
@@ -124,13 +124,13 @@ class Comparison(Watched):
     def _without_fixed(self, command: Command) -> Command:
         return structs.replace(command, **self._fixed) if isinstance(command, Configure) else command
 
-    def do(self, command: Command, about: Route | None) -> None:
+    def follow(self, command: Command, message_route: Route | None) -> None:
         """Run a command of the first cluster. Skip it if this cluster refuses it.
 
-        ``about`` is the route of the message that the command names. If that message has another route here, it's a
-        different one, so skip the command, too.
+        ``message_route`` is the route of the message that the command names. If that message has another route
+        here, it's a different one, so skip the command, too.
         """
-        if about != route(self.simulation, command):
+        if message_route != route(self.simulation, command):
             return
         with suppress(Refused):
             self.simulation.apply(self._without_fixed(command))
@@ -159,18 +159,18 @@ class Stopped(Struct, frozen=True):
     facts: dict[str, str | int]
 
 
-class Ready(Struct, frozen=True):
+class PreparedCommand(Struct, frozen=True):
     """A command that can run now, with its log entry and the comparison cluster that it adds, if any."""
 
     entry: Entry
     command: RoomCommand
-    twin: Comparison | None
+    comparison: Comparison | None
 
 
 class Run:
     """The clusters and the pace of a room.
 
-    ``twin`` is the comparison cluster. ``work`` is the cost of all clusters so far (see Watched).
+    ``comparison`` is the comparison cluster. ``work`` is the cost of all clusters so far (see MonitoredCluster).
     """
 
     # Set if an older version's log couldn't be replayed to its end. Copies and snapshots don't include it.
@@ -183,12 +183,14 @@ class Run:
             Refused: other_engine, unknown_scenario, or a problem with the scenario or the settings.
         """
         scenario = scenario_of(room.scenario, room.engine_version)
-        self.first = Watched(Simulation(with_settings(scenario, settings) if settings else scenario, room.seed))
-        self.twin: Comparison | None = None
+        self.first = MonitoredCluster(
+            Simulation(with_settings(scenario, settings) if settings else scenario, room.seed)
+        )
+        self.comparison: Comparison | None = None
         self.pace = Pace()
         self.work = 0
         self._past: list[tuple[Us, RoomCommand, Route | None]] = []
-        self._late: Comparison | None = None
+        self._postponed: Comparison | None = None
 
     def __getstate__(self) -> dict[str, object]:
         return without(self, "stopped")
@@ -202,8 +204,8 @@ class Run:
         return self.first.simulation.scenario
 
     @property
-    def clusters(self) -> tuple[Watched, ...]:
-        return (self.first, self.twin) if self.twin else (self.first,)
+    def clusters(self) -> tuple[MonitoredCluster, ...]:
+        return (self.first, self.comparison) if self.comparison else (self.first,)
 
     @property
     def seq(self) -> int:
@@ -231,18 +233,18 @@ class Run:
 
     def drain(self) -> tuple[list[Change], list[Change] | None]:
         """Return the changes of each cluster since the last call. For a new comparison cluster, that's its history."""
-        return self.first.drain(), self.twin.drain() if self.twin else None
+        return self.first.drain(), self.comparison.drain() if self.comparison else None
 
     def present(self) -> tuple[list[Change], list[Change] | None]:
         """Return the latest version of every existing entity in each cluster."""
-        return self.first.present(), self.twin.present() if self.twin else None
+        return self.first.present(), self.comparison.present() if self.comparison else None
 
     # Live commands
 
-    def ready(self, actor: str, command: RoomCommand, twin: Comparison | None = None) -> Ready:
+    def prepare(self, actor: str, command: RoomCommand, comparison: Comparison | None = None) -> PreparedCommand:
         """Check that a command can run next. Raises Refused.
 
-        ``twin`` is the comparison cluster that ``beside`` has already created for it.
+        ``comparison`` is the comparison cluster that ``comparison_for`` has already created for it.
         """
         at_us = self.now_us
         if isinstance(command, Step):
@@ -256,27 +258,29 @@ class Run:
             self.first.simulation.check(command)
         if self.seq >= LOG_MAX:
             raise Refused("log_full", max=LOG_MAX)
-        twin = twin or beside(self, command, lambda: None)
-        if twin is not None:
+        comparison = comparison or comparison_for(self, command, lambda: None)
+        if comparison is not None:
             # The room may have advanced a little since this cluster was created.
-            for _ in self.catch_up(twin):
+            for _ in self.catch_up(comparison):
                 pass
-        return Ready(Entry(self.seq + 1, at_us, actor, msgspec.json.encode(command).decode()), command, twin)
+        return PreparedCommand(
+            Entry(self.seq + 1, at_us, actor, msgspec.json.encode(command).decode()), command, comparison
+        )
 
-    def carry_out(self, ready: Ready) -> None:
+    def execute(self, prepared: PreparedCommand) -> None:
         """Run a command. A step may stop in the middle of its moment. To complete it, call ``advance``."""
         spent = 0
-        for cost in self.advance(ready.entry.at_us):
+        for cost in self.advance(prepared.entry.at_us):
             spent += cost
-            if spent >= SLICE and isinstance(ready.command, Step) and self.now_us == ready.entry.at_us:
+            if spent >= SLICE and isinstance(prepared.command, Step) and self.now_us == prepared.entry.at_us:
                 break
-        self._do(ready.entry.at_us, ready.command, ready.twin)
+        self._apply(prepared.entry.at_us, prepared.command, prepared.comparison)
 
-    def apply(self, actor: str, command: RoomCommand, twin: Comparison | None = None) -> Entry:
+    def apply(self, actor: str, command: RoomCommand, comparison: Comparison | None = None) -> Entry:
         """Check and run a command that needn't be stored first, and return its log entry. Raises Refused."""
-        ready = self.ready(actor, command, twin)
-        self.carry_out(ready)
-        return ready.entry
+        prepared = self.prepare(actor, command, comparison)
+        self.execute(prepared)
+        return prepared.entry
 
     def pause(self, actor: str) -> list[Entry]:
         """Pause the clock if it's running, and return the new log entries."""
@@ -294,7 +298,7 @@ class Run:
             in_step: Never let one cluster get more than a moment ahead of the other. That's slower.
         """
         clusters = self.clusters
-        if in_step and self.twin is not None:
+        if in_step and self.comparison is not None:
             until_us = max(until_us, *(cluster.simulation.now_us for cluster in clusters))
             while (next_us := self.next_event_us) is not None and next_us <= until_us:
                 # One of them may have stopped in the middle of a moment.
@@ -304,7 +308,7 @@ class Run:
         for cluster in clusters:
             yield from self._advance(cluster, until_us)
 
-    def _advance(self, cluster: Watched, until_us: Us) -> Iterator[int]:
+    def _advance(self, cluster: MonitoredCluster, until_us: Us) -> Iterator[int]:
         for cost in cluster.advance(until_us):
             self.work += cost
             yield cost
@@ -322,40 +326,40 @@ class Run:
         """
         command = _decoder.decode(entry.command)
         yield from self.advance(entry.at_us, in_step=False)
-        twin = None
+        comparison = None
         if isinstance(command, PaceCommand | Compare):
             self._check(command)
         if isinstance(command, Compare):
             # This may raise an error, so do it before anything changes.
-            twin = self.new_twin(command.settings) if command.settings is not None else None
-            self._late = None
-            if twin is not None and present_only:
-                twin, self._late = None, twin
-            elif twin is not None:
-                yield from self.catch_up(twin)
-        self._do(entry.at_us, command, twin)
+            comparison = self.new_comparison(command.settings) if command.settings is not None else None
+            self._postponed = None
+            if comparison is not None and present_only:
+                comparison, self._postponed = None, comparison
+            elif comparison is not None:
+                yield from self.catch_up(comparison)
+        self._apply(entry.at_us, command, comparison)
 
     def settle(self) -> Iterator[int]:
         """Add the comparison cluster that ``play`` has postponed."""
-        if self._late is not None:
-            yield from self.catch_up(self._late)
-            self.twin, self._late = self._late, None
+        if self._postponed is not None:
+            yield from self.catch_up(self._postponed)
+            self.comparison, self._postponed = self._postponed, None
 
-    def new_twin(self, settings: Configure) -> Comparison:
+    def new_comparison(self, settings: Configure) -> Comparison:
         """Create a comparison cluster before its first command. Raises Refused."""
         first = self.first.simulation
         return Comparison(first.scenario, first.seed, settings)
 
-    def catch_up(self, twin: Comparison) -> Iterator[int]:
+    def catch_up(self, comparison: Comparison) -> Iterator[int]:
         """Advance a comparison cluster to the time of the first one. If that has moved on since, call this again."""
-        while twin.seq < self.seq:
-            at_us, command, about = self._past[twin.seq]
-            yield from self._advance(twin, at_us)
+        while comparison.seq < self.seq:
+            at_us, command, message_route = self._past[comparison.seq]
+            yield from self._advance(comparison, at_us)
             if not isinstance(command, PaceCommand | Compare):
-                twin.do(command, about)
-            twin.seq += 1
+                comparison.follow(command, message_route)
+            comparison.seq += 1
             yield 0
-        yield from self._advance(twin, self.now_us)
+        yield from self._advance(comparison, self.now_us)
 
     def _check(self, command: PaceCommand | Compare) -> None:
         match command:
@@ -363,23 +367,23 @@ class Run:
                 raise Refused("already_running")
             case Pause() if not self.pace.running:
                 raise Refused("already_paused")
-            case Compare(None) if self.twin is None and self._late is None:
+            case Compare(None) if self.comparison is None and self._postponed is None:
                 raise Refused("nothing_compared")
 
-    def _do(self, at_us: Us, command: RoomCommand, twin: Comparison | None) -> None:
-        about = route(self.first.simulation, command)
+    def _apply(self, at_us: Us, command: RoomCommand, comparison: Comparison | None) -> None:
+        message_route = route(self.first.simulation, command)
         if isinstance(command, PaceCommand):
             self.pace = self.pace.after(command)
         elif isinstance(command, Compare):
-            self.twin = twin
+            self.comparison = comparison
         else:
             self.first.simulation.apply(command)
-            if self.twin is not None:
-                self.twin.do(command, about)
-        self._past.append((at_us, command, about))
+            if self.comparison is not None:
+                self.comparison.follow(command, message_route)
+        self._past.append((at_us, command, message_route))
 
 
-def beside(run: Run, command: RoomCommand | None, yield_control: Callable[[], None]) -> Comparison | None:
+def comparison_for(run: Run, command: RoomCommand | None, yield_control: Callable[[], None]) -> Comparison | None:
     """Create the comparison cluster that a command asks for, and advance it to the run's current time.
 
     Args:
@@ -390,17 +394,17 @@ def beside(run: Run, command: RoomCommand | None, yield_control: Callable[[], No
     """
     if not isinstance(command, Compare) or command.settings is None:
         return None
-    twin = run.new_twin(command.settings)
+    comparison = run.new_comparison(command.settings)
     # The room continues in the meantime, but each time there's less left to do.
     for _ in range(CATCH_UPS):
-        for _ in run.catch_up(twin):
-            if twin.work > WORK_MAX:
+        for _ in run.catch_up(comparison):
+            if comparison.work > WORK_MAX:
                 raise Refused("too_long", max=WORK_MAX)
             yield_control()
-    return twin
+    return comparison
 
 
-def comparison(entries: Sequence[Entry]) -> Compare | None:
+def last_comparison(entries: Sequence[Entry]) -> Compare | None:
     """Return the comparison at the end of a log, or None."""
     for entry in reversed(entries):
         command = _decoder.decode(entry.command)

@@ -119,32 +119,32 @@ def _wrong(reason: str, field: str | None = None) -> Refused:
 class RoomStart(Struct, frozen=True, kw_only=True):
     """How a room starts.
 
-    Everything that the scenario's script does up to ``clock_us`` has already happened. ``beside`` has the settings of a
-    comparison cluster. If the room ``is_paused``, its clock waits.
+    Everything that the scenario's script does up to ``clock_us`` has already happened. ``comparison`` has the
+    settings of a comparison cluster. If the room ``is_paused``, its clock waits.
     """
 
     scenario: Scenario
     seed: int
     clock_us: Us = 0
     speed: Speed = SPEED_DEFAULT
-    beside: Configure | None = None
+    comparison: Configure | None = None
     is_paused: bool = False
 
     def log(self) -> tuple[RoomRow, list[Entry]]:
         """Return the beginning of the room's log. The row's ID means nothing. Raises Refused like ``text_of``."""
         commands: list[RoomCommand] = [SetSpeed(self.speed)] if self.speed != SPEED_DEFAULT else []
-        if self.beside is not None:
-            commands.append(Compare(self.beside))
+        if self.comparison is not None:
+            commands.append(Compare(self.comparison))
         if self.is_paused:
             commands.append(Pause())
         entries = [Entry(seq, 0, "lesson", msgspec.json.encode(one).decode()) for seq, one in enumerate(commands, 1)]
         return RoomRow(self.scenario.name, ENGINE_VERSION, text_of(self.scenario), self.seed, self.clock_us), entries
 
 
-# The cluster on the home page. static/js/rooms/bakery.js tells its story.
-BAKERY = RoomStart(
+# The cluster on the home page. static/js/rooms/home_story.js tells its story.
+HOME = RoomStart(
     scenario=Scenario(
-        name="bakery",
+        name="home",
         title="The bakery",
         claim="A read from one node can miss a write that was OK.",
         nodes=3,

@@ -10,19 +10,19 @@ from webapp.rooms.commands import Pause, RoomCommand, RunClock
 from webapp.rooms.frames import Branch, Branches, Shared
 from webapp.rooms.registry import Rooms, new_id
 from webapp.rooms.replay import LINK_MAX, pack, replay, replay_strictly, unpack
-from webapp.rooms.run import WORK_MAX, Run, beside, comparison
+from webapp.rooms.run import WORK_MAX, Run, comparison_for, last_comparison
 from webapp.rooms.snapshots import LastSnapshot, is_due, snapshot
 from webapp.store.log_store import NOBODY, Entry, RoomRow
 
-Tell = Callable[[list[str], Branches], None]
+Notify = Callable[[list[str], Branches], None]
 
 
 class BranchTrees:
-    """The branch trees of all rooms. ``tell`` gets the rooms and branches of a tree whenever they change."""
+    """The branch trees of all rooms. ``notify`` gets the rooms and branches of a tree whenever they change."""
 
-    def __init__(self, rooms: Rooms, tell: Tell) -> None:
+    def __init__(self, rooms: Rooms, notify: Notify) -> None:
         self._rooms = rooms
-        self._tell = tell
+        self._notify = notify
 
     def fork(
         self,
@@ -40,7 +40,7 @@ class BranchTrees:
             command: The first command in the branch.
             running: Whether the branch's clock runs. By default, it's the same as in the room at that time.
         """
-        with self._rooms.shares.turn():
+        with self._rooms.quotas.turn():
             row, entries = self._rooms.log(room_id)
             at_us = min(at_us, row.clock_us)
             past = [entry for entry in entries if entry.at_us <= at_us]
@@ -48,7 +48,7 @@ class BranchTrees:
             if run.stopped:
                 at_us, past = run.now_us, past[: run.seq]
             # If the room has a comparison, the branch keeps it, even if it began after the time of the branch.
-            if (compared := comparison(entries)) is not None and comparison(past) != compared:
+            if (compared := last_comparison(entries)) is not None and last_comparison(past) != compared:
                 past.append(self._log(run, actor, compared))
             if command is not None:
                 past.append(self._log(run, actor, command))
@@ -64,7 +64,7 @@ class BranchTrees:
         """Run another command, and return its log entry."""
         for _ in run.advance(run.now_us):
             self._rooms.yield_control()
-        return run.apply(actor, command, beside(run, command, self._rooms.yield_control))
+        return run.apply(actor, command, comparison_for(run, command, self._rooms.yield_control))
 
     def branches(self, room_id: str) -> Branches:
         return Branches(
@@ -77,7 +77,7 @@ class BranchTrees:
     def rename(self, room_id: str, renamed: str, name: str) -> Branches:
         """Rename a room in the branch tree of ``room_id``. Raises Refused."""
         if self._rooms.row(renamed).tree_id != self._rooms.row(room_id).tree_id:
-            raise Refused("other_family", "room")
+            raise Refused("other_branch_tree", "room")
         with self._rooms.lock:
             self._rooms.store.rename(renamed, name)
         return self.announce(room_id)
@@ -85,7 +85,7 @@ class BranchTrees:
     def announce(self, room_id: str) -> Branches:
         """Send the branch tree to everyone who is in one of its rooms."""
         branches = self.branches(room_id)
-        self._tell([branch.room for branch in branches.branches], branches)
+        self._notify([branch.room for branch in branches.branches], branches)
         return branches
 
 
@@ -98,7 +98,7 @@ def detached(row: RoomRow) -> RoomRow:
 PACKED_WORK_MAX = WORK_MAX * 9 // 10
 
 
-class Original(Struct, frozen=True):
+class Checkpoint(Struct, frozen=True):
     """A moment of a room that many rooms start from. ``state`` is a snapshot of it, if that's worth the effort."""
 
     row: RoomRow
@@ -119,12 +119,12 @@ class Sharing:
         stored = None
         if packed is None or len(packed) > self._link_max:
             packed, stored = None, new_id(room_id)
-            self.seal(stored, row, entries)
+            self.store_recording(stored, row, entries)
         return Shared(packed, stored, run.digest(), row.clock_us, len(entries))
 
-    def seal(self, run_id: str, row: RoomRow, entries: list[Entry]) -> None:
+    def store_recording(self, recording_id: str, row: RoomRow, entries: list[Entry]) -> None:
         """Store a recording that everyone can copy and no one can change. Raises Refused."""
-        self._rooms.create(structs.replace(row, id=run_id, is_recording=True), entries)
+        self._rooms.create(structs.replace(row, id=recording_id, is_recording=True), entries)
 
     def copy(self, room_id: str, at_us: Us | None, actor: str, class_id: str | None = None, *, near: str = "") -> str:
         """Create a paused room from the log of a room or recording, up to a time. Return its ID. Raises Refused.
@@ -137,42 +137,44 @@ class Sharing:
             entries = [structs.replace(entry, actor=NOBODY) for entry in entries]
         return self._create_paused(structs.replace(row, class_id=class_id), entries, run, actor, near)
 
-    def original(self, room_id: str, at_us: Us, seq: int | None, class_id: str) -> Original:
+    def checkpoint(self, room_id: str, at_us: Us, seq: int | None, class_id: str) -> Checkpoint:
         """Return the state of a room at a time and log entry, as a start for a class's rooms. Raises Refused."""
         row, entries, run = self._replay(room_id, at_us, seq)
         row = structs.replace(row, class_id=class_id)
         state = snapshot(run, self._rooms.snapshot_key) if is_due(run, LastSnapshot()) else None
-        return Original(row, entries[: run.seq], run, state)
+        return Checkpoint(row, entries[: run.seq], run, state)
 
-    def begin_with(self, original: Original) -> str:
+    def open_checkpoint(self, checkpoint: Checkpoint) -> str:
         """Create a room that continues from there, with the same pace, and return its ID. Raises Refused."""
-        run = original.run.fork()
-        row = _new_row(original.row, run)
-        self._rooms.create(row, original.entries, run, original.state)
+        run = checkpoint.run.fork()
+        row = _new_row(checkpoint.row, run)
+        self._rooms.create(row, checkpoint.entries, run, checkpoint.state)
         return row.id
 
-    def bring(self, room_id: str, class_id: str) -> str:
+    def copy_into_class(self, room_id: str, class_id: str) -> str:
         """Copy a sandbox into a class, with the same pace, and return the copy's ID. Raises Refused."""
         row = self._rooms.row(room_id)
         if row.class_id is not None:
             raise Refused("not_in_class", "room")
-        return self.begin_with(self.original(room_id, row.clock_us, None, class_id))
+        return self.open_checkpoint(self.checkpoint(room_id, row.clock_us, None, class_id))
 
     def unpack(self, packed: str, actor: str, class_id: str | None = None, *, near: str = "") -> str:
         """Create a paused room from the log in a link, and return its ID. Raises Refused."""
-        with self._rooms.shares.turn():
-            return self.restore(*unpack(packed, self._rooms.yield_control), actor, class_id, near=near)
+        with self._rooms.quotas.turn():
+            return self.import_log(*unpack(packed, self._rooms.yield_control), actor, class_id, near=near)
 
-    def restore(self, row: RoomRow, entries: list[Entry], actor: str, class_id: str | None, *, near: str = "") -> str:
+    def import_log(
+        self, row: RoomRow, entries: list[Entry], actor: str, class_id: str | None, *, near: str = ""
+    ) -> str:
         """Create a paused room from a log of unknown origin, and return its ID. Raises Refused."""
         row = structs.replace(row, class_id=class_id)
-        with self._rooms.shares.turn():
+        with self._rooms.quotas.turn():
             run = replay_strictly(row, entries, self._rooms.yield_control)
         return self._create_paused(row, entries, run, actor, near)
 
     def _replay(self, room_id: str, at_us: Us | None, seq: int | None = None) -> tuple[RoomRow, list[Entry], Run]:
         """Replay a room's log up to a time and a log entry."""
-        with self._rooms.shares.turn():
+        with self._rooms.quotas.turn():
             row, entries = self._rooms.log(room_id, at_us)
             row, entries = detached(row), entries[:seq]
             return row, entries, replay(row, entries, yield_control=self._rooms.yield_control)

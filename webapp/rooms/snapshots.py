@@ -23,12 +23,12 @@ from webapp.store.log_store import Entry, RoomRow
 
 # Make another snapshot after this many changes, which take about 50 ms to replay. If the last one was large, wait for
 # more changes: snapshots should take about a tenth of the time of the run itself.
-WORTH = 10_000
+CHANGES_PER_SNAPSHOT = 10_000
 BYTES_PER_CHANGE = 5
 
 # Everyone waits while a snapshot is made: about 0.1 s for this many bytes before compression (make bench NAME=slices).
 # If a run gets larger, everything after its last snapshot is replayed.
-FROZEN_MAX = 1_500_000
+SNAPSHOT_BYTES_MAX = 1_500_000
 
 # The modules outside of the engine whose objects are in a snapshot.
 _MODULES = (Pace.__module__, Run.__module__)
@@ -48,7 +48,7 @@ def _code_hash() -> str:
 CODE_HASH = _code_hash()
 
 # For snapshots that no other process needs to read.
-KEY_OF_PROCESS = secrets.token_bytes()
+PROCESS_KEY = secrets.token_bytes()
 
 
 class LastSnapshot(Struct, frozen=True):
@@ -65,13 +65,13 @@ def is_due(run: Run, last: LastSnapshot) -> bool:
     """Return True if it's time for another snapshot."""
     # The number of changes decreases when a comparison cluster is removed.
     since = abs(run.changes - last.changes)
-    return since >= max(WORTH, last.size / BYTES_PER_CHANGE)
+    return since >= max(CHANGES_PER_SNAPSHOT, last.size / BYTES_PER_CHANGE)
 
 
 def snapshot(run: Run, key: bytes) -> bytes | None:
     """Return a snapshot of a run that is signed with a secret key, or None if it would be too large."""
     try:
-        return zlib.compress(freeze(run, key, FROZEN_MAX), 1)
+        return zlib.compress(freeze(run, key, SNAPSHOT_BYTES_MAX), 1)
     except TooLarge:
         return None
 
@@ -79,7 +79,7 @@ def snapshot(run: Run, key: bytes) -> bytes | None:
 def restored(state: bytes, key: bytes, row: RoomRow, entries: Sequence[Entry]) -> Run | None:
     """Restore a run from a snapshot. Return None if it is damaged, has another key, or doesn't fit the log."""
     try:
-        run = thaw(zlib.decompressobj().decompress(state, FROZEN_MAX), key, _MODULES)
+        run = thaw(zlib.decompressobj().decompress(state, SNAPSHOT_BYTES_MAX), key, _MODULES)
         # A process that had lost the room may have continued it for a moment, without the commands of the new owner.
         later = entries[run.seq].at_us if run.seq < len(entries) else row.clock_us
     except Exception as error:

@@ -16,9 +16,9 @@ from engine.scenario import Scenario
 from engine.settings import Settings
 from engine.simulation import SEED_MAX
 from webapp.i18n.catalog import LANG
-from webapp.i18n.languages import spoken
+from webapp.i18n.languages import current_language
 from webapp.paths import STATIC
-from webapp.rooms.embed import FigureOptions, parse_options
+from webapp.rooms.embed import EmbedOptions, parse_options
 from webapp.server.pages import failed, page, refused_page
 from webapp.server.request_context import arguments, site
 
@@ -98,7 +98,10 @@ def sandbox_boot(**boot: Any) -> dict[str, Any]:
 def _told(scenario: Scenario) -> dict[str, Any]:
     """Return a scenario in the language of the page."""
     words = {field: getattr(scenario, field) for field in ("title", "claim", "text")}
-    told = {field: text and spoken().text(f"scenario.{scenario.name}.{field}", text) for field, text in words.items()}
+    told = {
+        field: text and current_language().text(f"scenario.{scenario.name}.{field}", text)
+        for field, text in words.items()
+    }
     return {"name": scenario.name, "ends_us": scenario.ends_us} | told
 
 
@@ -168,10 +171,10 @@ def essay() -> str:
     return page("rooms/essay.html", "js/lessons/glossary_page.js", {})
 
 
-def _options() -> FigureOptions:
+def _options() -> EmbedOptions:
     return parse_options({name: value for name, value in request.args.items() if name != LANG})
 
 
-def _player(options: FigureOptions, **source: Any) -> str:
+def _player(options: EmbedOptions, **source: Any) -> str:
     boot = {"room": None, "scenario": None, "run": None, "embed": msgspec.to_builtins(options)}
     return page("rooms/embed.html", "js/embed/embed_page.js", boot | source)

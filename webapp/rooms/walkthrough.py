@@ -1,4 +1,4 @@
-"""Tell a short run step by step. Every sentence comes from the run's changes, whatever has caused them."""
+"""Describe a short run step by step. Every sentence comes from the run's changes, whatever has caused them."""
 
 from collections.abc import Iterable, Iterator
 from itertools import groupby
@@ -54,11 +54,11 @@ class Walkthrough(Struct, frozen=True):
 
 
 def walkthrough(scenario: Scenario, seed: int, *conclusion: Sentence) -> Walkthrough:
-    """Tell the run of a scenario's script. Each fault and each outcome ends a step, and the conclusion is the last."""
+    """Describe a scenario's run. Each fault and each outcome ends a step, and the conclusion is the last."""
     log = log_of(scenario, seed)
     narrator = _Narrator()
     for at_us, changes in groupby(replay.stream(*log), key=lambda change: change.at_us):
-        narrator.tell(at_us, list(changes))
+        narrator.add_moment(at_us, list(changes))
     steps = narrator.steps
     if conclusion:
         steps.append(WalkthroughStep(scenario.ends_us, conclusion, steps[-1].operation if steps else None))
@@ -73,10 +73,10 @@ class _Narrator:
         self._outcomes: dict[str, str] = {}
         self._coordinations: dict[str, CoordinationState] = {}
         self._operation_of: dict[Fact, str | None] = {}
-        self._told: set[tuple[Fact | None, ...]] = set()
+        self._mentioned: set[tuple[Fact | None, ...]] = set()
 
-    def tell(self, at_us: Us, changes: list[Change]) -> None:
-        """Tell one moment."""
+    def add_moment(self, at_us: Us, changes: list[Change]) -> None:
+        """Describe one moment."""
         notes = [change.fields for change in changes if isinstance(change.fields, NoteState)]
         # A wipe can restart its node, but not "with the data on its disk".
         wiped = {note.facts["node"] for note in notes if note.code == "disk_lost"}
@@ -117,8 +117,8 @@ class _Narrator:
             facts = note.facts
             if note.code in _MESSAGE_FAULTS:
                 fault = note.code, facts["type"], facts["target"], self._operation_of[facts["message"]]
-                if fault not in self._told:
-                    self._told.add(fault)
+                if fault not in self._mentioned:
+                    self._mentioned.add(fault)
                     groups.setdefault((note.code, facts["type"]), []).append(str(facts["target"]))
             elif note.code in ("stands_in", "asked_instead"):
                 groups.setdefault(("fallback", ""), []).append(str(facts["node"]))
@@ -132,7 +132,7 @@ def _beginning(operation: OperationState) -> Sentence:
 
 
 def _outcome(operation: OperationState, fan_out: OperationState | CoordinationState) -> Sentence:
-    """Tell how an operation ends. ``fan_out`` has the answers that counted."""
+    """Describe how an operation ends. ``fan_out`` has the answers that counted."""
     value = " + ".join(sibling.value for sibling in operation.siblings) or operation.value or ""
     facts: dict[str, Fact] = {"client": operation.client, "value": value}
     if operation.outcome != "ok":

@@ -8,7 +8,7 @@ from werkzeug.exceptions import RequestEntityTooLarge
 
 from engine.outcomes import Refused
 from engine.units import Us
-from webapp.i18n.languages import spoken
+from webapp.i18n.languages import current_language
 from webapp.server import responses
 from webapp.server.endpoints import NDJSON, Attachment, JobStream, Route
 from webapp.server.long_work import visitor
@@ -22,7 +22,7 @@ class _Call:
 
     def __init__(self) -> None:
         self.rooms = site().rooms
-        self.language = spoken()
+        self.language = current_language()
 
     def body(self, bytes_max: int, too_long: Refused) -> bytes:
         request.max_content_length = bytes_max

@@ -40,7 +40,7 @@ _SERVER: dict[str, tuple[int, str]] = {
     "bad_log": (400, "The packed log is invalid, or this server cannot replay it."),
     "replay_stopped": (400, "The room's log could only be replayed in part. Only a copy or a branch can continue."),
     "is_recording": (400, "The room is a recording. It can be copied, but not joined."),
-    "other_family": (400, "The room is not in the same branch tree as the viewer's room."),
+    "other_branch_tree": (400, "The room is not in the same branch tree as the viewer's room."),
     "too_many_branches": (400, "The branch tree has reached its limit of branches."),
     "empty_text": (400, "The text is empty."),
     "long_text": (400, "The text is too long."),

@@ -8,7 +8,7 @@ from werkzeug.exceptions import HTTPException
 from engine.outcomes import Refused
 from webapp import __version__
 from webapp.i18n.catalog import sentence
-from webapp.i18n.languages import spoken
+from webapp.i18n.languages import current_language
 from webapp.rooms.commands import SPEED_DEFAULT, SPEED_MAX, SPEED_MIN
 from webapp.server.responses import retry_after, status
 from webapp.server.static_files import assets
@@ -22,7 +22,7 @@ SERVER_TOPICS = {"challenges", "check", "guarantees", "note", "walkthrough"}
 
 def page(template: str, entry: str, boot: dict[str, Any], **more: Any) -> str:
     """Render a page with the initial data for its scripts. Browsers load all ``modules`` in parallel."""
-    words, serverless = spoken().words, request.environ.get(SERVERLESS)
+    words, serverless = current_language().words, request.environ.get(SERVERLESS)
     # Without a server, all pages share one script that has the words.
     topics = () if serverless else assets.topics(entry) | SERVER_TOPICS
     boot |= {
@@ -38,18 +38,18 @@ def page(template: str, entry: str, boot: dict[str, Any], **more: Any) -> str:
 
 def failed(error: HTTPException) -> tuple[str, int]:
     code = error.code or 500
-    known = spoken().words.get(f"page.{code}")
-    return _message(known or sentence("page.other", {"code": code}, spoken()), code)
+    known = current_language().words.get(f"page.{code}")
+    return _message(known or sentence("page.other", {"code": code}, current_language()), code)
 
 
 def refused_page(refused: Refused) -> tuple[str, int, dict[str, str]]:
     """Show an error page, for example if a URL doesn't exist or has invalid parameters."""
     key = "page.404" if refused.code == "unknown_room" else f"page.{refused.code}"
-    if key not in spoken().words:
+    if key not in current_language().words:
         key = f"refused.{refused.code}"
-    text = sentence(key, refused.facts | {"field": refused.field or "?"}, spoken())
+    text = sentence(key, refused.facts | {"field": refused.field or "?"}, current_language())
     return *_message(text, status(refused)), retry_after(refused)
 
 
 def _message(text: str, status: int) -> tuple[str, int]:
-    return render_template("server/error.html", words=spoken().words, text=text, modules=()), status
+    return render_template("server/error.html", words=current_language().words, text=text, modules=()), status

@@ -9,7 +9,7 @@ from flask import Response, request
 
 from engine.outcomes import Refused
 from webapp.i18n.catalog import Language
-from webapp.i18n.languages import spoken
+from webapp.i18n.languages import current_language
 from webapp.server.endpoints import NDJSON, error_body, translated
 from webapp.server.errors import HTTP_STATUS
 from webapp.server.jobs import first
@@ -21,7 +21,7 @@ def refusal(refused: Refused, language: Language | None = None) -> Response:
     Args:
         language: By default, the language of the current request.
     """
-    content = error_body(refused, language or spoken())
+    content = error_body(refused, language or current_language())
     return Response(content, status(refused), retry_after(refused), mimetype="application/json")
 
 
@@ -40,7 +40,7 @@ def json(value: object) -> Response:
 
 def stream(lines: Generator[bytes, None, None]) -> Response:
     """Stream a job's output as it arrives. If the client disconnects, the job stops. Raises Refused."""
-    language = spoken()
+    language = current_language()
     body = (translated(line, language) for line in chain([first(lines)], lines))
     zipped = request.accept_encodings.quality("gzip") > 0
     response = Response(_zipped(body) if zipped else body, mimetype=NDJSON)

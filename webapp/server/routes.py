@@ -10,7 +10,7 @@ ROUTES: tuple[Route, ...] = (
     Route("GET", "/r/<room>/history", runs.room_history, runs.HistoryArguments),
     Route("GET", "/scenarios/<name>/history", runs.scenario_history, runs.ScenarioArguments),
     Route("POST", "/history", runs.packed_history),
-    Route("POST", "/figure", runs.figure),
+    Route("POST", "/embed-history", runs.embed_history),
     Route("POST", "/linearizability/check", linearizability.check_histories, linearizability.CheckArguments),
     Route("GET", "/r/<room>/log.jsonl", runs.log_file, runs.UntilArguments),
     Route("GET", "/r/<room>/operations.jsonl", runs.operations_file, runs.UntilArguments),
@@ -21,6 +21,6 @@ ROUTES: tuple[Route, ...] = (
     Route("POST", "/challenges/attack", challenges.attack),
     Route("POST", "/challenges/design", challenges.design),
     Route("GET", "/staleness", runs.staleness, runs.StalenessArguments),
-    Route("GET", "/lessons/review/question", quiz.question, quiz.QuestionArguments),
-    Route("GET", "/lessons/review/answer", quiz.answer, quiz.AnswerArguments),
+    Route("GET", "/lessons/quiz/question", quiz.question, quiz.QuestionArguments),
+    Route("GET", "/lessons/quiz/answer", quiz.answer, quiz.AnswerArguments),
 )

@@ -9,7 +9,7 @@ from msgspec import Struct
 from webapp.accounts.accounts import Accounts
 from webapp.classroom.classes import Classes
 from webapp.classroom.relay import Relay
-from webapp.lessons.checking import misfits
+from webapp.lessons.checking import blocking_problems
 from webapp.lessons.experiment import BrokenLesson
 from webapp.lessons.lesson import SHIPPED, Library, built_in
 from webapp.rooms.frames import Frame
@@ -71,8 +71,8 @@ class Site:
             turns.yield_now,
             snapshot_key(settings),
         )
-        self.rooms.shares.turn = self.long_work.turn
-        self.rooms.shares.address = lambda: network(writer.get() or "")
+        self.rooms.quotas.turn = self.long_work.turn
+        self.rooms.quotas.address = lambda: network(writer.get() or "")
         class_store = monitor.over(SqlClassStore(store))
         self.classes = Classes(
             class_store,
@@ -181,6 +181,6 @@ def _lessons(settings: ServerSettings) -> Library:
     if settings.lessons is None:
         return built_in()
     # This library only checks the lessons, and is discarded along with their runs.
-    if problems := [problem for lesson in Library(settings.lessons) for problem in misfits(lesson)]:
+    if problems := [problem for lesson in Library(settings.lessons) for problem in blocking_problems(lesson)]:
         raise BrokenLesson(*problems)
     return Library(SHIPPED, settings.lessons)

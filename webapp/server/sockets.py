@@ -21,7 +21,7 @@ from webapp.classroom.relay import Receiver
 from webapp.classroom.sockets import Permission
 from webapp.classroom.tokens import Access, is_staff
 from webapp.i18n.catalog import ENGLISH
-from webapp.i18n.languages import spoken
+from webapp.i18n.languages import current_language
 from webapp.paths import HAS_LEFT
 from webapp.rooms.broadcast import BACKLOG_BYTES, Broadcaster
 from webapp.rooms.frames import Frame, Joined
@@ -126,7 +126,7 @@ class Sockets:
     # Connect and disconnect
 
     def _connect(self, _auth: object = None) -> None:
-        address, language = request.remote_addr or "", spoken()
+        address, language = request.remote_addr or "", current_language()
         try:
             self._limits.connected(address)
         except Refused as refused:
@@ -242,7 +242,7 @@ class Sockets:
         requested = parse(REQUESTS[event], args)
         if isinstance(requested, Seen):
             if self.feeds.seen(viewer, requested.epoch, requested.number) and viewer.room is not None:
-                self._rooms.present(viewer.room, self._subscriber(viewer, viewer.room))
+                self._rooms.resync(viewer.room, self._subscriber(viewer, viewer.room))
             return Done()
         if self.watching.has(viewer) and isinstance(requested, Join | Resync):
             return titled(self.watching.answer(viewer, requested), viewer.language)

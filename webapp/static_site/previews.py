@@ -10,14 +10,14 @@ from webapp.lessons.lesson import Library
 from webapp.rooms import replay
 from webapp.rooms.commands import SPEED_DEFAULT, Pace
 from webapp.rooms.frames import Frame
-from webapp.rooms.scenarios import BAKERY, text_of
+from webapp.rooms.scenarios import HOME, text_of
 from webapp.static_site import Files
 from webapp.store.log_store import RoomRow
 
 
 def record_previews(lessons: Library) -> Files:
     """Return a run for each cluster that a page starts with, as a single frame with all its changes."""
-    clusters = [BAKERY.scenario, *SCENARIOS.values(), *(lesson.scenario for lesson in lessons)]
+    clusters = [HOME.scenario, *SCENARIOS.values(), *(lesson.scenario for lesson in lessons)]
     return {f"previews/{cluster.name}.json": msgspec.json.encode(_record(cluster)) for cluster in clusters}
 
 
@@ -27,4 +27,6 @@ def _record(cluster: Scenario) -> Frame:
     scenario = structs.replace(cluster, script=script, goals=(), measures=())
     row = RoomRow(cluster.name, ENGINE_VERSION, text_of(scenario), 1, 10 * MS)
     pace = Pace(running=False, speed=SPEED_DEFAULT)
-    return Frame(row.id, "", 0, True, row.clock_us, None, 0, pace, changes=list(replay.stream(row, [])), twin=None)
+    return Frame(
+        row.id, "", 0, True, row.clock_us, None, 0, pace, changes=list(replay.stream(row, [])), comparison=None
+    )

@@ -251,7 +251,7 @@ class GalleryPicture extends Thumbnail {
     // Adjust a known clock smoothly, unless the picture is ahead of the room.
     const isKnown = this.epoch === frame.epoch && playhead.present() <= frame.now_us;
     this.epoch = frame.epoch;
-    playhead.take({ ...frame, whole: !isKnown, quiet_until_us: null });
+    playhead.take({ ...frame, is_keyframe: !isKnown, quiet_until_us: null });
     this.view = this.viewOf(frame);
     if (!this.view) return;
     this.ends_us = -Infinity;

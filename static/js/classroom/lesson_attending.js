@@ -76,7 +76,7 @@ class AttendedLesson {
       this.isAlone = true;
       course.goAlone(this.isNew, at);
       this.isNew = false;
-    } else course.tell();
+    } else course.notify();
     if (this.card === null) this.start(course);
     else if (course.place !== before) this.card.arriveWithClass();
     this.settle();
@@ -170,7 +170,7 @@ class AttendedCourse extends Course {
     /** The class's step while everyone is together. @type {number | null} */
     this.together = null;
     this.own = own;
-    own.listeners.push(() => this.tell());
+    own.listeners.push(() => this.notify());
   }
 
   /** @override */
@@ -193,7 +193,7 @@ class AttendedCourse extends Course {
     if (place !== this.together) this.place = place;
     this.together = place;
     this.storeAnswer();
-    this.tell();
+    this.notify();
   }
 
   /**
@@ -221,9 +221,9 @@ class AttendedCourse extends Course {
   }
 
   /** @override @param {number} place */
-  stands(place) {
+  isLocked(place) {
     return this.together === null
-      ? super.stands(place)
+      ? super.isLocked(place)
       : !this.poll(this.steps[place]?.id ?? "") || !isOpen(this.classroom);
   }
 
@@ -257,14 +257,14 @@ class AttendedCourse extends Course {
    * @override Following the class doesn't change the student's own place.
    * @param {(known: Readonly<Known>) => Partial<Known>} change
    */
-  keep(change) {
-    if (this.together === null) super.keep(change);
+  save(change) {
+    if (this.together === null) super.save(change);
     else {
       this.progress.change(this.slug, (known) => {
         const { step, reached, room } = known;
         return { ...change(known), step, reached, room };
       });
-      this.tell();
+      this.notify();
     }
   }
 }
@@ -279,7 +279,7 @@ class AttendingCard extends ClassCard {
   /** The page comes without the feedback to answers. Load what belongs to the current step. */
   async loadFeedback() {
     const missing = /** @type {NodeListOf<HTMLElement>} */ (
-      this.sections[this.course.place]?.querySelectorAll("[data-said]:empty") ?? []
+      this.sections[this.course.place]?.querySelectorAll("[data-feedback]:empty") ?? []
     );
     if (!missing.length || this.isLoading) return;
     this.isLoading = true;
@@ -287,7 +287,7 @@ class AttendingCard extends ClassCard {
     const prose = await fetchProse(this.course.slug).catch(() => null);
     this.isLoading = false;
     for (const feedback of missing) {
-      const loaded = prose?.querySelector(`[data-said="${CSS.escape(feedback.dataset.said ?? "")}"]`);
+      const loaded = prose?.querySelector(`[data-feedback="${CSS.escape(feedback.dataset.feedback ?? "")}"]`);
       if (loaded) feedback.replaceChildren(...loaded.childNodes);
     }
   }
@@ -374,6 +374,6 @@ class AttendingView extends StepView {
   show() {
     if (!this.course.isWatching) return super.show();
     this.place = this.course.place;
-    this.wanted = null;
+    this.pendingGoal = null;
   }
 }

@@ -19,7 +19,7 @@ export class ClassCard extends Card {
     this.arrive(isLost);
     const title =
       (this.isWaiting ? this.waiting : this.sections[this.course.place]?.querySelector("h2"))?.textContent ?? "";
-    this.help.said.textContent = say("class_lesson.at_step", { place: this.course.place + 1, title });
+    this.help.status.textContent = say("class_lesson.at_step", { place: this.course.place + 1, title });
   }
 
   /** @override The reader has already seen what's above it in the panel. */

@@ -121,7 +121,7 @@ export class TaughtLesson {
       ])
         app.add(part);
     } else if (isNews) this.card.arriveWithClass();
-    else course.tell();
+    else course.notify();
   }
 
   move() {
@@ -145,7 +145,7 @@ class TaughtCourse extends Course {
   }
 
   /** @override The teacher can enter the class's prediction at any time. */
-  stands() {
+  isLocked() {
     return false;
   }
 }

@@ -17,7 +17,7 @@ import { actionsOffered, perform } from "../rooms/inspector/thing_actions.js";
 const NODE_ACTIONS = { crash: "crash", restart: "crash", cut_off: "partition", rejoin: "partition" };
 
 /** @implements {Part} */
-export class FigureControls {
+export class EmbedControls {
   everyMs = 0;
 
   /** @param {App} app @param {Player} player */

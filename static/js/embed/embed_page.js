@@ -3,7 +3,7 @@
  * (docs/EMBEDDING.md).
  *
  * @import { Boot, Part } from "../app.js"
- * @import { Source } from "./figure.js"
+ * @import { Source } from "./embedded_run.js"
  */
 import { App } from "../app.js";
 import { byId, tell } from "../lib/dom.js";
@@ -11,7 +11,7 @@ import { say, useWords } from "../lib/words.js";
 import { Playhead } from "../model/playhead.js";
 import { Selection } from "../model/selection.js";
 import { Stages } from "../rooms/views.js";
-import { givenOptions, loadFigure } from "./figure.js";
+import { givenOptions, loadEmbeddedRun } from "./embedded_run.js";
 import { followColors, notifyHost, untilVisible } from "./host.js";
 import { Player } from "./player.js";
 
@@ -24,23 +24,23 @@ const main = byId("embed", HTMLElement);
 
 async function start() {
   await untilVisible();
-  const figure = await loadFigure(boot, []);
-  const { view } = figure.options;
+  const embedded = await loadEmbeddedRun(boot, []);
+  const { view } = embedded.options;
   main.dataset.view = view;
   byId("stages", HTMLElement).hidden = view === "spacetime";
   byId("spacetime", HTMLElement).hidden = view === "stage";
   const app = new App({ boot, playhead: new Playhead(), selection: new Selection(), connection: null, actions: null });
-  const { stopped } = figure.ending;
+  const { stopped } = embedded.ending;
   const player = new Player(
     app,
-    figure,
-    (moves) => loadFigure(boot, moves),
+    embedded,
+    (moves) => loadEmbeddedRun(boot, moves),
     stopped && (await import("../rooms/older_room.js")).stoppedText(stopped),
   );
   /** @type {Part[]} */
   const parts = [player];
   if ([...player.controls].some((name) => name !== "time" && name !== "open"))
-    parts.push(new (await import("./controls.js")).FigureControls(app, player));
+    parts.push(new (await import("./controls.js")).EmbedControls(app, player));
   if (view !== "spacetime") parts.push(new Stages(app));
   if (view !== "stage") parts.push(new (await import("../rooms/time/spacetime.js")).SpaceTime(app));
   app.start(parts);

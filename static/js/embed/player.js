@@ -3,7 +3,7 @@
  *
  * @import { App, Part, View } from "../app.js"
  * @import { RoomCommand } from "../protocol.js"
- * @import { Figure, Move } from "./figure.js"
+ * @import { EmbeddedRun, Move } from "./embedded_run.js"
  */
 import { byId, tell, toast } from "../lib/dom.js";
 import { keepLanguage } from "../lib/http.js";
@@ -21,19 +21,19 @@ export class Player {
 
   /**
    * @param {App} app
-   * @param {Figure} figure
-   * @param {(moves: Move[]) => Promise<Figure>} replay
+   * @param {EmbeddedRun} embedded
+   * @param {(moves: Move[]) => Promise<EmbeddedRun>} replay
    * @param {string | null} stoppedText why the replay of an older version's log stops
    */
-  constructor(app, figure, replay, stoppedText) {
+  constructor(app, embedded, replay, stoppedText) {
     this.app = app;
-    this.original = figure;
-    this.figure = figure;
+    this.original = embedded;
+    this.embedded = embedded;
     this.replay = replay;
     this.stoppedText = stoppedText;
-    this.options = figure.options;
+    this.options = embedded.options;
     this.controls = new Set(this.options.controls.split(/\s+/).filter(Boolean));
-    this.from_us = figure.from_us;
+    this.from_us = embedded.from_us;
     this.button = byId("play", HTMLButtonElement);
     this.scrub = byId("scrub", HTMLInputElement);
     this.clock = byId("clock", HTMLElement);
@@ -56,7 +56,7 @@ export class Player {
     this.isWatched = false;
     /** Whether to play from the next frame that someone watches, however late it's drawn. */
     this.resumes = !app.calm.matches && !this.options.paused;
-    this.show(figure, this.from_us);
+    this.show(embedded, this.from_us);
     onWatched((isWatched) => {
       this.isWatched = isWatched;
       if (!isWatched && app.playhead.isMoving) {
@@ -68,33 +68,33 @@ export class Player {
   }
 
   get to_us() {
-    return this.figure.to_us;
+    return this.embedded.to_us;
   }
 
-  /** @param {Figure} figure @param {number} at_us */
-  show(figure, at_us) {
+  /** @param {EmbeddedRun} embedded @param {number} at_us */
+  show(embedded, at_us) {
     const { playhead, run } = this.app;
-    this.figure = figure;
-    run.timeline = figure.timeline;
-    run.twin = figure.twin;
+    this.embedded = embedded;
+    run.timeline = embedded.timeline;
+    run.comparison = embedded.comparison;
     const pace = { running: false, speed: this.options.speed };
     playhead.take({
       room: "",
       epoch: "",
       number: 0,
       seq: 0,
-      whole: true,
+      is_keyframe: true,
       now_us: this.to_us,
       quiet_until_us: null,
       pace,
       changes: [],
-      twin: null,
+      comparison: null,
     });
     playhead.stop_us = this.to_us;
     playhead.seek(at_us);
     Object.assign(this.scrub, { min: String(this.from_us), max: String(this.to_us) });
     this.button.disabled = this.from_us === this.to_us;
-    this.open.href = keepLanguage(figure.copy);
+    this.open.href = keepLanguage(embedded.copy);
     this.app.redraw();
   }
 
@@ -123,7 +123,7 @@ export class Player {
       const at_us = Math.floor(playhead.now()) + 1;
       try {
         this.show(
-          await this.replay([...this.figure.moves.filter((move) => move.at_us < at_us), { at_us, command }]),
+          await this.replay([...this.embedded.moves.filter((move) => move.at_us < at_us), { at_us, command }]),
           at_us,
         );
       } catch (error) {
@@ -176,7 +176,7 @@ export class Player {
   /** @param {View} view */
   draw(view) {
     const { timeline, at_us, isMoving } = view;
-    const { title, stopped } = this.figure.ending;
+    const { title, stopped } = this.embedded.ending;
     tell(this.button, say(isMoving ? "embed.pause" : "embed.play"));
     const line = headline(timeline, importantLines(view));
     // Only the player that the reader is using may interrupt a screen reader.
@@ -199,7 +199,7 @@ export class Player {
       this.resumes = false;
       playhead.play();
     }
-    const loops = this.options.loop && this.figure === this.original;
+    const loops = this.options.loop && this.embedded === this.original;
     if (at_us >= this.to_us && !playhead.isMoving && loops && this.wasMoving) this.play(this.from_us);
     if (playhead.isMoving) this.skipIdleTime(view);
     this.wasMoving = playhead.isMoving;

@@ -7,14 +7,14 @@
 import { html, live, nothing } from "lit";
 import { say } from "../lib/words.js";
 import { NEW_WIDTH } from "./chart.js";
-import { labelOf, lookOf, thumbnail, valueName } from "./timelines.js";
+import { classOf, labelOf, thumbnail, valueName } from "./timelines.js";
 
 const VALUES = ["0", "1", "2", "3", "4"];
 const SIGNS = { ok: "✓", violated: "✗", unknown: "?" };
 
 /** @param {string} text @param {() => void} onClick */
-const button = (text, onClick, look = "") =>
-  html`<button class="button ${look}" type="button" @click=${onClick}>${text}</button>`;
+const button = (text, onClick, style = "") =>
+  html`<button class="button ${style}" type="button" @click=${onClick}>${text}</button>`;
 
 /** Answer the page's question, or say why there's no answer. @param {Editor} editor */
 export function answer(editor) {
@@ -85,7 +85,7 @@ function otherInitial(editor, { notes }) {
 function reason(chart, { order, code, facts }) {
   if (!order.length) return html`<p>${say(`check.${code}`, facts)}</p>`;
   const step = (/** @type {Bar} */ bar) =>
-    html`<li class=${lookOf(bar)}><small>${chart.lanes[bar.lane]}:</small> ${labelOf(chart, bar)}</li>`;
+    html`<li class=${classOf(bar)}><small>${chart.lanes[bar.lane]}:</small> ${labelOf(chart, bar)}</li>`;
   return html`<ol class="history-order" aria-label=${say("history.order")}>${order.map((index) => step(chart.bars[index]))}</ol>`;
 }
 
@@ -113,15 +113,15 @@ export function tools(editor) {
     /** @type {string} */ text,
     /** @type {boolean} */ isOn,
     /** @type {Partial<Bar>} */ fields,
-    look = "",
+    style = "",
   ) =>
-    html`<button class="button ${look}" type="button" aria-pressed=${isOn} @click=${() => editor.change(fields)}>${text}</button>`;
+    html`<button class="button ${style}" type="button" aria-pressed=${isOn} @click=${() => editor.change(fields)}>${text}</button>`;
   const values = [
     ...new Set([...VALUES, ...chart.bars.map((bar) => bar.value).filter(Boolean), ...(kind === "read" ? [""] : [])]),
   ];
   return html`
     <div role="group" aria-label=${say("history.operation")}>${["write", "read"].map((one) => choice(say(`history.make.${one}`), one === kind, { kind: one }))}</div>
-    <div role="group" aria-label=${say("history.value")}>${values.map((one) => choice(valueName(one), one === value, { value: one }, lookOf({ kind: one === value ? "write" : "read", value: one })))}</div>
+    <div role="group" aria-label=${say("history.value")}>${values.map((one) => choice(valueName(one), one === value, { value: one }, classOf({ kind: one === value ? "write" : "read", value: one })))}</div>
     <label class="check"><input type="checkbox" .checked=${live(end === null)} @change=${() => editor.change({ end: end === null ? start + NEW_WIDTH : null })}>${say("history.unanswered")}</label>
     ${button(say("history.delete"), () => editor.edit(selected, null), "quiet")}
     ${editor.grip && !editor.isAsking ? html`<p class="soft">${say("history.strip")}</p>` : nothing}`;

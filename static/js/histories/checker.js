@@ -41,7 +41,7 @@ export class Checker {
   /** @type {Map<string, Verdict | null>} by initial value and drawing */
   #verdicts = new Map();
   /** @type {Chart[]} */
-  #wanted = [];
+  #requested = [];
   #isBusy = false;
   #onAnswer;
 
@@ -60,7 +60,7 @@ export class Checker {
    * @param {Chart[]} charts
    */
   async request(charts) {
-    this.#wanted = charts;
+    this.#requested = charts;
     if (this.#isBusy) return;
     if (this.#verdicts.size > CACHED_MAX) this.#verdicts.clear();
     const missing = charts.filter((chart) => chart.bars.length && !this.verdict(chart));
@@ -74,7 +74,7 @@ export class Checker {
     if (!this.error)
       for (const [index, chart] of missing.entries())
         this.#verdicts.set(`${initial}\n${drawingOf(chart)}`, answer.charts[index].verdict);
-    if (this.#wanted !== charts) void this.request(this.#wanted);
+    if (this.#requested !== charts) void this.request(this.#requested);
     this.#onAnswer();
   }
 }

@@ -48,7 +48,7 @@ export function timelines(editor) {
 /** @param {Chart} chart */
 export function thumbnail({ bars, lanes, columns }) {
   return html`<svg viewBox="0 0 ${columns} ${Math.max(3, lanes.length)}" preserveAspectRatio="none" aria-hidden="true">
-    ${bars.map((bar) => svg`<rect class=${lookOf(bar)} x=${bar.start} y=${bar.lane} width=${(bar.end ?? columns) - bar.start} height="0.7"></rect>`)}
+    ${bars.map((bar) => svg`<rect class=${classOf(bar)} x=${bar.start} y=${bar.lane} width=${(bar.end ?? columns) - bar.start} height="0.7"></rect>`)}
   </svg>`;
 }
 
@@ -62,7 +62,7 @@ export function labelOf(chart, { kind, key, value, expected }) {
  * Return the CSS classes for a value's color, and for whether the operation changes it.
  * @param {Pick<Bar, "kind" | "value">} bar
  */
-export function lookOf(bar) {
+export function classOf(bar) {
   const color = [...bar.value].reduce((sum, character) => sum + character.charCodeAt(0), 0) % COLORS;
   return `hue-${bar.value ? color : "none"} ${isWriting(bar) ? "writes" : "reads"}`;
 }
@@ -92,7 +92,7 @@ function barButton({ chart, selected, isEditable }, verdict, bar, index) {
     start,
     end: end ?? "",
   });
-  return html`<button class="chart-bar ${lookOf(bar)}" type="button" data-bar=${index} ?data-proof=${isProof} ?data-faded=${isFaded} ?data-open=${end === null}
+  return html`<button class="chart-bar ${classOf(bar)}" type="button" data-bar=${index} ?data-proof=${isProof} ?data-faded=${isFaded} ?data-open=${end === null}
     aria-current=${bar === selected} aria-label=${isProof ? say("history.bar_proves", { bar: name }) : name} aria-describedby=${isEditable ? "history-keys" : nothing}
     .style=${at(lane, start, end ?? chart.columns)}>
     <span>${label}</span>${isEditable ? html`<i data-grip="start"></i><i data-grip="end"></i>` : nothing}
@@ -116,8 +116,8 @@ function order(chart, verdict, copies, firstRow) {
       chart.columns;
     const value = { append: `…${bar.value}`, maybe: "?" }[bar.kind] ?? bar.value;
     return html`
-      ${copies.length && isWriting(bar) ? html`<span class="chart-value ${lookOf(bar)}" .style=${at(row, points[place], until)}>${value}</span>` : nothing}
-      <i class="chart-point ${lookOf(bar)}" .style=${`${at(bar.lane, points[place])}; --drop: ${row - bar.lane}`}></i>`;
+      ${copies.length && isWriting(bar) ? html`<span class="chart-value ${classOf(bar)}" .style=${at(row, points[place], until)}>${value}</span>` : nothing}
+      <i class="chart-point ${classOf(bar)}" .style=${`${at(bar.lane, points[place])}; --drop: ${row - bar.lane}`}></i>`;
   });
 }
 

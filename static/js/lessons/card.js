@@ -116,8 +116,8 @@ export class Card {
       this.next,
       say(
         isOpen
-          ? "lesson.without"
-          : steps[place + 1]?.awaits && !course.stands(place)
+          ? "lesson.skip"
+          : steps[place + 1]?.awaits && !course.isLocked(place)
             ? "lesson.find_out"
             : "lesson.next",
       ),
@@ -126,7 +126,7 @@ export class Card {
     this.on.classList.toggle("primary", isDone);
     const isOvertaken =
       steps.slice(place + 1).some(({ tasks }) => tasks.some((task) => course.met.has(task))) && place < course.reached;
-    const prediction = !isDone ? "lesson.choose" : course.stands(place) ? "lesson.chosen" : "lesson.may_change";
+    const prediction = !isDone ? "lesson.choose" : course.isLocked(place) ? "lesson.chosen" : "lesson.may_change";
     const note = step.kind === "predict" ? say(prediction) : isOvertaken ? say("lesson.looking_back") : "";
     tell(this.note, note);
     this.note.hidden = !note;
@@ -163,7 +163,7 @@ class Help {
     this.hint = byId("lesson-hint", HTMLButtonElement);
     this.play = byId("lesson-show", HTMLButtonElement);
     this.again = byId("lesson-again", HTMLButtonElement);
-    this.said = byId("lesson-said", HTMLElement);
+    this.status = byId("lesson-status", HTMLElement);
     this.hints = sections.map((section) => /** @type {HTMLElement[]} */ ([...section.querySelectorAll("[data-hint]")]));
     this.hint.addEventListener("click", () => this.more());
     for (const [button, show] of /** @type {const} */ ([
@@ -194,7 +194,7 @@ class Help {
   more() {
     const next = this.hints[this.course.place]?.find((hint) => hint.hidden);
     this.course.hint();
-    this.said.textContent = next?.textContent ?? "";
+    this.status.textContent = next?.textContent ?? "";
     next?.scrollIntoView({ block: "nearest" });
   }
 }
@@ -221,17 +221,17 @@ class Choices {
       for (const field of /** @type {NodeListOf<HTMLInputElement>} */ (section.querySelectorAll("input[type=radio]"))) {
         field.checked = field.value === answer;
         // A prediction can't change after the learner has seen the result.
-        field.disabled = step.kind === "predict" && course.stands(i);
+        field.disabled = step.kind === "predict" && course.isLocked(i);
         /** @type {HTMLElement} */ (field.closest(".choice")).dataset.judged = course.judge(step, field.value);
       }
-      for (const feedback of /** @type {NodeListOf<HTMLElement>} */ (section.querySelectorAll("[data-said]"))) {
-        const answers = (feedback.dataset.said ?? "").split(/\s+/).map((one) => one.split(":"));
+      for (const feedback of /** @type {NodeListOf<HTMLElement>} */ (section.querySelectorAll("[data-feedback]"))) {
+        const answers = (feedback.dataset.feedback ?? "").split(/\s+/).map((one) => one.split(":"));
         const [question, choice] = answers.find(([id = "", one]) => course.answer(id) === one) ?? [];
         feedback.hidden = !question;
         // The feedback answers a choice that's no longer on the screen.
         const label =
           question !== step.id && document.querySelector(`#prose input[name="${question}"][value="${choice}"] + span`);
-        if (label) feedback.dataset.chosen = say("lesson.you_said", { choice: label.textContent ?? "" });
+        if (label) feedback.dataset.chosen = say("lesson.your_choice", { choice: label.textContent ?? "" });
       }
     }
   }

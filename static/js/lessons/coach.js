@@ -31,7 +31,7 @@ export class Coach {
     this.leads = leads;
     this.button = byId("lesson-do", HTMLButtonElement);
     this.detour = byId("lesson-detour", HTMLElement);
-    this.said = byId("lesson-said", HTMLElement);
+    this.status = byId("lesson-status", HTMLElement);
     this.answers = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("#prose [data-near]")]);
     this.puzzle = new Puzzle(app, course);
     /**
@@ -115,8 +115,8 @@ export class Coach {
   }
 
   /** Whether the comparison cluster is still working on the step. Stopping now would cut its numbers short. */
-  get isTwinBehind() {
-    const goal = this.app.run.twin?.at("goal", this.course.step.tasks.at(-1) ?? "", Infinity);
+  get isComparisonBehind() {
+    const goal = this.app.run.comparison?.at("goal", this.course.step.tasks.at(-1) ?? "", Infinity);
     return this.hasWorkload && goal?.done_us === null && goal.count > 0;
   }
 
@@ -126,7 +126,7 @@ export class Coach {
   enter(from) {
     const { steps, step, place } = this.course;
     // On a slow connection, time may have stopped too late.
-    const isGivenAway = this.isMet(steps[place + 1]?.awaits ?? null) && !this.course.stands(place);
+    const isGivenAway = this.isMet(steps[place + 1]?.awaits ?? null) && !this.course.isLocked(place);
     const isPuzzle = [step, steps[from]].some((one) => one?.kind === "puzzle");
     const isPlaying = this.isShowing && steps[from]?.tasks.some((task) => !this.isMet(task));
     const isOff = place > from && (this.isSkipped || isGivenAway || this.hasStrayed);
@@ -163,7 +163,7 @@ export class Coach {
     });
     // After a reload, the page would offer the commands that the script is about to send.
     if (show) course.forgetRoom();
-    if (answer) this.said.textContent = show ? say("lesson.shown") : say("lesson.begun");
+    if (answer) this.status.textContent = show ? say("lesson.shown") : say("lesson.begun");
     this.show();
   }
 
@@ -183,7 +183,17 @@ export class Coach {
     const { step, place } = course;
     const mode = app.classroom?.seen?.mode;
     const { running } = app.playhead.pace;
-    const now = [timeline, timeline.size, app.run.twin?.size, running, place, mode, app.joined, app.held, this.isOver];
+    const now = [
+      timeline,
+      timeline.size,
+      app.run.comparison?.size,
+      running,
+      place,
+      mode,
+      app.joined,
+      app.held,
+      this.isOver,
+    ];
     if (this.beginning || app.run.room !== app.joined?.room || now.every((one, i) => one === this.last_drawn[i]))
       return;
     this.last_drawn = now;
@@ -195,7 +205,7 @@ export class Coach {
     }
     if (step.kind === "puzzle" && app.classroom && this.leads() && this.counted !== app.run.room)
       void this.countActions();
-    const stops = this.isAtStop && !this.isTwinBehind;
+    const stops = this.isAtStop && !this.isComparisonBehind;
     if (stops) this.pace("pause");
     else if (step.awaits && !this.isMet(step.awaits)) {
       // If time has stopped too late, the result may never come.
@@ -242,7 +252,7 @@ export class Coach {
     // In a branch, a puzzle's actions would be undone, but still count.
     if (step.kind === "puzzle") app.playhead.goLive();
     const isAsked =
-      app.playhead.isLive && !this.isShowing && this.movesLeft.flat().some((wanted) => matches(command, wanted));
+      app.playhead.isLive && !this.isShowing && this.movesLeft.flat().some((expected) => matches(command, expected));
     const isFirst = this.sent.length === 0;
     const entry = { command, task, isAsked };
     this.sent.push(entry);
@@ -284,10 +294,10 @@ export class Coach {
   /** The current task's moves, without what the learner has already done. */
   get movesLeft() {
     const { tried } = this;
-    const isLeft = (/** @type {Command} */ wanted) => {
-      const place = tried.findIndex((command) => matches(wanted, command));
+    const isLeft = (/** @type {Command} */ expected) => {
+      const place = tried.findIndex((command) => matches(expected, command));
       if (place >= 0) tried.splice(place, 1);
-      return place < 0 && !isInEffect(wanted, this.timeline);
+      return place < 0 && !isInEffect(expected, this.timeline);
     };
     return (this.course.step.moves[this.task ?? ""] ?? [])
       .map((move) => move.filter(isLeft))
@@ -347,7 +357,7 @@ export class Coach {
     const last = this.sent.at(-1);
     if (this.wasReset && this.sent.length === 0) return say("lesson.reset");
     if (!task || !last || !this.hasStrayed || kind === "puzzle") return "";
-    const isFor = (/** @type {string} */ one) => moves[one]?.flat().some((wanted) => matches(last.command, wanted));
+    const isFor = (/** @type {string} */ one) => moves[one]?.flat().some((expected) => matches(last.command, expected));
     const move = labelOf([last.command]);
     if (last.task !== task) return !last.isAsked && isFor(task) ? say("lesson.was_early", { move }) : "";
     if (isFor(task)) return this.isBusy || this.movesLeft.length > 0 ? "" : say("lesson.stuck");
@@ -392,7 +402,7 @@ export class Coach {
     const isNew = isShown && answer.hidden;
     answer.hidden = !isShown;
     if (!isNew) return;
-    this.said.textContent = answer.textContent;
+    this.status.textContent = answer.textContent;
     if (this.sent.length > 0) answer.scrollIntoView({ block: "nearest" });
   }
 }

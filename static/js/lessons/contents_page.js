@@ -13,7 +13,7 @@ import { urlOf } from "../lib/urls.js";
 import { say } from "../lib/words.js";
 import { nextLesson } from "./next_lesson.js";
 import { Progress, ProgressError } from "./progress.js";
-import { forgetReviews, reviewsKept, takeReviews } from "./quiz_record.js";
+import { importQuizResults, resetQuizResults, storedQuizResults } from "./quiz_record.js";
 
 const FILE = "quorumscope-progress.json";
 /** Far more than a complete progress file needs. Without a server, the file also has all rooms. */
@@ -33,7 +33,7 @@ function draw() {
     row.dataset.state = state;
     row.style.setProperty("--part", String(step / steps));
     tell(
-      /** @type {HTMLElement} */ (row.querySelector(".lesson-said")),
+      /** @type {HTMLElement} */ (row.querySelector(".lesson-state-text")),
       say(`contents.state.${state}`, { step, steps }),
     );
   }
@@ -69,14 +69,14 @@ function rowOf(slug) {
 
 /** Say what was done with the progress, and draw it. @param {string} text @param {boolean} [isProblem] */
 function report(text, isProblem = false) {
-  tell(byId("progress-said", HTMLElement), isProblem ? "" : text);
+  tell(byId("progress-status", HTMLElement), isProblem ? "" : text);
   tell(byId("progress-problem", HTMLElement), isProblem ? text : "");
   draw();
 }
 
 async function exportProgress() {
   const rooms = engine ? await (await backup()).exportRooms().catch(() => null) : {};
-  const all = { ...progress.all(), ...rooms, review: reviewsKept(), challenges: exportScores() };
+  const all = { ...progress.all(), ...rooms, quiz: storedQuizResults(), challenges: exportScores() };
   download(new Blob([`${JSON.stringify(all, null, 2)}\n`], { type: "application/json" }), FILE);
   report(say(rooms ? "contents.exported" : "local.no_database", { file: FILE }), !rooms);
 }
@@ -89,9 +89,9 @@ async function importProgress(file) {
   const before = reached();
   const text = await file.text();
   try {
-    progress.take(text);
-    const { review, challenges } = JSON.parse(text);
-    takeReviews(review);
+    progress.merge(text);
+    const { quiz, challenges } = JSON.parse(text);
+    importQuizResults(quiz);
     importScores(challenges);
   } catch (error) {
     if (!(error instanceof ProgressError)) throw error;
@@ -100,13 +100,13 @@ async function importProgress(file) {
   const further = [...reached()].filter(([slug, place]) => place > (before.get(slug) ?? -1)).length;
   const runs = engine ? await (await backup()).importRooms(JSON.parse(text)).catch(() => undefined) : 0;
   if (typeof runs !== "number") return report(say(runs === null ? "local.damaged" : "local.no_database"), true);
-  return report(`${say("contents.taken", {}, further)}${runs ? ` ${say("local.imported", {}, runs)}` : ""}`);
+  return report(`${say("contents.imported", {}, further)}${runs ? ` ${say("local.imported", {}, runs)}` : ""}`);
 }
 
 function resetProgress() {
   for (const slug of [...progress.lessons.keys()]) progress.reset(slug);
-  forgetReviews();
-  report(say("contents.forgotten"));
+  resetQuizResults();
+  report(say("contents.was_reset"));
 }
 
 /** Show a lesson's link for a class, and its embed code for another page. @param {Lesson} lesson */

@@ -66,7 +66,7 @@ export class Course {
    * Return true if a prediction can't be changed anymore, because the learner has seen the result.
    * @param {number} place
    */
-  stands(place) {
+  isLocked(place) {
     return place < this.reached && this.answer(this.steps[place]?.id ?? "") !== null;
   }
 
@@ -91,19 +91,19 @@ export class Course {
     if (place < 0 || place >= this.steps.length) return;
     this.place = place;
     const step = this.step.id;
-    this.keep(({ reached }) => ({ step, reached: Math.min(Math.max(reached, place), this.steps.length - 1) }));
+    this.save(({ reached }) => ({ step, reached: Math.min(Math.max(reached, place), this.steps.length - 1) }));
   }
 
   /** @param {string} choice */
   choose(choice) {
     const { id } = this.step;
-    this.keep(({ answers }) => ({ answers: { ...answers, [id]: choice } }));
+    this.save(({ answers }) => ({ answers: { ...answers, [id]: choice } }));
   }
 
   /** Show one more hint for the step. */
   hint() {
     const { id } = this.step;
-    this.keep(({ hints }) => ({ hints: { ...hints, [id]: (hints[id] ?? 0) + 1 } }));
+    this.save(({ hints }) => ({ hints: { ...hints, [id]: (hints[id] ?? 0) + 1 } }));
   }
 
   /** @param {string} room */
@@ -111,12 +111,12 @@ export class Course {
     // Reconnecting must not save a forgotten room again.
     if (room === this.room) return;
     this.room = room;
-    this.keep(() => ({ room }));
+    this.save(() => ({ room }));
   }
 
   /** Don't return to the current room in the next visit. */
   forgetRoom() {
-    this.keep(() => ({ room: null }));
+    this.save(() => ({ room: null }));
   }
 
   /** Set the completed tasks of the room. @param {Set<string>} met */
@@ -125,18 +125,18 @@ export class Course {
     this.met = met;
     const known = this.known.done;
     if ([...met].some((task) => !known.includes(task)))
-      this.keep(({ done }) => ({ done: [...new Set([...done, ...met])] }));
-    else this.tell();
+      this.save(({ done }) => ({ done: [...new Set([...done, ...met])] }));
+    else this.notify();
   }
 
   /** Note a solution of the puzzle. Only the learner's own one finishes the lesson. @param {boolean} isOwn */
   noteSolution(isOwn) {
     const { finished, watched } = this.known;
-    if (!finished && (isOwn || !watched)) this.keep(() => (isOwn ? { finished: true } : { watched: true }));
+    if (!finished && (isOwn || !watched)) this.save(() => (isOwn ? { finished: true } : { watched: true }));
   }
 
   /** @param {(known: Readonly<Known>) => Partial<Known>} change */
-  keep(change) {
+  save(change) {
     const { place, room } = this;
     const step = this.step.id;
     // If progress was reset in another tab, start again with the current state.
@@ -146,7 +146,7 @@ export class Course {
       room: known.step ? known.room : room,
       ...change(known),
     }));
-    this.tell();
+    this.notify();
   }
 
   /** @param {() => void} listener */
@@ -154,7 +154,7 @@ export class Course {
     this.listeners.push(listener);
   }
 
-  tell() {
+  notify() {
     for (const listener of this.listeners) listener();
   }
 }

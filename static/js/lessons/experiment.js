@@ -123,13 +123,13 @@ export class Results {
     );
     this.prose = prose;
     this.room = "";
-    /** @type {[timeline: Timeline | null, size: number, twin: number]} */
+    /** @type {[timeline: Timeline | null, size: number, comparison: number]} */
     this.last_drawn = [null, 0, 0];
   }
 
   move() {
-    const { timeline, twin, room } = this.app.run;
-    const now = /** @type {const} */ ([timeline, timeline.size, twin?.size ?? 0]);
+    const { timeline, comparison, room } = this.app.run;
+    const now = /** @type {const} */ ([timeline, timeline.size, comparison?.size ?? 0]);
     if (now.every((one, i) => one === this.last_drawn[i])) return;
     this.last_drawn = [...now];
     showNumbers(this.prose, this.app.run);
@@ -145,7 +145,8 @@ export class Results {
         .filter((task) => timeline.at("goal", task, Infinity)?.done_us != null),
     );
     // Announce only tasks completed in this room, not those of a room that was just opened.
-    const news = room === this.room ? course.step.tasks.filter((task) => met.has(task) && !course.met.has(task)) : [];
+    const newlyMet =
+      room === this.room ? course.step.tasks.filter((task) => met.has(task) && !course.met.has(task)) : [];
     this.room = room;
     for (const [task, item] of this.tasks) {
       item.classList.toggle("met", met.has(task));
@@ -155,23 +156,23 @@ export class Results {
       );
     }
     course.meet(met);
-    if (!news.length || course.step.kind === "puzzle") return;
+    if (!newlyMet.length || course.step.kind === "puzzle") return;
     const open = this.tasks.get(course.step.tasks.find((task) => !met.has(task)) ?? "");
     // On a phone, bring the next task into view, or the numbers that it counts.
     (open?.closest(".step")?.querySelector("table") ?? open)?.scrollIntoView({ block: "nearest" });
-    const texts = news.map((task) =>
+    const texts = newlyMet.map((task) =>
       say("lesson.did", { task: this.tasks.get(task)?.querySelector(".text")?.textContent ?? "" }),
     );
-    byId("lesson-said", HTMLElement).textContent = [...texts, ...(course.isDone ? [say("lesson.did_all")] : [])].join(
+    byId("lesson-status", HTMLElement).textContent = [...texts, ...(course.isDone ? [say("lesson.did_all")] : [])].join(
       " ",
     );
   }
 }
 
 /** Fill in the numbers that the run has measured. @param {HTMLElement} prose @param {App["run"]} run */
-export function showNumbers(prose, { timeline, twin }) {
+export function showNumbers(prose, { timeline, comparison }) {
   for (const output of /** @type {NodeListOf<HTMLElement>} */ (prose.querySelectorAll("[data-number]"))) {
-    const run = output.dataset.side === "beside" ? twin : timeline;
+    const run = output.dataset.side === "comparison" ? comparison : timeline;
     const { number = "", after } = output.dataset;
     // Before the counting starts, 0 would look like a result.
     const isCounting = !after || run?.at("goal", after, Infinity)?.done_us != null;
@@ -210,7 +211,7 @@ export class StepView {
     this.course = course;
     this.place = -1;
     /** The goal whose entity will be selected once it's known. @type {string | null} */
-    this.wanted = null;
+    this.pendingGoal = null;
     /** The room in which it was selected. */
     this.room = "";
     this.hasGoneBack = false;
@@ -227,14 +228,14 @@ export class StepView {
     selection.clear();
     if (this.hasGoneBack) playhead.goLive();
     this.hasGoneBack = false;
-    this.wanted = step.select;
+    this.pendingGoal = step.select;
     this.room = "";
   }
 
   move() {
     const { timeline, room } = this.app.run;
-    if (this.wanted === null || room === this.room || this.course.isWaiting) return;
-    const by = timeline.at("goal", this.wanted, Infinity)?.by;
+    if (this.pendingGoal === null || room === this.room || this.course.isWaiting) return;
+    const by = timeline.at("goal", this.pendingGoal, Infinity)?.by;
     const thing = by == null ? null : thingOf(timeline, by);
     if (!thing) return;
     this.room = room;

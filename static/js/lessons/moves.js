@@ -52,14 +52,14 @@ function settingLabel(name, value) {
 }
 
 /**
- * Whether a command does what's wanted. Settings may be changed one by one.
+ * Whether a command does what's expected. Settings may be changed one by one.
  * @param {Command} command
- * @param {Command} wanted
+ * @param {Command} expected
  */
-export function matches(command, wanted) {
-  const fields = Object.keys(command.type === "configure" ? command : { ...command, ...wanted });
+export function matches(command, expected) {
+  const fields = Object.keys(command.type === "configure" ? command : { ...command, ...expected });
   return fields.every(
-    (field) => JSON.stringify(command[field] ?? DEFAULTS[field]) === JSON.stringify(wanted[field] ?? DEFAULTS[field]),
+    (field) => JSON.stringify(command[field] ?? DEFAULTS[field]) === JSON.stringify(expected[field] ?? DEFAULTS[field]),
   );
 }
 

@@ -15,12 +15,12 @@ export function nextLesson(progress, lessons) {
     .at(-1);
   const isNew = !begun && left.length === lessons.length;
   const next = begun ?? left[0];
-  if (!next) return { isNew, url: urlOf("lessons/review"), label: say("contents.all_done"), about: "" };
+  if (!next) return { isNew, url: urlOf("lessons/quiz"), label: say("contents.all_done"), about: "" };
   const { slug, number, title, minutes } = next;
   return {
     isNew,
     url: urlOf(`lessons/${slug}`),
-    label: say(isNew ? "contents.start" : "contents.go_on", { number }),
+    label: say(isNew ? "contents.start" : "contents.continue", { number }),
     about: say("contents.go_title", { title, count: minutes }),
   };
 }

@@ -94,16 +94,16 @@ export class Progress {
    * @param {string} text
    * @returns {number} the number of lessons in the file
    */
-  take(text) {
-    const taken = parse(text);
+  merge(text) {
+    const records = parse(text);
     this.read();
     const all = new Map(this.lessons);
-    for (const [slug, record] of taken) all.set(slug, further(this.lesson(slug), record));
+    for (const [slug, record] of records) all.set(slug, further(this.lesson(slug), record));
     // Store only what can be read again.
     if (!isAll(all)) throw new ProgressError("progress.other_file");
     this.lessons = all;
     this.write();
-    return taken.size;
+    return records.size;
   }
 
   read() {
@@ -125,10 +125,10 @@ export class Progress {
   }
 }
 
-/** @param {Known} here @param {Known} there @returns {Known} */
-function further(here, there) {
-  const isThere = Number(there.finished) - Number(here.finished) || there.reached - here.reached;
-  const [ahead, behind] = isThere > 0 ? [there, here] : [here, there];
+/** @param {Known} here @param {Known} imported @returns {Known} */
+function further(here, imported) {
+  const isImportAhead = Number(imported.finished) - Number(here.finished) || imported.reached - here.reached;
+  const [ahead, behind] = isImportAhead > 0 ? [imported, here] : [here, imported];
   return {
     ...ahead,
     answers: { ...behind.answers, ...ahead.answers },

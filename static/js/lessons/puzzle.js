@@ -80,13 +80,13 @@ export class Puzzle {
       if (!used) {
         await new Promise((done) => setTimeout(done, RETRY_MS));
         solution.room = "";
-        return course.tell();
+        return course.notify();
       }
       isOwn = used.some(({ actor, at_us }) => actor === member && at_us <= solved_us);
     }
     solution.isOwn = isOwn;
     course.noteSolution(isOwn);
-    course.tell();
+    course.notify();
   }
 
   /** Return why the rules forbid a command, or "". @param {Command} command @param {number} used */
@@ -118,7 +118,7 @@ export class Puzzle {
     const isNews = isDone && this.ending.some(({ hidden }) => hidden);
     for (const text of this.ending) text.hidden = !isDone;
     if (!isNews) return;
-    byId("lesson-said", HTMLElement).textContent = [
+    byId("lesson-status", HTMLElement).textContent = [
       this.title,
       ...this.ending.map(({ textContent }) => textContent),
     ].join(" ");

@@ -4,7 +4,7 @@
  * @typedef {{ right: number, asked: number }} Tally
  * @typedef {{ lesson: string, right: boolean }} Given the first answer to a question
  *
- * @typedef {object} Kept
+ * @typedef {object} Results
  * @property {number} version
  * @property {number} taken
  * @property {number} best
@@ -14,7 +14,7 @@
  */
 import { keep, recall } from "../lib/storage.js";
 
-const KEY = "quorumscope.review";
+const KEY = "quorumscope.quiz";
 const VERSION = 1;
 const LESSONS_MAX = 500;
 const QUESTIONS_MAX = 100;
@@ -22,19 +22,19 @@ const RECENT_MAX = 30;
 const SLUG = /^[a-z0-9][a-z0-9-]{0,63}$/;
 
 /** If the browser blocks storage, results last as long as the page. */
-export class ReviewRecord {
+export class QuizRecord {
   /** @param {number} seed @param {number} questions how many the quiz has @param {number} today */
   constructor(seed, questions, today) {
     this.seed = seed;
     this.questions = questions;
     this.today = today;
-    /** @type {Kept} */
-    this.kept = reviewsKept() ?? { version: VERSION, taken: 0, best: 0, lessons: {} };
+    /** @type {Results} */
+    this.results = storedQuizResults() ?? { version: VERSION, taken: 0, best: 0, lessons: {} };
   }
 
   /** @param {number} seed */
   answersTo(seed) {
-    return this.kept.recent?.find((quiz) => quiz.seed === seed)?.given.slice(0, this.questions) ?? [];
+    return this.results.recent?.find((quiz) => quiz.seed === seed)?.given.slice(0, this.questions) ?? [];
   }
 
   get given() {
@@ -53,7 +53,7 @@ export class ReviewRecord {
 
   /** Days in a row with a finished quiz. Yesterday's streak lasts until today ends. */
   get days() {
-    const { days } = this.kept;
+    const { days } = this.results;
     return days && days.last >= this.today - 1 ? days.count : 0;
   }
 
@@ -61,49 +61,49 @@ export class ReviewRecord {
   answer(number, answer) {
     const before = this.given;
     // Another tab may have answered, too.
-    this.kept = reviewsKept() ?? this.kept;
+    this.results = storedQuizResults() ?? this.results;
     if (number <= Math.max(before.length, this.given.length)) return;
-    const others = this.kept.recent?.filter(({ seed }) => seed !== this.seed) ?? [];
-    this.kept.recent = [{ seed: this.seed, given: [...before, answer] }, ...others].slice(0, RECENT_MAX);
+    const others = this.results.recent?.filter(({ seed }) => seed !== this.seed) ?? [];
+    this.results.recent = [{ seed: this.seed, given: [...before, answer] }, ...others].slice(0, RECENT_MAX);
     if (number === this.questions) this.#finish();
-    keep(KEY, JSON.stringify(this.kept));
+    keep(KEY, JSON.stringify(this.results));
   }
 
   #finish() {
-    const { kept, today } = this;
+    const { results, today } = this;
     for (const { lesson, right } of this.given) {
-      const before = kept.lessons[lesson] ?? { right: 0, asked: 0 };
-      kept.lessons[lesson] = { right: before.right + Number(right), asked: before.asked + 1 };
+      const before = results.lessons[lesson] ?? { right: 0, asked: 0 };
+      results.lessons[lesson] = { right: before.right + Number(right), asked: before.asked + 1 };
     }
-    kept.taken += 1;
-    kept.best = Math.max(kept.best, this.right);
-    if (today > (kept.days?.last ?? 0)) kept.days = { last: today, count: this.days + 1 };
+    results.taken += 1;
+    results.best = Math.max(results.best, this.right);
+    if (today > (results.days?.last ?? 0)) results.days = { last: today, count: this.days + 1 };
   }
 }
 
-/** Return the results of all quizzes. @returns {Kept | null} */
-export function reviewsKept() {
+/** Return the results of all quizzes. @returns {Results | null} */
+export function storedQuizResults() {
   try {
     const data = JSON.parse(recall(KEY) ?? "null");
-    return isKept(data) ? data : null;
+    return isResults(data) ? data : null;
   } catch {
     return null;
   }
 }
 
-/** Import results from a file, if they include more quizzes than this browser's. @param {unknown} there */
-export function takeReviews(there) {
-  const here = reviewsKept();
-  if (isKept(there) && there.taken > (here?.taken ?? 0))
-    keep(KEY, JSON.stringify({ ...there, best: Math.max(there.best, here?.best ?? 0) }));
+/** Import results from a file, if they include more quizzes than this browser's. @param {unknown} imported */
+export function importQuizResults(imported) {
+  const here = storedQuizResults();
+  if (isResults(imported) && imported.taken > (here?.taken ?? 0))
+    keep(KEY, JSON.stringify({ ...imported, best: Math.max(imported.best, here?.best ?? 0) }));
 }
 
-export function forgetReviews() {
+export function resetQuizResults() {
   keep(KEY, null);
 }
 
-/** @param {any} data @returns {data is Kept} */
-function isKept(data) {
+/** @param {any} data @returns {data is Results} */
+function isResults(data) {
   if (
     data?.version !== VERSION ||
     !isCount(data.taken) ||

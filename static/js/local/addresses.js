@@ -34,11 +34,11 @@ export function readQuery(boot) {
   const [, page, id] = addresses.current().match(WITH_ID) ?? [];
   if (id) Object.assign(boot, page === "run" ? { run: id } : { room: id, run: null });
   boot.seed = integer("seed", Number.MAX_SAFE_INTEGER) ?? boot.seed;
-  if (boot.review) {
+  if (boot.quiz) {
     const [random = 0] = crypto.getRandomValues(new Uint32Array(1));
-    Object.assign(boot.review, {
+    Object.assign(boot.quiz, {
       seed: integer("seed", QUIZ_SEED_MAX),
-      beat: integer("beat", boot.review.levels.length),
+      beat: integer("beat", boot.quiz.levels.length),
       next_seed: random % QUIZ_SEED_MAX,
       wall_ms: performance.timeOrigin,
     });

@@ -50,21 +50,21 @@ export async function* lines(path, request) {
  * @param {string} path
  * @param {RequestInit} [request]
  * @param {() => boolean} [isWanted] checked between lines
- * @returns {Promise<{ timeline: Timeline, twin: Timeline | null, ending: Ending } | null>} null: canceled or incomplete
+ * @returns {Promise<{ timeline: Timeline, comparison: Timeline | null, ending: Ending } | null>} null: canceled or incomplete
  */
 export async function history(path, request, isWanted = () => true) {
   const timeline = new Timeline();
   /** @type {Timeline | null} */
-  let twin = null;
+  let comparison = null;
   for await (const line of lines(path, request)) {
     if (!isWanted()) return null;
     if (line.error) throw new Error(line.error.sentence, { cause: line.error });
-    if (line.done) return { timeline, twin, ending: line };
+    if (line.done) return { timeline, comparison, ending: line };
     timeline.take(line.changes);
-    if (line.twin) {
-      twin ??= new Timeline();
-      twin.take(line.twin);
-    } else twin = null;
+    if (line.comparison) {
+      comparison ??= new Timeline();
+      comparison.take(line.comparison);
+    } else comparison = null;
   }
   return null;
 }
@@ -79,7 +79,7 @@ function breathe() {
 }
 
 /**
- * @typedef {{ from_us: number, until_us: number, timeline: Timeline, twin: Timeline | null }} Stretch a part of the run
+ * @typedef {{ from_us: number, until_us: number, timeline: Timeline, comparison: Timeline | null }} Stretch a part of the run
  */
 
 /** The cluster on screen and its comparison cluster, if any: the live frames, and the history before them. */
@@ -93,7 +93,7 @@ export class Run {
     this.room = "";
     this.timeline = new Timeline();
     /** @type {Timeline | null} */
-    this.twin = null;
+    this.comparison = null;
     /** Frames that arrived after the snapshot. They're added to the history. @type {Frame[]} */
     this.since = [];
     this.stay = 0;
@@ -108,9 +108,9 @@ export class Run {
 
   /** Return what the page knows about the time around a moment. @param {number} at_us @returns {Stretch} */
   at(at_us) {
-    const { earlier, timeline, twin } = this;
+    const { earlier, timeline, comparison } = this;
     if (earlier && at_us < timeline.from_us && at_us >= earlier.from_us && at_us <= earlier.until_us) return earlier;
-    return { from_us: timeline.from_us, until_us: Infinity, timeline, twin };
+    return { from_us: timeline.from_us, until_us: Infinity, timeline, comparison };
   }
 
   /** Load the part around a moment that the timeline has dropped. @param {number} at_us */
@@ -124,7 +124,13 @@ export class Run {
     const found = await history(`r/${this.room}/history?until=${until_us}`, undefined, isWanted).catch(() => null);
     this.reaching = false;
     if (!isWanted()) return;
-    if (found) this.earlier = { from_us: found.timeline.from_us, until_us, timeline: found.timeline, twin: found.twin };
+    if (found)
+      this.earlier = {
+        from_us: found.timeline.from_us,
+        until_us,
+        timeline: found.timeline,
+        comparison: found.comparison,
+      };
     // Treat a part that doesn't load as deleted.
     if (!found || found.timeline.from_us > at_us)
       this.starts_us = Math.max(this.starts_us, found?.timeline.from_us ?? timeline.from_us);
@@ -133,7 +139,7 @@ export class Run {
 
   /** @param {Frame} frame */
   take(frame) {
-    if (!frame.whole) {
+    if (!frame.is_keyframe) {
       this.follow(frame);
       if (this.waiting) this.since.push(frame);
       return;
@@ -141,10 +147,10 @@ export class Run {
     this.room = frame.room;
     this.timeline = new Timeline();
     this.timeline.begin(frame.changes, frame.now_us);
-    this.twin = null;
-    if (frame.twin) {
-      this.twin = new Timeline();
-      this.twin.begin(frame.twin, frame.now_us);
+    this.comparison = null;
+    if (frame.comparison) {
+      this.comparison = new Timeline();
+      this.comparison.begin(frame.comparison, frame.now_us);
     }
     this.since = [];
     this.earlier = null;
@@ -158,10 +164,10 @@ export class Run {
   /** @param {Frame} frame */
   follow(frame) {
     this.timeline.take(frame.changes);
-    if (!frame.twin) this.twin = null;
+    if (!frame.comparison) this.comparison = null;
     else {
-      this.twin ??= new Timeline();
-      this.twin.take(frame.twin);
+      this.comparison ??= new Timeline();
+      this.comparison.take(frame.comparison);
     }
   }
 
@@ -186,7 +192,7 @@ export class Run {
     this.waiting = false;
     if (found) {
       this.timeline = found.timeline;
-      this.twin = found.twin;
+      this.comparison = found.comparison;
       this.starts_us = 0;
       for (const later of this.since) this.follow(later);
     }

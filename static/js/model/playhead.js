@@ -41,8 +41,8 @@ export class Playhead {
   /** @param {Frame} frame */
   take(frame) {
     const wall_ms = this.clock();
-    if (frame.whole) this.shown_us = frame.pace.running ? -Infinity : frame.now_us;
-    const shown_us = frame.whole ? frame.now_us : this.present();
+    if (frame.is_keyframe) this.shown_us = frame.pace.running ? -Infinity : frame.now_us;
+    const shown_us = frame.is_keyframe ? frame.now_us : this.present();
     const { running, speed } = frame.pace;
     if (!running) {
       const distance_ms = (frame.now_us - shown_us) / (speed * 1000);
@@ -54,7 +54,7 @@ export class Playhead {
       this.limit_us = frame.quiet_until_us ?? Infinity;
       const changed = !this.pace.running || this.pace.speed !== speed;
       const off_us = frame.now_us - this.serverTime(wall_ms);
-      if (frame.whole || changed || Math.abs(off_us) > JUMP_MS * speed * 1000) {
+      if (frame.is_keyframe || changed || Math.abs(off_us) > JUMP_MS * speed * 1000) {
         this.anchor = { wall_ms, at_us: frame.now_us };
       } else {
         this.anchor.at_us += MEND * off_us;

@@ -18,7 +18,7 @@
  *
  * @typedef {[id: string, state: OperationState]} Entry
  *
- * @typedef {"saw" | "missed" | "outranked" | "inversion" | "concurrent" | "newer" | "beside" | "other" | "pending" |
+ * @typedef {"saw" | "missed" | "outranked" | "inversion" | "concurrent" | "newer" | "not_yet_ok" | "other" | "pending" |
  *   "unanswered"} Relation
  * @typedef {{ write: Entry, read: Entry, relation: Relation }} Pair a write and a read of the same key
  *
@@ -167,7 +167,7 @@ function relation(timeline, [id, write], [readId, read], ordered) {
   if (read.write === id || read.siblings.some((sibling) => sibling.write === id)) return "saw";
   const stale = timeline.at("stale_read", readId, Infinity);
   if (stale?.write === id) return stale.reason;
-  if (!isAfter(write, read)) return "beside";
+  if (!isAfter(write, read)) return "not_yet_ok";
   if (read.version === null) return "missed";
   if (!ordered || !write.version) return "other";
   const returned = timeline.at("operation", read.write ?? "", Infinity);

@@ -9,22 +9,22 @@ import { show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
 import { say, useWords } from "../lib/words.js";
 import { openPage } from "../page.js";
-import { Bakery } from "./bakery.js";
+import { HomeStory } from "./home_story.js";
 
 /** @type {import("../app.js").Boot} */
 const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
 // The story has only one record, so the stage doesn't name its key.
 useWords({
   ...boot.words,
-  "operation.writing": boot.words["bakery.writing"] ?? "",
-  "operation.reading": boot.words["bakery.reading"] ?? "",
+  "operation.writing": boot.words["home_story.writing"] ?? "",
+  "operation.reading": boot.words["home_story.reading"] ?? "",
 });
 startPops();
 
 const app = openPage(boot, boot, ({ joined, selection }, { room }) => {
   if (room !== joined?.room) selection.clear();
 });
-app.start([new Bakery(app)]);
+app.start([new HomeStory(app)]);
 
 function drawProgress() {
   const { lessons = [] } = boot;
@@ -35,7 +35,7 @@ function drawProgress() {
   const toLesson = isNew ? null : html`<span>${about}</span> <a class="button primary" href=${url}>${label}</a>`;
   const toSandbox = room && html`<a href=${urlOf(`r/${room.id}`)}>${say("home.last_sandbox")}</a>`;
   show([toLesson, toSandbox], byId("resume", HTMLElement));
-  Object.assign(byId("bakery-lesson", HTMLAnchorElement), { href: url, textContent: label });
+  Object.assign(byId("home-story-lesson", HTMLAnchorElement), { href: url, textContent: label });
   const finished = lessons.filter(({ slug }) => progress.lesson(slug).finished).length;
   tell(
     byId("about-lessons", HTMLElement),

@@ -10,7 +10,7 @@ from engine.checks.staleness import read_staleness
 from engine.commands import Configure, Crash, Read, Restart, Workload, Write
 from engine.scenario import Scenario
 from tests.support.scenario_transcripts import Run
-from webapp.rooms.run import Watched
+from webapp.rooms.run import MonitoredCluster
 
 
 def stale_reads(changes: list[Change]) -> dict[str, StaleReadState]:
@@ -81,7 +81,7 @@ def test_a_read_that_begins_as_the_write_ends_is_not_stale(read_us: int, is_stal
 
 
 def test_latecomers_get_the_stale_reads_of_the_operations_that_they_get() -> None:
-    watched = Watched(busy(Configure(w=1, r=1)))
+    watched = MonitoredCluster(busy(Configure(w=1, r=1)))
     stale = {change.id for change in watched.drain() if change.kind == "stale_read"}
     present = watched.present()
     sent = {change.id for change in present if change.kind == "stale_read"}

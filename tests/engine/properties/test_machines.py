@@ -169,7 +169,7 @@ class ComingAndGoing(AnyQuorums):
 
     @rule()
     def fork(self) -> None:
-        self.twin = self.sim.fork()
+        self.forked = self.sim.fork()
 
     @rule()
     def add(self) -> None:
@@ -190,9 +190,9 @@ class ComingAndGoing(AnyQuorums):
                 if change.kind == "record":
                     key, node = change.fields.key, change.fields.node
                     assert node in self.sim.replicas_of(key), (key, node, self.start, self.trace)
-            if self.twin is not None:
-                self.twin.run_until(self.sim.now_us)
-                assert self.twin.digest() == self.sim.digest(), (self.start, self.trace)
+            if self.forked is not None:
+                self.forked.run_until(self.sim.now_us)
+                assert self.forked.digest() == self.sim.digest(), (self.start, self.trace)
 
 
 class OneLeader(ClusterMachine):

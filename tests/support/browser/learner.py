@@ -41,8 +41,9 @@ NUMBERS = """() => {
     .filter((output) => output.checkVisibility() && !(output.closest("td") && output.textContent === "–"))
     .map((output) => {
       const { number, side } = output.dataset;
-      const timeline = side === "beside" ? run.twin : run.timeline;
-      return [number, side === "beside", output.textContent, timeline?.at("measure", number, Infinity)?.value ?? null];
+      const timeline = side === "comparison" ? run.comparison : run.timeline;
+      const value = timeline?.at("measure", number, Infinity)?.value ?? null;
+      return [number, side === "comparison", output.textContent, value];
     });
 }"""
 
@@ -170,9 +171,9 @@ class Learner:
 
     def check_said(self) -> None:
         """Check that only the feedback for this learner's choice is shown."""
-        for said in self.section.locator("[data-said]").all():
-            answers = [one.split(":") for one in (said.get_attribute("data-said") or "").split()]
-            expect(said).to_be_visible(visible=any(self.answers.get(step) == choice for step, choice in answers))
+        for feedback in self.section.locator("[data-feedback]").all():
+            answers = [one.split(":") for one in (feedback.get_attribute("data-feedback") or "").split()]
+            expect(feedback).to_be_visible(visible=any(self.answers.get(step) == choice for step, choice in answers))
 
     def check_in_sight(self, selector: str) -> None:
         self.page.wait_for_function(IN_SIGHT, arg=selector)
@@ -285,9 +286,9 @@ class Learner:
               value !== null && (text === value || Math.abs(Number(text) - value) <= 0.005 * Math.abs(value)))"""
         )
         numbers = {(number.id, False): number.expected for number in self.step.numbers}
-        numbers |= {(number.id, True): number.expected_beside for number in self.step.numbers}
-        for name, beside, *_ in self.page.evaluate(NUMBERS):
-            if (expected := numbers.get((name, beside))) is not None:
-                side = "[data-side=beside]" if beside else ":not([data-side=beside])"
+        numbers |= {(number.id, True): number.expected_in_comparison for number in self.step.numbers}
+        for name, comparison, *_ in self.page.evaluate(NUMBERS):
+            if (expected := numbers.get((name, comparison))) is not None:
+                side = "[data-side=comparison]" if comparison else ":not([data-side=comparison])"
                 for number in self.section.locator(f"[data-number={name}]{side}").all():
                     expect(number).to_have_text(shown(expected))

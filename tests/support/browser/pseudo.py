@@ -32,5 +32,5 @@ MISFITS = """(allowed) => {
 
 def assert_fits(page: Page, allowed: str = "") -> None:
     """Check that all text fits. ``allowed`` is a selector for elements that are cut off on purpose."""
-    misfits = page.evaluate(MISFITS, allowed)
-    assert not misfits, "\n".join(misfits)
+    blocking_problems = page.evaluate(MISFITS, allowed)
+    assert not blocking_problems, "\n".join(blocking_problems)

@@ -166,7 +166,7 @@ class Visitor(threading.Thread):
 
     def _take(self, frame: dict[str, Any]) -> None:
         epoch, number = frame["epoch"], frame["number"]
-        if frame["whole"]:
+        if frame["is_keyframe"]:
             self.world = {}
         elif (epoch, number) != (self._frame[0], self._frame[1] + 1):
             self.faults.append(f"frame {number} of {epoch} after {self._frame}")

@@ -101,7 +101,7 @@ def test_outsiders_cannot_enter_over_the_socket(server: Server, person: Make, ro
     for event in ("join", "peek", "copy"):
         assert code_of(free.ask(event, {"room": rooms["stage"]})) == "not_in_class"
     # You can only see a branch tree from inside.
-    assert code_of(free.ask("rename", {"room": rooms["branch"], "name": "x"})) == "other_family"
+    assert code_of(free.ask("rename", {"room": rooms["branch"], "name": "x"})) == "other_branch_tree"
     owner = person(stranger.key)
     assert code_of(owner.asks("stage", room=rooms["stage"])) == "not_of_the_class"
     assert code_of(owner.asks("stage", room=free.room)) == "not_of_the_class"

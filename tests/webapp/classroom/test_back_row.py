@@ -30,7 +30,7 @@ def work(lab: Lab, mode: c.SetMode) -> list[str]:
 
 
 def running(lab: Lab, rooms: list[str]) -> list[bool]:
-    return [lab.site.rooms.look_at(room).pace.running for room in rooms]
+    return [lab.site.rooms.current_run(room).pace.running for room in rooms]
 
 
 def erase(school: Lab | Hall, member: str) -> str:

@@ -191,14 +191,14 @@ def test_a_replay_is_public_and_has_no_names(busy: FinishedClass) -> None:
     assert kinds == ["began", "question", "revealed", "mode", "mode"]
     question = boot["moments"][1]["poll"]
     assert (question["question"], question["counts"]) == ("What will student-1 read?", [1, 1])
-    sealed = boot["run"]
-    assert busy.rooms.row(sealed).is_recording
-    told = page + busy.http.get(f"/r/{sealed}/log.jsonl").text
+    recording = boot["run"]
+    assert busy.rooms.row(recording).is_recording
+    told = page + busy.http.get(f"/r/{recording}/log.jsonl").text
     assert VALUE in told
     for secret in (NAME, "Kim", "Well done", busy.id, '"m1"'):
         assert secret not in told
     # The run is the same except for the name.
-    row, log = busy.rooms.log(sealed)
+    row, log = busy.rooms.log(recording)
     assert replay(row, log).now_us == busy.rooms.row(busy.stage).clock_us
     assert busy.http.get("/class-run/nothing").status_code == 404
 
@@ -235,7 +235,7 @@ def test_a_students_data_can_be_exported_and_erased(busy: FinishedClass) -> None
     # The rest of the class continues.
     written = [json.loads(entry.command).get("value") for entry in busy.rooms.log(busy.stage)[1]]
     assert [value for value in written if value] == ["student-1"] * 3 + ["hello student-1"]
-    assert busy.rooms.look_at(busy.stage).seq == len(written)
+    assert busy.rooms.current_run(busy.stage).seq == len(written)
     assert busy.classes.state(busy.id).members["m2"].copy == kim.copy
     with pytest.raises(Refused, match="removed"):
         busy.classes.access(token)

@@ -273,8 +273,8 @@ def test_each_room_has_its_purpose() -> None:
         StageChanged("r2"),
     )
     rows = [RoomRow(name, 1, "five-masters", 1, class_id="c1") for name in ("r1", "g1", "g2", "copy1", "r2", "r3")]
-    sealed = RoomRow("s", 1, "five-masters", 1, is_recording=True, class_id="c1")
-    held = list_rooms(log(*events), [(row, "2026-01-01 00:00:00", 4) for row in (*rows, sealed)])
+    recording = RoomRow("s", 1, "five-masters", 1, is_recording=True, class_id="c1")
+    held = list_rooms(log(*events), [(row, "2026-01-01 00:00:00", 4) for row in (*rows, recording)])
     assert [(one.id, one.use, one.group, one.member) for one in held] == [
         ("r1", "was_stage", None, None),
         ("g1", "group", 1, None),

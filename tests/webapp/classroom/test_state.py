@@ -528,7 +528,7 @@ def test_a_copy_runs_or_pauses_like_the_class_cluster_at_the_switch(
     school.classes.do(seat, c.RequestPlace())
     copy = school.classes.state(class_id).members["m1"].copy
     assert copy is not None
-    assert rooms.look_at(copy).pace.running is (then is None)
+    assert rooms.current_run(copy).pace.running is (then is None)
 
 
 def test_an_unreadable_store_is_a_refusal(school: School) -> None:

@@ -104,8 +104,8 @@ def test_problems_in_the_experiment(tmp_path: Path, before: str, after: str, rea
         ('<section id="why">', '<section id="wherefore">', "but the HTML file has"),
         ('data-choice="no"', 'data-choice="nay"', "the choices are no, yes, but the HTML file has nay, yes"),
         ('data-task="down"', 'data-task="up"', "the tasks are down, written, but the HTML file has up, written"),
-        ('<p data-said="guess:no">You said no.</p>', "", "the choice no has no feedback"),
-        ('data-said="guess:no"', 'data-said="guess:maybe"', "unknown choice guess:maybe"),
+        ('<p data-feedback="guess:no">You said no.</p>', "", "the choice no has no feedback"),
+        ('data-feedback="guess:no"', 'data-feedback="guess:maybe"', "unknown choice guess:maybe"),
         ('<q-number of="acks"/>', '<q-number of="axe"/>', "unknown number axe"),
         (
             "You said no.",

@@ -21,7 +21,7 @@ from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.links import HEADER, packed
 from tests.support.server import CONSOLE, Server
 from webapp.i18n.translations import read_all
-from webapp.lessons.checking import misfits
+from webapp.lessons.checking import blocking_problems
 from webapp.lessons.experiment import BrokenLesson
 from webapp.lessons.lesson import SHIPPED, SLUG_MAX, Lesson, Library
 from webapp.lessons.prose import source
@@ -44,16 +44,16 @@ def test_an_invalid_slug_is_not_found(server: Server, path: str) -> None:
 
 @pytest.mark.parametrize("seed", ["-1", "9" * 30, "abc", "", "1.5", "%00", "NaN", "1_000", "1&more=1"])
 def test_an_invalid_seed_is_refused(server: Server, seed: str) -> None:
-    assert fetch(server, f"lessons/review?seed={seed}").status == 400
-    assert fetch(server, f"lessons/review/question?seed={seed}&number=1").status == 400
-    assert fetch(server, f"lessons/review/answer?seed={seed}&number=1&choice=a").status == 400
+    assert fetch(server, f"lessons/quiz?seed={seed}").status == 400
+    assert fetch(server, f"lessons/quiz/question?seed={seed}&number=1").status == 400
+    assert fetch(server, f"lessons/quiz/answer?seed={seed}&number=1&choice=a").status == 400
 
 
 @pytest.mark.parametrize(
     "words", ["", "&number=0", "&number=11", "&number=a", "&number=1&choice=", "&number=1&choice=%3Cb%3E"]
 )
 def test_an_answer_without_a_question_is_refused(server: Server, words: str) -> None:
-    answer = fetch(server, f"lessons/review/answer?seed=1{words}")
+    answer = fetch(server, f"lessons/quiz/answer?seed=1{words}")
     assert (answer.status, answer.error["code"]) == (400, "invalid")
 
 
@@ -165,7 +165,7 @@ def test_a_text_and_an_experiment_that_do_not_match_are_refused(
 ) -> None:
     (tmp_path / "17-mine.html").write_text(prose(PROSE))
     (tmp_path / "17-mine.yaml").write_text(experiment(EXPERIMENT))
-    found = [str(problem) for problem in misfits(Lesson(tmp_path / "17-mine.html"))]
+    found = [str(problem) for problem in blocking_problems(Lesson(tmp_path / "17-mine.html"))]
     assert any(reason in problem for problem in found), found
 
 
@@ -177,7 +177,7 @@ def test_custom_entities_are_refused(tmp_path: Path) -> None:
         Library(tmp_path)
 
 
-@pytest.mark.parametrize("slug", ["review", "a" * (SLUG_MAX + 1)])
+@pytest.mark.parametrize("slug", ["quiz", "a" * (SLUG_MAX + 1)])
 def test_a_slug_without_a_valid_url_is_refused(tmp_path: Path, slug: str) -> None:
     (tmp_path / f"17-{slug}.html").write_text(PROSE)
     (tmp_path / f"17-{slug}.yaml").write_text(EXPERIMENT)

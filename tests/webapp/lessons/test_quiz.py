@@ -65,15 +65,15 @@ class Seen:
         row, entries = unpack(packed)
         pairs = list(run_of(row, entries))
         self.changes = [change for changes, _ in pairs for change in changes]
-        self.beside = [change for _, twin in pairs for change in twin or []]
+        self.comparison = [change for _, comparison in pairs for change in comparison or []]
 
-    def operations(self, beside: bool = False) -> list[OperationState]:
-        changes = self.beside if beside else self.changes
+    def operations(self, comparison: bool = False) -> list[OperationState]:
+        changes = self.comparison if comparison else self.changes
         last = {change.id: change.fields for change in changes if isinstance(change.fields, OperationState)}
         return list(last.values())
 
-    def last(self, beside: bool = False) -> OperationState:
-        return self.operations(beside)[-1]
+    def last(self, comparison: bool = False) -> OperationState:
+        return self.operations(comparison)[-1]
 
     def held(self, node: str) -> tuple[str, ...]:
         record = self._last("record").get(f"{node}/x")
@@ -102,13 +102,13 @@ def fact(question: Question, name: str) -> str:
 def says(question: Question) -> str:
     """Return the right choice as text."""
     right = question.choices[question.right]
-    return sentence(f"review.{right.code}", right.facts)
+    return sentence(f"quiz.{right.code}", right.facts)
 
 
 def a_read(question: Question, seen: Seen) -> bool:
     read = seen.last()
     assert read.type == "read"
-    return says(question) == (read.value if read.outcome == "ok" else sentence("review.choice.read_fails"))
+    return says(question) == (read.value if read.outcome == "ok" else sentence("quiz.choice.read_fails"))
 
 
 def a_write(question: Question, seen: Seen) -> bool:
@@ -120,7 +120,7 @@ def a_write(question: Question, seen: Seen) -> bool:
 
 def holds(question: Question, seen: Seen) -> bool:
     held = seen.held(fact(question, "node"))
-    return says(question) == (held[0] if held else sentence("review.choice.holds_nothing"))
+    return says(question) == (held[0] if held else sentence("quiz.choice.holds_nothing"))
 
 
 def writers(question: Question, seen: Seen) -> bool:
@@ -166,15 +166,15 @@ def keys(question: Question, seen: Seen) -> bool:
 
 
 def both_ways(question: Question, seen: Seen) -> bool:
-    words = seen.last().outcome == "ok", seen.last(beside=True).outcome == "ok"
-    told = {(True, True): "both", (True, False): "led", (False, True): "free", (False, False): "neither"}
+    words = seen.last().outcome == "ok", seen.last(comparison=True).outcome == "ok"
+    told = {(True, True): "both", (True, False): "leader", (False, True): "leaderless", (False, False): "neither"}
     return question.right == told[words]
 
 
 TRUE: dict[str, Callable[[Question, Seen], bool]] = {
-    **dict.fromkeys(("heir", "newest", "after", "surfaces", "second", "other_side"), a_read),
+    **dict.fromkeys(("failover", "newest", "after", "after_fail", "second", "other_side"), a_read),
     "missing": a_write,
-    "overslept": lambda question, seen: question.right == str(seen.version(fact(question, "node"))),
+    "missed_versions": lambda question, seen: question.right == str(seen.version(fact(question, "node"))),
     "holds": holds,
     "one_of": one_of,
     "slow.read": takes,
@@ -184,7 +184,7 @@ TRUE: dict[str, Callable[[Question, Seen], bool]] = {
     "copies": lambda question, seen: question.right == str(seen.holding(fact(question, "value"))),
     "writers": writers,
     "commit": commit,
-    "rumour": rumour,
+    "gossip": rumour,
     "keys": keys,
     "both_ways": both_ways,
 }
@@ -247,18 +247,18 @@ def test_no_command_of_the_script_is_refused(drawn: dict[Key, Question]) -> None
 def said(seed: int, number: int, question: Question) -> Iterator[Phrase]:
     page = card(seed, number)
     yield from (page.asks, question.why, *page.picture.rules)
-    yield from (choice.says for choice in page.choices)
-    yield from (line.says for line in (*page.past, *page.then))
+    yield from (choice.sentence for choice in page.choices)
+    yield from (line.sentence for line in (*page.past, *page.then))
 
 
 def test_every_sentence_is_in_the_catalog_with_all_its_facts(drawn: dict[Key, Question]) -> None:
     for key, question in drawn.items():
         for one in said(*key, question):
-            assert "{" not in sentence(f"review.{one.code}", one.facts), key
+            assert "{" not in sentence(f"quiz.{one.code}", one.facts), key
 
 
-PAGE = [STATIC / "js" / "lessons" / "quiz_page.js", TEMPLATES / "lessons/review.html"]
-PUT_TOGETHER = {"figure.n", "figure.w", "figure.r", "node.down", "node.frozen", "node.joining", "node.leaving"}
+PAGE = [STATIC / "js" / "lessons" / "quiz_page.js", TEMPLATES / "lessons/quiz.html"]
+PUT_TOGETHER = {"quorum.n", "quorum.w", "quorum.r", "node.down", "node.frozen", "node.joining", "node.leaving"}
 PUT_TOGETHER |= {f"level.{level.name}" for level in LEVELS}
 
 
@@ -267,20 +267,20 @@ def test_every_sentence_is_used(many: dict[str, list[Made]]) -> None:
     used = set()
     for _, question in (made for lesson in many.values() for made in lesson):
         past, then = story(question)
-        used |= {said.code for said in (question.asks, question.why, *(line.says for line in (*past, *then)))}
+        used |= {said.code for said in (question.asks, question.why, *(line.sentence for line in (*past, *then)))}
         used |= {says.code for says in (*question.choices.values(), *picture(question).rules)}
     begun = {code.partition(".")[0] for code in used}
-    codes = {re.sub(r"^review\.|\.(one|zero)$", "", code) for code in ENGLISH.words if code.startswith("review.")}
+    codes = {re.sub(r"^quiz\.|\.(one|zero)$", "", code) for code in ENGLISH.words if code.startswith("quiz.")}
     assert {code for code in codes if code.partition(".")[0] in begun} == used
     # The page itself uses the others.
     page = "\n".join(path.read_text() for path in PAGE)
     rest = {code for code in codes if code.partition(".")[0] not in begun}
-    assert {code for code in rest if f"review.{code}" not in page} == PUT_TOGETHER
+    assert {code for code in rest if f"quiz.{code}" not in page} == PUT_TOGETHER
 
 
 def test_choices_are_different_and_few(drawn: dict[Key, Question]) -> None:
     for key, question in drawn.items():
-        texts = [sentence(f"review.{says.code}", says.facts) for says in question.choices.values()]
+        texts = [sentence(f"quiz.{says.code}", says.facts) for says in question.choices.values()]
         assert 3 <= len(texts) <= 5, key
         assert len(set(texts)) == len(texts), key
         assert question.right in question.choices, key

@@ -8,21 +8,30 @@ from webapp.lessons.quiz.quiz import MAKERS, feedback, question_of
 
 
 def test_each_visit_offers_another_quiz_to_play_next(server: Server) -> None:
-    answers = [fetch(server, f"/lessons/review{query}") for query in ("", "?seed=5&beat=7")]
+    answers = [fetch(server, f"/lessons/quiz{query}") for query in ("", "?seed=5&beat=7")]
     assert {answer.headers["cache-control"] for answer in answers} == {"no-store"}
-    daily, shared = (boot(answer.text)["review"] for answer in answers)
+    daily, shared = (boot(answer.text)["quiz"] for answer in answers)
     assert daily["next_seed"] != shared["next_seed"]
     assert (daily["seed"], shared["seed"], shared["beat"]) == (None, 5, 7)
     assert {lesson["slug"] for lesson in daily["lessons"]} == set(MAKERS)
 
 
 def test_the_right_choice_is_revealed_only_after_an_answer(server: Server) -> None:
-    question = fetch(server, "/lessons/review/question?seed=5&number=3")
+    question = fetch(server, "/lessons/quiz/question?seed=5&number=3")
     told = question_of(5, 3)
-    assert set(question.lines[0]) == {"number", "lesson", "picture", "past", "then", "beside", "asks", "choices"}
-    assert [set(choice) for choice in question.lines[0]["choices"]] == [{"id", "says"}] * len(told.choices)
+    assert set(question.lines[0]) == {
+        "number",
+        "lesson",
+        "picture",
+        "past",
+        "then",
+        "has_comparison",
+        "asks",
+        "choices",
+    }
+    assert [set(choice) for choice in question.lines[0]["choices"]] == [{"id", "sentence"}] * len(told.choices)
     for choice in told.choices:
-        answer = fetch(server, f"/lessons/review/answer?seed=5&number=3&choice={choice}").lines[0]
+        answer = fetch(server, f"/lessons/quiz/answer?seed=5&number=3&choice={choice}").lines[0]
         assert answer["right"] == (choice == told.right)
         assert answer["correct"] == told.right
         assert answer["why"]["code"] == told.why.code
@@ -44,15 +53,15 @@ def test_the_right_choice_is_revealed_only_after_an_answer(server: Server) -> No
     ],
 )
 def test_an_invalid_parameter_is_named(server: Server, path: str, field: str) -> None:
-    answer = fetch(server, f"/lessons/review/{path}")
+    answer = fetch(server, f"/lessons/quiz/{path}")
     assert (answer.status, answer.error["code"], answer.error["field"]) == (400, "invalid", field)
 
 
 def test_missing_and_unknown_parameters_are_refused(server: Server) -> None:
     for path in ("question?seed=5", "answer?seed=5&number=1", "question?seed=5&number=1&right=1"):
-        assert fetch(server, f"/lessons/review/{path}").status == 400
+        assert fetch(server, f"/lessons/quiz/{path}").status == 400
     for path in ("?seed=x", "?seed=-1", "?beat=11", "?nonsense=1"):
-        answer = fetch(server, f"/lessons/review{path}")
+        answer = fetch(server, f"/lessons/quiz{path}")
         assert answer.status == 400
         assert "<main" in answer.text
 

@@ -72,9 +72,9 @@ def test_a_branch_from_before_a_comparison_keeps_the_comparison(site: Site) -> N
     branch = site.branch_trees.fork(room, "t", 10, Write("A", "x", "apple"))
     first = site.rooms.log(branch)[1][0]
     assert first.command == '{"type":"compare","settings":{"type":"configure","w":1}}'
-    assert site.keyframe(branch).twin is not None
+    assert site.keyframe(branch).comparison is not None
     site.rooms.submit(room, "t", Compare(None))
-    assert site.keyframe(site.branch_trees.fork(room, "t", 10)).twin is None
+    assert site.keyframe(site.branch_trees.fork(room, "t", 10)).comparison is None
 
 
 @pytest.mark.parametrize("was_running", [True, False])
@@ -107,8 +107,8 @@ def test_a_comparison_is_copied_and_a_branch_can_start_one(site: Site) -> None:
         site.branch_trees.fork(room, "t", 0),
         site.branch_trees.fork(without, "t", 0, Compare(Configure(w=1))),
     ]
-    assert site.keyframe(without).twin is None
-    assert [site.keyframe(branch).twin for branch in branches] == [site.keyframe(room).twin] * 2
+    assert site.keyframe(without).comparison is None
+    assert [site.keyframe(branch).comparison for branch in branches] == [site.keyframe(room).comparison] * 2
 
 
 @pytest.mark.parametrize(
@@ -180,7 +180,7 @@ def test_everyone_in_the_tree_gets_new_branches_and_names(client: Make) -> None:
         viewer.until(lambda viewer=viewer: len(viewer.branches) == 2)
         assert viewer.branches[1] == viewer.ask("branches", {}) == answer
     assert second.ask("rename", {"room": stranger.room, "name": "mine"})["error"] == {
-        "code": "other_family",
+        "code": "other_branch_tree",
         "sentence": "That sandbox isn’t a branch of this one.",
         "field": "room",
         "retry_s": None,
@@ -205,7 +205,7 @@ def test_peeking_is_not_joining(client: Make) -> None:
     stranger = client()
     for _ in range(2):
         frame = stranger.ask("peek", {"room": room})["frame"]
-        assert frame["whole"]
+        assert frame["is_keyframe"]
         assert frame == first.resync()
     own = stranger.open()
     frames = len(stranger.frames)

@@ -14,7 +14,7 @@ from tests.support.rooms import Site, busy_room
 from webapp.rooms.commands import Compare, Pause, SetSpeed, Step
 from webapp.rooms.frames import Frame
 from webapp.rooms.replay import BATCH, replay, run_of, stream
-from webapp.rooms.room import TWIN_CHANGES_MAX
+from webapp.rooms.room import COMPARISON_CHANGES_MAX
 from webapp.rooms.run import Run
 from webapp.store.log_store import Entry, RoomRow
 
@@ -34,16 +34,16 @@ def do(site: Site, room: str, *commands: Command | Compare) -> None:
         site.pass_time(0.3, tick_s=0.013)
 
 
-def twins(frames: Iterable[Frame]) -> list[list[Change]]:
+def comparisons(frames: Iterable[Frame]) -> list[list[Change]]:
     """Return the changes of each comparison cluster."""
     told: list[list[Change]] = []
     before = None
     for frame in frames:
-        if frame.twin is not None:
+        if frame.comparison is not None:
             if before is None:
                 told.append([])
-            told[-1].extend(frame.twin)
-        before = frame.twin
+            told[-1].extend(frame.comparison)
+        before = frame.comparison
     return told
 
 
@@ -60,7 +60,7 @@ def test_it_is_a_new_run_with_these_settings(site: Site) -> None:
     room = begun(site)
     do(site, room, Write("A", "x", "one"), Crash("n2"), Write("B", "x", "two"), Read("A", "x"))
     do(site, room, Compare(OTHERS), Write("A", "x", "three"), Restart("n2"), Gossip(), AddNode(), Read("B", "x"))
-    (told,) = twins(site.frames)
+    (told,) = comparisons(site.frames)
     row, entries = site.rooms.log(room)
     fresh = history(row, [one for one in entries if "compare" not in one.command], OTHERS)
     assert told == fresh
@@ -80,7 +80,7 @@ def test_refused_commands_are_skipped_and_compared_settings_stay(site: Site) -> 
     room = begun(site)
     do(site, room, Write("A", "x", "one"), Compare(Configure(w=5, strategy="coordinator")))
     do(site, room, Configure(n=3), Configure(w=2, timeout_us=50_000), Configure(w=1), Write("A", "x", "two"))
-    settings = [change.fields for change in twins(site.frames)[0] if isinstance(change.fields, ClusterState)]
+    settings = [change.fields for change in comparisons(site.frames)[0] if isinstance(change.fields, ClusterState)]
     assert {(state.n, state.w, state.strategy) for state in settings} == {(5, 5, "coordinator")}
     assert settings[-1].timeout_us == 50_000
     first = next(change.fields for change in site.keyframe(room).changes if change.kind == "cluster")
@@ -96,13 +96,13 @@ def test_commands_about_a_message_apply_only_to_the_same_message(site: Site) -> 
     site.rooms.submit(room, "t", Write("A", "x", "apple"))
     first, second = (
         {change.id: change.fields for change in changes if change.kind == "message"}
-        for changes in (site.keyframe(room).changes, site.keyframe(room).twin or [])
+        for changes in (site.keyframe(room).changes, site.keyframe(room).comparison or [])
     )
     assert (len(first), len(second)) == (5, 1)
     assert first["m1"].type != second["m1"].type
     site.rooms.submit(room, "t", Drop("m1"))
     assert "m1" not in {change.id for change in site.keyframe(room).changes}
-    assert second["m1"] in [change.fields for change in site.keyframe(room).twin or []]
+    assert second["m1"] in [change.fields for change in site.keyframe(room).comparison or []]
 
 
 def test_settings_from_the_script_do_not_change_the_compared_ones(site: Site) -> None:
@@ -119,7 +119,7 @@ def test_settings_from_the_script_do_not_change_the_compared_ones(site: Site) ->
         site.rooms.submit(room, "t", Compare(Configure(w=other)))
         site.rooms.submit(room, "t", SetSpeed(1.0))
         site.pass_time(SCENARIOS[name].ends_us / 1e6)
-        told = [f.twin for f in site.frames if f.room == room and f.twin]
+        told = [f.comparison for f in site.frames if f.room == room and f.comparison]
         states = [change.fields for changes in told for change in changes if isinstance(change.fields, ClusterState)]
         assert {state.w for state in states} == {other}
 
@@ -130,13 +130,13 @@ def test_a_new_comparison_replaces_the_old_one_and_null_ends_it(site: Site) -> N
     count = len(site.frames)
     do(site, room, Compare(OTHERS))
     site.rooms.submit(room, "t", Compare(Configure(w=5)))
-    assert [frame.twin is None for frame in site.frames[-2:]] == [True, False], "null comes between the two"
+    assert [frame.comparison is None for frame in site.frames[-2:]] == [True, False], "null comes between the two"
     do(site, room, Write("A", "x", "two"), Compare(None))
-    assert site.frames[-1].twin is None
-    first, second = twins(site.frames[count:])
+    assert site.frames[-1].comparison is None
+    first, second = comparisons(site.frames[count:])
     assert first[0].at_us == second[0].at_us == 0
     assert [told[1].fields.w for told in (first, second)] == [1, 5]
-    assert site.keyframe(room).twin is None
+    assert site.keyframe(room).comparison is None
     assert [frame.number for frame in site.frames] == list(range(1, len(site.frames) + 1))
 
 
@@ -144,9 +144,11 @@ def test_latecomers_see_its_current_state(site: Site) -> None:
     room = begun(site)
     do(site, room, Write("A", "x", "one"), Compare(OTHERS), Crash("n1"), Write("B", "y", "two"))
     whole = site.keyframe(room)
-    assert whole.twin is not None
-    told = fold([{"whole": True, "epoch": "", "number": 0, "changes": msgspec.to_builtins(twins(site.frames)[0])}])
-    seen = fold([{"whole": True, "epoch": "", "number": 0, "changes": msgspec.to_builtins(whole.twin)}])
+    assert whole.comparison is not None
+    told = fold(
+        [{"is_keyframe": True, "epoch": "", "number": 0, "changes": msgspec.to_builtins(comparisons(site.frames)[0])}]
+    )
+    seen = fold([{"is_keyframe": True, "epoch": "", "number": 0, "changes": msgspec.to_builtins(whole.comparison)}])
     assert lasting(seen) == lasting(told)
     assert ("verdict", "verdict") in seen
 
@@ -159,9 +161,9 @@ def test_it_returns_with_its_room(site: Site) -> None:
     site.pass_time(70, tick_s=1)
     after = site.keyframe(room)
     assert after.epoch != before.epoch
-    assert (after.changes, after.twin, after.seq, after.now_us) == (
+    assert (after.changes, after.comparison, after.seq, after.now_us) == (
         before.changes,
-        before.twin,
+        before.comparison,
         before.seq,
         before.now_us,
     )
@@ -202,7 +204,7 @@ def test_a_comparison_that_costs_too_much_is_refused(site: Site, monkeypatch: py
     site.pass_time(2)
     with pytest.raises(Refused, match="too_long"):
         site.rooms.submit(room, "t", Compare(Configure(gossip_every_us=1)))
-    assert site.keyframe(room).twin is None
+    assert site.keyframe(room).comparison is None
 
 
 def test_both_clusters_stop_at_the_same_moment_under_load(site: Site) -> None:
@@ -212,8 +214,8 @@ def test_both_clusters_stop_at_the_same_moment_under_load(site: Site) -> None:
     clusters = site.rooms._rooms[room].run
     for _ in range(20):
         site.pass_time(0.05)
-        assert clusters.twin is not None
-        assert clusters.twin.simulation.now_us == clusters.now_us
+        assert clusters.comparison is not None
+        assert clusters.comparison.simulation.now_us == clusters.now_us
     assert clusters.now_us < 1_000_000, "it is shown in slow motion"
 
 
@@ -223,11 +225,11 @@ def test_a_long_history_is_sent_in_several_frames(site: Site) -> None:
     site.pass_time(8)
     count = len(site.frames)
     site.rooms.submit(room, "t", Compare(OTHERS))
-    came = [frame for frame in site.frames[count:] if frame.twin is not None]
+    came = [frame for frame in site.frames[count:] if frame.comparison is not None]
     assert len(came) > 1
-    assert max(len(frame.twin or ()) for frame in came) == TWIN_CHANGES_MAX
+    assert max(len(frame.comparison or ()) for frame in came) == COMPARISON_CHANGES_MAX
     row, entries = site.rooms.log(room)
-    assert twins(site.frames)[0] == history(row, entries[:-1], OTHERS)
+    assert comparisons(site.frames)[0] == history(row, entries[:-1], OTHERS)
 
 
 def test_the_history_of_a_log_matches_the_frames(site: Site) -> None:
@@ -238,17 +240,17 @@ def test_the_history_of_a_log_matches_the_frames(site: Site) -> None:
     row, entries = site.rooms.log(room)
     batches = list(run_of(row, entries))
     assert max(len(changes) for changes, _ in batches) <= BATCH
-    assert max(len(twin or ()) for _, twin in batches) <= BATCH
+    assert max(len(comparison or ()) for _, comparison in batches) <= BATCH
     assert [change for changes, _ in batches for change in changes] == list(stream(row, entries))
     told: list[list[Change]] = []
     before = None
-    for _, twin in batches:
-        if twin is not None:
+    for _, comparison in batches:
+        if comparison is not None:
             if before is None:
                 told.append([])
-            told[-1].extend(twin)
-        before = twin
-    assert told == twins(site.frames)
+            told[-1].extend(comparison)
+        before = comparison
+    assert told == comparisons(site.frames)
     assert batches[-1][1] is None
 
 
@@ -279,7 +281,7 @@ def test_a_separate_simulation_gives_the_same_result(site: Site) -> None:
         if "compare" not in entry.command and "set_speed" not in entry.command:
             simulation.apply(msgspec.json.decode(entry.command, type=Write | Crash | Read))
     simulation.run_until(row.clock_us)
-    assert without_verdict(twins(site.frames)[0]) == simulation.take_changes()
+    assert without_verdict(comparisons(site.frames)[0]) == simulation.take_changes()
 
 
 def test_viewers_see_both_clusters(client: Callable[..., Client]) -> None:
@@ -288,15 +290,15 @@ def test_viewers_see_both_clusters(client: Callable[..., Client]) -> None:
     first.do("set_speed", speed=0.1)
     first.do("write", client="A", key="x", value="one")
     first.until(lambda: any(o["outcome"] == "ok" for o in first.operations()))
-    assert all(frame["twin"] is None for frame in first.frames)
+    assert all(frame["comparison"] is None for frame in first.frames)
     first.do("compare", settings={"w": 1})
     for viewer in (first, second):
-        viewer.until(lambda viewer=viewer: bool(viewer.frames[-1]["twin"]))
-        history = next(frame["twin"] for frame in viewer.frames if frame["twin"])
+        viewer.until(lambda viewer=viewer: bool(viewer.frames[-1]["comparison"]))
+        history = next(frame["comparison"] for frame in viewer.frames if frame["comparison"])
         assert history[0]["at_us"] == 0
         assert history[1]["fields"]["w"] == 1
-    assert client().join(first.room)["twin"]
+    assert client().join(first.room)["comparison"]
     assert first.resync()["seq"] == 3
     first.do("compare", settings=None)
-    first.until(lambda: first.frames[-1]["twin"] is None)
+    first.until(lambda: first.frames[-1]["comparison"] is None)
     assert first.command("compare")["error"]["code"] == "nothing_compared"

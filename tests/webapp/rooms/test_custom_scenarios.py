@@ -85,12 +85,12 @@ def test_the_comparison_cluster_has_its_own_goals(site: Site) -> None:
     room = room_of(site, 40_000)
     site.rooms.submit(room, "t", Compare(Configure(w=3)))
     frame = site.keyframe(room)
-    assert frame.twin is not None
-    assert goals(frame.twin) == DONE
+    assert frame.comparison is not None
+    assert goals(frame.comparison) == DONE
     site.rooms.submit(room, "t", Compare(Configure(latency="LNKD-DISK")))
-    twin = site.keyframe(room).twin
-    assert twin is not None
-    assert goals(twin) != DONE
+    comparison = site.keyframe(room).comparison
+    assert comparison is not None
+    assert goals(comparison) != DONE
     assert goals(site.keyframe(room).changes) == DONE
 
 

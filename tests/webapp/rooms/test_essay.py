@@ -6,14 +6,14 @@ from typing import Any
 from engine import Scripted
 from engine.commands import Configure, Crash, Gossip, Read
 from engine.units import MS, SECOND
-from tests.support.embedded import Figure, template
+from tests.support.embedded import EmbeddedRun, template
 
 ESSAY = template("rooms/essay.html")
 READ = Read("B", "x")
 
 
-def figure_in(section: str, **changes: str) -> Figure:
-    return Figure(dict(ESSAY.get_element_by_id(section).find("quorum-scope").attrib) | changes)
+def embed_in(section: str, **changes: str) -> EmbeddedRun:
+    return EmbeddedRun(dict(ESSAY.get_element_by_id(section).find("quorum-scope").attrib) | changes)
 
 
 def names(nodes: Iterable[str]) -> str:
@@ -30,12 +30,12 @@ def took(operation: Any) -> str:
     return f"{(operation.responded_us - operation.invoked_us) / MS:g} ms"
 
 
-def storing(figure: Figure, value: str) -> str:
-    return names(record.node for record in figure.all("record").values() if record.value == value)
+def storing(embedded: EmbeddedRun, value: str) -> str:
+    return names(record.node for record in embedded.all("record").values() if record.value == value)
 
 
-def check(section: str, figure: Figure, **more: str) -> None:
-    cluster, reads = figure.all("cluster")["cluster"], figure.operations("read")
+def check(section: str, embedded: EmbeddedRun, **more: str) -> None:
+    cluster, reads = embedded.all("cluster")["cluster"], embedded.operations("read")
     facts = more | {
         "n": str(cluster.n),
         "w": f"w = {cluster.w}",
@@ -52,43 +52,43 @@ def check(section: str, figure: Figure, **more: str) -> None:
 
 
 def test_a_read_outruns_the_write() -> None:
-    figure = figure_in("race")
-    write, (read,) = figure.operations("write")[-1], figure.operations("read")
-    check("race", figure, writers=quorum(write), gap=f"{(read.invoked_us - write.responded_us) / MS:g} ms")
-    assert storing(figure, "pear") == quorum(write)
+    embedded = embed_in("race")
+    write, (read,) = embedded.operations("write")[-1], embedded.operations("read")
+    check("race", embedded, writers=quorum(write), gap=f"{(read.invoked_us - write.responded_us) / MS:g} ms")
+    assert storing(embedded, "pear") == quorum(write)
 
 
 def test_three_replies_are_the_fewest_that_solve_the_task() -> None:
-    figure = figure_in("overlap")
-    start_us = round(float(figure.options["from"]) * MS) + 1
-    tries = [Figure(figure.options, Scripted(start_us, Configure(r=r))) for r in (1, 3, 4)]
-    assert [one.is_done for one in (figure, *tries)] == [False, False, True, True]
-    check("overlap", tries[1], before=took(figure.operations("read")[0]))
+    embedded = embed_in("overlap")
+    start_us = round(float(embedded.options["from"]) * MS) + 1
+    tries = [EmbeddedRun(embedded.options, Scripted(start_us, Configure(r=r))) for r in (1, 3, 4)]
+    assert [one.is_done for one in (embedded, *tries)] == [False, False, True, True]
+    check("overlap", tries[1], before=took(embedded.operations("read")[0]))
 
 
 def test_a_node_stays_behind_until_it_gossips() -> None:
-    figure = figure_in("missed").then(READ)
-    fastest = quorum(figure.operations("read")[0])
-    solved = figure.then(Crash(fastest), READ)
-    assert (figure.is_done, solved.is_done) == (False, True)
+    embedded = embed_in("missed").then(READ)
+    fastest = quorum(embedded.operations("read")[0])
+    solved = embedded.then(Crash(fastest), READ)
+    assert (embedded.is_done, solved.is_done) == (False, True)
     later = solved.then(READ, wait_us=3600 * SECOND).operations("read")[-1].value
-    repaired = figure_in("missed").then(Gossip(), Crash(fastest), READ).operations("read")[-1].value
-    check("missed", solved, behind=storing(figure, "apple"), fastest=fastest, later=later, repaired=repaired)
+    repaired = embed_in("missed").then(Gossip(), Crash(fastest), READ).operations("read")[-1].value
+    check("missed", solved, behind=storing(embedded, "apple"), fastest=fastest, later=later, repaired=repaired)
 
 
 def test_a_sloppy_quorum_misses_and_a_strict_one_fails() -> None:
-    figure = figure_in("sloppy")
-    first, second = figure.operations("write")
-    strict = figure_in("sloppy", settings="sloppy=false").then(READ).operations("write")[-1]
-    check("sloppy", figure, replicas=names(first.asked), writers=quorum(second), strict=strict.outcome.upper())
-    assert storing(figure_in("sloppy", to="28"), "pear") == names(first.asked)
+    embedded = embed_in("sloppy")
+    first, second = embedded.operations("write")
+    strict = embed_in("sloppy", settings="sloppy=false").then(READ).operations("write")[-1]
+    check("sloppy", embedded, replicas=names(first.asked), writers=quorum(second), strict=strict.outcome.upper())
+    assert storing(embed_in("sloppy", to="28"), "pear") == names(first.asked)
 
 
 def test_reads_go_back_in_time_unless_they_write_back() -> None:
-    inverted, repaired = figure_in("inversion"), figure_in("write-back")
+    inverted, repaired = embed_in("inversion"), embed_in("write-back")
     check("inversion", inverted, copies=storing(inverted, "pear"))
     check("write-back", repaired, before=took(inverted.operations("read")[0]))
-    for figure, verdict in ((inverted, "violated"), (repaired, "ok")):
-        assert figure.operations("write")[-1].outcome == "pending"
-        assert quorum(figure.operations("read")[-1]) == "n1 and n3"
-        assert figure.all("verdict")["verdict"].word == verdict
+    for embedded, verdict in ((inverted, "violated"), (repaired, "ok")):
+        assert embedded.operations("write")[-1].outcome == "pending"
+        assert quorum(embedded.operations("read")[-1]) == "n1 and n3"
+        assert embedded.all("verdict")["verdict"].word == verdict

@@ -17,7 +17,7 @@ def settled(site: Site) -> str:
     room = site.rooms.open("five-masters", 42)
     site.rooms.join(room, lambda frame: None)
     site.rooms.submit(room, "t", Write("A", "x", "apple"))
-    while site.rooms.look_at(room).next_event_us is not None:
+    while site.rooms.current_run(room).next_event_us is not None:
         site.pass_time(1)
     site.pass_time(1)
     return room

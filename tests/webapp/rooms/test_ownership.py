@@ -12,7 +12,7 @@ from tests.support.rooms import Site, busy_room
 from tests.support.school import School
 from webapp.classroom import commands as c
 from webapp.rooms.commands import SetSpeed
-from webapp.rooms.registry import MARK_EVERY_S, UNLOAD_AFTER_S, new_id
+from webapp.rooms.registry import SAVE_EVERY_S, UNLOAD_AFTER_S, new_id
 from webapp.rooms.replay import replay
 from webapp.store.log_store import Entry, StoreFailed
 from webapp.store.sql_logs import SqlLogStore
@@ -78,12 +78,12 @@ def test_a_process_notices_a_lost_room_within_a_second(two: Two) -> None:
     join(two.one, kept)
     join(two.other, two.room)
     assert two.owner() == two.other.store.owner
-    two.one.pass_time(MARK_EVERY_S + 0.1)
+    two.one.pass_time(SAVE_EVERY_S + 0.1)
     assert two.lost == [two.room]
     assert (two.one.rooms.is_loaded(two.room), two.one.rooms.is_loaded(kept)) == (False, True)
     # Its viewers leave then, and that isn't an error.
     two.one.rooms.leave(two.room)
-    two.one.pass_time(MARK_EVERY_S + 0.1)
+    two.one.pass_time(SAVE_EVERY_S + 0.1)
     assert two.lost == [two.room]
 
 
@@ -98,7 +98,7 @@ def test_a_failing_store_does_not_unload_rooms(two: Two, monkeypatch: pytest.Mon
         join(two.other, two.room)
         two.one.pass_time(3)
     assert two.lost == []
-    two.one.pass_time(MARK_EVERY_S + 0.1)
+    two.one.pass_time(SAVE_EVERY_S + 0.1)
     assert two.lost == [two.room]
 
 
@@ -192,7 +192,7 @@ def test_other_rooms_continue_while_a_log_is_reloaded(tmp_path: Path) -> None:
     assert all(free)
     assert site.rooms._rooms[room].viewers == viewers == 1
     shown = site.frames[-1]
-    assert (shown.whole, shown.seq) == (True, last.seq + 1)
+    assert (shown.is_keyframe, shown.seq) == (True, last.seq + 1)
 
 
 def test_ids_start_like_the_id_of_their_class(two: Two) -> None:

@@ -44,7 +44,7 @@ def test_a_room_is_replayed_once_for_everyone_who_needs_it(site: Site) -> None:
 
 def test_an_unloaded_room_frees_its_memory_without_garbage_collection(site: Site) -> None:
     room = busy_room(site)
-    actors = [weakref.ref(actor) for actor in site.rooms.look_at(room).first.simulation._cluster.actors.values()]
+    actors = [weakref.ref(actor) for actor in site.rooms.current_run(room).first.simulation._cluster.actors.values()]
     gc.collect()
     gc.disable()
     try:

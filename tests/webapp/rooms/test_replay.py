@@ -94,7 +94,7 @@ def test_a_replay_gives_the_changes_that_were_sent(site: Site) -> None:
 def test_frames_have_no_gaps_and_say_when_something_happens_next(site: Site) -> None:
     busy_room(site)
     assert [frame.number for frame in site.frames] == list(range(1, len(site.frames) + 1))
-    assert not any(frame.whole for frame in site.frames)
+    assert not any(frame.is_keyframe for frame in site.frames)
     for frame, following in zip(site.frames, site.frames[1:], strict=False):
         asked = [change for change in following.changes if change.at_us > frame.now_us]
         if frame.quiet_until_us is None or not asked:
@@ -188,7 +188,7 @@ def test_a_fork_continues_like_the_run_and_does_not_affect_it() -> None:
     fork = run.fork()
     before = (run.present(), run.digest())
     for one in (fork, same):
-        one.carry_out(one.ready("t", Write("A", "y", "3")))
+        one.execute(one.prepare("t", Write("A", "y", "3")))
         assert list(one.advance(400_000))
     assert (run.present(), run.digest()) == before
     assert (fork.present(), fork.digest(), fork.seq) == (same.present(), same.digest(), same.seq)

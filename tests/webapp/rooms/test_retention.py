@@ -77,7 +77,7 @@ def test_by_default_unused_data_is_kept_for_months(house: House) -> None:
 def test_after_eight_days_the_snapshot_is_deleted_and_the_room_is_unchanged(
     house: House, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(snapshots, "WORTH", 500)
+    monkeypatch.setattr(snapshots, "CHANGES_PER_SNAPSHOT", 500)
     site = house.site
     old, recent = busy_room(site), busy_room(site)
     digest = site.rooms.digest(old)
@@ -145,7 +145,7 @@ def test_recordings_have_their_own_retention_period(house: House) -> None:
     rooms = house.site.rooms
     room = rooms.open("five-masters", 1)
     row, entries = rooms.log(room)
-    house.site.sharing.seal("shared", row, entries)
+    house.site.sharing.store_recording("shared", row, entries)
     house.pass_days(3)
     assert house.keeping(keep_rooms_days=2).sweep() == Swept(rooms=1)
     assert house.has("shared")

@@ -132,9 +132,9 @@ def test_other_rooms_continue_during_a_replay(site: Site) -> None:
     count = len(site.frames)
     site.rooms.submit(room, "t", Compare(Configure(w=1)))
     assert len([frame for frame in site.frames[count:] if frame.room == other]) > 10
-    twin = next(frame.twin for frame in site.frames[count:] if frame.room == room)
-    assert twin is not None
-    assert twin[0].at_us == 0
+    comparison = next(frame.comparison for frame in site.frames[count:] if frame.room == room)
+    assert comparison is not None
+    assert comparison[0].at_us == 0
 
 
 def _ready(client: Make) -> Client:
@@ -159,7 +159,7 @@ def test_a_link_works_on_another_site(client: Make, server: Server) -> None:
     )
     whole = student.enter("unpack", packed=shared["packed"])
     assert student.ask("digest", {}) == digest_of_all
-    assert whole["twin"]
+    assert whole["comparison"]
     assert lasting(fold([whole])) == lasting(fold([teacher.resync()]))
     before = teacher.resync()
     student.do("crash", node="n1")
@@ -191,4 +191,4 @@ def test_a_recording_can_only_be_viewed_and_copied(client: Make) -> None:
     assert lasting(fold([peeked])) == lasting(fold([viewer.resync()]))
     other.enter("copy", room=shared["run"])
     assert other.ask("digest", {})["digest"] == shared["digest"]
-    assert other.ask("rename", {"room": shared["run"], "name": "mine"})["error"]["code"] == "other_family"
+    assert other.ask("rename", {"room": shared["run"], "name": "mine"})["error"]["code"] == "other_branch_tree"

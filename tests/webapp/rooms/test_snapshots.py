@@ -24,7 +24,7 @@ LESSONS = built_in()
 @pytest.fixture(autouse=True)
 def often(monkeypatch: pytest.MonkeyPatch) -> None:
     """Take snapshots more often, so that even short runs get some."""
-    monkeypatch.setattr(snapshots, "WORTH", 500)
+    monkeypatch.setattr(snapshots, "CHANGES_PER_SNAPSHOT", 500)
 
 
 def kept(site: Site, room: str) -> Run:
@@ -38,7 +38,7 @@ def kept(site: Site, room: str) -> Run:
 
 def assert_is_its_log(site: Site, room: str) -> None:
     row, entries = site.rooms.log(room)
-    whole, here = replay(row, entries), site.rooms.look_at(room)
+    whole, here = replay(row, entries), site.rooms.current_run(room)
     assert (here.digest(), here.seq, here.now_us) == (whole.digest(), whole.seq, whole.now_us)
     assert here.present() == whole.present()
 
@@ -51,7 +51,7 @@ def test_after_a_crash_a_room_continues_from_its_snapshot(site: Site) -> None:
         site.rooms.submit(room, "t", Write("A", "x", f"w{number}"))
         site.pass_time(0.2)
     before = kept(site, room)
-    assert before.twin is not None
+    assert before.comparison is not None
     assert 0 < before.seq < len(site.store.entries(room))
     # Don't close anything, as after a kill.
     again = Site(site.path.parent)
@@ -144,8 +144,8 @@ def test_a_former_owner_stores_no_snapshot(site: Site, tmp_path: Path) -> None:
 def test_every_copy_gets_a_snapshot(site: Site) -> None:
     room = busy_room(site)
     row, entries = site.rooms.log(room)
-    original = replace(site.sharing.original(room, row.clock_us, None, "no class"), row=replace(row, class_id=None))
-    copies = [site.sharing.begin_with(original) for _ in range(3)]
+    original = replace(site.sharing.checkpoint(room, row.clock_us, None, "no class"), row=replace(row, class_id=None))
+    copies = [site.sharing.open_checkpoint(original) for _ in range(3)]
     alone = [site.sharing.copy(room, None, "t") for _ in range(3)]
     assert [site.store.snapshot(copy, CODE_HASH) for copy in (*copies, *alone)] == [original.state] * 3 + [None] * 3
     for number in range(1, 4):
@@ -163,7 +163,7 @@ def test_every_copy_gets_a_snapshot(site: Site) -> None:
 
 
 def test_a_run_that_is_too_large_has_no_snapshot_and_is_replayed(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(snapshots, "FROZEN_MAX", 10_000)
+    monkeypatch.setattr(snapshots, "SNAPSHOT_BYTES_MAX", 10_000)
     tried: list[object] = []
     monkeypatch.setattr(snapshots, "freeze", lambda run, *rest: tried.append(run) or freeze(run, *rest))
     room = busy_room(site)

@@ -66,13 +66,13 @@ def test_a_moment_with_many_events_is_processed_in_slices(site: Site, dense: str
     site.rooms.submit(dense, "t", Gossip())
     site.rooms.yield_now = lambda: rests.append(site.rooms._rooms[dense].run.first.work)
     before = len(site.frames)
-    while (next_us := site.rooms.look_at(dense).next_event_us) is not None and next_us < 50 * MS:
+    while (next_us := site.rooms.current_run(dense).next_event_us) is not None and next_us < 50 * MS:
         site.rooms.submit(dense, "t", Step())
         site.ticker.tick()
         site.ticker.tick()
     # A command waits until all events of the current moment are done.
     site.rooms.submit(dense, "t", Gossip())
-    assert site.rooms.look_at(dense).first.simulation.moment_is_over
+    assert site.rooms.current_run(dense).first.simulation.moment_is_over
     pieces = [after - before for before, after in pairwise(rests)]
     assert max(pieces) <= SLICE + OVER
     largest = max(len(frame.changes) for frame in site.frames[before:-1])
@@ -88,9 +88,9 @@ def test_an_overloaded_room_runs_in_slow_motion_and_stays_consistent(site: Site,
     site.rooms.submit(dense, "t", Configure(gossip_every_us=1_000))
     site.rooms.submit(dense, "t", Compare(Configure(gossip_fanout=3)))
     for number in range(12):
-        work = site.rooms.look_at(dense).first.work
+        work = site.rooms.current_run(dense).first.work
         site.pass_time(0.03, tick_s=0.03)
-        assert site.rooms.look_at(dense).first.work - work <= 6 * CHANGES_PER_TICK
+        assert site.rooms.current_run(dense).first.work - work <= 6 * CHANGES_PER_TICK
         if number % 4 == 0:
             site.rooms.submit(dense, "t", Write("A", "x", f"v{number}"))
     assert site.rooms.row(dense).clock_us < 12 * 30 * MS, "it is in slow motion"
@@ -98,10 +98,10 @@ def test_an_overloaded_room_runs_in_slow_motion_and_stays_consistent(site: Site,
     row, entries = site.rooms.log(dense)
     run = replays.replay(row, entries)
     assert run.digest() == shown.digest
-    live = site.rooms.look_at(dense).twin
-    assert run.twin is not None
+    live = site.rooms.current_run(dense).comparison
+    assert run.comparison is not None
     assert live is not None
-    assert run.twin.simulation.digest() == live.simulation.digest()
+    assert run.comparison.simulation.digest() == live.simulation.digest()
     branch = site.branch_trees.fork(dense, "t", row.clock_us, Write("B", "y", "w"))
     row, entries = site.rooms.log(branch)
     assert replays.replay(row, entries).digest() == site.rooms.digest(branch).digest
@@ -111,7 +111,7 @@ def test_messages_in_flight_are_limited(site: Site, dense: str) -> None:
     site.rooms.submit(dense, "t", Pause())
     site.rooms.submit(dense, "t", Freeze("n2"))
     given = 0
-    while not site.rooms.look_at(dense).first.simulation._cluster.network.is_full:
+    while not site.rooms.current_run(dense).first.simulation._cluster.network.is_full:
         site.rooms.submit(dense, "t", Gossip())
         given += 1
     with pytest.raises(Refused, match="too_many_messages"):

@@ -90,13 +90,13 @@ def test_a_history_can_end_earlier(server: Server, client: Make) -> None:
 def test_a_history_includes_the_comparison_cluster(server: Server, client: Make) -> None:
     viewer = client()
     room = played(viewer)
-    assert {line["twin"] is None for line in fetch(server, f"/r/{room}/history").lines[:-1]} == {True}
+    assert {line["comparison"] is None for line in fetch(server, f"/r/{room}/history").lines[:-1]} == {True}
     viewer.do("compare", settings={"type": "configure", "w": 1, "r": 1})
     lines = fetch(server, f"/r/{room}/history").lines[:-1]
-    beside = [change for line in lines for change in line["twin"] or ()]
-    (cluster, *_) = [change for change in beside if change["kind"] == "cluster"]
+    compared = [change for line in lines for change in line["comparison"] or ()]
+    (cluster, *_) = [change for change in compared if change["kind"] == "cluster"]
     assert (cluster["fields"]["w"], cluster["fields"]["r"]) == (1, 1)
-    assert max(len(line[of] or ()) for line in lines for of in ("changes", "twin")) <= 500
+    assert max(len(line[of] or ()) for line in lines for of in ("changes", "comparison")) <= 500
 
 
 def test_a_recording_and_its_packed_log_have_the_same_history(server: Server, client: Make) -> None:

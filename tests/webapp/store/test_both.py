@@ -137,8 +137,8 @@ def test_branches_of_a_deleted_room_become_roots(logs: SqlLogStore) -> None:
     for name, parent in (("left", "root"), ("right", "root"), ("leaf", "left"), ("tip", "leaf")):
         logs.create(room(name, root="root", parent=parent, forked_us=7), [entry(1)])
     logs.delete_rooms(["root", "leaf", "nowhere"])
-    families = {row.id: (row.root, row.parent, row.forked_us) for row in (each.row for each in logs.all_rooms())}
-    assert families == {"left": ("left", None, None), "right": ("right", None, None), "tip": ("tip", None, None)}
+    trees = {row.id: (row.root, row.parent, row.forked_us) for row in (each.row for each in logs.all_rooms())}
+    assert trees == {"left": ("left", None, None), "right": ("right", None, None), "tip": ("tip", None, None)}
     logs.create(room("twig", root="tip", parent="tip", forked_us=3))
     assert [row.id for row, _ in logs.branch_tree("tip")] == ["tip", "twig"]
     assert logs.entries("root") == [] != logs.entries("tip")
@@ -201,7 +201,7 @@ def test_a_class_with_all_its_data(classes: SqlClassStore, logs: SqlLogStore, cl
         clock.ms += 1
         branch = room(f"{name}-copy", class_id=name, root=f"{name}-stage", parent=f"{name}-stage", forked_us=0)
         logs.create(branch, [entry(1, actor="m1"), entry(2, actor="m1")])
-        logs.create(room(f"{name}-sealed", class_id=name, is_recording=True), [entry(1, "heal")])
+        logs.create(room(f"{name}-recording", class_id=name, is_recording=True), [entry(1, "heal")])
         classes.store_replay(f"{name}-run", name, '{"moments":[]}')
         classes.claim(name)
         classes.append_to_class(name, [told(1, 70), told(2, 90)])

@@ -77,7 +77,7 @@ def test_an_older_log_keeps_its_defaults() -> None:
 def test_a_room_stops_before_a_refused_command_and_keeps_its_log(site: Site) -> None:
     assert stopped(site, "old") == STOPPED
     site.pass_time(10)
-    assert site.rooms.look_at("old").now_us == STOPPED.at_us, "it is paused"
+    assert site.rooms.current_run("old").now_us == STOPPED.at_us, "it is paused"
     assert site.outcomes("old") == [("apple", "ok")]
     with pytest.raises(Refused, match="replay_stopped"):
         site.rooms.submit("old", "t", Write("A", "x", "plum"))

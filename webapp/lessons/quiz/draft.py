@@ -24,12 +24,12 @@ KEY = "x"
 FRUIT = ("apple", "cherry", "fig", "grape", "lemon", "mango", "peach", "pear", "plum")
 
 # The scenario's name if someone opens the run as a sandbox.
-NAME = "review"
+NAME = "quiz"
 TITLE = "Quiz"
 
 
 class Phrase(Struct, frozen=True):
-    """A sentence from the word catalog. Its ``code`` lacks the prefix ``review.``, which all of them share."""
+    """A sentence from the word catalog. Its ``code`` lacks the prefix ``quiz.``, which all of them share."""
 
     code: str
     facts: dict[str, Fact] = {}

@@ -77,10 +77,10 @@ def after_failover(draft: Draft) -> Question | None:
     draft.at(20, read("B", follower))
     settings = Configure(strategy="leader", w=draft.randint(1, len(nodes)), timeout_us=5 * MS)
     run = draft.run(nodes, settings, asked_ms=6, ends_ms=32)
-    old = "heir.lost" if run.operations[1].outcome == "ok" else "heir.missed"
-    code = {"fail": "heir.nobody", "new": "heir.has", "old": old}[_read_result(draft, run)]
+    old = "failover.lost" if run.operations[1].outcome == "ok" else "failover.missed"
+    code = {"fail": "failover.no_leader", "new": "failover.has", "old": old}[_read_result(draft, run)]
     why = phrase(code, node=follower, value=draft.new, old=draft.old)
-    return _read_question(draft, run, phrase("heir", client="B", node=follower), why)
+    return _read_question(draft, run, phrase("failover", client="B", node=follower), why)
 
 
 def after_ok(draft: Draft) -> Question | None:
@@ -101,8 +101,8 @@ def after_ok(draft: Draft) -> Question | None:
     last, right = run.operations[-1], _read_result(draft, run)
     replies = [answer for answer in last.answers if answer.says == "value"][: last.needed]
     why = phrase(
-        "after.fail" if right == "fail" else f"after.{right}_{'overlap' if w + r > n else 'luck'}",
-        heard=names(reply.node for reply in replies),
+        "after.fail" if right == "fail" else f"after.{right}_{'overlap' if w + r > n else 'chance'}",
+        repliers=names(reply.node for reply in replies),
         count=sum(reply.value == draft.new for reply in replies),
         value=draft.new,
         sum=w + r,
@@ -149,16 +149,16 @@ def after_fail(draft: Draft) -> Question | None:
     run = draft.run(nodes, Configure(w=w, r=r), asked_ms=10, ends_ms=22)
     if run.operations[1].outcome != "fail":
         return None
-    heard = [answer.node for answer in run.operations[-1].answers if answer.says == "value"]
+    repliers = [answer.node for answer in run.operations[-1].answers if answer.says == "value"]
     why = phrase(
-        f"surfaces.{_read_result(draft, run)}",
+        f"after_fail.{_read_result(draft, run)}",
         value=draft.new,
         holding=names(run.holders(draft.new, 10)),
-        heard=names(heard),
+        repliers=names(repliers),
         needed=r,
-        count=len(heard),
+        count=len(repliers),
     )
-    return _read_question(draft, run, phrase("surfaces", client="B"), why)
+    return _read_question(draft, run, phrase("after_fail", client="B"), why)
 
 
 def _still_up(draft: Draft, nodes: list[str], outdated: list[str], r: int) -> list[str]:
@@ -368,7 +368,7 @@ def coordinator_crashes(draft: Draft) -> Question | None:
     return Question(
         start=run.start,
         asks=phrase("coordinator", client="A", value=draft.new, node=coordinator),
-        choices={outcome: phrase(f"choice.told_{outcome}") for outcome in ("ok", "fail", "unknown")},
+        choices={outcome: phrase(f"choice.outcome_{outcome}") for outcome in ("ok", "fail", "unknown")},
         right=last.outcome,
         why=phrase(
             "coordinator.elsewhere" if tried_another else f"coordinator.{last.outcome}",
@@ -395,18 +395,18 @@ def leader_or_leaderless(draft: Draft) -> Question | None:
     draft.at(1, write("A", draft.new, LEADER))
     settings = Configure(strategy="leader", w=w, timeout_us=8 * MS)
     leaderless = Configure(strategy="client")
-    led = draft.run(nodes, settings, asked_ms=0.5, ends_ms=24)
-    free = draft.run(nodes, replace(settings, strategy="client"), asked_ms=0.5, ends_ms=24)
-    right = {(True, True): "both", (True, False): "led", (False, True): "free", (False, False): "neither"}[
-        led.operations[-1].outcome == "ok", free.operations[-1].outcome == "ok"
+    with_leader = draft.run(nodes, settings, asked_ms=0.5, ends_ms=24)
+    without_leader = draft.run(nodes, replace(settings, strategy="client"), asked_ms=0.5, ends_ms=24)
+    right = {(True, True): "both", (True, False): "leader", (False, True): "leaderless", (False, False): "neither"}[
+        with_leader.operations[-1].outcome == "ok", without_leader.operations[-1].outcome == "ok"
     ]
     return Question(
-        start=replace(led.start, beside=leaderless),
+        start=replace(with_leader.start, comparison=leaderless),
         asks=phrase("both_ways", value=draft.new, needed=w, count=w),
-        choices={choice: phrase(f"choice.{choice}") for choice in ("both", "led", "free", "neither")},
+        choices={choice: phrase(f"choice.{choice}") for choice in ("both", "leader", "leaderless", "neither")},
         right=right,
-        why=phrase(f"both_ways.{right}", needed=w, acks=acks(free.operations[-1]), nodes=names(lost)),
-        decided_us=max(led.decided_us(), free.decided_us()),
+        why=phrase(f"both_ways.{right}", needed=w, acks=acks(without_leader.operations[-1]), nodes=names(lost)),
+        decided_us=max(with_leader.decided_us(), without_leader.decided_us()),
     )
 
 
@@ -452,7 +452,7 @@ def after_restart(draft: Draft) -> Question | None:
         read_repair="async" if event == "repair" else "off" if event == "read" else None,
     )
     run = draft.run(nodes, settings, asked_ms=9, ends_ms=24)
-    return _stored_question(draft, run, node, phrase(f"wakes.{event}", node=node, value=draft.new))
+    return _stored_question(draft, run, node, phrase(f"restart.{event}", node=node, value=draft.new))
 
 
 def hinted_handoff(draft: Draft) -> Question | None:
@@ -470,7 +470,7 @@ def hinted_handoff(draft: Draft) -> Question | None:
         draft.at(15, Crash(hints[-1].holder, "lost"))
     draft.at(17, Restart(node))
     run = draft.run(nodes, settings, asked_ms=12, ends_ms=45)
-    code = "hint.none" if not hints else "hint.home" if _stored(draft, run, node) == "new" else "hint.lost"
+    code = "hint.none" if not hints else "hint.delivered" if _stored(draft, run, node) == "new" else "hint.lost"
     why = phrase(code, node=node, value=draft.new, holder=hints[-1].holder if hints else "")
     return _stored_question(draft, run, node, why)
 
@@ -490,10 +490,10 @@ def missed_versions(draft: Draft) -> Question | None:
     run = draft.run(nodes, Configure(w=1, r=1), asked_ms=5, ends_ms=10 * writes + 12)
     version = run.records()[node].version.counter
     received = writes - (restart - crash)
-    code = "overslept.back_in_time" if version == writes else "overslept.too_late"
+    code = "missed_versions.back_in_time" if version == writes else "missed_versions.too_late"
     numbers = draft.numbers(version, {writes, crash - 1, received}, range(1, writes + 1))
     why = phrase(code, node=node, version=version, count=received)
-    return how_many(run, numbers, version, phrase("choice.version"), phrase("overslept", node=node), why)
+    return how_many(run, numbers, version, phrase("choice.version"), phrase("missed_versions", node=node), why)
 
 
 def copies(draft: Draft) -> Question | None:
@@ -524,7 +524,7 @@ def two_clocks(draft: Draft) -> Question | None:
     draft.at(b_ms, write("B", draft.new))
     run = draft.run(draft.nodes(3), Configure(versions="clock", w=2, r=2), asked_ms=50, ends_ms=70)
     times = {one.client: rounded(one.version.counter / MS) for one in run.operations if one.version}
-    return _two_writers(draft, run, "clocked", a_ms=times["A"], b_ms=times["B"])
+    return _two_writers(draft, run, "clocks", a_ms=times["A"], b_ms=times["B"])
 
 
 def two_versions(draft: Draft) -> Question | None:
@@ -575,8 +575,8 @@ def gossip_rounds(draft: Draft) -> Question | None:
     if most != (1 + fanout) ** rounds:
         return None
     numbers = draft.numbers(most, {1 + fanout * rounds, len(nodes)}, range(2, len(nodes) + 1))
-    why = phrase("rumour.why", fanout=fanout, counts=" → ".join(map(str, counts)))
-    question = how_many(run, numbers, most, phrase("choice.copies"), phrase("rumour", value=draft.new), why)
+    why = phrase("gossip.why", fanout=fanout, counts=" → ".join(map(str, counts)))
+    question = how_many(run, numbers, most, phrase("choice.copies"), phrase("gossip", value=draft.new), why)
     return replace(question, then=(phrase("story.steps", count=rounds),))
 
 

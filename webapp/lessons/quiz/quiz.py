@@ -24,7 +24,7 @@ class StoryLine(Struct, frozen=True):
     """An event. ``at_us`` is None if it describes a longer period."""
 
     at_us: Us | None
-    says: Phrase
+    sentence: Phrase
 
 
 class PicturedNode(Struct, frozen=True):
@@ -33,7 +33,7 @@ class PicturedNode(Struct, frozen=True):
     Attributes:
         holds: The values that it has for the key.
         hints: The values that it stores for other nodes.
-        home: Whether it's a replica of the key.
+        is_replica: Whether it's a replica of the key.
     """
 
     id: str
@@ -42,7 +42,7 @@ class PicturedNode(Struct, frozen=True):
     slow: int
     holds: tuple[str, ...]
     hints: tuple[str, ...]
-    home: bool
+    is_replica: bool
 
 
 class ClusterPicture(Struct, frozen=True):
@@ -71,7 +71,7 @@ def story(question: Question) -> tuple[tuple[StoryLine, ...], tuple[StoryLine, .
 def _lines(script: Iterable[Scripted], summary: tuple[Phrase, ...]) -> tuple[StoryLine, ...]:
     """Describe the events. If the same thing happens to several nodes at one time, that's one sentence."""
     if summary:
-        return tuple(StoryLine(None, says) for says in summary)
+        return tuple(StoryLine(None, sentence) for sentence in summary)
     groups = groupby(script, lambda one: (one.at_us, _without_node(one.command)))
     return tuple(StoryLine(at_us, _sentence([one.command for one in group])) for (at_us, _), group in groups)
 
@@ -127,7 +127,7 @@ def picture(question: Question) -> ClusterPicture:
                 slow=state.slow,
                 holds=values(records[f"{name}/{KEY}"]) if f"{name}/{KEY}" in records else (),
                 hints=tuple(hint.value for hint in hints if hint.holder == name),
-                home=name in sim.replicas_of(KEY),
+                is_replica=name in sim.replicas_of(KEY),
             )
             for name, state in states
             if isinstance(state, NodeState)
@@ -212,11 +212,11 @@ class Choice(Struct, frozen=True):
     """One of the choices, without whether it's correct."""
 
     id: str
-    says: Phrase
+    sentence: Phrase
 
 
 class QuestionCard(Struct, frozen=True, kw_only=True):
-    """A question for the page. With ``beside``, there's also a leaderless comparison cluster.
+    """A question for the page. With ``has_comparison``, there's also a leaderless comparison cluster.
 
     Attributes:
         number: The position in the quiz, from 1.
@@ -229,7 +229,7 @@ class QuestionCard(Struct, frozen=True, kw_only=True):
     picture: ClusterPicture
     past: tuple[StoryLine, ...]
     then: tuple[StoryLine, ...]
-    beside: bool
+    has_comparison: bool
     asks: Phrase
     choices: tuple[Choice, ...]
 
@@ -272,7 +272,7 @@ def card(seed: int, number: int, yield_control: Callable[[], None] = lambda: Non
     """Return a question without its correct choice."""
     question = question_of(seed, number, yield_control)
     past, then = story(question)
-    choices = [Choice(name, says) for name, says in question.choices.items()]
+    choices = [Choice(name, sentence) for name, sentence in question.choices.items()]
     if not question.in_order:
         Random(f"{seed} {number}").shuffle(choices)
     return QuestionCard(
@@ -281,7 +281,7 @@ def card(seed: int, number: int, yield_control: Callable[[], None] = lambda: Non
         picture=picture(question),
         past=past,
         then=then,
-        beside=question.start.beside is not None,
+        has_comparison=question.start.comparison is not None,
         asks=question.asks,
         choices=tuple(choices),
     )

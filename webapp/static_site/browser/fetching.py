@@ -8,7 +8,7 @@ from urllib.parse import parse_qsl, unquote, urlsplit
 import msgspec
 
 from engine.outcomes import Refused
-from webapp.rooms.jobs import StreamFigure, StreamHistory, StreamPackedHistory
+from webapp.rooms.jobs import StreamEmbed, StreamHistory, StreamPackedHistory
 from webapp.server.endpoints import Attachment, JobStream, error_body, parse_query, translated
 from webapp.server.errors import HTTP_STATUS
 from webapp.server.jobs import Answer, Job, last_line, refusal_in
@@ -75,7 +75,7 @@ def _handle(call: _Call, method: str, path: str, query: dict[str, str]) -> objec
 
 
 def _is_short(host: BrowserHost, job: Job) -> bool:
-    is_replay = isinstance(job, StreamHistory | StreamPackedHistory | StreamFigure)
+    is_replay = isinstance(job, StreamHistory | StreamPackedHistory | StreamEmbed)
     return is_replay and all(room.run.work <= SHORT_WORK_MAX for room in host.rooms.loaded)
 
 

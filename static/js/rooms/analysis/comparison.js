@@ -38,8 +38,8 @@ export class Comparison {
 
   end() {
     const { app } = this;
-    if (app.beside) {
-      app.beside = null;
+    if (app.comparedBranch) {
+      app.comparedBranch = null;
       app.redraw();
     } else {
       void app.connection.command({ type: "compare", settings: null });
@@ -191,7 +191,7 @@ export class ComparisonDialog {
     const answer = await this.app.connection.command({ type: "compare", settings: { type: "configure", ...settings } });
     if (answer && "error" in answer) tell(this.error, answer.error.sentence);
     if (!answer || "error" in answer) return;
-    this.app.beside = null;
+    this.app.comparedBranch = null;
     this.dialog.close();
   }
 }
@@ -204,7 +204,7 @@ export class ComparisonDialog {
 function presets({ strategy, n, w }) {
   const other = w === 1 ? Math.min(3, n) : 1;
   return [
-    [say("compare.w_beside", { other, w }), { w: other }],
+    [say("compare.w_instead", { other, w }), { w: other }],
     strategy === "leader"
       ? [say("compare.leaderless"), { strategy: "client" }]
       : [say("compare.leader"), { strategy: "leader" }],

@@ -115,7 +115,7 @@ export class Narration {
     const item = (
       /** @type {Line} */ line,
     ) => html`<li class=${DETAILS.has(line.note.code) ? "detail" : "main"} data-at-us=${line.at_us}>
-      <button class="line" type="button" tabindex=${line === this.current ? 0 : -1} @click=${() => this.go(line)}><span class="when">${milliseconds(line.at_us)}</span> <span class="said">${lineText(this.app.timeline, line)}</span></button></li>`;
+      <button class="line" type="button" tabindex=${line === this.current ? 0 : -1} @click=${() => this.go(line)}><span class="when">${milliseconds(line.at_us)}</span> <span class="line-text">${lineText(this.app.timeline, line)}</span></button></li>`;
     show(
       repeat(lines, (line) => line, item),
       this.list,
@@ -148,7 +148,7 @@ class Announcements {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
-    this.status = byId("said", HTMLElement);
+    this.status = byId("narration-status", HTMLElement);
     /** @type {Timeline | null} */
     this.timeline = null;
     /** The last message handled. @type {Line | undefined} */

@@ -93,7 +93,7 @@ export class Verdict {
     this.live = { room, word };
     if (word === "violated" && !isNew) return;
     this.chip.classList.toggle("new", isNew);
-    tell(byId("verdict-said", HTMLElement), isNew ? text : "");
+    tell(byId("verdict-status", HTMLElement), isNew ? text : "");
   }
 
   /** Go to the moment at which the violating operation ended. @param {string} id */

@@ -162,7 +162,7 @@ function relationName({ relation }) {
     inversion: say("why.missed_it"),
     concurrent: say("why.saw_not"),
     newer: say("why.saw_newer"),
-    beside: say("why.saw_not"),
+    not_yet_ok: say("why.saw_not"),
     other: say("why.saw_not"),
     pending: say("operation.pending"),
     unanswered: say("operation.fail"),
@@ -180,7 +180,7 @@ function relationText({ write: [, write], read: [, read], relation }, winner, r)
   };
   switch (relation) {
     case "saw":
-      return say(read.siblings.length > 1 ? "why.saw_beside" : r === 1 ? "why.saw_alone" : "why.saw", facts);
+      return say(read.siblings.length > 1 ? "why.saw_siblings" : r === 1 ? "why.saw_alone" : "why.saw", facts);
     case "missed":
       return read.value === null ? say("why.missed_nothing") : say("why.missed", facts);
     case "outranked":
@@ -191,8 +191,8 @@ function relationText({ write: [, write], read: [, read], relation }, winner, r)
       return say("why.concurrent", facts);
     case "newer":
       return say("why.newer", facts);
-    case "beside":
-      return say("why.beside");
+    case "not_yet_ok":
+      return say("why.not_yet_ok");
     case "other":
       return say("why.other", facts);
     case "pending":

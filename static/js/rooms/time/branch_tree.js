@@ -98,7 +98,7 @@ export class BranchTree {
     this.dialog.close();
     const found = await history(`r/${room}/history`).catch(() => null);
     if (!found) return toast(say("branches.failed"));
-    this.app.beside = { title, timeline: found.timeline };
+    this.app.comparedBranch = { title, timeline: found.timeline };
     this.app.redraw();
   }
 

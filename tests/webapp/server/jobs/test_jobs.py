@@ -45,7 +45,7 @@ def test_a_history_ends_with_the_digest_of_the_run(pool: Pool) -> None:
     *lines, last = told(pool, StreamHistory(ROW, ENTRIES))
     changes = [change for line in lines for change in line["changes"]]
     assert changes == as_sent(replay.stream(ROW, ENTRIES))
-    assert {line["twin"] for line in lines} == {None}
+    assert {line["comparison"] for line in lines} == {None}
     assert max(len(line["changes"]) for line in lines) <= 500
     assert last == {
         "done": True,

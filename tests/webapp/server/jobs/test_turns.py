@@ -82,11 +82,11 @@ def test_the_groups_of_an_address_take_turns_and_the_largest_loses() -> None:
     for _ in range(25):
         queue.come("hall", " attack")
     queue.come("hall", " history")
-    queue.come("hall", " figure")
+    queue.come("hall", " embedded")
     assert queue.refused == ["hall attack"] * 6
     for _ in range(3):
         queue.end_one()
-    assert sorted(queue.started[1:]) == ["hall attack", "hall figure", "hall history"]
+    assert sorted(queue.started[1:]) == ["hall attack", "hall embedded", "hall history"]
     queue.turns.close()
 
 

@@ -32,15 +32,15 @@ def test_a_copy_costs_as_much_as_its_log(site: Site) -> None:
     entries = [Entry(seq, 0, "t", GOSSIP) for seq in range(1, 10_001)]
     writer.set(HERE)
     for number in range(3):
-        site.sharing.seal(f"{number:022}", row, entries)
+        site.sharing.store_recording(f"{number:022}", row, entries)
     with pytest.raises(Refused) as refused:
-        site.sharing.seal("refused", row, [*entries, *entries])
+        site.sharing.store_recording("refused", row, [*entries, *entries])
     assert (refused.value.code, refused.value.facts["retry_min"]) == ("too_much_stored", 60)
     assert site.store.room("refused") is None
     # What's refused doesn't count, so others at the same address can continue.
     site.rooms.submit(row.id, "t", Gossip())
     writer.set(ELSEWHERE)
-    site.sharing.seal("elsewhere", row, entries)
+    site.sharing.store_recording("elsewhere", row, entries)
 
 
 def test_the_counted_size_is_that_of_the_file(site: Site) -> None:
@@ -51,7 +51,7 @@ def test_the_counted_size_is_that_of_the_file(site: Site) -> None:
     site.store.database.erase_deleted()
     before = site.path.stat().st_size
     del counted[:]
-    site.sharing.seal(f"{1:022}", row, [Entry(seq, 0, "t", GOSSIP) for seq in range(1, 5_001)])
+    site.sharing.store_recording(f"{1:022}", row, [Entry(seq, 0, "t", GOSSIP) for seq in range(1, 5_001)])
     site.store.database.erase_deleted()
     assert sum(counted) == pytest.approx(site.path.stat().st_size - before, rel=0.2)
     del counted[:]

@@ -30,7 +30,7 @@ PAGES = (
     "privacy",
     "examples",
     "why-your-read-was-old",
-    "lessons/review?seed=1",
+    "lessons/quiz?seed=1",
     "teach",
     "join/kdm4tr",
 )

@@ -22,7 +22,7 @@ from webapp.challenges.catalog import BREAK, BUILD
 from webapp.challenges.jobs import AssessDesign, PlayAttack
 from webapp.histories.charts import charts_of
 from webapp.histories.jobs import CheckHistories
-from webapp.rooms.jobs import BreakPromise, FindCounterexample, StreamFigure
+from webapp.rooms.jobs import BreakPromise, FindCounterexample, StreamEmbed
 from webapp.server.jobs import Job
 
 WRITE, READ = Write("A", "x", "apple"), Read("B", "x")
@@ -63,7 +63,7 @@ def design(maker: Maker) -> Job:
     return AssessDesign(challenge.slug, {name: maker.luck.choice(of)[0] for name, of in challenge.prices.items()})
 
 
-def figure(maker: Maker) -> Job:
+def embedded(maker: Maker) -> Job:
     luck = maker.luck
     pairs = " ".join(f"{name}={json.dumps(value)}" for name, value in settings(maker).items())
     options = {"scenario": luck.choice(list(SCENARIOS)), "to": "10", "settings": pairs}
@@ -72,7 +72,7 @@ def figure(maker: Maker) -> Job:
     maker.known["message"] = ["m1", "m2"]
     commands = [msgspec.to_builtins(READ), maker.valid(type_info(luck.choice((Command, Mishandle))))]
     moves = [{"at_us": 0, "command": command} for command in commands[: luck.randrange(3)]]
-    return msgspec.convert({"request": {"options": options, "moves": moves}}, StreamFigure)
+    return msgspec.convert({"request": {"options": options, "moves": moves}}, StreamEmbed)
 
 
 def history(maker: Maker) -> Job:
@@ -86,8 +86,8 @@ def read_until_a_search_is_slow(line: dict[str, Any]) -> None:
         raise Refused("busy")
 
 
-SAMPLES = [(search, 12), (attack, 12), (figure, 20), (history, 50)]
-LONG = [(search, 100), (promise, 25), (attack, 50), (design, 50), (figure, 300), (history, 1_000)]
+SAMPLES = [(search, 12), (attack, 12), (embedded, 20), (history, 50)]
+LONG = [(search, 100), (promise, 25), (attack, 50), (design, 50), (embedded, 300), (history, 1_000)]
 
 
 @pytest.mark.parametrize(("make", "count"), [*SAMPLES, *(pytest.param(*one, marks=pytest.mark.long) for one in LONG)])

@@ -25,7 +25,7 @@ from webapp.classroom.plan import ClassPlan
 from webapp.classroom.preparation import checked
 from webapp.i18n import text_validation
 from webapp.lessons.lesson import built_in
-from webapp.rooms.embed import FigureRequest, figure_log, parse_options
+from webapp.rooms.embed import EmbedRequest, embed_log, parse_options
 from webapp.rooms.prepared_cluster import PreparedCluster, PreparedLog, describe
 from webapp.rooms.protocol import Unpack
 from webapp.rooms.replay import blaming_lines, replay, unpack
@@ -65,7 +65,7 @@ SCENARIO = {
 }
 HEADER = {"quorumscope_log": 1, "engine_version": ENGINE_VERSION, "scenario": "five-masters", "seed": 1, "clock_us": 9}
 ENTRY = {"seq": 1, "at_us": 0, "actor": "a", "command": WRITE}
-FIGURE = {
+EMBED = {
     "options": {"scenario": "five-masters", "to": "5", "settings": "w=1", "task": "Do it", "goal": "stale_read"},
     "moves": [{"at_us": 0, "command": WRITE}],
 }
@@ -101,9 +101,9 @@ def read_link(*lines: str) -> None:
         replay(row, numbered, work_max=1_000)
 
 
-def read_figure(text: str) -> None:
-    request = parse_json(text.encode(), FigureRequest)
-    figure_log(parse_options(request.options), request.moves)
+def read_embed(text: str) -> None:
+    request = parse_json(text.encode(), EmbedRequest)
+    embed_log(parse_options(request.options), request.moves)
 
 
 def read_challenge(text: str) -> None:
@@ -118,7 +118,7 @@ READERS: dict[str, tuple[Any, Callable[[str], None]]] = {
     "header": (HEADER, read_link),
     "entry": (ENTRY, lambda text: read_link(json.dumps(HEADER), text)),
     "scenario": (SCENARIO, lambda text: read_link(json.dumps(HEADER | {"scenario": text}, ensure_ascii=False))),
-    "figure": (FIGURE, read_figure),
+    "embedded": (EMBED, read_embed),
     "challenge": (msgspec.to_builtins({"space": BREAK[0].space, "faults": BREAK[0].best}), read_challenge),
     "plan": (PLAN, read_plan),
 }

@@ -61,8 +61,8 @@ class Counted:
         self.behind += 1
 
 
-def frame(number: int, whole: bool = False, weight: int = 0) -> Frame:
-    return Frame("room", "epoch" + "." * weight, number, whole, number, None, 0, Pace(), [], None)
+def frame(number: int, is_keyframe: bool = False, weight: int = 0) -> Frame:
+    return Frame("room", "epoch" + "." * weight, number, is_keyframe, number, None, 0, Pace(), [], None)
 
 
 def watching(feeds: Broadcaster, sid: str) -> tuple[Viewer, Line]:
@@ -70,7 +70,7 @@ def watching(feeds: Broadcaster, sid: str) -> tuple[Viewer, Line]:
     line = Line()
     viewer = Viewer(sid, line, line.send, ENGLISH, "127.0.0.1", "")
     viewer.room = "room"
-    feeds.send_keyframe(viewer, frame(0, whole=True))
+    feeds.send_keyframe(viewer, frame(0, is_keyframe=True))
     feeds.join(viewer, "room")
     return viewer, line
 
@@ -94,7 +94,7 @@ def test_a_viewer_who_does_not_read_has_a_limited_backlog_and_later_gets_a_keyfr
     # It has read only some of them, or reports a position from before the room was reloaded.
     assert [feeds.seen(slow, "epoch", far) for far in asked] == [False] * (len(asked) - 1) + [True]
     assert not feeds.seen(slow, "other", read[-1])
-    feeds.send_keyframe(slow, frame(500, whole=True))
+    feeds.send_keyframe(slow, frame(500, is_keyframe=True))
     assert feeds.behind == 0
     feeds.publish(frame(501))
     assert its.read()[0] == [500, 501]
@@ -110,7 +110,7 @@ def test_large_frames_count_toward_the_backlog_but_one_is_always_sent() -> None:
     # However few frames it got, the server asks again, so the viewer can catch up.
     assert asked[-1] == 1
     assert feeds.seen(slow, slow.epoch, 1)
-    feeds.send_keyframe(slow, frame(5, whole=True))
+    feeds.send_keyframe(slow, frame(5, is_keyframe=True))
     feeds.publish(frame(6, weight=BACKLOG_BYTES * 2))
     assert its.read()[0] == [5, 6]
 
@@ -227,7 +227,7 @@ def test_only_the_viewer_who_stops_reading_falls_behind(measured: Server) -> Non
         assert len(numbers) <= BACKLOG_FRAMES + 1
         slow.send("42" + json.dumps(["seen", {"epoch": frames[-1]["epoch"], "number": numbers[-1]}]))
         found = next(told for told in frames_of(slow) if told["number"] > numbers[-1])
-        assert found["whole"]
+        assert found["is_keyframe"]
         assert found["number"] > numbers[-1] + BACKLOG_FRAMES // 2
 
 

@@ -192,9 +192,9 @@ def test_branches_their_names_and_comparisons_survive(server: Server) -> None:
     _check_database(server)
     with Client(server) as client:
         after = [client.join(branch), client.join(room)]
-        for field in ("changes", "twin", "seq", "now_us", "quiet_until_us", "pace"):
+        for field in ("changes", "comparison", "seq", "now_us", "quiet_until_us", "pace"):
             assert [frame[field] for frame in after] == [frame[field] for frame in before], field
-        assert all(frame["twin"] for frame in after)
+        assert all(frame["comparison"] for frame in after)
         assert client.ask("branches", {}) == branches
         assert [one["name"] for one in branches["branches"]] == ["as it was", "n1 down"]
         assert client.ask("share", {}) == shared

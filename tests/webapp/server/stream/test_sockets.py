@@ -46,7 +46,7 @@ def test_a_new_room_shows_five_nodes(client: Make) -> None:
     viewer = client()
     viewer.open()
     whole = viewer.frames[0]
-    assert whole["whole"]
+    assert whole["is_keyframe"]
     assert whole["now_us"] == 0
     assert whole["pace"] == {"running": True, "speed": 0.001}
     nodes = [change for change in whole["changes"] if change["kind"] == "node"]
@@ -98,9 +98,10 @@ def test_two_viewers_of_a_room_see_the_same_in_the_same_order(client: Make) -> N
     first.do("pause")
     for viewer in (first, second):
         viewer.until(lambda viewer=viewer: not viewer.frames[-1]["pace"]["running"])
-    joined = next(f for f in second.frames if f["whole"])
+    joined = next(f for f in second.frames if f["is_keyframe"])
     told = [
-        [f for f in viewer.frames if not f["whole"] and f["number"] > joined["number"]] for viewer in (first, second)
+        [f for f in viewer.frames if not f["is_keyframe"] and f["number"] > joined["number"]]
+        for viewer in (first, second)
     ]
     assert told[0] == told[1] != []
     seqs = [entry["seq"] for entry in entries(log_of(first))]
@@ -186,7 +187,7 @@ def test_resync_sends_the_full_state_and_frames_continue_from_it(client: Make) -
     assert viewer.frames[-1]["number"] == number_before + 1
     assert lasting(viewer.world()) == lasting(fold([client().join(viewer.room)]))
     other.until(lambda: other.frames[-1]["number"] > number_before)
-    assert not any(f["whole"] for f in other.frames[count:]), "only the client that resyncs gets a keyframe"
+    assert not any(f["is_keyframe"] for f in other.frames[count:]), "only the client that resyncs gets a keyframe"
 
 
 REFUSED: list[tuple[dict[str, Any], str, str | None]] = [

@@ -8,8 +8,8 @@ from engine import SCENARIOS, Scripted, Simulation
 from engine.commands import Command, Configure, Crash, Partition, Read, Restart, Workload, Write
 from engine.outcomes import Refused
 from tests.support import ROOT
-from tests.support.embedded import Figure, template
-from webapp.rooms.embed import CONTROLS, FigureOptions, parse_goals
+from tests.support.embedded import EmbeddedRun, template
+from webapp.rooms.embed import CONTROLS, EmbedOptions, parse_goals
 
 EMPTY = {"scenario": "five-masters", "controls": "write"}
 APPLE = Write("A", "x", "apple")
@@ -22,9 +22,9 @@ SOLUTIONS: dict[str, tuple[Command, ...]] = {
 
 
 def test_ten_examples_run_and_their_tasks_tick_at_the_last_step_of_a_solution() -> None:
-    figures = [Figure(dict(element.attrib)) for element in template("rooms/examples.html").iter("quorum-scope")]
-    assert len(figures) == 10
-    tasks = {figure.options["task"]: figure for figure in figures if "task" in figure.options}
+    embeds = [EmbeddedRun(dict(element.attrib)) for element in template("rooms/examples.html").iter("quorum-scope")]
+    assert len(embeds) == 10
+    tasks = {embedded.options["task"]: embedded for embedded in embeds if "task" in embedded.options}
     assert tasks.keys() == SOLUTIONS.keys()
     for task, (*steps, last) in SOLUTIONS.items():
         nearly = tasks[task].then(*steps)
@@ -35,28 +35,28 @@ def test_ten_examples_run_and_their_tasks_tick_at_the_last_step_of_a_solution() 
 def test_controls_do_not_change_a_scenarios_run() -> None:
     simulation = Simulation(SCENARIOS["sleeping-node"], 7)
     simulation.run_until(simulation.scenario.ends_us)
-    assert Figure(EMPTY | {"scenario": "sleeping-node", "seed": "7"}).ending["digest"] == simulation.digest()
+    assert EmbeddedRun(EMPTY | {"scenario": "sleeping-node", "seed": "7"}).ending["digest"] == simulation.digest()
 
 
 def test_the_script_ends_where_the_author_says() -> None:
-    figure = Figure(EMPTY | {"scenario": "hinted-handoff", "to": "11"}).then(Read("A", "x"), wait_us=30_000)
-    assert figure.all("node")["n2"].status == "down"
+    embedded = EmbeddedRun(EMPTY | {"scenario": "hinted-handoff", "to": "11"}).then(Read("A", "x"), wait_us=30_000)
+    assert embedded.all("node")["n2"].status == "down"
 
 
 def test_a_run_lasts_until_a_timeout_or_an_election_but_not_as_long_as_a_workload() -> None:
-    cut_off = Figure(EMPTY).then(Partition((("A",), ("n1", "n2", "n3", "n4", "n5"))), APPLE)
+    cut_off = EmbeddedRun(EMPTY).then(Partition((("A",), ("n1", "n2", "n3", "n4", "n5"))), APPLE)
     assert cut_off.operations("write")[0].outcome == "fail"
-    elected = Figure(EMPTY | {"settings": "strategy=leader failover_us=10000 latency=EVEN"}).then(Crash("n1"))
+    elected = EmbeddedRun(EMPTY | {"settings": "strategy=leader failover_us=10000 latency=EVEN"}).then(Crash("n1"))
     assert any(node.role == "leader" and node.status == "up" for node in elected.all("node").values())
-    busy = Figure(EMPTY).then(Workload(rate=5_000), APPLE)
+    busy = EmbeddedRun(EMPTY).then(Workload(rate=5_000), APPLE)
     assert "pending" in {operation.outcome for operation in busy.all("operation").values()}
 
 
 def test_a_readers_run_can_be_embedded_and_a_command_replaces_its_future() -> None:
-    first = Figure(EMPTY).then(APPLE, Crash("n1"))
+    first = EmbeddedRun(EMPTY).then(APPLE, Crash("n1"))
     options = {"run": f"https://example.org/run#{first.ending['packed']}", "controls": "crash"}
-    assert Figure(options).ending["digest"] == first.ending["digest"]
-    branch = Figure(options, Scripted(5, Crash("n2")))
+    assert EmbeddedRun(options).ending["digest"] == first.ending["digest"]
+    branch = EmbeddedRun(options, Scripted(5, Crash("n2")))
     assert [name for name, node in branch.all("node").items() if node.status == "down"] == ["n2"]
     assert branch.operations("write")[0].outcome == "ok"
 
@@ -85,7 +85,7 @@ def test_a_readers_run_can_be_embedded_and_a_command_replaces_its_future() -> No
 )
 def test_a_wrong_option_is_named_and_explained(options: dict[str, str], field: str, reason: str) -> None:
     with pytest.raises(Refused) as refused:
-        Figure(EMPTY | options)
+        EmbeddedRun(EMPTY | options)
     assert (refused.value.code, refused.value.field) == ("invalid", field)
     assert reason in str(refused.value.facts["reason"])
 
@@ -93,12 +93,12 @@ def test_a_wrong_option_is_named_and_explained(options: dict[str, str], field: s
 @pytest.mark.parametrize(("at_us", "code"), [(4, "invalid"), (6, "unknown_node")])
 def test_a_wrong_move_is_refused(at_us: int, code: str) -> None:
     with pytest.raises(Refused) as refused:
-        Figure(EMPTY, Scripted(5, APPLE), Scripted(at_us, Crash("n9")))
+        EmbeddedRun(EMPTY, Scripted(5, APPLE), Scripted(at_us, Crash("n9")))
     assert refused.value.code == code
 
 
 def test_the_docs_list_all_options_and_controls_and_only_valid_goals() -> None:
     rows = re.findall(r"^\| `(.+?)` \|", (ROOT / "docs" / "EMBEDDING.md").read_text(), re.M)
-    names = [*FigureOptions.__struct_encode_fields__, *CONTROLS]
+    names = [*EmbedOptions.__struct_encode_fields__, *CONTROLS]
     assert rows[: len(names)] == names
     assert all(parse_goals(goal) for goal in rows[len(names) :])

@@ -20,10 +20,10 @@ import { say } from "../lib/words.js";
 import { sceneAt } from "../model/scene.js";
 
 /** What Cleo orders until a node crashes. The list ends, so that a forgotten tab costs nothing. */
-const WHIMS = ["pear", "apple", "lemon", "cherry", "peach", "fig", "mango", "pear"];
+const ORDERS = ["pear", "apple", "lemon", "cherry", "peach", "fig", "mango", "pear"];
 const ORDER = "plum";
 /** The node that the button crashes. */
-const VICTIM = "n2";
+const NODE_TO_CRASH = "n2";
 /** Time to read an outcome before the next operation replaces it. */
 const REST_US = 1000;
 /** Time to start reading a new caption before something moves. */
@@ -32,7 +32,7 @@ const CAPTION_US = 1500;
 const RETRY_S = 3;
 
 /** @implements {Part} */
-export class Bakery {
+export class HomeStory {
   everyMs = 0;
 
   /** @param {App} app */
@@ -51,11 +51,11 @@ export class Bakery {
     /** The state in which the last command was sent; null: no command is in flight. @type {string | null} */
     this.sentIn = null;
     /** What the button does now. @type {(() => void) | undefined} */
-    this.onPress = () => this.toggle(VICTIM);
-    this.button = byId("bakery-next", HTMLButtonElement);
+    this.onPress = () => this.toggle(NODE_TO_CRASH);
+    this.button = byId("home-story-next", HTMLButtonElement);
     // A double click on “Why?” must not skip the answer.
     this.button.addEventListener("click", ({ detail }) => detail < 2 && this.onPress?.());
-    this.pause = byId("bakery-pause", HTMLButtonElement);
+    this.pause = byId("home-story-pause", HTMLButtonElement);
     this.pause.addEventListener(
       "click",
       () => void app.connection.command({ type: app.playhead.isMoving ? "pause" : "run" }),
@@ -74,7 +74,7 @@ export class Bakery {
   /** @param {View} view */
   draw(view) {
     this.stage.draw(view);
-    const beat = beatOf(view, this.app.calm.matches ? WHIMS.slice(0, 1) : WHIMS);
+    const beat = beatOf(view, this.app.calm.matches ? ORDERS.slice(0, 1) : ORDERS);
     const { name, node, value = "" } = beat;
     if (this.beat && name !== this.beat.name) {
       this.requested = null;
@@ -82,18 +82,18 @@ export class Bakery {
     }
     this.beat = beat;
     const facts = { node, value, order: ORDER };
-    byId("bakery", HTMLElement).dataset.beat = name;
-    tell(byId("caption", HTMLElement), say(`bakery.says.${name}`, facts));
-    tell(byId("bakery-adds", HTMLElement), say(`bakery.adds.${name}`, facts));
-    const [label, onPress] = (!this.requested && this.offer(beat, view)) || ["bakery.watch"];
+    byId("home-story", HTMLElement).dataset.beat = name;
+    tell(byId("caption", HTMLElement), say(`home_story.caption.${name}`, facts));
+    tell(byId("home-story-detail", HTMLElement), say(`home_story.detail.${name}`, facts));
+    const [label, onPress] = (!this.requested && this.offer(beat, view)) || ["home_story.watch"];
     this.onPress = onPress;
     tell(this.button, say(label, facts));
     // A disabled button would lose the focus.
     if (onPress) this.button.removeAttribute("aria-disabled");
     else this.button.setAttribute("aria-disabled", "true");
     this.button.classList.toggle("primary", Boolean(onPress) && name !== "explained");
-    byId("bakery-lesson", HTMLElement).hidden = name !== "explained";
-    tell(this.pause, say(this.app.playhead.isMoving ? "bakery.pause" : "bakery.resume"));
+    byId("home-story-lesson", HTMLElement).hidden = name !== "explained";
+    tell(this.pause, say(this.app.playhead.isMoving ? "home_story.pause" : "home_story.resume"));
     this.pause.hidden = name === "stale" || name === "explained";
   }
 
@@ -105,10 +105,12 @@ export class Bakery {
    */
   offer({ name, node }, { scene, selection }) {
     const { connection, boot } = this.app;
-    if (name === "ordering") return ["bakery.crash", () => this.toggle(node)];
-    if (name === "saved") return ["bakery.restart", () => this.toggle(node)];
-    if (name === "stale") return ["bakery.why", () => selection.select("operation", scene.operations[0]?.[0] ?? "")];
-    if (name === "explained") return ["bakery.again", () => void connection.join("open", { scenario: boot.scenario })];
+    if (name === "ordering") return ["home_story.crash", () => this.toggle(node)];
+    if (name === "saved") return ["home_story.restart", () => this.toggle(node)];
+    if (name === "stale")
+      return ["home_story.why", () => selection.select("operation", scene.operations[0]?.[0] ?? "")];
+    if (name === "explained")
+      return ["home_story.again", () => void connection.join("open", { scenario: boot.scenario })];
     return null;
   }
 
@@ -143,16 +145,16 @@ export class Bakery {
   }
 }
 
-/** Return where the story is. @param {View} view @param {string[]} whims @returns {Beat} */
-function beatOf({ scene: { nodes, operations, key }, selection }, whims) {
+/** Return where the story is. @param {View} view @param {string[]} orders @returns {Beat} */
+function beatOf({ scene: { nodes, operations, key }, selection }, orders) {
   const write = (/** @type {string} */ value) => /** @type {const} */ ({ type: "write", client: "Ada", key, value });
   const succeeded = operations.map(([, operation]) => operation).filter(({ outcome }) => outcome === "ok");
   const down = nodes.find(({ state }) => state.status === "down")?.id;
   if (!succeeded.some(({ value }) => value === ORDER)) {
-    const whim = whims[operations.length];
+    const nextOrder = orders[operations.length];
     return down
       ? { name: "deciding", node: down, next: write(ORDER) }
-      : { name: "ordering", node: VICTIM, ...(whim && { next: write(whim) }) };
+      : { name: "ordering", node: NODE_TO_CRASH, ...(nextOrder && { next: write(nextOrder) }) };
   }
   if (down) return { name: "saved", node: down };
   const node = nodes.find(({ behind }) => behind)?.id ?? "";

@@ -4,13 +4,13 @@ import { test } from "node:test";
 import { openPage } from "../support/page/page.js";
 
 /** @param {Record<string, string>} options */
-function openFigure(options) {
+function openEmbed(options) {
   const given = new URLSearchParams({ scenario: "five-masters", settings: "latency=EVEN", speed: "0.05", ...options });
   return openPage(`embed#${given}`, { isReady: (page) => page.all("g.node, .failed").length > 0 });
 }
 
 test("a reader gets only the author's controls, solves the task, and starts over", async () => {
-  const page = await openFigure({ controls: "write crash w", task: "<b>Fail.</b>", goal: "operation outcome=fail" });
+  const page = await openEmbed({ controls: "write crash w", task: "<b>Fail.</b>", goal: "operation outcome=fail" });
   assert.deepEqual(page.texts("#controls button"), ["Write “apple” as A", "Crash"]);
   assert.equal(page.all("#scrub, #open").length, 0);
   assert.equal(page.text("#task"), "<b>Fail.</b> (not done yet)");
@@ -26,7 +26,7 @@ test("a reader gets only the author's controls, solves the task, and starts over
 });
 
 test("a command in the past replaces the later ones", async () => {
-  const page = await openFigure({ controls: "time write crash" });
+  const page = await openEmbed({ controls: "time write crash" });
   await page.press("#controls button", "Write");
   await page.says("#clock", "4.00 ms");
   await page.press("#controls button", "Crash");
@@ -38,12 +38,12 @@ test("a command in the past replaces the later ones", async () => {
 });
 
 test("the player skips five minutes in which nothing happens (long)", async () => {
-  const page = await openFigure({ scenario: "sleeping-node", speed: "0.001", from: "5", to: "300" });
+  const page = await openEmbed({ scenario: "sleeping-node", speed: "0.001", from: "5", to: "300" });
   await page.says("#clock", "300.0 ms");
 });
 
 test("a wrong option is named", async () => {
-  const page = await openFigure({ view: "ring" });
+  const page = await openEmbed({ view: "ring" });
   assert.match(
     page.text("#caption"),
     /^Check this cluster’s “view”.*“ring” is unknown. Choose from stage, spacetime, both/,

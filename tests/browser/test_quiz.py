@@ -23,14 +23,14 @@ def is_asked(page: Page) -> None:
     ids=["desktop", "phone"],
 )
 def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict, scheme: str) -> None:
-    page = open_page(f"{server.address}lessons/review?seed={SEED}", viewport, scheme, is_asked)
+    page = open_page(f"{server.address}lessons/quiz?seed={SEED}", viewport, scheme, is_asked)
     check_accessible(page)
     page.focus("#choices input >> nth=0")
     page.keyboard.press("Space")
     page.keyboard.press("ArrowDown")
     expect(page.locator("#choices input >> nth=1")).to_be_checked()
     page.keyboard.press("Enter")
-    expect(page.locator(".review-verdict")).to_be_visible()
+    expect(page.locator(".quiz-verdict")).to_be_visible()
     expect(page.locator("#go")).to_be_focused()
     check_accessible(page)
     assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]

@@ -12,9 +12,9 @@
  * @typedef {{ room: string | null, scenario: string | null, embed: Options }} Source what the page's path says
  * @typedef {{ at_us: number, command: RoomCommand }} Move
  *
- * @typedef {object} Figure
+ * @typedef {object} EmbeddedRun
  * @property {Timeline} timeline
- * @property {Timeline | null} twin
+ * @property {Timeline | null} comparison
  * @property {Ending} ending
  * @property {Options} options
  * @property {Move[]} moves
@@ -43,16 +43,16 @@ export function givenOptions({ scenario }) {
  * Load the run. Throws an error whose `cause` is the refusal, if there is one.
  * @param {Source} source
  * @param {Move[]} moves
- * @returns {Promise<Figure>}
+ * @returns {Promise<EmbeddedRun>}
  */
-export async function loadFigure(source, moves) {
+export async function loadEmbeddedRun(source, moves) {
   const request = {
     method: "POST",
     headers: { "Content-Type": "application/json" },
     body: JSON.stringify({ options: givenOptions(source), moves }),
   };
   const found = await withSharedEngine(() =>
-    source.room ? history(`r/${source.room}/history`) : history("figure", request),
+    source.room ? history(`r/${source.room}/history`) : history("embed-history", request),
   );
   if (!found) throw new Error("the run was cut short");
   const {
