@@ -5,6 +5,7 @@ from graphlib import TopologicalSorter
 from pathlib import Path
 
 from engine.notes import NOTES
+from engine.operations import OPERATION_TYPES
 from engine.outcomes import OUTCOMES
 from tests.support import ROOT
 from tests.support.catalog import facts
@@ -63,6 +64,14 @@ def test_no_file_imports_from_a_test_module() -> None:
     )
     files = (ROOT / "tests").rglob("*.py")
     assert [(path.name, hit) for path in files for hit in imports.findall(path.read_text())] == []
+
+
+def test_code_asks_the_table_what_an_operation_means() -> None:
+    """A comparison with "write" treats the next operation that someone adds as a read."""
+    compared = re.compile(rf'(type|kind) (==|!=|===|!==|in \(|not in \() ?"({"|".join(OPERATION_TYPES)})"')
+    # These have their own names: for the messages of a game, and for the calls of another tool.
+    paths = [path for path in (*PYTHON, *SCRIPTS) if path.stem not in ("be_the_node", "porcupine")]
+    assert [f"{path}: {hit[0]}" for path in paths for hit in compared.finditer(path.read_text())] == []
 
 
 def test_only_the_playhead_reads_the_clock_and_scripts_have_no_randomness() -> None:
@@ -150,6 +159,7 @@ def test_a_form_that_needs_a_script_does_nothing_before_it_is_loaded() -> None:
 def test_generated_files_are_up_to_date() -> None:
     generated = {
         "static/js/protocol.d.ts": codegen.types(),
+        "static/js/model/operation_types.js": codegen.operations(),
         "docs/PROTOCOL.md": codegen.docs(),
         "docs/GUARANTEES.md": codegen.guarantees(),
     }

@@ -87,6 +87,30 @@ export interface Inspection {
 }
 
 /**
+ * One row of the table. The operation's name is also that of its command, and its `:f` in Jepsen's histories.
+ *
+ * Attributes:
+ *     writes: It gives the key a new version. If it doesn't end with OK, it may still take effect at any later time.
+ *     reads: It returns what the key has. If it doesn't end with OK, it says nothing, and the checks leave it out.
+ *     takes_value: Its command has a `value`.
+ *     quorum: The setting with the size of its quorum.
+ *     says: The positive answer of a node.
+ *     letter: Its short name in diagrams and in JSON histories.
+ *     is_basic: Each client has a button for it. Other operations are among the further controls.
+ *     permission: What a student needs for it. With "operate", they can use it on their own client.
+ */
+export interface OperationType {
+  readonly writes: boolean;
+  readonly reads: boolean;
+  readonly takes_value: boolean;
+  readonly quorum: "r" | "w";
+  readonly says: "ack" | "refused" | "stale" | "value";
+  readonly letter: string;
+  readonly is_basic: boolean;
+  readonly permission: "arrange" | "break" | "operate";
+}
+
+/**
  * The current settings. `overlap` is true if w + r > n: every read quorum overlaps every write quorum.
  */
 export interface ClusterState {

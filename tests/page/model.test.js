@@ -1,6 +1,7 @@
 /** The run that a page shows: its timeline, the scene at any moment, the playhead, quorums, and totals. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { typeOf } from "../../static/js/model/operations.js";
 import { Playhead } from "../../static/js/model/playhead.js";
 import { asking, counted, overlap, pairs } from "../../static/js/model/quorums.js";
 import { sceneAt } from "../../static/js/model/scene.js";
@@ -176,7 +177,7 @@ test("totals and quorums agree with the operations", () => {
     assert.equal(tally.messages, timeline.flights.filter(({ from_us }) => from_us <= at_us).length);
     for (const [id, state] of operations)
       assert.equal(
-        counted(asking(timeline, id, state, at_us), state.type).length >= state.needed,
+        counted(asking(timeline, id, state, at_us), typeOf(state.type).says).length >= state.needed,
         state.outcome === "ok",
       );
   }

@@ -10,6 +10,7 @@ import { Playback } from "../draw/playback.js";
 import { make, toast } from "../lib/dom.js";
 import { say } from "../lib/words.js";
 import { messageName } from "../model/message_descriptions.js";
+import { reads } from "../model/operations.js";
 import { Timeline } from "../model/timeline.js";
 import { sentenceText } from "../rooms/analysis/walkthrough.js";
 import { clusterChips, pips, stepText } from "./labels.js";
@@ -125,7 +126,7 @@ export class AttackBoard {
     // All messages take equally long, so replies come in the order of the requests. Learners shouldn't have to guess
     // it.
     const first = this.result?.changes.find(
-      ({ fields }) => fields?.kind === "operation" && fields.type === "read" && fields.asked.length,
+      ({ fields }) => fields?.kind === "operation" && reads(fields.type) && fields.asked.length,
     )?.fields;
     const asksAll = first?.kind === "operation" && cluster?.strategy === "client" && cluster.read_from === "all";
     return html`${clusterChips(cluster ?? {})}

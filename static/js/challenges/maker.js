@@ -7,6 +7,7 @@ import { html, nothing } from "lit";
 import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
 import { lines } from "../model/history.js";
+import { typeOf } from "../model/operations.js";
 import { backLink, clusterChips, linkField, stepText } from "./labels.js";
 import { challengeLink, FAULTS_MAX } from "./links.js";
 import { judge } from "./model.js";
@@ -127,5 +128,5 @@ export class ChallengeMaker {
 /** @param {string} action one of ACTIONS @param {number} turn @returns {Operation} */
 function operationOf(action, turn) {
   const [client = "", type = ""] = action.split(" ");
-  return { type, client, key: "x", ...(type === "write" && { value: VALUES[turn] }) };
+  return { type, client, key: "x", ...(typeOf(type).takes_value && { value: VALUES[turn] }) };
 }

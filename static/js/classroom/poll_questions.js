@@ -14,6 +14,7 @@
  *   existed by then. The time alone isn't enough while the clock is paused
  */
 import { say } from "../lib/words.js";
+import { reads, writes } from "../model/operations.js";
 
 /** The choices of a question without text. */
 const LETTERS = [..."ABCD"];
@@ -67,17 +68,17 @@ export function newValue({ records }) {
  * @param {number} most
  */
 function found({ key, nodes, records, operations, cluster }, most) {
-  const writes = operations
-    .filter(([, { type, key: of, outcome }]) => type === "write" && of === key && outcome === "pending")
+  const pending = operations
+    .filter(([, { type, key: of, outcome }]) => writes(type) && of === key && outcome === "pending")
     .map(([, { value }]) => value);
   const stored = [...nodes].sort((a, b) => a.behind - b.behind).map(({ record }) => record?.value ?? null);
   const beside = records
     .filter((record) => record.key === key)
     .flatMap((record) => record.siblings.map(({ value }) => value));
-  const values = [...new Set([...writes, ...stored, ...beside].filter((value) => value !== null))];
+  const values = [...new Set([...pending, ...stored, ...beside].filter((value) => value !== null))];
   const others = [
     ...(cluster.versions === "vector" && values.length > 1 ? [say("polls.read.several")] : []),
-    ...(stored.includes(null) ? [say("polls.read.nothing")] : []),
+    ...([...pending, ...stored].includes(null) ? [say("polls.read.nothing")] : []),
   ];
   const room = most - others.length;
   const named = values.map((value) => say("polls.read.value", { value }));
@@ -95,18 +96,18 @@ export function proposal(poll, timeline, { before, at_us }) {
   const ended = timeline
     .operationsBy(Infinity, LOOKED_THROUGH)
     .filter(([id, { invoked_us, outcome }]) => !before.has(id) && invoked_us >= at_us && outcome !== "pending");
-  /** @param {"read" | "write" | "node"} about @param {"read" | "write"} type */
-  const latest = (about, type) => {
+  /** @param {"read" | "write" | "node"} about @param {(kind: string) => boolean} is */
+  const latest = (about, is) => {
     const own = ended.filter(
-      ([, state]) => state.type === type && poll.question === say(`polls.ask.${about}`, { key: state.key }),
+      ([, state]) => is(state.type) && poll.question === say(`polls.ask.${about}`, { key: state.key }),
     );
     return own[0] && { id: own[0][0], state: own[0][1], count: own.length };
   };
-  const read = latest("read", "read");
+  const read = latest("read", reads);
   if (read) return settled(poll, "read", readAs(read.state), read.state.key, read.count);
-  const write = latest("write", "write");
+  const write = latest("write", writes);
   if (write) return settled(poll, "write", say(`polls.write.${word(write.state)}`), write.state.key, write.count);
-  const spread = latest("node", "write");
+  const spread = latest("node", writes);
   const node = spread && firstWith(timeline, spread.id);
   return spread && node ? settled(poll, "node", node, spread.state.key, spread.count) : null;
 }

@@ -10,6 +10,7 @@
  */
 import { say } from "../lib/words.js";
 import { outcomeOf, progress, valuesOf } from "../model/descriptions.js";
+import { reads } from "../model/operations.js";
 import { ahead, CLOCK, drawBadges } from "./nodes.js";
 import { appendTexts, callByTexts, changed, fit } from "./svg.js";
 
@@ -153,7 +154,7 @@ function drawProgress(groups, layout) {
   // If there's too little room, the values that a read returned matter more than the word.
   const result = (/** @type {SceneClient} */ client) => {
     const [text, operation] = [outcome(client), client.latest?.[1]];
-    const isTight = operation?.type === "read" && operation.outcome === "ok" && fitted(text, client) !== text;
+    const isTight = operation?.outcome === "ok" && reads(operation.type) && fitted(text, client) !== text;
     return fitted(isTight ? `${mark(client.word)} ${valuesOf(operation)}` : text, client);
   };
   groups.select("text.what").text((client) => (isBelow ? fitted(what(client), client) : ""));
@@ -206,7 +207,7 @@ function drawPips(groups, centred) {
 function what({ latest }) {
   if (!latest) return "";
   const [, { type, key, value }] = latest;
-  return type === "write" ? say("operation.writing", { key, value: value ?? "" }) : say("operation.reading", { key });
+  return say(`operation.doing.${type}`, { key, value: value ?? "" });
 }
 
 /** @param {SceneClient} client */
@@ -219,7 +220,7 @@ function outcome(client) {
     if (operation.via !== null) return say("operation.via", { node: operation.via });
     return progress(operation);
   }
-  const read = operation.type === "read" && operation.outcome === "ok" ? `: ${valuesOf(operation)}` : "";
+  const read = reads(operation.type) && operation.outcome === "ok" ? `: ${valuesOf(operation)}` : "";
   return `${mark(client.word)} ${say(`operation.${client.word}`)}${read}`;
 }
 

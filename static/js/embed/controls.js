@@ -10,6 +10,7 @@ import { Actions } from "../actions.js";
 import { byId } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
+import { typeOf } from "../model/operations.js";
 import { VALUES } from "../rooms/clients.js";
 import { actionsOffered, perform } from "../rooms/inspector/thing_actions.js";
 
@@ -39,7 +40,7 @@ export class EmbedControls {
     } = this;
     const { scene } = view;
     const [writer = "", reader = writer] = scene.clients.map(({ id }) => id);
-    const latest = scene.operations.find(([, { type }]) => type === "write")?.[1].value ?? "";
+    const latest = scene.operations.find(([, { type }]) => typeOf(type).takes_value)?.[1].value ?? "";
     const value = VALUES[(VALUES.indexOf(latest) + 1) % VALUES.length] ?? "";
     const controls = [
       has.has("write") &&

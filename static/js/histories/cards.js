@@ -6,6 +6,7 @@
  */
 import { html, live, nothing } from "lit";
 import { say } from "../lib/words.js";
+import { reads } from "../model/operations.js";
 import { NEW_WIDTH } from "./chart.js";
 import { classOf, labelOf, thumbnail, valueName } from "./timelines.js";
 
@@ -117,7 +118,7 @@ export function tools(editor) {
   ) =>
     html`<button class="button ${style}" type="button" aria-pressed=${isOn} @click=${() => editor.change(fields)}>${text}</button>`;
   const values = [
-    ...new Set([...VALUES, ...chart.bars.map((bar) => bar.value).filter(Boolean), ...(kind === "read" ? [""] : [])]),
+    ...new Set([...VALUES, ...chart.bars.map((bar) => bar.value).filter(Boolean), ...(reads(kind) ? [""] : [])]),
   ];
   return html`
     <div role="group" aria-label=${say("history.operation")}>${["write", "read"].map((one) => choice(say(`history.make.${one}`), one === kind, { kind: one }))}</div>

@@ -21,6 +21,7 @@
  * @property {boolean} is_drawable
  * @property {Verdict | null} verdict null after an edit: the checker has the new one
  */
+import { typeOf, writes } from "../model/operations.js";
 
 // The same limits as in webapp/histories/charts.py.
 const BARS_MAX = 40;
@@ -56,7 +57,7 @@ export function drawingOf({ lanes, bars }) {
   /** @type {string[]} */
   const rows = [];
   for (const { lane, kind, key, value, start, end } of bars) {
-    const label = `${kind === "write" ? "W" : "R"}${key}${value}`;
+    const label = `${typeOf(kind).letter.toUpperCase()}${key}${value}`;
     const inside = end === null ? label.length + 2 : end - start - 1;
     const dashes = label.padStart((inside + label.length) / 2, "-").padEnd(inside, "-");
     rows[lane] = `${(rows[lane] ?? `${lanes[lane]}:`).padEnd(margin + start)}|${dashes}${end === null ? ">" : "|"}`;
@@ -100,7 +101,7 @@ function newClient(lanes) {
  * @returns {Bar}
  */
 export function newBar({ bars }, lane, start) {
-  const write = bars.filter(({ kind }) => kind === "write").at(-1);
+  const write = bars.filter(({ kind }) => writes(kind)).at(-1);
   return widened({
     lane,
     kind: write ? "read" : "write",

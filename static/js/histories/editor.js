@@ -13,6 +13,7 @@
  */
 import { toast } from "../lib/dom.js";
 import { say } from "../lib/words.js";
+import { typeOf } from "../model/operations.js";
 import { columnOf, fits, nearest, newBar, newChart, positions, replaced, textOf, widened } from "./chart.js";
 import { Checker, check } from "./checker.js";
 
@@ -154,7 +155,7 @@ export class Editor {
     const { chart, selected } = this;
     if (!selected) return;
     const changed = { ...selected, ...fields };
-    const bar = widened({ ...changed, value: changed.value || (changed.kind === "write" ? "1" : "") });
+    const bar = widened({ ...changed, value: changed.value || (typeOf(changed.kind).takes_value ? "1" : "") });
     this.#place(selected, fits(chart, selected, bar) ? bar : nearest(chart, selected, bar, "whole"));
   }
 

@@ -7,6 +7,7 @@
  */
 import { html, nothing, svg } from "lit";
 import { say } from "../lib/words.js";
+import { isOperation, writes } from "../model/operations.js";
 import { columnOf } from "./chart.js";
 
 const COLORS = 6;
@@ -71,7 +72,7 @@ export function classOf(bar) {
 export const valueName = (value) => value || say("history.nothing");
 
 /** @param {Pick<Bar, "kind">} bar */
-const isWriting = ({ kind }) => !["read", "refused", "failed"].includes(kind);
+const isWriting = ({ kind }) => (isOperation(kind) ? writes(kind) : ["cas", "append", "put", "maybe"].includes(kind));
 
 /** @param {Chart} chart */
 const keysOf = ({ bars }) => (bars.length ? [...new Set(bars.map(({ key }) => key))].sort() : ["x"]);

@@ -5,6 +5,7 @@
  * @typedef {import("../protocol.js").RoomCommand & Record<string, any>} Command
  */
 import { listed, say } from "../lib/words.js";
+import { isOperation } from "../model/operations.js";
 import { nameOf, valueText } from "../rooms/settings/setting_fields.js";
 
 /**
@@ -89,5 +90,5 @@ export function changesOf(command, timeline) {
 
 /** Whether it makes sense to send a command again. @param {Command} command */
 export function isRepeatable({ type }) {
-  return type === "write" || type === "read" || type === "gossip";
+  return isOperation(type) || type === "gossip";
 }

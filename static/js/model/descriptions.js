@@ -7,6 +7,7 @@
  * @import { Line, Timeline } from "./timeline.js"
  */
 import { isolated, milliseconds, say, sayNote } from "../lib/words.js";
+import { reads, writes } from "./operations.js";
 import { endsOf } from "./scene.js";
 
 /** @param {Thing} thing */
@@ -90,14 +91,14 @@ export function lineText(timeline, line) {
  * @param {Pick<OperationState, "type" | "round" | "have" | "needed">} state
  */
 export function progress({ type, round, have, needed }) {
-  const phase = type === "write" ? (round === 0 ? "versions" : "acks") : round > 1 ? "written_back" : "replies";
+  const phase = writes(type) ? (round === 0 ? "versions" : "acks") : round > 1 ? "written_back" : "replies";
   return say(`operation.${phase}`, { have: Math.min(have, needed), needed });
 }
 
 /** Say the same in more detail, for a card. @param {OperationState} state @param {Asking} asked */
 export function count({ type }, asked) {
   const counts = progress({ ...asked, type, have: asked.outcome === "ok" ? asked.needed : asked.have });
-  return type === "write" && asked.round > 1 ? `${counts} · ${say("operation.round", { round: asked.round })}` : counts;
+  return writes(type) && asked.round > 1 ? `${counts} · ${say("operation.round", { round: asked.round })}` : counts;
 }
 
 /** Name the coordinator, and how many attempts the operation took. @param {OperationState} state */
@@ -116,9 +117,9 @@ export function means(state, asked, winner, copies) {
   const { type, outcome } = state;
   if (isUnsent(state, asked)) return say("operation.unsent");
   if (outcome === "pending" && asked.round === 0) return say("operation.asks_first");
-  if (outcome === "ok" && type === "read") return found(state, winner);
-  if (outcome === "fail" && type === "read") return say("operation.read_failed");
-  if (type === "read" || (outcome !== "fail" && outcome !== "unknown")) return "";
+  if (outcome === "ok" && reads(type)) return found(state, winner);
+  if (outcome === "fail" && reads(type)) return say("operation.read_failed");
+  if (reads(type) || (outcome !== "fail" && outcome !== "unknown")) return "";
   return say(outcome === "fail" ? "operation.copies" : "operation.copies_unknown", {}, copies);
 }
 
@@ -132,7 +133,7 @@ function isUnsent({ outcome }, { by, round }) {
 
 /** Explain the outcome. @param {OperationState} state @param {Asking} asked */
 export function reason(state, asked) {
-  const meaning = OUTCOMES[state.code]?.[isUnsent(state, asked) ? "read" : state.type];
+  const meaning = OUTCOMES[state.code]?.[writes(state.type) && !isUnsent(state, asked) ? "write" : "read"];
   return meaning ? say(meaning) : "";
 }
 
@@ -152,7 +153,7 @@ function found({ value, version, siblings }, winner) {
 export function cost(state, messages, trips, isLed) {
   const parts = [];
   if (messages !== null)
-    parts.push(say(isLed && state.type === "write" ? "cost.messages_led" : "cost.messages", {}, messages));
+    parts.push(say(isLed && writes(state.type) ? "cost.messages_led" : "cost.messages", {}, messages));
   parts.push(say("cost.trips", {}, trips));
   if (state.responded_us !== null) parts.push(`${milliseconds(state.responded_us - state.invoked_us)} ms`);
   return parts.join(" · ");

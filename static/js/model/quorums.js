@@ -45,6 +45,7 @@
  * @property {string[]} both
  * @property {string[]} forgot nodes in both quorums whose reply didn't contain the write
  */
+import { reads, typeOf, writes } from "./operations.js";
 import { compare } from "./scene.js";
 
 /** How many operations to search for the other half of a pair, and how many pairs to offer. */
@@ -79,13 +80,11 @@ function isLate({ answers, timely, ended_us }, answer) {
 
 /**
  * Return the answers that count toward the quorum: acknowledgments in the current round, or replies to a read.
- * @param {Asking} asked @param {"write" | "read"} type
+ * @param {Asking} asked @param {Answer["says"]} says
  */
-export function counted({ answers, round }, type) {
+export function counted({ answers, round }, says) {
   // Replies belong to the read's first round. In the second one, the read writes the result back.
-  return answers.filter((answer) =>
-    type === "write" ? answer.says === "ack" && answer.round === round : answer.says === "value",
-  );
+  return answers.filter((answer) => answer.says === says && (says === "value" || answer.round === round));
 }
 
 /** Return the node whose reply gave a read its value. @param {OperationState} state @param {Asking} asked */
@@ -94,7 +93,7 @@ export function winnerOf(state, asked) {
   if (!asked.by) return state.winner;
   const { version } = state;
   return (
-    counted(asked, "read").find((answer) => answer.version && compare(answer.version, version) === 0)?.node ?? null
+    counted(asked, "value").find((answer) => answer.version && compare(answer.version, version) === 0)?.node ?? null
   );
 }
 
@@ -106,12 +105,12 @@ export function winnerOf(state, asked) {
  */
 export function pairs(timeline, id, state, at_us) {
   // Only earlier writes matter for a read, and many operations may have followed it.
-  const until_us = state.type === "read" ? state.invoked_us : at_us;
+  const until_us = reads(state.type) ? state.invoked_us : at_us;
   const others = timeline
     .operationsBy(until_us, LOOKED_THROUGH)
-    .filter(([, other]) => other.key === state.key && other.type !== state.type);
+    .filter(([, other]) => other.key === state.key && writes(other.type) !== writes(state.type));
   const ordered = timeline.at("cluster", "cluster", at_us)?.versions !== "vector";
-  if (state.type === "write") {
+  if (writes(state.type)) {
     return others
       .filter(([, read]) => read.responded_us === null || read.responded_us >= state.invoked_us)
       .map((read) => pair(timeline, [id, state], read, ordered))
@@ -202,9 +201,9 @@ export function overlap(timeline, { write: [writeId, write], read: [readId, read
   const after = isAfter(write, read);
   const winner = winnerOf(read, gets);
   const columns = names.sort(inOrder).map((node) => {
-    const ack = said(puts, "write", node);
-    const reply = said(gets, "read", node);
-    const held = counted(gets, "read").find((answer) => answer.node === node)?.version ?? null;
+    const ack = said(puts, "ack", node);
+    const reply = said(gets, "value", node);
+    const held = counted(gets, "value").find((answer) => answer.node === node)?.version ?? null;
     const saw = shows(read, write, writeId, held);
     const both = (ack === "counted" || ack === "late") && reply === "counted" && (saw || (ack === "counted" && after));
     return { node, ack, reply, held, both, won: node === winner, forgot: both && !saw };
@@ -233,9 +232,9 @@ function shows(read, write, id, held) {
   return compare(held, write.version) >= 0 || read.siblings.some((sibling) => sibling.write === id);
 }
 
-/** @param {Asking} asked @param {"write" | "read"} type @param {string} node @returns {Column["ack"]} */
-function said(asked, type, node) {
-  const answer = counted(asked, type).find((one) => one.node === node);
+/** @param {Asking} asked @param {Answer["says"]} says @param {string} node @returns {Column["ack"]} */
+function said(asked, says, node) {
+  const answer = counted(asked, says).find((one) => one.node === node);
   if (answer) return isLate(asked, answer) ? "late" : "counted";
   return asked.answers.some((one) => one.node === node && (one.says === "refused" || one.says === "stale"))
     ? "refused"
@@ -257,7 +256,7 @@ export function inOrder(a, b) {
 export function partsIn(timeline, id, at_us) {
   const operation = timeline.at("operation", id, at_us);
   if (!operation) return new Map();
-  const [pair] = operation.type === "read" ? pairs(timeline, id, operation, at_us) : [];
+  const [pair] = reads(operation.type) ? pairs(timeline, id, operation, at_us) : [];
   if (pair)
     return new Map(
       overlap(timeline, pair, at_us).columns.map((column) => [
@@ -269,7 +268,7 @@ export function partsIn(timeline, id, at_us) {
   const winner = winnerOf(operation, asked);
   // A write that first looks for the newest version waits for replies, like a read.
   const yes = new Map(
-    counted(asked, asked.round === 0 ? "read" : operation.type).map((answer) => [answer.node, answer]),
+    counted(asked, asked.round === 0 ? "value" : typeOf(operation.type).says).map((answer) => [answer.node, answer]),
   );
   const no = new Set(
     asked.answers.filter(({ says }) => says === "refused" || says === "stale").map(({ node }) => node),

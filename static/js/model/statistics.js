@@ -30,6 +30,7 @@
  * @typedef {{ sent: number[], requests: number[] }} Sent when its messages were sent, and which of them are requests
  *   from the client to a node
  */
+import { reads, writes } from "./operations.js";
 import { countUntil } from "./timeline.js";
 
 /** @type {Sums} */
@@ -104,10 +105,10 @@ class Tallies {
     this.ended.add(id);
     const before = this.endings.at(-1)?.sums ?? NONE;
     const sums = { ...before, [outcome]: before[outcome] + 1 };
-    if (outcome === "ok" && type === "write") {
+    if (outcome === "ok" && writes(type)) {
       sums.writes += 1;
       sums.writes_us += at_us - invoked_us;
-    } else if (outcome === "ok") {
+    } else if (outcome === "ok" && reads(type)) {
       sums.reads += 1;
       sums.reads_us += at_us - invoked_us;
     }

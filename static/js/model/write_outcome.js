@@ -23,7 +23,7 @@ export function explainWrite(timeline, id, write, at_us) {
   const { needed, have } = asked;
   const acks = [
     ...new Set(
-      counted(asked, "write")
+      counted(asked, "ack")
         .filter((answer) => answer.at_us <= asked.ended_us)
         .map(({ node }) => node),
     ),

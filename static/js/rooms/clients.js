@@ -4,11 +4,13 @@
  *
  * @import { App, Part, Suggestion, View } from "../app.js"
  * @import { SceneClient } from "../model/scene.js"
+ * @import { RoomCommand } from "../protocol.js"
  */
 import { html, live, repeat } from "lit";
 import { byId, options, tell } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { say } from "../lib/words.js";
+import { FURTHER, typeOf } from "../model/operations.js";
 
 /** Suggested values, in this order. */
 export const VALUES = ["apple", "pear", "plum", "fig", "lime", "mango", "quince", "kiwi", "peach", "grape"];
@@ -63,6 +65,10 @@ export class ClientControls {
       ),
       this.box,
     );
+    show(
+      FURTHER.flatMap((type) => own.map(({ id }) => this.furtherButton(type, id))),
+      byId("further-operations", HTMLElement),
+    );
     this.box.classList.toggle("many", own.length > SHOWN);
     byId("how-via-row", HTMLElement).hidden = cluster.strategy === "client";
     // A leader answers reads alone.
@@ -109,6 +115,18 @@ export class ClientControls {
       <button class="button" data-do="write" aria-label=${say("clients.write_of", { client: id })}>${say("clients.write")}</button>
       <button class="button" type="button" data-do="read" aria-label=${say("clients.read_of", { client: id })} @click=${read}>${say("clients.read")}</button>
     </form>`;
+  }
+
+  /** Return the button for an operation that isn't in the client's row. @param {string} type @param {string} client */
+  furtherButton(type, client) {
+    const { app } = this;
+    const { quorum, takes_value } = typeOf(type);
+    const send = () => {
+      const value = takes_value && { value: this.values.get(client)?.trim() || this.suggest(client) };
+      const how = { ...chosen("via", this.via), ...chosen(quorum, this[quorum]) };
+      void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...value, ...how }));
+    };
+    return html`<button class="button" type="button" data-do=${type} @click=${send}>${say(`move.${type}_key`, { client, key: app.key })}</button>`;
   }
 
   /** @param {string} client */

@@ -16,8 +16,8 @@ const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
 // The story has only one record, so the stage doesn't name its key.
 useWords({
   ...boot.words,
-  "operation.writing": boot.words["home_story.writing"] ?? "",
-  "operation.reading": boot.words["home_story.reading"] ?? "",
+  "operation.doing.write": boot.words["home_story.writing"] ?? "",
+  "operation.doing.read": boot.words["home_story.reading"] ?? "",
 });
 startPops();
 

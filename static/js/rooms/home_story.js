@@ -17,6 +17,7 @@
 import { Stage } from "../draw/stage.js";
 import { byId, tell } from "../lib/dom.js";
 import { say } from "../lib/words.js";
+import { reads } from "../model/operations.js";
 import { sceneAt } from "../model/scene.js";
 
 /** What Cleo orders until a node crashes. The list ends, so that a forgotten tab costs nothing. */
@@ -158,7 +159,7 @@ function beatOf({ scene: { nodes, operations, key }, selection }, orders) {
   }
   if (down) return { name: "saved", node: down };
   const node = nodes.find(({ behind }) => behind)?.id ?? "";
-  const value = succeeded.find(({ type }) => type === "read")?.value ?? "";
+  const value = succeeded.find(({ type }) => reads(type))?.value ?? "";
   if (value && value !== ORDER) return { name: selection.thing ? "explained" : "stale", node, value };
   return { name: value ? "checking" : "reading", node, value, next: { type: "read", client: "Ben", key } };
 }

@@ -10,6 +10,7 @@
 import { html, keyed, nothing } from "lit";
 import { share } from "../../lib/templates.js";
 import { listed, say } from "../../lib/words.js";
+import { writes } from "../../model/operations.js";
 import { outcome, versioned } from "./pieces.js";
 
 /** @param {string} code @param {Record<string, string | number>} [facts] @param {number} [count] */
@@ -105,7 +106,7 @@ function consequence(message, own) {
   if (message.lost.includes(node)) return { title: words("lost"), text: words("lost_why", { ...record }) };
   if (reply === null) return { title: words("too_slow"), text: words("too_slow_why") };
   if (message.oldest_first && operation?.status === "pending") return { title: words("held"), text: words("held_why") };
-  if (operation) return operation.type === "write" ? afterWrite(operation, own.play) : afterRead(operation, own);
+  if (operation) return writes(operation.type) ? afterWrite(operation, own.play) : afterRead(operation, own);
   const code =
     record.version < had.version ? "overwritten" : had.version === message.record?.version ? "unchanged" : "kept";
   return { title: words(code, { ...had }), text: words(`${code}_why`, { ...had }), isBad: code === "overwritten" };

@@ -8,6 +8,7 @@
  */
 import { html, nothing } from "lit";
 import { listed, say } from "../../lib/words.js";
+import { writes } from "../../model/operations.js";
 import { outcome, team, versioned } from "./pieces.js";
 
 const FAULTS = /** @type {const} */ (["crash", "cut_writer", "cut_reader"]);
@@ -70,7 +71,7 @@ function news({ summary }, { group, play: { operation } }) {
   if (status !== "ok")
     return { title: say(`activity.${type}_fails`), text: say("activity.too_few", facts), isBad: true };
   return {
-    title: say(type === "write" ? "activity.write_ok" : "activity.reads", facts),
+    title: say(writes(type) ? "activity.write_ok" : "activity.reads", facts),
     text: say(`activity.break.${type}_by`, facts),
   };
 }

@@ -15,6 +15,7 @@
  */
 import { isolated, say } from "../../lib/words.js";
 import { outcomeOf, valuesOf } from "../../model/descriptions.js";
+import { reads, typeOf, writes } from "../../model/operations.js";
 import { countUntil } from "../../model/timeline.js";
 import { fit, Marks, mark, px } from "../svg.js";
 import { start } from "./faults.js";
@@ -182,8 +183,9 @@ function endOf(versions) {
 
 /** @param {OperationState} state */
 function textOf({ type, key, value, version, outcome, siblings }) {
-  const held = isolated(valuesOf({ value, siblings }));
-  const known = type === "write" || outcome === "ok" ? `=${held}` : "";
-  const which = version && known ? ` v${version.counter}` : "";
-  return `${type === "write" ? "w" : "r"} ${isolated(key)}${known}${which}`;
+  const { letter, takes_value } = typeOf(type);
+  const hasValue = takes_value || (reads(type) && outcome === "ok");
+  const known = hasValue ? `=${isolated(valuesOf({ value, siblings }))}` : "";
+  const which = version && (hasValue || writes(type)) ? ` v${version.counter}` : "";
+  return `${letter} ${isolated(key)}${known}${which}`;
 }

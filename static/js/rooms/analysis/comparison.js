@@ -14,6 +14,7 @@ import { byId, make, tell } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
 import { milliseconds, say } from "../../lib/words.js";
 import { staleText } from "../../model/descriptions.js";
+import { reads } from "../../model/operations.js";
 import { talliesOf } from "../../model/statistics.js";
 import { nameOf, settingField, valueText } from "../settings/setting_fields.js";
 import { titlesOf } from "./comparison_titles.js";
@@ -52,7 +53,7 @@ export class Comparison {
   draw({ other, scene, timeline, at_us }) {
     this.box.hidden = !other;
     if (!other) return tell(this.status, "");
-    const [latest = ""] = other.scene.operations.find(([, { type }]) => type === "read") ?? [];
+    const [latest = ""] = other.scene.operations.find(([, { type }]) => reads(type)) ?? [];
     const stale = other.scene.workload ? "" : staleText(other.timeline, latest, at_us);
     tell(this.status, stale && `${other.title || titlesOf(scene.cluster, other.scene.cluster)[1]}. ${stale}`);
     const [first, second] = this.titles(scene.cluster, other.scene.cluster, other.title);

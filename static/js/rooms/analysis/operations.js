@@ -3,6 +3,7 @@
  *
  * @import { App, Part, View } from "../../app.js"
  * @import { Asking, Entry } from "../../model/quorums.js"
+ * @import { OperationState } from "../../protocol.js"
  */
 import { html, repeat } from "lit";
 import { everyMsIn } from "../../app.js";
@@ -22,6 +23,7 @@ import {
   versionName,
   what,
 } from "../../model/descriptions.js";
+import { reads } from "../../model/operations.js";
 import { asking, inOrder, winnerOf } from "../../model/quorums.js";
 import { isRushing } from "../../model/scene.js";
 import { messagesOf, roundTrips } from "../../model/statistics.js";
@@ -97,7 +99,7 @@ function entries({ scene, timeline, at_us, selection }) {
 
 /**
  * Return a box for each node that was contacted.
- * @param {"write" | "read"} type
+ * @param {OperationState["type"]} type
  * @param {Asking} asked
  * @param {string | null} winner
  */
@@ -105,7 +107,7 @@ function answers(type, { asked, answers, round }, winner) {
   return [...asked].sort(inOrder).map((node) => {
     const own = answers.filter((one) => one.node === node);
     const answer =
-      (type === "read" ? own.find(({ says }) => says === "value") : undefined) ??
+      (reads(type) ? own.find(({ says }) => says === "value") : undefined) ??
       own.findLast((one) => one.round === round);
     const text = describe(node, answer);
     return html`<span class="answer ${answer?.says ?? "none"} ${winner === node ? "winner" : ""}" role="img" title=${text} aria-label=${text}>${node}${sign(answer)}</span>`;

@@ -24,6 +24,7 @@
 import { toast } from "../../lib/dom.js";
 import { showTab } from "../../lib/tabs.js";
 import { say } from "../../lib/words.js";
+import { FURTHER, isOperation, typeOf } from "../../model/operations.js";
 import { actorsOf, cutLinks, endsOf, isParted, linksBetween } from "../../model/scene.js";
 
 const SLOW_FACTORS = [1, 3, 10];
@@ -51,7 +52,7 @@ export function actionsOffered(app, { kind, id }, view) {
 
 /** @param {string} code @returns {Power} */
 function powerFor(code) {
-  if (code === "write" || code === "read") return "operate";
+  if (isOperation(code)) return typeOf(code).permission;
   return code === "remove" ? "arrange" : "break";
 }
 
@@ -175,6 +176,13 @@ function client(id, { scene }) {
   return [
     offer("write", { label: say("action.write", { key }), key: "w", opens: "value" }),
     offer("read", { label: say("action.read", { key }), key: "r", commands: [{ type: "read", client: id, key }] }),
+    ...FURTHER.map((type) =>
+      offer(type, {
+        label: say(`action.${type}`, { key }),
+        group: "rest",
+        commands: [/** @type {RoomCommand} */ ({ type, client: id, key })],
+      }),
+    ),
     isolation(id, scene),
     ...sections(),
   ];

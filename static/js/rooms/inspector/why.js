@@ -11,6 +11,7 @@ import { drawOverlap } from "../../draw/quorum_overlap.js";
 import { byId } from "../../lib/dom.js";
 import { say } from "../../lib/words.js";
 import { reason, staleText, valuesOf, what } from "../../model/descriptions.js";
+import { reads, typeOf, writes } from "../../model/operations.js";
 import { asking, isMissed, overlap, pairs, stillHas, winnerOf } from "../../model/quorums.js";
 import { explainWrite, list } from "../../model/write_outcome.js";
 
@@ -43,7 +44,7 @@ export class Why {
     const pair = found.find((one) => other(one, id)[0] === this.chosen) ?? found[0];
     const shown = pair && overlap(view.timeline, pair, view.at_us);
     const stale = staleText(view.timeline, id, view.at_us);
-    const alone = state?.type === "write" ? "why.no_read" : stale ? "why.long_ago" : "why.no_write";
+    const alone = state && writes(state.type) ? "why.no_read" : stale ? "why.long_ago" : "why.no_write";
     const sentences = [
       ...(state ? ownOutcome(view, id, state, pair) : []),
       ...(pair && shown ? explain(view, pair, shown) : [say(alone)]),
@@ -71,7 +72,7 @@ export class Why {
       const [name, state] = other(pair, id);
       return html`<option value=${name} .selected=${live(pair === shown)}>${what(state)} (${name}): ${relationName(pair)}</option>`;
     };
-    return html`<label class="why-choice"><span>${say(other(shown, id)[1].type === "read" ? "why.with_read" : "why.with_write")}</span>
+    return html`<label class="why-choice"><span>${say(reads(other(shown, id)[1].type) ? "why.with_read" : "why.with_write")}</span>
       <select @change=${choose}>${repeat(found, (pair) => other(pair, id)[0], option)}</select></label>`;
   }
 
@@ -122,8 +123,9 @@ export class Why {
  * @param {Pair | undefined} pair
  */
 function ownOutcome({ timeline, at_us }, id, state, pair) {
-  if (state.type === "read") return [reason(state, asking(timeline, id, state, at_us))];
+  if (reads(state.type)) return [reason(state, asking(timeline, id, state, at_us))];
   return [
+    typeOf(state.type).is_basic ? "" : say(`operation.${state.type}.about`),
     ...explainWrite(timeline, id, state, at_us),
     pair ? say("why.next_read", { client: pair.read[1].client, operation: pair.read[0] }) : "",
   ];
