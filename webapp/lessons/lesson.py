@@ -24,6 +24,26 @@ from webapp.paths import TEMPLATES
 from webapp.rooms.run import MonitoredCluster, Run
 from webapp.rooms.scenarios import RoomStart
 
+# “Show me” waits this long before the first command, in wall-clock time, so that learners see the starting point.
+LEAD_S = 0.4
+
+# The time for the messages of a prepared command.
+PREPARED_US = 10 * MS
+
+# In wall-clock time: how long a page needs to notice something, and how long a learner waits for a result.
+REACTION_S = 0.1
+PATIENCE_S = 30
+
+# The limit for slugs in the ``lesson`` event and in the browser's storage.
+SLUG_MAX = 64
+
+# These URLs below /lessons belong to other pages.
+_TAKEN = ("quiz",)
+
+_NAME = re.compile(r"(?P<number>\d\d)-(?P<slug>[a-z][a-z0-9]*(?:-[a-z0-9]+)*)")
+
+SHIPPED = TEMPLATES / "lessons"
+
 
 class StepResults(Struct, frozen=True):
     """The goals, measures, and settings between two steps."""
@@ -54,17 +74,6 @@ class ScriptRun(Struct, frozen=True):
     changes: tuple[Change, ...]
     digest: str
     comparison: "ScriptRun | None" = None
-
-
-# “Show me” waits this long before the first command, in wall-clock time, so that learners see the starting point.
-LEAD_S = 0.4
-
-# The time for the messages of a prepared command.
-PREPARED_US = 10 * MS
-
-# In wall-clock time: how long a page needs to notice something, and how long a learner waits for a result.
-REACTION_S = 0.1
-PATIENCE_S = 30
 
 
 def preparation(setup: Setup) -> tuple[tuple[Scripted, ...], Us]:
@@ -203,15 +212,6 @@ def _results(cluster: MonitoredCluster) -> StepResults:
     )
 
 
-# The limit for slugs in the ``lesson`` event and in the browser's storage.
-SLUG_MAX = 64
-
-# These URLs below /lessons belong to other pages.
-_TAKEN = ("quiz",)
-
-_NAME = re.compile(r"(?P<number>\d\d)-(?P<slug>[a-z][a-z0-9]*(?:-[a-z0-9]+)*)")
-
-
 class Lesson:
     """A lesson. Slow results are computed once, when they're first needed."""
 
@@ -306,9 +306,6 @@ def shown(value: float | str | None) -> str:
     if isinstance(value, float):
         return f"{value:.0f}" if value.is_integer() else rounded(value)
     return "–" if value is None else str(value)
-
-
-SHIPPED = TEMPLATES / "lessons"
 
 
 class Library:

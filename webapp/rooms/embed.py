@@ -39,6 +39,10 @@ _SWITCHES = {name for name, kind in get_type_hints(Configure).items() if bool in
 _Ms: TypeAlias = Annotated[float, Meta(ge=0, le=3_600_000)]
 _Text: TypeAlias = Annotated[str, Meta(max_length=300)]
 
+MOVES_MAX = 200
+# A cluster with a workload never settles, so it stops after this many moments.
+SETTLE_MOMENTS_MAX = 200
+
 
 class EmbedOptions(Struct, frozen=True, rename={"from_ms": "from", "to_ms": "to"}):
     """The attributes of ``<quorum-scope>``, which are also the parameters of the player's address."""
@@ -151,11 +155,6 @@ def _pairs(option: str, words: Iterable[str]) -> dict[str, Any]:
 def _check_choice(option: str, value: str, choices: Collection[str]) -> None:
     if value not in choices:
         raise Refused("invalid", option, reason=f"“{value[:40]}” is unknown. Choose from {', '.join(choices)}")
-
-
-MOVES_MAX = 200
-# A cluster with a workload never settles, so it stops after this many moments.
-SETTLE_MOMENTS_MAX = 200
 
 
 class EmbedRequest(Struct, frozen=True, forbid_unknown_fields=True):

@@ -14,7 +14,7 @@ from webapp.rooms.commands import RoomCommand
 from webapp.rooms.replay import blaming_lines, pack, replay_strictly, unpack
 from webapp.rooms.run import Run
 from webapp.rooms.scenarios import row_of, scenario_of, text_of
-from webapp.store.log_store import NOBODY, Entry
+from webapp.store.log_store import Entry
 
 # A scenario in a plan must run the same way in every class.
 _SEED = 1
@@ -97,7 +97,7 @@ def describe(cluster: PreparedCluster, action: Read | Write | None) -> ClusterDe
         raise Refused("bad_log", "packed", line=run.seq + 2, reason=reason)
     if (command := log.action or action) is not None:
         try:
-            run.prepare(NOBODY, command)
+            run.first.simulation.check(command)
         except Refused as refused:
             raise Refused(refused.code, "action", **refused.facts) from None
     nodes, clients = names_in(run, NodeState), names_in(run, ClientState)

@@ -27,6 +27,36 @@ from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.snapshots import CODE_HASH, PROCESS_KEY, LastSnapshot, is_due, restored, snapshot
 from webapp.store.log_store import Entry, LogStore, RoomRow, SeqTaken, StoreFailed
 
+# Limit for the rooms in a branch tree. All of it is sent whenever one of its rooms is created or renamed.
+BRANCHES_MAX = 100
+
+# Unload a room after it had no viewers for this long. Its log brings it back.
+UNLOAD_AFTER_S = 60.0
+
+# How often to save the clocks of running rooms, and to look for rooms that another process has taken. So a crash can
+# turn a clock back by this much, but it loses no commands, because they are in the log.
+SAVE_EVERY_S = 1.0
+
+# If a moment has more changes than this, show it in parts.
+MOMENT_MAX = 4 * CHANGES_PER_TICK
+
+# During a tick, publish a frame after this many changes.
+CHANGES_PER_FRAME = 300
+
+# Limit for the changes per tick in all rooms of one tenant. The rest of its rooms come first in the next tick.
+CHANGES_PER_TENANT = 2 * CHANGES_PER_TICK
+
+# If the process is short of memory, no tenant gets more than this many bytes.
+BYTES_PER_TENANT = 50_000_000
+
+# The time from one snapshot to the next, as a multiple of what the first one took.
+SNAPSHOTS_APART = 10
+
+_log = logging.getLogger(__name__)
+
+# Yield to other tasks after working for this long. A slice of work takes about as long again at most.
+STRETCH_S = 0.001
+
 
 def new_id(near: str = "") -> str:
     """Return an ID that no one can guess.
@@ -38,10 +68,6 @@ def new_id(near: str = "") -> str:
     while (drawn := secrets.token_urlsafe(9)).startswith("-"):
         pass
     return near[:1] + drawn[1:] if near else drawn
-
-
-# Limit for the rooms in a branch tree. All of it is sent whenever one of its rooms is created or renamed.
-BRANCHES_MAX = 100
 
 
 class Rooms:
@@ -398,31 +424,6 @@ class Rooms:
             raise Refused("moved") from None
 
 
-# Unload a room after it had no viewers for this long. Its log brings it back.
-UNLOAD_AFTER_S = 60.0
-
-# How often to save the clocks of running rooms, and to look for rooms that another process has taken. So a crash can
-# turn a clock back by this much, but it loses no commands, because they are in the log.
-SAVE_EVERY_S = 1.0
-
-# If a moment has more changes than this, show it in parts.
-MOMENT_MAX = 4 * CHANGES_PER_TICK
-
-# During a tick, publish a frame after this many changes.
-CHANGES_PER_FRAME = 300
-
-# Limit for the changes per tick in all rooms of one tenant. The rest of its rooms come first in the next tick.
-CHANGES_PER_TENANT = 2 * CHANGES_PER_TICK
-
-# If the process is short of memory, no tenant gets more than this many bytes.
-BYTES_PER_TENANT = 50_000_000
-
-# The time from one snapshot to the next, as a multiple of what the first one took.
-SNAPSHOTS_APART = 10
-
-_log = logging.getLogger(__name__)
-
-
 class RoomTicker:
     """The clock of all rooms. Call ``tick`` about 30 times a second."""
 
@@ -446,7 +447,7 @@ class RoomTicker:
             # Read the clock again for each room, so that the last ones aren't behind.
             wall_s = rooms.clock()
             if room.tenant in rooms.quotas.over_limit:
-                room.slow_down(wall_s)
+                room.anchor(wall_s)
             elif room.idle_until_s <= wall_s and spent[room.tenant] < CHANGES_PER_TENANT:
                 room.last_tick = self._ticks
                 spent[room.tenant] += self._advance(room, wall_s)
@@ -500,7 +501,7 @@ class RoomTicker:
                     spent += cost or 0
                     is_done = cost is None or spent >= MOMENT_MAX
                     if is_done and is_late:
-                        room.slow_down(wall_s)
+                        room.anchor(wall_s)
                     if is_done or spent - published >= CHANGES_PER_FRAME:
                         published = spent
                         self._rooms.publish_changes(room)
@@ -533,10 +534,6 @@ class RoomTicker:
                 if state := snapshot(room.run, self._rooms.snapshot_key):
                     room.store_snapshot(state)
                 self._next_snapshot_s = began_s + SNAPSHOTS_APART * (self._rooms.clock() - began_s)
-
-
-# Yield to other tasks after working for this long. A slice of work takes about as long again at most.
-STRETCH_S = 0.001
 
 
 class TimeSlice:

@@ -4,6 +4,7 @@ import math
 import secrets
 from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext, suppress
+from functools import partial
 from typing import TypeAlias
 
 from engine.changes import Change
@@ -18,6 +19,17 @@ from webapp.store.log_store import LogStore, RoomRow
 # The account that a room counts for: the network that has loaded it, and whether it belongs to a class. So sandboxes in
 # a lecture hall can't take anything from its class.
 Tenant: TypeAlias = tuple[str, bool]
+
+# Limit for changes per tick. A busier room runs in slow motion, so that the others don't have to wait.
+CHANGES_PER_TICK = 1_000
+
+# Limit for changes per frame in the history of a comparison cluster.
+COMPARISON_CHANGES_MAX = 2_000
+
+# A rough, high estimate of a room's memory in bytes: at its start, for each unit of work, and for each log entry.
+_BYTES = 200_000
+_BYTES_PER_WORK = 30
+_BYTES_PER_ENTRY = 1_500
 
 
 class Quotas:
@@ -49,49 +61,10 @@ class Quotas:
             raise Refused("memory_full")
 
 
-class RoomClock:
-    """The virtual time that is due, counted from an anchor: a moment at which both times are known.
-
-    The speed never changes what happens, only when you see it.
-    """
-
-    def __init__(self, pace: Pace) -> None:
-        self.pace = pace
-        self._anchor_s = 0.0
-        self._anchor_us: Us = 0
-
-    def anchor(self, wall_s: float, now_us: Us) -> None:
-        """Set the anchor: virtual time is ``now_us`` at ``wall_s``."""
-        self._anchor_s, self._anchor_us = wall_s, now_us
-
-    def target_us(self, wall_s: float, now_us: Us) -> Us:
-        """Return the virtual time that is due at ``wall_s``. It's never before ``now_us``."""
-        if not self.pace.running:
-            return now_us
-        elapsed_s = max(0.0, wall_s - self._anchor_s)
-        return max(now_us, self._anchor_us + int(elapsed_s * self.pace.speed * SECOND))
-
-    def reaches_s(self, at_us: Us | None) -> float:
-        """Return the wall-clock time when virtual time reaches ``at_us``, or infinity if it never does."""
-        if at_us is None or not self.pace.running:
-            return math.inf
-        return self._anchor_s + (at_us - self._anchor_us) / (self.pace.speed * SECOND)
-
-
-# Limit for changes per tick. A busier room runs in slow motion, so that the others don't have to wait.
-CHANGES_PER_TICK = 1_000
-
-# Limit for changes per frame in the history of a comparison cluster.
-COMPARISON_CHANGES_MAX = 2_000
-
-# A rough, high estimate of a room's memory in bytes: at its start, for each unit of work, and for each log entry.
-_BYTES = 200_000
-_BYTES_PER_WORK = 30
-_BYTES_PER_ENTRY = 1_500
-
-
 class Room:
     """A loaded room. All times in seconds are wall-clock times, from whatever clock the caller uses.
+
+    The speed never changes what happens, only when you see it.
 
     Attributes:
         is_outdated: Whether the room was unloaded, or another process has added to its log. Then this object accepts
@@ -117,8 +90,7 @@ class Room:
         self.waiting = 0
         self.last_tick = 0
         self._store = store
-        self._clock = RoomClock(run.pace)
-        self._clock.anchor(wall_s, run.now_us)
+        self._anchor_s, self._anchor_us = wall_s, run.now_us
         self._epoch = secrets.token_urlsafe(6)
         self._number = 0
         run.drain()
@@ -142,7 +114,7 @@ class Room:
     def join(self, wall_s: float) -> None:
         """Add a viewer. The clock didn't run if there were none before."""
         if self.viewers == 0:
-            self._clock.anchor(wall_s, self.now_us)
+            self.anchor(wall_s)
         self.viewers += 1
 
     def leave(self, wall_s: float) -> None:
@@ -159,19 +131,23 @@ class Room:
         """
         if self.is_read_only:
             raise Refused("replay_stopped")
-        prepared = self.run.prepare(actor, command, comparison)
-        self._store.append(self.row.id, prepared.entry)
-        self.run.execute(prepared)
+        entry = self.run.apply(actor, command, comparison, partial(self._store.append, self.row.id))
         if isinstance(command, PaceCommand):
-            self._clock.pace = self.run.pace
-            self._clock.anchor(wall_s, self.now_us)
-        return Accepted(prepared.entry.seq, prepared.entry.at_us)
+            self.anchor(wall_s)
+        return Accepted(entry.seq, entry.at_us)
 
     # Time
 
+    def anchor(self, wall_s: float) -> None:
+        """Count the virtual time that is due from here. A room that is behind then continues in slow motion."""
+        self._anchor_s, self._anchor_us = wall_s, self.now_us
+
     def due_us(self, wall_s: float) -> Us:
         """Return the time to advance to. The clock stops without viewers, and while a request waits for this moment."""
-        return self.now_us if self.waiting or not self.viewers else self._clock.target_us(wall_s, self.now_us)
+        if self.waiting or not self.viewers or not self.run.pace.running:
+            return self.now_us
+        elapsed_s = max(0.0, wall_s - self._anchor_s)
+        return max(self.now_us, self._anchor_us + int(elapsed_s * self.run.pace.speed * SECOND))
 
     def advance(self, until_us: Us) -> int | None:
         """Advance toward a time for a millisecond or two. Return the cost, or None if the room got there."""
@@ -182,17 +158,15 @@ class Room:
                 return spent
         return None
 
-    def slow_down(self, wall_s: float) -> None:
-        """Continue in slow motion: too much has happened to catch up with the wall clock."""
-        self._clock.anchor(wall_s, self.now_us)
-
     def skip(self) -> None:
         """Skip the room until the next event is due. All changes must have been published."""
         next_us = self.run.next_event_us
         if self.waiting or (next_us is not None and next_us <= self.now_us):
             self.idle_until_s = 0.0
+        elif next_us is None or not self.viewers or not self.run.pace.running:
+            self.idle_until_s = math.inf
         else:
-            self.idle_until_s = self._clock.reaches_s(next_us) if self.viewers else math.inf
+            self.idle_until_s = self._anchor_s + (next_us - self._anchor_us) / (self.run.pace.speed * SECOND)
 
     def sync_clock(self, wall_s: float) -> None:
         """Advance the clock of a skipped room, but stop before the next event."""

@@ -30,6 +30,16 @@ MATCHES_PER_CHANGE = 4
 
 Route = tuple[str, str, str, str | None]
 
+# A log of this length replays in a few seconds. No one clicks this often in one room.
+LOG_MAX = 20_000
+
+# Limit for the cost of a log from an unknown user, or of a comparison cluster: about a second of processor time.
+WORK_MAX = 300_000
+
+CATCH_UPS = 3
+
+_decoder: msgspec.json.Decoder[RoomCommand] = msgspec.json.Decoder(RoomCommand)
+
 
 def route(simulation: Simulation, command: object) -> Route | None:
     """Return the type, source, target, and operation of the message that a command names, or None if there is none."""
@@ -103,13 +113,13 @@ class MonitoredCluster:
 class Comparison(MonitoredCluster):
     """A comparison cluster. While it catches up, ``seq`` is the number of log entries that it has played."""
 
-    def __init__(self, scenario: Scenario, seed: int, settings: Configure) -> None:
+    def __init__(self, first: Simulation, settings: Configure) -> None:
         """Create the cluster before its first command. Raises Refused if the settings conflict or are empty."""
         if not named(settings):
             raise Refused("nothing_to_change", "settings")
         self._fixed: dict[str, None] = dict.fromkeys(named(settings))
         try:
-            super().__init__(Simulation(self._of(scenario, settings), seed))
+            super().__init__(Simulation(self._of(first.scenario, settings), first.seed))
         except Refused as refused:
             field = f"settings.{refused.field}" if refused.field else "settings"
             raise Refused(refused.code, field, **refused.facts) from None
@@ -136,17 +146,6 @@ class Comparison(MonitoredCluster):
             self.simulation.apply(self._without_fixed(command))
 
 
-# A log of this length replays in a few seconds. No one clicks this often in one room.
-LOG_MAX = 20_000
-
-# Limit for the cost of a log from an unknown user, or of a comparison cluster: about a second of processor time.
-WORK_MAX = 300_000
-
-CATCH_UPS = 3
-
-_decoder: msgspec.json.Decoder[RoomCommand] = msgspec.json.Decoder(RoomCommand)
-
-
 class Stopped(Struct, frozen=True):
     """Where the replay of an older version's log stopped: before the first command that is refused now.
 
@@ -157,14 +156,6 @@ class Stopped(Struct, frozen=True):
     command: str
     code: str
     facts: dict[str, str | int]
-
-
-class PreparedCommand(Struct, frozen=True):
-    """A command that can run now, with its log entry and the comparison cluster that it adds, if any."""
-
-    entry: Entry
-    command: RoomCommand
-    comparison: Comparison | None
 
 
 class Run:
@@ -182,10 +173,8 @@ class Run:
         Raises:
             Refused: other_engine, unknown_scenario, or a problem with the scenario or the settings.
         """
-        scenario = scenario_of(room.scenario, room.engine_version)
-        self.first = MonitoredCluster(
-            Simulation(with_settings(scenario, settings) if settings else scenario, room.seed)
-        )
+        scenario = with_settings(scenario_of(room.scenario, room.engine_version), settings or Configure())
+        self.first = MonitoredCluster(Simulation(scenario, room.seed))
         self.comparison: Comparison | None = None
         self.pace = Pace()
         self.work = 0
@@ -241,10 +230,20 @@ class Run:
 
     # Live commands
 
-    def prepare(self, actor: str, command: RoomCommand, comparison: Comparison | None = None) -> PreparedCommand:
-        """Check that a command can run next. Raises Refused.
+    def apply(
+        self,
+        actor: str,
+        command: RoomCommand,
+        comparison: Comparison | None = None,
+        store: Callable[[Entry], None] = lambda _entry: None,
+    ) -> Entry:
+        """Check a command, run it, and return its log entry. Raises Refused.
 
-        ``comparison`` is the comparison cluster that ``comparison_for`` has already created for it.
+        A step may stop in the middle of its moment. To complete it, call ``advance``.
+
+        Args:
+            comparison: The comparison cluster that ``comparison_for`` has already created for the command.
+            store: Gets the entry before the command runs. If it raises an error, the command doesn't run.
         """
         at_us = self.now_us
         if isinstance(command, Step):
@@ -263,24 +262,15 @@ class Run:
             # The room may have advanced a little since this cluster was created.
             for _ in self.catch_up(comparison):
                 pass
-        return PreparedCommand(
-            Entry(self.seq + 1, at_us, actor, msgspec.json.encode(command).decode()), command, comparison
-        )
-
-    def execute(self, prepared: PreparedCommand) -> None:
-        """Run a command. A step may stop in the middle of its moment. To complete it, call ``advance``."""
+        entry = Entry(self.seq + 1, at_us, actor, msgspec.json.encode(command).decode())
+        store(entry)
         spent = 0
-        for cost in self.advance(prepared.entry.at_us):
+        for cost in self.advance(at_us):
             spent += cost
-            if spent >= SLICE and isinstance(prepared.command, Step) and self.now_us == prepared.entry.at_us:
+            if spent >= SLICE and isinstance(command, Step) and self.now_us == at_us:
                 break
-        self._apply(prepared.entry.at_us, prepared.command, prepared.comparison)
-
-    def apply(self, actor: str, command: RoomCommand, comparison: Comparison | None = None) -> Entry:
-        """Check and run a command that needn't be stored first, and return its log entry. Raises Refused."""
-        prepared = self.prepare(actor, command, comparison)
-        self.execute(prepared)
-        return prepared.entry
+        self._execute(at_us, command, comparison)
+        return entry
 
     def pause(self, actor: str) -> list[Entry]:
         """Pause the clock if it's running, and return the new log entries."""
@@ -331,24 +321,19 @@ class Run:
             self._check(command)
         if isinstance(command, Compare):
             # This may raise an error, so do it before anything changes.
-            comparison = self.new_comparison(command.settings) if command.settings is not None else None
+            comparison = Comparison(self.first.simulation, command.settings) if command.settings else None
             self._postponed = None
             if comparison is not None and present_only:
                 comparison, self._postponed = None, comparison
             elif comparison is not None:
                 yield from self.catch_up(comparison)
-        self._apply(entry.at_us, command, comparison)
+        self._execute(entry.at_us, command, comparison)
 
     def settle(self) -> Iterator[int]:
         """Add the comparison cluster that ``play`` has postponed."""
         if self._postponed is not None:
             yield from self.catch_up(self._postponed)
             self.comparison, self._postponed = self._postponed, None
-
-    def new_comparison(self, settings: Configure) -> Comparison:
-        """Create a comparison cluster before its first command. Raises Refused."""
-        first = self.first.simulation
-        return Comparison(first.scenario, first.seed, settings)
 
     def catch_up(self, comparison: Comparison) -> Iterator[int]:
         """Advance a comparison cluster to the time of the first one. If that has moved on since, call this again."""
@@ -370,7 +355,7 @@ class Run:
             case Compare(None) if self.comparison is None and self._postponed is None:
                 raise Refused("nothing_compared")
 
-    def _apply(self, at_us: Us, command: RoomCommand, comparison: Comparison | None) -> None:
+    def _execute(self, at_us: Us, command: RoomCommand, comparison: Comparison | None) -> None:
         message_route = route(self.first.simulation, command)
         if isinstance(command, PaceCommand):
             self.pace = self.pace.after(command)
@@ -383,7 +368,7 @@ class Run:
         self._past.append((at_us, command, message_route))
 
 
-def comparison_for(run: Run, command: RoomCommand | None, yield_control: Callable[[], None]) -> Comparison | None:
+def comparison_for(run: Run, command: RoomCommand, yield_control: Callable[[], None]) -> Comparison | None:
     """Create the comparison cluster that a command asks for, and advance it to the run's current time.
 
     Args:
@@ -394,7 +379,7 @@ def comparison_for(run: Run, command: RoomCommand | None, yield_control: Callabl
     """
     if not isinstance(command, Compare) or command.settings is None:
         return None
-    comparison = run.new_comparison(command.settings)
+    comparison = Comparison(run.first.simulation, command.settings)
     # The room continues in the meantime, but each time there's less left to do.
     for _ in range(CATCH_UPS):
         for _ in run.catch_up(comparison):

@@ -16,6 +16,9 @@ from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 Notify = Callable[[list[str], Branches], None]
 
+# A lower limit than for unpacking, because that counts the cost a little differently.
+PACKED_WORK_MAX = WORK_MAX * 9 // 10
+
 
 class BranchTrees:
     """The branch trees of all rooms. ``notify`` gets the rooms and branches of a tree whenever they change."""
@@ -92,10 +95,6 @@ class BranchTrees:
 def detached(row: RoomRow) -> RoomRow:
     """Return a row for the same cluster outside of its branch tree."""
     return RoomRow(row.id, row.engine_version, row.scenario, row.seed, row.clock_us, class_id=row.class_id)
-
-
-# A lower limit than for unpacking, because that counts the cost a little differently.
-PACKED_WORK_MAX = WORK_MAX * 9 // 10
 
 
 class Checkpoint(Struct, frozen=True):

@@ -2,7 +2,7 @@
  * The quiz: ten questions, from easy to hard. The server reveals the right answer only after the learner has answered.
  *
  * @import { Facts } from "../lib/words.js"
- * @typedef {{ code: string, facts: Facts }} Sentence the code of a text without `quiz.`, and its values
+ * @typedef {{ code: string, facts: Facts }} Sentence the code of a text, and its values
  * @typedef {{ at_us: number | null, sentence: Sentence }} Event
  *
  * @typedef {object} Question from the server (webapp/lessons/quiz/quiz.py)
@@ -148,7 +148,7 @@ function draw() {
 const judged = (right) => (right === undefined ? nothing : right ? "right" : "wrong");
 
 /** @param {Sentence} sentence */
-const textOf = ({ code, facts }) => say(`quiz.${code}`, facts);
+const textOf = ({ code, facts }) => say(code, facts);
 
 /** @param {number} us */
 const ms = (us) => String(Number((us / 1000).toFixed(1)));

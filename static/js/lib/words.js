@@ -1,6 +1,6 @@
 /** The browser's message catalog. The server sends codes and numbers, and this turns them into text. */
 /** @type {Record<string, string>} */
-let catalogue = {};
+let catalog = {};
 /** The first parts of the codes. A page only gets those that it needs. @type {Set<string | undefined>} */
 let topics = new Set();
 let plurals = new Intl.PluralRules("en");
@@ -8,7 +8,7 @@ const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10ff
 
 /** @param {Record<string, string>} words @param {string} [language] default: the page's language */
 export function useWords(words, language = document.documentElement.lang) {
-  catalogue = words;
+  catalog = words;
   topics = new Set(Object.keys(words).map((code) => code.split(".")[0]));
   plurals = new Intl.PluralRules(language);
 }
@@ -30,12 +30,12 @@ export function say(code, facts = {}, count) {
 
 /** @param {string} code @param {string | number | undefined} count */
 function formed(code, count) {
-  if (!(code in catalogue || topics.has(code.split(".")[0]))) console.error(new Error(`Missing text: ${code}`));
-  const usual = catalogue[code] ?? code;
+  if (!(code in catalog || topics.has(code.split(".")[0]))) console.error(new Error(`Missing text: ${code}`));
+  const usual = catalog[code] ?? code;
   if (typeof count !== "number") return usual;
-  const special = count === 0 ? catalogue[`${code}.zero`] : undefined;
+  const special = count === 0 ? catalog[`${code}.zero`] : undefined;
   const category = plurals.select(count);
-  return special ?? catalogue[`${code}.${category === "zero" ? "zero_form" : category}`] ?? usual;
+  return special ?? catalog[`${code}.${category === "zero" ? "zero_form" : category}`] ?? usual;
 }
 
 /** @param {{ code: string, facts: Facts }} note */
@@ -50,7 +50,7 @@ export function sayNote({ code, facts }) {
 
 /** Return a setting's name and its current value. @param {Facts} facts @returns {Facts} */
 function setting({ name, value }) {
-  const is = catalogue[`setting.${name}.is_${value}`] ?? catalogue[`settings.${value}`];
+  const is = catalog[`setting.${name}.is_${value}`] ?? catalog[`settings.${value}`];
   return { name: say(`setting.${name}`), value: is ?? show(String(name), value) };
 }
 

@@ -13,7 +13,7 @@ from engine.commands import Configure, Read, Write
 from engine.kernel.latency import PROFILES, Profile, Uniform
 from engine.units import MS
 from webapp.i18n.catalog import ENGLISH, sentence
-from webapp.lessons.quiz.draft import Draft, Phrase, Question
+from webapp.lessons.quiz.draft import Draft, Question
 from webapp.lessons.quiz.quiz import (
     LEVELS,
     MAKERS,
@@ -28,6 +28,7 @@ from webapp.lessons.quiz.quiz import (
 )
 from webapp.paths import STATIC, TEMPLATES
 from webapp.rooms.replay import run_of, unpack
+from webapp.rooms.walkthrough import Sentence
 
 # Enough for each kind of question.
 SEEDS = range(8)
@@ -102,7 +103,7 @@ def fact(question: Question, name: str) -> str:
 def says(question: Question) -> str:
     """Return the right choice as text."""
     right = question.choices[question.right]
-    return sentence(f"quiz.{right.code}", right.facts)
+    return sentence(right.code, right.facts)
 
 
 def a_read(question: Question, seen: Seen) -> bool:
@@ -195,8 +196,8 @@ def test_the_right_choice_matches_the_linked_run(drawn: dict[Key, Question]) -> 
     for key, question in drawn.items():
         link = packed(question)
         assert len(link) <= LINK_MAX, key
-        assert TRUE[question.asks.code](question, Seen(link)), (key, question.right)
-        met.add(question.asks.code)
+        assert TRUE[question.asks.code.removeprefix("quiz.")](question, Seen(link)), (key, question.right)
+        met.add(question.asks.code.removeprefix("quiz."))
     assert met == set(TRUE)
 
 
@@ -220,12 +221,15 @@ def test_the_answer_follows_from_what_the_question_states(
     jitter = Uniform(0.98, 1.02)
     for maker in MAKERS[lesson]:
         for question in islice(filter(None, (maker(Draft(f"{draw}")) for draw in range(20 * draws))), draws):
-            assert "rule.latency.is_even" in {rule.code for rule in picture(question).rules}
+            assert "quiz.rule.latency.is_even" in {rule.code for rule in picture(question).rules}
             links = [packed(as_stated(question, seed)) for seed in range(seeds)]
             with monkeypatch.context() as patch:
                 patch.setitem(PROFILES, "EVEN", Profile("EVEN", jitter, jitter, jitter, jitter))
                 runs = [Seen(link) for link in links]
-            assert all(TRUE[question.asks.code](question, run) for run in runs), (story(question), question.why)
+            assert all(TRUE[question.asks.code.removeprefix("quiz.")](question, run) for run in runs), (
+                story(question),
+                question.why,
+            )
 
 
 def test_the_replay_ends_with_the_answer_on_screen(drawn: dict[Key, Question]) -> None:
@@ -233,7 +237,7 @@ def test_the_replay_ends_with_the_answer_on_screen(drawn: dict[Key, Question]) -
         replay = feedback(question, question.right)
         seen = Seen(replay.packed)
         seen.changes = [change for change in seen.changes if change.at_us <= replay.to_us]
-        assert TRUE[question.asks.code](question, seen), key
+        assert TRUE[question.asks.code.removeprefix("quiz.")](question, seen), key
 
 
 def test_no_command_of_the_script_is_refused(drawn: dict[Key, Question]) -> None:
@@ -244,7 +248,7 @@ def test_no_command_of_the_script_is_refused(drawn: dict[Key, Question]) -> None
         assert len(Seen(packed(question)).operations()) == asked_for, key
 
 
-def said(seed: int, number: int, question: Question) -> Iterator[Phrase]:
+def said(seed: int, number: int, question: Question) -> Iterator[Sentence]:
     page = card(seed, number)
     yield from (page.asks, question.why, *page.picture.rules)
     yield from (choice.sentence for choice in page.choices)
@@ -254,7 +258,7 @@ def said(seed: int, number: int, question: Question) -> Iterator[Phrase]:
 def test_every_sentence_is_in_the_catalog_with_all_its_facts(drawn: dict[Key, Question]) -> None:
     for key, question in drawn.items():
         for one in said(*key, question):
-            assert "{" not in sentence(f"quiz.{one.code}", one.facts), key
+            assert "{" not in sentence(one.code, one.facts), key
 
 
 PAGE = [STATIC / "js" / "lessons" / "quiz_page.js", TEMPLATES / "lessons/quiz.html"]
@@ -267,8 +271,9 @@ def test_every_sentence_is_used(many: dict[str, list[Made]]) -> None:
     used = set()
     for _, question in (made for lesson in many.values() for made in lesson):
         past, then = story(question)
-        used |= {said.code for said in (question.asks, question.why, *(line.sentence for line in (*past, *then)))}
-        used |= {says.code for says in (*question.choices.values(), *picture(question).rules)}
+        used |= {one.code for one in (question.asks, question.why, *(line.sentence for line in (*past, *then)))}
+        used |= {one.code for one in (*question.choices.values(), *picture(question).rules)}
+    used = {code.removeprefix("quiz.") for code in used}
     begun = {code.partition(".")[0] for code in used}
     codes = {re.sub(r"^quiz\.|\.(one|zero)$", "", code) for code in ENGLISH.words if code.startswith("quiz.")}
     assert {code for code in codes if code.partition(".")[0] in begun} == used
@@ -280,7 +285,7 @@ def test_every_sentence_is_used(many: dict[str, list[Made]]) -> None:
 
 def test_choices_are_different_and_few(drawn: dict[Key, Question]) -> None:
     for key, question in drawn.items():
-        texts = [sentence(f"quiz.{says.code}", says.facts) for says in question.choices.values()]
+        texts = [sentence(says.code, says.facts) for says in question.choices.values()]
         assert 3 <= len(texts) <= 5, key
         assert len(set(texts)) == len(texts), key
         assert question.right in question.choices, key

@@ -188,7 +188,7 @@ def test_a_fork_continues_like_the_run_and_does_not_affect_it() -> None:
     fork = run.fork()
     before = (run.present(), run.digest())
     for one in (fork, same):
-        one.execute(one.prepare("t", Write("A", "y", "3")))
+        one.apply("t", Write("A", "y", "3"))
         assert list(one.advance(400_000))
     assert (run.present(), run.digest()) == before
     assert (fork.present(), fork.digest(), fork.seq) == (same.present(), same.digest(), same.seq)

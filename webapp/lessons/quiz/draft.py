@@ -17,6 +17,7 @@ from engine.settings import named
 from engine.simulation import Simulation
 from engine.units import MS, Us
 from webapp.rooms.scenarios import RoomStart
+from webapp.rooms.walkthrough import Sentence
 
 # The key that clients read and write.
 KEY = "x"
@@ -26,13 +27,6 @@ FRUIT = ("apple", "cherry", "fig", "grape", "lemon", "mango", "peach", "pear", "
 # The scenario's name if someone opens the run as a sandbox.
 NAME = "quiz"
 TITLE = "Quiz"
-
-
-class Phrase(Struct, frozen=True):
-    """A sentence from the word catalog. Its ``code`` lacks the prefix ``quiz.``, which all of them share."""
-
-    code: str
-    facts: dict[str, Fact] = {}
 
 
 class Question(Struct, frozen=True, kw_only=True):
@@ -48,14 +42,14 @@ class Question(Struct, frozen=True, kw_only=True):
         decided_us: When the picture shows the answer best, if that's not the end of the last event.
     """
 
-    asks: Phrase
-    choices: Mapping[str, Phrase]
+    asks: Sentence
+    choices: Mapping[str, Sentence]
     right: str
-    why: Phrase
+    why: Sentence
     start: RoomStart
     in_order: bool = False
-    past: tuple[Phrase, ...] = ()
-    then: tuple[Phrase, ...] = ()
+    past: tuple[Sentence, ...] = ()
+    then: tuple[Sentence, ...] = ()
     decided_us: Us | None = None
 
 
@@ -143,13 +137,15 @@ class Draft(random.Random):
         return sorted([right, *wrong[:3]])
 
 
-def phrase(code: str, **facts: Fact) -> Phrase:
-    return Phrase(code, facts)
+def phrase(code: str, **facts: Fact) -> Sentence:
+    return Sentence(f"quiz.{code}", facts)
 
 
-def how_many(run: QuizRun, numbers: Iterable[int], right: int, label: Phrase, asks: Phrase, why: Phrase) -> Question:
+def how_many(
+    run: QuizRun, numbers: Iterable[int], right: int, label: Sentence, asks: Sentence, why: Sentence
+) -> Question:
     """Ask for a number. Each choice is the ``label``, with one of the ``numbers`` as its count."""
-    choices = {f"{count}": Phrase(label.code, label.facts | {"count": count}) for count in numbers}
+    choices = {f"{count}": Sentence(label.code, label.facts | {"count": count}) for count in numbers}
     return Question(start=run.start, asks=asks, choices=choices, in_order=True, right=f"{right}", why=why)
 
 

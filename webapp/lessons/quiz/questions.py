@@ -26,7 +26,6 @@ from webapp.lessons.quiz.draft import (
     FRUIT,
     KEY,
     Draft,
-    Phrase,
     Question,
     QuizRun,
     acks,
@@ -38,6 +37,7 @@ from webapp.lessons.quiz.draft import (
     values,
     write,
 )
+from webapp.rooms.walkthrough import Sentence
 
 # Questions about what a client reads, and whether the latest write is in the replies that it gets.
 
@@ -51,7 +51,7 @@ def _read_result(draft: Draft, run: QuizRun) -> str:
     return "fail" if last.outcome != "ok" else "new" if last.value == draft.new else "old"
 
 
-def _read_question(draft: Draft, run: QuizRun, asks: Phrase, why: Phrase) -> Question:
+def _read_question(draft: Draft, run: QuizRun, asks: Sentence, why: Sentence) -> Question:
     """Ask for the value that the last read returns."""
     choices = {
         "new": phrase("choice.reads", value=draft.new),
@@ -419,7 +419,7 @@ def _stored(draft: Draft, run: QuizRun, node: str) -> str:
     return "nothing" if record is None else "new" if record.value == draft.new else "old"
 
 
-def _stored_question(draft: Draft, run: QuizRun, node: str, why: Phrase) -> Question:
+def _stored_question(draft: Draft, run: QuizRun, node: str, why: Sentence) -> Question:
     """Ask for the value that a node stores in the end."""
     choices = {
         "new": phrase("choice.holds", value=draft.new),

@@ -16,15 +16,16 @@ from engine.simulation import Simulation
 from engine.units import MS, Us
 from webapp.i18n.catalog import rounded
 from webapp.lessons.quiz import questions
-from webapp.lessons.quiz.draft import KEY, Draft, Phrase, Question, QuizRun, names, phrase, values
+from webapp.lessons.quiz.draft import KEY, Draft, Question, QuizRun, names, phrase, values
 from webapp.rooms.replay import pack
+from webapp.rooms.walkthrough import Sentence
 
 
 class StoryLine(Struct, frozen=True):
     """An event. ``at_us`` is None if it describes a longer period."""
 
     at_us: Us | None
-    sentence: Phrase
+    sentence: Sentence
 
 
 class PicturedNode(Struct, frozen=True):
@@ -58,7 +59,7 @@ class ClusterPicture(Struct, frozen=True):
     n: int
     w: int
     r: int | None
-    rules: tuple[Phrase, ...]
+    rules: tuple[Sentence, ...]
 
 
 def story(question: Question) -> tuple[tuple[StoryLine, ...], tuple[StoryLine, ...]]:
@@ -68,7 +69,7 @@ def story(question: Question) -> tuple[tuple[StoryLine, ...], tuple[StoryLine, .
     return _lines(past, question.past), _lines(start.scenario.script[len(past) :], question.then)
 
 
-def _lines(script: Iterable[Scripted], summary: tuple[Phrase, ...]) -> tuple[StoryLine, ...]:
+def _lines(script: Iterable[Scripted], summary: tuple[Sentence, ...]) -> tuple[StoryLine, ...]:
     """Describe the events. If the same thing happens to several nodes at one time, that's one sentence."""
     if summary:
         return tuple(StoryLine(None, sentence) for sentence in summary)
@@ -84,7 +85,7 @@ def _without_node(command: Command) -> Command:
     return replace(command, node="") if hasattr(command, "node") else command
 
 
-def _sentence(commands: list[Command]) -> Phrase:
+def _sentence(commands: list[Command]) -> Sentence:
     """Describe commands that are the same except for their nodes."""
     first = commands[0]
     code = str(first.__struct_config__.tag)
@@ -103,7 +104,7 @@ def _sentence(commands: list[Command]) -> Phrase:
         case _ if isinstance(first, OperationCommand) and first.via:
             code += "_via"
     nodes = [getattr(command, "node", "") for command in commands]
-    return Phrase(f"story.{code}", named(first) | {"nodes": names(nodes), "count": len(nodes)})
+    return Sentence(f"quiz.story.{code}", named(first) | {"nodes": names(nodes), "count": len(nodes)})
 
 
 def picture(question: Question) -> ClusterPicture:
@@ -139,11 +140,11 @@ def picture(question: Question) -> ClusterPicture:
     )
 
 
-def _rules(settings: Configure) -> Iterator[Phrase]:
+def _rules(settings: Configure) -> Iterator[Sentence]:
     for name, value in named(settings).items():
         if name not in ("n", "w", "r"):
             code = f"{name}.is_{value}".lower() if isinstance(value, str | bool) else name
-            yield Phrase(f"rule.{code}", {name: value})
+            yield phrase(f"rule.{code}", **{name: value})
 
 
 # Returns None if the random cluster doesn't make a good question. Then it's called again with other random values.
@@ -212,7 +213,7 @@ class Choice(Struct, frozen=True):
     """One of the choices, without whether it's correct."""
 
     id: str
-    sentence: Phrase
+    sentence: Sentence
 
 
 class QuestionCard(Struct, frozen=True, kw_only=True):
@@ -230,7 +231,7 @@ class QuestionCard(Struct, frozen=True, kw_only=True):
     past: tuple[StoryLine, ...]
     then: tuple[StoryLine, ...]
     has_comparison: bool
-    asks: Phrase
+    asks: Sentence
     choices: tuple[Choice, ...]
 
 
@@ -239,7 +240,7 @@ class Feedback(Struct, frozen=True, kw_only=True):
 
     right: bool
     correct: str
-    why: Phrase
+    why: Sentence
     packed: str
     from_us: Us
     to_us: Us
