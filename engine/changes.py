@@ -12,7 +12,7 @@ from engine.operations import OperationKind
 from engine.outcomes import Word
 from engine.settings import Settings
 from engine.units import Us
-from engine.values import Says, Version
+from engine.values import Says, Siblings, Version
 
 Fact: TypeAlias = str | int
 Fate: TypeAlias = Literal["in_flight", "held", "delivered", "refused", "lost"]
@@ -32,8 +32,9 @@ class NodeState(Struct, frozen=True, kw_only=True, tag_field="kind", tag="node")
     A node that is ``down`` keeps its disk. The process of a ``frozen`` node is paused. A ``joining`` node receives its
     data and all writes, but does not answer reads yet. A ``leaving`` node transfers its records before it is removed.
 
-    The node's messages take ``slow`` times as long, and its wall clock is ``skew_us`` ahead. With a single leader,
-    ``role`` and ``term`` are what the node itself believes, so two nodes may both believe that they lead.
+    The node's messages take ``slow`` times as long, and its wall clock is ``skew_us`` ahead. ``role`` and ``term`` are
+    up to the protocol. With a single leader, the role is ``leader``, ``follower``, or ``candidate``. That's what the
+    node itself believes, so two nodes may both believe that they lead.
     """
 
     kind: ClassVar[str] = "node"
@@ -41,7 +42,7 @@ class NodeState(Struct, frozen=True, kw_only=True, tag_field="kind", tag="node")
     status: Literal["up", "down", "frozen", "joining", "leaving"]
     slow: int = 1
     skew_us: Us = 0
-    role: Literal["leader", "follower", "candidate"] | None = None
+    role: str | None = None
     term: int | None = None
 
 
@@ -59,6 +60,11 @@ class Sibling(Struct, frozen=True, gc=False):
     value: str
     version: Version
     write: str
+
+
+def siblings(records: Siblings) -> tuple[Sibling, ...]:
+    """Return siblings in the form that's shown, or nothing for a single value."""
+    return tuple(Sibling(one.value, one.version, one.write) for one in records) if len(records) > 1 else ()
 
 
 class RecordState(Struct, frozen=True, gc=False, tag_field="kind", tag="record"):

@@ -4,32 +4,14 @@ Input is parsed into one of these types, or refused. The simulation then checks 
 whether there is a node n7, or whether w is at most n.
 """
 
-from typing import Annotated, ClassVar, Literal, TypeAlias, get_args
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, TypeAlias, get_args
 
-from msgspec import Meta, Struct
+from msgspec import Meta, Struct, defstruct, structs
 
 from engine.operations import OperationKind
-from engine.settings import (
-    TIMEOUT_DEFAULT_US,
-    Count,
-    Fanout,
-    GossipDigestKind,
-    GossipMode,
-    LatencyName,
-    Period,
-    ReadFrom,
-    ReadRepair,
-    Retries,
-    Strategy,
-    Timeout,
-    Versions,
-    Vnodes,
-    WriteTo,
-)
+from engine.settings import Count, Settings
 from engine.units import SECOND, Us
 from engine.values import ActorId, ClientId, Key, MessageId, NodeId, Value
-
-__all__ = ["COMMANDS", "TIMEOUT_DEFAULT_US", "Command", "Count"]
 
 Probability: TypeAlias = Annotated[float, Meta(ge=0, le=1)]
 Mistake: TypeAlias = Literal["skip_write", "overwrite", "hide_record"]
@@ -253,34 +235,24 @@ class RemoveNode(_Command, frozen=True, tag="remove_node"):
     node: NodeId
 
 
-class Configure(_Command, frozen=True, kw_only=True, tag="configure"):
-    """Change settings of the cluster. The others stay the same.
+_OPTIONAL = [(field.name, field.type | None, None) for field in structs.fields(Settings)]
+if TYPE_CHECKING:
+    _OptionalSettings = _Command
+else:
+    _OptionalSettings = defstruct("_OptionalSettings", _OPTIONAL, bases=(_Command,), module=__name__, kw_only=True)
+
+
+class Configure(_OptionalSettings, frozen=True, tag="configure"):
+    """Change any of the cluster's settings. The others stay the same.
 
     Operations in progress keep the old settings. ``strategy``, ``versions``, and ``vnodes`` can only be set before the
     first operation.
     """
 
-    strategy: Strategy | None = None
-    n: Count | None = None
-    w: Count | None = None
-    r: Count | None = None
-    write_to: WriteTo | None = None
-    read_from: ReadFrom | None = None
-    follower_reads: bool | None = None
-    versions: Versions | None = None
-    read_repair: ReadRepair | None = None
-    sloppy: bool | None = None
-    suspect_after_us: Timeout | None = None
-    handoff_every_us: Timeout | None = None
-    gossip_every_us: Period | None = None
-    gossip_mode: GossipMode | None = None
-    gossip_fanout: Fanout | None = None
-    gossip_digest: GossipDigestKind | None = None
-    failover_us: Period | None = None
-    timeout_us: Timeout | None = None
-    retries: Retries | None = None
-    latency: LatencyName | None = None
-    vnodes: Vnodes | None = None
+    if TYPE_CHECKING:  # Its fields are those of Settings, each None by default.
+
+        def __init__(self, **settings: Any) -> None: ...
+        def __getattr__(self, name: str) -> Any: ...
 
 
 Command: TypeAlias = (

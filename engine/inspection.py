@@ -3,8 +3,8 @@
 from msgspec import Struct
 
 from engine.cluster.cluster import Cluster
-from engine.cluster.merkle import Tree, leaf
 from engine.outcomes import Refused
+from engine.protocols.quorum.merkle import Tree, leaf
 from engine.units import Us
 
 
@@ -28,7 +28,7 @@ class Inspection(Struct, frozen=True, kw_only=True):
     at_us: Us
     clock_us: Us
     keys: int
-    hints: int
+    hints: int = 0
     merkle_root: str
     merkle_leaves: tuple[MerkleLeaf, ...]
     merkle_branches: dict[str, str] = {}
@@ -39,29 +39,25 @@ class Inspection(Struct, frozen=True, kw_only=True):
 
 def inspect(cluster: Cluster, node: str, at_us: Us) -> Inspection:
     """Inspect a node without changing anything. Raises Refused("unknown_node")."""
-    replica = cluster.replicas.get(node)
+    replica = cluster.nodes.get(node)
     if replica is None:
-        raise Refused("unknown_node", "node", nodes=", ".join(cluster.replicas))
+        raise Refused("unknown_node", "node", nodes=", ".join(cluster.nodes))
     storage = replica.storage
     tree = Tree(storage.versions())
     keys: dict[int, list[str]] = {}
     for key in sorted(storage.records):
         keys.setdefault(leaf(key), []).append(key)
-    leads = cluster.settings.strategy == "leader"
     return Inspection(
         node=node,
         at_us=at_us,
         clock_us=max(0, at_us + replica.skew_us),
         keys=len(storage.records),
-        hints=len(storage.hints),
         merkle_root=_hex(tree.hashes(0, [0])[0]),
         merkle_leaves=tuple(
             MerkleLeaf(place, _hex(digest), tuple(keys[place])) for place, digest in tree.leaves().items()
         ),
         merkle_branches={path: _hex(digest) for path, digest in tree.branches().items()},
-        log=len(storage.log) if leads else None,
-        term=storage.ballot[0] if leads else None,
-        leader=replica.leadership.leader if leads else None,
+        **{name: value for role in replica.roles for name, value in role.inspect().items()},
     )
 
 

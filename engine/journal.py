@@ -8,7 +8,6 @@ from typing import Protocol, TypeAlias
 import msgspec
 
 from engine.changes import Change, CoordinationState, Fact, Fate, MessageState, NoteState, OperationState, State
-from engine.notes import NOTES
 from engine.snapshot import without
 from engine.units import Us
 
@@ -119,17 +118,16 @@ class Journal:
             return
         first = len(self._settled)
         take = self._take
-        for at_us, entity, told in self.lines:
+        for at_us, entity, content in self.lines:
             if not isinstance(entity, str):
-                take(Change(at_us, "message", entity.id, entity.state(told)))  # type: ignore[arg-type]
-            elif isinstance(told, dict):
-                assert tuple(told) == NOTES[entity], f"note {entity} tells {NOTES[entity]}, not {tuple(told)}"
+                take(Change(at_us, "message", entity.id, entity.state(content)))  # type: ignore[arg-type]
+            elif isinstance(content, dict):
                 self._notes += 1
-                take(Change(at_us, "note", f"note{self._notes}", NoteState(entity, told)))
-            elif isinstance(told, str):
-                take(Change(at_us, told, entity, None))
+                take(Change(at_us, "note", f"note{self._notes}", NoteState(entity, content)))
+            elif isinstance(content, str):
+                take(Change(at_us, content, entity, None))
             else:
-                take(Change(at_us, told.kind, entity, told))
+                take(Change(at_us, content.kind, entity, content))
         self.lines.clear()
         self._unhashed += _encoder.encode_lines(self._settled[first:])
         whole = len(self._unhashed) // BLOCK * BLOCK

@@ -56,6 +56,8 @@ REFUSALS: dict[str, str] = {
     "unknown_node": "The cluster has no node with this name.",
     "unknown_client": "The cluster has no client with this name.",
     "unknown_latency": "No latency profile has this name.",
+    "unknown_strategy": "No protocol has this name.",
+    "unsupported": "The replication strategy does not offer this.",
     "already_down": "The node is already down.",
     "already_up": "The node is already up.",
     "node_down": "The node is down.",

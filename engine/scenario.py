@@ -4,9 +4,9 @@ from typing import Annotated, TypeAlias
 
 from msgspec import Meta, Struct
 
-from engine.commands import Command, Configure, Count
+from engine.commands import Command, Configure
 from engine.goals import GOALS_MAX, Goal, Measure
-from engine.settings import CLIENTS_MAX
+from engine.settings import CLIENTS_MAX, Count
 from engine.units import MS, Us
 from engine.values import ClientId
 

@@ -1,52 +1,40 @@
-"""Every setting of a cluster with its range, shared by commands, scenarios, and the cluster's state."""
+"""Every setting of a cluster, declared once. The command, the cluster's state, and the dialog are made from this.
+
+All protocols share one set, so that a comparison or a link can switch the strategy and keep the rest. Each protocol
+lists the settings that it uses (docs/decisions/0045).
+"""
 
 from typing import Annotated, Any, Literal, TypeAlias
 
-from msgspec import Meta, Struct, structs
+from msgspec import Meta, Struct, inspect, structs
 
 from engine.units import MS, SECOND, Us
 
 NODES_MAX = 50
 CLIENTS_MAX = 26
 
+Group: TypeAlias = Literal["quorums", "replication", "operations", "repair", "gossip", "network"]
+"""The sections of the dialog, in order. The quorums have sliders of their own."""
+
+
+def setting(group: Group, description: str, *, is_fixed: bool = False, needs: str = "", **limits: Any) -> Meta:
+    """Describe a setting.
+
+    Args:
+        group: Its section in the dialog.
+        description: Its meaning, for the reference. The dialog's texts are ``setting.<name>`` in the catalog.
+        is_fixed: Whether it decides how data is stored, so that it can't change after the first operation.
+        needs: Another setting. The dialog shows this one only while that one is on.
+        limits: Its range, as for ``msgspec.Meta``.
+    """
+    return Meta(description=description, extra={"group": group, "is_fixed": is_fixed, "needs": needs}, **limits)
+
+
 Count: TypeAlias = Annotated[int, Meta(ge=1, le=NODES_MAX)]
-Strategy = Annotated[
-    Literal["client", "coordinator", "leader"],
-    Meta(description="Replication strategy: the client, a coordinator, or the leader sends a write to the replicas."),
-]
-WriteTo = Annotated[
-    Literal["all", "exact"], Meta(description="Send a write to all n replicas, or to exactly w random ones.")
-]
-ReadFrom = Annotated[
-    Literal["all", "exact", "one"],
-    Meta(description="Send a read to all n replicas, to exactly r random ones, or to one random replica."),
-]
-Versions = Annotated[
-    Literal["counter", "ask", "clock", "vector"],
-    Meta(
-        description="How versions are chosen. ask: the writer first asks r replicas for the latest version. counter:"
-        " the writer uses its own counter, which suits a single writer. clock: wall-clock time, last write wins."
-        " vector: version vectors, with siblings."
-    ),
-]
-ReadRepair = Annotated[
-    Literal["off", "async", "blocking"],
-    Meta(
-        description="What a read does about replicas that are behind. off: nothing. async: it updates them in the"
-        " background. blocking: it answers only when enough replicas have its value, so the next read cannot miss it."
-    ),
-]
-GossipMode = Literal["pull", "push", "push_pull"]
-GossipDigestKind = Annotated[
-    Literal["versions", "merkle"],
-    Meta(description="What nodes compare: the versions of all keys, or Merkle trees to find the keys that differ."),
-]
 Timeout: TypeAlias = Annotated[Us, Meta(ge=1, le=60 * SECOND)]
-Period: TypeAlias = Annotated[Us, Meta(ge=0, le=60 * SECOND, description="0: only by hand.")]
-Retries: TypeAlias = Annotated[int, Meta(ge=0, le=10)]
-Fanout: TypeAlias = Annotated[int, Meta(ge=1, le=NODES_MAX)]
-Vnodes: TypeAlias = Annotated[int, Meta(ge=1, le=256, description="Virtual nodes per node.")]
-LatencyName: TypeAlias = Annotated[str, Meta(max_length=32, description="The name of a latency profile.")]
+Period: TypeAlias = Annotated[Us, Meta(ge=0, le=60 * SECOND)]
+ReadRepair: TypeAlias = Literal["off", "async", "blocking"]
+GossipDigestKind: TypeAlias = Literal["versions", "merkle"]
 
 TIMEOUT_DEFAULT_US: Us = 200 * MS
 
@@ -59,27 +47,53 @@ class Settings(Struct, frozen=True, kw_only=True):
     reads alone, or any single node does if ``follower_reads`` is on.
     """
 
-    strategy: Strategy = "client"
-    n: Count
-    w: Count
-    r: Count
-    write_to: WriteTo = "all"
-    read_from: ReadFrom = "all"
-    follower_reads: bool = False
-    versions: Versions = "ask"
-    read_repair: ReadRepair = "off"
-    sloppy: bool = False
-    suspect_after_us: Timeout = 50 * MS
-    handoff_every_us: Timeout = 100 * MS
-    gossip_every_us: Period = 0
-    gossip_mode: GossipMode = "pull"
-    gossip_fanout: Fanout = 1
-    gossip_digest: GossipDigestKind = "versions"
-    failover_us: Period = 0
-    timeout_us: Timeout = TIMEOUT_DEFAULT_US
-    retries: Retries = 0
-    latency: LatencyName = "LNKD-DISK"
-    vnodes: Vnodes = 16
+    strategy: Annotated[
+        str,
+        setting("replication", "The protocol, such as client, coordinator, or leader.", is_fixed=True, max_length=32),
+    ] = "client"
+    n: Annotated[Count, setting("quorums", "The number of replicas of each key.")]
+    w: Annotated[Count, setting("quorums", "The number of acknowledgments that a write needs.")]
+    r: Annotated[Count, setting("quorums", "The number of replies that a read needs.")]
+    write_to: Annotated[
+        Literal["all", "exact"], setting("operations", "Send a write to all n replicas, or to exactly w random ones.")
+    ] = "all"
+    read_from: Annotated[
+        Literal["all", "exact", "one"],
+        setting("operations", "Send a read to all n replicas, to exactly r random ones, or to one random replica."),
+    ] = "all"
+    follower_reads: Annotated[bool, setting("operations", "Any node can answer a read, not just the leader.")] = False
+    versions: Annotated[
+        Literal["counter", "ask", "clock", "vector"],
+        setting(
+            "replication",
+            "How versions are chosen. ask: the writer first asks r replicas for the latest version. counter: the"
+            " writer uses its own counter, which suits a single writer. clock: wall-clock time, last write wins."
+            " vector: version vectors, with siblings.",
+            is_fixed=True,
+        ),
+    ] = "ask"
+    read_repair: Annotated[
+        ReadRepair,
+        setting(
+            "repair",
+            "What a read does about replicas that are behind. off: nothing. async: it updates them in the background."
+            " blocking: it answers only when enough replicas have its value, so the next read cannot miss it.",
+        ),
+    ] = "off"
+    sloppy: Annotated[bool, setting("repair", "Fallback nodes fill in for replicas that don't answer.")] = False
+    suspect_after_us: Annotated[Timeout, setting("repair", "The wait before a fallback.", needs="sloppy")] = 50 * MS
+    handoff_every_us: Annotated[Timeout, setting("repair", "How often hints are sent.", needs="sloppy")] = 100 * MS
+    gossip_every_us: Annotated[Period, setting("gossip", "How often each node gossips. 0: only by hand.")] = 0
+    gossip_mode: Annotated[Literal["pull", "push", "push_pull"], setting("gossip", "Which way records move.")] = "pull"
+    gossip_fanout: Annotated[Count, setting("gossip", "The number of peers in each round.")] = 1
+    gossip_digest: Annotated[
+        GossipDigestKind, setting("gossip", "What nodes compare: the versions of all keys, or Merkle trees.")
+    ] = "versions"
+    failover_us: Annotated[Period, setting("network", "The election timeout. 0: failover is by hand.")] = 0
+    timeout_us: Annotated[Timeout, setting("operations", "How long an operation waits.")] = TIMEOUT_DEFAULT_US
+    retries: Annotated[int, setting("operations", "How many times a request is sent again.", ge=0, le=10)] = 0
+    latency: Annotated[str, setting("network", "The name of a latency profile.", max_length=32)] = "LNKD-DISK"
+    vnodes: Annotated[int, setting("replication", "Virtual nodes per node.", is_fixed=True, ge=1, le=256)] = 16
 
     @property
     def quorums(self) -> tuple[int, int, int]:
@@ -87,8 +101,10 @@ class Settings(Struct, frozen=True, kw_only=True):
         return self.n, self.w, self.r
 
 
-# These decide how data is stored, so they can't change after the first operation.
-FOUNDATIONS = ("strategy", "versions", "vnodes")
+SETTINGS: dict[str, Any] = {field.name: inspect.type_info(field.type) for field in structs.fields(Settings)}
+"""The declaration of each setting, as a ``msgspec.inspect.Metadata``: its ``type`` with the range, and ``extra``."""
+
+FIXED_SETTINGS = tuple(name for name, declared in SETTINGS.items() if declared.extra["is_fixed"])
 
 
 def named(settings: Struct) -> dict[str, Any]:

@@ -2,6 +2,7 @@
 
 import msgspec
 
+import engine.protocols  # noqa: F401  (It registers the built-in protocols.)
 from engine.changes import Change, State
 from engine.cluster.actor import Wake
 from engine.cluster.cluster import Cluster
@@ -136,8 +137,9 @@ class Simulation:
         if isinstance(event, Envelope):
             cluster.deliver(event)
         elif isinstance(event, Wake):
-            if cluster.is_expected(event):
-                cluster.wake(event)
+            actor = cluster.actors.get(event.owner)
+            if actor is not None and actor.expects(event):
+                actor.wake(event)
         elif isinstance(event, Scripted):
             self._attempt(event.command)
         elif isinstance(event, ArrivalDue) and cluster.is_expected(event):

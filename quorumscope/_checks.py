@@ -10,6 +10,7 @@ from msgspec import structs
 from engine import checks
 from engine.checks import History, HistoryError, Operation
 from engine.checks.history import WriteId, from_states
+from engine.cluster import has_siblings
 from quorumscope._simulation import Simulation
 from quorumscope._text import Table, as_html, as_text, explained
 from webapp.histories import read_file
@@ -105,7 +106,7 @@ def check(subject: Simulation | History | Iterable[Operation], condition: Condit
         raise ValueError(f"Only a simulation can be checked for {condition}, because that needs the nodes' versions.")
     elif condition == "convergence":
         verdict = checks.converged(subject.snapshot(), subject.replicas_of)
-    elif subject.settings.versions == "vector" and subject.settings.strategy != "leader":
+    elif has_siblings(subject.settings):
         raise ValueError(f"With version vectors, {condition} can't be checked, because versions have no single order.")
     elif coverage_of(history).has_no_answers:
         verdict = NO_ANSWERS

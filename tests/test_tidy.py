@@ -4,7 +4,7 @@ import re
 from graphlib import TopologicalSorter
 from pathlib import Path
 
-from engine.notes import NOTES
+from engine.cluster import all_notes
 from engine.operations import OPERATION_TYPES
 from engine.outcomes import OUTCOMES
 from tests.support import ROOT
@@ -171,12 +171,12 @@ def test_generated_files_are_up_to_date() -> None:
 def test_every_code_has_a_message_that_uses_only_its_facts() -> None:
     words = ENGLISH.words
     assert {f"refused.{code}" for code in ALL_REFUSALS} == {key for key in words if key.startswith("refused.")}
-    for code, known in NOTES.items():
+    for code, known in all_notes().items():
         for key in (f"note.{code}", f"note.{code}.zero"):
             assert facts(words.get(key, "")) <= {*known, "reason"}, key
         assert f"note.{code}" in words
     noted = {re.sub(r"\.(one|zero)$", "", key).removeprefix("note.") for key in words if key.startswith("note.")}
-    assert noted == set(NOTES)
+    assert noted == set(all_notes())
     failed = {code for code, outcome in OUTCOMES.items() if outcome.word == "fail"}
     assert {f"reason.{code}" for code in failed} == {key for key in words if key.startswith("reason.")}
 

@@ -11,6 +11,7 @@ from msgspec import UNSET
 
 from engine.changes import STATES, Change, ClusterState, CoordinationState, OperationState, RecordState, State
 from engine.checks.staleness import LOWEST, Acknowledged, Rank, rank_of
+from engine.cluster import has_siblings
 from engine.goals import DERIVED, Bounds, Saw, Scalar, Test, Where
 from engine.operations import reads, writes
 
@@ -64,7 +65,7 @@ class Derived:
         elif change.kind == "record":
             return self._record(change.id, fields)
         elif isinstance(fields, ClusterState):
-            self._ordered = fields.versions != "vector"
+            self._ordered = not has_siblings(fields)
         return ()
 
     def _operation(self, operation: str, state: OperationState) -> None:

@@ -12,6 +12,7 @@ from msgspec import Struct
 
 from engine.changes import Change, ClusterState, OperationState, StaleReadState
 from engine.checks.staleness import LOWEST, Rank, rank_of
+from engine.cluster import has_siblings, protocol_of
 from engine.journal import OPERATIONS_KEPT
 from engine.operations import reads, writes
 from engine.units import Us
@@ -78,8 +79,8 @@ class LiveStaleReads:
                     self._latest.append(Change(change.at_us, stale.kind, change.id, stale))
                     watched.append(self._latest[-1])
             elif isinstance(state, ClusterState):
-                self._has_leader = state.strategy == "leader"
-                self._has_vectors = state.versions == "vector" and not self._has_leader
+                self._has_leader = protocol_of(state).has_leader
+                self._has_vectors = has_siblings(state)
         return watched
 
     def present(self) -> list[Change]:

@@ -1,49 +1,82 @@
 """The base of nodes and clients. An actor handles one message at a time, and acts only through its outbox.
 
-An actor consists of roles. Each role lists the messages, refusals, and timers that it handles, and no two roles handle
-the same one.
+An actor consists of the roles that its protocol gives it. No two of them handle the same message, refusal, or timer.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
-from typing import Any, ClassVar
+from typing import Any, ClassVar, Generic, TypeVar
 
 from msgspec import Struct
 
 from engine.changes import Fact, State
-from engine.cluster.hash_ring import Placement
-from engine.cluster.messages import Refusal
-from engine.cluster.storage import Storage
+from engine.cluster.placement import Placement
 from engine.journal import Journal
-from engine.kernel.network import Body, Network
+from engine.kernel.network import Message, Network
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import TIMER, Schedule
 from engine.settings import Settings
 from engine.snapshot import without
 from engine.units import Us
+from engine.values import Siblings, Version
 
 
 class Timer(Struct, frozen=True, gc=False):
-    """Something that an actor wants to be reminded of."""
+    """Something that a role wants to be reminded of. Subclass it, with any fields. A crash cancels all timers."""
 
 
 class Wake(Struct, frozen=True, gc=False):
-    """The event of a timer that is due. A crash increases the owner's incarnation, which makes its old timers void."""
+    """The event of a timer that is due. It's void if timers of its type were canceled after its ``generation``."""
 
     owner: str
-    incarnation: int
+    generation: int
     timer: Timer
 
 
+class Refusal(Message, frozen=True, gc=False, kw_only=True):
+    """The node's process is down, so its host refuses a request."""
+
+    leg = "A"
+    request: Message
+
+
+class Storage:
+    """A node's disk. It survives a crash, unless it is lost. To store more than records, subclass it.
+
+    Attributes:
+        records: The records of each key. There are several only if they are siblings.
+        disk: The number of disks that the node has had, starting at 1.
+    """
+
+    def __init__(self) -> None:
+        self.disk = 1
+        self.clear()
+
+    def clear(self) -> None:
+        """Set up an empty disk. A subclass creates its own attributes here."""
+        self.records: dict[str, Siblings] = {}
+
+    def entities(self, node: str) -> Iterator[tuple[str, str]]:
+        """Yield the kind and ID of each entity that is gone if this node loses its disk."""
+        return (("record", f"{node}/{key}") for key in self.records)
+
+    def versions(self) -> dict[str, tuple[Version, ...]]:
+        return {key: tuple(record.version for record in records) for key, records in self.records.items()}
+
+
 class Outbox:
-    """An actor's only connection to the outside."""
+    """An actor's only connection to the outside.
+
+    Attributes:
+        send: ``send(target, message)`` sends a message to a node or client. It may be late, lost, or duplicated.
+    """
 
     def __init__(self, owner: "Actor", schedule: Schedule, streams: Streams, network: Network, journal: Journal):
         self._owner = owner
         self._schedule = schedule
         self._streams = streams
-        self._journal = journal
-        self.send = partial(network.send, owner.id)
+        self._write = journal.lines.append
+        self.send: Callable[[str, Message], None] = partial(network.send, owner.id)
 
     @property
     def now_us(self) -> Us:
@@ -56,8 +89,18 @@ class Outbox:
         return max(0, self._schedule.now_us + self._owner.skew_us)
 
     def wake_after(self, delay_us: Us, timer: Timer) -> None:
-        event = Wake(self._owner.id, self._owner.incarnation, timer)
+        """Call the timer's handler after this many microseconds. Raises ValueError unless that's a positive integer."""
+        if type(delay_us) is not int or delay_us < 1:
+            raise ValueError(f"a timer's delay must be a positive integer of microseconds, not {delay_us!r}")
+        event = Wake(self._owner.id, self._owner.generation, timer)
         self._schedule.push(self._schedule.now_us + delay_us, TIMER, event)
+
+    def cancel(self, *kinds: type[Timer]) -> None:
+        """Cancel the owner's timers of these types."""
+        owner = self._owner
+        owner.generation += 1
+        for kind in kinds:
+            owner.canceled[kind] = owner.generation
 
     def pick(self, bound: int, purpose: str) -> int:
         """Return a random integer in [0, bound) from this actor's own stream for the purpose."""
@@ -72,54 +115,103 @@ class Outbox:
         return tuple(one for one in population if one in drawn)
 
     def show(self, entity: str, state: State) -> None:
-        self._journal.lines.append((self._schedule.now_us, entity, state))
+        """Report the new state of an entity."""
+        self._write((self._schedule.now_us, entity, state))
 
     def gone(self, kind: str, entity: str) -> None:
-        self._journal.gone(self._schedule.now_us, kind, entity)
+        """Report that an entity no longer exists."""
+        self._write((self._schedule.now_us, entity, kind))
 
     def note(self, code: str, /, **facts: Fact) -> None:
-        """Add a line to the log panel. Its facts must be those that NOTES lists."""
-        self.tell(code, facts)
+        """Add a line to the log panel. The facts fill in its sentence, ``note.<code>``."""
+        self._write((self._schedule.now_us, code, facts))
 
-    def tell(self, code: str, facts: dict[str, Fact]) -> None:
-        """Add a note whose facts are already in a dict."""
-        self._journal.lines.append((self._schedule.now_us, code, facts))
+
+Handler = TypeVar("Handler", bound=Callable[..., None])
+
+
+def handles(*kinds: type[Message | Timer]) -> Callable[[Handler], Handler]:
+    """Make a role's method the handler of these messages, ``(source, message)``, or of these timers, ``(timer)``."""
+    return partial(_mark, kinds)
+
+
+def handles_refusal(*kinds: type[Message]) -> Callable[[Handler], Handler]:
+    """Call a role's method with ``(node, request)`` if a node that is down refuses one of these requests."""
+    return partial(_mark, tuple((Refusal, kind) for kind in kinds))
+
+
+def _mark(events: tuple[object, ...], handler: Handler) -> Handler:
+    vars(handler)["events"] = (*getattr(handler, "events", ()), *events)
+    return handler
 
 
 class Role:
-    """One duty of an actor, with its state. ``out`` is the actor's outbox."""
+    """One duty of a node or client, with what it keeps in memory. Mark its handlers with ``handles``.
 
-    handlers: ClassVar[dict[type[Body], Callable[[Any, str, Any], None]]] = {}
-    refusals: ClassVar[dict[type[Body], Callable[[Any, str, Any], None]]] = {}
-    timers: ClassVar[dict[type[Timer], Callable[[Any, Any], None]]] = {}
+    Its attributes must be plain data, because forks and snapshots copy them. In a crash, it must forget them: see
+    ``stop``.
 
+    Attributes:
+        host: The node or client.
+        out: The host's outbox. It isn't available in ``__init__``.
+    """
+
+    # The name of the method for each message, refusal, and timer.
+    handlers: ClassVar[dict[object, str]] = {}
+
+    host: Any
     out: Outbox
 
     def __init__(self, host: "Actor") -> None:
         self.host = host
 
-    def expects(self, timer: Any) -> bool:
-        """Return False if a timer is void. It then doesn't count as an event."""
-        raise NotImplementedError
+    def __init_subclass__(cls) -> None:
+        methods = [item for base in reversed(cls.__mro__) for item in vars(base).items()]
+        cls.handlers = {event: name for name, method in methods for event in getattr(method, "events", ())}
 
     def start(self) -> None:
-        """Start with the actor's process, for the first time or after a crash."""
+        """Start with the node's process, for the first time or after a crash."""
 
     def stop(self) -> None:
-        """Stop with the actor's process. Everything that isn't on its disk is lost."""
+        """Stop with the node's process. Forget everything that isn't on its disk."""
 
     def configured(self, before: Settings) -> None:
         """React to new settings or placements. Operations in progress keep the settings that they began with."""
+
+    def expects(self, timer: Any) -> bool:
+        """Return False if a timer has become pointless. It then doesn't count as an event."""
+        return True
+
+    def gossip(self) -> None:
+        """Catch up with other nodes now, because a learner or the ``GossipTimer`` asks for it."""
+
+    def forget_except(self, operations: Collection[str]) -> None:
+        """Free the memory of all other operations. No client's request for one of them can arrive anymore."""
+
+    def describe(self) -> dict[str, Any]:
+        """Return what the picture shows on the node: a ``role``, a ``term``, or both. See also ``Node.show``."""
+        return {}
+
+    def inspect(self) -> dict[str, Any]:
+        """Return this role's fields of the node's ``Inspection``."""
+        return {}
 
     def __getstate__(self) -> dict[str, object]:
         """Leave out what the actor's ``attach`` adds."""
         return without(self, "out")
 
 
-class Actor:
+S = TypeVar("S", bound=Storage)
+R = TypeVar("R", bound=Role)
+
+
+class Actor(Generic[S]):
     """A node or a client. It never blocks, and it uses no real clock and no global state.
 
     Attributes:
+        id: Its name, such as ``n1`` or ``A``.
+        settings: The cluster's current settings.
+        storage: Its disk.
         placements: Where keys are stored. While that changes, there are two: the old replicas, which answer reads, and
             the new ones.
     """
@@ -128,16 +220,18 @@ class Actor:
         self.id = actor_id
         self.placements = placements
         self.settings = settings
-        self.incarnation = 0
         self.skew_us: Us = 0
         # Whether messages reach its process. They don't while a node is down or frozen.
         self.listens = True
-        self.storage = Storage()
+        # The number of times that it has canceled timers, and what that number was after the last time for each type.
+        self.generation = 0
+        self.canceled: dict[object, int] = {}
+        self.storage: S
         self.roles: tuple[Role, ...] = ()
 
     @property
     def members(self) -> tuple[str, ...]:
-        """The nodes that answer requests."""
+        """The nodes that answer requests, in the order in which they joined."""
         return self.placements[0].members
 
     def is_member(self, node: str) -> bool:
@@ -151,19 +245,27 @@ class Actor:
             return replicas
         return tuple(dict.fromkeys(replicas + self.placements[1].replicas(key)))
 
+    def role(self, kind: type[R]) -> R:
+        """Return its role of this class."""
+        for role in self.roles:
+            if isinstance(role, kind):
+                return role
+        raise LookupError(f"{self.id} has no role {kind.__name__}")
+
     def attach(self, out: Outbox) -> None:
-        """Connect the actor to the simulation, and find the role that handles each message and timer."""
+        """Connect the actor to the simulation, and find the handler of each message and timer."""
         self.out = out
-        roles = self.roles
-        for role in roles:
+        self._handlers: dict[object, Any] = {}
+        for role in self.roles:
             role.out = out
-        self._handlers = {kind: take.__get__(role) for role in roles for kind, take in role.handlers.items()}
-        self._refusals = {kind: take.__get__(role) for role in roles for kind, take in role.refusals.items()}
-        self._timers = {kind: (role, take.__get__(role)) for role in roles for kind, take in role.timers.items()}
+            for event, name in role.handlers.items():
+                if event in self._handlers:
+                    raise TypeError(f"two roles of {self.id} handle {event}")
+                self._handlers[event] = getattr(role, name)
 
     def __getstate__(self) -> dict[str, object]:
         """Leave out what ``attach`` adds."""
-        return without(self, "out", "_handlers", "_refusals", "_timers")
+        return without(self, "out", "_handlers")
 
     def end(self) -> None:
         """Break the reference cycles between the actor and its roles, so that their memory is freed right away."""
@@ -171,20 +273,30 @@ class Actor:
             role.__dict__.clear()
         self.__dict__.clear()
 
-    def receive(self, source: str, body: Body) -> None:
-        take = self._handlers.get(type(body))
-        if take is not None:
-            take(source, body)
-        elif isinstance(body, Refusal):
-            take = self._refusals.get(type(body.request))
-            if take is not None:
-                take(source, body.request)
+    def receive(self, source: str, message: Message) -> None:
+        """Handle a message. Raises TypeError if no role does. Only refusals may go unhandled."""
+        handler = self._handlers.get(type(message))
+        if handler is not None:
+            handler(source, message)
+        elif not isinstance(message, Refusal):
+            raise TypeError(f"no role of {self.id} handles {type(message).__name__}")
+        elif handler := self._handlers.get((Refusal, type(message.request))):
+            handler(source, message.request)
 
-    def expects(self, timer: Timer) -> bool:
-        return bool(self._timers[type(timer)][0].expects(timer))
+    def expects(self, wake: Wake) -> bool:
+        """Return False if a timer is void. Raises TypeError if no role handles it."""
+        kind = type(wake.timer)
+        if wake.generation < self.canceled.get(kind, 0):
+            return False
+        if kind not in self._handlers:
+            raise TypeError(f"no role of {self.id} handles {kind.__name__}")
+        return bool(self._handlers[kind].__self__.expects(wake.timer))
 
-    def on_timer(self, timer: Timer) -> None:
-        self._timers[type(timer)][1](timer)
+    def wake(self, wake: Wake) -> None:
+        self._handlers[type(wake.timer)](wake.timer)
+
+    def cancel_timers(self) -> None:
+        self.out.cancel(*(kind for kind in self._handlers if isinstance(kind, type) and issubclass(kind, Timer)))
 
     def configure(self, settings: Settings, placements: tuple[Placement, ...]) -> None:
         before, self.settings, self.placements = self.settings, settings, placements

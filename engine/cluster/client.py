@@ -1,125 +1,351 @@
-"""A client. It fans out its requests itself, or sends them to a coordinator or the leader."""
+"""Clients, and their side of operations that a node handles for them.
 
-from engine.changes import Fact, OperationState
-from engine.cluster.actor import Actor
-from engine.cluster.client_rpc import ClientRPC, Request
-from engine.cluster.hash_ring import Placement
-from engine.cluster.operation import QuorumOperation
-from engine.cluster.quorum_request import QuorumRequest, newest
-from engine.cluster.versions import context, joined, siblings
-from engine.operations import OperationKind
+The client knows only what it receives. A node that refuses hasn't started the operation, and never will, so the
+client can ask another. A silent node may have started it, so if the retries bring no answer, the outcome is UNKNOWN. A
+retry is the same write with the same id, never a second write.
+"""
+
+from collections.abc import Collection, Sequence
+from typing import Any
+
+from msgspec import UNSET, Struct, UnsetType
+
+from engine.changes import Answer, Fact, OperationState, siblings
+from engine.cluster.actor import Actor, Role, Timer, handles, handles_refusal
+from engine.commands import OperationCommand
+from engine.kernel.network import Message
+from engine.operations import OPERATION_TYPES, OperationKind, OperationType
 from engine.outcomes import OUTCOMES
 from engine.settings import Settings
-from engine.values import Past, Siblings
+from engine.units import Us
+from engine.values import Past, Record, Says, Siblings, Version
 
 PENDING_MAX = 20
 
+# A coordinator or leader stops after the timeout. Its client waits 1.5 times as long, so that the outcome can arrive.
+PATIENCE = 1.5
 
-class DirectRequest(QuorumRequest):
-    """The client as its own coordinator."""
 
-    host: "Client"
+class ClientReply(Message, frozen=True, gc=False, kw_only=True):
+    """The outcome of a client's operation, and the records that it read or wrote. Any node can send it.
 
-    def show(self, operation: QuorumOperation) -> None:
-        # Show a read's result only once it has its answer. Until then, a newer value may still arrive.
-        writes = operation.type.writes
-        done = not writes and operation.code == "quorum_reached"
-        record = operation.result[-1] if operation.result and (writes or done) else None
-        self.out.show(
-            operation.id,
-            OperationState(
-                operation.client,
-                operation.kind,
-                operation.key,
-                record.value if record else operation.value,
-                record.version if record else None,
-                operation.id if writes else record.write if record else None,
-                operation.tally.asked,
-                operation.tally.needed,
-                operation.round,
-                operation.answers,
-                OUTCOMES[operation.code].word,
-                operation.code,
-                operation.winner if done else None,
-                operation.invoked_us,
-                operation.responded_us,
-                operation.attempt,
-                None,
-                siblings(operation.found) if done else (),
-                operation.tally.fallback_for.copy(),
-                operation.have,
+    ``code`` is a key of OUTCOMES. Or it's ``not_leader``, and the client should ask ``leader``.
+    """
+
+    leg = "A"
+    operation: str
+    key: str
+    code: str
+    leader: str | None = None
+
+
+class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
+    """Handle an operation for a client. A retry has the same ``operation``, and must not take effect a second time.
+
+    ``past`` is what the client has seen of the key, and ``attempt`` counts how many times it has sent the operation.
+    With ``anyone``, a follower may answer. ``quorum`` replaces the cluster's w or r, if its n, w, and r are still
+    those of ``chosen_for``.
+    """
+
+    operation: str
+    key: str
+    kind: OperationKind
+    value: str | None = None
+    past: Past = ()
+    attempt: int = 1
+    anyone: bool = False
+    quorum: int | UnsetType = UNSET
+    chosen_for: tuple[int, int, int] | UnsetType = UNSET
+
+    @property
+    def writes(self) -> bool:
+        """Whether the operation gives the key a new version."""
+        return OPERATION_TYPES[self.kind].writes
+
+    def record(self, version: Version) -> Record:
+        """Return what an operation that ``writes`` stores, with this version."""
+        assert self.value is not None
+        return Record(self.value, version, self.operation)
+
+    def reply(self, records: Siblings, code: str = "quorum_reached") -> ClientReply:
+        """Return the reply with the records that were read or written. By default, the outcome is OK."""
+        return ClientReply(operation=self.operation, key=self.key, records=records, code=code)
+
+    def invocation(self, client: str, settings: Settings, now_us: Us) -> tuple[Any, ...]:
+        """Return the first fields of the operation's ``Invocation``, as the node that handles it knows them."""
+        quorum = self.quorum if isinstance(self.quorum, int) and self.chosen_for == settings.quorums else None
+        return self.operation, client, self.kind, self.key, self.value, settings, self.past, quorum, now_us
+
+
+class Invocation(Struct, eq=False):
+    """An operation that has begun. It keeps the settings that it began with.
+
+    Attributes:
+        past: What the client has seen of the key.
+        quorum: The operation's own w or r, if it has one.
+    """
+
+    id: str
+    client: str
+    kind: OperationKind
+    key: str
+    value: str | None
+    settings: Settings
+    past: Past
+    quorum: int | None
+    invoked_us: Us
+    responded_us: Us | None = None
+    attempt: int = 1
+    answers: tuple[Answer, ...] = ()
+    code: str = "pending"
+    pending: bool = True
+
+    @property
+    def type(self) -> OperationType:
+        return OPERATION_TYPES[self.kind]
+
+    def conclude(self, code: str, at_us: Us) -> None:
+        self.code, self.pending, self.responded_us = code, False, at_us
+
+
+class ClientRole(Role):
+    """What a client does. It has exactly one role."""
+
+    def begin(self, operation: str, command: OperationCommand) -> None:
+        """Begin an operation with this ID."""
+        raise NotImplementedError
+
+    @property
+    def pending(self) -> Collection[str]:
+        """The operations that have no outcome yet."""
+        raise NotImplementedError
+
+    def learned(self, key: str, records: Siblings) -> None:
+        """React to records that this client has read or written."""
+
+    def context(self, key: str) -> Past:
+        """Return the versions of a key that the next write supersedes, if the protocol keeps track of them."""
+        return ()
+
+    def invocation(self, operation: str, command: OperationCommand) -> tuple[Any, ...]:
+        """Return the first fields of an operation's ``Invocation``."""
+        key, settings, quorum = command.key, self.host.settings, command.own_quorum
+        return (
+            operation,
+            self.host.id,
+            command.kind,
+            key,
+            command.value,
+            settings,
+            self.context(key),
+            quorum,
+            self.out.now_us,
+        )
+
+
+class Client(Actor[Any]):
+    """A client."""
+
+    @property
+    def driver(self) -> ClientRole:
+        """Its only role."""
+        return self.roles[0]  # type: ignore[return-value]
+
+
+class DeadlineDue(Timer, frozen=True, gc=False):
+    operation: str
+    attempt: int
+
+
+class Request(Invocation, eq=False):
+    """What a client knows about an operation that a node handles.
+
+    Attributes:
+        may_have_begun: Whether a node that didn't answer may have started the operation.
+    """
+
+    via: str = ""
+    tried: tuple[str, ...] = ()
+    may_have_begun: bool = False
+    records: Siblings = ()
+
+
+class ClientRPC(ClientRole):
+    """A client that sends each operation to one node as a ``ClientRequest``, and waits for a ``ClientReply``.
+
+    To choose the node, override ``nodes_for``.
+    """
+
+    host: Client
+    # The outcome if all nodes refuse.
+    all_refused = "nobody_took_it"
+
+    def __init__(self, host: Client) -> None:
+        super().__init__(host)
+        self.requests: dict[str, Request] = {}
+
+    def nodes_for(self, request: Request) -> Sequence[str]:
+        """Return the nodes that can handle an operation. The client picks one at random, and another if it refuses."""
+        return self.host.members
+
+    def first_node(self, request: Request) -> str:
+        return self._another(request) or self.host.members[0]
+
+    def is_bound(self, request: Request) -> bool:
+        """Return True if only the node that may have started the operation can continue it.
+
+        That's so for a write, unless all nodes would recognize it. Otherwise, it could get a second version.
+        """
+        return request.type.writes
+
+    def may_ask_anyone(self, request: Request) -> bool:
+        return False
+
+    @property
+    def pending(self) -> Collection[str]:
+        return self.requests
+
+    def begin(self, operation: str, command: OperationCommand) -> None:
+        request = self.requests[operation] = Request(*self.invocation(operation, command))
+        self._wait(request)
+        self.send(request, command.via or self.first_node(request))
+
+    def _another(self, request: Request) -> str | None:
+        """Return a random node that hasn't been tried, or None."""
+        untried = [node for node in self.nodes_for(request) if node not in request.tried]
+        return untried[self.out.pick(len(untried), "contact")] if untried else None
+
+    def _wait(self, request: Request) -> None:
+        patience_us = round(request.settings.timeout_us * PATIENCE)
+        self.out.wake_after(patience_us, DeadlineDue(request.id, request.attempt))
+
+    def send(self, request: Request, node: str) -> None:
+        request.via = node
+        request.tried += (node,) if node not in request.tried else ()
+        self._show(request)
+        self.note("requests", request, node=node, key=request.key)
+        self.out.send(
+            node,
+            ClientRequest(
+                operation=request.id,
+                key=request.key,
+                kind=request.kind,
+                value=request.value,
+                past=request.past,
+                attempt=request.attempt,
+                anyone=self.may_ask_anyone(request),
+                quorum=UNSET if request.quorum is None else request.quorum,
+                chosen_for=UNSET if request.quorum is None else request.settings.quorums,
             ),
         )
 
-    def concluded(self, operation: QuorumOperation) -> None:
-        if operation.type.writes or operation.code == "quorum_reached":
-            self.host.learned(operation.key, operation.result)
-        if operation.code == "quorum_reached":
-            self._note_success(operation)
+    # Replies
+
+    @handles(ClientReply)
+    def on_client_reply(self, node: str, reply: ClientReply) -> None:
+        request = self.requests.get(reply.operation)
+        if request is None:
+            return
+        self._answer(request, node, request.type.says, reply.records)
+        request.records = reply.records
+        if reply.code == "quorum_reached":
+            self.learned(request.key, reply.records)
+        self.conclude(request, reply.code)
+
+    @handles_refusal(ClientRequest)
+    def on_refusal(self, node: str, refused: ClientRequest) -> None:
+        request = self.requests.get(refused.operation)
+        if request is None or refused.attempt != request.attempt or node != request.via:
+            return
+        self._answer(request, node, "refused", ())
+        self.note("refused", request, node=node)
+        other = None if self.is_bound(request) and request.may_have_begun else self._another(request)
+        if other is not None:
+            self.send(request, other)
+        elif request.may_have_begun:
+            self.conclude(request, "no_answer")
         else:
-            self._note_failure(operation)
+            self.conclude(request, self.all_refused)
 
-    def _note_success(self, operation: QuorumOperation) -> None:
-        facts: dict[str, Fact] = {"key": operation.key}
-        needed = operation.tally.needed if operation.type.writes else len(operation.replies)
-        if operation.type.writes:
-            facts |= {"value": operation.value or "", "counter": operation.counter, "needed": needed}
-            self.note("write_ok", operation, **facts)
-        elif not operation.found:
-            self.note("read_empty", operation, **facts, needed=needed)
-        elif len(operation.found) > 1:
-            values = ", ".join(record.value for record in operation.found)
-            self.note("read_siblings", operation, **facts, values=values, count=len(operation.found))
+    def _answer(self, request: Request, node: str, says: Says, records: Siblings) -> None:
+        found = records[-1] if records and says == "value" else None
+        value, version = (found.value, found.version) if found else (None, None)
+        request.answers += (Answer(node, self.out.now_us, 1, says, value, version),)
+
+    # Timeouts
+
+    def expects(self, timer: DeadlineDue) -> bool:
+        request = self.requests.get(timer.operation)
+        return request is not None and timer.attempt == request.attempt
+
+    @handles(DeadlineDue)
+    def on_deadline_due(self, timer: DeadlineDue) -> None:
+        request = self.requests[timer.operation]
+        if request.attempt > request.settings.retries:
+            self.conclude(request, "no_answer")
+            return
+        request.attempt += 1
+        request.may_have_begun = True
+        self._wait(request)
+        self.note("retries", request, attempt=request.attempt)
+        last, request.tried = request.via, ()
+        another = None if self.is_bound(request) else self._another(request)
+        self.send(request, another or last)
+
+    # Outcomes
+
+    def conclude(self, request: Request, code: str) -> None:
+        request.conclude(code, self.out.now_us)
+        self._show(request)
+        word = OUTCOMES[code].word
+        if word == "ok":
+            newest = request.records[-1] if request.records else None
+            if newest is None:
+                self.note("told_empty", request, key=request.key, node=request.via)
+            elif len(request.records) > 1:
+                values = ", ".join(record.value for record in request.records)
+                self.note("read_siblings", request, key=request.key, values=values, count=len(request.records))
+            else:
+                self.note(
+                    "told_ok",
+                    request,
+                    key=request.key,
+                    value=newest.value,
+                    counter=newest.version.counter,
+                    node=request.via,
+                )
+        elif word == "fail":
+            self.note("told_fail", request, key=request.key, node=request.via, code=code)
         else:
-            self.note(
-                "read_ok", operation, **facts, **newest(operation.found), needed=needed, winner=operation.winner or ""
-            )
+            self.note("told_nothing", request, key=request.key, node=request.via)
+        del self.requests[request.id]
 
-    def _note_failure(self, operation: QuorumOperation) -> None:
-        facts: dict[str, Fact] = {"key": operation.key}
-        if operation.type.writes:
-            facts["value"] = operation.value or ""
-        if operation.phase == "put":
-            facts |= {"counter": operation.counter, "acks": operation.have}
-        else:
-            facts["replies"] = operation.have
-        code = {"ask": "ask_fails", "put": "write_fails"}.get(operation.phase, "read_fails")
-        self.note(code, operation, **facts, needed=operation.tally.needed, code=operation.code)
+    def note(self, code: str, request: Request, /, **facts: Fact) -> None:
+        self.out.note(code, client=self.host.id, operation=request.id, **facts)
 
-
-class Client(Actor):
-    """A client. It remembers which versions of each key it has seen, as the context of its next write."""
-
-    def __init__(self, client: str, placements: tuple[Placement, ...], settings: Settings) -> None:
-        super().__init__(client, placements, settings)
-        self._seen: dict[str, Past] = {}
-        self.direct = DirectRequest(self)
-        self.rpc = ClientRPC(self)
-        self.roles = (self.direct, self.rpc)
-
-    @property
-    def pending(self) -> int:
-        """The number of operations that have no outcome yet."""
-        asked = sum(operation.pending for operation in self.direct.operations.values())
-        return asked + len(self.rpc.requests)
-
-    def begin(
-        self,
-        operation_id: str,
-        kind: OperationKind,
-        key: str,
-        value: str | None = None,
-        via: str | None = None,
-        quorum: int | None = None,
-    ) -> None:
-        past = self._seen.get(key, ())
-        invoked = operation_id, self.id, kind, key, value, self.settings, past, quorum, self.out.now_us
-        if self.settings.strategy == "client":
-            self.direct.begin(QuorumOperation(*invoked, placements=self.placements))
-        else:
-            self.rpc.begin(Request(*invoked), via)
-
-    def learned(self, key: str, records: Siblings) -> None:
-        """Remember records that this client has read or written."""
-        if self.settings.versions == "vector":
-            self._seen[key] = joined(self._seen.get(key, ()), context(records))
+    def _show(self, request: Request) -> None:
+        newest = request.records[-1] if request.records else None
+        read = not request.type.writes
+        self.out.show(
+            request.id,
+            OperationState(
+                client=self.host.id,
+                type=request.kind,
+                key=request.key,
+                value=newest.value if read and newest else request.value,
+                version=newest.version if newest else None,
+                write=(newest.write if newest else None) if read else request.id,
+                asked=(request.via,),
+                needed=1,
+                round=1,
+                answers=request.answers,
+                outcome=OUTCOMES[request.code].word,
+                code=request.code,
+                winner=request.via if read and newest else None,
+                invoked_us=request.invoked_us,
+                responded_us=request.responded_us,
+                attempt=request.attempt,
+                via=request.via,
+                siblings=siblings(request.records) if read else (),
+            ),
+        )

@@ -1,23 +1,24 @@
 """The nodes, the clients, and the network between them, and how they carry out commands."""
 
+from collections.abc import Iterator
 from functools import singledispatchmethod
 from string import ascii_uppercase
+from typing import Any
 
 from msgspec import structs
 
 from engine import commands
-from engine.changes import ClientState, ClusterState, LinkState, PartitionState
-from engine.cluster.actor import Actor, Outbox, Wake
-from engine.cluster.client import Client
-from engine.cluster.configuration import first_settings, told
+from engine.changes import ClientState, ClusterState, Fact, LinkState, PartitionState
+from engine.cluster.actor import Actor, Outbox, Refusal, Wake
+from engine.cluster.client import Client, ClientRequest
 from engine.cluster.connections import ClientConnections
-from engine.cluster.messages import ClientRequest, Refusal
-from engine.cluster.replica import Replica
-from engine.cluster.topology import Topology
-from engine.cluster.workload import ArrivalDue, Load
+from engine.cluster.node import Node
+from engine.cluster.placement import Topology
+from engine.cluster.protocol import first_settings, protocol_of
+from engine.cluster.workload import ArrivalDue, WorkloadGenerator
 from engine.journal import Journal
 from engine.kernel.links import Faults, Groups
-from engine.kernel.network import MESSAGES_MAX, Body, Envelope, Network
+from engine.kernel.network import MESSAGES_MAX, Envelope, Message, Network
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import Schedule
 from engine.scenario import Scenario
@@ -26,27 +27,26 @@ from engine.snapshot import without
 
 
 class Cluster:
-    """All nodes and clients, and their settings.
+    """All nodes and clients, their settings, and their protocol.
 
     Attributes:
-        members: The nodes that will share the keys when all changes are done.
-        replicas: All nodes by name, including those that are leaving.
+        nodes: All nodes by name, including those that are leaving.
         is_changing: Whether nodes are joining or leaving, or the replicas of keys are changing.
     """
 
     def __init__(self, scenario: Scenario, schedule: Schedule, streams: Streams, journal: Journal) -> None:
         """Create a cluster. Raises Refused if the scenario's settings conflict."""
-        self.actors: dict[str, Actor] = {}
         self.settings = first_settings(scenario)
         self.operations = 0
         self._joined = scenario.nodes
-        self.members = tuple(f"n{place + 1}" for place in range(scenario.nodes))
-        self._topology = Topology(self.members, self.settings)
-        known = self._topology.placements, self.settings
-        self.replicas = {node: Replica(node, place, *known) for place, node in enumerate(self.members)}
+        members = tuple(f"n{place + 1}" for place in range(scenario.nodes))
+        self.topology = Topology(members, self.settings)
+        known = self.topology.placements, self.settings
+        self.nodes: dict[str, Node[Any]] = {node: Node(node, place, *known) for place, node in enumerate(members)}
         self.clients = {client: Client(client, *known) for client in scenario.clients}
+        self.protocol = protocol_of(self.settings)(self.nodes, self.topology)
         self.is_changing = False
-        self.load = Load()
+        self.generator = WorkloadGenerator()
         self._connections = ClientConnections()
         self._shown_faults: dict[str, LinkState | PartitionState] = {}
         self.network = Network(self.settings.latency)
@@ -54,20 +54,35 @@ class Cluster:
         journal.show(0, "cluster", self.settings)
         for client in self.clients:
             self._show_client(client)
-        for replica in self.replicas.values():
-            replica.start()
+        self._start_protocol()
 
     def attach(self, schedule: Schedule, streams: Streams, journal: Journal) -> None:
         """Connect the cluster to the simulation, before the first event."""
         self._schedule, self._streams, self._journal = schedule, streams, journal
         self.network.attach(schedule, streams, journal)
         # Nodes come first, whenever they joined, so that a copy goes through the actors in the same order.
-        self.actors = {**self.replicas, **self.clients}
+        self.actors: dict[str, Node[Any] | Client] = {**self.nodes, **self.clients}
         for actor in self.actors.values():
             self._connect(actor)
 
-    def _connect(self, actor: Actor) -> None:
+    def _connect(self, actor: Actor[Any]) -> None:
         actor.attach(Outbox(actor, self._schedule, self._streams, self.network, self._journal))
+
+    def _install(self, actor: Node[Any] | Client) -> None:
+        """Give an actor an empty disk, and its roles in the protocol."""
+        protocol = self.protocol
+        actor.storage = protocol.storage()
+        actor.roles = protocol.node_roles(actor) if isinstance(actor, Node) else (protocol.client_role(actor),)
+        self._connect(actor)
+
+    def _start_protocol(self) -> None:
+        for actor in self.actors.values():
+            actor.cancel_timers()
+            actor.settings, actor.placements = self.settings, self.topology.placements
+            self._install(actor)
+        for node in self.nodes.values():
+            node.set_up_us, node.waiting = self._schedule.now_us, []
+            node.start()
 
     def __del__(self) -> None:
         # Actors and their roles refer to each other. Break these cycles, because the garbage collector rarely runs when
@@ -91,46 +106,38 @@ class Cluster:
             return self.network.is_due(event)
         if isinstance(event, Wake):
             actor = self.actors.get(event.owner)
-            return actor is not None and event.incarnation == actor.incarnation and actor.expects(event.timer)
-        return not isinstance(event, ArrivalDue) or self.load.expects(event)
+            return actor is not None and actor.expects(event)
+        return not isinstance(event, ArrivalDue) or self.generator.expects(event)
 
     def deliver(self, envelope: Envelope) -> None:
         if self._connections.is_full:
-            self._connections.forget_finished(self.network, self.replicas.values(), self.clients.values())
+            self._connections.forget_finished(self.network, self.nodes.values(), self.clients.values())
         if not self.network.take(envelope):
             return
         actor = self.actors.get(envelope.target)
         if type(envelope.body) is ClientRequest and not self._connections.admit(envelope.target, envelope.body):
             self.network.end(envelope, "lost")
-            self._note(
-                "copy_ignored", node=envelope.target, client=envelope.source, operation=envelope.body.operation or ""
-            )
+            self._note("copy_ignored", node=envelope.target, client=envelope.source, operation=envelope.body.operation)
         elif actor is not None and actor.listens:
             self.network.end(envelope, "delivered")
             actor.receive(envelope.source, envelope.body)
-        elif isinstance(actor, Replica) and actor.frozen and len(actor.waiting) < MESSAGES_MAX:
+        elif isinstance(actor, Node) and actor.frozen and len(actor.waiting) < MESSAGES_MAX:
             self.network.end(envelope, "delivered")
             actor.waiting.append((envelope.source, envelope.body))
-        elif envelope.body.role == "request" and not (isinstance(actor, Replica) and actor.frozen):
+        elif envelope.body.role == "request" and not (isinstance(actor, Node) and actor.frozen):
             # The process is down but its host is up, so the host refuses the connection, as in TCP.
             self.network.end(envelope, "refused")
             self._refuse(envelope.target, envelope.source, envelope.body)
         else:
             self.network.end(envelope, "lost")
 
-    def _refuse(self, target: str, source: str, body: Body) -> None:
+    def _refuse(self, target: str, source: str, body: Message) -> None:
         self.network.send(target, source, Refusal(operation=body.operation, key=body.key, request=body))
-
-    def wake(self, wake: Wake) -> None:
-        actor = self.actors[wake.owner]
-        if isinstance(actor, Replica) and actor.frozen:
-            actor.waiting.append(wake.timer)
-        else:
-            actor.on_timer(wake.timer)
 
     def arrive(self) -> None:
         """Start the workload's next operation."""
-        self.load.arrive(self, self._schedule, self._streams)
+        if command := self.generator.arrive(list(self.clients.values()), self._schedule, self._streams):
+            self._begin(command)
 
     # Commands, which ``preconditions.check`` has already allowed
 
@@ -139,76 +146,71 @@ class Cluster:
         raise NotImplementedError(f"no way to carry out {type(command).__name__}")
 
     @do.register
-    def _(self, command: commands.Write | commands.Read) -> None:
-        client = self.clients[command.client]
-        value = command.value if isinstance(command, commands.Write) else None
-        client.begin(self.next_operation(), command.kind, command.key, value, command.via, command.own_quorum)
-
-    def next_operation(self) -> str:
+    def _begin(self, command: commands.OperationCommand) -> None:
         self.operations += 1
-        return f"op{self.operations}"
+        self.clients[command.client].driver.begin(f"op{self.operations}", command)
 
     @do.register
     def _(self, command: commands.Workload) -> None:
-        self.load.begin(command, self._schedule, self._streams)
-        if self.load.workload is not None:
-            self._journal.show(self._schedule.now_us, "workload", self.load.workload)
+        self.generator.begin(command, self._schedule, self._streams)
+        if self.generator.workload is not None:
+            self._journal.show(self._schedule.now_us, "workload", self.generator.workload)
             percent = round(command.read_share * 100)
             self._note("workload_runs", rate=command.rate, percent=percent, keys=command.keys)
         else:
             self._journal.gone(self._schedule.now_us, "workload", "workload")
-            self._note("workload_stops", invoked=self.load.invoked, skipped=self.load.skipped)
+            self._note("workload_stops", invoked=self.generator.invoked, skipped=self.generator.skipped)
 
     @do.register
     def _(self, command: commands.AddClient) -> None:
         name = next(letter for letter in ascii_uppercase if letter not in self.clients)
-        client = Client(name, self._topology.placements, self.settings)
+        client = Client(name, self.topology.placements, self.settings)
         self.clients[name] = client
         self.actors[name] = client
-        self._connect(client)
+        self._install(client)
         self._note("client_joins", client=name)
         self._show_client(name)
 
     @do.register
     def _(self, command: commands.Crash) -> None:
-        replica = self.replicas[command.node]
-        waiting, replica.waiting = replica.waiting, []
-        replica.crash(command.disk)
+        node = self.nodes[command.node]
+        waiting, node.waiting = node.waiting, []
+        node.crash(command.disk)
         for one in waiting:
             if isinstance(one, tuple) and one[1].role == "request":
                 self._refuse(command.node, *one)
 
     @do.register
     def _(self, command: commands.Restart) -> None:
-        self.replicas[command.node].restart()
+        self.nodes[command.node].restart()
 
     @do.register
     def _(self, command: commands.Wipe) -> None:
-        self.replicas[command.node].wipe()
+        self.nodes[command.node].wipe()
 
     @do.register
     def _(self, command: commands.Freeze) -> None:
-        self.replicas[command.node].freeze()
+        self.nodes[command.node].freeze()
 
     @do.register
     def _(self, command: commands.Thaw) -> None:
-        self.replicas[command.node].thaw()
+        self.nodes[command.node].thaw()
 
     @do.register
     def _(self, command: commands.Slow) -> None:
-        replica = self.replicas[command.node]
-        replica.slow = command.factor
+        node = self.nodes[command.node]
+        node.slow = command.factor
         self.network.slow.pop(command.node, None)
         if command.factor > 1:
             self.network.slow[command.node] = command.factor
-        replica.show()
+        node.show()
         self._note("node_slow", node=command.node, factor=command.factor)
 
     @do.register
     def _(self, command: commands.Skew) -> None:
         actor = self.actors[command.actor]
         actor.skew_us = command.skew_us
-        if isinstance(actor, Replica):
+        if isinstance(actor, Node):
             actor.show()
         else:
             self._show_client(command.actor)
@@ -284,7 +286,7 @@ class Cluster:
         envelope = self.network.pull_forward(command.message)
         if self.network.take(envelope):
             self.network.end(envelope, "delivered")
-            self.replicas[envelope.target].mishandle(envelope.source, envelope.body, command.mistake)
+            self.protocol.mishandle(self.nodes[envelope.target], envelope.source, envelope.body, command.mistake)
 
     def _note_message(self, code: str, message: str) -> None:
         envelope = self.network.find(message)
@@ -293,96 +295,116 @@ class Cluster:
 
     @do.register
     def _(self, command: commands.Gossip) -> None:
-        for node, replica in list(self.replicas.items()):
-            if replica.up and not replica.frozen and command.node in (None, node):
-                replica.step()
+        for node in self.nodes.values():
+            if node.listens and command.node in (None, node.id):
+                node.gossip()
 
     @do.register
     def _(self, command: commands.Promote) -> None:
-        replica = self.replicas[command.node]
         self._note("promoted", node=command.node)
-        replica.leadership.lead(replica.election.next_ballot)
+        self.protocol.promote(self.nodes[command.node])
 
     @do.register
     def _(self, command: commands.AddNode) -> None:
         self._joined += 1
-        node = f"n{self._joined}"
-        replica = Replica(node, self._joined - 1, self._topology.placements, self.settings)
-        self.replicas[node] = replica
-        self.actors = {**self.replicas, **self.clients}
-        self._connect(replica)
-        self._note("node_joins", node=node)
-        replica.start()
-        self._change_members((*self.members, node))
+        node: Node[Any] = Node(f"n{self._joined}", self._joined - 1, self.topology.placements, self.settings)
+        self.nodes[node.id] = node
+        self.actors = {**self.nodes, **self.clients}
+        self._install(node)
+        self._note("node_joins", node=node.id)
+        node.start()
+        self._change_members((*self.topology.members, node.id))
 
     @do.register
     def _(self, command: commands.RemoveNode) -> None:
-        replica = self.replicas[command.node]
-        if replica.up or self.settings.strategy == "leader":
-            replica.leave()
-        else:
-            self._remove(command.node)
-        self._change_members(tuple(node for node in self.members if node != command.node))
+        node = self.nodes[command.node]
+        if not self.protocol.decommission(node):
+            self._remove(node)
+        self._change_members(tuple(member for member in self.topology.members if member != command.node))
 
     def _change_members(self, members: tuple[str, ...]) -> None:
-        self.members = members
-        n = len(members) if self.settings.strategy == "leader" else self.settings.n
-        self._set(structs.replace(self.settings, nodes=len(members), n=n))
+        n = self.settings.n if "n" in self.protocol.settings else len(members)
+        self._set(structs.replace(self.settings, nodes=len(members), n=n), members)
 
     @do.register
     def _(self, command: commands.Configure) -> None:
         before = self.settings
-        self._set(structs.replace(before, **named(command)))
-        for code, facts in told(before, self.settings):
+        self._set(structs.replace(before, **named(command)), self.topology.members)
+        for code, facts in _notes_about(before, self.settings):
             self._note(code, **facts)
 
-    def _set(self, settings: ClusterState) -> None:
+    def _set(self, settings: ClusterState, members: tuple[str, ...]) -> None:
+        is_same_protocol, topology = settings.strategy == self.settings.strategy, self.topology
         self.settings = structs.replace(settings, overlap=settings.w + settings.r > settings.n)
         if self.settings.latency != self.network.profile.name:
             self.network.use(self.settings.latency)
         self._journal.show(self._schedule.now_us, "cluster", self.settings)
-        before = self._topology.placements
-        # A term is data, too: after an election, other members could give an old leader a second majority.
-        has_data = self.operations > 0 or any(replica.election.term > 1 for replica in self.replicas.values())
-        self._topology.change(self.members, self.settings, self.replicas, has_data=has_data)
-        self._configure()
-        if self._topology.placements != before and (self._topology.is_changing or len(before) > 1):
-            self._rebalance()
+        before = topology.placements
+        has_data = is_same_protocol and (self.operations > 0 or self.protocol.has_state)
+        topology.change(members, self.settings, self.nodes, has_data=has_data)
+        if is_same_protocol:
+            self._configure()
+            if topology.placements != before and (topology.is_changing or len(before) > 1):
+                self.protocol.rebalance()
+        else:
+            # There has been no operation yet, so the nodes can start over. The new roles don't know the old messages.
+            for envelope in self.network.envelopes():
+                self.network.drop(envelope.id)
+            self.protocol = protocol_of(self.settings)(self.nodes, topology)
+            self._start_protocol()
 
     def _configure(self) -> None:
         for actor in self.actors.values():
-            actor.configure(self.settings, self._topology.placements)
-
-    def _rebalance(self) -> None:
-        for replica in self.replicas.values():
-            replica.rebalancing.receive(self._topology.epoch, self._topology.transfers)
-            if replica.up:
-                replica.rebalancing.hand_over()
+            actor.configure(self.settings, self.topology.placements)
 
     def settle(self) -> None:
         """Finish the changes of members and replicas that are complete."""
-        joined = self._topology.finish(self.settings, self.replicas)
-        if joined is not None:
+        if self.topology.is_changing and self.protocol.is_rebalanced():
+            joined = self.topology.finish()
             self._configure()
-            self._rebalance()
-            for node in joined:
-                self.replicas[node].joined()
-        for node in [node for node, replica in self.replicas.items() if replica.has_left]:
-            self._remove(node)
-        self.is_changing = self._topology.is_changing or any(replica.leaving for replica in self.replicas.values())
+            self.protocol.rebalance()
+            for node in map(self.nodes.__getitem__, joined):
+                node.show()
+                self._note("node_joined", node=node.id, records=len(node.storage.records))
+        self.is_changing = self.topology.is_changing
+        for node in [node for node in self.nodes.values() if node.leaving]:
+            if node.is_member(node.id) or self.protocol.is_needed(node):
+                self.is_changing = True
+            else:
+                self._remove(node)
 
-    def _remove(self, node: str) -> None:
-        replica = self.replicas.pop(node)
-        replica.vanish()
-        replica.end()
-        del self.actors[node]
-        self.network.slow.pop(node, None)
+    def _remove(self, node: Node[Any]) -> None:
+        name = node.id
+        del self.nodes[name], self.actors[name]
+        node.lose_disk()
+        node.end()
+        self._journal.gone(self._schedule.now_us, "node", name)
+        self._note("node_gone", node=name)
+        self.network.slow.pop(name, None)
         self._show_faults()
 
     def replicas_of(self, key: str) -> tuple[str, ...]:
         """Return the nodes that answer reads of a key."""
-        return self._topology.placements[0].replicas(key)
+        return self.topology.placements[0].replicas(key)
 
     def __getstate__(self) -> dict[str, object]:
         """Leave out what ``attach`` adds."""
         return without(self, "actors", "_schedule", "_streams", "_journal")
+
+
+def _notes_about(before: ClusterState, after: ClusterState) -> Iterator[tuple[str, dict[str, Fact]]]:
+    """Yield the notes about changed settings, each as a code and its facts."""
+    changed = [field for field in before.__struct_fields__ if getattr(before, field) != getattr(after, field)]
+    if {"n", "w", "r"} & set(changed):
+        yield "settings", {"n": after.n, "w": after.w, "r": after.r, "sum": after.w + after.r}
+    for field in changed:
+        value = getattr(after, field)
+        if field == "gossip_every_us":
+            yield ("gossip_runs", {"every_us": value}) if value else ("gossip_by_hand", {})
+        elif field == "timeout_us":
+            yield "timeout_set", {"timeout_us": value}
+        elif field == "latency":
+            yield "latency_set", {"latency": value}
+        elif field not in ("n", "w", "r", "overlap"):
+            text = ("on" if value else "off") if isinstance(value, bool) else value
+            yield "setting", {"name": field, "value": text}

@@ -1,10 +1,10 @@
 """The connections between clients and nodes, which deliver each request at most once (docs/decisions/0008)."""
 
 from collections.abc import Collection
+from typing import Any
 
-from engine.cluster.client import Client
-from engine.cluster.messages import ClientRequest
-from engine.cluster.replica import Replica
+from engine.cluster.client import Client, ClientRequest
+from engine.cluster.node import Node
 from engine.kernel.network import Network
 
 # Don't look for requests to forget until there are this many.
@@ -23,7 +23,7 @@ class ClientConnections:
 
     def __init__(self) -> None:
         # The latest attempt that has arrived, by operation and node.
-        self._attempts: dict[tuple[str | None, str], int] = {}
+        self._attempts: dict[tuple[str, str], int] = {}
         self._kept_max = KEPT_MIN
         self.is_full = False
 
@@ -35,16 +35,17 @@ class ClientConnections:
         self.is_full = len(self._attempts) > self._kept_max
         return True
 
-    def forget_finished(self, network: Network, replicas: Collection[Replica], clients: Collection[Client]) -> None:
-        """Free the memory of operations for which no request can arrive anymore, here and in the coordinators.
+    def forget_finished(self, network: Network, nodes: Collection[Node[Any]], clients: Collection[Client]) -> None:
+        """Free the memory of operations for which no request can arrive anymore, here and in the nodes.
 
         This changes nothing in a run: nodes behave as if they remembered every request forever.
         """
         bodies = [envelope.body for envelope in network.envelopes()]
-        bodies += [one[1] for replica in replicas for one in replica.waiting if isinstance(one, tuple)]
+        bodies += [one[1] for node in nodes for one in node.waiting if isinstance(one, tuple)]
         operations = {body.operation for body in bodies if type(body) is ClientRequest}
-        operations.update(*(client.rpc.requests for client in clients))
-        for replica in replicas:
-            replica.coordinator.keep_only(operations)
+        operations.update(*(client.driver.pending for client in clients))
+        for node in nodes:
+            for role in node.roles:
+                role.forget_except(operations)
         self._attempts = {key: attempt for key, attempt in self._attempts.items() if key[0] in operations}
         self._kept_max, self.is_full = KEPT_MIN + 2 * len(self._attempts), False

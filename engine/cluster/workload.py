@@ -1,19 +1,16 @@
 """A workload: operations that start at random times, no matter how busy the cluster is (open loop)."""
 
+from collections.abc import Sequence
 from math import log
-from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
 from engine.changes import WorkloadState
-from engine.cluster.client import PENDING_MAX
+from engine.cluster.client import PENDING_MAX, Client
+from engine.commands import OperationCommand, Read, Workload, Write
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import TIMER, Schedule
 from engine.units import SECOND, Us
-
-if TYPE_CHECKING:
-    from engine.cluster.cluster import Cluster
-    from engine.commands import Workload
 
 
 class ArrivalDue(Struct, frozen=True, gc=False):
@@ -22,8 +19,8 @@ class ArrivalDue(Struct, frozen=True, gc=False):
     run: int
 
 
-class Load:
-    """The workload generator.
+class WorkloadGenerator:
+    """The source of a workload's operations.
 
     Each kind of choice has its own random stream. So a different share of reads doesn't change when operations start.
     """
@@ -35,7 +32,7 @@ class Load:
         self._run = 0
         self._values = 0
 
-    def begin(self, command: "Workload", schedule: Schedule, streams: Streams) -> None:
+    def begin(self, command: Workload, schedule: Schedule, streams: Streams) -> None:
         """Start a workload, and end the current one. A rate of 0 starts none."""
         self._run += 1
         if self.workload is None:
@@ -56,21 +53,20 @@ class Load:
     def expects(self, arrival: ArrivalDue) -> bool:
         return arrival.run == self._run
 
-    def arrive(self, cluster: "Cluster", schedule: Schedule, streams: Streams) -> None:
-        """Start one operation, or skip it if the client has reached its limit of pending operations."""
+    def arrive(self, clients: Sequence[Client], schedule: Schedule, streams: Streams) -> OperationCommand | None:
+        """Return the next operation, or None if its client has reached its limit of pending operations."""
         workload = self.workload
         assert workload is not None
         self._plan(schedule, streams)
-        client = list(cluster.clients.values())[streams.below(len(cluster.clients), ("workload", "client"))]
+        client = clients[streams.below(len(clients), ("workload", "client"))]
         reads = streams.uniform(("workload", "kind")) < workload.read_share
         number = streams.below(workload.keys, ("workload", "key"))
         key = f"k{number + 1}" if workload.keys > 1 else "x"
-        if client.pending >= PENDING_MAX:
+        if len(client.driver.pending) >= PENDING_MAX:
             self.skipped += 1
-            return
+            return None
         self.invoked += 1
         if reads:
-            client.begin(cluster.next_operation(), "read", key)
-        else:
-            self._values += 1
-            client.begin(cluster.next_operation(), "write", key, f"w{self._values}")
+            return Read(client.id, key)
+        self._values += 1
+        return Write(client.id, key, f"w{self._values}")

@@ -9,11 +9,12 @@ from collections.abc import Iterable, Iterator
 from msgspec import structs
 
 from engine.changes import ClusterState, Fact, HintState, MessageState, RecordState, StaleReadState
-from engine.checks.promises import PromiseName, promises, replies
+from engine.checks.guarantees import promises, replies
 from engine.checks.stale_reads import LiveStaleReads
-from engine.cluster.configuration import first_settings
+from engine.cluster import first_settings, protocol_of
 from engine.commands import Crash, Drop, Heal, Hold, Partition, Read, Skew, Wipe, Write
 from engine.counterexamples.fault_plan import Gap, Intercept, Overlapping, PlannedRun, PlanStep, plan_of
+from engine.guarantees import PromiseName
 from engine.operations import reads, writes
 from engine.scenario import Scenario
 from engine.units import MS, SECOND
@@ -36,7 +37,9 @@ def known_violation(name: PromiseName, cluster: Scenario) -> PlannedRun | None:
         seed += 1
         dry_run = PlannedRun(cluster, seed, [_OLD, _NEW, *[_READ] * (2 if name == "monotonic" else 1)])
         effort += len(dry_run.changes)
-        plans = _with_leader(name, settings) if settings.strategy == "leader" else _leaderless(name, settings, dry_run)
+        plans = (
+            _with_leader(name, settings) if protocol_of(settings).has_leader else _leaderless(name, settings, dry_run)
+        )
         runs = [PlannedRun(cluster, seed, plan) for plan in plans]
         effort += sum(len(run.changes) for run in runs)
         if broken := [_shrunk(name, run) for run in runs if breach(name, run) is not None]:
@@ -122,7 +125,7 @@ def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) 
         yield [_OLD, *_keep_behind(heard), *partial, *detour, _READ, _READ]
         if settings.write_to == "exact":
             yield [_OLD, _NEW, _READ, *_delay("get_request", "op4", written), _READ]
-        if settings.strategy == "coordinator" and (rest := others(heard)):
+        if protocol_of(settings).has_coordinator and (rest := others(heard)):
             write = Overlapping(structs.replace(_NEW, via=rest[0]))
             both_sides = [structs.replace(_READ, via=side[0]) for side in (rest, heard)]
             yield [_OLD, Partition((tuple(heard), tuple(rest))), Gap(MS), write, _STORED, *both_sides]
@@ -137,7 +140,7 @@ def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) 
         # The later write gets a lower version. B goes first, because it wins if two counters are equal.
         first = structs.replace(_OLD, client="B")
         read = structs.replace(_READ, r=settings.n)
-        if settings.versions == "clock" and settings.strategy == "client":
+        if settings.versions == "clock" and not protocol_of(settings).has_coordinator:
             yield [Skew("B", 50 * MS), Gap(MS), first, _NEW, read]
         elif settings.versions == "clock":
             yield [Skew("n1", 50 * MS), Gap(MS), structs.replace(first, via="n1"), _NEW, read]

@@ -5,11 +5,12 @@ from typing import Literal, TypeAlias, get_args
 
 from msgspec import Struct, structs
 
-from engine.checks.guarantees import Guarantee
-from engine.cluster.configuration import first_settings
-from engine.commands import Configure, Count, Read, Write
+from engine.cluster import first_settings, protocol_of
+from engine.commands import Configure, Read, Write
+from engine.guarantees import Guarantee
 from engine.kernel.network import Envelope
 from engine.scenario import Scenario
+from engine.settings import Count
 from engine.values import Value
 
 FaultKind: TypeAlias = Literal[
@@ -99,7 +100,7 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
         scenario = self.scenario(program)
         settings = first_settings(scenario)
         nodes = tuple(f"n{place + 1}" for place in range(self.nodes))
-        direct = settings.strategy == "client"
+        direct = not protocol_of(settings).has_coordinator
         targets: dict[FaultKind, tuple[str, ...]] = {
             "crash": nodes,
             "partition": nodes if not direct or settings.sloppy or settings.gossip_every_us else (),

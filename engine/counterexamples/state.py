@@ -11,16 +11,18 @@ from hashlib import blake2b
 import msgspec
 from msgspec import structs
 
-from engine.cluster.actor import Wake
+from engine.cluster.actor import Role, Wake
 from engine.cluster.cluster import Cluster
-from engine.cluster.operation import QuorumOperation
-from engine.cluster.quorum_request import QuorumRequest
 from engine.kernel.network import Envelope
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import Schedule
+from engine.protocols.quorum.operation import QuorumOperation
+from engine.protocols.quorum.request import QuorumRequest
 
 # These attributes connect the parts, or never change in a search. Any other attribute counts, including future ones.
-_WIRING = {"host", "roles", "out", "_handlers", "_refusals", "_timers", "settings", "_froze_with", "placements"}
+_WIRING = {"host", "out", "_handlers", "settings", "_froze_with", "placements", "_voters"}
+# Void timers are already left out, so it makes no difference how many there were.
+_WIRING |= {"generation", "canceled"}
 
 
 def fingerprint(cluster: Cluster, schedule: Schedule, streams: Streams, held: Sequence[Envelope]) -> bytes:
@@ -39,9 +41,9 @@ def fingerprint(cluster: Cluster, schedule: Schedule, streams: Streams, held: Se
         return event.source, event.target, repr(event.body), is_cut
 
     def of_part(part: object) -> object:
-        fields = {name: value for name, value in vars(part).items() if name not in _WIRING}
-        # Void timers are already left out, so the number of crashes makes no difference.
-        fields.pop("incarnation", None)
+        fields = {
+            name: value for name, value in vars(part).items() if name not in _WIRING and not isinstance(value, Role)
+        }
         if isinstance(part, QuorumRequest):
             kept = (one for one in part.operations.values() if one.pending or one.id in referred)
             fields["operations"] = [_of_operation(operation, schedule.now_us) for operation in kept]

@@ -7,8 +7,8 @@ from msgspec import structs
 from engine.changes import OperationState
 from engine.checks import Operation, Verdict, converged, durable, linearizable, sessions
 from engine.checks.history import from_states
+from engine.cluster import has_siblings
 from engine.cluster.preconditions import check
-from engine.cluster.versions import has_seen
 from engine.commands import (
     Command,
     Configure,
@@ -28,6 +28,7 @@ from engine.counterexamples.space import FaultKind, InjectedFault, Program, Sear
 from engine.counterexamples.state import fingerprint
 from engine.kernel.network import Envelope
 from engine.outcomes import Refused
+from engine.protocols.quorum.merge import has_seen
 from engine.scenario import Scenario, Scripted
 from engine.simulation import Simulation
 from engine.units import MS, SECOND, Us
@@ -134,7 +135,7 @@ class Trial(Simulation):
     def _complete(self, operation: Write | Read) -> None:
         """Run an operation to its outcome, without faults."""
         self._do(operation)
-        while self._cluster.clients[operation.client].pending:
+        while self._cluster.clients[operation.client].driver.pending:
             self.step()
 
     def _wait(self, us: Us) -> None:
@@ -189,8 +190,8 @@ class Trial(Simulation):
             self._do(Crash(node))
         if more := self._targets("partition", turn):
             self._isolated += more
-            apart = tuple(node for node in self._cluster.members if node in self._isolated)
-            self._do(Partition((apart, tuple(node for node in self._cluster.members if node not in apart))))
+            apart = tuple(node for node in self._cluster.topology.members if node in self._isolated)
+            self._do(Partition((apart, tuple(node for node in self._cluster.topology.members if node not in apart))))
         # Operations whose times touch would count as concurrent.
         self._wait(MS + ELECTION_TIMEOUTS * self._cluster.settings.failover_us)
 
@@ -208,7 +209,7 @@ class Trial(Simulation):
                     self._inject(fault, message)
                 elif not (self._by_message or self._is_stalled(message)):
                     self.further += self._space.message_faults(message, turn, len(self._program))
-            if not (client.pending and self.step()):
+            if not (client.driver.pending and self.step()):
                 break
         self._wait_for_messages()
 
@@ -238,16 +239,15 @@ class Trial(Simulation):
         """Check that acknowledged writes are on a disk, and that a last read of all replicas returns the latest."""
         self._wait_for_hints()
         settings, first = self._cluster.settings, self._program[0]
-        has_leader = settings.strategy == "leader"
         writes = [operation for operation in self._history() if operation.writes]
-        if settings.versions == "vector" and not has_leader:
-            disks = [replica.storage.records.get(first.key, ()) for replica in self._cluster.replicas.values()]
+        if has_siblings(settings):
+            disks = [replica.storage.records.get(first.key, ()) for replica in self._cluster.nodes.values()]
             past = {record.version: record.past or () for records in disks for record in records}
             return durable(writes, self.snapshot(), lambda held, lost: has_seen(past[held], lost))
         if settings.follower_reads:
             self._do(Configure(follower_reads=False))
         start_us = self.now_us
-        self._complete(Read(first.client, first.key, r=None if has_leader else settings.n))
+        self._complete(Read(first.client, first.key, r=settings.n if "r" in self._cluster.protocol.settings else None))
         reads = [operation for operation in self._history() if operation.start_us == start_us]
         return linearizable(writes + reads) if reads else durable(writes, self.snapshot())
 

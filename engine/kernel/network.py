@@ -30,15 +30,17 @@ MESSAGES_MAX = 20_000
 HELD_BACK = 4
 
 
-class Body(Struct, frozen=True, gc=False, kw_only=True):
-    """The content of a message. Any message can name an operation, a key, and records.
+class Message(Struct, frozen=True, gc=False, kw_only=True):
+    """The content of a message. Subclass it, with any fields that JSON can hold. Never change one after sending it.
 
-    The name of the class determines its ``type``: PutAck is a put_ack. The ``leg`` determines its latency and role.
+    The name of the class determines its ``type``: PutAck is a put_ack. The picture shows the ``key`` and the last of
+    the ``records``, in the color of the ``operation``. The ``leg`` determines its latency and its role: W for a request
+    that writes, A for its acknowledgment, R for a request that reads, and S for its response.
     """
 
     type: ClassVar[str]
     role: ClassVar[Literal["request", "reply"]]
-    leg: ClassVar[Leg]
+    leg: ClassVar[Leg] = "W"
 
     operation: str | None = None
     key: str | None = None
@@ -59,7 +61,7 @@ class Envelope(Struct, frozen=True, gc=False):
     id: str
     source: str
     target: str
-    body: Body
+    body: Message
     sent_us: Us
     due_us: Us
 
@@ -111,14 +113,14 @@ class Network:
             leg: getattr(self.profile, leg).sample_ms for leg in ("W", "A", "R", "S")
         }
 
-    def send(self, source: str, target: str, body: Body) -> None:
+    def send(self, source: str, target: str, body: Message) -> None:
         self._send(source, target, body)
         if self.links.faulty:
             link = self.links.faults.get((source, target))
             if link is not None and link.duplicate and self._luck("duplicate", source, target) < link.duplicate:
                 self._send(source, target, body)
 
-    def _send(self, source: str, target: str, body: Body) -> None:
+    def _send(self, source: str, target: str, body: Message) -> None:
         self._sent += 1
         now_us = self._schedule.now_us
         leg = body.leg
@@ -140,7 +142,7 @@ class Network:
     def is_full(self) -> bool:
         return len(self._in_flight) + len(self._held) >= MESSAGES_MAX
 
-    def _hampered_ms(self, ms: float, source: str, target: str, body: Body) -> float:
+    def _hampered_ms(self, ms: float, source: str, target: str, body: Message) -> float:
         """Add the effects of distance, slow actors, and reordering to a latency."""
         profile = self.profile
         if profile.sites > 1 and self._site(source, body.operation) != self._site(target, body.operation):

@@ -115,7 +115,7 @@ export interface OperationType {
  */
 export interface ClusterState {
   readonly kind: "cluster";
-  readonly strategy: "client" | "coordinator" | "leader";
+  readonly strategy: string;
   readonly n: number;
   readonly w: number;
   readonly r: number;
@@ -146,8 +146,9 @@ export interface ClusterState {
  * A node that is `down` keeps its disk. The process of a `frozen` node is paused. A `joining` node receives its
  * data and all writes, but does not answer reads yet. A `leaving` node transfers its records before it is removed.
  *
- * The node's messages take `slow` times as long, and its wall clock is `skew_us` ahead. With a single leader,
- * `role` and `term` are what the node itself believes, so two nodes may both believe that they lead.
+ * The node's messages take `slow` times as long, and its wall clock is `skew_us` ahead. `role` and `term` are
+ * up to the protocol. With a single leader, the role is `leader`, `follower`, or `candidate`. That's what the
+ * node itself believes, so two nodes may both believe that they lead.
  */
 export interface NodeState {
   readonly kind: "node";
@@ -155,7 +156,7 @@ export interface NodeState {
   readonly status: "down" | "frozen" | "joining" | "leaving" | "up";
   readonly slow: number;
   readonly skew_us: number;
-  readonly role: "candidate" | "follower" | "leader" | null;
+  readonly role: string | null;
   readonly term: number | null;
 }
 
@@ -1230,14 +1231,14 @@ export interface RemoveNodeCommand {
 }
 
 /**
- * Change settings of the cluster. The others stay the same.
+ * Change any of the cluster's settings. The others stay the same.
  *
  * Operations in progress keep the old settings. `strategy`, `versions`, and `vnodes` can only be set before the
  * first operation.
  */
 export interface ConfigureCommand {
   readonly type: "configure";
-  readonly strategy?: "client" | "coordinator" | "leader" | null;
+  readonly strategy?: string | null;
   readonly n?: number | null;
   readonly w?: number | null;
   readonly r?: number | null;

@@ -120,6 +120,7 @@ BAD: list[tuple[Any, str, str | None]] = [
     (Configure(n=2), "out_of_range", "w"),
     (Configure(w="three"), "invalid", "w"),
     (Configure(latency="FAST"), "unknown_latency", "latency"),
+    (Configure(strategy="paxos"), "too_late", "strategy"),
     (Configure(strategy="leader"), "too_late", "strategy"),
     (Configure(versions="vector"), "too_late", "versions"),
     (Configure(vnodes=1), "too_late", "vnodes"),
@@ -165,6 +166,8 @@ def test_every_command_and_every_refusal_is_tested() -> None:
         "too_many_nodes",
         "too_many_clients",
         "no_read_quorum",
+        "unknown_strategy",
+        "unsupported",
         "time_runs_forward",
     }
     assert {code for _, code, _ in BAD} | elsewhere == set(REFUSALS)
@@ -229,6 +232,7 @@ FIVE = SCENARIOS["five-masters"]
         ({"settings": Configure(n=6)}, "out_of_range", "n"),
         ({"settings": Configure(n=2, w=3)}, "out_of_range", "w"),
         ({"settings": Configure(strategy="leader", n=3)}, "out_of_range", "n"),
+        ({"settings": Configure(strategy="paxos")}, "unknown_strategy", "strategy"),
         ({"settings": Configure(latency="FAST")}, "unknown_latency", "latency"),
         ({"script": (Scripted(-1, Gossip()),)}, "invalid", "script[0].at_us"),
         ({"clients": ("A", "A")}, "named_twice", "clients"),

@@ -226,5 +226,5 @@ def test_operations_without_answers_are_eventually_forgotten(story: Story) -> No
     for number in range(300):
         story.do(Write("A", "x", f"v{number}"))
         story.wait(3)
-    assert len(story.sim._cluster.clients["A"].direct.operations) <= 100
+    assert len(story.sim._cluster.clients["A"].driver.operations) <= 100
     assert story.state("operation", "op300").outcome == "ok"

@@ -119,7 +119,7 @@ def test_a_leader_does_not_bring_back_a_lost_write() -> None:
 def test_remembering_requests_takes_no_more_memory_over_time() -> None:
     story = story_of(3, strategy="coordinator")
     story.play(*[Write("A", "x", "apple", via="n1")] * 500)
-    assert len(story.sim._cluster.replicas["n1"].storage.chosen) < 110
+    assert len(story.sim._cluster.nodes["n1"].storage.chosen) < 110
 
 
 def test_a_second_copy_of_a_redirect_does_not_fail_the_write() -> None:

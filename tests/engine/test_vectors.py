@@ -4,8 +4,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from engine import SCENARIOS, Simulation
-from engine.cluster.versions import context, has_seen, joined
 from engine.commands import Write
+from engine.protocols.quorum.merge import context, has_seen, joined
 from engine.values import Record, Version
 
 dots = st.frozensets(st.tuples(st.integers(1, 8), st.sampled_from(["n1", "n2"])).map(lambda dot: Version(*dot)))

@@ -19,7 +19,7 @@ STATE = (
     " without their IDs, each operation's result, and which operations had ended when it started."
 )
 # These refer back to the actor, or never change.
-_IGNORED = {"host", "roles", "settings", "placements"}
+_IGNORED = {"host", "settings", "placements"}
 _UNORDERED = {"answers", "yes", "no"}
 
 
@@ -64,7 +64,7 @@ class _State(Struct):
         for message in cluster.network.in_flight.values():
             yield message.target, Deliver(message.id)
         for client, operation in {operation.client: operation for operation in reversed(self.waiting)}.items():
-            if not cluster.clients[client].pending:
+            if not cluster.clients[client].driver.pending:
                 yield client, operation
 
     def after(self, actor: str, command: Command) -> "_State":

@@ -12,16 +12,17 @@ from typing import Any, TypeAlias
 from msgspec import structs
 
 from engine import Scenario, Simulation, commands
-from engine.changes import Change, ClusterState, MessageState, NodeState, OperationState
-from engine.checks.guarantees import Rule, missing
-from engine.checks.promises import WAIVERS, lacks
-from engine.cluster.configuration import first_settings
+from engine.changes import Change, ClusterState, MessageState, NodeState, NoteState, OperationState
+from engine.checks.guarantees import lacks, missing
+from engine.cluster import all_notes, first_settings
 from engine.commands import COMMANDS, Command, Configure
+from engine.guarantees import Rule
 from engine.outcomes import Refused
-from engine.settings import FOUNDATIONS, majority
+from engine.settings import FIXED_SETTINGS, majority
 from engine.units import MS
 from engine.values import Version
 
+NOTES = all_notes()
 KEYS = "xy"
 NODES_MAX = 7
 # All settings but n, w, and r.
@@ -139,6 +140,8 @@ class Run:
                 self.nodes[change.id] = state
             elif isinstance(state, ClusterState):
                 self.settings = state
+            elif isinstance(state, NoteState):
+                assert tuple(state.facts) == NOTES[state.code], state
             elif change.kind == "node":
                 self.nodes.pop(change.id, None)
             elif isinstance(state, OperationState) and state.outcome == "ok" and state.version:
@@ -151,7 +154,7 @@ class Run:
 
         Waiting for exactly these nodes to form a quorum would take far more runs.
         """
-        nodes = self.sim._cluster.replicas
+        nodes = self.sim._cluster.nodes
         placement = next(iter(nodes.values())).placements[0]
         disks = [nodes[node].storage for node in placement.replicas(key) if node in nodes]
         if "leader_knows_all" in self.rule.needs and self.settings.failover_us and kind == "write":
@@ -206,7 +209,7 @@ class Run:
         """Return True if other settings lack the same needs, and can do without the same ones."""
         both = self.settings, structs.replace(self.settings, **changed)
         guarantee = self.rule.guarantee
-        return len({(missing(self.rule, one), guarantee in WAIVERS and not lacks(guarantee, one)) for one in both}) == 1
+        return len({(missing(self.rule, one), lacks(guarantee, one) == ()) for one in both}) == 1
 
 
 # Moves. Each returns commands and pauses.
@@ -328,7 +331,7 @@ def _configure(run: Run) -> Steps:
     if changes_n:
         options = [{"n": n, "w": w, "r": r} for w in range(1, n + 1) for r in range(1, n + 1)]
     else:
-        name = luck.choice([name for name in SETTINGS if name not in FOUNDATIONS])
+        name = luck.choice([name for name in SETTINGS if name not in FIXED_SETTINGS])
         # Without failover, a cluster that has just lost its leader would never get one.
         is_stuck = name == "failover_us" and run.settings.failover_us
         options = [{name: value} for value in SETTINGS[name] if value or not is_stuck]

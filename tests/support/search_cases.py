@@ -2,10 +2,11 @@
 
 from collections.abc import Iterator
 
-from engine.checks.guarantees import RULES, Rule, missing
-from engine.cluster.configuration import first_settings
+from engine.checks.guarantees import RULES, missing
+from engine.cluster import first_settings
 from engine.commands import Configure
 from engine.counterexamples import FAULT_KINDS, SearchSpace
+from engine.guarantees import Rule
 from tests.engine.properties.guarantees import changes
 from webapp.cli.run import parse_operations
 
@@ -19,6 +20,7 @@ NEEDS: dict[str, tuple[dict, dict]] = {
     "version_vectors": ({"versions": "vector"}, {"versions": "clock"}),
     "one_value": ({}, {"versions": "vector"}),
     "gossip": ({"gossip_every_us": 50_000}, {"gossip_every_us": 0}),
+    "heartbeats": ({"gossip_every_us": 50_000}, {"gossip_every_us": 0}),
     "leader_reads": ({}, {"follower_reads": True}),
     "same_leader": ({}, {"failover_us": 50_000}),
     "leader_knows_all": ({"failover_us": 50_000}, {"w": 1}),

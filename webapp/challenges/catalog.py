@@ -5,10 +5,10 @@ tests/webapp/challenges proves that each ``best`` wins, and that nothing with a 
 
 from typing import Any
 
-from engine.checks.guarantees import Guarantee
 from engine.commands import Configure, Read, Write
 from engine.counterexamples import InjectedFault, SearchSpace
 from engine.counterexamples.space import FaultKind, Program
+from engine.guarantees import Guarantee
 from engine.units import MS
 from webapp.challenges.rules import Availability, BreakChallenge, BuildChallenge, Safety, old_value
 

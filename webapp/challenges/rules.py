@@ -8,12 +8,13 @@ from msgspec import Struct, structs
 
 from engine.changes import Change, CoordinationState, MessageState, OperationState
 from engine.checks import Verdict
-from engine.checks.guarantees import Guarantee, missing, rules_for
-from engine.cluster.configuration import first_settings
+from engine.checks.guarantees import missing, rules_for
+from engine.cluster import first_settings
 from engine.commands import Configure, Drop, Hold, Read, Release, Write
 from engine.counterexamples import InjectedFault, SearchSpace, find
 from engine.counterexamples.space import LASTING_DELAYS, FaultKind, Program
 from engine.counterexamples.trial import Trial
+from engine.guarantees import Guarantee
 from engine.operations import OperationKind, reads, writes
 from engine.outcomes import Refused
 from engine.scenario import Scenario, Scripted

@@ -12,11 +12,11 @@ import msgspec
 from msgspec import inspect as shapes
 
 from engine.changes import STATES, Answer, Change, Sibling
-from engine.checks.guarantees import GUARANTEES, LEADERLESS, NEEDS, RULES, WITH_LEADER, survives
-from engine.cluster.configuration import first_settings
+from engine.checks.guarantees import NEEDS, RULES, survives
+from engine.cluster import all_notes, first_settings
 from engine.commands import Configure
+from engine.guarantees import GUARANTEES
 from engine.inspection import Inspection, MerkleLeaf
-from engine.notes import NOTES
 from engine.operations import OPERATION_TYPES, OperationType
 from engine.outcomes import OUTCOMES
 from engine.scenario import Scenario
@@ -43,7 +43,6 @@ _CLASS: tuple[Struct, ...] = (ClassView, PollView, PollTally, OwnView, Comment, 
 _CLASS += ACTIVITY_VIEWS
 _CLASS += (LessonProgress, StudentNeed, PendingJoin, ItemView, Agenda, AgendaItem)
 _SHARED: tuple[Struct, ...] = (Version, Answer, Sibling, Pace, Stopped, MerkleLeaf, Inspection)
-_STRATEGIES: dict[tuple[str, ...], str] = {LEADERLESS: "no leader", WITH_LEADER: "a leader"}
 
 
 def _name(struct: Struct) -> str:
@@ -207,7 +206,7 @@ def docs() -> str:
         *(_section(struct, struct.__name__) for struct in (Inspection, MerkleLeaf)),
         "## Notes\n",
         "Each note is one message of the log panel. Its text is in `static/words`.\n",
-        _table(("code", "facts"), ((f"`{code}`", ", ".join(facts)) for code, facts in NOTES.items())),
+        _table(("code", "facts"), ((f"`{code}`", ", ".join(facts)) for code, facts in all_notes().items())),
         "## Outcomes\n",
         _table(
             ("code", "label", "for a checker", "meaning"),
@@ -223,7 +222,7 @@ def guarantees() -> str:
     """Return the text of docs/GUARANTEES.md."""
     parts = [
         "# Guarantees\n",
-        "`make generate` generates this page from `engine/checks/guarantees.py`. Don't edit it.\n",
+        "`make generate` generates this page from `engine/protocols/*/guarantees.py`. Don't edit it.\n",
         "These tables show which guarantees you get with which settings. If the cluster has everything that a row"
         " needs, the guarantee holds in every run, despite any faults that the row lists. If one thing is missing, some"
         " run violates the guarantee. `python -m tests.engine.properties.guarantees` checks both with random runs.\n",
@@ -234,7 +233,7 @@ def guarantees() -> str:
     for guarantee, meaning in GUARANTEES.items():
         rows = [
             (
-                _STRATEGIES.get(rule.strategies, "any"),
+                " or ".join(f"`{name}`" for name in rule.strategies),
                 "<br>".join(NEEDS[need].meaning for need in rule.needs),
                 ", ".join(fault for fault in rule.faults if fault != "member_changes").replace("_", " "),
                 "yes" if "member_changes" in rule.faults else "no",
@@ -245,7 +244,7 @@ def guarantees() -> str:
         parts += [
             f"## {guarantee.replace('_', ' ').capitalize()}\n",
             f"{meaning}\n",
-            _table(("cluster with", "needs", "holds despite", "holds while members change"), rows),
+            _table(("strategy", "needs", "holds despite", "holds while members change"), rows),
         ]
     parts += [
         "## Crashes\n",

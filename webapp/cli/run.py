@@ -14,12 +14,13 @@ from msgspec import structs
 from engine import SCENARIOS
 from engine.changes import Change, GoalState, MeasureState, NoteState, OperationState, StaleReadState, VerdictState
 from engine.checks import from_changes
-from engine.checks.guarantees import GUARANTEES, NEEDS, Guarantee, missing, rules_for
-from engine.cluster.configuration import first_settings
+from engine.checks.guarantees import NEEDS, missing, rules_for
+from engine.cluster import first_settings
 from engine.commands import Configure, Read, Write
 from engine.counterexamples import FAULT_KINDS, SearchResult, SearchSpace, search
 from engine.counterexamples.deepening import FAULTS_DEFAULT, RUNS_DEFAULT
 from engine.counterexamples.space import FaultKind, Program
+from engine.guarantees import GUARANTEES, Guarantee
 from engine.outcomes import Refused
 from engine.settings import NODES_MAX
 from engine.simulation import SEED_MAX

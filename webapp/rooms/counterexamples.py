@@ -7,13 +7,13 @@ from msgspec import structs
 
 from engine import Scenario
 from engine.changes import ClusterState
-from engine.checks.guarantees import Guarantee
-from engine.checks.promises import PromiseName, fixes, promises
+from engine.checks.guarantees import fixes, promises
 from engine.commands import Configure, Read, Write
 from engine.counterexamples import SearchSpace
 from engine.counterexamples.fault_plan import PlannedRun, plan_of
 from engine.counterexamples.known_violations import breach, known_violation
 from engine.counterexamples.space import Program
+from engine.guarantees import Guarantee, PromiseName
 from engine.operations import writes
 from webapp.rooms.searching import search_with_progress
 from webapp.rooms.walkthrough import Sentence, walkthrough

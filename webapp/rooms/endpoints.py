@@ -5,8 +5,9 @@ from typing import Annotated
 from msgspec import Meta, structs
 
 from engine.changes import ClusterState
-from engine.checks.promises import PromiseName, promises, replies
-from engine.cluster.configuration import check_settings
+from engine.checks.guarantees import promises, replies
+from engine.cluster import check_settings
+from engine.guarantees import PromiseName
 from engine.outcomes import Refused
 from engine.settings import Count, Settings
 from engine.simulation import SEED_MAX

@@ -8,9 +8,10 @@ from msgspec import Meta
 
 from engine.changes import Change, ClusterState
 from engine.checks import from_changes, to_json
-from engine.checks.promises import PromiseName
 from engine.checks.staleness import read_staleness
+from engine.cluster import has_siblings
 from engine.counterexamples import SearchSpace
+from engine.guarantees import PromiseName
 from engine.outcomes import Refused
 from engine.units import Us
 from webapp.rooms import replay
@@ -198,7 +199,7 @@ def _measured(changes: Iterable[Change]) -> list[Answer]:
     """
     changes = list(changes)
     # Version vectors have no total order.
-    ordered = not any(isinstance(c.fields, ClusterState) and c.fields.versions == "vector" for c in changes)
+    ordered = not any(isinstance(c.fields, ClusterState) and has_siblings(c.fields) for c in changes)
     history = from_changes(changes)
     start_us = {operation.id: operation.start_us for operation in history}
     ends_us: dict[str, list[Us]] = {}

@@ -10,10 +10,11 @@ from werkzeug.exceptions import HTTPException
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import SCENARIOS
+from engine.cluster import PROTOCOLS
 from engine.kernel.latency import PROFILES
 from engine.outcomes import Refused
 from engine.scenario import Scenario
-from engine.settings import Settings
+from engine.settings import SETTINGS, Settings
 from engine.simulation import SEED_MAX
 from webapp.i18n.catalog import LANG
 from webapp.i18n.languages import current_language
@@ -106,16 +107,12 @@ def _told(scenario: Scenario) -> dict[str, Any]:
 
 
 def settings() -> list[dict[str, Any]]:
-    """Return all cluster settings with what their controls need: ``choices``, ``min`` and ``max``, or ``switch``."""
-    shape = shapes.type_info(Settings)
-    assert isinstance(shape, shapes.StructType)
-    return [{"name": field.name} | _range(field.name, field.type) for field in shape.fields]
+    """Return all cluster settings as they're declared, with ``choices``, ``min`` and ``max``, or ``switch``."""
+    return [{"name": name} | declared.extra | _range(name, declared.type) for name, declared in SETTINGS.items()]
 
 
 def _range(name: str, shape: shapes.Type) -> dict[str, Any]:
     match shape:
-        case shapes.Metadata(type=inner):
-            return _range(name, inner)
         case shapes.LiteralType():
             # In the order of the source, which is also the order in lessons. msgspec sorts them alphabetically.
             return {"choices": list(get_args(get_type_hints(Settings)[name]))}
@@ -123,8 +120,8 @@ def _range(name: str, shape: shapes.Type) -> dict[str, Any]:
             return {"switch": True}
         case shapes.IntType(ge=low, le=high):
             return {"min": low, "max": high}
-        case shapes.StrType() if name == "latency":
-            return {"choices": list(PROFILES)}
+        case shapes.StrType():
+            return {"choices": list({"latency": PROFILES, "strategy": PROTOCOLS}[name])}
     raise TypeError(f"no control for {name}: {shape}")
 
 

@@ -10,14 +10,14 @@ from msgspec import structs
 
 from engine import Scenario
 from engine.changes import ClusterState
-from engine.checks.guarantees import KEPT_DISKS, RULES
-from engine.checks.promises import WAIVERS, PromiseName, fixes, lacks, promises
-from engine.cluster.configuration import first_settings
+from engine.checks.guarantees import RULES, fixes, lacks, promises
+from engine.cluster import first_settings
 from engine.commands import Configure, Read, Write
 from engine.counterexamples import find
 from engine.counterexamples.fault_plan import PlannedRun, plan_of
 from engine.counterexamples.known_violations import breach, faults_in, known_violation
 from engine.counterexamples.space import FAULT_KINDS
+from engine.guarantees import KEPT_DISKS, PromiseName
 from tests.engine.properties import guarantees
 from tests.support import random_runs
 from webapp.i18n.catalog import ENGLISH, sentence
@@ -87,11 +87,10 @@ def test_random_runs_keep_a_guarantee_without_a_waived_need(tries: int) -> None:
     waived = [
         (structs.replace(rule, faults=KEPT_DISKS), seed, need)  # The card says that it assumes this.
         for rule in RULES
-        if rule.guarantee in WAIVERS
         for need in rule.needs
         if need != "one_value"  # These checks can't judge siblings.
         for seed in range(tries)
-        if not lacks(rule.guarantee, first_settings(random_runs.scenario(rule, random.Random(seed), need)))
+        if lacks(rule.guarantee, first_settings(random_runs.scenario(rule, random.Random(seed), need))) == ()
     ]
     assert waived
     assert [case for case in waived if guarantees.violates(*case)] == []

@@ -7,11 +7,12 @@ from click.testing import CliRunner
 
 from engine import Refused, Simulation
 from engine.checks import converged, durable, from_changes, linearizable, sessions
-from engine.checks.guarantees import RULES, Rule
+from engine.checks.guarantees import RULES
 from engine.commands import Configure, Drop, Hold, Read
 from engine.counterexamples import InjectedFault, SearchResult, SearchSpace, find, search
 from engine.counterexamples.deepening import trials
 from engine.counterexamples.trial import Trial
+from engine.guarantees import Rule
 from tests.support.delivery_orders import explore
 from tests.support.search_cases import CLASSICS, space_for, unsafe
 from webapp.cli import main
@@ -21,7 +22,17 @@ from webapp.rooms.replay import pack, replay_strictly, unpack
 from webapp.rooms.scenarios import log_of
 
 UNSAFE = dict(unsafe())
-QUICK = ("read_quorum", "one_value", "leader_reads", "leader_knows_all", "gossip", "ask_first", "r=1", "sloppy quorum")
+QUICK = (
+    "read_quorum",
+    "one_value",
+    "leader_reads",
+    "leader_knows_all",
+    "gossip",
+    "heartbeats",
+    "ask_first",
+    "r=1",
+    "sloppy quorum",
+)
 
 
 def sampled(names: dict[str, object]) -> list[object]:

@@ -20,11 +20,12 @@ from pathlib import Path
 
 from engine.changes import MessageState, OperationState, RecordState
 from engine.checks import converged, durable, from_changes, linearizable, sessions
-from engine.checks.guarantees import NEEDS, RULES, Guarantee, Rule
+from engine.checks.guarantees import NEEDS, RULES
 from engine.checks.verdict import Verdict
-from engine.cluster.versions import has_seen
 from engine.commands import Configure, Read
+from engine.guarantees import Guarantee, Rule
 from engine.outcomes import OUTCOMES
+from engine.protocols.quorum.merge import has_seen
 from engine.units import MS
 from engine.values import Version
 from tests.support.random_runs import KEYS, Run
@@ -69,7 +70,7 @@ def _no_lost_writes(run: Run) -> Verdict:
 
 def _has_seen(run: Run, key: str) -> Callable[[Version, Version], bool]:
     """Return a function that tells if the writer of one version had seen another. Only the disks know that."""
-    replicas = run.sim._cluster.replicas.values()
+    replicas = run.sim._cluster.nodes.values()
     past = {record.version: record.past for node in replicas for record in node.storage.records.get(key, ())}
     return lambda held, lost: has_seen(past[held], lost)
 
@@ -112,7 +113,8 @@ def _refused_writes_never_take_effect(run: Run) -> bool:
 
 def _logs_match(run: Run) -> bool:
     """Check Raft's Log Matching Property. Without it, a follower acknowledges entries that it doesn't have."""
-    logs = [replica.storage.log for replica in run.sim._cluster.replicas.values()]
+    cluster = run.sim._cluster
+    logs = [node.storage.log for node in cluster.nodes.values() if cluster.protocol.has_leader]
     entries = (pair for one, other in combinations(logs, 2) for pair in zip(one, other, strict=False))
     return all(mine == theirs for mine, theirs in entries if mine.ballot == theirs.ballot)
 

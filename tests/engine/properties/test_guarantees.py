@@ -6,9 +6,10 @@ import pytest
 
 from engine import Scenario, Simulation
 from engine.changes import OperationState
-from engine.checks.guarantees import NEEDS, RULES, Rule, missing, rules_for, survives
-from engine.cluster.configuration import first_settings
+from engine.checks.guarantees import NEEDS, RULES, missing, rules_for, survives
+from engine.cluster import first_settings
 from engine.commands import COMMANDS, Command, Configure, Crash, Read, Write
+from engine.guarantees import Rule
 from tests.engine.properties.guarantees import changes, find, known_violations, violates
 from tests.support.random_runs import Run
 

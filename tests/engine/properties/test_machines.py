@@ -8,8 +8,8 @@ from hypothesis import strategies as st
 from hypothesis.stateful import invariant, rule
 
 from engine.checks import converged, durable, from_changes
-from engine.cluster.versions import has_seen
 from engine.commands import AddNode, Configure, Gossip, Promote, RemoveNode
+from engine.protocols.quorum.merge import has_seen
 from engine.values import Version
 from tests.support.state_machine import ClusterMachine, places
 
@@ -138,7 +138,7 @@ class AnyQuorums(ClusterMachine):
         # What a record's writer had seen is only on the disks, not in the snapshot.
         past = {
             record.version: record.past
-            for replica in self.sim._cluster.replicas.values()
+            for replica in self.sim._cluster.nodes.values()
             for record in replica.storage.records.get(key, ())
         }
         return lambda held, lost: has_seen(past[held], lost)

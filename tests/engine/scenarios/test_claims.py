@@ -6,8 +6,8 @@ import msgspec
 import pytest
 
 from engine import SCENARIOS
-from engine.checks.promises import promises
-from engine.cluster.configuration import first_settings
+from engine.checks.guarantees import promises
+from engine.cluster import first_settings
 from engine.units import MS
 from engine.values import Version
 from tests.support.scenario_transcripts import Run

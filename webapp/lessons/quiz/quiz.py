@@ -9,6 +9,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.changes import HintState, NodeState, RecordState
+from engine.cluster import first_settings, protocol_of
 from engine.commands import Command, Configure, Crash, Link, OperationCommand, Partition, Skew
 from engine.scenario import Scripted
 from engine.settings import majority, named
@@ -117,7 +118,7 @@ def picture(question: Question) -> ClusterPicture:
     hints = [state for _, state in states if isinstance(state, HintState)]
     settings = start.scenario.settings
     n = settings.n or start.scenario.nodes
-    no_r = settings.strategy == "leader" or settings.read_from == "one"
+    no_r = "r" not in protocol_of(first_settings(start.scenario)).settings or settings.read_from == "one"
     return ClusterPicture(
         at_us=start.clock_us,
         nodes=tuple(

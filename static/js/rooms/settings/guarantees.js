@@ -1,5 +1,5 @@
 /**
- * The guarantees card below n, w, and r. The engine decides what it says (engine/checks/promises.py).
+ * The guarantees card below n, w, and r. The engine decides what it says (engine/checks/guarantees.py).
  *
  * @import { App } from "../../app.js"
  * @import { ClusterState } from "../../protocol.js"

@@ -11,10 +11,10 @@ import pytest
 from msgspec.inspect import type_info
 
 from engine import SCENARIOS
-from engine.checks.promises import PromiseName
-from engine.cluster.configuration import first_settings
+from engine.cluster import first_settings
 from engine.commands import Command, Configure, Mishandle, Read, Write
 from engine.counterexamples import InjectedFault, SearchSpace, find
+from engine.guarantees import PromiseName
 from engine.outcomes import Refused
 from engine.units import SECOND
 from tests.support.invalid_messages import ODD, Maker

@@ -5,60 +5,38 @@ level, until it's clear which keys differ. The peer sends the records that are m
 that it lacks itself (push). A node doesn't know which peers are down. If a peer's host refuses, it asks another.
 """
 
-from typing import TYPE_CHECKING
-
-from engine.cluster.actor import Role, Timer
-from engine.cluster.merkle import LEVELS, Tree, children, leaf
-from engine.cluster.messages import GossipDelta, GossipDigest, GossipKept, GossipPush, MerkleDiffers, MerkleHashes
-from engine.settings import Settings
+from engine.cluster import Role, handles, handles_refusal
+from engine.protocols.quorum.merkle import LEVELS, Tree, children, leaf
+from engine.protocols.quorum.messages import (
+    GossipDelta,
+    GossipDigest,
+    GossipKept,
+    GossipPush,
+    MerkleDiffers,
+    MerkleHashes,
+)
+from engine.protocols.quorum.rebalancing import Rebalancing
+from engine.protocols.quorum.storage import Replica, shared_versions
 from engine.values import Siblings, Version
-
-if TYPE_CHECKING:
-    from engine.cluster.replica import Replica
 
 Digest = dict[str, tuple[Version, ...]]
 
 
-class GossipDue(Timer, frozen=True, gc=False):
-    """Time for the next gossip round. A new ``setting`` makes this timer void."""
-
-    setting: int
-
-
 class AntiEntropy(Role):
-    host: "Replica"
+    host: Replica
 
-    def __init__(self, host: "Replica") -> None:
+    def __init__(self, host: Replica, rebalancing: Rebalancing) -> None:
         super().__init__(host)
-        self._setting = 0
+        self._rebalancing = rebalancing
         self._asked: list[str] = []
         self._untried: list[str] = []
-
-    def start(self) -> None:
-        every_us = self.host.settings.gossip_every_us
-        if every_us:
-            # Start at a random time in the first period, so that the nodes don't all gossip together.
-            self.out.wake_after(1 + self.out.pick(every_us, "gossip phase"), GossipDue(self._setting))
 
     def stop(self) -> None:
         self._asked, self._untried = [], []
 
-    def configured(self, before: Settings) -> None:
-        if before.gossip_every_us != self.host.settings.gossip_every_us:
-            self._setting += 1
-            if self.host.up:
-                self.start()
-
-    def expects(self, timer: GossipDue) -> bool:
-        return timer.setting == self._setting
-
-    def on_gossip_due(self, timer: GossipDue) -> None:
-        self.host.step()
-        self.out.wake_after(self.host.settings.gossip_every_us, timer)
-
     # Starting a round
 
-    def step(self) -> None:
+    def gossip(self) -> None:
         """Start a gossip round with ``gossip_fanout`` random peers."""
         self._untried = [node for node in self.host.members if node != self.host.id]
         self._asked = []
@@ -76,27 +54,15 @@ class AntiEntropy(Role):
         if self.host.settings.gossip_digest == "merkle":
             self.out.send(peer, MerkleHashes(level=0, hashes=self._tree(peer).hashes(0, [0])))
         else:
-            self._send_digest(peer, self._shared(peer), None)
+            self._send_digest(peer, shared_versions(self.host, peer), None)
 
-    def ask_for_change(self, peer: str, change: int) -> None:
-        """Ask a peer for everything that this node will store after the replicas change."""
-        self.out.send(peer, GossipDigest(versions=self._shared(peer), pull=True, push=False, change=change))
-
+    @handles_refusal(GossipDigest, MerkleHashes)
     def on_refusal(self, source: str, request: GossipDigest | MerkleHashes) -> None:
         """Ask another peer, because this one is down. Ignore refusals from earlier rounds."""
         if source in self._asked:
             self._asked.remove(source)
             self.out.note("gossip_refused", node=self.host.id, peer=source)
             self._ask_next()
-
-    def _shared(self, peer: str) -> Digest:
-        """Return the versions of the keys that both nodes store."""
-        here = self.host.id
-        return {
-            key: versions
-            for key, versions in self.host.storage.versions().items()
-            if peer in (replicas := self.host.replicas(key)) and here in replicas
-        }
 
     def _send_digest(self, peer: str, versions: Digest, buckets: tuple[int, ...] | None) -> None:
         mode = self.host.settings.gossip_mode
@@ -105,12 +71,14 @@ class AntiEntropy(Role):
     # Comparing Merkle trees
 
     def _tree(self, peer: str) -> Tree:
-        return Tree(self._shared(peer))
+        return Tree(shared_versions(self.host, peer))
 
+    @handles(MerkleHashes)
     def on_merkle_hashes(self, source: str, theirs: MerkleHashes) -> None:
         nodes = self._tree(source).differing(theirs.level, theirs.hashes)
         self.out.send(source, MerkleDiffers(level=theirs.level, nodes=nodes))
 
+    @handles(MerkleDiffers)
     def on_merkle_differs(self, source: str, differs: MerkleDiffers) -> None:
         if source not in self._asked:
             return
@@ -122,13 +90,16 @@ class AntiEntropy(Role):
             self.out.send(source, MerkleHashes(level=level, hashes=hashes))
         else:
             leaves = set(differs.nodes)
-            shared = {key: versions for key, versions in self._shared(source).items() if leaf(key) in leaves}
+            shared = {
+                key: versions for key, versions in shared_versions(self.host, source).items() if leaf(key) in leaves
+            }
             self._send_digest(source, shared, differs.nodes)
 
     # Comparing versions and exchanging records
 
+    @handles(GossipDigest)
     def on_gossip_digest(self, source: str, digest: GossipDigest) -> None:
-        mine = self._shared(source)
+        mine = shared_versions(self.host, source)
         if digest.buckets is not None:
             leaves = set(digest.buckets)
             mine = {key: versions for key, versions in mine.items() if leaf(key) in leaves}
@@ -153,10 +124,11 @@ class AntiEntropy(Role):
             return any(dot not in held for dot in offered)
         return bool(offered) and (not held or max(offered) > max(held))
 
+    @handles(GossipDelta)
     def on_gossip_delta(self, source: str, delta: GossipDelta) -> None:
-        pulled = sum(self.host.store(key, records) for key, records in delta.missed.items())
+        pulled = sum(self._rebalancing.store(key, records) for key, records in delta.missed.items())
         if delta.change:
-            self.host.rebalancing.received(source, delta.change)
+            self._rebalancing.received(source, delta.change)
         records = self.host.storage.records
         wanted = {key: records[key] for key in delta.wanted if key in records}
         if wanted:
@@ -165,8 +137,9 @@ class AntiEntropy(Role):
         if pulled or not (wanted or delta.change):
             self._done(source, pulled)
 
+    @handles(GossipPush)
     def on_gossip_push(self, source: str, push: GossipPush) -> None:
-        stored = sum(self.host.store(key, records) for key, records in push.missed.items())
+        stored = sum(self._rebalancing.store(key, records) for key, records in push.missed.items())
         if stored:
             self.out.note("gossip_got", node=self.host.id, peer=source, records=stored)
         if push.moved is not None:
@@ -180,13 +153,3 @@ class AntiEntropy(Role):
             self.out.note("gossip_pulled", node=self.host.id, peer=peer, records=pulled)
         else:
             self.out.note("gossip_same", node=self.host.id, peer=peer)
-
-    handlers = {  # noqa: RUF012
-        GossipDigest: on_gossip_digest,
-        GossipDelta: on_gossip_delta,
-        GossipPush: on_gossip_push,
-        MerkleHashes: on_merkle_hashes,
-        MerkleDiffers: on_merkle_differs,
-    }
-    refusals = {GossipDigest: on_refusal, MerkleHashes: on_refusal}  # noqa: RUF012
-    timers = {GossipDue: on_gossip_due}  # noqa: RUF012

@@ -2,51 +2,17 @@
 
 from typing import Literal
 
-from msgspec import Struct, field
+from msgspec import field
 
 from engine.changes import Answer
-from engine.cluster.hash_ring import Placement
-from engine.cluster.messages import GetRequest, PutRequest, RepairRequest
-from engine.cluster.quorum import Quorum, Tally
-from engine.cluster.versions import lacks, merge_all
-from engine.kernel.network import Body
-from engine.operations import OPERATION_TYPES, OperationKind, OperationType
-from engine.settings import Settings
+from engine.cluster import Invocation, Message, Placement
+from engine.protocols.quorum.merge import lacks, merge_all
+from engine.protocols.quorum.messages import GetRequest, PutRequest, RepairRequest
+from engine.protocols.tally import Quorum, Tally
 from engine.units import Us
-from engine.values import Past, Record, Says, Siblings, Version
+from engine.values import Record, Says, Siblings, Version
 
 Phase = Literal["ask", "put", "get", "write_back"]
-
-
-class Invocation(Struct, eq=False):
-    """An operation that has begun. It keeps the settings that it began with.
-
-    Attributes:
-        past: What the client has seen of the key.
-        quorum: The operation's own w or r, if it has one.
-    """
-
-    id: str
-    client: str
-    kind: OperationKind
-    key: str
-    value: str | None
-    settings: Settings
-    past: Past
-    quorum: int | None
-    invoked_us: Us
-    responded_us: Us | None = None
-    attempt: int = 1
-    answers: tuple[Answer, ...] = ()
-    code: str = "pending"
-    pending: bool = True
-
-    @property
-    def type(self) -> OperationType:
-        return OPERATION_TYPES[self.kind]
-
-    def conclude(self, code: str, at_us: Us) -> None:
-        self.code, self.pending, self.responded_us = code, False, at_us
 
 
 class QuorumOperation(Invocation, eq=False):
@@ -64,7 +30,7 @@ class QuorumOperation(Invocation, eq=False):
     round_began_us: Us = 0
     retrying: bool = False
     tally: Tally = field(default_factory=lambda: Tally(()))
-    replies: dict[str, Siblings] = {}
+    replies: dict[str, Siblings] = field(default_factory=dict)
     found: Siblings = ()
     winner: str | None = None
 
@@ -72,7 +38,7 @@ class QuorumOperation(Invocation, eq=False):
         """Forget all answers."""
         self.answers, self.replies, self.found, self.winner = (), {}, (), None
 
-    def request(self, hint_for: str | None = None) -> Body:
+    def request(self, hint_for: str | None = None) -> Message:
         """Return the current round's request, or the one for a fallback of the replica ``hint_for``."""
         match self.phase:
             case "put":
@@ -166,8 +132,8 @@ class QuorumOperation(Invocation, eq=False):
                 return False
         elif any(known.node == node and known.round == attempt for known in self.answers):
             return False
-        said = records[-1] if records and says != "ack" else None
-        value, version = (said.value, said.version) if said else (None, None)
+        found = records[-1] if records and says != "ack" else None
+        value, version = (found.value, found.version) if found else (None, None)
         self.answers += (Answer(node, at_us, attempt, says, value, version),)
         if says == "value" and self.pending and attempt == self.round:
             self.replies[node] = records

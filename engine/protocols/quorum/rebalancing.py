@@ -5,33 +5,70 @@ old replicas (Cassandra calls the new ones *pending*). Afterward, a node that is
 record to the nodes that are, and deletes it when they have it. Refused and lost messages are sent again.
 """
 
-from typing import TYPE_CHECKING
+from collections.abc import Collection
 
-from engine.cluster.actor import Role, Timer
-from engine.cluster.hash_ring import Transfer
-from engine.cluster.messages import GossipKept, GossipPush
+from msgspec import Struct
+
+from engine.cluster import Placement, Role, Timer, handles
+from engine.protocols.quorum.merge import merge_all
+from engine.protocols.quorum.messages import GossipDigest, GossipKept, GossipPush
+from engine.protocols.quorum.storage import Replica, shared_versions
 from engine.values import Siblings, Version
 
-if TYPE_CHECKING:
-    from engine.cluster.replica import Replica
+
+class Transfer(Struct, frozen=True):
+    """The data that has to move for some of the keys before their new replicas may answer reads.
+
+    Each of the ``receivers`` asks the old replicas for these keys, and has them when ``quorum`` of the ``sources`` have
+    answered. ``enough`` is how many receivers must have them.
+    """
+
+    sources: tuple[str, ...]
+    receivers: tuple[str, ...]
+    quorum: int
+    enough: int
+
+
+def transfers(old: Placement, new: Placement, lost: Collection[str]) -> tuple[Transfer, ...]:
+    """Work out which nodes have to receive data when replicas change.
+
+    What no read could miss is on ``old.repaired`` replicas, and has to be on ``new.repaired`` afterward. A write may
+    have left more copies, but a read or an earlier change hasn't. Usually, only the nodes that are new to a key need
+    its data. If so few old replicas stay that a read could miss it, all new replicas need it.
+
+    Args:
+        lost: Nodes that were removed while they were down, so their data can no longer be read.
+    """
+    found: dict[Transfer, None] = {}
+    for token in sorted({*old.ring.tokens, *new.ring.tokens}):
+        before, after = old.ring.after(token, old.n), new.ring.after(token, new.n)
+        gaining = tuple(node for node in after if node not in before)
+        copies = max(0, old.repaired - len(set(before) - set(after)))
+        needed = new.repaired
+        sources = tuple(node for node in before if node not in lost)
+        quorum = min(old.r, len(sources))
+        if copies + len(gaining) >= needed:
+            if gaining:
+                found[Transfer(sources, gaining, quorum, max(0, needed - copies))] = None
+        else:
+            found[Transfer(sources, after, quorum, needed)] = None
+    return tuple(found)
 
 
 class MoveDue(Timer, frozen=True, gc=False):
-    """Time to repeat unanswered requests. A new ``plan`` makes this timer void."""
-
-    plan: int
+    """Time to repeat unanswered requests."""
 
 
 class Rebalancing(Role):
-    """The part of a node that receives and transfers records when replicas change.
+    """The part of a node that stores records, and receives and transfers them when replicas change.
 
     Attributes:
         has_data: Whether this node has received what it needs for the current change of replicas.
     """
 
-    host: "Replica"
+    host: Replica
 
-    def __init__(self, host: "Replica") -> None:
+    def __init__(self, host: Replica) -> None:
         super().__init__(host)
         self.has_data = True
         self._change = 0
@@ -40,7 +77,6 @@ class Rebalancing(Role):
         # For each key that is stored here but belongs elsewhere, the replicas that haven't confirmed that they have it.
         self._owed: dict[str, tuple[str, ...]] = {}
         self._planned = False
-        self._plan = 0
 
     def start(self) -> None:
         self._unplan()
@@ -79,7 +115,8 @@ class Rebalancing(Role):
     def _ask(self, nodes: list[str]) -> None:
         asked = dict.fromkeys(node for node in nodes if node not in self._heard)
         for node in asked if self.host.listens else ():
-            self.host.anti_entropy.ask_for_change(node, self._change)
+            versions = shared_versions(self.host, node)
+            self.out.send(node, GossipDigest(versions=versions, pull=True, push=False, change=self._change))
         self._schedule()
 
     def received(self, source: str, change: int) -> None:
@@ -92,19 +129,28 @@ class Rebalancing(Role):
 
     def hand_over(self) -> None:
         """Offer the records that belong to other nodes, now that the replicas have changed."""
-        if self.host.settings.strategy != "leader":
-            self._owed = {
-                key: replicas
-                for key in self.host.storage.records
-                if self.host.id not in (replicas := self.host.replicas(key))
-            }
+        self._owed = {
+            key: replicas
+            for key in self.host.storage.records
+            if self.host.id not in (replicas := self.host.replicas(key))
+        }
         self._offer(list(self._owed))
 
-    def stored(self, key: str) -> None:
-        """Offer a record that was just stored here but belongs elsewhere. It may have been sent before a change."""
-        if self.host.id not in (replicas := self.host.replicas(key)):
+    def store(self, key: str, records: Siblings) -> bool:
+        """Store the records that aren't superseded. Return True if there are any.
+
+        If they belong elsewhere, offer them to their replicas. They may have been sent before a change.
+        """
+        host = self.host
+        held = host.storage.records.get(key, ())
+        merged = merge_all(held, records) if held else records
+        if merged is held or not merged:
+            return False
+        host.store(key, merged)
+        if host.id not in (replicas := host.replicas(key)):
             self._owed[key] = replicas
             self._offer([key])
+        return True
 
     def _offer(self, keys: list[str]) -> None:
         parcels: dict[str, dict[str, Siblings]] = {}
@@ -116,6 +162,7 @@ class Rebalancing(Role):
             self.out.send(node, GossipPush(missed=records, moved=self.host.placements[0].epoch))
         self._schedule()
 
+    @handles(GossipKept)
     def on_gossip_kept(self, source: str, kept: GossipKept) -> None:
         if kept.moved != self.host.placements[0].epoch:
             return  # The sender may since have stopped being a replica, and have handed these records back.
@@ -129,8 +176,7 @@ class Rebalancing(Role):
                 continue
             del self._owed[key]
             if self.host.id not in self.host.replicas(key):
-                del self.host.storage.records[key]
-                self.host.show_record(key)
+                self.host.store(key, ())
         self._schedule()
 
     # Timeouts
@@ -141,22 +187,17 @@ class Rebalancing(Role):
             self._unplan()
         elif not self._planned:
             self._planned = True
-            self.out.wake_after(self.host.settings.handoff_every_us, MoveDue(self._plan))
+            self.out.wake_after(self.host.settings.handoff_every_us, MoveDue())
 
     def _unplan(self) -> None:
         self._planned = False
-        self._plan += 1
+        self.out.cancel(MoveDue)
 
-    def expects(self, timer: MoveDue) -> bool:
-        return self._planned and timer.plan == self._plan
-
+    @handles(MoveDue)
     def on_move_due(self, timer: MoveDue) -> None:
         self._unplan()
         self._ask([node for transfer in self._missing() for node in transfer.sources])
         self._offer(list(self._owed))
-
-    handlers = {GossipKept: on_gossip_kept}  # noqa: RUF012
-    timers = {MoveDue: on_move_due}  # noqa: RUF012
 
 
 def _is_all(held: Siblings, versions: tuple[Version, ...]) -> bool:

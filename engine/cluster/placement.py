@@ -6,7 +6,9 @@ from collections.abc import Collection
 from functools import lru_cache
 from itertools import islice
 
-from msgspec import Struct
+from msgspec import Struct, structs
+
+from engine.settings import Settings
 
 
 def _token(name: str) -> int:
@@ -74,45 +76,42 @@ class Placement(Struct, frozen=True):
         return self.n - self.r + 1
 
 
-def same_replicas(one: Placement, other: Placement) -> bool:
-    """Return True if both put each key on the same nodes, whatever their quorums are."""
-    return (one.members, one.n) == (other.members, other.n)
+class Topology:
+    """The current replicas, and a change in progress.
 
-
-class Transfer(Struct, frozen=True):
-    """The data that has to move for some of the keys before their new replicas may answer reads.
-
-    Each of the ``receivers`` asks the old replicas for these keys, and has them when ``quorum`` of the ``sources`` have
-    answered. ``enough`` is how many receivers must have them.
+    Attributes:
+        placements: Where the keys are stored. During a change, there are two: reads use the old one, writes both.
+        lost: The old members that were removed before the change was done, so that their data is gone.
     """
 
-    sources: tuple[str, ...]
-    receivers: tuple[str, ...]
-    quorum: int
-    enough: int
+    def __init__(self, members: tuple[str, ...], settings: Settings) -> None:
+        self.placements: tuple[Placement, ...] = (Placement(members, settings.vnodes, *settings.quorums),)
+        self.lost: list[str] = []
+        self._epoch = 0
 
+    @property
+    def is_changing(self) -> bool:
+        return len(self.placements) > 1
 
-def transfers(old: Placement, new: Placement, lost: Collection[str]) -> tuple[Transfer, ...]:
-    """Work out which nodes have to receive data when replicas change.
+    @property
+    def members(self) -> tuple[str, ...]:
+        """The nodes that will share the keys when all changes are done."""
+        return self.placements[-1].members
 
-    What no read could miss is on ``old.repaired`` replicas, and has to be on ``new.repaired`` afterward. A write may
-    have left more copies, but a read or an earlier change hasn't. Usually, only the nodes that are new to a key need
-    its data. If so few old replicas stay that a read could miss it, all new replicas need it.
+    def change(self, members: tuple[str, ...], settings: Settings, nodes: Collection[str], *, has_data: bool) -> None:
+        """Switch to other members or settings: immediately if no data has to move, otherwise once it has moved."""
+        old, latest = self.placements[0], self.placements[-1]
+        new = Placement(members, settings.vnodes, *settings.quorums, old.epoch)
+        lost = [node for node in old.members if node not in nodes]
+        has_same_replicas = not self.is_changing and (old.members, old.n) == (new.members, new.n)
+        if not has_data or has_same_replicas or old == new:
+            self.placements = (new,)
+        elif structs.replace(new, epoch=latest.epoch) != latest or lost != self.lost:
+            self._epoch += 1
+            self.placements, self.lost = (old, structs.replace(new, epoch=self._epoch)), lost
 
-    Args:
-        lost: Nodes that were removed while they were down, so their data can no longer be read.
-    """
-    found: dict[Transfer, None] = {}
-    for token in sorted({*old.ring.tokens, *new.ring.tokens}):
-        before, after = old.ring.after(token, old.n), new.ring.after(token, new.n)
-        gaining = tuple(node for node in after if node not in before)
-        copies = max(0, old.repaired - len(set(before) - set(after)))
-        needed = new.repaired
-        sources = tuple(node for node in before if node not in lost)
-        quorum = min(old.r, len(sources))
-        if copies + len(gaining) >= needed:
-            if gaining:
-                found[Transfer(sources, gaining, quorum, max(0, needed - copies))] = None
-        else:
-            found[Transfer(sources, after, quorum, needed)] = None
-    return tuple(found)
+    def finish(self) -> tuple[str, ...]:
+        """End the change, and return the nodes that have joined."""
+        old, new = self.placements
+        self.placements = (new,)
+        return tuple(node for node in new.members if node not in old.members)

@@ -1,36 +1,46 @@
 """Hinted handoff: store records for a silent node until it answers again (DeCandia et al. 2007, 4.6)."""
 
-from typing import TYPE_CHECKING
+from typing import Any
 
-from engine.cluster.actor import Role, Timer
-from engine.cluster.messages import Handoff, HandoffAck
-from engine.cluster.versions import lacks
+from engine.changes import HintState
+from engine.cluster import Role, Timer, handles
+from engine.protocols.quorum.merge import lacks, merge_all
+from engine.protocols.quorum.messages import Handoff, HandoffAck
+from engine.protocols.quorum.rebalancing import Rebalancing
+from engine.protocols.quorum.storage import Replica
 from engine.settings import Settings
-
-if TYPE_CHECKING:
-    from engine.cluster.replica import Replica
+from engine.values import Siblings
 
 
 class HandoffDue(Timer, frozen=True, gc=False):
-    """Time to try to deliver the hints again. A new ``plan`` makes this timer void."""
-
-    plan: int
+    """Time to try to deliver the hints again."""
 
 
 class Hints(Role):
     """The hints that a node stores for others. They are lost if it loses its disk."""
 
-    host: "Replica"
+    host: Replica
 
-    def __init__(self, host: "Replica") -> None:
+    def __init__(self, host: Replica, rebalancing: Rebalancing) -> None:
         super().__init__(host)
+        self._rebalancing = rebalancing
         self._planned = False
-        self._plan = 0
+
+    def inspect(self) -> dict[str, Any]:
+        return {"hints": len(self.host.storage.hints)}
+
+    def store(self, target: str, key: str, records: Siblings) -> None:
+        """Store records as a hint for another node."""
+        hints, holder = self.host.storage.hints, self.host.id
+        hints[target, key] = merge_all(hints.get((target, key), ()), records)
+        last = hints[target, key][-1]
+        self.out.show(f"{holder}/{target}/{key}", HintState(holder, target, key, last.value, last.version, last.write))
+        self._plan()
 
     def start(self) -> None:
         self._unplan()
         self._redirect()
-        self.plan()
+        self._plan()
 
     def configured(self, before: Settings) -> None:
         self._redirect()
@@ -41,42 +51,37 @@ class Hints(Role):
             if not self.host.is_member(target):
                 records = self.host.storage.hints.pop((target, key))
                 self.out.gone("hint", f"{self.host.id}/{target}/{key}")
-                self.host.store(key, records)
+                self._rebalancing.store(key, records)
         if not self.host.storage.hints:
             self._unplan()
 
-    def plan(self) -> None:
+    def _plan(self) -> None:
         if self.host.storage.hints and not self._planned:
             self._planned = True
-            self.out.wake_after(self.host.settings.handoff_every_us, HandoffDue(self._plan))
+            self.out.wake_after(self.host.settings.handoff_every_us, HandoffDue())
 
     def _unplan(self) -> None:
         self._planned = False
-        self._plan += 1
+        self.out.cancel(HandoffDue)
 
-    def expects(self, timer: HandoffDue) -> bool:
-        return self._planned and timer.plan == self._plan
-
+    @handles(HandoffDue)
     def on_handoff_due(self, timer: HandoffDue) -> None:
         self._unplan()
         for (target, key), records in self.host.storage.hints.items():
             self.out.send(target, Handoff(key=key, records=records))
-        self.plan()
+        self._plan()
 
+    @handles(Handoff)
     def on_handoff(self, source: str, handoff: Handoff) -> None:
-        assert handoff.key is not None
-        if self.host.store(handoff.key, handoff.records):
+        if self._rebalancing.store(handoff.key, handoff.records):
             self.out.note("handed_over", node=source, target=self.host.id, key=handoff.key)
         self.out.send(source, HandoffAck(key=handoff.key, records=handoff.records))
 
+    @handles(HandoffAck)
     def on_handoff_ack(self, source: str, ack: HandoffAck) -> None:
-        assert ack.key is not None
-        kept = self.host.storage.hints.get((source, ack.key))
-        if kept is not None and not lacks(ack.records, kept):
+        hint = self.host.storage.hints.get((source, ack.key))
+        if hint is not None and not lacks(ack.records, hint):
             del self.host.storage.hints[source, ack.key]
             self.out.gone("hint", f"{self.host.id}/{source}/{ack.key}")
             if not self.host.storage.hints:
                 self._unplan()
-
-    handlers = {Handoff: on_handoff, HandoffAck: on_handoff_ack}  # noqa: RUF012
-    timers = {HandoffDue: on_handoff_due}  # noqa: RUF012

@@ -5,6 +5,11 @@ from typing import Literal
 
 from msgspec import Struct
 
+from engine.changes import CoordinationState
+from engine.cluster import Invocation
+from engine.outcomes import OUTCOMES
+from engine.values import Version
+
 Verdict = Literal["open", "reached", "impossible"]
 
 
@@ -125,3 +130,25 @@ class Tally:
     @property
     def complete(self) -> bool:
         return len(self.yes) + len(self.no) == len(self.asked)
+
+
+def coordination(
+    node: str, operation: Invocation, tally: Tally, version: Version | None, round_number: int
+) -> CoordinationState:
+    """Return a node's view of an operation that it handles for a client."""
+    return CoordinationState(
+        node=node,
+        operation=operation.id,
+        type=operation.kind,
+        key=operation.key,
+        value=operation.value,
+        version=version,
+        asked=tally.asked,
+        needed=tally.needed,
+        round=round_number,
+        answers=operation.answers,
+        outcome=OUTCOMES[operation.code].word,
+        code=operation.code,
+        fallbacks=tally.fallback_for.copy(),
+        have=tally.have,
+    )

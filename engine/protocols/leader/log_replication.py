@@ -7,20 +7,19 @@ writes. The old leader discards them when it learns about the new one, and a not
 A node that has lost its disk only follows until a leader has sent it the log again: it neither leads nor votes.
 """
 
-from typing import TYPE_CHECKING, Literal
+from typing import Any, Literal
 
-from engine.cluster.actor import Role, Timer
-from engine.cluster.coordinator import coordination
-from engine.cluster.messages import Append, AppendReply, CatchUp, ClientReply, ClientRequest
-from engine.cluster.operation import QuorumOperation
-from engine.cluster.quorum import Quorum, Tally
-from engine.cluster.storage import NO_BALLOT, Ballot, LogEntry
-from engine.operations import OPERATION_TYPES
+from engine.changes import Answer
+from engine.cluster import ClientReply, ClientRequest, Invocation, Role, Timer, handles, handles_refusal
+from engine.protocols.leader.log import NO_BALLOT, Append, AppendReply, Ballot, CatchUp, LogEntry, LogNode
+from engine.protocols.leader.reconfiguration import Confirmations
+from engine.protocols.tally import Quorum, Tally, coordination
 from engine.settings import Settings
-from engine.values import Record, Siblings, Version
+from engine.units import Us
+from engine.values import Record, Version
 
-if TYPE_CHECKING:
-    from engine.cluster.replica import Replica
+HEARTBEATS = 4
+"""The number of heartbeats in the time after which followers replace a silent leader."""
 
 
 class LeaderTimeout(Timer, frozen=True, gc=False):
@@ -29,15 +28,41 @@ class LeaderTimeout(Timer, frozen=True, gc=False):
     operation: str
 
 
+class HeartbeatDue(Timer, frozen=True, gc=False):
+    """Time for the leader's next heartbeat."""
+
+
+class ElectionDue(Timer, frozen=True, gc=False):
+    """The leader has been silent for too long."""
+
+
+class ConfirmationDue(Timer, frozen=True, gc=False):
+    """Time to ask the followers again to confirm a change of members."""
+
+
+class PendingWrite(Invocation, eq=False, kw_only=True):
+    """A write that waits for followers. A follower has it if its log has this ``length``."""
+
+    record: Record
+    length: int
+    tally: Tally
+
+    def acknowledge(self, node: str, at_us: Us) -> bool:
+        """Count a node that has the write. Return False if it was already counted."""
+        if is_new := self.tally.count(node, positive=True):
+            self.answers += (Answer(node, at_us, 1, "ack"),)
+        return is_new
+
+
 class Leadership(Role):
     """A node as leader or follower.
 
     ``leader`` is the node that it believes to lead. Two nodes may both believe that they lead.
     """
 
-    host: "Replica"
+    host: LogNode
 
-    def __init__(self, host: "Replica") -> None:
+    def __init__(self, host: LogNode) -> None:
         super().__init__(host)
         self.role: Literal["leader", "follower", "candidate"] = "follower"
         self.leader: str | None = None
@@ -45,8 +70,14 @@ class Leadership(Role):
         self._sent: dict[str, int] = {}
         self._matched: dict[str, int] = {}
         self._disks: dict[str, int] = {}
-        # Writes that wait for followers, by ID, each with the length of the log that a follower has to have.
-        self._waiting: dict[str, tuple[int, QuorumOperation]] = {}
+        self._waiting: dict[str, PendingWrite] = {}
+        self.confirmations = Confirmations(host.id, 0)
+
+    def describe(self) -> dict[str, Any]:
+        return {"role": self.role, "term": self.host.storage.ballot[0]}
+
+    def inspect(self) -> dict[str, Any]:
+        return {"log": len(self._log), "term": self.host.storage.ballot[0], "leader": self.leader}
 
     @property
     def _log(self) -> list[LogEntry]:
@@ -61,53 +92,50 @@ class Leadership(Role):
     # Starting, stopping, and changing the leader
 
     def start(self) -> None:
-        self._start(is_setup=self.out.now_us == 0 and self.host.storage.disk == 1)
-
-    def _start(self, *, is_setup: bool) -> None:
-        if self.host.settings.strategy != "leader":
-            return
         storage = self.host.storage
+        is_setup = self.out.now_us == self.host.set_up_us and storage.disk == 1
         if is_setup and storage.ballot == NO_BALLOT:
             # The first leader is part of the setup, as in a configuration file.
             storage.ballot = (1, self.host.members[0], 1)
         if storage.ballot[1:] == (self.host.id, storage.disk) and (is_setup or not self.host.settings.failover_us):
             # A leader that restarts still believes that it leads, because it doesn't know better.
-            self._take_the_lead(storage.ballot)
+            self._become_leader(storage.ballot)
         else:
             self._follow()
             if not is_setup:
-                self.catch_up()
+                self.gossip()
 
     def stop(self) -> None:
         self.role, self.leader = "follower", None
         self._sent, self._matched, self._disks, self._waiting = {}, {}, {}, {}
 
     def configured(self, before: Settings) -> None:
-        if before.strategy != self.host.settings.strategy and self.host.up:
-            self.stop()
-            self._start(is_setup=True)
-            self.host.show()
+        if before.failover_us != self.host.settings.failover_us and self.host.up:
+            self.restart_timer()
+        if self._is_reconfiguring and self.confirmations.epoch != self.host.placements[-1].epoch:
+            self._collect_confirmations()
+            self.send_log_to_all()
 
     def lead(self, ballot: Ballot) -> None:
         """Become the leader, and notify all other nodes."""
-        self._take_the_lead(ballot)
+        self._become_leader(ballot)
         self.out.note("leads", node=self.host.id, term=ballot[0], entries=len(self._log))
-        self.tell_all()
+        self.send_log_to_all()
         self.host.show()
 
-    def _take_the_lead(self, ballot: Ballot) -> None:
+    def _become_leader(self, ballot: Ballot) -> None:
         self.host.storage.ballot, self.host.storage.is_recovering = ballot, False
         self.role, self.leader = "leader", self.host.id
         self._sent = {node: len(self._log) for node in self.others}
         self._matched = dict.fromkeys(self.others, 0)
-        self.host.election.begin_heartbeats()
-        self.host.reconfiguration.begin()
+        self.restart_timer()
+        self._collect_confirmations()
 
     def _follow(self) -> None:
         leader = self.host.storage.ballot[1]
         self.role, self.leader = "follower", leader if leader in self.others else None
         self._sent, self._matched = {}, {}
-        self.host.election.wait_for_leader()
+        self.restart_timer()
 
     def adopt(self, ballot: Ballot) -> None:
         """Follow the leader of a newer ballot. During an election, it names no leader."""
@@ -117,99 +145,117 @@ class Leadership(Role):
         if led:
             if self.leader:
                 self.out.note("steps_down", node=self.host.id, leader=ballot[1], term=ballot[0])
-            for _, operation in list(self._waiting.values()):
-                self._conclude(operation, "leader_changed")
+            for write in list(self._waiting.values()):
+                self._conclude(write, "leader_changed")
         self.host.show()
+
+    # Heartbeats, and changes of members
+
+    def restart_timer(self) -> None:
+        """With automatic failover, wait for the next heartbeat to be due, or for a sign of the leader."""
+        self.out.cancel(HeartbeatDue, ElectionDue)
+        failover_us = self.host.settings.failover_us
+        if failover_us and self.role == "leader":
+            self.out.wake_after(max(1, failover_us // HEARTBEATS), HeartbeatDue())
+        elif failover_us:
+            # Nodes wait for different times, so that they rarely become candidates together.
+            self.out.wake_after(failover_us + self.out.pick(failover_us, "election"), ElectionDue())
+
+    @handles(HeartbeatDue)
+    def on_heartbeat_due(self, timer: HeartbeatDue) -> None:
+        self.send_log_to_all()
+        self.restart_timer()
+
+    @property
+    def _is_reconfiguring(self) -> bool:
+        return len(self.host.placements) > 1 and self.role == "leader"
+
+    def _collect_confirmations(self) -> None:
+        """Start over, because the leader or the change of members is new."""
+        self.confirmations = Confirmations(self.host.id, self.host.placements[-1].epoch)
+        self.out.cancel(ConfirmationDue)
+        if self._is_reconfiguring:
+            self.out.wake_after(self.host.settings.handoff_every_us, ConfirmationDue())
+
+    @handles(ConfirmationDue)
+    def on_confirmation_due(self, timer: ConfirmationDue) -> None:
+        self.send_log_to_all()
+        self.out.wake_after(self.host.settings.handoff_every_us, timer)
+
+    def expects(self, timer: Timer) -> bool:
+        if isinstance(timer, LeaderTimeout):
+            return timer.operation in self._waiting
+        return self._is_reconfiguring if isinstance(timer, ConfirmationDue) else bool(self.host.settings.failover_us)
 
     # Client requests
 
-    def take(self, client: str, request: ClientRequest) -> None:
+    @handles(ClientRequest)
+    def on_client_request(self, client: str, request: ClientRequest) -> None:
         operation, key = request.operation, request.key
-        assert operation is not None and key is not None
         may_read = self.role == "leader" or (request.anyone and not self.host.is_joining)
-        if may_read and not OPERATION_TYPES[request.kind].writes:
-            self._reply(client, operation, key, "quorum_reached", self.host.storage.records.get(key, ()))
+        if may_read and not request.writes:
+            self.out.send(client, request.reply(self.host.storage.records.get(key, ())))
         elif self.role != "leader":
             self.out.send(client, ClientReply(operation=operation, key=key, code="not_leader", leader=self.leader))
         elif operation not in self._waiting:
             self._write(client, request)
 
     def _write(self, client: str, request: ClientRequest) -> None:
-        assert request.operation is not None and request.key is not None and request.value is not None
-        settings = self.host.settings
-        operation = QuorumOperation(
-            request.operation, client, request.kind, request.key, request.value, settings, (), None, self.out.now_us
-        )
-        own = request.own_quorum(settings)
-        quorums = tuple(Quorum(one.members, min(own or one.w, one.n)) for one in self.host.placements)
-        operation.begin_round("put", 1, Tally(quorums), self.out.now_us)
+        host, key, now_us = self.host, request.key, self.out.now_us
+        held = host.storage.records.get(key)
         # This may be a retry of a write that is already in the log.
         known = [entry for entry in self._log if entry.record.write == request.operation]
-        operation.record = known[-1].record if known else self._next_record(request)
-        if not known or known[-1].ballot != self.host.storage.ballot:
+        version = Version(held[-1].version.counter + 1 if held else 1, host.id)
+        record = known[-1].record if known else request.record(version)
+        if not known or known[-1].ballot != host.storage.ballot:
             # Copies of an earlier leader's entry don't make it safe (Raft, 5.4.2). So add an entry of this leader that
             # changes nothing. A follower that has this one has both.
-            records = self.host.storage.records
-            record = records[request.key][-1] if known else operation.record
-            self._log.append(LogEntry(self.host.storage.ballot, request.key, record))
-            self._apply({request.key})
-        place = len(self._log)
-        self.out.note(
-            "leader_takes",
-            node=self.host.id,
-            operation=operation.id,
-            key=request.key,
-            value=request.value,
-            counter=operation.record.version.counter,
-            needed=operation.tally.needed,
-        )
-        self._waiting[operation.id] = place, operation
-        self.out.wake_after(operation.settings.timeout_us, LeaderTimeout(operation.id))
+            self._log.append(LogEntry(host.storage.ballot, key, held[-1] if known and held else record))
+            self._apply({key})
+        invoked = request.invocation(client, host.settings, now_us)
+        write = PendingWrite(*invoked, record=record, length=len(self._log), tally=Tally(()))
+        write.tally = Tally(tuple(Quorum(one.members, min(write.quorum or one.w, one.n)) for one in host.placements))
+        self._note_record("leader_takes", key, record, needed=write.tally.needed)
+        self._waiting[write.id] = write
+        self.out.wake_after(write.settings.timeout_us, LeaderTimeout(write.id))
         for node in self.others:
-            self._tell(node)
-            if self._matched.get(node, 0) >= place:
-                operation.answer(node, "ack", 1, (), self.out.now_us)
-        operation.answer(self.host.id, "ack", 1, (), self.out.now_us)
-        self._settle(operation)
+            self._send_log(node)
+            if self._matched.get(node, 0) >= write.length:
+                write.acknowledge(node, now_us)
+        write.acknowledge(host.id, now_us)
+        self._settle(write)
 
-    def _next_record(self, request: ClientRequest) -> Record:
-        assert request.operation is not None and request.key is not None and request.value is not None
-        held = self.host.storage.records.get(request.key)
-        version = Version(held[-1].version.counter + 1 if held else 1, self.host.id)
-        return Record(request.value, version, request.operation)
+    def _note_record(self, code: str, key: str, record: Record, **facts: int) -> None:
+        node, counter = self.host.id, record.version.counter
+        self.out.note(code, node=node, operation=record.write, key=key, value=record.value, counter=counter, **facts)
 
-    def _settle(self, operation: QuorumOperation) -> None:
-        if operation.tally.verdict == "reached":
-            self._conclude(operation, "quorum_reached")
+    def _settle(self, write: PendingWrite) -> None:
+        if write.tally.verdict == "reached":
+            self._conclude(write, "quorum_reached")
         else:
-            self._show(operation)
+            self._show(write)
 
-    def _conclude(self, operation: QuorumOperation, code: str) -> None:
-        del self._waiting[operation.id]
-        operation.conclude(code, self.out.now_us)
-        self._show(operation)
-        self._reply(operation.client, operation.id, operation.key, code, operation.result)
+    def _conclude(self, write: PendingWrite, code: str) -> None:
+        del self._waiting[write.id]
+        write.conclude(code, self.out.now_us)
+        self._show(write)
+        self.out.send(write.client, ClientReply(operation=write.id, key=write.key, code=code, records=(write.record,)))
 
-    def _reply(self, client: str, operation: str, key: str, code: str, records: Siblings) -> None:
-        self.out.send(client, ClientReply(operation=operation, key=key, code=code, records=records))
+    def _show(self, write: PendingWrite) -> None:
+        node = self.host.id
+        self.out.show(f"{write.id}@{node}", coordination(node, write, write.tally, write.record.version, 1))
 
-    def _show(self, operation: QuorumOperation) -> None:
-        self.out.show(f"{operation.id}@{self.host.id}", coordination(self.host.id, operation))
-
-    def expects(self, timer: LeaderTimeout) -> bool:
-        return timer.operation in self._waiting
-
+    @handles(LeaderTimeout)
     def on_leader_timeout(self, timer: LeaderTimeout) -> None:
-        _, operation = self._waiting[timer.operation]
-        self._conclude(operation, "timeout")
+        self._conclude(self._waiting[timer.operation], "timeout")
 
     # The log, on the leader
 
-    def tell_all(self) -> None:
+    def send_log_to_all(self) -> None:
         for node in self.others:
-            self._tell(node)
+            self._send_log(node)
 
-    def _tell(self, node: str) -> None:
+    def _send_log(self, node: str) -> None:
         """Send a follower the entries that it hasn't been sent. An empty message is still a heartbeat."""
         sent = min(self._sent.get(node, 0), len(self._log))
         after = self._log[sent - 1].ballot if sent else NO_BALLOT
@@ -223,48 +269,52 @@ class Leadership(Role):
         known = self._disks.get(node, 1)
         if disk > known:
             self._disks[node], self._sent[node], self._matched[node] = disk, 0, 0
-            self._tell(node)
+            self._send_log(node)
         return disk == known
 
+    @handles(AppendReply)
     def on_append_reply(self, source: str, reply: AppendReply) -> None:
         if reply.ballot > self.host.storage.ballot:
             self.adopt(reply.ballot)
-            self.catch_up()
+            self.gossip()
         is_current = self.role == "leader" and reply.ballot == self.host.storage.ballot
         if not is_current or not self._is_on_known_disk(source, reply.disk):
             return
         if not reply.taken:
             self._sent[source] = reply.matched
-            self._tell(source)
+            self._send_log(source)
             return
         self._matched[source] = max(self._matched.get(source, 0), reply.matched)
-        self.host.reconfiguration.confirm(source, reply.epoch)
-        for place, operation in list(self._waiting.values()):
-            if place <= reply.matched and operation.answer(source, "ack", 1, (), self.out.now_us):
-                self._settle(operation)
+        self.confirmations.add(source, reply.epoch)
+        for write in list(self._waiting.values()):
+            if write.length <= reply.matched and write.acknowledge(source, self.out.now_us):
+                self._settle(write)
 
+    @handles_refusal(Append)
     def on_refused_append(self, source: str, append: Append) -> None:
         self._sent[source] = min(self._sent.get(source, 0), self._matched.get(source, 0))
 
+    @handles(CatchUp)
     def on_catch_up(self, source: str, ask: CatchUp) -> None:
         if ask.ballot > self.host.storage.ballot:
             self.adopt(ask.ballot)
         if self.role == "leader" and self._is_on_known_disk(source, ask.disk):
             self._sent[source] = ask.length
-            self._tell(source)
+            self._send_log(source)
 
     # The log, on a follower
 
-    def catch_up(self) -> None:
+    def gossip(self) -> None:
         """Ask the leader for missed entries, or ask all nodes if the leader is unknown. A leader sends its own log."""
         if self.role == "leader":
-            self.tell_all()
+            self.send_log_to_all()
             return
         storage = self.host.storage
         self.out.note("recovers" if storage.is_recovering else "catches_up", node=self.host.id, entries=len(self._log))
         for node in [self.leader] if self.leader else self.others:
             self.out.send(node, CatchUp(ballot=storage.ballot, length=len(self._log), disk=storage.disk))
 
+    @handles(Append)
     def on_append(self, source: str, append: Append) -> None:
         storage = self.host.storage
         taken, matched = self._append(append) if append.ballot >= storage.ballot else (False, 0)
@@ -276,43 +326,36 @@ class Leadership(Role):
         storage, log, index = self.host.storage, self._log, append.index
         if append.ballot > storage.ballot or self.leader != append.ballot[1]:
             self.adopt(append.ballot)
-        self.host.election.wait_for_leader()
+        self.restart_timer()
         if index and (len(log) < index or log[index - 1].ballot != append.after):
             return False, min(len(log), index - 1)
         matched = index + len(append.entries)
-        self._take_entries(index, append.entries)
+        self._store_entries(index, append.entries)
         # A leader always sends everything that it has. So it lacks any older entries beyond that.
         if matched < len(log) and log[matched].ballot < append.ballot:
-            self._apply(self._give_up(matched))
+            self._apply(self._discard_entries(matched))
         # Entries that were sent to an earlier disk may be old, and lack what that disk has acknowledged since.
         if append.disk == storage.disk:
             storage.is_recovering = False
         return True, matched
 
-    def _take_entries(self, index: int, entries: tuple[LogEntry, ...]) -> None:
+    def _store_entries(self, index: int, entries: tuple[LogEntry, ...]) -> None:
         touched: set[str] = set()
         for place, entry in enumerate(entries, index):
             if place < len(self._log):
                 if self._log[place].ballot == entry.ballot:
                     continue
-                touched |= self._give_up(place)
+                touched |= self._discard_entries(place)
             self._log.append(entry)
             touched.add(entry.key)
         self._apply(touched)
 
-    def _give_up(self, place: int) -> set[str]:
+    def _discard_entries(self, place: int) -> set[str]:
         """Discard entries that the leader lacks, even acknowledged ones. Return their keys."""
         lost = self._log[place:]
         del self._log[place:]
         for entry in lost:
-            self.out.note(
-                "write_lost",
-                node=self.host.id,
-                operation=entry.record.write,
-                key=entry.key,
-                value=entry.record.value,
-                counter=entry.record.version.counter,
-            )
+            self._note_record("write_lost", entry.key, entry.record)
         return {entry.key for entry in lost}
 
     def _apply(self, keys: set[str]) -> None:
@@ -323,19 +366,7 @@ class Leadership(Role):
                 newest[entry.key] = entry.record
                 if len(newest) == len(keys):
                     break
-        records = self.host.storage.records
         for key in sorted(keys):
             held = (newest[key],) if key in newest else ()
-            if records.get(key, ()) != held:
-                records.pop(key, None)
-                if held:
-                    records[key] = held
-                self.host.show_record(key)
-
-    handlers = {  # noqa: RUF012
-        Append: on_append,
-        AppendReply: on_append_reply,
-        CatchUp: on_catch_up,
-    }
-    refusals = {Append: on_refused_append}  # noqa: RUF012
-    timers = {LeaderTimeout: on_leader_timeout}  # noqa: RUF012
+            if self.host.storage.records.get(key, ()) != held:
+                self.host.store(key, held)

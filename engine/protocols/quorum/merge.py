@@ -12,7 +12,6 @@ Malkhi and Terry ("Concise version vectors in WinFS", 2005).
 from collections.abc import Iterable, Iterator
 from itertools import chain
 
-from engine.changes import Sibling
 from engine.values import Past, Record, Siblings, Version
 
 
@@ -95,8 +94,3 @@ def _past(runs: Iterable[tuple[str, int, int]]) -> Past:
 
 def largest_counter(records: Siblings) -> int:
     return max((record.version.counter for record in records), default=0)
-
-
-def siblings(records: Siblings) -> tuple[Sibling, ...]:
-    """Return siblings in the form that's shown, or nothing for a single value."""
-    return tuple(Sibling(one.value, one.version, one.write) for one in records) if len(records) > 1 else ()

@@ -6,8 +6,9 @@ extended to several writers. Each phase is a round with its own tally.
 """
 
 from engine.changes import Fact
-from engine.cluster.actor import Actor, Role, Timer
-from engine.cluster.messages import (
+from engine.cluster import Actor, Role, Timer, handles, handles_refusal
+from engine.protocols.quorum.merge import largest_counter
+from engine.protocols.quorum.messages import (
     GetReply,
     GetRequest,
     PutAck,
@@ -15,13 +16,13 @@ from engine.cluster.messages import (
     PutStale,
     RepairAck,
     RepairRequest,
+    RoundMessage,
 )
-from engine.cluster.operation import Phase, QuorumOperation
-from engine.cluster.quorum import Quorum, Tally
-from engine.cluster.versioning import Versioning
-from engine.kernel.network import Body
+from engine.protocols.quorum.operation import Phase, QuorumOperation
+from engine.protocols.quorum.storage import QuorumStorage
+from engine.protocols.tally import Quorum, Tally
 from engine.settings import Settings
-from engine.values import Says, Siblings
+from engine.values import Record, Says, Siblings, Version
 
 OPERATIONS_KEPT = 100
 
@@ -48,9 +49,12 @@ class SuspectDue(Timer, frozen=True, gc=False):
 class QuorumRequest(Role):
     """Run operations on the replicas. Subclasses decide who hears about the outcome."""
 
-    def __init__(self, host: Actor) -> None:
+    host: Actor[QuorumStorage]
+
+    def __init__(self, host: Actor[QuorumStorage]) -> None:
         super().__init__(host)
-        self.versioning = Versioning(host.id, host.storage)
+        # The highest counter of each key that a replica has reported.
+        self._counters: dict[str, int] = {}
         self.operations: dict[str, QuorumOperation] = {}
 
     # For subclasses
@@ -65,7 +69,7 @@ class QuorumRequest(Role):
 
     # Beginning
 
-    def begin(self, operation: QuorumOperation) -> None:
+    def run(self, operation: QuorumOperation) -> None:
         """Begin an operation. A write gets a version, unless it already has a record, chosen before a crash."""
         settings = operation.settings
         self.operations[operation.id] = operation
@@ -97,14 +101,36 @@ class QuorumRequest(Role):
     def choose(self, operation: QuorumOperation) -> None:
         """Give the write its version, unless it already has one."""
         if operation.record is None:
-            assert operation.value is not None
-            operation.record = self.versioning.record(operation, self.out.clock_us)
+            operation.record = self._new_record(operation)
+
+    def _new_record(self, operation: QuorumOperation) -> Record:
+        """Return the write's record with a new version, chosen in one of the four ways of ``Settings.versions``.
+
+        It never uses the same counter of a key twice. A coordinator also considers the records on its node. After its
+        disk is lost, it signs with a new name, because it may have forgotten what it signed before.
+        """
+        key, versions, storage = operation.key, operation.settings.versions, self.host.storage
+        last = storage.issued.get(key, 0)
+        if versions == "counter":
+            last = max(last, self._counters.get(key, 0), largest_counter(storage.records.get(key, ())))
+        elif versions == "ask":
+            last = max(last, largest_counter(operation.found))
+        elif versions == "clock":
+            last = max(last, self.out.clock_us - 1)
+        storage.issued[key] = last + 1
+        assert operation.value is not None
+        writer = self.host.id if storage.disk == 1 else f"{self.host.id}.{storage.disk}"
+        past = operation.past if versions == "vector" else None
+        return Record(operation.value, Version(last + 1, writer), operation.id, past)
+
+    def _remember_counter(self, reply: RoundMessage) -> None:
+        if self.host.settings.versions == "counter":
+            self._counters[reply.key] = max(self._counters.get(reply.key, 0), largest_counter(reply.records))
 
     def _put(self, operation: QuorumOperation) -> None:
         self.choose(operation)
         self._begin_round(operation, "put", 1, sampled=operation.settings.write_to == "exact")
-        said: dict[str, Fact] = {"value": operation.value or "", "counter": operation.counter}
-        self._note_beginning("write_begins", operation, **said)
+        self._note_beginning("write_begins", operation, value=operation.value or "", counter=operation.counter)
         self._send(operation)
 
     # Sending
@@ -124,29 +150,30 @@ class QuorumRequest(Role):
 
     # Answers
 
+    @handles(PutAck)
     def on_put_ack(self, node: str, ack: PutAck) -> None:
-        operation = self._answered(node, ack, "ack", ack.round, ())
+        operation = self._answered(node, ack, "ack", ())
         if operation is None:
             return
         code = "ack" if operation.pending and operation.round == ack.round else "late_ack"
         self.note(code, operation, node=node, have=operation.have, needed=operation.tally.needed)
         self._settle(operation)
 
+    @handles(PutStale)
     def on_put_stale(self, node: str, stale: PutStale) -> None:
-        assert stale.key is not None
-        self.versioning.saw(stale.key, stale.records)
-        operation = self._answered(node, stale, "stale", stale.round, stale.records)
+        self._remember_counter(stale)
+        operation = self._answered(node, stale, "stale", stale.records)
         if operation is not None:
             self.note("stale", operation, node=node, counter=stale.records[-1].version.counter)
             self._settle(operation)
 
+    @handles(GetReply)
     def on_get_reply(self, node: str, reply: GetReply) -> None:
-        assert reply.key is not None
-        asked = self.operations.get(reply.operation or "")
+        asked = self.operations.get(reply.operation)
         if asked is not None and asked.pending and asked.placements[0].epoch != reply.epoch:
             return  # It was sent before the replicas changed, and may lack what they have now. They're asked again.
-        self.versioning.saw(reply.key, reply.records)
-        operation = self._answered(node, reply, "value", reply.round, reply.records)
+        self._remember_counter(reply)
+        operation = self._answered(node, reply, "value", reply.records)
         if operation is None:
             return
         have: dict[str, Fact] = {"have": operation.have, "needed": operation.tally.needed}
@@ -164,23 +191,25 @@ class QuorumRequest(Role):
             self.note("reply", operation, node=node, **newest(reply.records), **have)
         self._settle(operation)
 
+    @handles(RepairAck)
     def on_repair_ack(self, node: str, ack: RepairAck) -> None:
         # No round waits for a repair in the background.
-        if ack.round and (operation := self._answered(node, ack, "ack", ack.round, ())):
+        if ack.round and (operation := self._answered(node, ack, "ack", ())):
             self.note("repaired", operation, node=node)
             self._settle(operation)
 
-    def on_refusal(self, node: str, request: PutRequest | GetRequest | RepairRequest) -> None:
-        operation = self._answered(node, request, "refused", request.round, ())
+    @handles_refusal(PutRequest, GetRequest, RepairRequest)
+    def on_refusal(self, node: str, request: RoundMessage) -> None:
+        operation = self._answered(node, request, "refused", ())
         if operation is not None:
             self.note("refused", operation, node=node)
             if request.round == operation.round:
                 self._replace(operation, (node,))
             self._settle(operation)
 
-    def _answered(self, node: str, body: Body, says: Says, attempt: int, records: Siblings) -> QuorumOperation | None:
-        operation = self.operations.get(body.operation or "")
-        if operation is None or not operation.answer(node, says, attempt, records, self.out.now_us):
+    def _answered(self, node: str, message: RoundMessage, says: Says, records: Siblings) -> QuorumOperation | None:
+        operation = self.operations.get(message.operation)
+        if operation is None or not operation.answer(node, says, message.round, records, self.out.now_us):
             return None
         self.show(operation)
         return operation
@@ -254,7 +283,7 @@ class QuorumRequest(Role):
         """Start another round of the same write, with the number after the largest one seen."""
         held = operation.outrun_by
         assert held is not None
-        operation.record = self.versioning.record(operation, self.out.clock_us)
+        operation.record = self._new_record(operation)
         operation.begin_round("put", operation.round + 1, Tally(operation.tally.quorums), self.out.now_us)
         self.note("write_again", operation, key=operation.key, held=held.counter, counter=operation.counter)
         self._send(operation)
@@ -297,6 +326,7 @@ class QuorumRequest(Role):
         tally = operation.tally
         return node in tally.silent and not tally.is_filled(tally.replica(node))
 
+    @handles(AttemptTimeout)
     def on_attempt_timeout(self, timer: AttemptTimeout) -> None:
         operation = self.operations[timer.operation]
         if operation.attempt > operation.settings.retries:
@@ -315,9 +345,11 @@ class QuorumRequest(Role):
         operation.tally.quorums = operation.quorums(operation.phase)
         operation.tally.ask(operation.tally.replicas)
 
+    @handles(RetryDue)
     def on_retry_due(self, timer: RetryDue) -> None:
         self._try_again(self.operations[timer.operation])
 
+    @handles(SuspectDue)
     def on_suspect_due(self, timer: SuspectDue) -> None:
         operation = self.operations[timer.operation]
         self._replace(operation, tuple(node for node in timer.nodes if self._is_missing(operation, node)))
@@ -346,7 +378,7 @@ class QuorumRequest(Role):
     # Helpers
 
     def note(self, code: str, operation: QuorumOperation, /, **facts: Fact) -> None:
-        self.out.tell(code, {"client": self.host.id, "operation": operation.id, **facts})
+        self.out.note(code, client=self.host.id, operation=operation.id, **facts)
 
     def _note_beginning(self, code: str, operation: QuorumOperation, **facts: Fact) -> None:
         size: dict[str, Fact] = {"asked": len(operation.tally.asked), "needed": operation.tally.needed}
@@ -354,23 +386,6 @@ class QuorumRequest(Role):
 
     def stop(self) -> None:
         self.operations = {}
-
-    handlers = {  # noqa: RUF012
-        PutAck: on_put_ack,
-        PutStale: on_put_stale,
-        GetReply: on_get_reply,
-        RepairAck: on_repair_ack,
-    }
-    refusals = {  # noqa: RUF012
-        PutRequest: on_refusal,
-        GetRequest: on_refusal,
-        RepairRequest: on_refusal,
-    }
-    timers = {  # noqa: RUF012
-        AttemptTimeout: on_attempt_timeout,
-        RetryDue: on_retry_due,
-        SuspectDue: on_suspect_due,
-    }
 
 
 def newest(records: Siblings) -> dict[str, Fact]:

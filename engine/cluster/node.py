@@ -1,0 +1,169 @@
+"""A node: a process with a disk, which can crash, freeze, join, and leave. Its roles decide what it does."""
+
+from typing import Literal, TypeVar
+
+from engine.changes import NodeState, RecordState, siblings
+from engine.cluster.actor import Actor, Role, Storage, Timer, Wake, handles
+from engine.cluster.placement import Placement
+from engine.kernel.network import Message
+from engine.settings import Settings
+from engine.values import Siblings
+
+S = TypeVar("S", bound=Storage)
+
+
+class Node(Actor[S]):
+    """A node.
+
+    Attributes:
+        place: Counts from 0, in the order in which the nodes joined.
+        set_up_us: When the cluster's protocol was set up: at the beginning, or when the strategy changed.
+    """
+
+    def __init__(self, node: str, place: int, placements: tuple[Placement, ...], settings: Settings) -> None:
+        super().__init__(node, placements, settings)
+        self.place = place
+        self.set_up_us = 0
+        self.up = True
+        self.frozen = False
+        self.leaving = False
+        self.slow = 1
+        # What reached a frozen process, in order, and the settings from when it froze.
+        self.waiting: list[tuple[str, Message] | Wake] = []
+        self._froze_with = settings
+
+    @property
+    def is_joining(self) -> bool:
+        """Whether the node is still receiving its data, and doesn't answer reads yet."""
+        return self.id not in self.members and not self.leaving
+
+    def store(self, key: str, records: Siblings) -> None:
+        """Replace the records of a key on the disk and in the picture. An empty tuple removes the key."""
+        entity = f"{self.id}/{key}"
+        if records:
+            self.storage.records[key] = records
+            last = records[-1]
+            self.out.show(entity, RecordState(self.id, key, last.value, last.version, last.write, siblings(records)))
+        else:
+            del self.storage.records[key]
+            self.out.gone("record", entity)
+
+    def show(self) -> None:
+        """Update the node in the picture. Call this when the result of a role's ``describe`` has changed."""
+        status: Literal["up", "down", "frozen", "joining", "leaving"] = "up"
+        if not self.up or self.frozen:
+            status = "frozen" if self.frozen else "down"
+        elif self.leaving or self.is_joining:
+            status = "leaving" if self.leaving else "joining"
+        fields = {name: value for role in self.roles for name, value in role.describe().items()}
+        state = NodeState(place=self.place, status=status, slow=self.slow, skew_us=self.skew_us, **fields)
+        self.out.show(self.id, state)
+
+    def leave(self) -> None:
+        """Mark the node as leaving. The cluster removes it when the protocol no longer needs it."""
+        self.leaving = True
+        self.show()
+
+    # For the cluster
+
+    def configure(self, settings: Settings, placements: tuple[Placement, ...]) -> None:
+        if self.frozen:
+            # Its process finds out when it continues.
+            self.settings, self.placements = settings, placements
+        else:
+            super().configure(settings, placements)
+
+    def wake(self, wake: Wake) -> None:
+        if self.frozen:
+            self.waiting.append(wake)
+        else:
+            super().wake(wake)
+
+    def gossip(self) -> None:
+        for role in self.roles:
+            role.gossip()
+
+    def start(self) -> None:
+        for role in self.roles if self.up else ():
+            role.start()
+        self.show()
+
+    def crash(self, disk: Literal["kept", "lost"]) -> None:
+        """End the process. Everything that it hadn't written to disk is lost."""
+        self.up, self.frozen, self.listens = False, False, False
+        self.cancel_timers()
+        for role in self.roles:
+            role.stop()
+        self.show()
+        if disk == "lost":
+            self.lose_disk()
+        self.out.note("disk_lost" if disk == "lost" else "node_down", node=self.id)
+
+    def wipe(self) -> None:
+        """Wipe the disk. If the node is up, its process restarts without data."""
+        if self.up:
+            self.crash("lost")
+            self.restart()
+        else:
+            self.lose_disk()
+            self.show()
+            self.out.note("disk_wiped", node=self.id)
+
+    def lose_disk(self) -> None:
+        """Replace the disk with an empty one."""
+        for kind, entity in self.storage.entities(self.id):
+            self.out.gone(kind, entity)
+        self.storage.disk += 1
+        self.storage.clear()
+
+    def restart(self) -> None:
+        self.up, self.listens = True, True
+        self.out.note("node_up", node=self.id, records=len(self.storage.records))
+        self.start()
+        if self.settings.gossip_every_us:
+            self.gossip()
+
+    def freeze(self) -> None:
+        self.frozen, self.listens, self._froze_with = True, False, self.settings
+        self.show()
+        self.out.note("node_frozen", node=self.id)
+
+    def thaw(self) -> None:
+        """Continue with the messages and timers that have waited. Void timers are dropped."""
+        self.frozen, self.listens = False, True
+        for role in self.roles:
+            role.configured(self._froze_with)
+        self.show()
+        waiting, self.waiting = self.waiting, []
+        self.out.note("node_thawed", node=self.id, waiting=len(waiting))
+        for one in waiting:
+            if isinstance(one, tuple):
+                self.receive(*one)
+            elif self.expects(one):
+                self.wake(one)
+
+
+class GossipDue(Timer, frozen=True, gc=False):
+    """Time for the next gossip round."""
+
+
+class GossipTimer(Role):
+    """Call ``gossip`` of the node's other roles every ``gossip_every_us``."""
+
+    host: Node
+
+    def start(self) -> None:
+        if every_us := self.host.settings.gossip_every_us:
+            # Start at a random time in the first period, so that the nodes don't all gossip together.
+            self.out.wake_after(1 + self.out.pick(every_us, "gossip phase"), GossipDue())
+
+    def configured(self, before: Settings) -> None:
+        if before.gossip_every_us != self.host.settings.gossip_every_us:
+            self.out.cancel(GossipDue)
+            if self.host.up:
+                self.start()
+
+    @handles(GossipDue)
+    def on_gossip_due(self, timer: GossipDue) -> None:
+        self.host.gossip()
+        self.out.wake_after(self.host.settings.gossip_every_us, timer)

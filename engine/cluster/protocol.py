@@ -1,0 +1,160 @@
+"""The interface between a cluster and its replication protocol, and the protocols that ``strategy`` can name."""
+
+import re
+from collections.abc import Mapping
+from typing import Any, ClassVar
+
+from msgspec import structs
+
+from engine.changes import ClusterState
+from engine.cluster.actor import Role, Storage
+from engine.cluster.client import Client, ClientRole, ClientRPC
+from engine.cluster.node import Node
+from engine.cluster.notes import NOTES
+from engine.cluster.placement import Topology
+from engine.commands import Command, Mistake
+from engine.guarantees import Guarantees
+from engine.kernel.latency import PROFILES
+from engine.kernel.network import Message
+from engine.outcomes import Refused
+from engine.scenario import Scenario
+from engine.settings import Settings, majority, named
+
+
+class Protocol:
+    """A replication protocol. A subclass needs only a ``name`` and ``node_roles`` (docs/WRITE_A_PROTOCOL.md).
+
+    The class attributes say what the protocol has. Everything else, including the page, asks them instead of comparing
+    names. Each cluster creates one instance, which sees all nodes. That's for a learner's commands: what the nodes do
+    by themselves belongs in roles.
+
+    Attributes:
+        name: The value of the setting ``strategy``: up to 32 lowercase letters, digits, and underscores.
+        settings: The settings that have an effect, besides ``strategy`` and ``latency``. Without ``n``, every node
+            stores every key. Without ``w`` or ``r``, there is no such quorum. Without ``gossip_every_us``, there is no
+            gossip.
+        has_leader: Whether one node leads, and a learner can ``promote`` another.
+        has_coordinator: Whether a client sends each operation to one node, and not to the replicas.
+        can_change_members: Whether nodes can join and leave. See ``rebalance``.
+        mistakes: The rules that a learner can make a node break, each with the request that it's about.
+        storage: The class of the disks.
+        guarantees: Its rows of the table of guarantees, or None if it promises nothing.
+        notes: The facts of each of its notes, if their sentences are in the catalog.
+        words: English texts that aren't in the catalog, by key, such as ``note.<code>`` and ``message.<type>``.
+    """
+
+    name: ClassVar[str]
+    settings: ClassVar[tuple[str, ...]] = ("timeout_us", "retries")
+    has_leader: ClassVar[bool] = False
+    has_coordinator: ClassVar[bool] = True
+    can_change_members: ClassVar[bool] = False
+    mistakes: ClassVar[Mapping[Mistake, type[Message]]] = {}
+    storage: ClassVar[type[Storage]] = Storage
+    guarantees: ClassVar[Guarantees | None] = None
+    notes: ClassVar[Mapping[str, tuple[str, ...]]] = {}
+    words: ClassVar[Mapping[str, str]] = {}
+
+    def __init__(self, nodes: Mapping[str, Node[Any]], topology: Topology) -> None:
+        self.nodes = nodes
+        self.topology = topology
+
+    def node_roles(self, node: Node[Any]) -> tuple[Role, ...]:
+        """Create the roles of a node."""
+        raise NotImplementedError(f"{type(self).__name__} has no node_roles")
+
+    def client_role(self, client: Client) -> ClientRole:
+        """Create the role of a client. By default, it sends each operation to a random node."""
+        return ClientRPC(client)
+
+    def check(self, command: Command) -> None:
+        """Raise Refused if an operation, a promotion, or a change of members can't run now. Change nothing."""
+
+    def promote(self, node: Node[Any]) -> None:
+        """Make a node the leader. Only for a protocol that ``has_leader``."""
+        raise NotImplementedError
+
+    def mishandle(self, node: Node[Any], source: str, request: Message, mistake: Mistake) -> None:
+        """Make a node answer a request with one of the ``mistakes``."""
+        raise NotImplementedError
+
+    # Changes of members
+
+    @property
+    def has_state(self) -> bool:
+        """Whether a change of members needs care even before the first operation."""
+        return False
+
+    def rebalance(self) -> None:
+        """React to new placements in the ``topology``: a change has begun, ended, or was undone."""
+
+    def is_rebalanced(self) -> bool:
+        """Return True if the change in progress is done, so that the new placement can answer reads."""
+        return True
+
+    def decommission(self, node: Node[Any]) -> bool:
+        """Prepare a node's removal. Return False to remove it at once, or True if it's now ``leaving``."""
+        return False
+
+    def is_needed(self, node: Node[Any]) -> bool:
+        """Return True if a leaving node has to stay, although it's no longer a member."""
+        return False
+
+
+PROTOCOLS: dict[str, type[Protocol]] = {}
+"""All protocols by name. Use ``register_protocol`` to add one."""
+
+
+def register_protocol(protocol: type[Protocol]) -> type[Protocol]:
+    """Offer a protocol as a value of ``strategy``, in this process. It returns the class, so it works as a decorator.
+
+    Raises:
+        ValueError: The name is invalid or belongs to another protocol, or a setting doesn't exist.
+    """
+    name = getattr(protocol, "name", None)
+    if not isinstance(name, str) or not re.fullmatch("[a-z][a-z0-9_]{0,31}", name):
+        raise ValueError(f"{protocol.__name__} needs a name of up to 32 lowercase letters, digits, and underscores")
+    if unknown := set(protocol.settings) - set(Settings.__struct_fields__):
+        raise ValueError(f"{protocol.__name__} names settings that don't exist: {', '.join(sorted(unknown))}")
+    # A notebook defines its classes again whenever their cell runs.
+    if PROTOCOLS.get(name, protocol).__module__ != protocol.__module__:
+        raise ValueError(f"another protocol is already called {name}")
+    PROTOCOLS[name] = protocol
+    return protocol
+
+
+def all_notes() -> dict[str, tuple[str, ...]]:
+    """Return the facts of every note whose sentence is in the catalog, by code."""
+    return NOTES | {code: facts for protocol in PROTOCOLS.values() for code, facts in protocol.notes.items()}
+
+
+def protocol_of(settings: Settings) -> type[Protocol]:
+    """Return the protocol that the settings name. Raises Refused("unknown_strategy")."""
+    if settings.strategy not in PROTOCOLS:
+        raise Refused("unknown_strategy", "strategy", strategies=", ".join(PROTOCOLS))
+    return PROTOCOLS[settings.strategy]
+
+
+def has_siblings(settings: Settings) -> bool:
+    """Return True if a key can have several values at once. Its versions then have no single order."""
+    return settings.versions == "vector" and "versions" in protocol_of(settings).settings
+
+
+def first_settings(scenario: Scenario) -> ClusterState:
+    """Return a scenario's initial settings. Raises Refused if they conflict."""
+    n = scenario.settings.n or scenario.nodes
+    quorums: dict[str, Any] = {"n": n, "w": majority(n), "r": majority(n)}
+    settings = ClusterState(nodes=scenario.nodes, overlap=False, **(quorums | named(scenario.settings)))
+    check_settings(settings)
+    return structs.replace(settings, overlap=settings.w + settings.r > settings.n)
+
+
+def check_settings(settings: ClusterState) -> None:
+    """Raise Refused if these settings conflict."""
+    if settings.latency not in PROFILES:
+        raise Refused("unknown_latency", "latency", profiles=", ".join(PROFILES))
+    n_min = 1 if "n" in protocol_of(settings).settings else settings.nodes
+    if not n_min <= settings.n <= settings.nodes:
+        raise Refused("out_of_range", "n", min=n_min, max=settings.nodes, value=settings.n)
+    for field, value in (("w", settings.w), ("r", settings.r)):
+        if value > settings.n:
+            raise Refused("out_of_range", field, min=1, max=settings.n, value=value)

@@ -1,0 +1,120 @@
+"""The guarantees that a protocol can give, and the form in which it states them.
+
+A guarantee holds in every run if all settings that its rule *needs* are in place. It then covers the *faults* that the
+rule names. If one needed setting is missing, some run violates the guarantee. Random runs check both.
+"""
+
+from collections.abc import Callable, Mapping
+from typing import Any, ClassVar, Literal, TypeAlias
+
+from msgspec import Struct
+
+from engine.changes import ClusterState
+
+Guarantee: TypeAlias = Literal[
+    "linearizability", "monotonic_reads", "read_your_writes", "no_lost_writes", "convergence"
+]
+Fault: TypeAlias = Literal[
+    "crashes",
+    "restarts",
+    "partitions",
+    "delays",
+    "duplicates",
+    "clock_skew",
+    "lost_disks",
+    "promotions",
+    "member_changes",
+]
+"""A promotion is by hand. Members change when nodes are added or removed, or when n changes."""
+
+GUARANTEES: dict[Guarantee, str] = {
+    "linearizability": "The cluster behaves like a single copy: once a value has been written or read, no client reads"
+    " an older one.",
+    "monotonic_reads": "A client never reads an older version than it has read before.",
+    "read_your_writes": "A client reads its own last acknowledged write, or a newer version.",
+    "no_lost_writes": "An acknowledged write stays until a later write replaces it.",
+    "convergence": "When the writes and faults end, all replicas of a key soon have the same value.",
+}
+
+
+class Need(Struct, frozen=True):
+    """A condition on the settings."""
+
+    meaning: str
+    is_met: Callable[[ClusterState], bool]
+
+
+KEPT_DISKS: tuple[Fault, ...] = (
+    "crashes",
+    "restarts",
+    "partitions",
+    "delays",
+    "duplicates",
+    "clock_skew",
+    "member_changes",
+)
+LOST_DISKS: tuple[Fault, ...] = (*KEPT_DISKS, "lost_disks")
+
+
+class Rule(Struct, frozen=True):
+    """One row: with these strategies, a guarantee holds if everything that it needs is in place."""
+
+    guarantee: Guarantee
+    strategies: tuple[str, ...]
+    needs: tuple[str, ...]
+    faults: tuple[Fault, ...] = KEPT_DISKS
+
+
+class Survives(Struct, frozen=True):
+    """How many nodes can be down at the same time, whichever they are, while reads and writes still succeed."""
+
+    reads: int
+    writes: int
+
+
+PromiseName: TypeAlias = Literal["available", "fresh", "monotonic", "durable"]
+"""The rows of the guarantees card."""
+
+
+class Guarantees:
+    """A protocol's rows of the table, and what the guarantees card needs to know about a particular cluster.
+
+    Attributes:
+        needs: The conditions that its rules name.
+        waivers: The table covers whole families of clusters. These are the cases in which one of them has a guarantee
+            without some of its needs. For example, if a read waits for all n replicas, it needs no read repair.
+    """
+
+    rules: ClassVar[tuple[Rule, ...]]
+    needs: ClassVar[Mapping[str, Need]]
+    waivers: ClassVar[Mapping[Guarantee, Mapping[tuple[str, ...], Callable[[ClusterState], bool]]]]
+
+    def survives(self, settings: ClusterState) -> Survives:
+        """Return how many crashes reads and writes survive."""
+        raise NotImplementedError
+
+    def replies(self, settings: ClusterState) -> int:
+        """Return how many replies a read waits for."""
+        return 1
+
+    def reason(self, name: PromiseName, settings: ClusterState) -> str:
+        """Return the code for why a promise holds, or for "available" also why it doesn't. "durable" needs none."""
+        raise NotImplementedError
+
+    def risk(self, name: PromiseName, need: str, settings: ClusterState) -> tuple[str, bool]:
+        """Return the code for a missing need, and whether the cluster has enough nodes for the run that exploits it."""
+        raise NotImplementedError
+
+    def options(self, n: int, sizes: list[int]) -> dict[str, list[Any]]:
+        """Return the values of settings that are worth trying to keep a promise. ``sizes`` are those of quorums."""
+        raise NotImplementedError
+
+    def lacks(self, guarantee: Guarantee, settings: ClusterState) -> tuple[str, ...]:
+        """Return the needs of a guarantee that this cluster neither meets nor can do without."""
+        waived = {need for needs, applies in self.waivers[guarantee].items() if applies(settings) for need in needs}
+        unmet = [
+            tuple(need for need in rule.needs if need not in waived and not self.needs[need].is_met(settings))
+            for rule in self.rules
+            if rule.guarantee == guarantee
+        ]
+        return unmet[0] if all(unmet) else ()

@@ -1,0 +1,52 @@
+"""The client of a cluster with a single leader."""
+
+from engine.cluster import Client, ClientReply, ClientRequest, ClientRPC, Request
+
+
+class LeaderClient(ClientRPC):
+    """A client that remembers who leads. A follower tells it, if it asks the wrong node."""
+
+    all_refused = "no_leader"
+
+    def __init__(self, host: Client) -> None:
+        super().__init__(host)
+        self._leader: str | None = None
+
+    def first_node(self, request: Request) -> str:
+        if not self.may_ask_anyone(request) and self._leader in self.host.members:
+            return self._leader
+        return super().first_node(request)
+
+    def is_bound(self, request: Request) -> bool:
+        return False  # Any leader would find the write in its log.
+
+    def may_ask_anyone(self, request: Request) -> bool:
+        return not request.type.writes and request.settings.follower_reads
+
+    def on_client_reply(self, node: str, reply: ClientReply) -> None:
+        request = self.requests.get(reply.operation)
+        if request is None:
+            return
+        if reply.code != "not_leader":
+            self._leader = self._leader if self.may_ask_anyone(request) else node
+            super().on_client_reply(node, reply)
+        elif node == request.via:  # Otherwise, it's a copy, and the client has already moved on.
+            self._redirect(request, node, reply.leader)
+
+    def _redirect(self, request: Request, node: str, leader: str | None) -> None:
+        if leader is None:
+            self.note("nobody_leads", request, node=node)
+        else:
+            self.note("redirected", request, node=node, leader=leader)
+        if leader is not None and leader not in request.tried:
+            self._leader = leader
+            self.send(request, leader)
+        else:
+            self._leader = None
+            self.conclude(request, "no_answer" if request.may_have_begun else "no_leader")
+
+    def on_refusal(self, node: str, refused: ClientRequest) -> None:
+        request = self.requests.get(refused.operation)
+        if request and refused.attempt == request.attempt and node == request.via == self._leader:
+            self._leader = None
+        super().on_refusal(node, refused)

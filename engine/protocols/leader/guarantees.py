@@ -1,0 +1,63 @@
+"""Which settings give which guarantee with a single leader."""
+
+from typing import Any
+
+from engine.changes import ClusterState
+from engine.guarantees import KEPT_DISKS, LOST_DISKS, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
+from engine.settings import majority
+
+NEEDS: dict[str, Need] = {
+    "leader_reads": Need("Only the leader answers reads.", lambda s: not s.follower_reads),
+    "same_leader": Need(
+        "The leader stays the leader, even while it's down. After a failover, the old leader may still answer.",
+        lambda s: not s.failover_us,
+    ),
+    "leader_knows_all": Need(
+        "Most nodes have every acknowledged write, so that a new leader has it too. Or the leader never changes.",
+        lambda s: not s.failover_us or s.w >= majority(s.nodes),
+    ),
+    "heartbeats": Need(
+        "The followers gossip with the leader, or it sends heartbeats.",
+        lambda s: bool(s.gossip_every_us or s.failover_us),
+    ),
+}
+
+WITH_LEADER = ("leader",)
+RULES = (
+    Rule("linearizability", WITH_LEADER, needs=("leader_reads", "same_leader"), faults=LOST_DISKS),
+    Rule("monotonic_reads", WITH_LEADER, needs=("leader_reads", "same_leader"), faults=LOST_DISKS),
+    Rule("read_your_writes", WITH_LEADER, needs=("leader_reads", "same_leader"), faults=LOST_DISKS),
+    Rule("no_lost_writes", WITH_LEADER, needs=("leader_knows_all",)),
+    Rule("convergence", WITH_LEADER, needs=("heartbeats",), faults=(*KEPT_DISKS, "promotions")),
+)
+WAIVERS: dict[Guarantee, dict[tuple[str, ...], Any]] = {
+    "read_your_writes": {("leader_reads", "same_leader"): lambda s: s.w == s.n},
+    "monotonic_reads": {("leader_reads", "same_leader"): lambda s: s.n == 1},
+    "no_lost_writes": {},
+}
+
+
+class LeaderGuarantees(Guarantees):
+    rules = RULES
+    needs = NEEDS
+    waivers = WAIVERS
+
+    def survives(self, settings: ClusterState) -> Survives:
+        # Without failover, nothing works while the leader is down.
+        elected = settings.nodes - majority(settings.nodes) if settings.failover_us else 0
+        reads = settings.nodes - 1 if settings.follower_reads else elected
+        return Survives(reads, min(elected, settings.nodes - settings.w))
+
+    def reason(self, name: PromiseName, settings: ClusterState) -> str:
+        if name != "available":
+            return "everywhere" if name == "fresh" and settings.w == settings.n else "one_leader"
+        if self.survives(settings).writes:
+            return "election"
+        return "no_election" if settings.w < settings.n else "writes_stop"
+
+    def risk(self, name: PromiseName, need: str, settings: ClusterState) -> tuple[str, bool]:
+        outvoted = settings.nodes - majority(settings.nodes)
+        return need, {"same_leader": outvoted > 0, "leader_knows_all": outvoted >= settings.w}.get(need, True)
+
+    def options(self, n: int, sizes: list[int]) -> dict[str, list[Any]]:
+        return {"w": [*sizes, n], "follower_reads": [False], "failover_us": [0, 50_000]}

@@ -1,0 +1,113 @@
+"""The replication log on a node's disk, and the messages that copy it and choose its leader."""
+
+from typing import TypeAlias
+
+from msgspec import Struct
+
+from engine.cluster import Message, Node, Storage
+from engine.values import Record
+
+Ballot = tuple[int, str, int]
+"""A term, the node that leads in it, and that node's disk. Terms are compared first.
+
+A node that has lost its disk may use a term again. Its new disk keeps followers from confusing the two logs.
+"""
+
+NO_BALLOT: Ballot = (0, "", 0)
+
+
+class LogEntry(Struct, frozen=True, gc=False):
+    """An entry of the replication log: a record, and the ballot of the leader that accepted it."""
+
+    ballot: Ballot
+    key: str
+    record: Record
+
+
+class LogStorage(Storage):
+    """The log, the newest known ballot, and the latest vote."""
+
+    def clear(self) -> None:
+        super().clear()
+        self.log: list[LogEntry] = []
+        self.ballot = NO_BALLOT
+        self.vote = NO_BALLOT
+        # Whether the node has lost its log, and no leader has replaced it yet.
+        self.is_recovering = self.disk > 1
+
+    @property
+    def has_lost_log(self) -> bool:
+        """Whether the log is lost and not back. An empty log from a leader doesn't count: that leader may be old."""
+        return self.is_recovering or (self.disk > 1 and not self.log)
+
+    @property
+    def term(self) -> int:
+        """The newest term that this node knows about."""
+        return max(self.ballot[0], self.vote[0])
+
+    def next_ballot(self, node: str) -> Ballot:
+        """Return the ballot with which this node would lead in the next term. Term 1 is the first leader's."""
+        return max(self.term, 1) + 1, node, self.disk
+
+
+LogNode: TypeAlias = Node[LogStorage]
+
+
+class Append(Message, frozen=True, gc=False, kw_only=True):
+    """Log entries from the leader of ``ballot``. They follow entry ``index``, which has the ballot ``after``.
+
+    ``disk`` is the recipient's disk, and ``epoch`` the latest change of members, as far as the leader knows.
+    """
+
+    leg = "W"
+    ballot: Ballot
+    index: int
+    after: Ballot
+    entries: tuple[LogEntry, ...] = ()
+    disk: int
+    epoch: int
+
+    def count(self) -> int:
+        return len(self.entries)
+
+
+class AppendReply(Message, frozen=True, gc=False, kw_only=True):
+    """A follower's answer to the leader's log entries.
+
+    If they were ``taken``, its log matches the leader's up to ``matched``. If not, the logs differ, or it knows a newer
+    ``ballot``. ``disk`` is the follower's, and ``epoch`` is copied from the request.
+    """
+
+    leg = "A"
+    ballot: Ballot
+    taken: bool
+    matched: int
+    disk: int
+    epoch: int
+
+
+class CatchUp(Message, frozen=True, gc=False, kw_only=True):
+    """Ask for the log entries after the first ``length``, which the sender has on this ``disk``."""
+
+    leg = "R"
+    ballot: Ballot
+    length: int
+    disk: int
+
+
+class VoteRequest(Message, frozen=True, gc=False, kw_only=True):
+    """Ask for a vote to lead with ``ballot``. The log has ``length`` entries, and the last one has ballot ``last``."""
+
+    leg = "R"
+    ballot: Ballot
+    last: Ballot
+    length: int
+
+
+class VoteReply(Message, frozen=True, gc=False, kw_only=True):
+    """Grant or deny a vote. ``term`` is the newest one that the voter knows."""
+
+    leg = "S"
+    ballot: Ballot
+    granted: bool
+    term: int

@@ -1,0 +1,125 @@
+"""Leaderless replication, as in Dynamo: a write goes to n replicas and needs w of them, and a read needs r."""
+
+from collections.abc import Mapping
+
+from engine.cluster import Client, ClientRole, GossipTimer, Protocol, Role, Topology
+from engine.commands import Command, RemoveNode
+from engine.outcomes import Refused
+from engine.protocols.quorum.anti_entropy import AntiEntropy
+from engine.protocols.quorum.client import CoordinatorClient, FanOutClient
+from engine.protocols.quorum.coordinator import Coordinator
+from engine.protocols.quorum.fault_injection import MISTAKES, mishandle
+from engine.protocols.quorum.guarantees import QuorumGuarantees
+from engine.protocols.quorum.hints import Hints
+from engine.protocols.quorum.merge import lacks
+from engine.protocols.quorum.notes import NOTES
+from engine.protocols.quorum.rebalancing import Rebalancing, Transfer, transfers
+from engine.protocols.quorum.replica import ReplicaStore
+from engine.protocols.quorum.storage import QuorumStorage, Replica
+
+
+class Leaderless(Protocol):
+    """What both strategies share: everything but the client."""
+
+    settings = (
+        *Protocol.settings,
+        *("n", "w", "r", "vnodes", "versions", "write_to", "read_from"),
+        *("read_repair", "sloppy", "suspect_after_us", "handoff_every_us"),
+        *("gossip_every_us", "gossip_mode", "gossip_fanout", "gossip_digest"),
+    )
+    can_change_members = True
+    mistakes = MISTAKES
+    mishandle = staticmethod(mishandle)
+    storage = QuorumStorage
+    guarantees = QuorumGuarantees()
+    notes = NOTES
+
+    def __init__(self, nodes: Mapping[str, Replica], topology: Topology) -> None:
+        super().__init__(nodes, topology)
+        # The data that new replicas need before the change is done, and the state of each node when last checked.
+        self._transfers: tuple[Transfer, ...] = ()
+        self._progress: list[tuple[bool, bool]] = []
+
+    def node_roles(self, node: Replica) -> tuple[Role, ...]:
+        rebalancing = Rebalancing(node)
+        hints = Hints(node, rebalancing)
+        store, anti_entropy = ReplicaStore(node, rebalancing, hints), AntiEntropy(node, rebalancing)
+        coordinator = (Coordinator(node),) if self.has_coordinator else ()
+        return store, *coordinator, GossipTimer(node), anti_entropy, hints, rebalancing
+
+    # Changes of members
+
+    def check(self, command: Command) -> None:
+        if not isinstance(command, RemoveNode):
+            return
+        node = self.nodes[command.node]
+        # A leaving node that's down can't hand over anything, so a second removal doesn't wait for it.
+        if not node.up:
+            self._check_other_copies(node)
+        elif node.leaving:
+            raise Refused("leaving", "node", node=node.id)
+
+    def _check_other_copies(self, node: Replica) -> None:
+        """Refuse to remove a node that's down if it has a value that no other replica of the key has."""
+        storage = node.storage
+        for key in (*storage.records, *(key for _, key in storage.hints)):
+            others = (self.nodes.get(name) for name in self.topology.placements[0].replicas(key) if name != node.id)
+            copies = tuple(record for other in others if other for record in other.storage.records.get(key, ()))
+            if lacks(copies, storage.held(key)):
+                raise Refused("only_copy", "node", node=node.id, key=key)
+
+    def decommission(self, node: Replica) -> bool:
+        if node.up:
+            node.leave()
+            node.out.note("node_leaves", node=node.id, records=len(node.storage.records))
+        return node.up
+
+    def is_needed(self, node: Replica) -> bool:
+        return bool(node.storage.records or node.storage.hints)
+
+    def rebalance(self) -> None:
+        old, new = self.topology.placements[0], self.topology.placements[-1]
+        self._transfers = transfers(old, new, self.topology.lost) if self.topology.is_changing else ()
+        self._progress = []
+        for node in self.nodes.values():
+            node.role(Rebalancing).receive(new.epoch, self._transfers)
+            if node.up:
+                node.role(Rebalancing).hand_over()
+
+    def is_rebalanced(self) -> bool:
+        # This runs after every event of a change, and a large ring has thousands of transfers.
+        before, self._progress = self._progress, [(node.up, _has_data(node)) for node in self.nodes.values()]
+        return before != self._progress and all(map(self._is_done, self._transfers))
+
+    def _is_done(self, transfer: Transfer) -> bool:
+        """Return True if enough receivers have the data, and no other can answer a read without it.
+
+        A member that's down doesn't hold up the others, because reads can do without it. A new node must have its data.
+        """
+        receivers = [self.nodes[name] for name in transfer.receivers if name in self.nodes]
+        waiting = [node for node in receivers if not _has_data(node)]
+        has_enough = len(receivers) - len(waiting) >= transfer.enough
+        return has_enough and not any(node.up or node.is_joining for node in waiting)
+
+
+def _has_data(node: Replica) -> bool:
+    return node.role(Rebalancing).has_data
+
+
+class ClientFanOut(Leaderless):
+    """The client sends each request to the replicas, and counts the answers."""
+
+    name = "client"
+    has_coordinator = False
+
+    def client_role(self, client: Client) -> ClientRole:
+        return FanOutClient(client)
+
+
+class Coordinated(Leaderless):
+    """The client sends each operation to any node, which does that for it."""
+
+    name = "coordinator"
+
+    def client_role(self, client: Client) -> ClientRole:
+        return CoordinatorClient(client)

@@ -1,0 +1,108 @@
+"""The clients of leaderless replication. They send their requests to the replicas, or to a coordinator."""
+
+from collections.abc import Collection
+
+from engine.changes import Fact, OperationState, siblings
+from engine.cluster import Client, ClientRole, ClientRPC
+from engine.commands import OperationCommand
+from engine.outcomes import OUTCOMES
+from engine.protocols.quorum.merge import context, joined
+from engine.protocols.quorum.operation import QuorumOperation
+from engine.protocols.quorum.request import QuorumRequest, newest
+from engine.values import Past, Siblings
+
+
+class CausalClient(ClientRole):
+    """With version vectors, a client remembers which versions of each key it has seen, as its next write's context."""
+
+    def __init__(self, host: Client) -> None:
+        super().__init__(host)
+        self._seen: dict[str, Past] = {}
+
+    def learned(self, key: str, records: Siblings) -> None:
+        if self.host.settings.versions == "vector":
+            self._seen[key] = joined(self._seen.get(key, ()), context(records))
+
+    def context(self, key: str) -> Past:
+        return self._seen.get(key, ())
+
+
+class CoordinatorClient(CausalClient, ClientRPC):
+    """A client that lets a random node coordinate each operation."""
+
+
+class FanOutClient(CausalClient, QuorumRequest):
+    """The client as its own coordinator."""
+
+    @property
+    def pending(self) -> Collection[str]:
+        return [name for name, operation in self.operations.items() if operation.pending]
+
+    def begin(self, operation: str, command: OperationCommand) -> None:
+        self.run(QuorumOperation(*self.invocation(operation, command), placements=self.host.placements))
+
+    def show(self, operation: QuorumOperation) -> None:
+        # Show a read's result only once it has its answer. Until then, a newer value may still arrive.
+        writes = operation.type.writes
+        done = not writes and operation.code == "quorum_reached"
+        record = operation.result[-1] if operation.result and (writes or done) else None
+        self.out.show(
+            operation.id,
+            OperationState(
+                operation.client,
+                operation.kind,
+                operation.key,
+                record.value if record else operation.value,
+                record.version if record else None,
+                operation.id if writes else record.write if record else None,
+                operation.tally.asked,
+                operation.tally.needed,
+                operation.round,
+                operation.answers,
+                OUTCOMES[operation.code].word,
+                operation.code,
+                operation.winner if done else None,
+                operation.invoked_us,
+                operation.responded_us,
+                operation.attempt,
+                None,
+                siblings(operation.found) if done else (),
+                operation.tally.fallback_for.copy(),
+                operation.have,
+            ),
+        )
+
+    def concluded(self, operation: QuorumOperation) -> None:
+        if operation.type.writes or operation.code == "quorum_reached":
+            self.learned(operation.key, operation.result)
+        if operation.code == "quorum_reached":
+            self._note_success(operation)
+        else:
+            self._note_failure(operation)
+
+    def _note_success(self, operation: QuorumOperation) -> None:
+        facts: dict[str, Fact] = {"key": operation.key}
+        needed = operation.tally.needed if operation.type.writes else len(operation.replies)
+        if operation.type.writes:
+            facts |= {"value": operation.value or "", "counter": operation.counter, "needed": needed}
+            self.note("write_ok", operation, **facts)
+        elif not operation.found:
+            self.note("read_empty", operation, **facts, needed=needed)
+        elif len(operation.found) > 1:
+            values = ", ".join(record.value for record in operation.found)
+            self.note("read_siblings", operation, **facts, values=values, count=len(operation.found))
+        else:
+            self.note(
+                "read_ok", operation, **facts, **newest(operation.found), needed=needed, winner=operation.winner or ""
+            )
+
+    def _note_failure(self, operation: QuorumOperation) -> None:
+        facts: dict[str, Fact] = {"key": operation.key}
+        if operation.type.writes:
+            facts["value"] = operation.value or ""
+        if operation.phase == "put":
+            facts |= {"counter": operation.counter, "acks": operation.have}
+        else:
+            facts["replies"] = operation.have
+        code = {"ask": "ask_fails", "put": "write_fails"}.get(operation.phase, "read_fails")
+        self.note(code, operation, **facts, needed=operation.tally.needed, code=operation.code)

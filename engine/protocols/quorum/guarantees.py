@@ -1,0 +1,115 @@
+"""Which settings give which guarantee without a leader."""
+
+from typing import Any
+
+from engine.changes import ClusterState
+from engine.guarantees import LOST_DISKS, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
+
+NEEDS: dict[str, Need] = {
+    "overlap": Need("w + r > n: every read asks a replica that has the last write.", lambda s: s.w + s.r > s.n),
+    "strict_quorums": Need("Quorums are strict: only replicas count, not fallback nodes.", lambda s: not s.sloppy),
+    "read_quorum": Need("A read waits for r replies, not just one.", lambda s: s.read_from != "one"),
+    "write_back": Need(
+        "Read repair is blocking: a read stores its value on enough replicas before it answers.",
+        lambda s: s.read_repair == "blocking",
+    ),
+    "ask_first": Need("A write first asks r replicas for the latest version.", lambda s: s.versions == "ask"),
+    "version_vectors": Need(
+        "Version vectors show which writes are concurrent, so the cluster keeps both.", lambda s: s.versions == "vector"
+    ),
+    "one_value": Need(
+        "Of two versions, one is always newer. With version vectors, a read can return both.",
+        lambda s: s.versions != "vector",
+    ),
+    "gossip": Need("The nodes gossip.", lambda s: bool(s.gossip_every_us)),
+}
+
+LEADERLESS = ("client", "coordinator")
+RULES = (
+    Rule("linearizability", LEADERLESS, needs=("overlap", "strict_quorums", "read_quorum", "ask_first", "write_back")),
+    Rule("monotonic_reads", LEADERLESS, needs=("strict_quorums", "read_quorum", "write_back", "one_value")),
+    Rule("read_your_writes", LEADERLESS, needs=("overlap", "strict_quorums", "read_quorum", "one_value")),
+    Rule("no_lost_writes", LEADERLESS, needs=("overlap", "strict_quorums", "ask_first")),
+    Rule("no_lost_writes", LEADERLESS, needs=("version_vectors",)),
+    Rule("convergence", LEADERLESS, needs=("gossip",), faults=LOST_DISKS),
+)
+
+
+def _replies(settings: ClusterState) -> int:
+    return 1 if settings.read_from == "one" else settings.r
+
+
+def _consulted(settings: ClusterState) -> int:
+    """Return from how many nodes a write learns the latest version. With counters, those that store it object."""
+    return {"ask": settings.r, "counter": settings.w}.get(settings.versions, 0)
+
+
+def _orders_writes(settings: ClusterState) -> bool:
+    has_one_clock = settings.nodes == 1 and settings.strategy == "coordinator"
+    return has_one_clock or settings.w + _consulted(settings) > settings.n
+
+
+def _has_no_fallbacks(settings: ClusterState) -> bool:
+    return (settings.n if settings.write_to == "all" else settings.w) == settings.nodes
+
+
+# A read that returns siblings has the latest write among them.
+_ALWAYS: dict[tuple[str, ...], Any] = {("one_value",): lambda _: True, ("strict_quorums",): _has_no_fallbacks}
+WAIVERS: dict[Guarantee, dict[tuple[str, ...], Any]] = {
+    "read_your_writes": _ALWAYS | {("read_quorum",): lambda s: s.w == s.n},
+    "monotonic_reads": _ALWAYS | {("read_quorum",): lambda s: s.r == 1, ("write_back",): lambda s: _replies(s) == s.n},
+    "no_lost_writes": _ALWAYS | {("overlap", "ask_first"): _orders_writes},
+}
+
+
+class QuorumGuarantees(Guarantees):
+    rules = RULES
+    needs = NEEDS
+    waivers = WAIVERS
+
+    def replies(self, settings: ClusterState) -> int:
+        return _replies(settings)
+
+    def survives(self, settings: ClusterState) -> Survives:
+        # With sloppy quorums, any node can be a fallback for a replica.
+        available = settings.nodes if settings.sloppy else settings.n
+        reads = available - (1 if settings.read_from == "one" else settings.r)
+        writes = available - settings.w
+        if settings.versions == "ask":
+            writes = min(writes, available - settings.r)
+        if settings.read_repair == "blocking" and settings.r < settings.n:
+            # A read may have to copy its value to n - r + 1 replicas, and it asks no fallbacks for that.
+            reads = min(reads, settings.r - 1)
+        # If a request goes to no more nodes than it needs, none of them can be down, unless others are asked next.
+        asks_others = settings.sloppy or settings.retries > 0
+        return Survives(
+            reads if asks_others or settings.read_from == "all" else 0,
+            writes if asks_others or settings.write_to == "all" else 0,
+        )
+
+    def reason(self, name: PromiseName, settings: ClusterState) -> str:
+        if name == "available":
+            left = self.survives(settings)
+            if left.reads:
+                return "enough_left" if left.writes else "writes_stop"
+            return "reads_stop" if left.writes else "both_stop"
+        if name == "monotonic":
+            return "asks_all" if settings.r == settings.n else "repairs"
+        # A read that finds the highest version has done its part. If a later write got a lower one, that write is lost.
+        if {"overlap", "ask_first"} & set(self.lacks("no_lost_writes", settings)):
+            return f"shared_but_{self.risk('durable', 'overlap', settings)[0]}"
+        return "shared"
+
+    def risk(self, name: PromiseName, need: str, settings: ClusterState) -> tuple[str, bool]:
+        if need == "strict_quorums" and name == "monotonic":
+            return need, settings.n < settings.nodes
+        if need == "strict_quorums":
+            readers = _replies(settings) if name == "fresh" else _consulted(settings)
+            return need, settings.w + readers <= settings.nodes
+        if name == "durable" and need in ("overlap", "ask_first"):
+            return "clocks" if settings.versions == "clock" else "outranked", True
+        return need, True
+
+    def options(self, n: int, sizes: list[int]) -> dict[str, list[Any]]:
+        strict: dict[str, list[Any]] = {"sloppy": [False], "read_from": ["all"], "write_to": ["all"]}
+        return {"w": sizes, "r": sizes, **strict, "read_repair": ["blocking"], "versions": ["ask"]}

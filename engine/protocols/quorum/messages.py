@@ -1,0 +1,152 @@
+"""The messages of leaderless replication. Each one names the leg that determines its latency."""
+
+from engine.cluster import Message
+from engine.values import Siblings, Version
+
+
+class RoundMessage(Message, frozen=True, gc=False, kw_only=True):
+    """A request or reply in one round of an operation."""
+
+    operation: str
+    key: str
+    round: int
+
+
+class PutRequest(RoundMessage, frozen=True, gc=False, kw_only=True):
+    """Store this record, unless you have one that supersedes it.
+
+    ``round`` counts the versions that the write was sent with. If ``hint_for`` is set, store the record as a hint for
+    that node.
+    """
+
+    leg = "W"
+    hint_for: str | None = None
+
+
+class PutAck(RoundMessage, frozen=True, gc=False, kw_only=True):
+    """The record, or one that supersedes it, is on the sender's disk."""
+
+    leg = "A"
+
+
+class PutStale(RoundMessage, frozen=True, gc=False, kw_only=True):
+    """The write was not stored, because the sender's ``records`` have an equal or higher counter."""
+
+    leg = "A"
+
+
+class GetRequest(RoundMessage, frozen=True, gc=False, kw_only=True):
+    """Ask for the records of a key."""
+
+    leg = "R"
+
+
+class GetReply(RoundMessage, frozen=True, gc=False, kw_only=True):
+    """The sender's records of a key: several if they are siblings. ``epoch`` numbers the placement that it knows."""
+
+    leg = "S"
+    epoch: int
+
+
+class RepairRequest(RoundMessage, frozen=True, gc=False, kw_only=True):
+    """Store the newest records that a read found, because you lack them, or may lack them."""
+
+    leg = "W"
+
+
+class RepairAck(RoundMessage, frozen=True, gc=False, kw_only=True):
+    """The sender has the records of a RepairRequest."""
+
+    leg = "A"
+
+
+class GossipDigest(Message, frozen=True, gc=False, kw_only=True):
+    """The versions that the sender has.
+
+    With ``pull``, the reply has the records that the sender lacks. With ``push``, it names the records that the
+    recipient lacks. ``buckets`` limits the exchange to the keys in these leaves of the Merkle tree. If a change of
+    replicas caused the request, ``change`` is its number, otherwise 0. The reply repeats it.
+    """
+
+    leg = "R"
+    versions: dict[str, tuple[Version, ...]]
+    pull: bool
+    push: bool
+    buckets: tuple[int, ...] | None = None
+    change: int = 0
+
+    def count(self) -> int:
+        return len(self.versions)
+
+
+class GossipDelta(Message, frozen=True, gc=False, kw_only=True):
+    """Records that the recipient lacks, by key. The sender lacks the ``wanted`` ones."""
+
+    leg = "S"
+    missed: dict[str, Siblings]
+    wanted: tuple[str, ...] = ()
+    change: int = 0
+
+    def count(self) -> int:
+        return len(self.missed)
+
+
+class GossipPush(Message, frozen=True, gc=False, kw_only=True):
+    """Records that the recipient lacks.
+
+    If they have ``moved``, it is their replica in the placement with that epoch, and has to confirm them.
+    """
+
+    leg = "W"
+    missed: dict[str, Siblings]
+    moved: int | None = None
+
+    def count(self) -> int:
+        return len(self.missed)
+
+
+class GossipKept(Message, frozen=True, gc=False, kw_only=True):
+    """The sender has the records of these keys, in these versions. It repeats the request's ``moved``."""
+
+    leg = "A"
+    kept: dict[str, tuple[Version, ...]]
+    moved: int
+
+    def count(self) -> int:
+        return len(self.kept)
+
+
+class MerkleHashes(Message, frozen=True, gc=False, kw_only=True):
+    """The sender's hashes of tree nodes, all on the same ``level``. The root is level 0."""
+
+    leg = "R"
+    level: int
+    hashes: dict[int, int]
+
+    def count(self) -> int:
+        return len(self.hashes)
+
+
+class MerkleDiffers(Message, frozen=True, gc=False, kw_only=True):
+    """The tree nodes whose hashes are different at the sender."""
+
+    leg = "S"
+    level: int
+    nodes: tuple[int, ...]
+
+    def count(self) -> int:
+        return len(self.nodes)
+
+
+class Handoff(Message, frozen=True, gc=False, kw_only=True):
+    """Deliver a hint that was stored while the recipient didn't answer."""
+
+    leg = "W"
+    key: str
+
+
+class HandoffAck(Message, frozen=True, gc=False, kw_only=True):
+    """The sender has the records of a hint."""
+
+    leg = "A"
+    key: str

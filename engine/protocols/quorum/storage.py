@@ -1,0 +1,42 @@
+"""What a replica or a client stores on its disk."""
+
+from collections.abc import Iterator
+from typing import TypeAlias
+
+from engine.cluster import Node, Storage
+from engine.protocols.quorum.merge import merge_all
+from engine.values import Record, Siblings, Version
+
+
+class QuorumStorage(Storage):
+    def clear(self) -> None:
+        super().clear()
+        # Hints, by target and key.
+        self.hints: dict[tuple[str, str], Siblings] = {}
+        # The versions chosen as coordinator: the last counter of each key, and the record of each write.
+        self.issued: dict[str, int] = {}
+        self.chosen: dict[str, Record] = {}
+
+    def entities(self, node: str) -> Iterator[tuple[str, str]]:
+        yield from super().entities(node)
+        yield from (("hint", f"{node}/{target}/{key}") for target, key in self.hints)
+
+    def held(self, key: str) -> Siblings:
+        """Return everything that this node has for a key: its records and its hints."""
+        held = self.records.get(key, ())
+        for (_, hinted), records in self.hints.items():
+            if hinted == key:
+                held = merge_all(held, records)
+        return held
+
+
+Replica: TypeAlias = Node[QuorumStorage]
+
+
+def shared_versions(node: Replica, peer: str) -> dict[str, tuple[Version, ...]]:
+    """Return a node's versions of the keys that both it and a peer store."""
+    return {
+        key: versions
+        for key, versions in node.storage.versions().items()
+        if peer in (replicas := node.replicas(key)) and node.id in replicas
+    }
