@@ -9,9 +9,9 @@ from engine.operations import OPERATION_TYPES
 from engine.outcomes import OUTCOMES
 from tests.support import ROOT
 from tests.support.catalog import facts
+from webapp.app import ALL_REFUSALS
 from webapp.cli import codegen
 from webapp.i18n.catalog import ENGLISH
-from webapp.server.errors import ALL_REFUSALS
 
 JS = ROOT / "static" / "js"
 SCRIPTS = list(JS.rglob("*.js"))

@@ -180,11 +180,6 @@ class ServerSettings(Struct, frozen=True):
         """The site's public address, or the local one if there's none. It has no slash at the end."""
         return self.site or f"http://{self.host}:{self.port}"
 
-    @property
-    def asks_others(self) -> bool:
-        """Whether the server connects to other servers, which may need DNS."""
-        return any((self.database_url, self.redis_url, self.oidc_issuer))
-
 
 # The environment variables by their fields in ``ServerSettings``.
 SETTINGS: dict[str, Setting] = {

@@ -1817,6 +1817,12 @@ export interface UnpackRequest {
 }
 
 /**
+ * Event `digest`: get the digest of the current room's run so far.
+ */
+export interface FingerprintRequest {
+}
+
+/**
  * Event `lesson`: create a room for a step of a lesson, and join it.
  *
  * All earlier steps have already happened, and the clock is running. With `show`, the step's tasks are then done
@@ -1826,12 +1832,6 @@ export interface OpenLessonRequest {
   readonly slug: string;
   readonly step: string;
   readonly show?: boolean;
-}
-
-/**
- * Event `digest`: get the digest of the current room's run so far.
- */
-export interface FingerprintRequest {
 }
 
 /**

@@ -17,11 +17,12 @@ from engine.commands import Command, Configure, Gossip, Read, Workload, Write
 from engine.units import MS
 from webapp.rooms.commands import Compare, SetSpeed
 from webapp.rooms.frames import Frame
-from webapp.rooms.registry import Rooms, RoomTicker, TimeSlice
+from webapp.rooms.registry import Rooms, RoomTicker
 from webapp.rooms.run import LOG_MAX
 from webapp.rooms.scenarios import text_of
 from webapp.rooms.sharing import BranchTrees, Sharing
 from webapp.server.lifecycle import COLLECT_AFTER
+from webapp.server.scheduling import TimeSlice
 from webapp.store.log_store import Entry, RoomRow
 from webapp.store.opening import open_file
 from webapp.store.sql_logs import SqlLogStore

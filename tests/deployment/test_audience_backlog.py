@@ -9,13 +9,10 @@ from engineio.packet import Packet
 from msgspec import Raw
 
 from tests.support.school import School
-from webapp.classroom.relay import SILENT_S, Receiver
-from webapp.classroom.relay_channel import Channel
-from webapp.classroom.relay_messages import RelayMessage, RelayRequest, RelayUpdate
+from webapp.classroom.relay import SILENT_S, Channel, Receiver, RelayMessage, RelayRequest, RelayUpdate
 from webapp.classroom.tokens import Access
 from webapp.i18n.catalog import ENGLISH
-from webapp.rooms.broadcast import BACKLOG_BYTES
-from webapp.server.viewer import Viewer
+from webapp.rooms.broadcast import BACKLOG_BYTES, Viewer
 
 ACCESS = Access("a-class", "viewer")
 
@@ -43,7 +40,6 @@ class Worker:
     def viewer(self, sid: str) -> Viewer:
         queue: Queue[Packet] = Queue()
         viewer = Viewer(sid, SimpleNamespace(queue=queue), queue.put, ENGLISH, "", "b")
-        viewer.access = ACCESS
         self.receiver.enter(viewer, ACCESS)
         return viewer
 
@@ -103,7 +99,7 @@ def test_after_a_lost_update_everyone_gets_the_current_state(worker: Worker) -> 
 
 def test_a_viewer_who_has_left_gets_nothing_however_late_the_answer_comes(worker: Worker) -> None:
     left, stayed = worker.viewer("left"), worker.viewer("stayed")
-    worker.receiver.leave(left)
+    worker.receiver.leave(left, ACCESS)
     worker.update("state", is_state=True)
     assert (read(left), read(stayed)) == ([], ["state"])
 
@@ -111,10 +107,10 @@ def test_a_viewer_who_has_left_gets_nothing_however_late_the_answer_comes(worker
 def test_if_the_class_s_worker_is_silent_its_viewers_go_there(worker: Worker) -> None:
     viewer = worker.viewer("one")
     moved: list[str] = []
-    worker.receiver.send_home = moved.extend
+    worker.receiver.on_lost = moved.extend
     while worker.now_s <= SILENT_S:
         assert moved == []
         worker.requests()
     assert moved == ["one"]
-    assert not worker.receiver.has(viewer)
+    assert not viewer.is_relayed
     assert worker.requests() == []

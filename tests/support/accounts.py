@@ -8,7 +8,7 @@ from argon2 import PasswordHasher
 from flask import Flask, session
 from werkzeug.test import TestResponse
 
-from webapp.accounts.accounts import new_account_id
+from webapp.accounts.accounts import Accounts, new_account_id
 from webapp.accounts.views import begin_session
 from webapp.i18n.text_validation import likeness
 from webapp.store.account_store import AccountRow
@@ -83,7 +83,7 @@ class Person:
     def enter(self, name: str, account_id: str | None = None) -> "Person":
         """Create an account and its session directly, without the cost of a password."""
         row = AccountRow(account_id or new_account_id(), name, HASHED)
-        self.client.application.extensions["site"].accounts._store.add_account(row, likeness(name))
+        self.client.application.extensions["site"][Accounts]._store.add_account(row, likeness(name))
         with self.client.application.test_request_context(), self.client.session_transaction() as kept:
             begin_session(row)
             kept.update(session)

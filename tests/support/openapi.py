@@ -3,20 +3,18 @@
 To print it, run ``python -m tests.support.openapi``.
 """
 
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal, TypeAlias, get_type_hints
 
 import msgspec
 from msgspec import Struct
 
 from webapp import __version__
-from webapp.challenges.jobs import AssessDesign, PlayAttack
+from webapp.app import FEATURES
 from webapp.classroom import views
 from webapp.classroom.plan import ClassPlan
-from webapp.lessons import endpoints as quiz
-from webapp.rooms import endpoints as runs
 from webapp.rooms.embed import EmbedRequest
 from webapp.rooms.jobs import FindCounterexample
-from webapp.server.endpoints import NDJSON
+from webapp.server.endpoints import NDJSON, Attachment, JobStream, Route
 from webapp.server.protocol import Error
 
 _JSON = "application/json"
@@ -31,7 +29,7 @@ class Failed(Struct, frozen=True):
     error: Error
 
 
-class ShortSearch(FindCounterexample, frozen=True, kw_only=True, tag="FindCounterexample"):
+class ShortSearch(FindCounterexample, frozen=True, kw_only=True):
     """A search that doesn't keep a test waiting."""
 
     runs_max: Literal[1, 5]
@@ -55,23 +53,16 @@ class Endpoint(Struct, frozen=True):
     with_key: bool = False
 
 
+def _described(route: Route) -> Endpoint:
+    """Describe a feature's endpoint by its route, and by what its handler returns."""
+    is_lines = get_type_hints(route.handler)["return"] in (JobStream, Attachment)
+    body = {"/search": ShortSearch, "/embed-history": EmbedRequest}.get(route.path, route.json or "text")
+    answer = NDJSON if is_lines else _JSON
+    return Endpoint(route.method.lower(), route.path, answer, route.arguments, body if route.method == "POST" else None)
+
+
 ENDPOINTS: tuple[Endpoint, ...] = (
-    Endpoint("get", "/r/<room>/history", NDJSON, runs.HistoryArguments),
-    Endpoint("get", "/scenarios/<name>/history", NDJSON, runs.ScenarioArguments),
-    Endpoint("post", "/history", NDJSON, body="text"),
-    Endpoint("post", "/embed-history", NDJSON, body=EmbedRequest),
-    Endpoint("post", "/linearizability/check", NDJSON, body="text"),
-    Endpoint("get", "/r/<room>/log.jsonl", NDJSON, runs.UntilArguments),
-    Endpoint("get", "/r/<room>/operations.jsonl", NDJSON, runs.UntilArguments),
-    Endpoint("get", "/r/<room>/inspect", _JSON, runs.InspectArguments),
-    Endpoint("get", "/guarantees", _JSON, runs.ClusterArguments),
-    Endpoint("get", "/guarantees/counterexample", NDJSON, runs.CounterexampleArguments),
-    Endpoint("post", "/search", NDJSON, body=ShortSearch),
-    Endpoint("post", "/challenges/attack", NDJSON, body=PlayAttack),
-    Endpoint("post", "/challenges/design", NDJSON, body=AssessDesign),
-    Endpoint("get", "/staleness", NDJSON, runs.StalenessArguments),
-    Endpoint("get", "/lessons/quiz/question", _JSON, quiz.QuestionArguments),
-    Endpoint("get", "/lessons/quiz/answer", _JSON, quiz.AnswerArguments),
+    *(_described(route) for feature in FEATURES for route in feature.routes),
     Endpoint("get", "/join/<code>/qr.svg", "image/svg+xml"),
     Endpoint("post", "/classes", _JSON, body=views.StartClass),
     Endpoint("post", "/plan/check", _JSON, body=ClassPlan),

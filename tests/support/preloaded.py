@@ -27,7 +27,7 @@ from typing import IO
 from tests.support import ROOT
 
 # In the order in which the server imports them.
-MODULES = ("webapp.server.eventlet_backend", "webapp.server.lifecycle", "webapp.cli.serve")
+MODULES = ("webapp.server.eventlet_backend", "webapp.app", "webapp.server.lifecycle", "webapp.cli.serve")
 # On macOS, a process that has used the system's libraries can crash after a fork. There, servers start the usual way.
 CAN_FORK = sys.platform == "linux"
 _REQUEST_BYTES_MAX = 1 << 20

@@ -11,6 +11,7 @@ from requests import RequestException
 from werkzeug.wrappers import Response
 
 from engine.outcomes import Refused
+from webapp.settings import ServerSettings
 
 # How long to wait for the provider.
 ANSWER_S = 10
@@ -24,30 +25,16 @@ _ASYMMETRIC = ("RS", "PS", "ES", "Ed")
 
 
 class Provider:
-    """An OpenID provider.
+    """The OpenID provider that the settings name."""
 
-    Args:
-        domain: Only accept people with a confirmed e-mail address in this domain.
-        claim: Only accept people whose ID token has this claim, such as ``groups=teachers``.
-    """
-
-    def __init__(
-        self,
-        app: Flask,
-        issuer: str,
-        client_id: str,
-        client_secret: str,
-        domain: str | None = None,
-        claim: str | None = None,
-    ) -> None:
-        self.issuer = issuer
-        self._domain = domain
-        self._claim = claim
+    def __init__(self, app: Flask, settings: ServerSettings) -> None:
+        self.issuer = settings.oidc_issuer or ""
+        self._settings = settings
         self._client = OAuth(app).register(
             "provider",
-            client_id=client_id,
-            client_secret=client_secret,
-            server_metadata_url=f"{issuer.rstrip('/')}/.well-known/openid-configuration",
+            client_id=settings.oidc_client_id,
+            client_secret=settings.oidc_client_secret,
+            server_metadata_url=f"{self.issuer.rstrip('/')}/.well-known/openid-configuration",
             client_kwargs={
                 "scope": "openid profile email",
                 "code_challenge_method": "S256",
@@ -90,13 +77,13 @@ class Provider:
         told: dict[str, Any] = token.get("userinfo") or {}
         match told.get("sub"):
             case str(subject) if subject:
-                if not is_allowed(told, self._domain, self._claim):
+                if not is_allowed(told, self._settings.allowed_domain, self._settings.allowed_claim):
                     raise Refused("not_allowed_here")
                 return (str(metadata["issuer"]), subject, _name(told) or subject)
         raise Refused("provider_refused")
 
     def _check_metadata(self) -> dict[str, Any]:
-        """Load the provider's metadata. Raises ValueError if it belongs to another provider."""
+        """Load the provider's metadata, without symmetric signing algorithms. Raises ValueError if it's another's."""
         metadata: dict[str, Any] = self._client.load_server_metadata()
         if str(metadata.get("issuer")).rstrip("/") != self.issuer.rstrip("/"):
             metadata.pop("_loaded_at", None)
@@ -109,7 +96,12 @@ class Provider:
 
 
 def is_allowed(told: dict[str, Any], domain: str | None, claim: str | None) -> bool:
-    """Tell whether the claims of an ID token meet the site's conditions."""
+    """Tell whether the claims of an ID token meet the site's conditions.
+
+    Args:
+        domain: Only accept people with a confirmed e-mail address in this domain.
+        claim: Only accept people whose ID token has this claim, such as ``groups=teachers``.
+    """
     if domain is not None:
         # Without a check by the provider, anyone could enter an address of this domain. Some send the text "true".
         is_verified = told.get("email_verified") in (True, "true")

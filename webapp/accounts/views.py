@@ -13,7 +13,7 @@ from functools import wraps
 from typing import Any, TypeAlias
 from urllib.parse import urlsplit
 
-from flask import Blueprint, Flask, Response, g, make_response, redirect, request, session, url_for
+from flask import Blueprint, Flask, current_app, g, make_response, redirect, request, session, url_for
 from flask.sessions import SecureCookieSessionInterface
 from werkzeug.wrappers import Response as AnyResponse
 
@@ -23,11 +23,15 @@ from webapp.accounts.login_throttle import Visitor
 from webapp.accounts.passwords import PASSWORD_MAX, PASSWORD_MIN
 from webapp.i18n.catalog import sentence
 from webapp.i18n.languages import current_language
+from webapp.rooms.registry import Rooms
 from webapp.server import responses
+from webapp.server.errors import http_status
+from webapp.server.feature import Feature
 from webapp.server.pages import page
-from webapp.server.request_context import site
+from webapp.server.retention import wall_ms
 from webapp.server.security import address
-from webapp.store.account_store import AccountRow
+from webapp.server.site import Site, site
+from webapp.store.account_store import AccountRow, AccountStore
 
 COOKIE = "quorumscope_session"
 IDLE_DAYS = 30
@@ -41,6 +45,17 @@ FORM_TOKEN = "form_token"
 BROWSER = "browser"
 
 
+View: TypeAlias = Callable[[], AnyResponse]
+
+feature = Feature("accounts")
+# Only for sites with accounts. People sign in either with a password or with an OpenID provider.
+account_pages, password_pages, provider_pages = (
+    Blueprint(name, __name__, url_prefix="/account") for name in ("account", "password", "provider")
+)
+for _pages in (account_pages, password_pages, provider_pages):
+    _pages.after_request(responses.no_store)
+
+
 class _SessionInterface(SecureCookieSessionInterface):
     """Mark the cookie as secure on every HTTPS request, even if the site's address isn't set."""
 
@@ -48,8 +63,23 @@ class _SessionInterface(SecureCookieSessionInterface):
         return request.is_secure or super().get_cookie_secure(app)
 
 
-def keep_sessions(app: Flask, secret: bytes) -> None:
-    app.secret_key = secret
+@feature.setup
+def _set_up(site: Site) -> None:
+    """Add the account pages and their sessions, if the site has accounts."""
+    app, settings = site.app, site.settings
+    app.jinja_env.globals["has_accounts"] = settings.accounts != "none"  # type: ignore[assignment]
+    if settings.accounts == "none":
+        return
+    store = AccountStore(site.store.database)
+    site.closing.callback(site.add(Accounts(store, settings.sign_up, wall_ms, site[Rooms].lock)).close)
+    app.register_blueprint(account_pages)
+    app.register_blueprint(password_pages if settings.accounts == "password" else provider_pages)
+    if settings.accounts == "oidc":
+        # Authlib is large, and most sites don't need it.
+        from webapp.accounts.oidc import Provider
+
+        app.extensions["provider"] = Provider(app, settings)
+    app.secret_key = site.secret("sessions")
     app.session_interface = _SessionInterface()
     app.config |= {
         "SESSION_COOKIE_NAME": COOKIE,
@@ -70,10 +100,9 @@ def signed_in() -> AccountRow | None:
 
 
 def _signed_in() -> AccountRow | None:
-    accounts = site().accounts
-    if accounts is None or "generation" not in session:
+    if Accounts not in site() or "generation" not in session:
         return None
-    row = accounts.signed_in(session["account"], session["generation"])
+    row = accounts().signed_in(session["account"], session["generation"])
     if row is None:
         end_session()
     elif session.get("day") != _today():
@@ -136,7 +165,7 @@ def local(address: str | None) -> str | None:
 
 def with_account(told: dict[str, Any]) -> dict[str, Any]:
     """Add the account information that a page's script needs."""
-    if site().accounts is None:
+    if Accounts not in site():
         return told | {"accounts": None}
     row = signed_in()
     return told | {"accounts": {"signed_in": None if row is None else {"id": row.id, "name": row.name}}}
@@ -146,29 +175,11 @@ def _today() -> int:
     return int(time.time() // _DAY_S)
 
 
-account_pages = Blueprint("account", __name__, url_prefix="/account")
-
-# Only for sites where people sign in with a password.
-password_pages = Blueprint("password", __name__, url_prefix="/account")
-
-View: TypeAlias = Callable[[], AnyResponse]
-
-
-@account_pages.after_request
-@password_pages.after_request
-def not_kept(response: Response) -> Response:
-    """Keep personal pages out of caches, so the next person at this computer can't go back to them."""
-    response.headers["Cache-Control"] = "no-store"
-    return response
-
-
 # What all forms share
 
 
 def accounts() -> Accounts:
-    found = site().accounts
-    assert found is not None, "these pages need accounts"
-    return found
+    return site()[Accounts]
 
 
 def form(again: Callable[[Refused], str]) -> Callable[[View], View]:
@@ -181,7 +192,7 @@ def form(again: Callable[[Refused], str]) -> Callable[[View], View]:
                 check_form()
                 return view()
             except Refused as refused:
-                return make_response(again(refused), responses.status(refused), responses.retry_after(refused))
+                return make_response(again(refused), http_status(refused.code), responses.retry_after(refused))
 
         return checked
 
@@ -218,7 +229,7 @@ def wanted() -> str | None:
 def enter(row: AccountRow, then: str | None) -> AnyResponse:
     """Sign in, and continue to the page that the visitor wanted, or to the list of classes."""
     begin_session(row)
-    return redirect(then or url_for("classes.mine"), 303)
+    return redirect(then or url_for("classroom.mine"), 303)
 
 
 def _field(name: str) -> str:
@@ -333,9 +344,6 @@ def new_password() -> AnyResponse:
     return enter(accounts().reset_password(_field("invitation"), _field("password"), _visitor()), wanted())
 
 
-provider_pages = Blueprint("provider", __name__, url_prefix="/account")
-provider_pages.after_request(not_kept)
-
 # Session fields that remember what the visitor wanted while they're at the provider.
 _THEN = "then"
 _INVITATION = "invitation"
@@ -362,31 +370,22 @@ def store_invitation() -> AnyResponse:
 def go() -> AnyResponse:
     """Redirect to the provider. This is a link because the pages don't allow forms that lead to another site."""
     session[_THEN] = wanted()
-    return _provider().send(address("provider.come_back"))
+    return current_app.extensions["provider"].send(address("provider.come_back"))
 
 
 @provider_pages.get("/elsewhere/back")
 def come_back() -> AnyResponse:
-    issuer, subject, name = _provider().come_back()
+    issuer, subject, name = current_app.extensions["provider"].come_back()
     row = accounts().welcome(issuer, subject, name, str(session.get(_INVITATION, "")))
     return enter(row, local(session.get(_THEN)))
 
 
 @provider_pages.errorhandler(Refused)
 def refused(error: Refused) -> AnyResponse:
-    return make_response(sign_in_page(error), responses.status(error))
+    return make_response(sign_in_page(error), http_status(error.code))
 
 
-def _provider() -> Any:
-    provider = site().provider
-    assert provider is not None, "these pages need a provider"
-    return provider
-
-
-privacy_page = Blueprint("privacy", __name__)
-
-
-@privacy_page.get("/privacy")
+@feature.get("/privacy")
 def privacy() -> str:
     settings = site().settings
     contact = settings.contact

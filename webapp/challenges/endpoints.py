@@ -1,14 +1,18 @@
 """Endpoints that judge an attempt at a challenge."""
 
 from webapp.challenges.jobs import AssessDesign, PlayAttack
-from webapp.server.endpoints import ApiCall, Arguments, JobStream, posted_job
+from webapp.server.endpoints import ApiCall, Endpoints, JobStream
+
+endpoints = Endpoints()
 
 
-def attack(call: ApiCall, _asked: Arguments) -> JobStream:
+@endpoints.route("POST", "/challenges/attack", json=PlayAttack)
+def attack(_call: ApiCall, job: PlayAttack) -> JobStream:
     """Play a search space with the learner's faults."""
-    return posted_job(call, PlayAttack, is_short=True)
+    return JobStream(lambda: job, is_short=True)
 
 
-def design(call: ApiCall, _asked: Arguments) -> JobStream:
+@endpoints.route("POST", "/challenges/design", json=AssessDesign)
+def design(_call: ApiCall, job: AssessDesign) -> JobStream:
     """Test the learner's settings."""
-    return posted_job(call, AssessDesign, is_short=True)
+    return JobStream(lambda: job, is_short=True)

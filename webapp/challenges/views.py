@@ -1,15 +1,17 @@
 """The page with all challenges. The URL's fragment says which one is open."""
 
 import msgspec
-from flask import Blueprint
 
 from webapp.challenges.catalog import BREAK, BUILD
+from webapp.challenges.endpoints import endpoints
+from webapp.server.feature import Feature
 from webapp.server.pages import page
 
-challenge_page = Blueprint("challenges", __name__)
+feature = Feature("challenges", endpoints)
+feature.setup(lambda site: site.topics.add("challenges"))
 
 
-@challenge_page.get("/challenges")
+@feature.get("/challenges")
 def challenges() -> str:
     return page(
         "challenges/challenges.html",

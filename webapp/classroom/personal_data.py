@@ -15,12 +15,12 @@ from engine.outcomes import Refused
 from webapp.classroom import commands, events
 from webapp.classroom.activities.events import ActivityEvent
 from webapp.classroom.events import Event
-from webapp.classroom.replay_timeline import NOBODY, VALUE_MAX, NameFilter
+from webapp.classroom.replay_timeline import VALUE_MAX, NameFilter
 from webapp.classroom.report import ClassLog, read_log
 from webapp.classroom.state import fold
 from webapp.i18n.text_validation import each_text
 from webapp.store.class_store import ClassEntry, ClassStore
-from webapp.store.log_store import Entry, LogStore
+from webapp.store.log_store import NOBODY, Entry, LogStore
 
 # The version of the export format (docs/CLASSROOM.md).
 EXPORT_VERSION = 1

@@ -5,29 +5,28 @@ the same access are one connection, and for the class cluster's room, one viewer
 """
 
 import logging
-from collections.abc import Callable, Iterable
+import time
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
-from typing import TYPE_CHECKING
+from queue import Full, Queue
+from typing import TypeAlias
 
 import msgspec
 from msgspec import Raw, Struct
+from redis import Redis, RedisError
+from redis.backoff import NoBackoff
+from redis.retry import Retry
 
 from engine.outcomes import Refused
 from webapp.classroom.classes import Classes
 from webapp.classroom.classroom import everyone
-from webapp.classroom.protocol import Entered
-from webapp.classroom.relay_messages import RelayRefusal, RelayRequest, RelayUpdate
 from webapp.classroom.tokens import Access, check
-from webapp.rooms.broadcast import BACKLOG_BYTES, EncodedEvent
+from webapp.rooms.broadcast import BACKLOG_BYTES, EncodedEvent, Viewer
 from webapp.rooms.frames import Frame, Joined
 from webapp.rooms.protocol import Join, Resync
 from webapp.rooms.registry import Rooms
 from webapp.rooms.scenarios import scenario_of
-from webapp.server.viewer import Viewer
-
-if TYPE_CHECKING:
-    # It needs Redis, which is optional.
-    from webapp.classroom.relay_channel import Channel
+from webapp.server import logs
 
 TICK_S = 0.05
 
@@ -41,7 +40,103 @@ SILENT_S = 3.0
 # How long a class keeps its remote viewers after the last request from their worker.
 STAYS_S = 30.0
 
+CHANNEL = "quorumscope"
+
+# How many messages can wait for Redis. More than that are dropped.
+OUTBOX_MAX = 1_000
+
+TIMEOUT_S = 2.0
+RETRY_AFTER_S = 0.5
+
 _log = logging.getLogger(__name__)
+
+
+class RelayRequest(Struct, frozen=True, tag="request"):
+    """A request for the updates of a class, from a worker with viewers who have this access.
+
+    Workers repeat it every second. With ``needs_state``, the class's worker also sends the current state.
+    """
+
+    access: Access
+    needs_state: bool
+
+
+class RelayUpdate(Struct, frozen=True, tag="update"):
+    """Events for the viewers with this access. Without events, it only shows that the class's worker is running.
+
+    Attributes:
+        number: Updates are numbered without gaps.
+        is_state: Whether this is the current state, for viewers who don't have it yet.
+    """
+
+    access: Access
+    number: int
+    events: list[tuple[str, Raw]]
+    is_state: bool
+
+
+class RelayRefusal(Struct, frozen=True, tag="refusal"):
+    """The access is no longer valid."""
+
+    access: Access
+    code: str
+
+
+RelayMessage: TypeAlias = RelayRequest | RelayUpdate | RelayRefusal
+
+
+_messages: msgspec.json.Decoder[RelayMessage] = msgspec.json.Decoder(RelayMessage)
+
+
+class Channel:
+    """The connection to all workers, including this one, through Redis publish/subscribe.
+
+    No one waits for Redis, so messages can get lost. Updates are numbered, so their receivers know what they missed.
+    """
+
+    def __init__(self, url: str) -> None:
+        self._redis = Redis.from_url(
+            url,
+            retry=Retry(NoBackoff(), 1),
+            socket_connect_timeout=TIMEOUT_S,
+            socket_timeout=TIMEOUT_S,
+            socket_keepalive=True,
+        )
+        self._outbox: Queue[bytes] = Queue(OUTBOX_MAX)
+
+    def send(self, message: RelayMessage) -> None:
+        """Send a message soon, or drop it if too many are waiting."""
+        with suppress(Full):
+            self._outbox.put_nowait(msgspec.json.encode(message))
+
+    def send_forever(self) -> None:
+        while True:
+            message = self._outbox.get()
+            try:
+                self._redis.publish(CHANNEL, message)
+            except RedisError:
+                time.sleep(RETRY_AFTER_S)
+
+    def receive(self, timeout_s: float) -> Iterator[RelayMessage | None]:
+        """Yield messages forever, and None if there's none within this time, or if Redis is down."""
+        is_down = False
+        while True:
+            try:
+                with self._redis.pubsub() as subscription:
+                    subscription.subscribe(CHANNEL)
+                    while True:
+                        received = subscription.get_message(timeout=timeout_s)
+                        if received and is_down:
+                            is_down = False
+                            logs.emit(_log, "queue_recovered")
+                        has_message = received is not None and received["type"] == "message"
+                        yield _messages.decode(received["data"]) if has_message else None
+            except RedisError as error:
+                if not is_down:
+                    is_down = True
+                    logs.emit(_log, "queue_failed", logging.ERROR, reason=type(error).__name__)
+                time.sleep(RETRY_AFTER_S)
+                yield None
 
 
 class _Stage(Struct):
@@ -74,33 +169,28 @@ class _Audience(Struct):
 
 
 class Receiver:
-    """The viewers at this worker who watch classes elsewhere. Without a channel, there are none.
+    """The viewers at this worker who watch classes elsewhere.
 
     Attributes:
-        send_home: Called with the connections that should move to the class's own worker.
+        on_lost: Called with the connections that should move to the class's own worker.
         send_out: Called if a viewer's access was revoked.
     """
 
-    send_home: Callable[[Iterable[str]], None]
+    on_lost: Callable[[Iterable[str]], None]
     send_out: Callable[[str, Access, Refused], None]
 
-    def __init__(self, channel: "Channel | None", rooms: Rooms, classes: Classes, clock: Callable[[], float]) -> None:
+    def __init__(self, channel: Channel, rooms: Rooms, classes: Classes, clock: Callable[[], float]) -> None:
         self._channel = channel
         self._rooms = rooms
         self._classes = classes
         self._clock = clock
         self._audiences: dict[Access, _Audience] = {}
 
-    @property
-    def count(self) -> int:
-        """The number of viewers who watch from here."""
-        return sum(len(audience.viewers) for audience in self._audiences.values())
-
-    def takes(self, viewer: Viewer, access: Access) -> bool:
+    def should_relay(self, viewer: Viewer, access: Access) -> bool:
         """Return True if someone who enters a class should watch it from here. Raises Refused."""
         class_id = access.class_id
         is_elsewhere = viewer.shard and class_id[:1] != viewer.shard and not self._classes.is_loaded(class_id)
-        if self._channel is None or access.role != "viewer" or not is_elsewhere:
+        if access.role != "viewer" or not is_elsewhere:
             return False
         with self._classes.storage() as store:
             if store.owner_of(class_id) is None:
@@ -109,27 +199,23 @@ class Receiver:
             check(access, self._classes.state(class_id))
         return True
 
-    def has(self, viewer: Viewer) -> bool:
-        """Return True if the viewer watches a class from here."""
-        return viewer.access in self._audiences and viewer.sid in self._audiences[viewer.access].viewers
-
-    def enter(self, viewer: Viewer, access: Access) -> Entered:
+    def enter(self, viewer: Viewer, access: Access) -> None:
         """Add a viewer. The current state follows shortly."""
         self._audiences.setdefault(access, _Audience(self._clock())).viewers[viewer.sid] = viewer
-        return Entered(access.class_id, access.role)
+        viewer.is_relayed = True
 
-    def leave(self, viewer: Viewer) -> None:
-        if viewer.access is not None and self.has(viewer):
-            audience = self._audiences[viewer.access]
+    def leave(self, viewer: Viewer, access: Access) -> None:
+        if viewer.is_relayed:
+            viewer.is_relayed = False
+            audience = self._audiences[access]
             del audience.viewers[viewer.sid]
             audience.current.discard(viewer.sid)
             if not audience.viewers:
-                del self._audiences[viewer.access]
+                del self._audiences[access]
 
-    def answer(self, viewer: Viewer, request: Join | Resync) -> Joined:
+    def answer(self, viewer: Viewer, access: Access, request: Join | Resync) -> Joined:
         """Answer a request for the class cluster. Its current state follows shortly. Raises Refused."""
-        assert viewer.access is not None
-        audience = self._audiences[viewer.access]
+        audience = self._audiences[access]
         if isinstance(request, Join) and request.room != audience.stage:
             raise Refused("not_your_room")
         audience.current.discard(viewer.sid)
@@ -165,12 +251,13 @@ class Receiver:
 
     def tick(self) -> None:
         """Request updates. If a class's worker is silent, send the viewers there."""
-        assert self._channel is not None
         now_s = self._clock()
         for access, audience in list(self._audiences.items()):
             if now_s - audience.heard_s > SILENT_S:
-                del self._audiences[access]
-                self.send_home(list(audience.viewers))
+                viewers = dict(audience.viewers)
+                for viewer in viewers.values():
+                    self.leave(viewer, access)
+                self.on_lost(list(viewers))
                 continue
             needs_state = bool(audience.waiting)
             if now_s - audience.requested_s >= (REQUEST_STATE_EVERY_S if needs_state else REQUEST_EVERY_S):
@@ -207,26 +294,17 @@ class Relay:
     Create it after the sockets.
     """
 
-    def __init__(
-        self,
-        channel: "Channel",
-        rooms: Rooms,
-        classes: Classes,
-        clock: Callable[[], float],
-        start: Callable[[Callable[[], None]], object],
-    ) -> None:
+    def __init__(self, channel: Channel, rooms: Rooms, classes: Classes, clock: Callable[[], float]) -> None:
         self.receiver = Receiver(channel, rooms, classes, clock)
         self._channel = channel
         self._rooms = rooms
         self._classes = classes
         self._clock = clock
-        self._start = start
         self._subscriptions: dict[Access, _Subscription] = {}
         self._send_out_here = self.receiver.send_out = classes.send_out
         classes.send_out = self._send_out
 
-    def for_ever(self) -> None:
-        self._start(self._channel.send_forever)
+    def receive_forever(self) -> None:
         next_tick_s = 0.0
         for message in self._channel.receive(TICK_S):
             try:

@@ -4,60 +4,82 @@ Requests about a class's records need an access token for it (``Authorization: B
 """
 
 import json
+import threading
+import time
 from collections.abc import Iterator
+from contextlib import contextmanager
 from functools import cache
 from io import BytesIO
 from typing import Annotated, Any, TypeAlias
 
 import msgspec
 import segno
-from flask import Blueprint, Response, request
+from flask import Response, abort, request
 from msgspec import Meta, Struct, convert, structs
 
 from engine import SCENARIOS
 from engine.commands import Read, Write
 from engine.outcomes import Refused
-from webapp.accounts.views import accounts, must_be_signed_in, not_kept, signed_in, with_account
+from webapp.accounts.accounts import Accounts
+from webapp.accounts.views import accounts, must_be_signed_in, signed_in, with_account
 from webapp.classroom import commands
 from webapp.classroom.activities.kinds import KINDS
 from webapp.classroom.classes import Classes
 from webapp.classroom.codes import as_typed
-from webapp.classroom.commands import ITEMS_MAX, NAME_MAX, TITLE_MAX, RoomId
+from webapp.classroom.commands import ITEMS_MAX, NAME_MAX, TITLE_MAX
 from webapp.classroom.jobs import DescribeCluster
 from webapp.classroom.personal_data import StudentData, erase_student, log_line
 from webapp.classroom.plan import NOTES_MAX, ClassPlan
 from webapp.classroom.preparation import checked
+from webapp.classroom.protocol import CLASS_REQUESTS
 from webapp.classroom.replay_timeline import KeyMoment, NameFilter, Outline, outline
 from webapp.classroom.report import QuestionTexts, Report, list_rooms, question_texts, read_log, report
 from webapp.classroom.report_csv import DecimalMark, report_csv
+from webapp.classroom.sockets import ClassSockets, refuse_visitor
 from webapp.classroom.tokens import TOKEN_MAX, Access, is_staff
 from webapp.classroom.waiting_room import MustWait
 from webapp.i18n.languages import current_language, translating
 from webapp.lessons.experiment import UNSURE
+from webapp.lessons.lesson import Library
 from webapp.lessons.rendering import plain_translation
 from webapp.lessons.views import lesson_boot, lesson_summary
 from webapp.paths import TEMPLATES
+from webapp.rooms.commands import RoomId
+from webapp.rooms.endpoints import LogAccess
 from webapp.rooms.prepared_cluster import PACKED_MAX, ClusterDescription, PreparedCluster
 from webapp.rooms.registry import Rooms, new_id
 from webapp.rooms.replay import pack
+from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.sharing import Sharing, detached
 from webapp.rooms.views import sandbox_boot
 from webapp.server import responses
-from webapp.server.long_work import visitor
+from webapp.server.endpoints import Cost, costs
+from webapp.server.errors import http_status
+from webapp.server.feature import Feature
+from webapp.server.limits import Counters, RateLimit, network
 from webapp.server.pages import page, refused_page
 from webapp.server.protocol import rejected
-from webapp.server.request_context import access, arguments, body, let_see, site
-from webapp.server.retention import DAY_MS
+from webapp.server.retention import DAY_MS, RetentionRule, wall_ms
+from webapp.server.scheduling import visitor, visitor_address
 from webapp.server.security import address
+from webapp.server.site import Site, arguments, bearer_token, body, site
+from webapp.settings import ServerSettings
 from webapp.store.class_store import ClassRow
 from webapp.store.log_store import RoomRow
+from webapp.store.sql_classes import SqlClassStore
 
-class_pages = Blueprint("classes", __name__)
+feature = Feature("classroom", requests=CLASS_REQUESTS)
 
 EXAMPLE_PLAN = TEMPLATES / "classroom" / "example.plan.json"
 
 # Show at most this much of a code in the URL, which can contain anything.
 CODE_SHOWN_MAX = 12
+
+# If an address sends many join codes that don't work, each answer takes longer. Bots then wait, instead of keeping the
+# server busy.
+PROMPT_REFUSALS = 30
+REFUSAL_MAX_S = 8.0
+JOIN_PAUSE_S = 0.002
 
 # The longest texts, and the most choices and groups, for the forms.
 LIMITS = {
@@ -98,12 +120,110 @@ class JoinClass(Struct, frozen=True, forbid_unknown_fields=True):
     ticket: Annotated[str, Meta(max_length=40)] = ""
 
 
-@class_pages.errorhandler(Refused)
+class JoinLimits:
+    """The limits for joining a class.
+
+    Only wrong codes count. Otherwise, one student who keeps sending a code that the teacher has replaced could use up
+    the limits of the whole classroom.
+    """
+
+    def __init__(self, wrong_codes: str, counters: Counters) -> None:
+        self._wrong_codes = RateLimit("too_many_guesses", wrong_codes, counters)
+        self._refusals = Counters(counters.clock)
+        self._lock = threading.Lock()
+
+    @contextmanager
+    def attempt(self, address: str) -> Iterator[None]:
+        """Let people join one after another, with pauses for everyone else. So hundreds of bots don't delay a class."""
+        who = network(address)
+        try:
+            self._wrong_codes.check(who)
+            with self._lock:
+                try:
+                    yield
+                finally:
+                    time.sleep(JOIN_PAUSE_S)
+        except (Refused, MustWait) as error:
+            if isinstance(error, Refused) and http_status(error.code) == 404:
+                self._wrong_codes.count(who)
+            too_many = max(0, self._refusals.incr(who, expiry=60) - PROMPT_REFUSALS)
+            time.sleep(min(REFUSAL_MAX_S, too_many / PROMPT_REFUSALS))
+            raise
+
+
+@feature.setup
+def _set_up(site: Site) -> None:
+    settings, rooms, lessons = site.settings, site[Rooms], site[Library]
+
+    def opening(slug: str, step: str, show: bool) -> RoomStart:
+        # A class's new room counts toward the teacher's limit.
+        site.limits.count_created(visitor_address())
+        return lessons.opening(slug, step, show)
+
+    store = site.monitored(SqlClassStore(site.store))
+    classes = Classes(
+        store,
+        rooms,
+        lambda slug: lessons.get(slug).experiment,
+        opening,
+        lambda event, value, to: site[ClassSockets].emit(event, value, to),
+        time.monotonic,
+        wall_ms,
+        settings.sleep_after_s,
+    )
+    site.add(classes)
+    site.add(ClassSockets(site, classes))
+    site.add(JoinLimits(settings.wrong_codes, site.limits.shared))
+    site[LogAccess].check = _check_log_access
+    site.token_holder = classes.tokens.holder
+    site.ticks.append(classes.tick)
+    site.closing.callback(classes.close)
+    site.metrics.gauge("classes_awake", "Classes in memory.", lambda: classes.loaded)
+    site.retention.rules.append(retention_rule(settings, store, classes, rooms))
+
+
+def retention_rule(settings: ServerSettings, store: SqlClassStore, classes: Classes, rooms: Rooms) -> RetentionRule:
+    """Return the rule for deleting classes."""
+
+    def delete(class_ids: list[str]) -> int:
+        unused = [class_id for class_id in class_ids if not classes.is_loaded(class_id)]
+        for class_id in unused:
+            classes.delete(class_id)
+        return len(unused)
+
+    return RetentionRule("classes", settings.keep_classes_days, store.unused_classes, delete, 1, rooms.lock)
+
+
+def _access(token: str) -> Access:
+    """Return the access that a token gives. Raises Refused: not_in_class if there's none, or why it's invalid."""
+    if not token:
+        raise Refused("not_in_class")
+    return site()[Classes].access(token)
+
+
+def _check_log_access(row: RoomRow, action: str, token: str) -> None:
+    """Raise Refused if the room belongs to a class, and the token doesn't allow the action in it."""
+    if row.class_id is None or row.is_recording:
+        return
+    access = _access(token)
+    if access.class_id != row.class_id:
+        raise refuse_visitor(action)
+    for needed in dict.fromkeys(("history", action)):
+        site()[Classes].allow(access, needed, row.id)
+
+
+@feature.after_request
+def _keep_private(response: Response) -> Response:
+    """Keep personal data out of caches. Pages and QR codes have none."""
+    return response if response.mimetype in ("text/html", "image/svg+xml") else responses.no_store(response)
+
+
+@feature.errorhandler(Refused)
 def refused(error: Refused) -> Any:
     return refused_page(error) if "text/html" in request.accept_mimetypes.values() else responses.refusal(error)
 
 
-@class_pages.errorhandler(MustWait)
+@feature.errorhandler(MustWait)
 def waiting(wait: MustWait) -> tuple[Response, int]:
     return responses.json({"ticket": wait.ticket, "number": wait.number}), 202
 
@@ -111,7 +231,7 @@ def waiting(wait: MustWait) -> tuple[Response, int]:
 # Pages. They don't check access, because only the page's script has the access token.
 
 
-@class_pages.get("/teach")
+@feature.get("/teach")
 def mine() -> str:
     """List the plans, classes, and sandboxes that this browser knows."""
     example = json.loads(EXAMPLE_PLAN.read_bytes())
@@ -120,37 +240,37 @@ def mine() -> str:
     )
 
 
-@class_pages.get("/teach/<class_id>")
-@class_pages.get("/teach/<class_id>/lesson/<slug>")
+@feature.get("/teach/<class_id>")
+@feature.get("/teach/<class_id>/lesson/<slug>")
 def teach(class_id: str, slug: str | None = None) -> str:
     """Show the teacher's page, with or without a lesson."""
     return _class("classroom/teacher.html", "js/classroom/teacher_page.js", class_id, slug)
 
 
-@class_pages.get("/class/<class_id>")
-@class_pages.get("/class/<class_id>/lesson/<slug>")
+@feature.get("/class/<class_id>")
+@feature.get("/class/<class_id>/lesson/<slug>")
 def attend(class_id: str, slug: str | None = None) -> str:
     """Show the student's page, with or without a lesson."""
     return _class("classroom/student.html", "js/classroom/student_page.js", class_id, slug)
 
 
-@class_pages.get("/class/<class_id>/board")
+@feature.get("/class/<class_id>/board")
 def board(class_id: str) -> str:
     """Show the page for the projector."""
     return _class("classroom/board.html", "js/classroom/board_page.js", class_id, None)
 
 
-@class_pages.get("/join")
-@class_pages.get("/join/<code>")
+@feature.get("/join")
+@feature.get("/join/<code>")
 def join(code: str = "") -> str:
     typed = as_typed(code)[:CODE_SHOWN_MAX]
     return page("classroom/join.html", "js/classroom/join_page.js", {"code": typed, "name_max": NAME_MAX}, code=typed)
 
 
-@class_pages.get("/join/<code>/qr.svg")
+@feature.get("/join/<code>/qr.svg")
 def qr(code: str) -> Response:
     """Return the join link as a QR code."""
-    join_at = address("classes.join", code=as_typed(code)[:CODE_SHOWN_MAX])
+    join_at = address("classroom.join", code=as_typed(code)[:CODE_SHOWN_MAX])
     drawn = BytesIO()
     segno.make(join_at, error="m", micro=False).save(
         drawn, kind="svg", border=2, xmldecl=False, svgns=True, omitsize=True, light="#fff", title=join_at
@@ -161,7 +281,8 @@ def qr(code: str) -> Response:
 # Requests
 
 
-@class_pages.post("/classes")
+@feature.post("/classes")
+@costs(Cost.CREATES)
 def create() -> Response:
     """Start a class. Returns its ID, join code, owner's access token, and account if there is one."""
     asked = body(StartClass)
@@ -173,27 +294,29 @@ def create() -> Response:
     return responses.json(told if account is None else told | {"account": account.id})
 
 
-@class_pages.post("/classes/find")
+@feature.post("/classes/find")
+@costs(Cost.OWN_LIMIT)
 def find() -> Response:
     """Return the ID of the class with this join code. Any worker can answer; joining needs the class's own worker."""
-    asked = body(FindClass)
-    with site().limits.in_turn():
-        return responses.json({"class_id": site().classes.by_code(asked.code)})
+    with site()[JoinLimits].attempt(request.remote_addr or ""):
+        asked = body(FindClass)
+        return responses.json({"class_id": site()[Classes].by_code(asked.code)})
 
 
-@class_pages.post("/classes/<class_id>/members")
+@feature.post("/classes/<class_id>/members")
+@costs(Cost.OWN_LIMIT)
 def become_a_member(class_id: str) -> Response:
     """Join the class. Returns the student's access token."""
-    asked = body(JoinClass)
-    with site().limits.in_turn():
-        if site().classes.by_code(asked.code) != class_id:
+    with site()[JoinLimits].attempt(request.remote_addr or ""):
+        asked = body(JoinClass)
+        if site()[Classes].by_code(asked.code) != class_id:
             raise Refused("unknown_code", "code")
-        class_id, token = site().classes.join(asked.code, asked.name, asked.returning, asked.ticket)
+        class_id, token = site()[Classes].join(asked.code, asked.name, asked.returning, asked.ticket)
     return responses.json({"class_id": class_id, "key": token})
 
 
 def checked_plan(plan: ClassPlan) -> ClassPlan:
-    return checked(plan, lambda slug: site().lessons.get(slug).experiment, described, site().rooms.yield_control)
+    return checked(plan, lambda slug: site()[Library].get(slug).experiment, described, site()[Rooms].yield_control)
 
 
 def described(cluster: PreparedCluster, action: Read | Write | None = None) -> ClusterDescription:
@@ -204,21 +327,17 @@ def described(cluster: PreparedCluster, action: Read | Write | None = None) -> C
 
 def _class(template: str, entry: str, class_id: str, slug: str | None) -> str:
     """Render a page of a class. Raises Refused: unknown_class or unknown_lesson."""
-    site().classes.row(class_id)
-    lesson = None if slug is None else site().lessons.get(slug)
+    site()[Classes].row(class_id)
+    lesson = None if slug is None else site()[Library].get(slug)
     boot = sandbox_boot(scenario=None) | {
         "class_id": class_id,
-        "audience": site().relay is not None,
+        "audience": site()[ClassSockets].relay is not None,
         "limits": LIMITS,
-        "lessons": [lesson_summary(one) | {"first": one.experiment.steps[0].id} for one in site().lessons],
+        "lessons": [lesson_summary(one) | {"first": one.experiment.steps[0].id} for one in site()[Library]],
     }
     # Students get the feedback to a prediction when the class has moved on.
     told = {} if lesson is None else lesson_boot(lesson, feedback=not template.endswith("student.html"))
     return page(template, entry, boot | told.pop("boot", {}), class_id=class_id, **told)
-
-
-plan_pages = Blueprint("plans", __name__)
-plan_pages.register_error_handler(Refused, refused)
 
 
 class ClusterSource(PreparedCluster, frozen=True):
@@ -227,18 +346,18 @@ class ClusterSource(PreparedCluster, frozen=True):
     room: RoomId | None = None
 
 
-@plan_pages.get("/plan")
+@feature.get("/plan")
 def editor() -> str:
     boot = {
         "scenarios": sandbox_boot()["scenarios"],
-        "lessons": [lesson_summary(lesson) for lesson in site().lessons],
+        "lessons": [lesson_summary(lesson) for lesson in site()[Library]],
         "activities": {name: list(kind.variants) for name, kind in KINDS.items()},
         "limits": LIMITS | {"notes": NOTES_MAX, "items": ITEMS_MAX},
     }
     return page("classroom/plan.html", "js/classroom/plan_page.js", with_account(boot))
 
 
-@plan_pages.post("/plan/check")
+@feature.post("/plan/check")
 def check() -> Response:
     """Return the plan, or say what's wrong with it."""
     given = body(ClassPlan)
@@ -246,15 +365,16 @@ def check() -> Response:
     return responses.json(given)
 
 
-@plan_pages.post("/plan/cluster")
+@feature.post("/plan/cluster")
+@costs(Cost.CREATES)
 def describe_cluster() -> Response:
     """Replay a cluster. Return it in the form for a plan, with what a question can be about."""
-    source, rooms = body(ClusterSource), site().rooms
+    source, rooms = body(ClusterSource), site()[Rooms]
     packed = source.packed
     if source.room is not None:
         with rooms.quotas.turn():
             row, entries = rooms.log(source.room)
-            let_see(row, "download")
+            _check_log_access(row, "download", bearer_token())
             # The ID of a room lets anyone change it, and plans are shared.
             packed = pack(msgspec.structs.replace(detached(row), id="plan", class_id=None), entries)
         if packed is None or len(packed) > PACKED_MAX:
@@ -262,8 +382,6 @@ def describe_cluster() -> Response:
     cluster = PreparedCluster(source.scenario, packed, source.before)
     return responses.json({"cluster": cluster} | msgspec.structs.asdict(described(cluster)))
 
-
-class_documents = Blueprint("class_documents", __name__)
 
 TOKENS_MAX = 100
 
@@ -283,38 +401,27 @@ class CsvArguments(Struct, frozen=True, forbid_unknown_fields=True):
     decimal: DecimalMark = "point"
 
 
-class_documents.register_error_handler(Refused, refused)
-
-
-@class_documents.after_request
-def no_store(response: Response) -> Response:
-    """Keep personal data out of caches."""
-    if response.mimetype != "text/html":
-        response.headers["Cache-Control"] = "no-store"
-    return response
-
-
 # Pages
 
 
-@class_documents.get("/teach/<class_id>/report")
+@feature.get("/teach/<class_id>/report")
 def report_page(class_id: str) -> str:
-    site().classes.row(class_id)
+    site()[Classes].row(class_id)
     lessons = [
         {
             "slug": lesson.slug,
             "title": _lesson_texts(lesson.slug, None).title,
             "steps": {step.id: _lesson_texts(lesson.slug, step.id).question for step in lesson.experiment.steps},
         }
-        for lesson in site().lessons
+        for lesson in site()[Library]
     ]
     return page("classroom/report.html", "js/classroom/report_page.js", {"class_id": class_id, "lessons": lessons})
 
 
-@class_documents.get("/class-run/<run_id>")
+@feature.get("/class-run/<run_id>")
 def replay_page(run_id: str) -> str:
     """Show a replay that a teacher has shared: the class's key moments, and recordings of its cluster."""
-    with site().classes.storage() as store:
+    with site()[Classes].storage() as store:
         found = store.class_replay(run_id)
     if found is None:
         raise Refused("unknown_class")
@@ -341,7 +448,8 @@ def _texts_of(moment: KeyMoment) -> dict[str, Any]:
 # The teacher's list
 
 
-@class_documents.post("/classes/mine", endpoint="mine")
+@feature.post("/classes/mine")
+@costs(Cost.LONG)
 def summaries() -> Response:
     """Return the class for each of a browser's access tokens, in the same order."""
     return responses.json([_summary(token) for token in body(StoredTokens).keys])
@@ -350,11 +458,11 @@ def summaries() -> Response:
 def _summary(token: str) -> dict[str, Any]:
     """Describe the class that a token gives access to, or say why the token doesn't work."""
     try:
-        allowed = site().classes.access(token)
+        allowed = site()[Classes].access(token)
         if not is_staff(allowed):
             raise Refused("teachers_only")
-        classroom = site().classes.read(allowed.class_id)
-        with site().classes.storage() as store:
+        classroom = site()[Classes].read(allowed.class_id)
+        with site()[Classes].storage() as store:
             extent = store.class_extent(allowed.class_id)
     except Refused as error:
         return {"error": rejected(error, current_language()).error}
@@ -375,7 +483,8 @@ def _summary(token: str) -> dict[str, Any]:
     }
 
 
-@class_documents.get("/classes/<class_id>/rooms")
+@feature.get("/classes/<class_id>/rooms")
+@costs(Cost.LONG | Cost.LARGE)
 def its_rooms(class_id: str) -> Response:
     with _allowed(class_id, "report").storage() as store:
         return responses.json(list_rooms(read_log(store.class_entries(class_id)), store.class_rooms(class_id)))
@@ -384,12 +493,14 @@ def its_rooms(class_id: str) -> Response:
 # The report
 
 
-@class_documents.get("/classes/<class_id>/report.json")
+@feature.get("/classes/<class_id>/report.json")
+@costs(Cost.LONG | Cost.LARGE)
 def report_json(class_id: str) -> Response:
     return _file(responses.json(_report(class_id)), class_id, "report.json")
 
 
-@class_documents.get("/classes/<class_id>/report.csv")
+@feature.get("/classes/<class_id>/report.csv")
+@costs(Cost.LONG | Cost.LARGE)
 def report_table(class_id: str) -> Response:
     table = report_csv(_report(class_id), arguments(CsvArguments).decimal)
     return _file(Response(table, mimetype="text/csv"), class_id, "report.csv")
@@ -398,13 +509,13 @@ def report_table(class_id: str) -> Response:
 def _report(class_id: str) -> Report:
     with _allowed(class_id, "report").storage() as store:
         entries, counts = store.class_entries(class_id), store.command_counts(class_id)
-    return report(site().classes.row(class_id), read_log(entries), counts, cache(_lesson_texts))
+    return report(site()[Classes].row(class_id), read_log(entries), counts, cache(_lesson_texts))
 
 
 def _lesson_texts(slug: str, step: str | None) -> QuestionTexts:
     """Return a lesson's texts in the language of the request. If the lesson no longer exists, use its slug."""
     try:
-        lesson = site().lessons.get(slug)
+        lesson = site()[Library].get(slug)
     except Refused:
         return QuestionTexts(slug, step or "", {})
     title = lesson_summary(lesson)["title"]
@@ -427,17 +538,18 @@ def _lesson_texts(slug: str, step: str | None) -> QuestionTexts:
 # Export and delete
 
 
-@class_documents.get("/classes/<class_id>/export")
+@feature.get("/classes/<class_id>/export")
+@costs(Cost.LONG | Cost.LARGE)
 def export(class_id: str) -> Response:
     """Export the class as one JSON object, which is streamed room by room."""
     with _allowed(class_id, "export").storage() as store:
         head = {
             "quorumscope_class": EXPORT_VERSION,
-            "class": site().classes.row(class_id),
+            "class": site()[Classes].row(class_id),
             "log": [log_line(entry, "event") for entry in store.class_entries(class_id)],
             "replays": [{"id": run_id, "outline": msgspec.Raw(text)} for run_id, text in store.class_replays(class_id)],
         }
-        exported = _exported(head, site().rooms, store.class_rooms(class_id))
+        exported = _exported(head, site()[Rooms], store.class_rooms(class_id))
     return _file(Response(exported, mimetype="application/json"), class_id, "class.json")
 
 
@@ -451,7 +563,7 @@ def _exported(head: dict[str, Any], logs: Rooms, rows: list[tuple[RoomRow, str, 
     yield b"]}\n"
 
 
-@class_documents.delete("/classes/<class_id>")
+@feature.delete("/classes/<class_id>")
 def delete(class_id: str) -> Response:
     """Permanently delete the class and everything in it."""
     _allowed(class_id, "delete").delete(class_id)
@@ -461,20 +573,21 @@ def delete(class_id: str) -> Response:
 # One student
 
 
-@class_documents.get("/classes/<class_id>/members/<member>")
+@feature.get("/classes/<class_id>/members/<member>")
+@costs(Cost.LONG | Cost.LARGE)
 def export_student(class_id: str, member: str) -> Response:
     """Export everything that the class stores about a student."""
     with _allowed(class_id, "export").storage() as store:
         data = StudentData(read_log(store.class_entries(class_id)), member)
         rooms = [row.id for row, _, _ in store.class_rooms(class_id)]
-    exported = data.export(class_id, ((room, site().rooms.log(room)[1]) for room in rooms))
+    exported = data.export(class_id, ((room, site()[Rooms].log(room)[1]) for room in rooms))
     return _file(responses.json(exported), class_id, f"{member}.json")
 
 
-@class_documents.delete("/classes/<class_id>/members/<member>")
+@feature.delete("/classes/<class_id>/members/<member>")
 def delete_student(class_id: str, member: str) -> Response:
     """Remove a student, and permanently delete their data. Results that the class has seen don't change."""
-    classes, rooms = _allowed(class_id, "delete"), site().rooms
+    classes, rooms = _allowed(class_id, "delete"), site()[Rooms]
     steps = erase_student(classes.store, rooms.store, class_id, member)
     is_done = False
     while not is_done:
@@ -488,50 +601,50 @@ def delete_student(class_id: str, member: str) -> Response:
 # Replays
 
 
-@class_documents.post("/classes/<class_id>/replay")
+@feature.post("/classes/<class_id>/replay")
+@costs(Cost.CREATES)
 def replay(class_id: str) -> Response:
     """Share a replay of the class cluster, without names."""
     with _allowed(class_id, "replay").storage() as store:
         log = read_log(store.class_entries(class_id))
-    moments, names, sharing = outline(log).moments, NameFilter(log), Sharing(site().rooms)
+    moments, names, sharing = outline(log).moments, NameFilter(log), Sharing(site()[Rooms])
     recordings = {room_id: new_id(class_id) for room_id in dict.fromkeys(moment.room for moment in moments)}
     for room_id, recording in recordings.items():
-        row, entries = site().rooms.log(room_id)
+        row, entries = site()[Rooms].log(room_id)
         row = structs.replace(detached(row), class_id=class_id)
         sharing.store_recording(recording, row, [names.entry(entry) for entry in entries])
-        site().rooms.yield_control()
+        site()[Rooms].yield_control()
     public = Outline(1, [structs.replace(moment, room=recordings[moment.room]) for moment in moments])
     run_id = new_id(class_id)
-    with site().classes.storage() as store:
+    with site()[Classes].storage() as store:
         # The class may have been deleted while the replay was made.
-        site().classes.row(class_id)
+        site()[Classes].row(class_id)
         store.store_replay(run_id, class_id, msgspec.json.encode(public).decode())
     return responses.json({"id": run_id})
 
 
 def _allowed(class_id: str, action: str) -> Classes:
     """Return the classes if the request's access token allows this for the class. Raises Refused."""
-    allowed = access()
+    allowed = _access(bearer_token())
     if allowed.class_id != class_id:
         raise Refused("bad_key", "key")
-    site().classes.allow(allowed, action)
-    return site().classes
+    site()[Classes].allow(allowed, action)
+    return site()[Classes]
 
 
 def _file(response: Response, class_id: str, kind: str) -> Response:
-    response.headers.set("Content-Disposition", "attachment", filename=f"class-{class_id}-{kind}")
-    return response
+    return responses.download(response, f"class-{class_id}-{kind}")
 
 
-account_classes = Blueprint("account_classes", __name__)
-account_classes.register_error_handler(Refused, responses.refusal)
-account_classes.after_request(not_kept)
+# Accounts
 
 
-@account_classes.get("/account/classes")
+@feature.get("/account/classes")
 def of_account() -> Response:
     """Return the account and an owner's token for each of its classes, newest first."""
-    row, tokens = must_be_signed_in(), site().classes.tokens
+    if Accounts not in site():
+        abort(404)
+    row, tokens = must_be_signed_in(), site()[Classes].tokens
     classes = [
         {"id": class_id, "key": tokens.sign(Access(class_id, "owner", None, generation))}
         for class_id, generation in accounts().classes_of(row)
@@ -539,10 +652,12 @@ def of_account() -> Response:
     return responses.json({"account": {"id": row.id, "name": row.name}, "classes": classes})
 
 
-@account_classes.post("/classes/<class_id>/account")
+@feature.post("/classes/<class_id>/account")
 def take_in(class_id: str) -> Response:
     """Add a class to the account. The request needs the owner's access token."""
-    row, shown = must_be_signed_in(), access()
+    if Accounts not in site():
+        abort(404)
+    row, shown = must_be_signed_in(), _access(bearer_token())
     if shown.class_id != class_id:
         raise Refused("bad_key", "key")
     if shown.role != "owner":
@@ -560,8 +675,8 @@ def start_class(title: str, scenario: str, source: str | None, plan: ClassPlan |
     Raises:
         Refused: No one is signed in, or the class can't be created.
     """
-    classes, worker = site().classes, site().settings.worker
-    if site().accounts is None:
+    classes, worker = site()[Classes], site().settings.worker
+    if Accounts not in site():
         return classes.create(title, scenario, worker, source, plan)
     row = must_be_signed_in()
     made, key = classes.create(title, scenario, worker, source, plan)

@@ -22,6 +22,7 @@ def build_site(folder: Path) -> None:
     file. The site includes QUORUMSCOPE_LESSONS and QUORUMSCOPE_TRANSLATIONS. See docs/STATIC_SITE.md.
     """
     # Imported here, so that listing the commands doesn't load the web application.
+    from webapp.app import create_app
     from webapp.i18n.translations import BadTranslation
     from webapp.lessons.experiment import BrokenLesson
     from webapp.static_site import CannotBuild, below, build, runtime, write_files
@@ -29,12 +30,12 @@ def build_site(folder: Path) -> None:
     settings = settings_or_fail()
     try:
         if folder.suffix == ".zip":
-            files = below(f"{folder.stem}/", build.build_site(settings))
+            files = below(f"{folder.stem}/", build.build_site(settings, create_app))
             write_files(folder.parent, {folder.name: runtime.zipped(files)})
             click.echo(f"Built {folder}")
         else:
             build.check_folder(folder)
-            build.save_site(folder, build.build_site(settings))
+            build.save_site(folder, build.build_site(settings, create_app))
             click.echo(f"Built the site. To try it: python3 -m http.server -b 127.0.0.1 -d {shlex.quote(str(folder))}")
     except (CannotBuild, BrokenLesson, BadTranslation, OSError) as error:
         fail(str(error))

@@ -21,27 +21,28 @@ from engine.operations import OPERATION_TYPES, OperationType
 from engine.outcomes import OUTCOMES
 from engine.scenario import Scenario
 from engine.values import Version
+from webapp.app import ALL_REFUSALS, REQUESTS
 from webapp.classroom.activities.views import ACTIVITY_VIEWS
 from webapp.classroom.commands import CLASS_COMMANDS
 from webapp.classroom.needs import StudentNeed
 from webapp.classroom.plan import Agenda, AgendaItem, ItemView
 from webapp.classroom.polls import PollTally, PollView
 from webapp.classroom.projections import ClassView, LessonProgress, OwnView, Roster, RosterRow, TeacherView
-from webapp.classroom.protocol import ANSWERS, REQUESTS
+from webapp.classroom.protocol import Entered
 from webapp.classroom.state import Comment
 from webapp.classroom.waiting_room import PendingJoin
 from webapp.rooms.commands import ROOM_COMMANDS, Pace
-from webapp.rooms.frames import Branch, Frame
-from webapp.rooms.protocol import HowFar
+from webapp.rooms.frames import Accepted, Branch, Branches, Digest, Frame, Joined, Shared
+from webapp.rooms.protocol import HowFar, Peeked
 from webapp.rooms.run import Stopped
-from webapp.server.errors import ALL_REFUSALS
-from webapp.server.protocol import Again
+from webapp.server.protocol import Again, Done, Error, Rejected
 
 Struct = type[msgspec.Struct]
 
 _CLASS: tuple[Struct, ...] = (ClassView, PollView, PollTally, OwnView, Comment, TeacherView, Roster, RosterRow)
 _CLASS += ACTIVITY_VIEWS
 _CLASS += (LessonProgress, StudentNeed, PendingJoin, ItemView, Agenda, AgendaItem)
+ANSWERS: tuple[Struct, ...] = (Joined, Accepted, Branches, Peeked, Shared, Digest, Entered, Done, Rejected, Error)
 _SHARED: tuple[Struct, ...] = (Version, Answer, Sibling, Pace, Stopped, MerkleLeaf, Inspection)
 
 
@@ -213,7 +214,7 @@ def docs() -> str:
             ((f"`{o.code}`", o.word, "definite" if o.definite else "indefinite", o.meaning) for o in OUTCOMES.values()),
         ),
         "## Refusals\n",
-        _table(("code", "meaning"), ((f"`{code}`", meaning) for code, meaning in ALL_REFUSALS.items())),
+        _table(("code", "meaning"), ((f"`{code}`", meaning) for code, meaning in sorted(ALL_REFUSALS.items()))),
     ]
     return "\n".join(parts)
 

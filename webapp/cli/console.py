@@ -8,6 +8,7 @@ from typing import NoReturn, TypeVar
 
 import click
 
+from webapp.server.logs import format_warnings
 from webapp.settings import ServerSettings, SettingError, read_settings
 
 T = TypeVar("T")
@@ -31,6 +32,7 @@ def settings_or_fail(**options: str | int | None) -> ServerSettings:
 
     ``options`` replace variables with the same name, unless they're None.
     """
+    format_warnings()
     try:
         return read_settings(os.environ | {name: str(value) for name, value in options.items() if value is not None})
     except SettingError as error:

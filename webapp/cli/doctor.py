@@ -24,7 +24,7 @@ from msgspec import Struct
 from sqlalchemy import select
 
 from webapp import __version__
-from webapp.paths import DOCTOR, SOCKETS
+from webapp.server import DOCTOR, SOCKETS
 from webapp.server.health import SECRET, Diagnosis, Fault, doctor_signer
 from webapp.server.logs import changed_settings
 from webapp.server.runtime_folder import runtime_folder

@@ -1,10 +1,14 @@
 """``quorumscope serve``: run the server."""
 
+import gc
+import os
 import re
 
 import click
 
 from webapp.cli.console import fail, settings_or_fail
+from webapp.server.backend import Backend, CannotServe
+from webapp.settings import ServerSettings
 
 
 @click.command()
@@ -23,9 +27,16 @@ def serve(host: str | None, port: int | None, opens: bool) -> None:
     (the folder for the database). docs/OPERATION.md lists all of them.
     """
     settings = settings_or_fail(HOST=host, PORT=port)
-    # Imported here because it starts eventlet or gevent, which no other command needs. Its own imports must come after
-    # that.
-    from webapp.server import start as server
+    # Everything created during startup stays in memory, so garbage collection would only waste time. It's enabled
+    # later.
+    gc.disable()
+    backend = _backend(settings)
+    # Import these after the backend has patched the standard library. Locks created earlier would block all green
+    # threads.
+    from webapp.app import create_app
+    from webapp.i18n.translations import BadTranslation
+    from webapp.lessons.experiment import BrokenLesson
+    from webapp.server.lifecycle import run
 
     def announce(address: str) -> None:
         click.echo(f"Quorumscope is at {address}  (press Ctrl+C to stop)")
@@ -33,9 +44,27 @@ def serve(host: str | None, port: int | None, opens: bool) -> None:
             _open_browser(f"{settings.site}/" if settings.site else address)
 
     try:
-        server.serve(settings, announce)
-    except server.CannotServe as cannot:
+        run(settings, backend, create_app, announce)
+    except CannotServe as cannot:
         fail(str(cannot))
+    except BrokenLesson as broken:
+        fail(f"cannot use the lesson {broken.problems[0]}")
+    except BadTranslation as error:
+        fail(f"cannot use the translation {error}")
+
+
+def _backend(settings: ServerSettings) -> Backend:
+    """Start eventlet or gevent, which no other command needs."""
+    if settings.async_mode == "gevent":
+        from webapp.server.gevent_backend import GeventBackend
+
+        return GeventBackend()
+    if not any((settings.database_url, settings.redis_url, settings.oidc_issuer)):
+        # eventlet's own DNS resolver is slow to load, and without other servers, there are no names to look up.
+        os.environ.setdefault("EVENTLET_NO_GREENDNS", "yes")
+    from webapp.server.eventlet_backend import EventletBackend
+
+    return EventletBackend()
 
 
 def _open_browser(address: str) -> None:

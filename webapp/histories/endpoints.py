@@ -6,9 +6,12 @@ from msgspec import Meta
 
 from engine.outcomes import Refused
 from webapp.histories.jobs import CheckHistories
-from webapp.server.endpoints import ApiCall, Arguments, JobStream
+from webapp.server.endpoints import ApiCall, Arguments, Endpoints, JobStream
 
 TEXT_BYTES_MAX = 1_000_000
+
+
+endpoints = Endpoints()
 
 
 class CheckArguments(Arguments, frozen=True):
@@ -17,6 +20,7 @@ class CheckArguments(Arguments, frozen=True):
     initial: Annotated[str, Meta(max_length=100)] = ""
 
 
+@endpoints.route("POST", "/linearizability/check", CheckArguments)
 def check_histories(call: ApiCall, asked: CheckArguments) -> JobStream:
     """Return a chart with a verdict for each history in the request body."""
     too_long = Refused("invalid", "text", reason=f"expected at most {TEXT_BYTES_MAX:,} bytes")

@@ -1,4 +1,4 @@
-"""Endpoints of the quiz. They reveal the correct choice only after an answer."""
+"""The socket event that opens a lesson, and the endpoints of the quiz, which reveal a choice only after an answer."""
 
 from typing import Annotated, TypeAlias
 
@@ -6,9 +6,37 @@ from msgspec import Meta
 
 from engine.outcomes import Refused
 from webapp.lessons.quiz.quiz import QUESTIONS, SEED_MAX, Feedback, QuestionCard, card, feedback, question_of
-from webapp.server.endpoints import ApiCall, Arguments
+from webapp.rooms.registry import Rooms
+from webapp.server.endpoints import ApiCall, Arguments, Cost, Endpoints, costs
+from webapp.server.errors import register_errors
+from webapp.server.protocol import SocketRequest
 
 Seed: TypeAlias = Annotated[int, Meta(ge=0, le=SEED_MAX)]
+
+
+ERRORS = {
+    "unknown_lesson": (404, "No lesson has this name."),
+    "unknown_step": (400, "The lesson has no step with this name."),
+}
+register_errors(ERRORS)
+
+
+endpoints = Endpoints()
+
+
+class OpenLesson(SocketRequest, frozen=True):
+    """Event `lesson`: create a room for a step of a lesson, and join it.
+
+    All earlier steps have already happened, and the clock is running. With `show`, the step's tasks are then done
+    automatically.
+    """
+
+    slug: Annotated[str, Meta(max_length=64, pattern=r"^[a-z][a-z0-9-]*\Z")]
+    step: Annotated[str, Meta(min_length=1, max_length=40)]
+    show: bool = False
+
+
+LESSON_REQUESTS = {"lesson": OpenLesson}
 
 
 class QuestionArguments(Arguments, frozen=True):
@@ -24,14 +52,18 @@ class AnswerArguments(QuestionArguments, frozen=True):
     choice: Annotated[str, Meta(max_length=40)]
 
 
+@endpoints.route("GET", "/lessons/quiz/question", QuestionArguments)
+@costs(Cost.LONG)
 def question(call: ApiCall, wanted: QuestionArguments) -> QuestionCard:
     """Return a question without its correct choice."""
-    return card(wanted.seed, wanted.number, call.rooms.yield_control)
+    return card(wanted.seed, wanted.number, call.parts[Rooms].yield_control)
 
 
+@endpoints.route("GET", "/lessons/quiz/answer", AnswerArguments)
+@costs(Cost.LONG)
 def answer(call: ApiCall, given: AnswerArguments) -> Feedback:
     """Return the feedback to an answer, and the run that shows why."""
-    question = question_of(given.seed, given.number, call.rooms.yield_control)
+    question = question_of(given.seed, given.number, call.parts[Rooms].yield_control)
     if given.choice not in question.choices:
         raise Refused("invalid", "choice", reason=f"one of {', '.join(question.choices)} is expected")
     return feedback(question, given.choice)

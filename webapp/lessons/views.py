@@ -2,55 +2,84 @@
 
 import secrets
 import time
+from pathlib import Path
 from typing import Annotated, Any
 
 import msgspec
-from flask import Blueprint, Response, make_response, redirect, request, url_for
+from flask import Response, make_response, redirect, request, url_for
 from msgspec import Meta, Struct
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine.commands import Workload, Write
 from webapp.i18n.languages import current_language, translating
-from webapp.lessons.endpoints import Seed
-from webapp.lessons.experiment import Experiment, LessonStep
-from webapp.lessons.lesson import Lesson
+from webapp.lessons.checking import blocking_problems
+from webapp.lessons.endpoints import LESSON_REQUESTS, OpenLesson, Seed, endpoints
+from webapp.lessons.experiment import BrokenLesson, Experiment, LessonStep
+from webapp.lessons.lesson import SHIPPED, Lesson, Library, built_in
 from webapp.lessons.prose import TERMS
 from webapp.lessons.quiz.quiz import LEVELS, MAKERS, QUESTIONS, SEED_MAX
 from webapp.lessons.rendering import plain_translation, render
+from webapp.rooms.broadcast import Viewer
+from webapp.rooms.frames import Joined
 from webapp.rooms.scenarios import HOME
+from webapp.rooms.sockets import RoomSockets
 from webapp.rooms.views import sandbox_boot
+from webapp.server import responses
+from webapp.server.feature import Feature
 from webapp.server.pages import SERVERLESS, page
-from webapp.server.request_context import arguments, site
+from webapp.server.site import Site, arguments, site
 
-lesson_pages = Blueprint("lessons", __name__)
+feature = Feature("lessons", endpoints, LESSON_REQUESTS)
 
 
-@lesson_pages.get("/lessons")
+@feature.setup
+def _set_up(site: Site) -> None:
+    lessons = site.add(_library(site.settings.lessons))
+    site.unlinked_pages += [f"embed/lessons/{lesson.slug}" for lesson in lessons]
+
+    def open_lesson(viewer: Viewer, request: OpenLesson) -> Joined:
+        site.limits.count_created(viewer.address)
+        return site[RoomSockets].begin(viewer, lessons.opening(request.slug, request.step, request.show))
+
+    site.sockets.on(OpenLesson, open_lesson)
+
+
+def _library(own: Path | None) -> Library:
+    """Load the built-in lessons and the site's own. Raises BrokenLesson."""
+    if own is None:
+        return built_in()
+    # This library only checks the lessons, and is discarded along with their runs.
+    if problems := [problem for lesson in Library(own) for problem in blocking_problems(lesson)]:
+        raise BrokenLesson(*problems)
+    return Library(SHIPPED, own)
+
+
+@feature.get("/lessons")
 def contents() -> str:
-    lessons = [lesson_summary(lesson) for lesson in site().lessons]
+    lessons = [lesson_summary(lesson) for lesson in site()[Library]]
     return page("lessons/contents.html", "js/lessons/contents_page.js", {"lessons": lessons}, lessons=lessons)
 
 
-@lesson_pages.get("/lessons/<slug>")
+@feature.get("/lessons/<slug>")
 def lesson(slug: str) -> str:
     return _lesson(slug, embedded=False)
 
 
-@lesson_pages.get("/lessons/<slug>/prose")
+@feature.get("/lessons/<slug>/prose")
 def prose(slug: str) -> str:
     """Return only a lesson's text, for pages that show parts of it. Raises Refused("unknown_lesson")."""
-    return str(lesson_boot(site().lessons.get(slug))["prose"])
+    return str(lesson_boot(site()[Library].get(slug))["prose"])
 
 
-@lesson_pages.get("/embed/lessons/<slug>")
+@feature.get("/embed/lessons/<slug>")
 def embedded_lesson(slug: str) -> str:
     return _lesson(slug, embedded=True)
 
 
-@lesson_pages.get("/glossary")
+@feature.get("/glossary")
 def glossary() -> str:
     """Show all terms in alphabetical order, each with the first lesson that uses it."""
-    words, lessons = current_language().words, site().lessons
+    words, lessons = current_language().words, site()[Library]
     first = {term: lesson_summary(lessons.get(slug)) for term, slug in lessons.introduced().items()}
     terms = sorted(TERMS, key=lambda term: words[f"term.{term}.word"].casefold())
     return page("lessons/glossary.html", "js/lessons/glossary_page.js", {}, terms=terms, first=first)
@@ -58,8 +87,8 @@ def glossary() -> str:
 
 def _lesson(slug: str, *, embedded: bool) -> str:
     """Render a lesson. Raises Refused("unknown_lesson")."""
-    lesson = site().lessons.get(slug)
-    order = list(site().lessons)
+    lesson = site()[Library].get(slug)
+    order = list(site()[Library])
     following = order[order.index(lesson) + 1 :]
     data = lesson_boot(lesson)
     return page(
@@ -134,21 +163,15 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
     }
 
 
-home_page = Blueprint("home", __name__)
-
-
-@home_page.get("/")
+@feature.get("/")
 def home() -> str | AnyResponse:
     """Show a live cluster to break, and where to go next. A link that names a scenario opens it in a sandbox."""
     query = request.args
     if name := query.get("scenario"):
-        return redirect(url_for("pages.scenario", name=name, seed=query.get("seed"), lang=query.get("lang")))
-    lessons = [lesson_summary(lesson) for lesson in site().lessons]
+        return redirect(url_for("rooms.scenario", name=name, seed=query.get("seed"), lang=query.get("lang")))
+    lessons = [lesson_summary(lesson) for lesson in site()[Library]]
     boot = {"room": None, "scenario": HOME.scenario.name, "seed": None, "run": None, "lessons": lessons}
     return page("lessons/home.html", "js/rooms/home_page.js", boot)
-
-
-quiz_pages = Blueprint("quiz", __name__)
 
 
 class PageArguments(Struct, frozen=True, forbid_unknown_fields=True):
@@ -158,7 +181,7 @@ class PageArguments(Struct, frozen=True, forbid_unknown_fields=True):
     beat: Annotated[int, Meta(ge=0, le=QUESTIONS)] | None = None
 
 
-@quiz_pages.get("/lessons/quiz")
+@feature.get("/lessons/quiz")
 def quiz_page() -> Response:
     """Show a quiz. The page picks today's seed, because only the browser knows the learner's time zone."""
     wanted = arguments(PageArguments)
@@ -168,11 +191,9 @@ def quiz_page() -> Response:
         "next_seed": secrets.randbelow(SEED_MAX),
         "wall_ms": round(time.time() * 1000),
         "levels": [level.name for level in LEVELS for _ in range(level.questions)],
-        "lessons": [lesson_summary(lesson) for lesson in site().lessons if lesson.slug in MAKERS],
+        "lessons": [lesson_summary(lesson) for lesson in site()[Library] if lesson.slug in MAKERS],
     }
     if SERVERLESS in request.environ:
         # The browser sets these. Otherwise, each build would look like a new version.
         del quiz["next_seed"], quiz["wall_ms"]
-    response = make_response(page("lessons/quiz.html", "js/lessons/quiz_page.js", {"quiz": quiz}))
-    response.headers["Cache-Control"] = "no-store"
-    return response
+    return responses.no_store(make_response(page("lessons/quiz.html", "js/lessons/quiz_page.js", {"quiz": quiz})))

@@ -6,11 +6,12 @@ gets a keyframe, which has the room's full state, instead of the frames it misse
 bounded amount of memory, and the other viewers never wait for it.
 """
 
+import secrets
 from bisect import bisect_left
 from collections import deque
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from itertools import cycle
-from typing import Any, Protocol
+from typing import Any
 
 from engineio.packet import MESSAGE, Packet
 from msgspec import Struct
@@ -18,8 +19,10 @@ from socketio.packet import EVENT
 
 from webapp.rooms.frames import Frame
 from webapp.rooms.protocol import HowFar
+from webapp.rooms.requests import Requester
 from webapp.server.codec import PlainPacket
-from webapp.server.viewer import DirectSocket, Viewer, framed
+from webapp.server.metrics import Metrics
+from webapp.server.sockets import Connection, DirectSocket
 
 # A viewer falls behind when it has more unread frames or bytes than this: a few seconds of a busy cluster.
 BACKLOG_FRAMES = 225
@@ -30,19 +33,29 @@ ASK_FRAMES = 150
 ASK_BYTES = 1_000_000
 
 
-class Counter(Protocol):
-    """Metrics about outgoing traffic."""
+class Viewer(Connection, Requester):
+    """A connection, and which frames of its room it has read.
 
-    def sent(self, size: int, straight: int, queued: int) -> None:
-        """Count a message that went to several viewers.
+    Attributes:
+        is_relayed: Whether it watches a room of another worker. Then it has no ``room`` here.
+        epoch: The epoch of the frames.
+        seen: The latest frame that it has reported.
+        polled: The latest frame when the server last asked.
+        behind_after: If it has fallen behind, the last frame that it was sent.
+    """
 
-        Args:
-            size: The message's length in bytes.
-            straight: How many viewers got it directly on their socket.
-            queued: How many viewers got it through their Engine.IO queue.
-        """
+    is_relayed = False
+    epoch = ""
+    seen = 0
+    polled = 0
+    behind_after: int | None = None
 
-    def fell_behind(self) -> None: ...
+    def __init__(self, *args: Any) -> None:
+        super().__init__(*args)
+        self.actor = self.own_name = f"viewer-{secrets.token_hex(4)}"
+
+    def destination(self) -> str | None:
+        return None if self.is_relayed else self.class_id or self.room
 
 
 class _Feed:
@@ -74,23 +87,39 @@ class _Feed:
 
 
 class Broadcaster:
-    """The feeds of all rooms that have viewers."""
+    """The feeds of all rooms that have viewers. ``on_publish`` gets every frame, for viewers at other workers."""
 
-    def __init__(self, counter: Counter) -> None:
-        self._counter = counter
+    def __init__(self, metrics: Metrics) -> None:
+        self.on_publish: Callable[[Frame], None] = lambda _frame: None
+        metrics.gauge("viewers_behind", "Viewers that get no new frames until they catch up.", lambda: self.behind)
+        self._frames = metrics.counter("frames_sent", "Frames sent, counted once per viewer.")
+        self._straight = metrics.counter("frames_straight", "Frames written directly to a socket.")
+        self._bytes = metrics.counter("frame_bytes_sent", "Bytes of all frames sent.")
+        self._fell_behind = metrics.counter("fell_behind", "How often a viewer fell too far behind.")
         self._feeds: dict[str, _Feed] = {}
         # The latest keyframe sent. When a whole class reconnects, everyone gets this one.
         self._last_keyframe: tuple[Frame, EncodedEvent] | None = None
         # Offsets that spread out the questions to viewers who joined at the same moment.
         self._turns = cycle(range(0, ASK_FRAMES, 7))
 
-    def join(self, viewer: Viewer, room: str) -> None:
-        """Subscribe a viewer to a room's frames. Call ``send_keyframe`` first: frames build on a keyframe."""
-        self._feeds.setdefault(room, _Feed()).viewers[viewer.sid] = viewer
+    def join(self, viewer: Viewer, frame: Frame) -> None:
+        """Send a viewer a keyframe and, from there on, the frames of its room instead of those of the previous one."""
+        if viewer.room != frame.room:
+            self.leave(viewer)
+        viewer.room = frame.room
+        self._feeds.setdefault(frame.room, _Feed()).viewers[viewer.sid] = viewer
+        viewer.epoch, viewer.seen, viewer.behind_after = frame.epoch, frame.number, None
+        viewer.polled = frame.number - next(self._turns)
+        if self._last_keyframe is None or self._last_keyframe[0] is not frame:
+            self._last_keyframe = frame, EncodedEvent("frame", frame)
+        message = self._last_keyframe[1]
+        # The reply to the viewer's request goes through the queue, and the keyframe must not overtake it.
+        message.post(viewer)
+        self._count(message, 1)
 
-    def leave(self, viewer: Viewer, room: str) -> None:
-        feed = self._feeds.get(room)
-        if feed is not None:
+    def leave(self, viewer: Viewer) -> None:
+        room, viewer.room = viewer.room or "", None
+        if (feed := self._feeds.get(room)) is not None:
             feed.viewers.pop(viewer.sid, None)
             if not feed.viewers:
                 del self._feeds[room]
@@ -101,51 +130,39 @@ class Broadcaster:
 
     def publish(self, frame: Frame) -> None:
         """Send a frame to the room's viewers, except those that have fallen behind."""
+        self.on_publish(frame)
         feed = self._feeds.get(frame.room)
         if feed is None:
             return
         message = EncodedEvent("frame", frame)
         feed.record(frame.number, message.size)
         least, due = feed.oldest_within(BACKLOG_FRAMES, BACKLOG_BYTES), feed.oldest_within(ASK_FRAMES, ASK_BYTES)
-        straight = queued = 0
+        sent = straight = 0
         for viewer in list(feed.viewers.values()):
             if viewer.behind_after is not None:
                 continue
             if viewer.seen < least:
                 viewer.behind_after = frame.number - 1
-                self._counter.fell_behind()
+                self._fell_behind.inc()
                 _HOW_FAR.send(viewer)
                 continue
-            if message.send(viewer):
-                straight += 1
-            else:
-                queued += 1
+            sent += 1
+            straight += message.send(viewer)
             if viewer.polled < due:
                 viewer.polled = frame.number
                 _HOW_FAR.send(viewer)
-        self._counter.sent(message.size, straight, queued)
+        self._straight.inc(straight)
+        self._count(message, sent)
 
-    def send_keyframe(self, viewer: Viewer, frame: Frame) -> None:
-        """Send a viewer a keyframe, and measure its backlog from there."""
-        viewer.epoch, viewer.seen, viewer.behind_after = frame.epoch, frame.number, None
-        viewer.polled = frame.number - next(self._turns)
-        if self._last_keyframe is None or self._last_keyframe[0] is not frame:
-            self._last_keyframe = frame, EncodedEvent("frame", frame)
-        message = self._last_keyframe[1]
-        # The reply to the viewer's request goes through the queue, and the keyframe must not overtake it.
-        message.post(viewer)
-        self._counter.sent(message.size, 0, 1)
+    def _count(self, message: "EncodedEvent", viewers: int) -> None:
+        self._frames.inc(viewers)
+        self._bytes.inc(message.size * viewers)
 
     def send(self, rooms: Iterable[str], event: str, value: Struct) -> None:
         """Send an event to the viewers of these rooms."""
         message = EncodedEvent(event, value)
         for viewer in self.viewers(rooms):
             message.send(viewer)
-
-    @property
-    def watching(self) -> int:
-        """The number of viewers."""
-        return sum(len(feed.viewers) for feed in self._feeds.values())
 
     @property
     def behind(self) -> int:
@@ -190,6 +207,19 @@ class EncodedEvent:
     def post(self, viewer: Viewer) -> None:
         """Add the event to the viewer's queue, behind everything sent earlier."""
         viewer.post(self._packet)
+
+
+def framed(text: str) -> bytes:
+    """Encode a text as a single unmasked WebSocket frame, for sending it to a client (RFC 6455, section 5.2)."""
+    payload = text.encode()
+    size = len(payload)
+    if size < 126:
+        head = bytes((0x81, size))
+    elif size < 1 << 16:
+        head = b"\x81\x7e" + size.to_bytes(2, "big")
+    else:
+        head = b"\x81\x7f" + size.to_bytes(8, "big")
+    return head + payload
 
 
 _HOW_FAR = EncodedEvent("how_far", HowFar())

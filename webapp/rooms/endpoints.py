@@ -1,5 +1,6 @@
 """Endpoints about runs: their changes, logs, and histories, the data inside a node, and what can go wrong in them."""
 
+from collections.abc import Callable
 from typing import Annotated
 
 from msgspec import Meta, structs
@@ -24,11 +25,22 @@ from webapp.rooms.jobs import (
     StreamPackedHistory,
 )
 from webapp.rooms.protocol import Moment
+from webapp.rooms.registry import Rooms
 from webapp.rooms.run import WORK_MAX
 from webapp.rooms.scenarios import row_of
-from webapp.server.endpoints import ApiCall, Arguments, Attachment, JobStream, parse_json, posted_job
+from webapp.server.endpoints import (
+    ApiCall,
+    Arguments,
+    Attachment,
+    Cost,
+    Endpoints,
+    JobStream,
+    costs,
+    parse_json,
+)
 from webapp.server.jobs import Job
 from webapp.store.log_file import write_log
+from webapp.store.log_store import Entry, RoomRow
 
 # Without new commands, a run has nothing new to show after this time.
 UNTIL_MAX_US: Us = 3600 * SECOND
@@ -39,6 +51,17 @@ PACKED_BYTES_MAX = 1_000_000
 Seq = Annotated[int, Meta(ge=0, le=2**31)]
 Seed = Annotated[int, Meta(ge=0, le=SEED_MAX)]
 Copies = Annotated[int, Meta(ge=1, le=MAP_NODES_MAX)]
+
+
+endpoints = Endpoints()
+
+
+class LogAccess:
+    """Who may read a room's log. Anyone may, unless a feature replaces ``check`` with one that raises Refused."""
+
+    def __init__(self) -> None:
+        # Gets the room, the action ("history" or "download"), and the request's access token.
+        self.check: Callable[[RoomRow, str, str], None] = lambda _row, _action, _token: None
 
 
 class HistoryArguments(Arguments, frozen=True):
@@ -71,60 +94,78 @@ class StalenessArguments(Arguments, frozen=True):
     room: Annotated[str, Meta(max_length=32)] | None = None
 
 
+@endpoints.route("GET", "/r/<room>/history", HistoryArguments)
 def room_history(call: ApiCall, asked: HistoryArguments, room: str) -> JobStream:
     """Stream all changes of a room's run, one per line."""
-    return JobStream(lambda: StreamHistory(*call.log(room, asked.until), asked.seq), _is_short(call, room))
+    return JobStream(lambda: StreamHistory(*_log(call, room, asked.until), asked.seq), _is_short(call, room))
 
 
+@endpoints.route("GET", "/scenarios/<name>/history", ScenarioArguments)
 def scenario_history(_call: ApiCall, asked: ScenarioArguments, name: str) -> JobStream:
     """Stream a scenario's run without creating a room. By default, it ends with the scenario."""
     row = row_of(name, asked.seed, asked.until)
     return JobStream(lambda: StreamHistory(row, []), is_short=asked.until is None)
 
 
+@endpoints.route("POST", "/history")
 def packed_history(call: ApiCall, _asked: Arguments) -> JobStream:
     """Stream the run of a packed log from the request body."""
     packed = call.body(PACKED_BYTES_MAX, Refused("too_long", "packed", max=WORK_MAX)).decode(errors="replace")
     return JobStream(lambda: StreamPackedHistory(packed.strip()), is_short=True)
 
 
+@endpoints.route("POST", "/embed-history")
 def embed_history(call: ApiCall, _: Arguments) -> JobStream:
     """Stream the run of an embedded cluster, with the reader's commands."""
     request = parse_json(call.body(PACKED_BYTES_MAX, Refused("too_long", "run", max=WORK_MAX)), EmbedRequest)
     return JobStream(lambda: StreamEmbed(request), is_short=True)
 
 
+@endpoints.route("GET", "/r/<room>/log.jsonl", UntilArguments)
+@costs(Cost.LONG | Cost.LARGE)
 def log_file(call: ApiCall, asked: UntilArguments, room: str) -> Attachment:
     """Return a room's log for ``quorumscope run``."""
-    return Attachment(f"{room}.log.jsonl", b"".join(write_log(*call.log(room, asked.until))))
+    return Attachment(f"{room}.log.jsonl", b"".join(write_log(*_log(call, room, asked.until, "download"))))
 
 
+@endpoints.route("GET", "/r/<room>/operations.jsonl", UntilArguments)
+@costs(Cost.LARGE)
 def operations_file(call: ApiCall, asked: UntilArguments, room: str) -> Attachment:
     """Return a room's history for ``quorumscope check``."""
-    job = JobStream(lambda: ExportOperations(*call.log(room, asked.until)), _is_short(call, room))
+    job = JobStream(lambda: ExportOperations(*_log(call, room, asked.until, "download")), _is_short(call, room))
     return Attachment(f"{room}.operations.jsonl", call.result(job)["history"].encode())
 
 
+@endpoints.route("GET", "/r/<room>/inspect", InspectArguments)
 def inspect(call: ApiCall, asked: InspectArguments, room: str) -> object:
     """Return the data inside a node, now or at an earlier moment."""
     is_short = _is_short(call, room)
-    job = JobStream(lambda: InspectNode(*call.log(room, asked.at_us), asked.node, asked.seq), is_short)
+    job = JobStream(lambda: InspectNode(*_log(call, room, asked.at_us), asked.node, asked.seq), is_short)
     return call.result(job)["inspection"]
 
 
+@endpoints.route("GET", "/staleness", StalenessArguments)
 def staleness(call: ApiCall, asked: StalenessArguments) -> JobStream:
     """Predict how stale reads are. With a room, also measure its actual reads."""
 
     def job() -> Job:
-        row, entries = call.log(asked.room) if asked.room is not None else (None, [])
+        row, entries = _log(call, asked.room) if asked.room is not None else (None, [])
         return PredictStaleness(asked.latency, asked.n, asked.r, asked.w, asked.trials, asked.seed, row, entries)
 
     return JobStream(job)
 
 
+def _log(call: ApiCall, room: str, until_us: Us | None = None, action: str = "history") -> tuple[RoomRow, list[Entry]]:
+    """Return a room and its log, up to a time or until now. Raises Refused if the request has no access to it."""
+    row, entries = call.parts[Rooms].log(room, until_us)
+    call.parts[LogAccess].check(row, action, call.token)
+    return row, entries
+
+
 def _is_short(call: ApiCall, room: str) -> bool:
     """Return True if a room is known to replay in a few seconds at most."""
-    return call.rooms.is_loaded(room) and call.rooms.current_run(room).work <= WORK_MAX
+    rooms = call.parts[Rooms]
+    return rooms.is_loaded(room) and rooms.current_run(room).work <= WORK_MAX
 
 
 class ClusterArguments(Settings, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -137,21 +178,24 @@ class CounterexampleArguments(ClusterArguments, frozen=True, kw_only=True):
     promise: PromiseName
 
 
+@endpoints.route("GET", "/guarantees", ClusterArguments)
 def guarantees(_call: ApiCall, asked: ClusterArguments) -> dict[str, object]:
     """Return the rows of the card, and how many replies a read waits for."""
     settings = _checked(asked)
     return {"promises": list(promises(settings).values()), "replies": replies(settings)}
 
 
+@endpoints.route("GET", "/guarantees/counterexample", CounterexampleArguments)
 def counterexample(_call: ApiCall, asked: CounterexampleArguments) -> JobStream:
     """Stream the search for a run that breaks one promise of the card."""
     job = BreakPromise(asked.promise, _checked(asked))
     return JobStream(lambda: job)
 
 
-def search(call: ApiCall, _asked: Arguments) -> JobStream:
+@endpoints.route("POST", "/search", json=FindCounterexample)
+def search(_call: ApiCall, job: FindCounterexample) -> JobStream:
     """Stream the search that the request body describes."""
-    return posted_job(call, FindCounterexample)
+    return JobStream(lambda: job)
 
 
 def _checked(asked: ClusterArguments) -> ClusterState:

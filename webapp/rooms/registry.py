@@ -54,9 +54,6 @@ SNAPSHOTS_APART = 10
 
 _log = logging.getLogger(__name__)
 
-# Yield to other tasks after working for this long. A slice of work takes about as long again at most.
-STRETCH_S = 0.001
-
 
 def new_id(near: str = "") -> str:
     """Return an ID that no one can guess.
@@ -534,33 +531,3 @@ class RoomTicker:
                 if state := snapshot(room.run, self._rooms.snapshot_key):
                     room.store_snapshot(state)
                 self._next_snapshot_s = began_s + SNAPSHOTS_APART * (self._rooms.clock() - began_s)
-
-
-class TimeSlice:
-    """A function that yields to other tasks when it's time. Call it often during long work; most calls do nothing.
-
-    Args:
-        sleep: ``sleep(0)`` lets all other tasks run.
-        clock: Returns seconds.
-    """
-
-    def __init__(self, sleep: Callable[[float], object], clock: Callable[[], float]) -> None:
-        self._sleep = sleep
-        self._clock = clock
-        self._since_s = clock()
-        # However many tasks do long work, only one of them runs between two turns of the stream.
-        self._turn = threading.Lock()
-
-    def __call__(self) -> None:
-        if self._clock() - self._since_s < STRETCH_S:
-            return
-        with self._turn:
-            self._sleep(0)
-        # Other tasks may have used the processor until now, so the time starts here.
-        self._since_s = self._clock()
-
-    def yield_now(self) -> None:
-        """Yield without waiting for other long work. Use this for work that people are waiting for."""
-        if self._clock() - self._since_s >= STRETCH_S:
-            self._sleep(0)
-            self._since_s = self._clock()

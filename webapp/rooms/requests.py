@@ -1,10 +1,12 @@
 """Answer a connection's requests about rooms. docs/PROTOCOL.md describes them."""
 
-from collections.abc import Callable
-from typing import Generic, Protocol, TypeAlias, TypeVar
+from abc import ABC, abstractmethod
+from functools import partial
+from typing import Generic, TypeAlias, TypeVar
 
 from msgspec import Struct, structs
 
+from engine.outcomes import Refused
 from webapp.i18n.catalog import Language
 from webapp.rooms.frames import Accepted, Branches, Digest, Frame, Joined, Shared
 from webapp.rooms.protocol import (
@@ -15,7 +17,6 @@ from webapp.rooms.protocol import (
     Join,
     ListBranches,
     Open,
-    OpenLesson,
     Peek,
     Peeked,
     Rename,
@@ -26,98 +27,100 @@ from webapp.rooms.protocol import (
 from webapp.rooms.registry import Rooms
 from webapp.rooms.replay import LINK_MAX
 from webapp.rooms.scenarios import HOME, RoomStart
-from webapp.rooms.sharing import BranchTrees, Notify, Sharing
-
-# Returns the start of a lesson's step, by its slug, step, and whether to run the step's script. Raises Refused.
-LessonOpening: TypeAlias = Callable[[str, str, bool], RoomStart]
+from webapp.rooms.sharing import BranchTrees, Sharing
 
 RoomAnswer: TypeAlias = Joined | Accepted | Branches | Peeked | Shared | Digest
 
 # Requests that create a room or a recording.
-CREATING = (Open, Copy, Unpack, OpenLesson, Fork, Share)
+CREATING = (Open, Copy, Unpack, Fork, Share)
 
 
-class Requester(Protocol):
-    """A connection. The IDs of its new rooms begin with ``shard``."""
+class Requester:
+    """Someone who sends requests about rooms.
+
+    Attributes:
+        shard: The IDs of their new rooms begin with this.
+        actor: Their name in the logs of rooms.
+        class_id: The class that their new rooms belong to.
+        room: The room that they watch.
+    """
 
     language: Language
-    shard: str
-
-    @property
-    def actor(self) -> str:
-        """Its name in the logs of rooms."""
-
-    @property
-    def class_id(self) -> str | None:
-        """The class that its new rooms belong to."""
-
-    @property
-    def room_now(self) -> str:
-        """The room that it watches. Raises Refused if there is none."""
+    shard = ""
+    actor = "learner"
+    class_id: str | None = None
+    room: str | None = None
 
 
 V = TypeVar("V", bound=Requester)
 
 
-class RoomRequests(Generic[V]):
-    """The table of requests about rooms.
+class RoomRequests(ABC, Generic[V]):
+    """The answers to requests about rooms. The server and the browser's worker each add a way to send events.
 
     Args:
-        watch: Moves a viewer to a room. The last argument says whether the room is new.
-        subscriber: Returns a function that sends a viewer a keyframe of a room.
-        notify: Sends a branch tree to the viewers of its rooms.
         link_max: If a packed run has more characters, it is shared as a recording.
     """
 
-    def __init__(
-        self,
-        rooms: Rooms,
-        lesson_opening: LessonOpening,
-        watch: Callable[[V, str, bool], Joined],
-        subscriber: Callable[[V, str], Callable[[Frame], None]],
-        notify: Notify,
-        link_max: int = LINK_MAX,
-    ) -> None:
-        self._rooms = rooms
-        self._lesson_opening = lesson_opening
-        self._watch = watch
-        self._subscriber = subscriber
-        self._branch_trees = BranchTrees(rooms, notify)
+    def __init__(self, rooms: Rooms, link_max: int = LINK_MAX) -> None:
+        self.rooms = rooms
+        self._branch_trees = BranchTrees(rooms, lambda to, tree: self.send(to, "branches", tree))
         self._sharing = Sharing(rooms, link_max)
+
+    @abstractmethod
+    def send(self, rooms: list[str], event: str, value: Struct) -> None:
+        """Send an event to the viewers of these rooms."""
+
+    @abstractmethod
+    def subscribe(self, viewer: V, keyframe: Frame) -> None:
+        """Send a viewer the full state of a room, and make it the viewer's room. Raises Refused."""
+
+    def watch(self, viewer: V, room: str, *, is_new: bool) -> Joined:
+        """Move a viewer to a room. Raises Refused."""
+        left = viewer.room
+        joined = self.rooms.join(room, partial(self.subscribe, viewer))
+        if left:
+            self.rooms.leave(left)
+        return titled(joined, viewer.language)
+
+    def begin(self, viewer: V, start: RoomStart) -> Joined:
+        """Create a room that begins in the middle of a scenario, and move the viewer there. Raises Refused."""
+        return self.watch(viewer, self.rooms.begin(start, viewer.class_id, viewer.shard), is_new=True)
 
     def answer(self, viewer: V, request: Struct) -> RoomAnswer:
         """Answer a request that the viewer is allowed to make. Raises Refused."""
         match request:
             case Open(HOME.scenario.name):
-                room = self._rooms.begin(HOME, viewer.class_id, viewer.shard)
+                return self.begin(viewer, HOME)
             case Open(scenario, seed):
-                room = self._rooms.open(scenario, seed, viewer.class_id, viewer.shard)
+                room = self.rooms.open(scenario, seed, viewer.class_id, viewer.shard)
             case Join():
-                room = request.room
+                return self.watch(viewer, request.room, is_new=False)
             case Copy(original, at_us):
                 room = self._sharing.copy(original, at_us, viewer.actor, viewer.class_id, near=viewer.shard)
             case Unpack(packed):
                 room = self._sharing.unpack(packed, viewer.actor, viewer.class_id, near=viewer.shard)
-            case OpenLesson(slug, step, show):
-                room = self._rooms.begin(self._lesson_opening(slug, step, show), viewer.class_id, viewer.shard)
             case Peek():
-                return Peeked(self._rooms.peek(request.room))
+                return Peeked(self.rooms.peek(request.room))
             case _:
-                return self._answer_inside(viewer, viewer.room_now, request)
-        return titled(self._watch(viewer, room, not isinstance(request, Join)), viewer.language)
+                return self._answer_inside(viewer, request)
+        return self.watch(viewer, room, is_new=True)
 
-    def _answer_inside(self, viewer: V, room: str, request: Struct) -> RoomAnswer:
+    def _answer_inside(self, viewer: V, request: Struct) -> RoomAnswer:
         """Answer a request that's only possible inside a room."""
+        if (room := viewer.room) is None:
+            # In a class, the others may have moved on to another room.
+            raise Refused("not_in_a_room" if viewer.class_id is None else "not_your_room")
         match request:
             case Do(command):
-                return self._rooms.submit(room, viewer.actor, command)
+                return self.rooms.submit(room, viewer.actor, command)
             case Resync():
-                return titled(self._rooms.resync(room, self._subscriber(viewer, room)), viewer.language)
+                return titled(self.rooms.resync(room, partial(self.subscribe, viewer)), viewer.language)
             case Fork():
                 branch = self._branch_trees.fork(room, viewer.actor, *structs.astuple(request))
-                joined = self._watch(viewer, branch, True)
+                joined = self.watch(viewer, branch, is_new=True)
                 self._branch_trees.announce(room)
-                return titled(joined, viewer.language)
+                return joined
             case ListBranches():
                 return self._branch_trees.branches(room)
             case Rename(other, name):
@@ -125,7 +128,7 @@ class RoomRequests(Generic[V]):
             case Share(at_us):
                 return self._sharing.share(room, at_us)
             case Fingerprint():
-                return self._rooms.digest(room)
+                return self.rooms.digest(room)
         raise TypeError(f"nothing answers {type(request).__name__}")
 
 

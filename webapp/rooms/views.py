@@ -1,12 +1,13 @@
 """Pages with a cluster: sandboxes, rooms, recordings, and the player for other pages."""
 
+import time
+from functools import partial
 from typing import Annotated, Any, get_args, get_type_hints
 
 import msgspec
-from flask import Blueprint, Response, redirect, request, url_for
+from flask import Response, redirect, request, url_for
 from msgspec import Meta, Struct
 from msgspec import inspect as shapes
-from werkzeug.exceptions import HTTPException
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import SCENARIOS
@@ -19,16 +20,76 @@ from engine.simulation import SEED_MAX
 from webapp.i18n.catalog import LANG
 from webapp.i18n.languages import current_language
 from webapp.paths import STATIC
+from webapp.rooms.broadcast import Broadcaster
+from webapp.rooms.commands import SPEED_DEFAULT, SPEED_MAX, SPEED_MIN
 from webapp.rooms.embed import EmbedOptions, parse_options
-from webapp.server.pages import failed, page, refused_page
-from webapp.server.request_context import arguments, site
+from webapp.rooms.endpoints import LogAccess, endpoints
+from webapp.rooms.protocol import ROOM_REQUESTS
+from webapp.rooms.registry import Rooms, RoomTicker
+from webapp.rooms.sockets import RoomSockets
+from webapp.server.feature import Feature
+from webapp.server.pages import page
+from webapp.server.resources import resident_bytes
+from webapp.server.retention import RetentionRule
+from webapp.server.scheduling import visitor_address
+from webapp.server.site import Site, arguments, site
+from webapp.settings import ServerSettings
+from webapp.store.opening import snapshot_key
+from webapp.store.sql_logs import SqlLogStore
 
-pages = Blueprint("pages", __name__)
-pages.app_errorhandler(HTTPException)(failed)
-pages.app_errorhandler(Refused)(refused_page)
+feature = Feature("rooms", endpoints, ROOM_REQUESTS)
 
 # The run is in the URL after the ``#``, so the server never gets it.
 PACKED = "packed"
+
+
+# How many expired items to delete at a time.
+ROOMS_AT_ONCE = 20
+SNAPSHOTS_AT_ONCE = 3
+# Long enough for a class that meets once a week. Rooms without a snapshot can be loaded from their logs.
+KEEP_SNAPSHOTS_DAYS = 8
+
+
+@feature.setup
+def _set_up(site: Site) -> None:
+    settings, feeds = site.settings, Broadcaster(site.metrics)
+    yields = site.long_work.yield_control, site.time_slice.yield_now
+    rooms = site.add(Rooms(site.monitored(site.store), feeds.publish, time.monotonic, *yields, snapshot_key(settings)))
+    rooms.quotas.turn = site.long_work.turn
+    rooms.quotas.address = visitor_address
+    site.add(RoomSockets(site, rooms, feeds))
+    site.add(LogAccess())
+    ticker = RoomTicker(rooms, settings.sleep_after_s, lambda: 0 < settings.memory_mb * 1_000_000 < resident_bytes())
+    site.ticks.append(ticker.tick)
+    site.closing.callback(rooms.close)
+    site.health.check_store = rooms.check_store
+    site.metrics.gauge("rooms_awake", "Rooms in memory.", lambda: len(rooms.loaded))
+    site.retention.rules += retention_rules(settings, site.store, rooms)
+    site.boot["speed"] = {"min": SPEED_MIN, "max": SPEED_MAX, "default": SPEED_DEFAULT}
+    site.topics |= {"check", "guarantees", "note", "walkthrough"}
+    scenarios = [f"{page}/{name}" for page in ("scenario", "embed/scenario") for name in SCENARIOS]
+    site.unlinked_pages += ["run", "embed", *scenarios]
+
+
+def retention_rules(settings: ServerSettings, logs: SqlLogStore, rooms: Rooms) -> list[RetentionRule]:
+    """Return the rules for deleting snapshots, rooms, and recordings."""
+
+    def delete_snapshots(room_ids: list[str]) -> int:
+        logs.drop_snapshots(room_ids)
+        return len(room_ids)
+
+    def delete(room_ids: list[str]) -> int:
+        # Someone may have opened the room in the meantime, here or in another process.
+        unused = [room for room in room_ids if not rooms.is_loaded(room) and logs.owner_of(room) is None]
+        logs.delete_rooms(unused)
+        return len(unused)
+
+    sandboxes, recordings = partial(logs.unused, is_recording=False), partial(logs.unused, is_recording=True)
+    return [
+        RetentionRule("", KEEP_SNAPSHOTS_DAYS, logs.old_snapshots, delete_snapshots, SNAPSHOTS_AT_ONCE, rooms.lock),
+        RetentionRule("rooms", settings.keep_rooms_days, sandboxes, delete, ROOMS_AT_ONCE, rooms.lock),
+        RetentionRule("recordings", settings.keep_runs_days, recordings, delete, ROOMS_AT_ONCE, rooms.lock),
+    ]
 
 
 class NewRoom(Struct, frozen=True, forbid_unknown_fields=True):
@@ -37,39 +98,39 @@ class NewRoom(Struct, frozen=True, forbid_unknown_fields=True):
     seed: Annotated[int, Meta(ge=0, le=SEED_MAX)] | None = None
 
 
-@pages.get("/sandbox")
+@feature.get("/sandbox")
 def sandbox() -> str:
     """Show a private sandbox. Its room is created when the page connects, and the URL then changes to the room's."""
     return _sandbox()
 
 
-@pages.get("/r/<room_id>")
+@feature.get("/r/<room_id>")
 def room(room_id: str) -> str | AnyResponse:
     """Show an existing room. Recordings and rooms of classes have their own pages."""
-    row = site().rooms.row(room_id)
+    row = site()[Rooms].row(room_id)
     if row.is_recording:
-        return redirect(url_for("pages.stored_run", run_id=room_id))
+        return redirect(url_for("rooms.stored_run", run_id=room_id))
     if row.class_id is not None:
-        return redirect(url_for("classes.attend", class_id=row.class_id))
+        return redirect(url_for("classroom.attend", class_id=row.class_id))
     return _sandbox(room=room_id)
 
 
-@pages.get("/scenario/<name>")
+@feature.get("/scenario/<name>")
 def scenario(name: str) -> str:
     """Show a new room with this scenario."""
     check_scenario(name)
     return _sandbox(scenario=name, seed=arguments(NewRoom).seed)
 
 
-@pages.get("/run")
+@feature.get("/run")
 def packed_run() -> str:
     return _sandbox(run=PACKED)
 
 
-@pages.get("/run/<run_id>")
+@feature.get("/run/<run_id>")
 def stored_run(run_id: str) -> str:
     """Show a recording. No one can change it, but anyone can copy it."""
-    site().rooms.row(run_id)
+    site()[Rooms].row(run_id)
     return _sandbox(run=run_id)
 
 
@@ -125,20 +186,18 @@ def _range(name: str, shape: shapes.Type) -> dict[str, Any]:
     raise TypeError(f"no control for {name}: {shape}")
 
 
-embed_pages = Blueprint("embed", __name__)
-
 # The script's address has no version, because authors paste it into their pages.
 SCRIPT_CACHE_S = 600
 
 
-@embed_pages.get("/embed")
+@feature.get("/embed")
 def player() -> str:
     return _player(_options(), run=PACKED)
 
 
-@embed_pages.get("/embed/<room_id>")
+@feature.get("/embed/<room_id>")
 def embedded_room(room_id: str) -> str:
-    site().rooms.row(room_id)
+    site()[Rooms].row(room_id)
     options = _options()
     for name, is_used in (("controls", options.can_act), ("settings", options.settings), ("goal", options.goal)):
         if is_used:
@@ -146,24 +205,24 @@ def embedded_room(room_id: str) -> str:
     return _player(options, room=room_id)
 
 
-@embed_pages.get("/embed/scenario/<name>")
+@feature.get("/embed/scenario/<name>")
 def embedded_scenario(name: str) -> str:
     check_scenario(name)
     return _player(_options(), scenario=name)
 
 
-@embed_pages.get("/embed/quorum-scope.js")
+@feature.get("/embed/quorum-scope.js")
 def element() -> Response:
     script = (STATIC / "js" / "embed" / "element.js").read_bytes()
     return Response(script, mimetype="text/javascript", headers={"Cache-Control": f"max-age={SCRIPT_CACHE_S}"})
 
 
-@embed_pages.get("/examples")
+@feature.get("/examples")
 def examples() -> str:
     return page("rooms/examples.html", "js/embed/examples_page.js", {})
 
 
-@embed_pages.get("/why-your-read-was-old")
+@feature.get("/why-your-read-was-old")
 def essay() -> str:
     return page("rooms/essay.html", "js/lessons/glossary_page.js", {})
 

@@ -8,7 +8,7 @@ from typing import Any, Protocol, TypeAlias
 from wsgiref.types import WSGIApplication, WSGIEnvironment
 
 from engine.outcomes import Refused
-from webapp.paths import BUFFER
+from webapp.server import BUFFER
 
 # A context manager that's entered with the client's address and socket while the connection is handled.
 Opened: TypeAlias = Callable[[tuple[Any, ...], Any], AbstractContextManager[None]]
@@ -23,8 +23,6 @@ class CannotServe(Exception):
 
 class Backend(Protocol):
     """A library for green threads. Importing its module patches the standard library."""
-
-    mode: str
 
     def prepare(self, socketio: Any) -> None:
         """Set up direct writes to WebSockets if the library supports them. Call this before the first connection."""

@@ -16,15 +16,17 @@ from itertools import islice, takewhile
 from typing import Any, TypeAlias
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
+from werkzeug.exceptions import NotFound
+from werkzeug.middleware.dispatcher import DispatcherMiddleware
+from werkzeug.utils import redirect
 from werkzeug.wsgi import ClosingIterator
 
 from engine.outcomes import Refused
 from webapp.i18n.catalog import ENGLISH
-from webapp.paths import BUFFER, HAS_LEFT, MONITORING, SOCKETS
-from webapp.server import responses
+from webapp.server import BUFFER, DOCTOR, HAS_LEFT, MONITORING, SOCKETS, responses
 from webapp.server.codec import PACKET_BYTES_MAX
 from webapp.server.limits import network
-from webapp.server.memory import Buffer, Buffers
+from webapp.server.resources import Buffer, Buffers
 from webapp.settings import ServerSettings
 
 # IP address and port of the client.
@@ -196,3 +198,21 @@ def _read_body(environ: WSGIEnvironment, buffer: Buffer) -> None:
     body = environ["wsgi.input"].read(most)
     buffer.resize(len(body))
     environ["wsgi.input"] = io.BytesIO(body)
+
+
+def below_path(app: WSGIApplication, path: str) -> WSGIApplication:
+    """Move the site's path from PATH_INFO to SCRIPT_NAME, so that Flask puts it in front of all URLs.
+
+    Monitoring and `quorumscope doctor` also work without the path, because they don't use the proxy.
+    """
+    if not path:
+        return app
+
+    def outside(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        asked = environ.get("PATH_INFO", "")
+        if asked in (*MONITORING, DOCTOR):
+            return app(environ, start_response)
+        answer = redirect(f"{path}/") if asked == "/" else NotFound()
+        return answer(environ, start_response)
+
+    return DispatcherMiddleware(outside, {path: app})

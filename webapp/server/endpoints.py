@@ -1,51 +1,64 @@
-"""What an HTTP endpoint gets, and what it returns."""
+"""HTTP endpoints that work both with and without a server, so they don't use Flask. docs/HTTP.md describes them."""
 
 from collections.abc import Callable, Mapping
-from typing import Any, Literal, Protocol, TypeVar
+from enum import Flag, auto
+from typing import IO, Any, TypeVar
 
 import msgspec
 from msgspec import Struct
 
 from engine.outcomes import Refused, invalid
-from engine.units import Us
 from webapp.i18n.catalog import LANG, Language
-from webapp.rooms.registry import Rooms
-from webapp.server.jobs import Job, refusal_in
+from webapp.server.jobs import Answer, Job, refusal_in
 from webapp.server.protocol import rejected
-from webapp.store.log_store import Entry, RoomRow
 
 NDJSON = "application/x-ndjson"
 
-JOB_BYTES_MAX = 4_000
+JSON_BYTES_MAX = 4_000
 
 A = TypeVar("A", bound=Struct)
+T = TypeVar("T")
+F = TypeVar("F", bound=Callable[..., object])
 
 
 class Arguments(Struct, frozen=True, forbid_unknown_fields=True):
     """Query parameters. Times are in microseconds of virtual time."""
 
 
-class ApiCall(Protocol):
-    """A request to an endpoint, and what the server or the worker offers for answering it."""
+class Parts:
+    """The objects that features share, by their type: ``parts[Rooms]``."""
 
-    rooms: Rooms
-    language: Language
+    def __init__(self) -> None:
+        self._parts: dict[type, Any] = {}
 
-    def body(self, bytes_max: int, too_long: Refused) -> bytes:
-        """Return the request's body. Raises ``too_long``."""
+    def add(self, part: T) -> T:
+        self._parts[type(part)] = part
+        return part
 
-    def log(self, room: str, until_us: Us | None = None) -> tuple[RoomRow, list[Entry]]:
-        """Return a room and its log, up to a time or until now.
+    def __getitem__(self, kind: type[T]) -> T:
+        return self._parts[kind]
 
-        Raises:
-            Refused: The room does not exist, or belongs to a class that the request has no access to.
-        """
+    def __contains__(self, kind: type) -> bool:
+        return kind in self._parts
 
-    def result(self, job: "JobStream") -> dict[str, Any]:
-        """Run a job whose output is a single line, and return it. Raises Refused.
 
-        Without a server, all rooms wait for it. So return a ``JobStream`` for a job that can take long.
-        """
+class Cost(Flag):
+    """What a request costs the server, beyond the usual. This decides which limits apply."""
+
+    CREATES = auto()  # It stores something new, such as a room.
+    LONG = auto()  # It can keep the server's own process busy, so visitors take turns.
+    LARGE = auto()  # Its response can be large, and stays in memory until the client has read it.
+    OWN_LIMIT = auto()  # Its feature limits it, so it doesn't count as a request of the address.
+
+
+def costs(cost: Cost) -> Callable[[F], F]:
+    """Return a decorator that marks a view, or the handler of an endpoint."""
+
+    def mark(view: F) -> F:
+        view.cost = cost  # type: ignore[attr-defined]
+        return view
+
+    return mark
 
 
 class JobStream(Struct, frozen=True):
@@ -66,19 +79,67 @@ class Attachment(Struct, frozen=True):
     content: bytes
 
 
-class Route(Struct, frozen=True):
-    """An endpoint.
+class ApiCall(Struct, frozen=True):
+    """A request to an endpoint, and what the server or the browser's worker offers for answering it.
 
     Attributes:
-        path: Each ``<name>`` stands for one segment.
-        handler: Gets an ``ApiCall``, the ``arguments``, and the segments by name. It returns a ``JobStream``, an
-            ``Attachment``, or any other value to send as JSON. It may raise Refused.
+        result: Runs a job whose output is a single line, and returns it. Raises Refused. Without a server, all rooms
+            wait for it. So return a ``JobStream`` for a job that can take long.
+        token: The request's access token, or "".
     """
 
-    method: Literal["GET", "POST"]
+    parts: Parts
+    language: Language
+    stream: IO[bytes]
+    result: Callable[[JobStream], Answer]
+    token: str = ""
+
+    def body(self, bytes_max: int, too_long: Refused) -> bytes:
+        """Return the request's body. Raises ``too_long``."""
+        content = self.stream.read(bytes_max + 1)
+        if len(content) > bytes_max:
+            raise too_long
+        return content
+
+
+class Route(Struct, frozen=True):
+    """An endpoint. Each ``<name>`` in its path stands for one segment."""
+
+    method: str
     path: str
     handler: Callable[..., object]
-    arguments: type[Struct] = Arguments
+    arguments: type[Struct]
+    json: type[Struct] | None
+
+    def answer(self, call: ApiCall, query: Mapping[str, str], segments: Mapping[str, str]) -> object:
+        """Parse a request, and return what the handler returns. Raises Refused."""
+        parsed = parse_query(query, self.arguments)
+        if self.json is not None:
+            too_long = Refused("invalid", reason=f"Expected at most {JSON_BYTES_MAX} bytes")
+            parsed = parse_json(call.body(JSON_BYTES_MAX, too_long), self.json)
+        return self.handler(call, parsed, **segments)
+
+
+class Endpoints:
+    """A feature's endpoints."""
+
+    def __init__(self) -> None:
+        self.routes: list[Route] = []
+
+    def route(
+        self, method: str, path: str, arguments: type[Struct] = Arguments, *, json: type[Struct] | None = None
+    ) -> Callable[[F], F]:
+        """Return a decorator that adds an endpoint.
+
+        Its handler gets an ``ApiCall``, the ``json`` body or else the URL's ``arguments``, and the path's segments by
+        name. It returns a ``JobStream``, an ``Attachment``, or any other value to send as JSON. It may raise Refused.
+        """
+
+        def add(handler: F) -> F:
+            self.routes.append(Route(method, path, handler, arguments, json))
+            return handler
+
+        return add
 
 
 def parse_query(query: Mapping[str, str], form: type[A]) -> A:
@@ -97,13 +158,6 @@ def parse_json(content: bytes, form: type[A]) -> A:
         raise invalid(error) from None
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
         raise Refused("invalid", reason=str(error)) from None
-
-
-def posted_job(call: ApiCall, form: type[Job], *, is_short: bool = False) -> JobStream:
-    """Stream the job that the request body describes. Raises Refused("invalid")."""
-    too_long = Refused("invalid", reason=f"Expected at most {JOB_BYTES_MAX} bytes")
-    job = parse_json(call.body(JOB_BYTES_MAX, too_long), form)
-    return JobStream(lambda: job, is_short)
 
 
 def error_body(refused: Refused, language: Language) -> bytes:

@@ -1,28 +1,14 @@
-"""The reasons why the server refuses requests, each with a code."""
+"""The reasons why the server refuses requests, each with a code. Features register their own."""
+
+from collections.abc import Mapping
 
 from engine.outcomes import REFUSALS
 
-# The HTTP status and the meaning of each code, in addition to the engine's codes.
-_SERVER: dict[str, tuple[int, str]] = {
+# The HTTP status and the meaning of each code. Most of the engine's codes are about invalid commands.
+ERRORS = {code: (404 if code == "unknown_node" else 400, meaning) for code, meaning in REFUSALS.items()}
+ERRORS |= {
     "malformed": (400, "The message is not a valid packet of the protocol."),
     "unknown_event": (400, "The server has no event with this name."),
-    "unknown_room": (404, "No room has this ID."),
-    "unknown_scenario": (404, "No scenario has this name."),
-    "unknown_lesson": (404, "No lesson has this name."),
-    "unknown_step": (400, "The lesson has no step with this name."),
-    "not_in_a_room": (400, "The connection must open or join a room first."),
-    "nothing_scheduled": (400, "A single step was requested, but there is no next event."),
-    "already_running": (400, "The room's clock is already running."),
-    "already_paused": (400, "The room's clock is already paused."),
-    "log_full": (400, "The room's log has reached its limit of commands."),
-    "other_engine": (
-        409,
-        "The room was created with another version of the engine, and this version cannot replay it.",
-    ),
-    "moved": (
-        409,
-        "Another process has continued the room. The client gets the room's current state, and can try again.",
-    ),
     "elsewhere": (
         400,
         "Another process serves this room or class. Connect again, with its ID as the query parameter `at`.",
@@ -34,64 +20,10 @@ _SERVER: dict[str, tuple[int, str]] = {
     "took_too_long": (503, "The calculation exceeded its time limit and was stopped."),
     "canceled": (400, "The client closed its connection, so the calculation was stopped."),
     "too_much_memory": (503, "The calculation exceeded its memory limit and was stopped."),
-    "memory_full": (503, "The server is short of memory, and the rooms of this address use much of it."),
-    "nothing_compared": (400, "There is no comparison cluster to remove."),
-    "too_long": (400, "The run is too long to be calculated again in one request."),
-    "bad_log": (400, "The packed log is invalid, or this server cannot replay it."),
-    "replay_stopped": (400, "The room's log could only be replayed in part. Only a copy or a branch can continue."),
-    "is_recording": (400, "The room is a recording. It can be copied, but not joined."),
-    "other_branch_tree": (400, "The room is not in the same branch tree as the viewer's room."),
-    "too_many_branches": (400, "The branch tree has reached its limit of branches."),
     "empty_text": (400, "The text is empty."),
     "long_text": (400, "The text is too long."),
     "hidden_text": (400, "The text contains characters that are invisible or change the text around them."),
     "name_signs": (400, "A name can contain only letters, digits, spaces, and a few punctuation marks."),
-    "name_taken": (409, "Another member of the class has this name."),
-    "unknown_code": (404, "No current class has this join code."),
-    "old_code": (410, "The class has replaced this join code."),
-    "unknown_class": (404, "No class has this ID. It may have been deleted."),
-    "unknown_member": (400, "The class has no such member."),
-    "unknown_choice": (400, "The question has no such choice."),
-    "same_choices": (400, "Two of the choices are the same."),
-    "few_choices": (400, "The question has fewer than two choices."),
-    "not_a_number": (400, "The question needs a number as its answer."),
-    "unknown_item": (400, "The plan of the class has no such item."),
-    "large_cluster": (400, "The room's log is too long for a plan."),
-    "large_plan": (400, "The clusters of the plan are too long together."),
-    "no_poll": (400, "No question is open."),
-    "poll_closed": (400, "The question no longer accepts answers."),
-    "too_many_polls": (400, "The class has reached its limit of questions."),
-    "lesson_not_begun": (400, "The class has not begun this lesson."),
-    "nobody_alone": (400, "Students are not working solo."),
-    "not_now": (400, "The class has no activity, or its current step does not allow this."),
-    "unknown_group": (400, "The activity has no such group."),
-    "group_is_final": (400, "The student's group is closed, so they cannot leave it."),
-    "group_is_closed": (400, "The group has made a move, or the time for choosing a group is over."),
-    "no_free_seat": (400, "The group has no free seat."),
-    "teammate_moved": (409, "Another student of the group moved first."),
-    "no_faults_left": (400, "The group has used all faults of this attempt."),
-    "no_moves_left": (400, "The group has used all moves of this attempt."),
-    "not_of_the_class": (400, "The room does not belong to the class."),
-    "class_locked": (403, "The class is locked, so no one can join."),
-    "not_admitted": (403, "The teacher has declined the request to join."),
-    "waiting_room_full": (403, "The class's waiting room has reached its limit of people."),
-    "unknown_number": (400, "No device with this number is waiting under the student's name."),
-    "class_full": (403, "The class has reached its limit of members."),
-    "class_ended": (403, "The class has ended."),
-    "predict_first": (400, "Students cannot change, share, or download a cluster while it waits for a prediction."),
-    "class_frozen": (400, "The teacher has paused all students."),
-    "bad_key": (403, "The access token is invalid."),
-    "revoked": (403, "The class's owner has revoked this link."),
-    "removed": (403, "The teacher has removed this member from the class."),
-    "not_in_class": (403, "The room belongs to a class, and the connection has no access to it."),
-    "not_your_room": (403, "The member cannot use this room now."),
-    "not_your_client": (400, "Another member uses this client."),
-    "clients_only": (400, "Students can only read and write now, not cause faults."),
-    "look_only": (400, "Students can only watch now."),
-    "teachers_only": (403, "Only the class's owner and assistants can do this."),
-    "owner_only": (403, "Only the class's owner can do this."),
-    "students_only": (403, "Only students can do this."),
-    "viewers_look": (403, "Viewers can only watch."),
     "other_host": (400, "The request is for another host than the site's address."),
     "cross_site": (403, "The request comes from a page on another site."),
     "too_many_connections": (429, "The IP address has reached its limit of open connections."),
@@ -101,29 +33,16 @@ _SERVER: dict[str, tuple[int, str]] = {
     "too_many_requests": (429, "The IP address has exceeded its limit of HTTP requests."),
     "too_many_rooms": (429, "The IP address has exceeded its limit of new rooms, classes, and recordings."),
     "too_much_stored": (429, "The IP address has exceeded its limit of stored bytes."),
-    "too_many_guesses": (429, "The IP address has exceeded its limit of wrong join codes."),
-    "member_full": (400, "The member has reached the limit of actions in the class."),
-    "sign_in_first": (403, "This needs an account. Sign in first."),
-    "wrong_password": (403, "The name or the password is wrong."),
-    "not_your_password": (403, "The account has another password."),
-    "short_password": (400, "The password is too short."),
-    "long_password": (400, "The password is too long."),
-    "account_taken": (409, "Another account has this name."),
-    "account_closed": (403, "The site operator has deactivated the account."),
-    "not_invited": (403, "The invitation is invalid, has expired, or was already used."),
-    "no_reset": (403, "The link for a new password is invalid, has expired, or was already used."),
-    "too_many_tries": (429, "There were too many attempts to sign in."),
-    "stale_form": (403, "The form comes from another session or another site."),
-    "held_already": (409, "The class already belongs to another account."),
-    "provider_silent": (503, "The OpenID provider does not answer, or its answer is invalid."),
-    "provider_refused": (403, "The OpenID provider did not confirm the user's identity."),
-    "not_allowed_here": (403, "The OpenID provider knows this person, but the site only accepts others."),
     "internal": (500, "The server had an internal error. Its log has the details."),
 }
 
-ALL_REFUSALS: dict[str, str] = REFUSALS | {code: meaning for code, (_, meaning) in _SERVER.items()}
 
-# Most of the engine's codes are about invalid commands.
-HTTP_STATUS: dict[str, int] = (
-    dict.fromkeys(REFUSALS, 400) | {"unknown_node": 404} | {code: status for code, (status, _) in _SERVER.items()}
-)
+def register_errors(errors: Mapping[str, tuple[int, str]]) -> None:
+    """Add a feature's codes, each with its HTTP status and its meaning. Raises ValueError if one exists already."""
+    if taken := errors.keys() & ERRORS.keys():
+        raise ValueError(f"these error codes exist already: {', '.join(sorted(taken))}")
+    ERRORS.update(errors)
+
+
+def http_status(code: str) -> int:
+    return ERRORS[code][0]

@@ -41,7 +41,7 @@ import eventlet.wsgi  # noqa: E402
 from eventlet.websocket import FailedConnectionError, RFC6455WebSocket  # noqa: E402
 from flask_socketio import SocketIO  # noqa: E402
 
-from webapp.paths import BUFFER  # noqa: E402
+from webapp.server import BUFFER  # noqa: E402
 from webapp.server.backend import CONNECTIONS_MAX, Opened, reserve, unmasked  # noqa: E402
 from webapp.server.codec import PACKET_BYTES_MAX  # noqa: E402
 
@@ -55,8 +55,6 @@ _TOO_BIG = 1009
 
 
 class EventletBackend:
-    mode = "eventlet"
-
     def prepare(self, socketio: SocketIO) -> None:
         _connect_directly(socketio)
 
@@ -114,7 +112,7 @@ class _Listener:
 
 
 class _DirectSocket:
-    """A WebSocket with the interface ``webapp.server.viewer.DirectSocket``."""
+    """A WebSocket with the interface ``webapp.server.sockets.DirectSocket``."""
 
     def __init__(self, websocket: RFC6455WebSocket) -> None:
         self._websocket = websocket

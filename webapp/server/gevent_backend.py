@@ -20,8 +20,6 @@ from webapp.server.codec import PACKET_BYTES_MAX  # noqa: E402
 
 
 class GeventBackend:
-    mode = "gevent"
-
     def prepare(self, socketio: SocketIO) -> None:
         """Do nothing: on gevent, all messages go through Engine.IO's queues."""
 

@@ -27,7 +27,7 @@ class Health:
 
     def __init__(self, check_store: Callable[[], None], clock: Callable[[], float]) -> None:
         self.stopping = False
-        self._check_store = check_store
+        self.check_store = check_store
         self._clock = clock
         self._ticked_s = clock()
         self._asked_s = -ASK_EVERY_S
@@ -52,7 +52,7 @@ class Health:
             # Set this before the check, so that other requests don't start another one while the store is slow.
             self._asked_s = now_s
             try:
-                self._check_store()
+                self.check_store()
                 self._store_faults = []
             except StoreFailed as failed:
                 self._store_faults = ["disk_full" if isinstance(failed, DiskFull) else "store_failed"]

@@ -8,14 +8,11 @@ import signal
 import time
 from collections.abc import Callable
 
-from webapp.app import create_app
-from webapp.i18n.translations import BadTranslation
-from webapp.lessons.experiment import BrokenLesson
 from webapp.server import logs
 from webapp.server.backend import CONNECTIONS_MAX, Backend, CannotServe, listen
-from webapp.server.connections import Connections, RequestTracker
+from webapp.server.connections import Connections, RequestTracker, below_path
+from webapp.server.feature import CreateApp
 from webapp.server.site import Site
-from webapp.server.site_path import below_path
 from webapp.settings import ServerSettings
 from webapp.store.log_store import StoreFailed
 
@@ -38,8 +35,12 @@ COLLECT_AFTER = 5_000
 _log = logging.getLogger(__name__)
 
 
-def run(settings: ServerSettings, backend: Backend, announce: Callable[[str], None]) -> None:
-    """Run the server until it gets SIGTERM or SIGINT. A second signal stops it immediately. Raises CannotServe."""
+def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, announce: Callable[[str], None]) -> None:
+    """Run the server until it gets SIGTERM or SIGINT. A second signal stops it immediately. Raises CannotServe.
+
+    Args:
+        announce: Called with the server's address once it accepts connections.
+    """
     logs.configure(settings.log_style)
     files = _raise_file_limit()
     try:
@@ -49,14 +50,10 @@ def run(settings: ServerSettings, backend: Backend, announce: Callable[[str], No
         reason = getattr(error, "strerror", None) or error
         raise CannotServe(f"cannot listen on {settings.host}:{settings.port}: {reason}") from None
     try:
-        app, site = create_app(settings, backend.mode)
+        app, site = create_app(settings, settings.async_mode)
     except StoreFailed as error:
         where = "the database" if settings.database_url else f"the data directory {settings.data_dir}"
         raise CannotServe(f"cannot use {where}: {error}") from error
-    except BrokenLesson as broken:
-        raise CannotServe(f"cannot use the lesson {broken.problems[0]}") from None
-    except BadTranslation as error:
-        raise CannotServe(f"cannot use the translation {error}") from None
     backend.prepare(site.socketio)
     site.start()
     # Everything created so far stays in memory, so exclude it from garbage collection.
@@ -83,9 +80,9 @@ def _stop(site: Site, backend: Backend, requests: RequestTracker) -> None:
     """Ask viewers to reconnect, finish the requests in progress, and close the site."""
     logs.emit(_log, "stopping", under_way=requests.under_way)
     requests.stopping = site.health.stopping = True
-    site.sockets.say_goodbye()
+    site.sockets.ask_to_reconnect(site.sockets.connections.values())
     # Without viewers and proxies, no one needs this time.
-    if site.sockets.viewers or site.settings.proxies:
+    if site.sockets.connections or site.settings.proxies:
         site.socketio.sleep(LINGER_S)
     backend.stop_accepting()
     give_up_s = time.monotonic() + FINISH_S

@@ -5,19 +5,20 @@ exactly when to try again. For the reasons behind the numbers, see docs/decision
 """
 
 import ipaddress
-import threading
+import logging
 import time
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable
 from functools import lru_cache
+from itertools import islice
 from math import ceil
+from typing import ParamSpec, TypeVar
 
-from limits import RateLimitItem, RateLimitItemPerSecond, parse_many
-from limits.strategies import FixedWindowRateLimiter
+from limits import parse_many
+from limits.errors import StorageError
+from limits.storage import RedisStorage
 
 from engine.outcomes import Refused
-from webapp.server.counters import Counters, SharedCounters
 from webapp.settings import ServerSettings
 
 # An estimate, because no one knows when a connection will end.
@@ -26,168 +27,246 @@ RETRY_CONNECTION_S = 10
 # A polling client's session expires after this time without a request.
 SESSION_S = 20
 
-# Everyone in a class can send this much, whatever others at the same address do. Only the rest counts for the address.
-OF_MEMBER = "5/second;150/minute"
-
-# If an address sends many join codes that don't work, each answer takes longer. Bots then wait, instead of keeping the
-# server busy.
-PROMPT_REFUSALS = 30
-REFUSAL_MAX_S = 8.0
-JOIN_PAUSE_S = 0.002
+# Everyone with an access token can send this much, whatever others at the same address do. Only the rest counts for the
+# address.
+OF_HOLDER = "5/second;150/minute"
 
 # A connection that exceeds its limit this many times over gets closed.
 FLOOD = 3
 
+# An address needs about six entries. If there are too many addresses, the oldest entries are dropped, which resets
+# their counts.
+ENTRIES_MAX = 60_000
+
+# How long to wait for Redis, and how long to count without it if it doesn't answer.
+ANSWER_WITHIN_S = 0.5
+ALONE_S = 5.0
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+_log = logging.getLogger(__name__)
+
+
+class Counters:
+    """Counts that expire, in memory of a limited size. ``clock`` returns the time in seconds since 1970.
+
+    The storage of the ``limits`` library keeps every entry until its window ends, and scans all of them in a thread up
+    to 100 times a second.
+    """
+
+    def __init__(self, clock: Callable[[], float] = time.time, entries_max: int = ENTRIES_MAX) -> None:
+        self.clock = clock
+        self._entries_max = entries_max
+        # The count and the end of its window by key, oldest windows first.
+        self._counts: dict[str, tuple[int, float]] = {}
+
+    def __len__(self) -> int:
+        return len(self._counts)
+
+    def incr(self, key: str, expiry: int, amount: int = 1) -> int:
+        now_s = self.clock()
+        count, ends_s = self._counts.get(key, (0, 0.0))
+        if ends_s > now_s:
+            self._counts[key] = (count + amount, ends_s)
+            return count + amount
+        self._counts.pop(key, None)
+        if len(self._counts) >= self._entries_max:
+            self._make_room(now_s)
+        self._counts[key] = (amount, now_s + expiry)
+        return amount
+
+    def get(self, key: str) -> int:
+        count, ends_s = self._counts.get(key, (0, 0.0))
+        return count if ends_s > self.clock() else 0
+
+    def get_expiry(self, key: str) -> float:
+        return self._counts.get(key, (0, self.clock()))[1]
+
+    def clear(self, key: str) -> None:
+        self._counts.pop(key, None)
+
+    def _make_room(self, now_s: float) -> None:
+        """Drop expired windows. If that frees less than a tenth of the space, also drop the oldest ones."""
+        self._counts = {key: kept for key, kept in self._counts.items() if kept[1] > now_s}
+        too_many = len(self._counts) - self._entries_max * 9 // 10
+        for key in list(islice(self._counts, max(0, too_many))):
+            del self._counts[key]
+
+
+class SharedCounters(Counters):
+    """Counters in Redis, shared between processes. While Redis doesn't answer, each process counts alone."""
+
+    def __init__(self, uri: str) -> None:
+        """Connect to Redis. The ``uri`` has the same format as REDIS_URL."""
+        super().__init__()
+        uri = f"redis+{uri}" if uri.startswith("unix:") else uri
+        self._redis = RedisStorage(
+            uri, wrap_exceptions=True, socket_timeout=ANSWER_WITHIN_S, socket_connect_timeout=ANSWER_WITHIN_S
+        )
+        self._alone_until_s = 0.0
+
+    def incr(self, key: str, expiry: int, amount: int = 1) -> int:
+        return self._count(self._redis.incr, super().incr, key, expiry, amount)
+
+    def get(self, key: str) -> int:
+        return self._count(self._redis.get, super().get, key)
+
+    def get_expiry(self, key: str) -> float:
+        return self._count(self._redis.get_expiry, super().get_expiry, key)
+
+    def _count(self, shared: Callable[P, T], alone: Callable[P, T], *args: P.args, **options: P.kwargs) -> T:
+        if time.monotonic() >= self._alone_until_s:
+            try:
+                return shared(*args, **options)
+            except StorageError as error:
+                _log.warning(
+                    "Redis failed, so this worker counts alone for %g s: %s", ALONE_S, type(error.__cause__).__name__
+                )
+                self._alone_until_s = time.monotonic() + ALONE_S
+        return alone(*args, **options)
+
+
+class RateLimit:
+    """A limit such as "20/second;300/minute" for each address, connection, or person. "" means no limit.
+
+    Its methods raise Refused with ``code``. That says that ``max`` are allowed in ``within_s`` seconds, and when to try
+    again (``retry_s``).
+
+    Args:
+        unit: How many of what's counted make one in the limit, such as 1,000 bytes for a limit in kilobytes.
+    """
+
+    def __init__(self, code: str, limit: str, counters: Counters, unit: int = 1) -> None:
+        self._code = code
+        self._counters = counters
+        items = sorted(parse_many(limit)) if limit else []
+        # The prefix of its keys, the allowed amount, and the seconds of each window, shortest first.
+        self._windows = [(f"{code}/{item}/", item.amount * unit, item.get_expiry()) for item in items]
+
+    def hit(self, who: str, cost: int = 1) -> None:
+        """Count something, and refuse it if it exceeds the limit."""
+        for prefix, amount, window_s in self._windows:
+            if self._counters.incr(prefix + who, window_s, cost) > amount:
+                raise self._refusal(prefix + who, amount, window_s)
+
+    def check(self, who: str, cost: int = 1) -> None:
+        """Refuse something if it would exceed the limit, but don't count it."""
+        for prefix, amount, window_s in self._windows:
+            if self._counters.get(prefix + who) + cost > amount:
+                raise self._refusal(prefix + who, amount, window_s)
+
+    def count(self, who: str, cost: int = 1) -> None:
+        """Count something that has passed ``check``."""
+        for prefix, _, window_s in self._windows:
+            self._counters.incr(prefix + who, window_s, cost)
+
+    def is_flooded(self, who: str) -> bool:
+        return any(self._counters.get(prefix + who) > FLOOD * amount for prefix, amount, _ in self._windows)
+
+    def forget(self, who: str) -> None:
+        for prefix, _, _ in self._windows:
+            self._counters.clear(prefix + who)
+
+    def _refusal(self, key: str, amount: int, within_s: int) -> Refused:
+        retry_s = max(1, ceil(self._counters.get_expiry(key) - self._counters.clock()))
+        minutes = {"within_min": ceil(within_s / 60), "retry_min": ceil(retry_s / 60)}
+        return Refused(self._code, None, max=amount, within_s=within_s, retry_s=retry_s, **minutes)
+
+
+class OpenLimit:
+    """A limit for what each address has open at the same time. 0 means no limit."""
+
+    def __init__(self, most: int) -> None:
+        self._most = most
+        self._open: Counter[str] = Counter()
+
+    def acquire(self, address: str) -> None:
+        """Count one more, or raise Refused. If it's accepted, call ``release`` when it's over."""
+        if 0 < self._most <= self._open[network(address)]:
+            raise Refused("too_many_connections", max=self._most, retry_s=RETRY_CONNECTION_S)
+        self._open[network(address)] += 1
+
+    def release(self, address: str) -> None:
+        who = network(address)
+        self._open[who] -= 1
+        if self._open[who] <= 0:
+            del self._open[who]
+
 
 class Limits:
-    """The counters for all rate limits. Methods raise Refused if there are too many requests.
+    """The limits that all features share. Methods raise Refused, and addresses are counted by ``network``.
 
-    The refusal says that ``max`` requests are allowed in ``within_s`` seconds, and when to try again (``retry_s``).
-    Addresses are counted by ``network``.
+    Attributes:
+        shared: Counters that all workers share, for a feature's own ``RateLimit``.
+        sockets: The Socket.IO connections.
+        requests: The requests in progress, including WebSockets.
     """
 
     def __init__(self, settings: ServerSettings, clock: Callable[[], float] = time.time) -> None:
-        """Create the limits. ``clock`` returns the time in seconds since 1970."""
         # Separate counters, so that a flood of addresses can't evict those of connections.
-        self._connections = Counters(clock)
-        self._of_connection = FixedWindowRateLimiter(self._connections)
-        self._of_address = FixedWindowRateLimiter(Counters(clock))
-        self._refusals = Counters(clock)
-        self._joining = threading.Lock()
-        # Several workers share their counts of new rooms and wrong codes.
-        self._of_all = (
-            FixedWindowRateLimiter(SharedCounters(settings.redis_url)) if settings.redis_url else self._of_address
-        )
-        self._clock = clock
-        self._commands = _items(settings.commands)
-        self._commands_of_address = _items(settings.commands_of_address)
-        self._bytes = _items(settings.kilobytes, times=1_000)
-        self._requests = _items(settings.requests)
-        self._rooms_made = _items(settings.rooms_made)
-        self._wrong_codes = _items(settings.wrong_codes)
-        self._stored = _items(settings.megabytes_stored, times=1_000_000)
-        self._of_member = _items(OF_MEMBER)
-        self._connections_max = settings.connections
-        self._sessions = [RateLimitItemPerSecond(settings.connections, SESSION_S)] if settings.connections else []
-        self._connected: Counter[str] = Counter()
-        self._open: Counter[str] = Counter()
+        connections, addresses = Counters(clock), Counters(clock)
+        self.shared = SharedCounters(settings.redis_url) if settings.redis_url else addresses
+        self.sockets = OpenLimit(settings.connections)
+        self.requests = OpenLimit(2 * settings.connections)
+        self._bytes = RateLimit("too_much", settings.kilobytes, connections, 1_000)
+        self._events = RateLimit("too_fast", settings.commands, connections)
+        self._events_of_address = RateLimit("too_fast_together", settings.commands_of_address, addresses)
+        self._requests = RateLimit("too_many_requests", settings.requests, addresses)
+        self._of_holder = RateLimit("holder", OF_HOLDER, addresses)
+        self._created = RateLimit("too_many_rooms", settings.rooms_made, self.shared)
+        self._stored = RateLimit("too_much_stored", settings.megabytes_stored, addresses, 1_000_000)
+        sessions = f"{settings.connections}/{SESSION_S} seconds" if settings.connections else ""
+        self._sessions = RateLimit("too_many_connections", sessions, addresses)
 
-    # Connections
-
-    def connected(self, address: str) -> None:
-        """Count a new socket. If it's accepted, call ``disconnected`` when it closes."""
-        _one_more(self._connected, address, self._connections_max, "too_many_connections", RETRY_CONNECTION_S)
-
-    def disconnected(self, address: str) -> None:
-        _one_less(self._connected, address)
-
-    def asked(self, connection: str, address: str | None, size: int, member: str = "") -> None:
-        """Count a request of ``size`` bytes. Without an address, only the connection's own limits apply.
+    def count_event(self, connection: str, address: str | None, size: int, holder: str = "") -> None:
+        """Count a socket event of ``size`` bytes. Without an address, only the connection's own limits apply.
 
         Args:
-            member: Who sends it, if they have an access token for a class.
+            holder: Who sends it, if they have an access token.
         """
-        self._hit(self._of_connection, self._bytes, "too_much", connection, size)
-        self._hit(self._of_connection, self._commands, "too_fast", connection)
+        self._bytes.hit(connection, size)
+        self._events.hit(connection)
         # Refused requests have stopped above, so they don't count for others at the same address.
-        if address is not None and not self._is_for_member(member):
-            self._hit(self._of_address, self._commands_of_address, "too_fast_together", network(address))
+        if address is not None and not self._counts_for(holder):
+            self._events_of_address.hit(network(address))
 
     def floods(self, connection: str) -> bool:
         """Return True if a connection ignores its rate limit. Closing it is then cheaper than answering."""
-        return any(
-            self._connections.get(item.key_for(code, connection)) > FLOOD * item.amount
-            for code, items in (("too_much", self._bytes), ("too_fast", self._commands))
-            for item in items
-        )
+        return self._bytes.is_flooded(connection) or self._events.is_flooded(connection)
 
     def forget(self, connection: str) -> None:
         """Forget a closed connection."""
-        for code, items in (("too_much", self._bytes), ("too_fast", self._commands)):
-            for item in items:
-                self._connections.clear(item.key_for(code, connection))
+        self._bytes.forget(connection)
+        self._events.forget(connection)
 
-    # Stored data
+    def count_request(self, address: str, holder: str = "") -> None:
+        """Count an HTTP request, except for static files. For ``holder``, see ``count_event``."""
+        if not self._counts_for(holder):
+            self._requests.hit(network(address))
 
-    def made(self, address: str) -> None:
-        """Count a new room, class, or recording."""
-        self._hit(self._of_all, self._rooms_made, "too_many_rooms", network(address))
-
-    def stored(self, address: str, size: int) -> None:
-        """Count bytes before they're written to the database."""
-        who = network(address)
-        for item in self._stored:
-            # A large copy that's refused must not keep others from sending their commands.
-            if not self._of_address.test(item, "too_much_stored", who, cost=size):
-                self._refuse(self._of_address, item, "too_much_stored", who)
-        for item in self._stored:
-            self._of_address.hit(item, "too_much_stored", who, cost=size)
-
-    def may_guess(self, address: str) -> None:
-        """Check whether an address can try a join code. If the code turns out to be wrong, call ``missed``."""
-        for item in self._wrong_codes:
-            if not self._of_all.test(item, "too_many_guesses", network(address)):
-                self._refuse(self._of_all, item, "too_many_guesses", network(address))
-
-    def missed(self, address: str) -> None:
-        for item in self._wrong_codes:
-            self._of_all.hit(item, "too_many_guesses", network(address))
-
-    @contextmanager
-    def in_turn(self) -> Iterator[None]:
-        """Let people join one after another, with pauses for everyone else. So hundreds of bots don't delay a class."""
-        with self._joining:
-            try:
-                yield
-            finally:
-                time.sleep(JOIN_PAUSE_S)
-
-    def refusal_delay_s(self, address: str) -> float:
-        """Count a refused attempt to join a class, and return how long its answer should take."""
-        count = self._refusals.incr(network(address), expiry=60)
-        return min(REFUSAL_MAX_S, max(0, count - PROMPT_REFUSALS) / PROMPT_REFUSALS)
-
-    # HTTP
-
-    def requested(self, address: str, member: str = "") -> None:
-        """Count an HTTP request, except for static files. For ``member``, see ``asked``."""
-        if not self._is_for_member(member):
-            self._hit(self._of_address, self._requests, "too_many_requests", network(address))
-
-    def began(self, address: str) -> None:
-        """Count an open request or WebSocket. If it's accepted, call ``ended`` when it's over."""
-        _one_more(self._open, address, 2 * self._connections_max, "too_many_connections", RETRY_CONNECTION_S)
-
-    def ended(self, address: str) -> None:
-        _one_less(self._open, address)
-
-    def polls(self, address: str) -> None:
+    def count_polling(self, address: str) -> None:
         """Count a new session of a client that uses long polling."""
-        self._hit(self._of_address, self._sessions, "too_many_connections", network(address))
+        self._sessions.hit(network(address))
 
-    def _is_for_member(self, member: str) -> bool:
-        """Count a request for a member of a class. Return False if it exceeds their own allowance."""
-        return bool(member) and all(self._of_address.hit(item, "member", member) for item in self._of_member)
+    def count_created(self, address: str) -> None:
+        """Count a new room, class, or recording."""
+        self._created.hit(network(address))
 
-    def _hit(
-        self, limiter: FixedWindowRateLimiter, items: Sequence[RateLimitItem], code: str, who: str, cost: int = 1
-    ) -> None:
-        for item in items:
-            if not limiter.hit(item, code, who, cost=cost):
-                self._refuse(limiter, item, code, who)
+    def count_stored(self, address: str, size: int) -> None:
+        """Count bytes before they're written to the database."""
+        # A large copy that's refused must not keep others from sending their commands.
+        self._stored.check(network(address), size)
+        self._stored.count(network(address), size)
 
-    def _refuse(self, limiter: FixedWindowRateLimiter, item: RateLimitItem, code: str, who: str) -> None:
-        ends_s = limiter.get_window_stats(item, code, who).reset_time
-        retry_s = max(1, ceil(ends_s - self._clock()))
-        within_s = item.get_expiry()
-        raise Refused(
-            code,
-            max=item.amount,
-            within_s=within_s,
-            within_min=ceil(within_s / 60),
-            retry_s=retry_s,
-            retry_min=ceil(retry_s / 60),
-        )
+    def _counts_for(self, holder: str) -> bool:
+        """Count a request for the holder of a token. Return False if there's none, or if it exceeds their allowance."""
+        try:
+            if holder:
+                self._of_holder.hit(holder)
+        except Refused:
+            return False
+        return bool(holder)
 
 
 @lru_cache(maxsize=4_096)
@@ -203,23 +282,3 @@ def network(address: str) -> str:
     if read.ipv4_mapped is not None:
         return str(read.ipv4_mapped)
     return f"{ipaddress.IPv6Address(read.packed[:8] + bytes(8))}/64"
-
-
-def _items(limit: str, times: int = 1) -> list[RateLimitItem]:
-    """Parse a setting's limits, shortest window first. Returns an empty list if there's no limit."""
-    read = sorted(parse_many(limit)) if limit else []
-    return [type(item)(item.amount * times, item.multiples) for item in read]
-
-
-def _one_more(counted: Counter[str], address: str, most: int, code: str, retry_s: int) -> None:
-    who = network(address)
-    if most and counted[who] >= most:
-        raise Refused(code, max=most, retry_s=retry_s)
-    counted[who] += 1
-
-
-def _one_less(counted: Counter[str], address: str) -> None:
-    who = network(address)
-    counted[who] -= 1
-    if counted[who] <= 0:
-        del counted[who]

@@ -126,6 +126,7 @@ def _quoted(text: str) -> str:
     return repr(text) if not text or any(character.isspace() for character in text) else text
 
 
-# Other commands don't call ``configure``. This gives their warnings the same format.
-if logging.lastResort is not None:
-    logging.lastResort.setFormatter(_Plain())
+def format_warnings() -> None:
+    """Give warnings the plain format, in commands that don't call ``configure``."""
+    if logging.lastResort is not None:
+        logging.lastResort.setFormatter(_Plain())

@@ -2,41 +2,47 @@
 
 from typing import Any
 
-from flask import render_template, request
+from flask import Flask, render_template, request
 from werkzeug.exceptions import HTTPException
 
 from engine.outcomes import Refused
 from webapp import __version__
 from webapp.i18n.catalog import sentence
 from webapp.i18n.languages import current_language
-from webapp.rooms.commands import SPEED_DEFAULT, SPEED_MAX, SPEED_MIN
-from webapp.server.responses import retry_after, status
+from webapp.server.errors import http_status
+from webapp.server.responses import retry_after
+from webapp.server.site import site
 from webapp.server.static_files import assets
 
 # While ``webapp.static_site`` renders a page, the WSGI environment has what the templates need under this name.
+# Pages add their scripts to its set ``scripts``, so that they get bundled.
 SERVERLESS = "quorumscope.serverless"
-
-# The server sends whole codes with these first parts, so a page may need them even if no script names them.
-SERVER_TOPICS = {"challenges", "check", "guarantees", "note", "walkthrough"}
 
 
 def page(template: str, entry: str, boot: dict[str, Any], **more: Any) -> str:
     """Render a page with the initial data for its scripts. Browsers load all ``modules`` in parallel."""
     words, serverless = current_language().words, request.environ.get(SERVERLESS)
     # Without a server, all pages share one script that has the words.
-    topics = () if serverless else assets.topics(entry) | SERVER_TOPICS
+    topics = () if serverless else assets.topics(entry) | site().topics
     boot |= {
-        "speed": {"min": SPEED_MIN, "max": SPEED_MAX, "default": SPEED_DEFAULT},
+        **site().boot,
         "words": {code: text for code, text in words.items() if code.partition(".")[0] in topics},
         "version": __version__,
     }
+    if serverless:
+        serverless["scripts"].add(entry)
     modules = assets.modules(entry)
     return render_template(
         template, boot=boot, words=words, version=__version__, modules=modules, serverless=serverless, **more
     )
 
 
-def failed(error: HTTPException) -> tuple[str, int]:
+def add_error_pages(app: Flask) -> None:
+    app.register_error_handler(HTTPException, _failed)
+    app.register_error_handler(Refused, refused_page)
+
+
+def _failed(error: HTTPException) -> tuple[str, int]:
     code = error.code or 500
     known = current_language().words.get(f"page.{code}")
     return _message(known or sentence("page.other", {"code": code}, current_language()), code)
@@ -48,7 +54,7 @@ def refused_page(refused: Refused) -> tuple[str, int, dict[str, str]]:
     if key not in current_language().words:
         key = f"refused.{refused.code}"
     text = sentence(key, refused.facts | {"field": refused.field or "?"}, current_language())
-    return *_message(text, status(refused)), retry_after(refused)
+    return *_message(text, http_status(refused.code)), retry_after(refused)
 
 
 def _message(text: str, status: int) -> tuple[str, int]:

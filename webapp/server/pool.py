@@ -16,7 +16,7 @@ from msgspec import Struct
 
 from engine.outcomes import Refused
 from webapp.server.jobs import Failure, Job, first
-from webapp.server.turns import CHECK_EVERY_S, Sender, Turn, Turns
+from webapp.server.scheduling import CHECK_EVERY_S, Sender, Turn, Turns
 
 # How many long jobs can run at a time. Short ones have their own places, and one more. So an address can run two kinds
 # of them, and a flood of one kind delays no other.

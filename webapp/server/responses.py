@@ -11,7 +11,7 @@ from engine.outcomes import Refused
 from webapp.i18n.catalog import Language
 from webapp.i18n.languages import current_language
 from webapp.server.endpoints import NDJSON, error_body, translated
-from webapp.server.errors import HTTP_STATUS
+from webapp.server.errors import http_status
 from webapp.server.jobs import first
 
 
@@ -22,11 +22,7 @@ def refusal(refused: Refused, language: Language | None = None) -> Response:
         language: By default, the language of the current request.
     """
     content = error_body(refused, language or current_language())
-    return Response(content, status(refused), retry_after(refused), mimetype="application/json")
-
-
-def status(refused: Refused) -> int:
-    return HTTP_STATUS[refused.code]
+    return Response(content, http_status(refused.code), retry_after(refused), mimetype="application/json")
 
 
 def retry_after(refused: Refused) -> dict[str, str]:
@@ -38,6 +34,18 @@ def json(value: object) -> Response:
     return Response(msgspec.json.encode(value), mimetype="application/json")
 
 
+def download(response: Response, filename: str) -> Response:
+    """Return the response as a file to save."""
+    response.headers.set("Content-Disposition", "attachment", filename=filename)
+    return response
+
+
+def no_store(response: Response) -> Response:
+    """Keep a response out of caches, so the next person at this computer can't go back to it."""
+    response.headers["Cache-Control"] = "no-store"
+    return response
+
+
 def stream(lines: Generator[bytes, None, None]) -> Response:
     """Stream a job's output as it arrives. If the client disconnects, the job stops. Raises Refused."""
     language = current_language()
@@ -47,11 +55,10 @@ def stream(lines: Generator[bytes, None, None]) -> Response:
     response.call_on_close(lines.close)
     # Keep proxies from buffering the lines.
     response.headers["X-Accel-Buffering"] = "no"
-    response.headers["Cache-Control"] = "no-store"
     response.vary.add("Accept-Encoding")
     if zipped:
         response.headers["Content-Encoding"] = "gzip"
-    return response
+    return no_store(response)
 
 
 def _zipped(lines: Iterable[bytes]) -> Iterator[bytes]:

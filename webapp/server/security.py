@@ -15,8 +15,8 @@ from markupsafe import Markup
 from werkzeug.middleware.proxy_fix import ProxyFix
 
 from engine.outcomes import Refused
-from webapp.paths import DOCTOR, MONITORING, SOCKETS
-from webapp.server.request_context import site
+from webapp.server import DOCTOR, MONITORING, SOCKETS
+from webapp.server.site import site
 from webapp.server.static_files import PREFIX
 from webapp.settings import ServerSettings
 

@@ -1,186 +1,139 @@
-"""The parts of a running site, and how they work together. The web pages are separate, in ``webapp.app``."""
+"""A running site: the server's own parts, those that the features add, and access to them during a request."""
 
+import logging
 import time
-from typing import TYPE_CHECKING
+from collections.abc import Callable
+from contextlib import ExitStack
+from typing import Any, TypeVar
 
-from flask_socketio import SocketIO
+from flask import Flask, current_app, request
 from msgspec import Struct
 
-from webapp.accounts.accounts import Accounts
-from webapp.classroom.classes import Classes
-from webapp.classroom.relay import Relay
-from webapp.lessons.checking import blocking_problems
-from webapp.lessons.experiment import BrokenLesson
-from webapp.lessons.lesson import SHIPPED, Library, built_in
-from webapp.rooms.frames import Frame
-from webapp.rooms.registry import Rooms, RoomTicker, TimeSlice
-from webapp.rooms.scenarios import RoomStart
+from engine.outcomes import Refused
+from webapp.server.endpoints import Parts, parse_json, parse_query
 from webapp.server.health import SECRET, Health, doctor_signer
-from webapp.server.limits import Limits, network
-from webapp.server.long_work import LongWork
-from webapp.server.memory import resident_bytes
+from webapp.server.limits import Limits
 from webapp.server.metrics import Metrics, StoreMonitor
 from webapp.server.pool import Pool
+from webapp.server.resources import StorageLimits
 from webapp.server.retention import Retention
 from webapp.server.runtime_folder import runtime_folder
+from webapp.server.scheduling import LongWork, TimeSlice
 from webapp.server.sockets import Sockets
-from webapp.server.storage import StorageLimits, writer
-from webapp.server.ticker import tick_forever
 from webapp.settings import ServerSettings
-from webapp.store.account_store import AccountStore
-from webapp.store.opening import open_database, snapshot_key
+from webapp.store.opening import open_database
 from webapp.store.sql_classes import SqlClassStore
 from webapp.store.sql_logs import SqlLogStore
 
-if TYPE_CHECKING:
-    # Authlib is large, and most sites don't need it.
-    from webapp.accounts.oidc import Provider
+TICK_S = 0.03
+# The minimum pause between two ticks, so that other tasks can run even if the ticks are late.
+REST_S = 0.01
+_LATE_S = (0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5)
 
 # How long to wait before starting the child processes. If one is needed earlier, it starts then.
 WARM_AFTER_S = 30.0
 
+A = TypeVar("A", bound=Struct)
 
-class Site:
-    """The parts of a site. Each is created after those that it needs."""
+_log = logging.getLogger(__name__)
 
-    def __init__(self, settings: ServerSettings, socketio: SocketIO) -> None:
-        """Create the parts, but don't start the background tasks yet.
 
-        Raises:
-            StoreFailed: The database can't be opened.
-            BrokenLesson: One of the site's own lessons has errors.
-        """
+class Site(Parts):
+    """The parts of a site. Features ``add`` their own, and extend these attributes.
+
+    Attributes:
+        ticks: Called about 30 times a second.
+        tasks: Each runs in the background, from ``start`` on.
+        closing: What ``close`` does, in reverse order.
+        boot: The data that the scripts of every page get.
+        topics: The first parts of the text codes that the server sends. Pages always get these texts.
+        unlinked_pages: The paths that a static site needs although no page links to them, without the first slash.
+        token_holder: Returns who has an access token, or "" if it's invalid. They get their own rate limit.
+    """
+
+    def __init__(self, app: Flask, settings: ServerSettings, async_mode: str) -> None:
+        """Create the server's parts, but don't start the background tasks yet. Raises StoreFailed."""
+        super().__init__()
+        self.app = app
         self.settings = settings
-        self.socketio = socketio
-        self.metrics = Metrics()
-        self.lessons = _lessons(settings)
         self.runtime = runtime_folder(settings)
-
-        # What's stored.
-        monitor = StoreMonitor(self.metrics)
-        store = SqlLogStore(open_database(settings))
-
-        # What people share: rooms, and classes that have rooms.
-        turns = TimeSlice(socketio.sleep, time.monotonic)
-        self.long_work = LongWork(turns)
-        self.rooms = Rooms(
-            monitor.over(store),
-            self._publish,
-            time.monotonic,
-            self.long_work.yield_control,
-            turns.yield_now,
-            snapshot_key(settings),
-        )
-        self.rooms.quotas.turn = self.long_work.turn
-        self.rooms.quotas.address = lambda: network(writer.get() or "")
-        class_store = monitor.over(SqlClassStore(store))
-        self.classes = Classes(
-            class_store,
-            self.rooms,
-            lambda slug: self.lessons.get(slug).experiment,
-            self._class_opening,
-            self._emit,
-            time.monotonic,
-            _wall_ms,
-            settings.sleep_after_s,
-        )
-        self.accounts: Accounts | None = None
-        if settings.accounts != "none":
-            self.accounts = Accounts(AccountStore(store.database), settings.sign_up, _wall_ms, self.rooms.lock)
-        # Set by ``webapp.app`` if people sign in with OpenID Connect.
-        self.provider: Provider | None = None
-
-        # Connections to browsers, and to the viewers at other workers.
+        self.metrics = Metrics()
+        self.store = SqlLogStore(open_database(settings))
+        self.monitored = StoreMonitor(self.metrics).over
+        self.secret = SqlClassStore(self.store).secret
         self.limits = Limits(settings)
-        self.storage = StorageLimits(store.database, self.limits.stored, settings.disk_reserve_mb * 1_000_000)
-        self.sockets = Sockets(
-            socketio,
-            self.rooms,
-            self.classes,
-            self.lessons.opening,
-            self.limits,
-            self.metrics,
-            settings.worker,
-        )
-        self.relay: Relay | None = None
-        if settings.redis_url:
-            from webapp.classroom.relay_channel import Channel
-
-            channel = Channel(settings.redis_url)
-            self.relay = Relay(channel, self.rooms, self.classes, time.monotonic, socketio.start_background_task)
-            self.relay.receiver.send_home = self.sockets.send_home
-            self.sockets.watching = self.relay.receiver
-
-        # Background tasks.
-        self.health = Health(self.rooms.check_store, time.monotonic)
-        self.doctor = doctor_signer(class_store.secret(SECRET))
-        self.retention = Retention(settings, store, class_store, self.rooms, self.classes, socketio.sleep)
+        self.sockets = Sockets(app, async_mode, self.limits, self.metrics, settings.worker)
+        self.socketio = self.sockets.socketio
+        self.time_slice = TimeSlice(self.socketio.sleep, time.monotonic)
+        self.long_work = LongWork(self.time_slice)
         self.pool = Pool()
-        self._set_gauges()
+        self.health = Health(self.store.check, time.monotonic)
+        self.doctor = doctor_signer(self.secret(SECRET))
+        self.retention = Retention(self.socketio.sleep)
+        storage = StorageLimits(self.store.database, self.limits.count_stored, settings.disk_reserve_mb * 1_000_000)
+        self.metrics.gauge("jobs_waiting", "Requests waiting for a child process.", lambda: self.pool.waiting)
+        self.metrics.gauge("disk_free_bytes", "Free space on the disk of the SQLite database.", storage.free_bytes)
+        self._late = self.metrics.histogram("tick_late_seconds", "How late the rooms' clock ticks.", _LATE_S)
 
-    def _set_gauges(self) -> None:
-        sockets = self.sockets
-        self.metrics.connections.set_function(lambda: len(sockets.viewers))
-        self.metrics.viewers.set_function(lambda: sockets.feeds.watching + sockets.watching.count)
-        self.metrics.viewers_behind.set_function(lambda: sockets.feeds.behind)
-        self.metrics.rooms_awake.set_function(lambda: len(self.rooms.loaded))
-        self.metrics.classes_awake.set_function(lambda: self.classes.loaded)
-        self.metrics.jobs_waiting.set_function(lambda: self.pool.waiting)
-        self.metrics.disk_free.set_function(lambda: self.storage.free_bytes)
-
-    def _publish(self, frame: Frame) -> None:
-        """Send a room's new frame to its viewers."""
-        self.sockets.feeds.publish(frame)
-        if self.relay is not None:
-            self.relay.publish(frame)
-
-    def _class_opening(self, slug: str, step: str, show: bool) -> RoomStart:
-        """Return the start of a class's new room, which counts toward the teacher's limit."""
-        self.limits.made(writer.get() or "")
-        return self.lessons.opening(slug, step, show)
-
-    def _emit(self, event: str, value: Struct, to: str) -> None:
-        """Send an event to members of a class."""
-        if self.relay is None or not self.relay.emit(event, value, to):
-            # All other members are connected to this worker.
-            self.socketio.emit(event, value, to=to)
+        self.ticks: list[Callable[[], None]] = []
+        self.tasks: list[Callable[[], None]] = [self._tick_forever, self._warm_pool, self.retention.sweep_forever]
+        self.closing = ExitStack()
+        self.boot: dict[str, Any] = {}
+        self.topics: set[str] = set()
+        self.unlinked_pages: list[str] = []
+        self.token_holder: Callable[[str], str] = lambda _token: ""
 
     def start(self) -> None:
         """Start the background tasks."""
-        start = self.socketio.start_background_task
-        ticks = RoomTicker(self.rooms, self.settings.sleep_after_s, self._is_short_of_memory).tick, self.classes.tick
-        start(tick_forever, ticks, self.health.ticked, self.metrics.tick_late.observe, self.socketio.sleep)
-        if self.relay is not None:
-            start(self.relay.for_ever)
-        start(self._warm_pool)
-        start(self.retention.for_ever)
+        for task in self.tasks:
+            self.socketio.start_background_task(task)
 
-    def _is_short_of_memory(self) -> bool:
-        return 0 < self.settings.memory_mb * 1_000_000 < resident_bytes()
+    def close(self) -> None:
+        """End the child processes, and let the features save what they have in memory."""
+        self.pool.close()
+        self.closing.close()
+
+    def _tick_forever(self) -> None:
+        due_s = time.monotonic()
+        while True:
+            now_s = time.monotonic()
+            self._late.observe(max(0.0, now_s - due_s))
+            try:
+                for tick in self.ticks:
+                    tick()
+                self.health.ticked()
+            except Exception:
+                # Keep going: the next tick may work again.
+                _log.exception("cannot update the rooms' clocks")
+            # Subtract the tick's duration from the pause.
+            due_s = max(now_s + TICK_S, time.monotonic() + REST_S)
+            self.socketio.sleep(due_s - time.monotonic())
 
     def _warm_pool(self) -> None:
         """Start the child processes, but let waiting visitors in first."""
         self.socketio.sleep(WARM_AFTER_S)
         self.pool.warm()
 
-    def close(self) -> None:
-        """End the child processes, and save the time of each room's clock."""
-        self.pool.close()
-        if self.accounts is not None:
-            self.accounts.close()
-        self.classes.close()
-        self.rooms.close()
+
+def site() -> Site:
+    """Return the site of the current request."""
+    return current_app.extensions["site"]
 
 
-def _wall_ms() -> int:
-    return time.time_ns() // 1_000_000
+def bearer_token() -> str:
+    """Return the request's token (``Authorization: Bearer``), or "" if it has none."""
+    scheme, _, token = request.headers.get("Authorization", "").partition(" ")
+    return token if scheme == "Bearer" else ""
 
 
-def _lessons(settings: ServerSettings) -> Library:
-    """Load the built-in lessons and the site's own. Raises BrokenLesson."""
-    if settings.lessons is None:
-        return built_in()
-    # This library only checks the lessons, and is discarded along with their runs.
-    if problems := [problem for lesson in Library(settings.lessons) for problem in blocking_problems(lesson)]:
-        raise BrokenLesson(*problems)
-    return Library(SHIPPED, settings.lessons)
+def body(form: type[A]) -> A:
+    """Parse the request's JSON body. Raises Refused("invalid")."""
+    if request.mimetype != "application/json":
+        # Browsers don't let other sites send this type without permission, which prevents cross-site requests.
+        raise Refused("invalid", reason="expected application/json")
+    return parse_json(request.get_data(), form)
+
+
+def arguments(form: type[A]) -> A:
+    """Parse the URL parameters, except for the language. Raises Refused("invalid") with the invalid one."""
+    return parse_query(request.args, form)

@@ -1,87 +1,143 @@
-"""Handle Socket.IO events: parse requests, pass them to rooms and classes, and answer."""
+"""Handle Socket.IO connections: limit and parse their events, pass them to the features, and answer."""
 
 import logging
-import time
 from collections.abc import Callable, Iterable
 from functools import partial
-from typing import Any, TypeAlias
+from typing import Any, Protocol, TypeAlias
 
 import flask_socketio
 import msgspec
-from flask import request
-from flask_socketio import SocketIO
+from engineio.packet import Packet
+from flask import Flask, request
 from msgspec import Struct
 
 from engine.outcomes import Refused
-from webapp.classroom.classes import Classes
-from webapp.classroom.classroom import everyone, staff
-from webapp.classroom.commands import ClassCommand, Revoke, rooms_needed
-from webapp.classroom.protocol import REQUESTS, Enter, Entered, InClass
-from webapp.classroom.relay import Receiver
-from webapp.classroom.sockets import Permission
-from webapp.classroom.tokens import Access, is_staff
-from webapp.i18n.catalog import ENGLISH
+from webapp.i18n.catalog import ENGLISH, Language
 from webapp.i18n.languages import current_language
-from webapp.paths import HAS_LEFT
-from webapp.rooms.broadcast import BACKLOG_BYTES, Broadcaster
-from webapp.rooms.frames import Frame, Joined
-from webapp.rooms.protocol import Do, Join, Resync, Seen
-from webapp.rooms.registry import Rooms
-from webapp.rooms.requests import CREATING, LessonOpening, RoomAnswer, RoomRequests, titled
-from webapp.server.codec import Json
+from webapp.server import HAS_LEFT
+from webapp.server.codec import MALFORMED, PACKET_BYTES_MAX, Json, PlainPacket
 from webapp.server.limits import Limits, network
-from webapp.server.long_work import visitor
 from webapp.server.metrics import Metrics
-from webapp.server.protocol import Again, Done, Rejected, parse, rejected
-from webapp.server.storage import writer
-from webapp.server.turns import Sender
-from webapp.server.viewer import Viewer, cut
-from webapp.store.log_store import StoreFailed
+from webapp.server.protocol import Again, Done, Rejected, SocketRequest, parse, rejected
+from webapp.server.scheduling import Sender, visitor
 
-Answer: TypeAlias = RoomAnswer | Entered | Done
-
-_log = logging.getLogger(__name__)
+# Gets a connection and its request, and returns the answer. Raises Refused.
+Handler: TypeAlias = Callable[[Any, Any], Struct]
 
 # Close connections that keep sending requests without reading the answers, once this many bytes or packets wait.
-WAITING_MAX = 4 * BACKLOG_BYTES
+WAITING_MAX = 16_000_000
 PACKETS_WAITING_MAX = 5_000
 
 # Spread out reconnections, so that not everyone comes back at the same moment.
 BACK_AFTER_MS = 200
 BACK_PER_S = 300
 
+_log = logging.getLogger(__name__)
 
-class Sockets:
-    """The Socket.IO server. ``worker`` is the first character of the IDs of rooms created here."""
+
+class DirectSocket(Protocol):
+    """A WebSocket. Direct writes overtake the messages in the connection's queue."""
+
+    @property
+    def is_free(self) -> bool:
+        """Whether the socket has taken all earlier messages."""
+
+    def write(self, message: bytes) -> None:
+        """Send a WebSocket message, as ``framed`` returns it. Only call this while ``is_free`` is true.
+
+        If the socket can't take the whole message, the rest follows automatically before anything else.
+        """
+
+    def cut(self) -> None:
+        """Shut down the socket, which stops everyone who is reading from it or writing to it."""
+
+
+class Connection:
+    """A connected client.
+
+    Attributes:
+        line: Its Engine.IO socket.
+        post: Adds a packet to its queue.
+        shard: The character by which a proxy has routed the connection, or "" if there's no such routing.
+        holder: Who it is for the rate limits, if it has shown an access token.
+        group: Its long work takes turns with that of other groups at the same address.
+        is_closed: Returns True if the client has closed its WebSocket. During a request, Engine.IO doesn't notice.
+    """
 
     def __init__(
-        self,
-        socketio: SocketIO,
-        rooms: Rooms,
-        classes: Classes,
-        lesson_opening: LessonOpening,
-        limits: Limits,
-        metrics: Metrics,
-        worker: str = "",
+        self, sid: str, line: Any, post: Callable[[Packet], object], language: Language, address: str, shard: str
     ) -> None:
-        self._socketio = socketio
-        self._rooms = rooms
-        self._classes = classes
+        self.sid = sid
+        self.line = line
+        self.post = post
+        self.language = language
+        self.address = address
+        self.shard = shard
+        self.holder = self.group = ""
+        self.is_closed: Callable[[], bool] = lambda: False
+
+    @property
+    def waiting(self) -> int:
+        """The number of bytes in its queue."""
+        # After the connection has ended, the queue may no longer exist.
+        queue = getattr(self.line, "queue", None)
+        if queue is None or queue.empty():
+            return 0
+        return sum(len(packet.data or "") for packet in list(queue.queue) if packet)
+
+    def has_left(self) -> bool:
+        return getattr(self.line, "closed", False) or self.is_closed()
+
+    def destination(self) -> str | None:
+        """Return the ID by which a proxy should route its next connection."""
+        return None
+
+    def check_shard(self, requested: str) -> None:
+        """Raise Refused if a proxy has routed the connection to the wrong worker for this ID."""
+        if self.shard and requested[:1] != self.shard:
+            raise Refused("elsewhere")
+
+
+class Sockets:
+    """The Socket.IO server. ``worker`` is the first character of the IDs that are created here.
+
+    Attributes:
+        connection_class: The type of new connections. A feature can replace it with a subclass.
+        requests: The type of each event's request.
+        replies: The events that the server has asked for, so that they don't count as requests of the address.
+        around: Gets every request with its event and its handler, and returns the answer. Features can replace it.
+        holder: Returns whose rate limit an event counts for, from its connection, name, and unchecked arguments.
+        on_disconnect: Called with each connection that has ended.
+    """
+
+    def __init__(self, app: Flask, async_mode: str, limits: Limits, metrics: Metrics, worker: str) -> None:
+        self.connection_class = Connection
+        self.connections: dict[str, Any] = {}
+        self.requests: dict[str, type[SocketRequest]] = {}
+        self.replies: set[str] = set()
+        self.around: Callable[[Any, str, Any, Handler], Struct] = lambda who, _event, what, handle: handle(who, what)
+        self.holder: Callable[[Any, str, tuple[Any, ...]], str] = lambda _connection, _event, _args: ""
+        self.on_disconnect: list[Callable[[Any], None]] = []
+        self._handlers: dict[type[SocketRequest], Handler] = {}
         self._limits = limits
         self._metrics = metrics
         self._worker = worker
-        self._permission = Permission(rooms, classes)
-        self.feeds = Broadcaster(metrics)
-        self._requests = RoomRequests(
-            rooms, lesson_opening, self._watch, self._subscriber, lambda to, tree: self.feeds.send(to, "branches", tree)
+        self.socketio = socketio = flask_socketio.SocketIO(
+            app,
+            async_mode=async_mode,
+            # Handle each connection's requests one after another, so that commands are logged in order.
+            async_handlers=False,
+            serializer=PlainPacket,
+            json=Json,
+            max_http_buffer_size=PACKET_BYTES_MAX,
+            http_compression=False,
+            ping_interval=10,
+            ping_timeout=10,
+            # The gate checks the origin.
+            cors_allowed_origins=[],
         )
-        self.viewers: dict[str, Viewer] = {}
-        # Viewers who watch classes of other workers.
-        self.watching = Receiver(None, rooms, classes, time.monotonic)
-        classes.send_out = self._send_out
-        classes.on_lost = self.send_home
-        classes.on_moved = self._stop_watching
-        rooms.on_lost = self._rooms_lost
+        logging.getLogger("engineio.server").setLevel(logging.CRITICAL)
+        metrics.gauge("connections", "Open Socket.IO connections.", lambda: len(self.connections))
         socketio.on_event("connect", self._connect)
         socketio.on_event("disconnect", self._disconnect)
         # One handler for all events, so that even unknown ones get an answer. Don't use Flask-SocketIO's handlers: they
@@ -91,9 +147,13 @@ class Sockets:
         self._measure()
         self._limit_answers()
 
+    def on(self, request: type[SocketRequest], handler: Handler) -> None:
+        """Set the handler for a type of request."""
+        self._handlers[request] = handler
+
     def _measure(self) -> None:
         """Measure the size of each packet. This works because packets are handled one at a time."""
-        handlers = self._socketio.server.eio.handlers
+        handlers = self.socketio.server.eio.handlers
         handle = handlers["message"]
 
         def measured(eio_sid: str, data: Any) -> Any:
@@ -105,7 +165,7 @@ class Sockets:
 
     def _limit_answers(self) -> None:
         """Close connections that don't read the answers to packets that aren't requests, and that no limit counts."""
-        eio = self._socketio.server.eio
+        eio = self.socketio.server.eio
         connect = eio.handlers["connect"]
 
         def connected(eio_sid: str, environ: dict[str, Any]) -> Any:
@@ -128,19 +188,19 @@ class Sockets:
     def _connect(self, _auth: object = None) -> None:
         address, language = request.remote_addr or "", current_language()
         try:
-            self._limits.connected(address)
+            self._limits.sockets.acquire(address)
         except Refused as refused:
             self._metrics.refused(refused.code)
             error = msgspec.to_builtins(rejected(refused, language).error)
             raise flask_socketio.ConnectionRefusedError(refused.code, error) from None
         sid = _sid()
-        server = self._socketio.server
+        server = self.socketio.server
         eio_sid = server.manager.eio_sid_from_sid(sid, "/")
         line, post = server.eio.sockets.get(eio_sid), partial(server._send_eio_packet, eio_sid)
-        viewer = Viewer(sid, line, post, language, address, self._shard(request.args.get("at", "")))
+        connection = self.connection_class(sid, line, post, language, address, self._shard(request.args.get("at", "")))
         if request.args.get("transport") == "websocket":
-            viewer.is_closed = request.environ.get(HAS_LEFT, viewer.is_closed)
-        self.viewers[sid] = viewer
+            connection.is_closed = request.environ.get(HAS_LEFT, connection.is_closed)
+        self.connections[sid] = connection
 
     def _shard(self, at: str) -> str:
         """Return the character by which a proxy has routed the connection: an ID's first one, or this worker's."""
@@ -149,57 +209,17 @@ class Sockets:
         return at[:1] if at[:1].isascii() and (at[:1].isalnum() or at[:1] == "_") else self._worker
 
     def _disconnect(self, *_reason: object) -> None:
-        with self._rooms.lock:
-            viewer = self.viewers.pop(_sid(), None)
-            if viewer is None:
-                return
-            self._limits.disconnected(viewer.address)
-            self._limits.forget(viewer.sid)
-            self._leave_room(viewer)
-            self.watching.leave(viewer)
-            if viewer.access:
-                self._classes.depart(viewer.access, viewer.sid)
+        if (connection := self.connections.pop(_sid(), None)) is not None:
+            self._limits.sockets.release(connection.address)
+            self._limits.forget(connection.sid)
+            for leave in self.on_disconnect:
+                leave(connection)
 
-    def _leave_room(self, viewer: Viewer) -> None:
-        if viewer.room is not None:
-            self._rooms.leave(viewer.room)
-            self.feeds.leave(viewer, viewer.room)
-            viewer.room = None
-
-    def say_goodbye(self) -> None:
-        """Ask all viewers to reconnect, one after another, because the server is stopping."""
-        self._ask_to_reconnect(self.viewers.values())
-
-    def _ask_to_reconnect(self, viewers: Iterable[Viewer]) -> None:
-        for number, viewer in enumerate(list(viewers)):
-            at = None if self.watching.has(viewer) else viewer.class_id or viewer.room
-            again = Again(BACK_AFTER_MS + number * 1_000 // BACK_PER_S, at)
-            self._socketio.emit("again", again, to=viewer.sid)
-
-    def _stop_watching(self, sids: Iterable[str]) -> None:
-        """Stop sending rooms to people who may no longer watch them. Their pages will request another room."""
-        for viewer in [self.viewers[sid] for sid in sids if sid in self.viewers]:
-            try:
-                if viewer.room is not None:
-                    self._permission.may_watch(viewer, viewer.room)
-            except StoreFailed:
-                pass  # The class hasn't forbidden it.
-            except Refused:
-                self._leave_room(viewer)
-
-    def _rooms_lost(self, rooms: Iterable[str]) -> None:
-        """Ask viewers to reconnect, because other processes have their rooms now."""
-        viewers = self.feeds.viewers(rooms)
-        self._ask_to_reconnect(viewers)
-        for viewer in viewers:
-            self._leave_room(viewer)
-
-    def send_home(self, sids: Iterable[str]) -> None:
-        """Ask viewers to reconnect, because another process has their class now."""
-        viewers = [self.viewers[sid] for sid in sids if sid in self.viewers]
-        self._ask_to_reconnect(viewers)
-        for viewer in viewers:
-            self._leave_class(viewer)
+    def ask_to_reconnect(self, connections: Iterable[Connection]) -> None:
+        """Ask clients to reconnect, one after another."""
+        for number, connection in enumerate(list(connections)):
+            event = Again(BACK_AFTER_MS + number * 1_000 // BACK_PER_S, connection.destination())
+            self.socketio.emit("again", event, to=connection.sid)
 
     # Requests
 
@@ -214,141 +234,38 @@ class Sockets:
 
     def _reject(self, event: str, sid: str, refused: Refused) -> Rejected:
         self._metrics.refused(refused.code)
-        viewer = self.viewers.get(sid)
-        if viewer is not None and self._limits.floods(viewer.sid):
+        connection = self.connections.get(sid)
+        if connection is not None and self._limits.floods(connection.sid):
             # The client ignores refusals, and disconnecting it is cheaper than answering.
-            self._socketio.server.disconnect(sid)
-        answer = rejected(refused, viewer.language if viewer else ENGLISH)
-        if event == "malformed":
+            self.socketio.server.disconnect(sid)
+        answer = rejected(refused, connection.language if connection else ENGLISH)
+        if event == MALFORMED:
             # Invalid packets can't request an acknowledgment, so send the error as an event.
-            self._socketio.emit("error", answer.error, to=sid)
+            self.socketio.emit("error", answer.error, to=sid)
         return answer
 
-    def _answer(self, event: str, sid: str, args: tuple[Any, ...]) -> Answer:
-        viewer = self.viewers.get(sid)
-        if viewer is not None:
-            writer.set(viewer.address)
-            visitor.set(Sender(network(viewer.address), f"{viewer.class_id} {event}", viewer.has_left))
-            # ``seen`` depends on how much the server sends, so it doesn't count as a request of the address.
-            address = viewer.address if event != "seen" else None
-            self._limits.asked(viewer.sid, address, self._size, self._holder(viewer, event, args))
-            if viewer.waiting > WAITING_MAX:
-                cut(viewer.line)
+    def _answer(self, event: str, sid: str, args: tuple[Any, ...]) -> Struct:
+        connection = self.connections.get(sid)
+        if connection is not None:
+            visitor.set(Sender(network(connection.address), f"{connection.group} {event}", connection.has_left))
+            address = None if event in self.replies else connection.address
+            self._limits.count_event(sid, address, self._size, self.holder(connection, event, args))
+            if connection.waiting > WAITING_MAX:
+                cut(connection.line)
                 return Done()
-        if event == "malformed":
+        if event == MALFORMED:
             raise Refused("malformed")
-        if viewer is None or event not in REQUESTS:
-            raise Refused("unknown_event", events=", ".join(REQUESTS))
-        requested = parse(REQUESTS[event], args)
-        if isinstance(requested, Seen):
-            if self.feeds.seen(viewer, requested.epoch, requested.number) and viewer.room is not None:
-                self._rooms.resync(viewer.room, self._subscriber(viewer, viewer.room))
-            return Done()
-        if self.watching.has(viewer) and isinstance(requested, Join | Resync):
-            return titled(self.watching.answer(viewer, requested), viewer.language)
-        self._permission.check(viewer, event, requested)
-        if self.watching.has(viewer) and not isinstance(requested, Enter):
-            raise Refused("elsewhere")
-        if isinstance(requested, CREATING):
-            self._limits.made(viewer.address)
-        match requested:
-            case Enter(token):
-                return self._enter(viewer, token)
-            case InClass(command):
-                return self._do_in_class(viewer, command)
-            case Join(room):
-                viewer.check_shard(room)
-        answer = self._requests.answer(viewer, requested)
-        if isinstance(requested, Do):
-            self._metrics.accepted.inc()
-            self._classes.lecture.notice(viewer.access, viewer.room or "", requested.command)
-        return answer
+        if connection is None or event not in self.requests:
+            raise Refused("unknown_event", events=", ".join(self.requests))
+        parsed = parse(self.requests[event], args)
+        return self.around(connection, event, parsed, self._handlers[type(parsed)])
 
-    def _holder(self, viewer: Viewer, event: str, args: tuple[Any, ...]) -> str:
-        """Return whose access token a request is for, or "" if there's none."""
-        if event == "enter" and args and isinstance(args[0], dict):
-            return self._classes.tokens.holder(args[0].get("key"))
-        return "" if viewer.access is None else viewer.access.holder
 
-    def _watch(self, viewer: Viewer, room: str, made: bool) -> Joined:
-        if viewer.access is not None:
-            self._classes.moved(viewer.access, viewer.room, room, made=made)
-        left = viewer.room
-        joined = self._rooms.join(room, self._subscriber(viewer, room))
-        if left:
-            self._rooms.leave(left)
-            if left != room:
-                self.feeds.leave(viewer, left)
-        return joined
-
-    def _subscriber(self, viewer: Viewer, room: str) -> Callable[[Frame], None]:
-        """Return a function that sends the viewer the full state of a room, and subscribes it to new frames."""
-
-        def enter(frame: Frame) -> None:
-            # Loading the room may have taken a while. The viewer may have disconnected or lost access.
-            if viewer.sid not in self.viewers:
-                raise Refused("not_in_a_room")
-            self._permission.may_watch(viewer, room)
-            viewer.room = room
-            self.feeds.send_keyframe(viewer, frame)
-            self.feeds.join(viewer, room)
-
-        return enter
-
-    # Classes
-
-    def _enter(self, viewer: Viewer, token: str) -> Entered:
-        # Hold the lock, so that access can't be revoked between the check and entering.
-        with self._rooms.lock:
-            access = self._classes.tokens.read(token)
-            is_elsewhere = self.watching.takes(viewer, access)
-            if not is_elsewhere:
-                viewer.check_shard(access.class_id)
-                self._classes.access(token)
-            if viewer.sid not in self.viewers:
-                raise Refused("not_in_a_room")
-            self._leave_class(viewer)
-            viewer.access = access
-            if is_elsewhere:
-                return self.watching.enter(viewer, access)
-            self._socketio.server.enter_room(viewer.sid, everyone(access.class_id))
-            if is_staff(access):
-                self._socketio.server.enter_room(viewer.sid, staff(access.class_id))
-            self._classes.arrive(access, viewer.sid)
-            self._classes.present(access, viewer.sid)
-        return Entered(access.class_id, access.role)
-
-    def _do_in_class(self, viewer: Viewer, command: ClassCommand) -> Done:
-        access = viewer.access
-        assert access is not None
-        for _ in range(rooms_needed(command)):
-            self._limits.made(viewer.address)
-        if not isinstance(command, Revoke) or command.link != access.role:
-            return Done(self._classes.do(access, command))
-        # Staff who replace their own link stay connected. They get the new token before the old ones stop working.
-        self._classes.depart(access, viewer.sid)
-        try:
-            token = self._classes.do(access, command)
-            viewer.access = self._classes.access(token or "")
-        finally:
-            self._classes.arrive(viewer.access or access, viewer.sid)
-        return Done(token)
-
-    def _leave_class(self, viewer: Viewer) -> None:
-        self.watching.leave(viewer)
-        access, viewer.access = viewer.access, None
-        if access is None:
-            return
-        self._classes.depart(access, viewer.sid)
-        for group in (everyone(access.class_id), staff(access.class_id)):
-            self._socketio.server.leave_room(viewer.sid, group, namespace="/")
-        self._leave_room(viewer)
-
-    def _send_out(self, sid: str, _access: Access, refused: Refused) -> None:
-        """Remove a viewer from the class, and tell them why."""
-        if (viewer := self.viewers.get(sid)) is not None:
-            self._leave_class(viewer)
-            self._socketio.emit("out", rejected(refused, viewer.language).error, to=sid)
+def cut(line: Any) -> None:
+    """Close an Engine.IO socket without sending what's in its queue."""
+    line.close(wait=False, abort=True)
+    if (wire := getattr(line, "wire", None)) is not None:
+        wire.cut()
 
 
 def _sid() -> str:

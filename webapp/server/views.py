@@ -9,15 +9,14 @@ from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
 
 from engine.outcomes import Refused
 from webapp import __version__
-from webapp.paths import DOCTOR
-from webapp.server import responses
+from webapp.server import DOCTOR, responses
 from webapp.server.health import VALID_S, Diagnosis
 from webapp.server.logs import changed_settings
 from webapp.server.metrics import PREFIX, Metrics
-from webapp.server.request_context import site
+from webapp.server.site import bearer_token, site
 from webapp.server.static_files import FOREVER
 
-operation = Blueprint("operation", __name__)
+blueprint = Blueprint("server", __name__)
 
 
 def count_refusals(app: Flask, metrics: Metrics) -> None:
@@ -32,19 +31,19 @@ def count_refusals(app: Flask, metrics: Metrics) -> None:
     app.handle_user_exception = counted  # type: ignore[method-assign, assignment]
 
 
-@operation.after_request
-def fresh(response: Response) -> Response:
-    response.headers["Cache-Control"] = "no-store"
+@blueprint.after_request
+def _keep_fresh(response: Response) -> Response:
+    response.headers.setdefault("Cache-Control", "no-store")
     return response
 
 
-@operation.get("/healthz")
+@blueprint.get("/healthz")
 def healthz() -> Response:
     """Report that the process responds. It checks nothing else: if this fails, restart the server."""
     return responses.json({"alive": True})
 
 
-@operation.get("/readyz")
+@blueprint.get("/readyz")
 def readyz() -> Response:
     """Report whether the server is ready for visitors."""
     faults = site().health.faults()
@@ -53,7 +52,7 @@ def readyz() -> Response:
     return response
 
 
-@operation.get("/metrics")
+@blueprint.get("/metrics")
 def metrics() -> Response:
     """Return the metrics if QUORUMSCOPE_METRICS is on."""
     if site().settings.metrics == "off":
@@ -64,10 +63,10 @@ def metrics() -> Response:
     return Response(text, content_type=CONTENT_TYPE_LATEST)
 
 
-@operation.get(DOCTOR)
+@blueprint.get(DOCTOR)
 def doctor() -> Response:
     """Answer `quorumscope doctor`, which knows the site's secret. Others get 404."""
-    if not site().doctor.validate(request.headers.get("Authorization", "").removeprefix("Bearer "), VALID_S):
+    if not site().doctor.validate(bearer_token(), VALID_S):
         abort(404)
     forwarded = request.headers.get("X-Forwarded-For", "").split(",")
     addresses = [address for entry in forwarded if (address := entry.strip())]
@@ -83,10 +82,7 @@ def _greenlets() -> int:
     return sum(isinstance(thing, greenlet) and not thing.dead for thing in gc.get_objects())
 
 
-runtime_files = Blueprint("runtime_files", __name__)
-
-
-@runtime_files.get("/python/<version>/<name>")
+@blueprint.get("/python/<version>/<name>")
 def runtime_file(version: str, name: str) -> Response:
     """Send one of the runtime's files. They are stored compressed, and every browser accepts gzip."""
     folder = site().runtime

@@ -7,12 +7,13 @@ from pathlib import Path
 
 import msgspec
 
-from webapp.app import create_app
 from webapp.i18n.catalog import Language
+from webapp.lessons.lesson import Library
 from webapp.paths import STATIC
+from webapp.server.feature import CreateApp
 from webapp.settings import ServerSettings
 from webapp.static_site import CannotBuild, Files, below, content_hash, read_files, write_files
-from webapp.static_site.pages import MANIFEST, language_folder, render_pages
+from webapp.static_site.pages import ASSETS, MANIFEST, language_folder, render_pages
 from webapp.static_site.previews import record_previews
 from webapp.static_site.runtime import LICENSES, build_runtime
 from webapp.static_site.scripts import bundle_scripts
@@ -23,7 +24,7 @@ INVENTORY = "quorumscope-files.txt"
 _ELEMENT = STATIC / "js/embed/element.js"
 
 
-def build_site(settings: ServerSettings) -> Files:
+def build_site(settings: ServerSettings, create_app: CreateApp) -> Files:
     """Return all files of a site. Of the settings, only the lessons, the translations, and the contact count.
 
     Raises CannotBuild, BrokenLesson, or BadTranslation.
@@ -33,31 +34,35 @@ def build_site(settings: ServerSettings) -> Files:
         app, site = create_app(ServerSettings(data_dir=Path(data), requests="", **own), "threading")
         with closing(site):
             languages = list(app.extensions["languages"])
-            python = build_runtime(site.lessons, languages)
-            static = _static_files(languages) | record_previews(site.lessons)
+            python = build_runtime(site[Library], languages)
             # Each version has its own folders, so a page never gets the files of another one.
-            folders = f"static/{content_hash(static)}/", f"python/{content_hash(python)}/"
-            files = below(folders[0], static) | below(folders[1], python)
+            runtime = f"python/{content_hash(python)}/"
+            pages: Files = {}
+            scripts: set[str] = set()
             for language in languages:
-                files |= render_pages(app, language, [lesson.slug for lesson in site.lessons], *folders)
-                files[language_folder(language) + MANIFEST] = _manifest(language, folders[0])
-                files[f"{language_folder(language)}embed/quorum-scope.js"] = _ELEMENT.read_bytes()
+                pages |= render_pages(site, language, runtime, scripts)
+                pages[language_folder(language) + MANIFEST] = _manifest(language)
+                pages[f"{language_folder(language)}embed/quorum-scope.js"] = _ELEMENT.read_bytes()
+            static = _static_files(languages, scripts) | record_previews(site[Library])
+    assets = f"static/{content_hash(static)}/"
+    files = {name: content.replace(ASSETS.encode(), assets.encode()) for name, content in pages.items()}
+    files |= below(assets, static) | below(runtime, python)
     ours = metadata.distribution("quorumscope").read_text("licenses/LICENSE")
     files[LICENSES] = f"--- Quorumscope\n\n{ours}\n".encode() + python[LICENSES] + static[f"vendor/{LICENSES}"]
-    return files | service_worker(files, folders)
+    return files | service_worker(files, (assets, runtime))
 
 
-def _static_files(languages: list[Language]) -> Files:
+def _static_files(languages: list[Language], scripts: set[str]) -> Files:
     """Return the scripts, the styles, and each language's texts."""
     sources = read_files(STATIC)
     files = {name: content for name, content in sources.items() if not name.endswith((".js", ".json", ".ts", ".stamp"))}
     for language in languages:
         site = {"languages": [one.code for one in languages], "words": language.words}
         files[f"words/{language.code}.js"] = b"window.quorumscopeSite = %b;\n" % msgspec.json.encode(site)
-    return files | bundle_scripts(sources)
+    return files | bundle_scripts(sources, scripts)
 
 
-def _manifest(language: Language, static: str) -> bytes:
+def _manifest(language: Language) -> bytes:
     """Return what a browser needs to install the site as an app."""
     top = "../" if language_folder(language) else "./"
     return msgspec.json.encode(
@@ -69,7 +74,7 @@ def _manifest(language: Language, static: str) -> bytes:
             "start_url": "./",
             "scope": top,
             "display": "standalone",
-            "icons": [{"src": f"{top}{static}icon.svg", "sizes": "any", "type": "image/svg+xml"}],
+            "icons": [{"src": f"{top}{ASSETS}icon.svg", "sizes": "any", "type": "image/svg+xml"}],
         }
     )
 

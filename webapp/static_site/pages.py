@@ -1,13 +1,10 @@
 """Render the server's pages once, with relative URLs, so that the folder works at any address."""
 
 import re
-from collections.abc import Iterable
 
-from flask import Flask
-
-from engine import SCENARIOS
 from webapp.i18n.catalog import ENGLISH, LANG, Language
 from webapp.server.pages import SERVERLESS
+from webapp.server.site import Site
 from webapp.static_site import CannotBuild, Files
 
 # What the pages need, and everything that they're allowed to do.
@@ -21,6 +18,9 @@ POLICY = (
 _ROOT = "/__site__/"
 _URL = re.compile(rf"{_ROOT}([\w./-]*)")
 
+# Stands for the folder of the static files, whose name depends on the scripts that the pages turn out to need.
+ASSETS = "static/__version__/"
+
 MANIFEST = "manifest.json"
 
 
@@ -28,25 +28,23 @@ def language_folder(language: Language) -> str:
     return "" if language.code == ENGLISH.code else f"{language.code}/"
 
 
-def render_pages(app: Flask, language: Language, slugs: Iterable[str], assets: str, runtime: str) -> Files:
+def render_pages(site: Site, language: Language, runtime: str, scripts: set[str]) -> Files:
     """Return the home page, the pages that only scripts link to, and all pages that these lead to.
 
     Args:
-        slugs: Those of all lessons.
-        assets: The folder of the static files, from the top of the site.
-        runtime: The folder of the Python runtime.
+        runtime: The folder of the Python runtime, from the top of the site.
+        scripts: Gets the scripts of the pages.
 
     Raises:
         CannotBuild: A link leads nowhere.
     """
-    paths = ["", "run", "embed", *(f"embed/lessons/{slug}" for slug in slugs)]
-    paths += [f"{kind}/{name}" for kind in ("scenario", "embed/scenario") for name in SCENARIOS]
-    home, client = language_folder(language), app.test_client()
+    paths = ["", *site.unlinked_pages]
+    home, client = language_folder(language), site.app.test_client()
 
     def relative(url: re.Match[str]) -> str:
         target = url[1]
         if target.startswith("static/"):
-            return top + assets + target.split("/", 2)[2]
+            return top + ASSETS + target.split("/", 2)[2]
         if "." in target:
             return top + target
         if target not in paths:
@@ -62,7 +60,7 @@ def render_pages(app: Flask, language: Language, slugs: Iterable[str], assets: s
         page = client.get(
             f"/{path}?{LANG}={language.code}",
             f"http://localhost{_ROOT}",
-            environ_base={SERVERLESS: serverless},
+            environ_base={SERVERLESS: serverless | {"scripts": scripts}},
             buffered=True,
         )
         if page.status_code != 200:

@@ -26,7 +26,7 @@ _HERE = Path(__file__).parent
 
 # What no browser imports.
 _SERVER_ONLY = re.compile(
-    r"webapp/(accounts/|cli/|\w+/views|server/(?!__init__|endpoints|errors|jobs|protocol|routes))"
+    r"webapp/(accounts/|classroom/|cli/|\w+/views|server/(?!__init__|endpoints|errors|jobs|protocol))"
 )
 
 # Pyodide sets up an event loop and a package installer, which nothing here needs. Python starts faster without them.

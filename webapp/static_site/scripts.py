@@ -7,26 +7,14 @@ from webapp.server.static_files import assets
 from webapp.static_site import Files, below, downloads, read_files, write_files
 
 _WORKER = "js/local/worker.js"
-_PAGES = (
-    "challenges/challenges",
-    "embed/embed",
-    "embed/examples",
-    "histories/linearizability",
-    "lessons/contents",
-    "lessons/glossary",
-    "lessons/lesson",
-    "lessons/quiz",
-    "rooms/home",
-    "rooms/sandbox",
-)
 
 # Names stay as they are, so that error messages are readable.
 _OPTIONS = ("--bundle", "--format=esm", "--minify-whitespace", "--charset=utf8", "--outbase=.", "--outdir=bundles")
 
 
-def bundle_scripts(static: Files) -> Files:
-    """Return the scripts of the pages and the worker, each at the path of its first module. Raises CannotBuild."""
-    names = [f"js/{page}_page.js" for page in _PAGES]
+def bundle_scripts(static: Files, pages: set[str]) -> Files:
+    """Return these pages' scripts and the worker's, each at the path of its first module. Raises CannotBuild."""
+    names = sorted(pages)
     entries = {name: b'import "../static_site/serverless.js";' + static[name] for name in names}
     aliases = [f"--alias:{name}=./{file}" for name, file in assets.libraries().items()]
     with tempfile.TemporaryDirectory(prefix="quorumscope-scripts-") as folder:

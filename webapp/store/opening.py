@@ -7,7 +7,6 @@ import tempfile
 from contextlib import suppress
 from pathlib import Path
 
-from webapp.server import logs
 from webapp.settings import ServerSettings
 from webapp.store.database import Database, sqlite_url
 from webapp.store.log_store import StoreFailed
@@ -117,12 +116,12 @@ def _protect(path: Path) -> None:
             with suppress(OSError):
                 file.chmod(0o600)
             if file.stat().st_mode & _OTHERS:
-                logs.emit(_log, "database_exposed", logging.WARNING, file=file, mode=f"{mode & 0o777:04o}")
+                _log.warning("database_exposed", extra={"facts": {"file": file, "mode": f"{mode & 0o777:04o}"}})
             else:
-                logs.emit(_log, "database_protected", file=file, mode=f"{mode & 0o777:04o}")
+                _log.info("database_protected", extra={"facts": {"file": file, "mode": f"{mode & 0o777:04o}"}})
     if (mode := path.parent.stat().st_mode) & _OTHERS_WRITE:
         # They could replace the database.
-        logs.emit(_log, "database_exposed", logging.WARNING, folder=path.parent, mode=f"{mode & 0o777:04o}")
+        _log.warning("database_exposed", extra={"facts": {"folder": path.parent, "mode": f"{mode & 0o777:04o}"}})
 
 
 def _ready(database: Database, create: bool) -> Database:

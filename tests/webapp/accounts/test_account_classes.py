@@ -3,6 +3,7 @@
 from flask import Flask
 
 from tests.support.accounts import MakeSite, Person
+from webapp.classroom.classes import Classes
 from webapp.classroom.commands import Revoke
 from webapp.classroom.tokens import Access
 
@@ -18,7 +19,7 @@ def test_only_signed_in_teachers_can_start_a_class(site: Flask) -> None:
     answer = stranger.ask("/classes", "POST", title="Monday")
     assert answer.status_code == 403
     assert answer.json["error"]["code"] == "sign_in_first"
-    assert site.extensions["site"].classes.store.all_classes() == []
+    assert site.extensions["site"][Classes].store.all_classes() == []
     assert stranger.ask("/account/classes").json["error"]["code"] == "sign_in_first"
     assert stranger.enter("Starter").start_class()["key"]
 
@@ -62,7 +63,7 @@ def test_you_cannot_get_classes_of_another_account(site: Flask) -> None:
 
 def test_the_account_has_the_current_token_after_the_link_is_replaced(site: Flask) -> None:
     mine = Person(site).enter("Replaced")
-    made, known = mine.start_class(), site.extensions["site"].classes
+    made, known = mine.start_class(), site.extensions["site"][Classes]
     for _ in range(2):
         known.do(known.access(mine.classes()[made["class_id"]]), Revoke("owner"))
         assert owner_sees(mine, made["key"])["error"]["code"] == "revoked"
@@ -74,7 +75,7 @@ def test_the_account_has_the_current_token_after_the_link_is_replaced(site: Flas
 def test_a_class_from_this_browser_can_be_added_to_the_account(make_site: MakeSite, tmp_path) -> None:
     before = Person(make_site(tmp_path, accounts="none")).start_class()
     site = make_site(tmp_path)
-    path, known = f"/classes/{before['class_id']}/account", site.extensions["site"].classes
+    path, known = f"/classes/{before['class_id']}/account", site.extensions["site"][Classes]
     assistant = known.tokens.sign(Access(before["class_id"], "assistant"))
     stranger, mine = Person(site), Person(site).enter("Adopter")
     assert stranger.ask(path, "POST", before["key"]).json["error"]["code"] == "sign_in_first"

@@ -14,7 +14,7 @@ from webapp.i18n.text_validation import likeness
 
 
 def accounts(site: Flask) -> Accounts:
-    found: Accounts = site.extensions["site"].accounts
+    found: Accounts = site.extensions["site"][Accounts]
     return found
 
 

@@ -13,7 +13,7 @@ from flask import Flask
 
 from tests.support.accounts import MakeSite, Person
 from tests.support.oidc_provider import CLIENT, SECRET
-from webapp.accounts.accounts import send_out
+from webapp.accounts.accounts import Accounts, send_out
 from webapp.accounts.oidc import is_allowed
 
 WITHIN_S = 20
@@ -162,7 +162,7 @@ def test_metadata_of_another_provider_is_refused(oidc: MakeSite, provider: str) 
 def test_the_first_sign_in_needs_an_invitation_if_the_site_requires_one(oidc: MakeSite, provider: str) -> None:
     be(provider, user="grace")
     site = oidc(sign_up="invited")
-    known = site.extensions["site"].accounts
+    known = site.extensions["site"][Accounts]
     person = Person(site)
     assert person.get(sent(person)).status_code == 403
     assert "need an invitation" in person.problem

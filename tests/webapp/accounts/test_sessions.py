@@ -13,7 +13,7 @@ from webapp.accounts.views import COOKIE, IDLE_DAYS, local
 
 
 def accounts(site: Flask) -> Accounts:
-    found: Accounts = site.extensions["site"].accounts
+    found: Accounts = site.extensions["site"][Accounts]
     return found
 
 

@@ -12,10 +12,12 @@ from werkzeug.test import TestResponse
 
 from engine.commands import Crash, Write
 from engine.outcomes import Refused
-from tests.support import ROOT
 from webapp.app import create_app
 from webapp.classroom import commands as c
+from webapp.classroom.classes import Classes
 from webapp.classroom.tokens import Access
+from webapp.lessons.lesson import Library
+from webapp.rooms.registry import Rooms
 from webapp.rooms.replay import replay
 from webapp.server.retention import DAY_MS
 from webapp.settings import ServerSettings
@@ -30,7 +32,7 @@ class FinishedClass:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.app, site = create_app(ServerSettings(data_dir=folder), "threading")
-        self.classes, self.rooms, self.lessons = site.classes, site.rooms, site.lessons
+        self.classes, self.rooms, self.lessons = site[Classes], site[Rooms], site[Library]
         self.http: FlaskClient = self.app.test_client()
         row, self.owner = self.classes.create("Quorums", "five-masters")
         self.id, self.code = row.id, row.code or ""
@@ -90,14 +92,6 @@ def busy(site: FinishedClass) -> FinishedClass:
     site.do(student, c.RequestPlace())
     site.do(other, c.RequestPlace())
     return site
-
-
-def test_every_address_is_in_the_docs(site: FinishedClass) -> None:
-    told = (ROOT / "docs" / "HTTP.md").read_text()
-    ours = ("classes.", "class_documents.")
-    rules = {rule.rule for rule in site.app.url_map.iter_rules() if rule.endpoint.startswith(ours)}
-    assert len(rules) > 15
-    assert {rule for rule in rules if f" {rule}" not in told.replace("`", " ")} == set()
 
 
 def test_a_token_for_another_class_opens_nothing(site: FinishedClass) -> None:

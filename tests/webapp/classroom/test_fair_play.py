@@ -15,7 +15,7 @@ from webapp.classroom.activities.break_it import TARGETS
 from webapp.classroom.activities.commands import ChooseDesign, JoinGroup
 from webapp.classroom.activities.events import Kind
 from webapp.classroom.activities.host import CHOOSING_S
-from webapp.server.routes import ROUTES
+from webapp.static_site.browser.fetching import routes
 
 __all__ = ["hall"]
 
@@ -128,7 +128,7 @@ def test_no_route_gives_a_copy_during_a_vote(server: Server, person: Callable[..
             assert call(server, "POST", "plan/cluster", {"room": room}, token).error["code"] == "predict_first"
             mine = call(server, "POST", "classes", {"title": "Mine", "room": room}, token)
             assert mine.error["code"] == "not_in_class"
-            for route in (route for route in ROUTES if "<room>" in route.path and route.path not in LOOKING_BACK):
+            for route in (route for route in routes() if "<room>" in route.path and route.path not in LOOKING_BACK):
                 answer = call(server, route.method, route.path.replace("<room>", room), key=token)
                 assert answer.error["code"] == "predict_first", route.path
         for room in {own, stage}:

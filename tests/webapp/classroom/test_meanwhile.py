@@ -188,7 +188,7 @@ def test_two_tabs_that_ask_during_the_copy_get_the_same_one(lesson: Lesson) -> N
 def test_a_student_who_is_removed_while_the_room_loads_cannot_enter(tmp_path: Path) -> None:
     settings = ServerSettings(data_dir=tmp_path)
     app, site = create_app(settings, async_mode="threading")
-    classes, rooms = site.classes, site.rooms
+    classes, rooms = site[Classes], site[Rooms]
     row, owner_key = classes.create("Quorums", "five-masters")
     owner = classes.access(owner_key)
     _, key = classes.join(row.code or "", "Anna")
@@ -214,7 +214,7 @@ def test_a_student_who_is_removed_while_the_room_loads_cannot_enter(tmp_path: Pa
 @pytest.fixture
 def entering(tmp_path: Path) -> Iterator[Entering]:
     app, site = create_app(ServerSettings(data_dir=tmp_path), async_mode="threading")
-    yield Entering(site.classes, site.socketio.test_client(app))
+    yield Entering(site[Classes], site.socketio.test_client(app))
     site.close()
 
 
@@ -259,7 +259,7 @@ def test_a_refused_request_changes_nothing(lesson: Lesson) -> None:
 def test_students_get_only_rooms_that_they_may_watch_now(tmp_path: Path) -> None:
     """The server stops sending the others, even if the student's page never asks for another room."""
     app, site = create_app(ServerSettings(data_dir=tmp_path), async_mode="threading")
-    classes, rooms = site.classes, site.rooms
+    classes, rooms = site[Classes], site[Rooms]
     row, owner_key = classes.create("Quorums", "five-masters")
     owner, key = classes.access(owner_key), classes.join(row.code or "", "Anna")[1]
     anna, state = classes.access(key), classes.state(row.id)

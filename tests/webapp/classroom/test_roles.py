@@ -8,12 +8,11 @@ from msgspec import Struct
 
 from tests.support.classroom import Person, call, code_of, new_class
 from tests.support.server import UNLIMITED, Server
+from webapp.app import ALL_REFUSALS, REQUESTS
 from webapp.classroom.commands import CLASS_COMMANDS
 from webapp.classroom.permissions import TABLE, YES, Situation, why_not
 from webapp.classroom.projections import Role
-from webapp.classroom.protocol import REQUESTS
 from webapp.rooms.commands import ROOM_COMMANDS
-from webapp.server.errors import ALL_REFUSALS
 
 # The test sends all requests faster than the rate limits allow.
 SETTINGS = UNLIMITED

@@ -10,9 +10,11 @@ from engine.commands import Crash
 from engine.outcomes import Refused
 from tests.support.rooms import busy_room
 from tests.support.school import School
+from webapp.classroom.views import retention_rule
 from webapp.rooms import snapshots
 from webapp.rooms.registry import UNLOAD_AFTER_S
-from webapp.server.retention import DAY_MS, ROOMS_AT_ONCE, Retention, Swept
+from webapp.rooms.views import ROOMS_AT_ONCE, retention_rules
+from webapp.server.retention import DAY_MS, Retention
 from webapp.settings import ServerSettings
 
 
@@ -26,12 +28,13 @@ class House:
         self.now_ms = self.site.store.now_ms()
         self.site.store.clock_ns = lambda: self.now_ms * 1_000_000
 
-    def keeping(self, **days: int) -> Retention:
+    def retention(self, **days: int) -> Retention:
         settings = ServerSettings(**days)
         classes = self.school.classes
-        return Retention(
-            settings, self.site.store, classes.store, self.site.rooms, classes, self._rest, lambda: self.now_ms
-        )
+        retention = Retention(self._rest, lambda: self.now_ms)
+        retention.rules += retention_rules(settings, self.site.store, self.site.rooms)
+        retention.rules.append(retention_rule(settings, classes.store, classes, self.site.rooms))
+        return retention
 
     def _rest(self, _seconds: float) -> None:
         self.rests += 1
@@ -61,16 +64,16 @@ def test_by_default_unused_data_is_kept_for_months(house: House) -> None:
     room = house.site.rooms.open("five-masters", 1)
     class_id, _, _ = house.school.open()
     house.pass_days(180)
-    assert house.keeping().sweep() == Swept()
+    assert house.retention().sweep() == {}
     house.pass_days(1)
-    assert house.keeping(keep_rooms_days=0).sweep() == Swept()
-    assert house.keeping().sweep() == Swept(rooms=1)
+    assert house.retention(keep_rooms_days=0).sweep() == {}
+    assert house.retention().sweep() == {"rooms": 1}
     assert not house.has(room)
     house.pass_days(219)
-    assert house.keeping().sweep() == Swept()
+    assert house.retention().sweep() == {}
     house.pass_days(1)
-    assert house.keeping(keep_classes_days=0).sweep() == Swept()
-    assert house.keeping().sweep() == Swept(classes=1)
+    assert house.retention(keep_classes_days=0).sweep() == {}
+    assert house.retention().sweep() == {"classes": 1}
     assert house.school.classes.store.class_row(class_id) is None
 
 
@@ -88,7 +91,7 @@ def test_after_eight_days_the_snapshot_is_deleted_and_the_room_is_unchanged(
     site.pass_time(UNLOAD_AFTER_S + 2, tick_s=1)
     house.now_ms += 1
     assert site.count("snapshots") == 2
-    assert house.keeping().sweep() == Swept()
+    assert house.retention().sweep() == {}
     assert site.store.snapshot(old, snapshots.CODE_HASH) is None
     assert site.store.snapshot(recent, snapshots.CODE_HASH) is not None
     assert site.rooms.digest(old) == digest
@@ -101,11 +104,11 @@ def test_only_unused_rooms_are_deleted(house: House) -> None:
     house.pass_days(8)
     rooms.peek(used)
     house.pass_days(3)
-    assert house.keeping(keep_rooms_days=10).sweep() == Swept(rooms=1)
+    assert house.retention(keep_rooms_days=10).sweep() == {"rooms": 1}
     assert [house.has(room) for room in (old, used, watched)] == [False, True, True]
     rooms.leave(watched)
     house.pass_days(11)
-    assert house.keeping(keep_rooms_days=10).sweep() == Swept(rooms=2)
+    assert house.retention(keep_rooms_days=10).sweep() == {"rooms": 2}
     assert not house.has(watched)
     assert house.site.count("rooms") == house.site.count("log") == 0
 
@@ -115,10 +118,10 @@ def test_rooms_that_another_process_has_loaded_stay(house: House) -> None:
     house.site.rooms.load(room)
     other = House(house.site.path.parent)
     other.now_ms = house.now_ms + 12 * 3_600_000
-    assert other.keeping(keep_rooms_days=1).sweep() == Swept()
+    assert other.retention(keep_rooms_days=1).sweep() == {}
     house.pass_days(2)
     other.now_ms = house.now_ms
-    assert other.keeping(keep_rooms_days=1).sweep() == Swept(rooms=1)
+    assert other.retention(keep_rooms_days=1).sweep() == {"rooms": 1}
     other.school.close()
 
 
@@ -126,7 +129,7 @@ def test_many_rooms_are_deleted_in_small_batches(house: House) -> None:
     for _ in range(ROOMS_AT_ONCE * 2 + 1):
         house.site.rooms.open("five-masters", 1)
     house.pass_days(2)
-    assert house.keeping(keep_rooms_days=1).sweep() == Swept(rooms=ROOMS_AT_ONCE * 2 + 1)
+    assert house.retention(keep_rooms_days=1).sweep() == {"rooms": ROOMS_AT_ONCE * 2 + 1}
     assert house.rests == 3, "it yields after each batch"
 
 
@@ -136,9 +139,9 @@ def test_a_branch_in_use_keeps_its_origin(house: House) -> None:
     branch = house.site.branch_trees.fork(room, "t", 0)
     house.pass_days(2)
     house.site.rooms.peek(branch)
-    assert house.keeping(keep_rooms_days=1).sweep() == Swept()
+    assert house.retention(keep_rooms_days=1).sweep() == {}
     house.pass_days(2)
-    assert house.keeping(keep_rooms_days=1).sweep() == Swept(rooms=2)
+    assert house.retention(keep_rooms_days=1).sweep() == {"rooms": 2}
 
 
 def test_recordings_have_their_own_retention_period(house: House) -> None:
@@ -147,9 +150,9 @@ def test_recordings_have_their_own_retention_period(house: House) -> None:
     row, entries = rooms.log(room)
     house.site.sharing.store_recording("shared", row, entries)
     house.pass_days(3)
-    assert house.keeping(keep_rooms_days=2).sweep() == Swept(rooms=1)
+    assert house.retention(keep_rooms_days=2).sweep() == {"rooms": 1}
     assert house.has("shared")
-    assert house.keeping(keep_runs_days=2).sweep() == Swept(runs=1)
+    assert house.retention(keep_runs_days=2).sweep() == {"recordings": 1}
     assert not house.has("shared")
 
 
@@ -158,10 +161,10 @@ def test_an_inactive_class_is_deleted_with_all_its_data(house: House, caplog: py
     stage = house.school.classes.state(quiet).stage
     busy, owner, code = house.school.open()
     house.pass_days(20)
-    assert house.keeping(keep_rooms_days=1).sweep() == Swept(), "its rooms are the class's"
+    assert house.retention(keep_rooms_days=1).sweep() == {}, "its rooms are the class's"
     house.school.classes.join(code, "Anna")
     # In the school, no time has passed. So the other class is still loaded, and counts as used.
-    assert house.keeping(keep_classes_days=10).sweep() == Swept(classes=1)
+    assert house.retention(keep_classes_days=10).sweep() == {"classes": 1}
     assert not house.has(stage)
     with pytest.raises(Refused, match="unknown_class"):
         house.school.classes.state(quiet)
@@ -170,15 +173,15 @@ def test_an_inactive_class_is_deleted_with_all_its_data(house: House, caplog: py
 
     house.pass_days(20)
     house.now_ms += 40_000 * DAY_MS
-    keeping = house.keeping(keep_classes_days=10)
+    retention = house.retention(keep_classes_days=10)
 
     def stop(_seconds: float) -> None:
         if house.site.count("classes") == 0:
             raise InterruptedError
 
-    keeping._sleep = stop
+    retention._sleep = stop
     caplog.set_level(logging.INFO)
     with pytest.raises(InterruptedError):
-        keeping.for_ever()
+        retention.sweep_forever()
     assert house.site.count("rooms") == 0
     assert busy not in caplog.text, "an id opens what it names"

@@ -15,10 +15,11 @@ from tests.bench.engine import hour
 from tests.support.rooms import Site
 from webapp.rooms import replay as replays
 from webapp.rooms.commands import Compare, Pause, SetSpeed, Step
-from webapp.rooms.registry import CHANGES_PER_FRAME, STRETCH_S, TimeSlice
+from webapp.rooms.registry import CHANGES_PER_FRAME
 from webapp.rooms.room import CHANGES_PER_TICK
 from webapp.rooms.run import SLICE, Run
 from webapp.rooms.scenarios import text_of
+from webapp.server.scheduling import STRETCH_S, TimeSlice
 from webapp.store.log_store import RoomRow
 
 # One event in a cluster of 50 nodes can send a message to each node, with notes.

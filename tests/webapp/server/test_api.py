@@ -5,12 +5,12 @@ import json
 import subprocess
 from collections.abc import Callable
 from io import BytesIO
+from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
 import msgspec
 import pytest
-from flask import Flask
 
 from engine import ENGINE_VERSION
 from engine.checks import from_json
@@ -19,10 +19,10 @@ from tests.support.clients import Client, fold, lasting
 from tests.support.http_client import fetch
 from tests.support.jobs import children_of, wait_until
 from tests.support.server import CONSOLE, Server
+from webapp.app import create_app
 from webapp.rooms import replay
 from webapp.rooms.replay import pack
-from webapp.rooms.views import pages
-from webapp.server.api import downloads
+from webapp.settings import ServerSettings
 from webapp.store.log_file import read_log
 from webapp.store.log_store import Entry, RoomRow
 
@@ -241,13 +241,12 @@ def test_errors_in_a_packed_log_name_the_line(server: Server) -> None:
     assert "Line 3" in fetch(server, "/history", WRONG.encode()).lines[-1]["error"]["sentence"]
 
 
-def test_every_address_is_in_the_docs() -> None:
-    app = Flask(__name__)
-    app.register_blueprint(downloads)
-    app.register_blueprint(pages)
-    told = (ROOT / "docs" / "HTTP.md").read_text()
+def test_every_address_is_in_the_docs(tmp_path: Path) -> None:
+    app, _ = create_app(ServerSettings(data_dir=tmp_path), "threading")
+    docs = (ROOT / "docs" / "HTTP.md").read_text().replace("`", " ")
     rules = {rule.rule for rule in app.url_map.iter_rules() if rule.endpoint != "static"}
-    assert {rule for rule in rules if f" {rule}" not in told.replace("`", " ")} == set()
+    assert len(rules) > 60
+    assert {rule for rule in rules if f" {rule}" not in docs} == set()
 
 
 def test_clients_that_disconnect_free_their_process(server: Server, client: Make) -> None:

@@ -173,7 +173,7 @@ def test_a_first_visit_is_small_and_loads_all_modules_in_parallel(server: Server
 
 def test_a_page_has_the_words_of_its_lazy_parts_but_not_those_of_other_pages(server: Server) -> None:
     words = boot(fetch(server, "/sandbox").text)["words"]
-    assert {"older.download", "note.setting"} <= words.keys()
+    assert {"older.dismiss", "note.setting"} <= words.keys()
     assert not {"quiz.today", "privacy.title", "home_story.crash"} & words.keys()
 
 

@@ -1,18 +1,20 @@
-"""Answer what a page would fetch from a server, with the endpoints of ``webapp.api``."""
+"""Answer what a page would fetch from a server, with the features' endpoints."""
 
 import re
-from collections.abc import Callable
-from typing import Any, TypeAlias
+from collections.abc import Callable, Iterator
+from io import BytesIO
+from typing import TypeAlias
 from urllib.parse import parse_qsl, unquote, urlsplit
 
 import msgspec
 
 from engine.outcomes import Refused
+from webapp.lessons import endpoints as lessons
+from webapp.rooms import endpoints as rooms
 from webapp.rooms.jobs import StreamEmbed, StreamHistory, StreamPackedHistory
-from webapp.server.endpoints import Attachment, JobStream, error_body, parse_query, translated
-from webapp.server.errors import HTTP_STATUS
+from webapp.server.endpoints import ApiCall, Attachment, JobStream, Route, error_body, translated
+from webapp.server.errors import http_status
 from webapp.server.jobs import Answer, Job, last_line, refusal_in
-from webapp.server.routes import ROUTES
 from webapp.static_site.browser.host import BrowserHost
 
 # Gets each part of a response with an HTTP status. Only the first status counts.
@@ -22,22 +24,19 @@ Respond: TypeAlias = Callable[[int, str], None]
 SHORT_WORK_MAX = 20_000
 
 
-class _Call:
-    """An ``ApiCall``."""
+def routes() -> Iterator[Route]:
+    """Yield the endpoints of all features that work without a server. Most pages only need to import the first ones."""
+    yield from rooms.endpoints.routes
+    yield from lessons.endpoints.routes
+    from webapp.challenges import endpoints as challenges
+    from webapp.histories import endpoints as histories
 
-    def __init__(self, host: BrowserHost, language: str, body: bytes) -> None:
-        self.rooms = host.rooms
-        self.language = host.content.language(language)
-        self.log = lambda room, until_us=None: host.rooms.log(room, until_us)
-        self._body = body
+    yield from challenges.endpoints.routes
+    yield from histories.endpoints.routes
 
-    def body(self, bytes_max: int, too_long: Refused) -> bytes:
-        if len(self._body) > bytes_max:
-            raise too_long
-        return self._body
 
-    def result(self, job: JobStream) -> dict[str, Any]:
-        return msgspec.json.decode(msgspec.json.encode({"done": True} | job.make_job().run(lambda _part: None)))
+def _result(job: JobStream) -> Answer:
+    return msgspec.json.decode(msgspec.json.encode(job.make_job().run(lambda _part: None)))
 
 
 def fetch(host: BrowserHost, language: str, method: str, url: str, body: bytes, respond: Respond) -> str | None:
@@ -48,7 +47,7 @@ def fetch(host: BrowserHost, language: str, method: str, url: str, body: bytes, 
     """
     parts = urlsplit(url)
     query = dict(parse_qsl(parts.query, keep_blank_values=True))
-    call = _Call(host, language, bytes(body))
+    call = ApiCall(host.parts, host.content.language(language), BytesIO(bytes(body)), _result)
     try:
         match _handle(call, method, f"/{unquote(parts.path)}", query):
             case JobStream(make_job):
@@ -62,15 +61,15 @@ def fetch(host: BrowserHost, language: str, method: str, url: str, body: bytes, 
             case value:
                 respond(200, msgspec.json.encode(value).decode())
     except Refused as refused:
-        respond(HTTP_STATUS[refused.code], error_body(refused, call.language).decode())
+        respond(http_status(refused.code), error_body(refused, call.language).decode())
     return None
 
 
-def _handle(call: _Call, method: str, path: str, query: dict[str, str]) -> object:
-    for route in ROUTES:
+def _handle(call: ApiCall, method: str, path: str, query: dict[str, str]) -> object:
+    for route in routes():
         pattern = re.sub(r"<\w+>", r"(?P\g<0>[^/]+)", re.escape(route.path))
         if route.method == method and (found := re.fullmatch(pattern, path)):
-            return route.handler(call, parse_query(query, route.arguments), **found.groupdict())
+            return route.answer(call, query, found.groupdict())
     raise Refused("invalid", reason=f"{method} {path} needs a server")
 
 
@@ -86,7 +85,7 @@ def stream(host: BrowserHost, language: str, job: str, respond: Respond) -> None
         line = msgspec.json.encode(answer) + b"\n"
         refused = refusal_in(line)
         respond(
-            HTTP_STATUS[refused.code] if refused else 200, translated(line, host.content.language(language)).decode()
+            http_status(refused.code) if refused else 200, translated(line, host.content.language(language)).decode()
         )
 
     emit(last_line(job.encode(), emit))

@@ -3,46 +3,38 @@
 import logging
 import time
 from collections.abc import Callable
+from functools import partial
 
 import msgspec
 from msgspec import Struct, structs
 
 from engine.outcomes import Refused
 from webapp.i18n.catalog import Language
-from webapp.rooms.frames import Branches, Frame, Joined
+from webapp.lessons.endpoints import LESSON_REQUESTS, OpenLesson
+from webapp.rooms.endpoints import LogAccess
+from webapp.rooms.frames import Frame
 from webapp.rooms.protocol import ROOM_REQUESTS
 from webapp.rooms.registry import Rooms, RoomTicker
 from webapp.rooms.replay import PACKED_MAX
-from webapp.rooms.requests import RoomRequests
-from webapp.rooms.sharing import BranchTrees
+from webapp.rooms.requests import Requester, RoomRequests
+from webapp.server.endpoints import Parts
 from webapp.server.protocol import parse, rejected
 from webapp.static_site.browser.content import PreparedContent
 from webapp.static_site.browser.memory_logs import MemoryLogStore, SavedRoom
 
 # No viewer falls behind here.
-_EVENTS = [event for event in ROOM_REQUESTS if event != "seen"]
+_REQUESTS = {event: request for event, request in (ROOM_REQUESTS | LESSON_REQUESTS).items() if event != "seen"}
 
 _log = logging.getLogger(__name__)
 
 
-class _Viewer(Struct):
-    """A ``Requester``."""
-
-    number: int
-    language: Language
-    room: str | None = None
-    actor: str = "learner"
-    class_id: None = None
-    shard: str = ""
-
-    @property
-    def room_now(self) -> str:
-        if self.room is None:
-            raise Refused("not_in_a_room")
-        return self.room
+class _Viewer(Requester):
+    def __init__(self, number: int, language: Language) -> None:
+        self.number = number
+        self.language = language
 
 
-class BrowserHost:
+class BrowserHost(RoomRequests[_Viewer]):
     """What the server is to its connections. Call ``tick`` about 30 times a second.
 
     Args:
@@ -55,20 +47,24 @@ class BrowserHost:
         self._emit = emit
         self._viewers: dict[int, _Viewer] = {}
         self._store = MemoryLogStore()
-        self.rooms = Rooms(self._store, lambda frame: self._send([frame.room], "frame", frame), time.monotonic)
-        self.tick = RoomTicker(self.rooms).tick
+        rooms = Rooms(self._store, lambda frame: self.send([frame.room], "frame", frame), time.monotonic)
         # No one else could open a recording, so even a very long link is better.
-        self._requests = RoomRequests(
-            self.rooms, self.content.opening, self._watch, self._subscriber, self._send_branches, PACKED_MAX
-        )
+        super().__init__(rooms, PACKED_MAX)
+        self.tick = RoomTicker(rooms).tick
+        self.parts = Parts()
+        self.parts.add(rooms)
+        self.parts.add(LogAccess())
 
     def ask(self, number: int, language: str, event: str, request: str) -> str:
         """Answer a viewer's request (docs/PROTOCOL.md). A new number is a new viewer."""
         viewer = self._viewers.setdefault(number, _Viewer(number, self.content.language(language)))
         try:
-            if event not in _EVENTS:
-                raise Refused("unknown_event", events=", ".join(_EVENTS))
-            return _json(self._requests.answer(viewer, parse(ROOM_REQUESTS[event], (msgspec.json.decode(request),))))
+            if event not in _REQUESTS:
+                raise Refused("unknown_event", events=", ".join(_REQUESTS))
+            parsed = parse(_REQUESTS[event], (msgspec.json.decode(request),))
+            if isinstance(parsed, OpenLesson):
+                return _json(self.begin(viewer, self.content.opening(parsed.slug, parsed.step, parsed.show)))
+            return _json(self.answer(viewer, parsed))
         except Refused as refused:
             return _json(rejected(refused, viewer.language))
         except Exception:
@@ -79,29 +75,16 @@ class BrowserHost:
         if (viewer := self._viewers.pop(number, None)) and viewer.room:
             self.rooms.leave(viewer.room)
 
-    def _watch(self, viewer: _Viewer, room: str, _is_new: bool) -> Joined:
-        left = viewer.room
-        joined = self.rooms.join(room, self._subscriber(viewer, room))
-        if left:
-            self.rooms.leave(left)
-        return joined
-
-    def _subscriber(self, viewer: _Viewer, room: str) -> Callable[[Frame], None]:
-        def enter(keyframe: Frame) -> None:
-            viewer.room = room
-            self._emit(viewer.number, "frame", _json(keyframe))
-
-        return enter
+    def subscribe(self, viewer: _Viewer, keyframe: Frame) -> None:
+        viewer.room = keyframe.room
+        self._emit(viewer.number, "frame", _json(keyframe))
 
     def _watching(self, rooms: list[str]) -> list[_Viewer]:
         return [viewer for viewer in self._viewers.values() if viewer.room in rooms]
 
-    def _send(self, rooms: list[str], event: str, value: Struct) -> None:
+    def send(self, rooms: list[str], event: str, value: Struct) -> None:
         for viewer in self._watching(rooms):
             self._emit(viewer.number, event, _json(value))
-
-    def _send_branches(self, rooms: list[str], branches: Branches) -> None:
-        self._send(rooms, "branches", branches)
 
     # The browser's database
 
@@ -134,9 +117,9 @@ class BrowserHost:
             self._store.saved[room] = saved
             self.rooms.forget([room])
             for viewer in self._watching([room]):
-                self.rooms.join(room, self._subscriber(viewer, room))
+                self.rooms.join(room, partial(self.subscribe, viewer))
         if is_news:
-            BranchTrees(self.rooms, self._send_branches).announce(room)
+            self._branch_trees.announce(room)
 
 
 def _json(value: object) -> str:

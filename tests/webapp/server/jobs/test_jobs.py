@@ -23,7 +23,7 @@ from webapp.rooms import replay
 from webapp.rooms.jobs import ExportOperations, InspectNode, PredictStaleness, StreamHistory
 from webapp.server.jobs import Job
 from webapp.server.pool import JobLimits, Pool
-from webapp.server.turns import Sender
+from webapp.server.scheduling import Sender
 from webapp.store.log_store import Entry
 
 

@@ -18,7 +18,7 @@ from tests.support.server import Server
 from webapp.rooms.jobs import ExportOperations, InspectNode
 from webapp.server.jobs import Job
 from webapp.server.pool import JobLimits, Pool
-from webapp.server.turns import Sender
+from webapp.server.scheduling import Sender
 
 CHEAP = InspectNode(ROW, ENTRIES, "n1")
 

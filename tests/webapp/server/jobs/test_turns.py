@@ -6,7 +6,7 @@ import time
 import pytest
 
 from engine.outcomes import Refused
-from webapp.server.turns import Sender, Turn, Turns
+from webapp.server.scheduling import Sender, Turn, Turns
 
 
 class Queue:

@@ -9,8 +9,8 @@ import pytest
 
 from engine.outcomes import Refused
 from tests.support.services import Redis
-from webapp.server.counters import Counters
-from webapp.server.limits import Limits, network
+from webapp.classroom.views import JoinLimits
+from webapp.server.limits import Counters, Limits, RateLimit, network
 from webapp.settings import SETTINGS, ServerSettings
 
 HERE, ELSEWHERE = "192.0.2.1", "192.0.2.2"
@@ -39,67 +39,67 @@ def refused(ask: Callable[[], object]) -> Refused:
 def test_a_refusal_says_when_to_try_again(clock: Clock) -> None:
     limits = Limits(ServerSettings(commands="3/10 seconds"), clock=clock)
     for _ in range(3):
-        limits.asked("a", HERE, 100)
+        limits.count_event("a", HERE, 100)
     clock.now_s += 3.5
-    too_fast = refused(lambda: limits.asked("a", HERE, 100))
+    too_fast = refused(lambda: limits.count_event("a", HERE, 100))
     assert (too_fast.code, too_fast.facts["max"], too_fast.facts["within_s"]) == ("too_fast", 3, 10)
     assert too_fast.facts["retry_s"] == 7
     clock.now_s += 6.4
-    assert refused(lambda: limits.asked("a", HERE, 100)).facts["retry_s"] == 1
+    assert refused(lambda: limits.count_event("a", HERE, 100)).facts["retry_s"] == 1
     clock.now_s += 0.2
-    limits.asked("a", HERE, 100)
+    limits.count_event("a", HERE, 100)
 
 
 def test_limits_do_not_affect_others(clock: Clock) -> None:
     limits = Limits(ServerSettings(commands="3/second", commands_of_address="5/second"), clock=clock)
     for _ in range(3):
-        limits.asked("a", HERE, 100)
+        limits.count_event("a", HERE, 100)
     for _ in range(100):
-        refused(lambda: limits.asked("a", HERE, 100))
+        refused(lambda: limits.count_event("a", HERE, 100))
     for _ in range(2):
-        limits.asked("b", HERE, 100)
-    assert refused(lambda: limits.asked("b", HERE, 100)).code == "too_fast_together"
-    limits.asked("c", ELSEWHERE, 100)
+        limits.count_event("b", HERE, 100)
+    assert refused(lambda: limits.count_event("b", HERE, 100)).code == "too_fast_together"
+    limits.count_event("c", ELSEWHERE, 100)
 
 
 def test_every_window_of_a_limit_counts(clock: Clock) -> None:
     limits = Limits(ServerSettings(commands="2/second;3/minute"), clock=clock)
     for _ in range(2):
-        limits.asked("a", HERE, 100)
-    assert refused(lambda: limits.asked("a", HERE, 100)).facts["within_s"] == 1
+        limits.count_event("a", HERE, 100)
+    assert refused(lambda: limits.count_event("a", HERE, 100)).facts["within_s"] == 1
     clock.now_s += 1
-    limits.asked("a", HERE, 100)
-    assert refused(lambda: limits.asked("a", HERE, 100)).facts["within_s"] == 60
+    limits.count_event("a", HERE, 100)
+    assert refused(lambda: limits.count_event("a", HERE, 100)).facts["within_s"] == 60
 
 
 def test_bytes_count(clock: Clock) -> None:
     limits = Limits(ServerSettings(kilobytes="10/minute"), clock=clock)
-    limits.asked("a", HERE, 9_900)
-    too_much = refused(lambda: limits.asked("a", HERE, 101))
+    limits.count_event("a", HERE, 9_900)
+    too_much = refused(lambda: limits.count_event("a", HERE, 101))
     assert (too_much.code, too_much.facts["max"], too_much.facts["retry_s"]) == ("too_much", 10_000, 60)
-    limits.asked("b", HERE, 10_000)
+    limits.count_event("b", HERE, 10_000)
 
 
 def test_a_client_that_ignores_refusals_floods_until_it_disconnects(clock: Clock) -> None:
     limits = Limits(ServerSettings(commands="5/second"), clock=clock)
     for _ in range(5):
-        limits.asked("a", HERE, 100)
+        limits.count_event("a", HERE, 100)
     for _ in range(10):
-        refused(lambda: limits.asked("a", HERE, 100))
+        refused(lambda: limits.count_event("a", HERE, 100))
     assert not limits.floods("a")
-    refused(lambda: limits.asked("a", HERE, 100))
+    refused(lambda: limits.count_event("a", HERE, 100))
     assert limits.floods("a")
     assert not limits.floods("b")
     limits.forget("a")
     assert not limits.floods("a")
-    limits.asked("a", HERE, 100)
+    limits.count_event("a", HERE, 100)
 
 
 def test_connections_and_requests_count_until_they_end(clock: Clock) -> None:
     limits = Limits(ServerSettings(connections=2), clock=clock)
     for begin, end, most, code in (
-        (limits.connected, limits.disconnected, 2, "too_many_connections"),
-        (limits.began, limits.ended, 4, "too_many_connections"),
+        (limits.sockets.acquire, limits.sockets.release, 2, "too_many_connections"),
+        (limits.requests.acquire, limits.requests.release, 4, "too_many_connections"),
     ):
         for _ in range(most):
             begin(HERE)
@@ -111,17 +111,23 @@ def test_connections_and_requests_count_until_they_end(clock: Clock) -> None:
         begin(HERE)
 
 
+def join(limits: JoinLimits, address: str, error: Refused | None = None) -> None:
+    with limits.attempt(address):
+        if error is not None:
+            raise error
+
+
 def test_only_wrong_codes_count(clock: Clock) -> None:
-    limits = Limits(ServerSettings(wrong_codes="2/minute"), clock=clock)
-    for _ in range(50):
-        limits.may_guess(HERE)
-    limits.missed(HERE)
-    limits.may_guess(HERE)
-    limits.missed(HERE)
-    assert refused(lambda: limits.may_guess(HERE)).facts["retry_s"] == 60
-    limits.may_guess(ELSEWHERE)
+    limits = JoinLimits("2/minute", Counters(clock))
+    for _ in range(10):
+        join(limits, HERE)
+        assert refused(lambda: join(limits, HERE, Refused("old_code"))).code == "old_code"
+    for _ in range(2):
+        assert refused(lambda: join(limits, HERE, Refused("unknown_code"))).code == "unknown_code"
+    assert refused(lambda: join(limits, HERE)).facts["retry_s"] == 60
+    join(limits, ELSEWHERE)
     clock.now_s += 60
-    limits.may_guess(HERE)
+    join(limits, HERE)
 
 
 def test_an_ipv6_address_counts_for_its_network() -> None:
@@ -136,15 +142,15 @@ def test_zero_means_no_limit(clock: Clock) -> None:
     read = {field: setting.parse("0") for field, setting in SETTINGS.items() if field in WITH_ZERO}
     assert read.keys() == WITH_ZERO
     limits = Limits(ServerSettings(**read), clock=clock)
+    wrong_codes = RateLimit("too_many_guesses", read["wrong_codes"], limits.shared)
     for _ in range(10_000):
-        limits.connected(HERE)
-        limits.asked("a", HERE, 1_000_000)
-        limits.made(HERE)
-        limits.requested(HERE)
-        limits.began(HERE)
-        limits.polls(HERE)
-        limits.may_guess(HERE)
-        limits.missed(HERE)
+        limits.sockets.acquire(HERE)
+        limits.count_event("a", HERE, 1_000_000)
+        limits.count_created(HERE)
+        limits.count_request(HERE)
+        limits.requests.acquire(HERE)
+        limits.count_polling(HERE)
+        wrong_codes.hit(HERE)
     assert not limits.floods("a")
 
 
@@ -161,32 +167,31 @@ def test_a_class_behind_one_address_reaches_no_limit(clock: Clock) -> None:
     for member in CLASS:
         clock.now_s += 60 / len(CLASS)
         for _ in range(10):
-            limits.requested(HERE)
-        limits.may_guess(HERE)
-        limits.made(HERE)
-        limits.connected(HERE)
+            limits.count_request(HERE)
+        limits.count_created(HERE)
+        limits.sockets.acquire(HERE)
         come(limits, f"first-{member}")
     for member in CLASS:
-        limits.made(HERE)
-        limits.asked(f"first-{member}", HERE, 150)
-        limits.requested(HERE)
+        limits.count_created(HERE)
+        limits.count_event(f"first-{member}", HERE, 150)
+        limits.count_request(HERE)
     for _ in range(60):
         clock.now_s += 1
         for member in CLASS:
-            limits.asked(f"first-{member}", HERE, 150)
+            limits.count_event(f"first-{member}", HERE, 150)
     clock.now_s += 1
     for member in CLASS:
-        limits.connected(HERE)
+        limits.sockets.acquire(HERE)
         come(limits, f"again-{member}")
     for member in CLASS:
-        limits.disconnected(HERE)
+        limits.sockets.release(HERE)
         limits.forget(f"first-{member}")
 
 
 def come(limits: Limits, connection: str) -> None:
     """Connect, enter the class, and join the room."""
     for _ in range(3):
-        limits.asked(connection, HERE, 300)
+        limits.count_event(connection, HERE, 300)
 
 
 def test_holding_down_a_key_reaches_no_limit(clock: Clock) -> None:
@@ -198,7 +203,7 @@ def test_holding_down_a_key_reaches_no_limit(clock: Clock) -> None:
     limits = Limits(ServerSettings(), clock=clock)
     for number in range(60 * 43):
         clock.now_s += 1 / 43
-        limits.asked("teacher", HERE, 150 + number % 50)
+        limits.count_event("teacher", HERE, 150 + number % 50)
 
 
 def test_many_addresses_do_not_fill_the_memory(clock: Clock) -> None:
@@ -219,18 +224,18 @@ def test_processes_count_together_or_alone_without_redis() -> None:
         settings = ServerSettings(rooms_made="4/hour", commands="1/hour", redis_url=redis.url)
         one, other = Limits(settings), Limits(settings)
         for _ in range(2):
-            one.made(HERE)
-            other.made(HERE)
+            one.count_created(HERE)
+            other.count_created(HERE)
         for limits in (one, other):
-            too_many = refused(partial(limits.made, HERE))
+            too_many = refused(partial(limits.count_created, HERE))
             assert too_many.code == "too_many_rooms"
             assert 3_590 < int(too_many.facts["retry_s"]) <= 3_601
-        one.made(ELSEWHERE)
+        one.count_created(ELSEWHERE)
         # A connection only belongs to one process.
-        one.asked("a", HERE, 100)
-        other.asked("a", HERE, 100)
+        one.count_event("a", HERE, 100)
+        other.count_event("a", HERE, 100)
         redis.kill()
         for _ in range(4):
-            one.made(HERE)
-        assert refused(lambda: one.made(HERE)).code == "too_many_rooms"
-        other.made(HERE)
+            one.count_created(HERE)
+        assert refused(lambda: one.count_created(HERE)).code == "too_many_rooms"
+        other.count_created(HERE)

@@ -8,8 +8,7 @@ import pytest
 
 from engine.outcomes import Refused
 from tests.support.jobs import wait_until
-from webapp.server.long_work import PROCESSOR_S_MAX, LongWork, visitor
-from webapp.server.turns import Sender
+from webapp.server.scheduling import PROCESSOR_S_MAX, LongWork, Sender, visitor
 
 
 @pytest.fixture

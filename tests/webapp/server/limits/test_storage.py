@@ -9,7 +9,8 @@ from engine.commands import Gossip, Write
 from engine.outcomes import Refused
 from tests.support.rooms import Site
 from webapp.server.limits import Limits
-from webapp.server.storage import StorageLimits, writer
+from webapp.server.resources import StorageLimits
+from webapp.server.scheduling import Sender, visitor
 from webapp.settings import ServerSettings
 from webapp.store.log_store import Entry
 
@@ -20,9 +21,9 @@ GOSSIP = '{"type":"gossip"}'
 @pytest.fixture
 def site(tmp_path: Path) -> Iterator[Site]:
     site = Site(tmp_path)
-    StorageLimits(site.store.database, Limits(ServerSettings(megabytes_stored="2/hour")).stored, 0)
+    StorageLimits(site.store.database, Limits(ServerSettings(megabytes_stored="2/hour")).count_stored, 0)
     yield site
-    writer.set(None)
+    visitor.set(None)
     site.rooms.close()
 
 
@@ -30,7 +31,7 @@ def test_a_copy_costs_as_much_as_its_log(site: Site) -> None:
     # Background tasks have no limit.
     row = site.rooms.row(site.rooms.open("five-masters", 1))
     entries = [Entry(seq, 0, "t", GOSSIP) for seq in range(1, 10_001)]
-    writer.set(HERE)
+    visitor.set(Sender(HERE))
     for number in range(3):
         site.sharing.store_recording(f"{number:022}", row, entries)
     with pytest.raises(Refused) as refused:
@@ -39,14 +40,14 @@ def test_a_copy_costs_as_much_as_its_log(site: Site) -> None:
     assert site.store.room("refused") is None
     # What's refused doesn't count, so others at the same address can continue.
     site.rooms.submit(row.id, "t", Gossip())
-    writer.set(ELSEWHERE)
+    visitor.set(Sender(ELSEWHERE))
     site.sharing.store_recording("elsewhere", row, entries)
 
 
 def test_the_counted_size_is_that_of_the_file(site: Site) -> None:
     counted: list[int] = []
     StorageLimits(site.store.database, lambda _, size: counted.append(size), 0)
-    writer.set(HERE)
+    visitor.set(Sender(HERE))
     row = site.rooms.row(site.rooms.open("five-masters", 1))
     site.store.database.erase_deleted()
     before = site.path.stat().st_size

@@ -1,13 +1,28 @@
 """Update the table of metrics in docs/OPERATION.md: ``python -m tests.webapp.server.monitoring.renew``."""
 
 import re
+from contextlib import closing
+from functools import cache
+from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from prometheus_client.core import Metric
 
 from tests.support import ROOT
-from webapp.server.metrics import PREFIX, Metrics
+from webapp.app import create_app
+from webapp.server.metrics import PREFIX
+from webapp.settings import ServerSettings
 
 HANDBOOK = ROOT / "docs" / "OPERATION.md"
+
+
+@cache
+def all_metrics() -> list[Metric]:
+    """Return the metrics of the server and its features, by name."""
+    with TemporaryDirectory() as folder:
+        _, site = create_app(ServerSettings(data_dir=Path(folder)), "threading")
+        with closing(site):
+            return sorted(site.metrics.registry.collect(), key=lambda metric: metric.name)
 
 
 def names(metric: Metric) -> list[str]:
@@ -19,7 +34,7 @@ def names(metric: Metric) -> list[str]:
 def renewed(text: str) -> str:
     rows = [
         f"| `{names(metric)[0].removesuffix('_bucket')}` | {metric.documentation} |\n"
-        for metric in Metrics().registry.collect()
+        for metric in all_metrics()
         if metric.name.startswith(PREFIX)
     ]
     table = "".join(["| metric | what it is |\n|---|---|\n", *rows])

@@ -7,11 +7,11 @@ from importlib import import_module
 import click
 
 from tests.support import ROOT
-from tests.webapp.server.monitoring.renew import HANDBOOK, names, renewed
+from tests.webapp.server.monitoring.renew import HANDBOOK, all_metrics, names, renewed
+from webapp.app import ALL_REFUSALS
 from webapp.cli import main
 from webapp.i18n.catalog import ENGLISH
-from webapp.server.errors import ALL_REFUSALS
-from webapp.server.metrics import LIMITS, LOGGED, Metrics
+from webapp.server.metrics import LIMITS, LOGGED, is_limit
 from webapp.settings import SETTINGS, SETTINGS_VARIABLE, ServerSettings
 
 TEXT = HANDBOOK.read_text()
@@ -39,16 +39,16 @@ def test_every_variable_in_the_docs_exists() -> None:
     assert set(re.findall(r"\b(?:QUORUMSCOPE_\w+|\w+_URL)\b", TEXT)) <= known
 
 
-def _is_limit(code: str) -> bool:
+def _is_about_a_limit(code: str) -> bool:
     """Return True if a code means that something has reached a limit."""
     sentence = ENGLISH.words[f"refused.{code}"]
-    return code in LIMITS or code.startswith("disk_") or ("{max}" in sentence and "{min}" not in sentence)
+    return is_limit(code) or code.startswith("disk_") or ("{max}" in sentence and "{min}" not in sentence)
 
 
 def test_the_table_of_limits_is_complete() -> None:
     table = TEXT.partition("| resource | limit | above it |\n")[2].partition("\n\n")[0]
     codes = {code for line in table.splitlines() for code in re.findall(r"`(\w+)`", line.split("|")[3])}
-    assert {code for code in ALL_REFUSALS if _is_limit(code)} <= codes <= set(ALL_REFUSALS)
+    assert {code for code in ALL_REFUSALS if _is_about_a_limit(code)} <= codes <= set(ALL_REFUSALS)
     rates = {setting.variable for setting in SETTINGS.values() if setting.parse is SETTINGS["commands"].parse}
     assert rates <= set(re.findall(r"`(QUORUMSCOPE_\w+)`", table))
     constants = re.findall(r"\| ([\d,]+) \(`([\w.]+)\.(\w+)`\)", table)
@@ -90,7 +90,7 @@ def _queried() -> set[str]:
 
 
 def test_the_dashboard_shows_every_metric_of_ours() -> None:
-    known = {name for metric in Metrics().registry.collect() for name in names(metric)}
+    known = {name for metric in all_metrics() for name in names(metric)}
     assert _queried() <= known
     assert {name for name in known if name.startswith("quorumscope_")} <= _queried()
 
@@ -101,4 +101,4 @@ def test_dashboard_panels_have_different_positions() -> None:
 
 
 def test_limits_in_the_metrics_are_refusals() -> None:
-    assert LIMITS < LOGGED <= set(ALL_REFUSALS)
+    assert set(ALL_REFUSALS) >= LIMITS | LOGGED

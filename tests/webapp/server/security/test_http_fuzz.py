@@ -69,10 +69,5 @@ def test_the_document_has_every_endpoint_that_is_not_a_page(tmp_path: Path) -> N
     told = {(endpoint.method.upper(), endpoint.path) for endpoint in ENDPOINTS}
     there = {(method, rule.rule) for rule in app.url_map.iter_rules() for method in rule.methods or ()}
     assert told <= there
-    ours = ("downloads.", "classes.", "class_documents.")
-    rules = [rule for rule in app.url_map.iter_rules() if rule.endpoint.startswith(ours)]
-    changing = {(method, rule.rule) for rule in rules for method in (rule.methods or set()) & {"POST", "DELETE"}}
-    data = {
-        ("GET", rule.rule) for rule in rules if rule.endpoint.startswith("downloads.") and "GET" in (rule.methods or ())
-    }
-    assert changing | data <= told
+    rules = [rule for rule in app.url_map.iter_rules() if "account" not in rule.rule]
+    assert {(method, rule.rule) for rule in rules for method in (rule.methods or set()) & {"POST", "DELETE"}} <= told

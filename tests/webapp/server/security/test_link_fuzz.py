@@ -29,7 +29,7 @@ from webapp.rooms.embed import EmbedRequest, embed_log, parse_options
 from webapp.rooms.prepared_cluster import PreparedCluster, PreparedLog, describe
 from webapp.rooms.protocol import Unpack
 from webapp.rooms.replay import blaming_lines, replay, unpack
-from webapp.server.endpoints import JOB_BYTES_MAX, parse_json
+from webapp.server.endpoints import JSON_BYTES_MAX, parse_json
 from webapp.server.protocol import parse
 
 # Tracing memory makes everything several times as slow. Quadratic time would take minutes.
@@ -107,7 +107,7 @@ def read_embed(text: str) -> None:
 
 
 def read_challenge(text: str) -> None:
-    parse_json(text.encode()[:JOB_BYTES_MAX], PlayAttack).run(lambda _part: None)
+    parse_json(text.encode()[:JSON_BYTES_MAX], PlayAttack).run(lambda _part: None)
 
 
 def read_plan(text: str) -> None:

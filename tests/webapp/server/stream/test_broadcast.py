@@ -17,10 +17,10 @@ import websocket
 from tests.support.clients import Client, Raw
 from tests.support.server import UNLIMITED, Server
 from webapp.i18n.catalog import ENGLISH
-from webapp.rooms.broadcast import ASK_BYTES, ASK_FRAMES, BACKLOG_BYTES, BACKLOG_FRAMES, Broadcaster
+from webapp.rooms.broadcast import ASK_BYTES, ASK_FRAMES, BACKLOG_BYTES, BACKLOG_FRAMES, Broadcaster, Viewer, framed
 from webapp.rooms.commands import Pace
 from webapp.rooms.frames import Frame
-from webapp.server.viewer import Viewer, framed
+from webapp.server.metrics import Metrics
 
 
 class Line:
@@ -50,17 +50,6 @@ class Line:
         return frames, asked
 
 
-class Counted:
-    def __init__(self) -> None:
-        self.behind = 0
-
-    def sent(self, size: int, straight: int, queued: int) -> None:
-        assert size > 0 and straight == 0
-
-    def fell_behind(self) -> None:
-        self.behind += 1
-
-
 def frame(number: int, is_keyframe: bool = False, weight: int = 0) -> Frame:
     return Frame("room", "epoch" + "." * weight, number, is_keyframe, number, None, 0, Pace(), [], None)
 
@@ -69,15 +58,13 @@ def watching(feeds: Broadcaster, sid: str) -> tuple[Viewer, Line]:
     """Add a viewer who has a keyframe and gets the next frames."""
     line = Line()
     viewer = Viewer(sid, line, line.send, ENGLISH, "127.0.0.1", "")
-    viewer.room = "room"
-    feeds.send_keyframe(viewer, frame(0, is_keyframe=True))
-    feeds.join(viewer, "room")
+    feeds.join(viewer, frame(0, is_keyframe=True))
     return viewer, line
 
 
 def test_a_viewer_who_does_not_read_has_a_limited_backlog_and_later_gets_a_keyframe() -> None:
-    counted = Counted()
-    feeds = Broadcaster(counted)
+    metrics = Metrics()
+    feeds = Broadcaster(metrics)
     (slow, its), (quick, other) = watching(feeds, "slow"), watching(feeds, "quick")
     got = []
     for number in range(1, 3 * BACKLOG_FRAMES):
@@ -88,20 +75,20 @@ def test_a_viewer_who_does_not_read_has_a_limited_backlog_and_later_gets_a_keyfr
     assert got == list(range(3 * BACKLOG_FRAMES))
     read, asked = its.read()
     assert read == list(range(BACKLOG_FRAMES + 1))
-    assert (counted.behind, feeds.behind) == (1, 1)
+    assert (metrics.registry.get_sample_value("quorumscope_fell_behind_total"), feeds.behind) == (1, 1)
     # A viewer can't have read frames that weren't sent.
     assert not feeds.seen(slow, "epoch", 3 * BACKLOG_FRAMES)
     # It has read only some of them, or reports a position from before the room was reloaded.
     assert [feeds.seen(slow, "epoch", far) for far in asked] == [False] * (len(asked) - 1) + [True]
     assert not feeds.seen(slow, "other", read[-1])
-    feeds.send_keyframe(slow, frame(500, is_keyframe=True))
+    feeds.join(slow, frame(500, is_keyframe=True))
     assert feeds.behind == 0
     feeds.publish(frame(501))
     assert its.read()[0] == [500, 501]
 
 
 def test_large_frames_count_toward_the_backlog_but_one_is_always_sent() -> None:
-    feeds = Broadcaster(Counted())
+    feeds = Broadcaster(Metrics())
     slow, its = watching(feeds, "slow")
     for number in range(1, 6):
         feeds.publish(frame(number, weight=BACKLOG_BYTES * 2 // 3))
@@ -110,13 +97,13 @@ def test_large_frames_count_toward_the_backlog_but_one_is_always_sent() -> None:
     # However few frames it got, the server asks again, so the viewer can catch up.
     assert asked[-1] == 1
     assert feeds.seen(slow, slow.epoch, 1)
-    feeds.send_keyframe(slow, frame(5, is_keyframe=True))
+    feeds.join(slow, frame(5, is_keyframe=True))
     feeds.publish(frame(6, weight=BACKLOG_BYTES * 2))
     assert its.read()[0] == [5, 6]
 
 
 def test_a_viewer_who_reads_everything_is_never_behind() -> None:
-    feeds = Broadcaster(Counted())
+    feeds = Broadcaster(Metrics())
     one, its = watching(feeds, "one")
     for number in range(1, 100):
         feeds.publish(frame(number, weight=ASK_BYTES // 2))
@@ -126,7 +113,7 @@ def test_a_viewer_who_reads_everything_is_never_behind() -> None:
 
 
 def test_viewers_who_join_together_are_asked_at_different_times() -> None:
-    feeds = Broadcaster(Counted())
+    feeds = Broadcaster(Metrics())
     people = [watching(feeds, str(number)) for number in range(100)]
     for number in range(1, ASK_FRAMES + 2):
         feeds.publish(frame(number))
@@ -136,9 +123,9 @@ def test_viewers_who_join_together_are_asked_at_different_times() -> None:
 
 
 def test_viewers_who_left_get_no_more_frames() -> None:
-    feeds = Broadcaster(Counted())
+    feeds = Broadcaster(Metrics())
     one, its = watching(feeds, "one")
-    feeds.leave(one, "room")
+    feeds.leave(one)
     feeds.publish(frame(1))
     assert its.read()[0] == [0]
     assert feeds.viewers(["room"]) == []

@@ -1,16 +1,24 @@
-"""Limits for memory: for large requests and responses on their way, and for the whole process."""
+"""Limits for memory and storage: large requests and responses, the whole process, and writes to the database."""
 
 import gc
+import math
+import os
 import resource
 import sys
 import time
 from collections import Counter
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
 
 from prometheus_client import ProcessCollector
+from sqlalchemy import event
 
 from engine.outcomes import Refused
 from webapp.server.limits import network
-from webapp.server.turns import RETRY_S
+from webapp.server.scheduling import RETRY_S, visitor
+from webapp.store.database import Database
+from webapp.store.log_store import DiskFull
 
 # The limit for connections is enough for anything up to this size.
 SMALL_BYTES = 16_000
@@ -83,3 +91,65 @@ def resident_bytes() -> float:
         if metric.name == "process_resident_memory_bytes":
             return metric.samples[0].value
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * (1 if sys.platform == "darwin" else 1_024)
+
+
+# Rows in these tables are new things, or caches. All others belong to something that exists.
+CREATED = frozenset({"rooms", "classes", "class_replays", "snapshots"})
+
+# Only a part of the reserve is for commands. The rest is needed to delete data.
+FOR_DELETING = 0.1
+
+
+class StorageLimits:
+    """The limits for a database. Every insert is checked here, so new tables can't be forgotten.
+
+    Args:
+        count: Counts the bytes that an address writes. Raises Refused if there are too many.
+        reserve_bytes: If less disk space is free, nothing new is created. PostgreSQL's disk isn't visible from here.
+    """
+
+    def __init__(self, database: Database, count: Callable[[str, int], None], reserve_bytes: int) -> None:
+        self._folder = Path(database.url.database or "").parent if database.is_sqlite else None
+        self._count = count
+        self._reserve_bytes = reserve_bytes
+        event.listen(database.engine, "before_cursor_execute", self._before)
+
+    def free_bytes(self) -> float:
+        """Return the free disk space, or NaN if it isn't known."""
+        if self._folder is None:
+            return math.nan
+        disk = os.statvfs(self._folder)
+        return disk.f_bavail * disk.f_frsize
+
+    def _before(self, _connection: Any, cursor: Any, _sql: str, values: Any, context: Any, _many: bool) -> None:
+        if context is None or not context.isinsert:
+            return
+        self._check_disk(cursor, context.compiled.statement.table.name)
+        # Background tasks have no visitor.
+        if (sender := visitor.get()) is not None:
+            self._count(sender.address, size(values))
+
+    def _check_disk(self, cursor: Any, table: str) -> None:
+        # Comparisons with NaN are false.
+        if not (free_bytes := self.free_bytes()) < self._reserve_bytes:
+            return
+        if free_bytes < FOR_DELETING * self._reserve_bytes:
+            raise DiskFull("the disk is full")
+        # SQLite reuses the pages of deleted rows.
+        [(pages,), (page_bytes,)] = (
+            cursor.connection.execute(f"PRAGMA {name}").fetchone() for name in ("freelist_count", "page_size")
+        )
+        if table in CREATED and free_bytes + pages * page_bytes < self._reserve_bytes:
+            raise Refused("disk_low")
+
+
+def size(values: Any) -> int:
+    """Return about how many bytes the values of one or many rows need."""
+    rows = values if isinstance(values, list) else [values]
+    return sum(_size(value) for row in rows for value in (row.values() if isinstance(row, dict) else row))
+
+
+def _size(value: object) -> int:
+    if isinstance(value, str):
+        return len(value) if value.isascii() else len(value.encode())
+    return len(value) if isinstance(value, bytes) else 8

@@ -1,0 +1,59 @@
+"""A newcomer can take in webapp/ at a glance. pyproject.toml has the rules for who may import what."""
+
+import tomllib
+from graphlib import TopologicalSorter
+
+import grimp
+import pytest
+
+from tests.support import ROOT
+from webapp.app import FEATURES
+from webapp.static_site.browser.fetching import routes
+
+WEBAPP = ROOT / "webapp"
+
+
+@pytest.fixture(scope="module")
+def imports() -> dict[str, set[str]]:
+    """What each module imports, even if only for types or inside a function."""
+    graph = grimp.build_graph("webapp", cache_dir=None)
+    return {module: graph.find_modules_directly_imported_by(module) for module in graph.modules}
+
+
+def between(imports: dict[str, set[str]], depth: int) -> dict[str, set[str]]:
+    """Return the imports between the packages and modules whose names have at most this many parts."""
+    merged: dict[str, set[str]] = {}
+    for module, imported in imports.items():
+        own, *others = (".".join(name.split(".")[:depth]) for name in (module, *imported))
+        merged.setdefault(own, set()).update(set(others) - {own})
+    return merged
+
+
+def test_there_are_few_packages_and_loose_modules() -> None:
+    assert len(list(WEBAPP.glob("*/__init__.py"))) <= 12
+    assert len(list(WEBAPP.glob("*.py"))) <= 4
+
+
+def test_there_are_few_layers_and_everything_is_in_one() -> None:
+    contracts = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["importlinter"]["contracts"]
+    (contract,) = [one for one in contracts if one["id"] == "webapp-layers"]
+    assert contract["exhaustive"]
+    assert len(contract["layers"]) <= 8
+    # With a colon, the members of a layer could import each other, which would hide more layers.
+    assert not any(":" in layer for layer in contract["layers"])
+
+
+@pytest.mark.parametrize("depth", [2, 9], ids=["packages", "modules"])
+def test_no_packages_or_modules_import_each_other(imports: dict[str, set[str]], depth: int) -> None:
+    # Raises CycleError, which names the cycle.
+    TopologicalSorter(between(imports, depth)).prepare()
+
+
+def test_the_app_has_every_feature_and_each_has_its_own_templates() -> None:
+    names = {feature.name for feature in FEATURES}
+    assert names | {"server"} == {file.parent.name for file in WEBAPP.glob("*/views.py")}
+    assert names | {"server"} == {path.name for path in (ROOT / "templates").glob("[!.]*")}
+
+
+def test_a_browser_has_the_same_endpoints_as_a_server() -> None:
+    assert list(routes()) == [route for feature in FEATURES for route in feature.routes]

@@ -1,0 +1,87 @@
+"""A feature, and the application that the server makes of its features."""
+
+from collections.abc import Callable, Iterable, Mapping
+from functools import partial, update_wrapper
+from typing import TypeAlias
+
+from flask import Blueprint, Flask, Response, request
+
+from engine.outcomes import Refused
+from webapp.i18n.languages import Languages, add_languages, current_language
+from webapp.i18n.translations import TRANSLATIONS
+from webapp.paths import TEMPLATES
+from webapp.server import responses, views
+from webapp.server.endpoints import NDJSON, ApiCall, Attachment, Endpoints, JobStream, Route
+from webapp.server.jobs import Answer
+from webapp.server.pages import add_error_pages
+from webapp.server.protocol import SocketRequest
+from webapp.server.request_limits import limit_requests
+from webapp.server.scheduling import visitor
+from webapp.server.security import guard_all, guard_pages
+from webapp.server.site import Site, bearer_token, site
+from webapp.server.static_files import StaticCache, assets, serve_assets
+from webapp.settings import ServerSettings
+
+# ``webapp.app.create_app``, which gets the settings and Socket.IO's async mode.
+CreateApp: TypeAlias = Callable[[ServerSettings, str], tuple[Flask, Site]]
+
+
+class Feature(Blueprint):
+    """A blueprint for a feature's pages that also registers the rest of it.
+
+    Args:
+        endpoints: The HTTP endpoints that also work without a server.
+        requests: The type of each socket event. ``setup`` adds their handlers with ``site.sockets.on``.
+    """
+
+    def __init__(
+        self, name: str, endpoints: Endpoints | None = None, requests: Mapping[str, type[SocketRequest]] | None = None
+    ) -> None:
+        super().__init__(name, f"webapp.{name}")
+        self.routes = endpoints.routes if endpoints else []
+        self.requests = requests or {}
+        api = Blueprint("api", self.import_name)
+        api.register_error_handler(Refused, responses.refusal)
+        for route in self.routes:
+            api.add_url_rule(
+                route.path, None, update_wrapper(partial(_serve, route), route.handler), methods=[route.method]
+            )
+        self.register_blueprint(api)
+        self.setup(lambda site: site.sockets.requests.update(self.requests))
+
+    def setup(self, set_up: Callable[[Site], None]) -> None:
+        """Register a function that adds the feature's parts to each new site. Use it as a decorator."""
+        self.record_once(lambda state: set_up(state.app.extensions["site"]))
+
+
+def _serve(route: Route, **segments: str) -> Response:
+    """Answer a request to an endpoint. Child processes run its jobs."""
+    call = ApiCall(site(), current_language(), request.stream, _result, bearer_token())
+    match route.answer(call, request.args, segments):
+        case JobStream() as job:
+            return responses.stream(site().pool.run(job.make_job, visitor.get(), is_short=job.is_short))
+        case Attachment(name, content):
+            return responses.download(Response(content, mimetype=NDJSON), name)
+        case value:
+            return responses.json(value)
+
+
+def _result(job: JobStream) -> Answer:
+    return site().pool.result(job.make_job, visitor.get(), is_short=job.is_short)
+
+
+def assemble(features: Iterable[Feature], settings: ServerSettings, async_mode: str) -> tuple[Flask, Site]:
+    """Create an application with everything that a request passes through. Raises StoreFailed or BadTranslation."""
+    app = Flask("webapp", static_folder=None, template_folder=str(TEMPLATES))
+    guard_pages(app, settings)
+    serve_assets(app)
+    add_languages(app, Languages(*filter(None, (TRANSLATIONS, settings.translations))))
+    app.extensions["site"] = new_site = Site(app, settings, async_mode)
+    limit_requests(app, new_site)
+    guard_all(app, settings)
+    app.wsgi_app = StaticCache(app.wsgi_app, assets)  # type: ignore[method-assign]
+    views.count_refusals(app, new_site.metrics)
+    add_error_pages(app)
+    for blueprint in (views.blueprint, *features):
+        app.register_blueprint(blueprint)
+    return app, new_site
