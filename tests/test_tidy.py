@@ -189,13 +189,13 @@ def test_the_catalog_has_exactly_the_messages_that_are_used() -> None:
     in_templates = re.findall(r"(?:words\[|\bsay\()'([\w.]+)'[\],)]", templates)
     asked = set(in_templates)
     asked |= set(re.findall(r'"((?:\w+\.)+\w+)"', scripts + python)) & set(words)
-    for literal in [*re.findall(r'say\("([\w.]+)"', scripts), *in_templates]:
+    for literal in [*re.findall(r'\bt\("([\w.]+)"', scripts), *in_templates]:
         assert literal in words, literal
     # Some codes are built from a fixed prefix: `note.${code}`, words['views.' ~ view].
     begun = set(re.findall(r"`((?:\w+\.)+)\$\{", scripts))
     begun |= set(re.findall(r"words\['((?:\w+\.)+)' ~", templates))
     begun |= set(re.findall(r'f"((?:\w+\.)+)\{', python))
-    for prefix in re.findall(r"say\(`((?:\w+\.)+)\$\{", scripts):
+    for prefix in re.findall(r"\bt\(`((?:\w+\.)+)\$\{", scripts):
         assert any(key.startswith(prefix) for key in words), prefix
     # The variants .one and .zero belong to their code.
     unused = {

@@ -28,10 +28,10 @@
  * @property {Record<"title" | "name" | "question" | "choice" | "choices" | "answer" | "comment" | "groups", number>}
  *   [limits]
  *   the longest texts in a class, and the most choices and groups
- * @property {LessonTold[]} [lessons] lessons that a class can take
+ * @property {LessonSummary[]} [lessons] lessons that a class can take
  *
  * @typedef {{ slug: string, number: number, title: string, claim: string, minutes: number, steps: number,
- *   first: string }} LessonTold
+ *   first: string }} LessonSummary
  *   `first`: the ID of its first step
  *
  * @typedef {object} LessonPlan the page's lesson, without its prose
@@ -48,8 +48,7 @@
  * @property {string[]} proofs other goals that later steps rely on
  * @property {Record<string, RoomCommand[][]>} moves for each task, what each press of its button sends
  * @property {{ id: string, at_least: number, until: string | null }[]} near typical mistakes: measures that count them.
- *   Their
- *   texts are shown until a goal is met
+ *   Their texts are shown until a goal is met
  * @property {boolean} stops whether time stops when all tasks are done
  * @property {boolean} stopped whether time is stopped when the step begins
  * @property {string | null} awaits a goal that the run must meet before the step is shown, because it tells the result
@@ -83,11 +82,11 @@
  * @property {(view: View) => void} [draw] called when anything except messages in flight has changed
  * @property {(view: View) => void} [move] called in every frame, so it must be fast
  *
- * @typedef {"operate" | "break" | "arrange"} Power operate: read and write; break: change nodes and the network;
+ * @typedef {"operate" | "break" | "arrange"} Permission operate: read and write; break: change nodes and the network;
  *   arrange: change the cluster or its clock, or create another cluster
  */
 import { toast } from "./lib/dom.js";
-import { say } from "./lib/words.js";
+import { t } from "./lib/words.js";
 import { Run } from "./model/history.js";
 import { sceneAt } from "./model/scene.js";
 
@@ -129,12 +128,12 @@ export function selectedSide(view) {
 
 export class App {
   /**
-   * @param {object} made
-   * @param {Boot} made.boot
-   * @param {Connection | null} made.connection
-   * @param {Actions | null} made.actions null: a page that only shows a run
-   * @param {Playhead} made.playhead
-   * @param {Selection} made.selection
+   * @param {object} options
+   * @param {Boot} options.boot
+   * @param {Connection | null} options.connection
+   * @param {Actions | null} options.actions null: a page that only shows a run
+   * @param {Playhead} options.playhead
+   * @param {Selection} options.selection
    */
   constructor({ boot, connection, actions, playhead, selection }) {
     this.boot = boot;
@@ -144,7 +143,7 @@ export class App {
     this.playhead = playhead;
     this.selection = selection;
     this.run = new Run((refusal) => {
-      if (refusal) toast(say("link.no_history", { reason: refusal }));
+      if (refusal) toast(t("link.no_history", { reason: refusal }));
       this.redraw();
     });
     /**
@@ -167,8 +166,8 @@ export class App {
     this.classroom = null;
     /** The only client that the user may control; null: any. @type {string | null} */
     this.own = null;
-    /** What the user may do to the cluster; null: anything. @type {ReadonlySet<Power> | null} */
-    this.powers = null;
+    /** What the user may do to the cluster; null: anything. @type {ReadonlySet<Permission> | null} */
+    this.permissions = null;
     /** Why the user can't act at the moment; null: they can. @type {string | null} */
     this.held = null;
     /** @type {Joined | null} */
@@ -198,7 +197,7 @@ export class App {
       isLive: true,
       isMoving: false,
     };
-    this.calm = matchMedia("(prefers-reduced-motion: reduce)");
+    this.reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
     selection.onChange(() => this.redraw());
     playhead.moved = () => this.wake();
   }
@@ -208,9 +207,9 @@ export class App {
     return this.actions !== null;
   }
 
-  /** @param {Power} power */
-  can(power) {
-    return this.canAct && (this.powers?.has(power) ?? true);
+  /** @param {Permission} permission */
+  can(permission) {
+    return this.canAct && (this.permissions?.has(permission) ?? true);
   }
 
   /** What the page knows about the run around the moment on screen. */
@@ -279,7 +278,7 @@ export class App {
       }
     };
     if (this.isFresh || this.due.size > 0) this.changed_ms = this.playhead.wall_ms();
-    const isStill = !this.playhead.isMoving || this.calm.matches;
+    const isStill = !this.playhead.isMoving || this.reducedMotion.matches;
     if (isStill && this.playhead.wall_ms() - this.changed_ms > STILL_MS) this.resting = setTimeout(frame, RESTING_MS);
     else requestAnimationFrame(frame);
   }
@@ -291,7 +290,7 @@ export class App {
   }
 
   draw() {
-    const view = this.look();
+    const view = this.currentView();
     if (!view) return;
     const wall_ms = this.playhead.wall_ms();
     // Making a scene is enough work for one frame, but the other parts don't wait twice.
@@ -310,7 +309,7 @@ export class App {
   }
 
   /** Return the view of this frame, or null if there's nothing to show yet. @returns {View | null} */
-  look() {
+  currentView() {
     const { playhead, timeline } = this;
     this.isFresh = false;
     if (!playhead.isLive && playhead.now() < timeline.from_us) {
@@ -324,7 +323,7 @@ export class App {
     }
     let at_us = playhead.now();
     // With reduced motion, show steps: the picture changes only when something has happened.
-    if (this.calm.matches && playhead.isMoving)
+    if (this.reducedMotion.matches && playhead.isMoving)
       at_us = Math.max(timeline.from_us, timeline.momentBefore(at_us + 1) ?? at_us);
     const changes = timeline.changesBy(at_us);
     const { isLive, isMoving } = playhead;

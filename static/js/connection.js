@@ -66,15 +66,15 @@ export class Connection {
     this.socket.on("connect", () => void this.enter());
     this.socket.on("disconnect", (reason) => {
       this.listeners.onLost();
-      if (reason === "io server disconnect") this.come({ in_ms: CLOSED_MS });
+      if (reason === "io server disconnect") this.reconnect({ in_ms: CLOSED_MS });
     });
     this.socket.on("connect_error", (/** @type {Error & { data?: Refusal }} */ { data }) => {
       // Socket.IO doesn't reconnect automatically if the server refused the connection.
       if (!data || this.socket.active) return;
       this.listeners.onRefused(data);
-      this.come({ in_ms: (data.retry_s ?? 1) * 1000 });
+      this.reconnect({ in_ms: (data.retry_s ?? 1) * 1000 });
     });
-    this.socket.on("again", (/** @type {Again} */ again) => this.come(again));
+    this.socket.on("again", (/** @type {Again} */ again) => this.reconnect(again));
     this.socket.on("frame", (/** @type {Frame} */ frame) => this.receive(frame));
     this.socket.on("how_far", () => this.socket.emit("seen", { epoch: this.epoch, number: this.number }));
     this.socket.on("branches", (/** @type {Branches} */ branches) => this.listeners.onBranches(branches));
@@ -96,7 +96,7 @@ export class Connection {
   }
 
   /** Reconnect after a delay. @param {Partial<Again>} again */
-  come({ in_ms = 0, at = null }) {
+  reconnect({ in_ms = 0, at = null }) {
     setTimeout(() => {
       this.socket.disconnect();
       this.socket.io.opts.query = this.route(at);
@@ -106,7 +106,7 @@ export class Connection {
 
   enter() {
     const { run, scenario, seed, study, classroom } = this.where;
-    if (classroom) return this.sit(classroom);
+    if (classroom) return this.enterClass(classroom);
     if (study) return this.study(study);
     if (this.room) return this.join("join", { room: this.room });
     if (run === "packed") return this.join("unpack", { packed: location.hash.replace(/^#(run=)?/, "") });
@@ -116,9 +116,9 @@ export class Connection {
   }
 
   /** Enter a class, and join the room that the class assigns. @param {Classroom} classroom */
-  async sit(classroom) {
+  async enterClass(classroom) {
     const { room } = this;
-    const answer = await this.ask("enter", { key: classroom.key }, SHUT);
+    const answer = await this.call("enter", { key: classroom.key }, SHUT);
     if (answer?.accepted) classroom.take("entered", answer);
     if (SHUT.has(answer?.error?.code)) classroom.take("out", answer.error);
     // An update of the class may have led to another room before this answer.
@@ -156,7 +156,7 @@ export class Connection {
    * @param {Set<string>} [expected] refusals that the user doesn't need to see
    */
   async join(event, request, expected) {
-    const answer = await this.ask(event, request, expected);
+    const answer = await this.call(event, request, expected);
     if (answer && "room" in answer) {
       this.room = answer.room;
       this.socket.io.opts.query = this.route();
@@ -191,7 +191,7 @@ export class Connection {
   async resync() {
     if (this.isResyncing) return;
     this.isResyncing = true;
-    const answer = await this.ask("resync", {}, this.where.classroom ? ELSEWHERE : undefined);
+    const answer = await this.call("resync", {}, this.where.classroom ? ELSEWHERE : undefined);
     const wait_s = answer?.error?.retry_s ?? 0;
     if (wait_s > 0) await new Promise((done) => setTimeout(done, wait_s * 1000));
     this.isResyncing = false;
@@ -199,7 +199,7 @@ export class Connection {
 
   /** Send a command to the room. @param {RoomCommand} command */
   command(command) {
-    return this.ask("command", { command });
+    return this.call("command", { command });
   }
 
   /**
@@ -208,7 +208,7 @@ export class Connection {
    * @param {Set<string>} [expected]
    * @returns {Promise<any>} the answer to the event (docs/PROTOCOL.md); null: no answer, so the outcome is unknown
    */
-  async ask(event, request, expected) {
+  async call(event, request, expected) {
     // Otherwise Socket.IO would send it after reconnecting, when it may no longer be wanted.
     if (!this.socket.connected) return null;
     let answer;
@@ -221,7 +221,7 @@ export class Connection {
       // Another process has the room. Reconnect to that one, and join the room there.
       const { room } = /** @type {{ room?: string }} */ (request);
       if (room) this.room = room;
-      this.come({ at: room ?? this.where.classroom?.id });
+      this.reconnect({ at: room ?? this.where.classroom?.id });
       return null;
     }
     if ("error" in answer && !expected?.has(answer.error.code)) this.listeners.onRefused(answer.error);

@@ -8,7 +8,7 @@
 import { Actions } from "./actions.js";
 import { App } from "./app.js";
 import { Connection } from "./connection.js";
-import { byId, tell, toast } from "./lib/dom.js";
+import { byId, setText, toast } from "./lib/dom.js";
 import { useKey } from "./lib/http.js";
 import { showLink, startThemes } from "./lib/theme.js";
 import { Playhead } from "./model/playhead.js";
@@ -25,8 +25,8 @@ export function openPage(boot, where, onRoom) {
   const playhead = new Playhead();
   const connection = new Connection(where, {
     onFrame(frame) {
-      playhead.take(frame);
-      app.run.take(frame);
+      playhead.receive(frame);
+      app.run.receive(frame);
       app.wake();
       if (!isUp) app.redraw();
       showLink(frame.pace.running ? "live" : "paused");
@@ -51,7 +51,7 @@ export function openPage(boot, where, onRoom) {
       if (app.joined !== null) return;
       // There's no run to show. Keep the reason on screen.
       showLink("none");
-      tell(byId("caption", HTMLElement), refusal.sentence);
+      setText(byId("caption", HTMLElement), refusal.sentence);
     },
     onLost() {
       showLink("lost");
@@ -90,7 +90,7 @@ export function hold(on) {
 /** Disable the controls while there's no connection to the server. @param {boolean} on */
 function enable(on) {
   if (!on) focused ??= /** @type {HTMLElement} */ (document.activeElement);
-  document.documentElement.dataset.line = on ? "up" : "down";
+  document.documentElement.dataset.connection = on ? "up" : "down";
   isUp = on;
   allow();
   if (!on) return;
@@ -100,7 +100,9 @@ function enable(on) {
 }
 
 function allow() {
-  for (const control of document.querySelectorAll(".asks, .asks button, .asks input, .asks select")) {
+  for (const control of document.querySelectorAll(
+    ".needs-connection, .needs-connection button, .needs-connection input, .needs-connection select",
+  )) {
     /** @type {HTMLButtonElement | HTMLInputElement} */ (control).disabled = !isUp || isHeld;
   }
 }

@@ -132,7 +132,7 @@ def test_the_cards_and_the_menu_fit_and_are_accessible(
     # The verdict makes the header taller.
     settled(page)
     page.locator("#operations [data-operation=op3] .what").click()
-    expect(page.locator("#why .why-told p").first).to_be_visible()
+    expect(page.locator("#why .why-text p").first).to_be_visible()
     check_fits(page, width)
     page.click("#verdict")
     expect(page.locator("#verdict-why")).to_be_visible()

@@ -93,7 +93,7 @@ def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme
     assert film["frames"] > 10
     assert film["colours"] > 10
     expect(page.locator("#gif-progress")).to_be_hidden()
-    expect(page.locator(".darkroom")).to_have_count(0)
+    expect(page.locator(".offscreen")).to_have_count(0)
 
 
 @pytest.mark.long

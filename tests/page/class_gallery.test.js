@@ -18,8 +18,8 @@ const requested = [];
 /** Whether the server stops answering such requests. */
 let isHeld = false;
 const { connection } = teacher.app;
-const ask = connection.ask.bind(connection);
-connection.ask = (/** @type {string} */ event, /** @type {any} */ request, /** @type {any[]} */ ...more) => {
+const ask = connection.call.bind(connection);
+connection.call = (/** @type {string} */ event, /** @type {any} */ request, /** @type {any[]} */ ...more) => {
   if (event === "peek") {
     requested.push(request.room);
     if (isHeld) return new Promise(() => {});

@@ -137,9 +137,9 @@ test("students without access learn why", async () => {
   // A temporary server error doesn't remove a student from the class.
   const { connection } = ben.app;
   const { ask } = connection;
-  connection.ask = async () => ({ error: { code: "not_stored", sentence: "" } });
+  connection.call = async () => ({ error: { code: "not_stored", sentence: "" } });
   await connection.enter();
-  connection.ask = ask;
+  connection.call = ask;
   assert.equal(ben.app.classroom.out, null);
   const clara = await week.student("Clara");
   await does(teacher, "remove", { member: memberOf(clara) });

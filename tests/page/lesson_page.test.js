@@ -144,7 +144,7 @@ test("a double click counts once", async () => {
   const requests = [];
   const { connection } = page.app;
   const { ask } = connection;
-  connection.ask = (/** @type {string} */ event, /** @type {any[]} */ ...more) => {
+  connection.call = (/** @type {string} */ event, /** @type {any[]} */ ...more) => {
     if (event === "lesson") requests.push(more[0]);
     return ask.call(connection, event, ...more);
   };

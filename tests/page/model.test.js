@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { typeOf } from "../../static/js/model/operations.js";
 import { Playhead } from "../../static/js/model/playhead.js";
-import { asking, counted, overlap, pairs } from "../../static/js/model/quorums.js";
+import { counted, overlap, pairs, requestOf } from "../../static/js/model/quorums.js";
 import { sceneAt } from "../../static/js/model/scene.js";
 import { talliesOf } from "../../static/js/model/statistics.js";
 import { Timeline } from "../../static/js/model/timeline.js";
@@ -33,14 +33,14 @@ function joinedAt(changes, at_us) {
     [...state.values()].filter(({ fields }) => fields),
     at_us,
   );
-  timeline.take(changes.filter((change) => change.at_us > at_us));
+  timeline.append(changes.filter((change) => change.at_us > at_us));
   return timeline;
 }
 
 test("latecomers see what everyone else sees, and a partition stays visible until it heals", () => {
   const changes = changesOf("partition");
   const all = new Timeline();
-  all.take(changes);
+  all.append(changes);
   const [cut_us, healed_us] = all.versions("partition", "partition").map(({ at_us }) => at_us);
   const groups = [
     ["A", "n1", "n2", "n3"],
@@ -69,7 +69,7 @@ test("latecomers see what everyone else sees, and a partition stays visible unti
 test("the timeline knows what was in flight at any moment, and forgets only the past", () => {
   const changes = changesOf("partition");
   const timeline = new Timeline();
-  timeline.take(changes);
+  timeline.append(changes);
   const moments = [...new Set(timeline.moments)];
   const inFlight = (at_us) => {
     const last = new Map();
@@ -97,7 +97,13 @@ test("the playhead follows the server, but is never ahead of it", () => {
   let wall_ms = 1000;
   const playhead = new Playhead(() => wall_ms);
   const frame = (now_us, more = {}) =>
-    playhead.take({ now_us, is_keyframe: false, quiet_until_us: null, pace: { running: true, speed: 0.01 }, ...more });
+    playhead.receive({
+      now_us,
+      is_keyframe: false,
+      quiet_until_us: null,
+      pace: { running: true, speed: 0.01 },
+      ...more,
+    });
   frame(0, { is_keyframe: true });
   let last_us = playhead.now();
   for (let i = 1; i <= 50; i++) {
@@ -125,7 +131,7 @@ test("the playhead follows the server, but is never ahead of it", () => {
 test("the past plays until it's live", () => {
   let wall_ms = 0;
   const playhead = new Playhead(() => wall_ms);
-  playhead.take({ now_us: 20_000, is_keyframe: true, quiet_until_us: null, pace: { running: false, speed: 0.01 } });
+  playhead.receive({ now_us: 20_000, is_keyframe: true, quiet_until_us: null, pace: { running: false, speed: 0.01 } });
   playhead.seek(5000);
   wall_ms += 100;
   assert.deepEqual([playhead.now(), playhead.isLive, playhead.isMoving], [5000, false, false]);
@@ -177,7 +183,7 @@ test("totals and quorums agree with the operations", () => {
     assert.equal(tally.messages, timeline.flights.filter(({ from_us }) => from_us <= at_us).length);
     for (const [id, state] of operations)
       assert.equal(
-        counted(asking(timeline, id, state, at_us), typeOf(state.type).says).length >= state.needed,
+        counted(requestOf(timeline, id, state, at_us), typeOf(state.type).says).length >= state.needed,
         state.outcome === "ok",
       );
   }

@@ -130,7 +130,7 @@ async function share(page) {
 
 /** The server's digest of a page's run. @param {Page} page @returns {Promise<string>} */
 async function digest(page) {
-  return (await page.app.connection.ask("digest", {})).digest;
+  return (await page.app.connection.call("digest", {})).digest;
 }
 
 /** @param {string} address */

@@ -255,7 +255,7 @@ test("a stale read of the comparison cluster is explained by that cluster (long)
 async function whyOf(page, id) {
   page.app.explain(id);
   await page.says("#inspector-title", id);
-  return page.texts("#why .why-told p").join(" ");
+  return page.texts("#why .why-text p").join(" ");
 }
 
 const FIG = { type: "write", client: "A", key: "x", value: "fig" };

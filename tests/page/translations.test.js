@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
-import { say, useWords } from "../../static/js/lib/words.js";
+import { t, useWords } from "../../static/js/lib/words.js";
 import { openPage, runAt, SERVER, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
@@ -151,13 +151,13 @@ test("a scenario and its verdict are translated", async () => {
 test("numbers use the plural forms of the language", () => {
   useWords({ x: "{count} plików", "x.one": "{count} plik", "x.few": "{count} pliki", "x.zero": "nic" }, "pl");
   assert.deepEqual(
-    [0, 1, 3, 5, 22].map((count) => say("x", { count })),
+    [0, 1, 3, 5, 22].map((count) => t("x", { count })),
     ["nic", "1 plik", "3 pliki", "5 plików", "22 pliki"],
   );
 });
 
 test("Hebrew and Arabic names can't change the order of the words around them", () => {
   useWords({ x: "{name} has 3 of {count}" }, "en");
-  assert.equal(say("x", { name: "Anna", count: 5 }), "Anna has 3 of 5");
-  assert.equal(say("x", { name: "שרה", count: 5 }), "\u2068שרה\u2069 has 3 of 5");
+  assert.equal(t("x", { name: "Anna", count: 5 }), "Anna has 3 of 5");
+  assert.equal(t("x", { name: "שרה", count: 5 }), "\u2068שרה\u2069 has 3 of 5");
 });

@@ -2,13 +2,13 @@
  * The account pages. Their forms work without JavaScript. This adds links with a code, and the browser's access tokens.
  */
 import { keepAccountTokens, removeAccountTokens } from "../classroom/access_tokens.js";
-import { byId, tell } from "../lib/dom.js";
+import { byId, setText } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 
 startReadingPage();
-addEventListener("hashchange", takeCode);
-takeCode();
+addEventListener("hashchange", fillInCode);
+fillInCode();
 
 for (const form of document.querySelectorAll("form")) {
   if (form.hasAttribute("data-forgets")) before(form, removeAccountTokens);
@@ -16,7 +16,7 @@ for (const form of document.querySelectorAll("form")) {
 }
 
 /** Fill in the code from the link's fragment, which browsers don't send to the server. */
-function takeCode() {
+function fillInCode() {
   const field = document.querySelector("input[name=invitation]");
   const code = location.hash.slice(1);
   if (!(field instanceof HTMLInputElement) || !code) return;
@@ -46,6 +46,6 @@ function before(form, act) {
 /** Keep the access tokens of the account's classes in this browser when the account is deleted. */
 async function keepsAll() {
   const areHere = await keepAccountTokens();
-  tell(byId("delete-problem", HTMLElement), areHere ? "" : say("account.keys_not_here"));
+  setText(byId("delete-problem", HTMLElement), areHere ? "" : t("account.keys_not_here"));
   return areHere;
 }

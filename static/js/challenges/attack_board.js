@@ -7,8 +7,8 @@
  */
 import { html, nothing } from "lit";
 import { Playback } from "../draw/playback.js";
-import { make, toast } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { createElement, toast } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 import { messageName } from "../model/message_descriptions.js";
 import { reads } from "../model/operations.js";
 import { Timeline } from "../model/timeline.js";
@@ -31,7 +31,7 @@ export class AttackBoard {
     /** @type {AttackResult | null} */
     this.result = null;
     this.timeline = new Timeline();
-    this.box = make("div", "stage");
+    this.box = createElement("div", "stage");
     this.playback = new Playback(this.box, { onSelect: (_, id) => game.act(() => this.cycle(id)) });
   }
 
@@ -62,7 +62,7 @@ export class AttackBoard {
   async run(picks) {
     const result = await judge(this.challenge, picks.flat());
     Object.assign(this, { picks, result, timeline: new Timeline() });
-    this.timeline.take(result.changes);
+    this.timeline.append(result.changes);
     this.playback.play(this.timeline, this.at_us, this.at_us);
   }
 
@@ -81,7 +81,7 @@ export class AttackBoard {
       -1,
       (this.picks.at(-1) ?? []).filter((fault) => !isRemoved(fault)).concat(added ?? []),
     );
-    if (picks.flat().length > this.budget) toast(say("challenges.spent"));
+    if (picks.flat().length > this.budget) toast(t("challenges.spent"));
     else await this.run(picks);
   }
 
@@ -131,7 +131,7 @@ export class AttackBoard {
     const asksAll = first?.kind === "operation" && cluster?.strategy === "client" && cluster.read_from === "all";
     return html`${clusterChips(cluster ?? {})}
       <ol class="challenge-steps">${space.operations.map((operation, i) => html`<li aria-current=${i === turn ? "step" : nothing}>${stepText(operation)}</li>`)}</ol>
-      <p class="soft">${slug && say("challenges.cast")} ${asksAll ? say("challenges.order", { nodes: first.asked.join(", ") }) : nothing}</p>`;
+      <p class="soft">${slug && t("challenges.cast")} ${asksAll ? t("challenges.order", { nodes: first.asked.join(", ") }) : nothing}</p>`;
   }
 
   picture() {
@@ -146,8 +146,8 @@ export class AttackBoard {
     const { point } = this;
     if (!point) return this.game.shown?.result.won ? sentenceText(this.game.shown.result.feedback) : "";
     const operation = this.challenge.space.operations[point.turn];
-    if (!operation) return say("challenges.ask.after");
-    return say(point.options.some(isOfMessage) ? "challenges.ask.during" : "challenges.ask.before", {
+    if (!operation) return t("challenges.ask.after");
+    return t(point.options.some(isOfMessage) ? "challenges.ask.during" : "challenges.ask.before", {
       step: stepText(operation),
     });
   }
@@ -155,16 +155,16 @@ export class AttackBoard {
   controls() {
     const { game, result, budget, options } = this;
     const labelOf = (/** @type {Fault} */ option) =>
-      say(`challenges.option.${this.variant(option)}`, factsOf(option, result));
+      t(`challenges.option.${this.variant(option)}`, factsOf(option, result));
     const button = (/** @type {Fault} */ option) =>
       html`<button class="button" type="button" aria-pressed=${this.isPicked(option)} @click=${() => game.act(() => this.toggle(option))}>${factsOf(option, result).target}</button>`;
     const group = (/** @type {string} */ label) =>
       html`<div class="row" role="group" aria-label=${label}><strong aria-hidden="true">${label}</strong>${options.filter((option) => labelOf(option) === label).map(button)}</div>`;
     const used = this.picks.flat().length;
     return html`<div class="challenge-options">${[...new Set(options.map(labelOf))].map(group)}</div>
-      <p class="row challenge-budget">${pips(budget, used, this.challenge.best.length)} <span class="soft" role="status">${say("challenges.left", {}, budget - used)}</span></p>
+      <p class="row challenge-budget">${pips(budget, used, this.challenge.best.length)} <span class="soft" role="status">${t("challenges.left", {}, budget - used)}</span></p>
       <p class="row">
-        <button class="button" type="button" aria-disabled=${!this.point || this.picks.length === 1} @click=${() => game.act(() => this.back())}>${say("challenges.back")}</button>
+        <button class="button" type="button" aria-disabled=${!this.point || this.picks.length === 1} @click=${() => game.act(() => this.back())}>${t("challenges.back")}</button>
         ${game.button("challenges.finish", () => this.advance(true), "quiet")}
         ${game.button("challenges.continue", () => this.advance(false), "primary")}
       </p>`;
@@ -172,7 +172,7 @@ export class AttackBoard {
 
   /** @param {Fault[]} faults @param {AttackResult} result */
   moves(faults, result) {
-    return faults.map((fault) => say(`challenges.move.${this.variant(fault)}`, factsOf(fault, result)));
+    return faults.map((fault) => t(`challenges.move.${this.variant(fault)}`, factsOf(fault, result)));
   }
 
   /** @param {Fault} fault */
@@ -204,7 +204,7 @@ function excludes(a, b) {
 function factsOf({ target, turn }, result) {
   const state = result?.changes.find(({ id }) => id === target)?.fields;
   const message = state?.kind === "message" && {
-    target: say("challenges.message", { source: state.source, target: state.target }),
+    target: t("challenges.message", { source: state.source, target: state.target }),
     type: messageName(state.type),
   };
   return { target, type: "", step: turn + 1, ...message };

@@ -1,9 +1,9 @@
 /** The challenges page: the list, a challenge, or the teacher's form, as the link says. */
 
-import { byId, make } from "../lib/dom.js";
+import { byId, createElement } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { Game } from "./game.js";
 import { readLink } from "./links.js";
 import { challengeList } from "./list.js";
@@ -13,7 +13,7 @@ const { challenges } = startReadingPage();
 
 async function open() {
   // Each view gets a new element, so that a late answer for the previous view changes nothing on screen.
-  const root = make("div");
+  const root = createElement("div");
   byId("challenges", HTMLElement).replaceChildren(root);
   try {
     const { challenge, solution, cluster } = readLink(challenges);
@@ -21,11 +21,11 @@ async function open() {
     else if (cluster) new ChallengeMaker(root, cluster);
     else show(challengeList(challenges), root);
   } catch {
-    show(challengeList(challenges, say("challenges.bad_link")), root);
+    show(challengeList(challenges, t("challenges.bad_link")), root);
   }
   const heading = root.querySelector("h1");
   if (!heading?.isConnected) return;
-  document.title = `${heading.textContent} · ${say("app.name")}`;
+  document.title = `${heading.textContent} · ${t("app.name")}`;
   heading.focus();
 }
 

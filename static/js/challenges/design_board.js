@@ -5,7 +5,7 @@
  * @import { BuildChallenge, Design, Requirement } from "./model.js"
  */
 import { html, live } from "lit";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { valueText } from "../rooms/settings/setting_fields.js";
 import { clusterChips, pips, settingName, settingNames, settingText } from "./labels.js";
 import { judge, parOf, priceOf } from "./model.js";
@@ -56,9 +56,9 @@ export class DesignBoard {
       const state = place < met ? "met" : place === met ? "failed" : "open";
       const text =
         need.kind === "safety"
-          ? say(`challenges.requirement.${need.name}`)
-          : say(`challenges.requirement.${need.operation}`, {}, need.crashes);
-      return html`<li data-state=${state}><span role="img" aria-label=${say(`challenges.state.${state}`)}>${SIGNS[state]}</span> ${text}</li>`;
+          ? t(`challenges.requirement.${need.name}`)
+          : t(`challenges.requirement.${need.operation}`, {}, need.crashes);
+      return html`<li data-state=${state}><span role="img" aria-label=${t(`challenges.state.${state}`)}>${SIGNS[state]}</span> ${text}</li>`;
     };
     return html`${clusterChips(this.challenge.fixed)}<ul class="challenge-requirements">${this.challenge.requirements.map(row)}</ul>`;
   }
@@ -71,17 +71,17 @@ export class DesignBoard {
       ${prices[name]?.map(
         ([value, price]) => html`<label class="button">
         <input type="radio" name=${name} value=${value} .checked=${live(this.design[name] === value)} ?disabled=${this.isTooLarge(name, value)} @change=${() => this.game.act(() => this.choose(name, value))}>
-        ${valueText({ name }, value || false)} <span class="soft">${say("challenges.score.build", {}, price)}</span>
+        ${valueText({ name }, value || false)} <span class="soft">${t("challenges.score.build", {}, price)}</span>
       </label>`,
       )}
     </fieldset>`,
     );
-    return html`<p class="caption" tabindex="-1">${say("challenges.choose")}</p><div class="challenge-shop">${settings}</div>`;
+    return html`<p class="caption" tabindex="-1">${t("challenges.choose")}</p><div class="challenge-shop">${settings}</div>`;
   }
 
   controls() {
     const [price, par] = [priceOf(this.challenge, this.design), parOf(this.challenge)];
-    return html`<p class="row challenge-budget">${pips(Math.max(price, par), price, par)} <strong role="status">${say("challenges.price", { price: say("challenges.score.build", {}, price) })}</strong></p>
+    return html`<p class="row challenge-budget">${pips(Math.max(price, par), price, par)} <strong role="status">${t("challenges.price", { price: t("challenges.score.build", {}, price) })}</strong></p>
       ${this.game.button(this.isTesting ? "challenges.testing" : "challenges.test", () => this.test(), "primary")}`;
   }
 

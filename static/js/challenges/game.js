@@ -13,9 +13,9 @@
  * @property {(solution: any, result: any) => string[]} moves a solution in words
  */
 import { html, nothing } from "lit";
-import { make, toast } from "../lib/dom.js";
+import { createElement, toast } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { sentenceText, WalkthroughPlayer } from "../rooms/analysis/walkthrough.js";
 import { AttackBoard } from "./attack_board.js";
 import { DesignBoard } from "./design_board.js";
@@ -31,7 +31,7 @@ export class Game {
     this.next = suggestion(all, challenge);
     /** @type {Board} */
     this.board = challenge.kind === "break" ? new AttackBoard(this, challenge) : new DesignBoard(this, challenge);
-    this.player = new WalkthroughPlayer(make("div"));
+    this.player = new WalkthroughPlayer(createElement("div"));
     /** @type {Attempt[]} */
     this.attempts = [];
     /** The finished attempt on screen; null: the learner is playing. @type {Attempt | null} */
@@ -63,7 +63,7 @@ export class Game {
 
   /** @param {string} code its label @param {() => unknown} action @param {string} [style] */
   button(code, action, style = "") {
-    return html`<button class="button ${style}" type="button" @click=${() => this.act(action)}>${say(code)}</button>`;
+    return html`<button class="button ${style}" type="button" @click=${() => this.act(action)}>${t(code)}</button>`;
   }
 
   /** Record the learner's attempt, and show its result. @param {Solution} solution @param {Result} result */
@@ -116,7 +116,7 @@ export class Game {
     show(
       html`<div class="challenge">
       <div class="card challenge-brief">
-        <p class="card-head">${backLink()} <strong>${say("challenges.par_of", { score: say(`challenges.score.${challenge.kind}`, {}, parOf(challenge)) })}</strong></p>
+        <p class="card-head">${backLink()} <strong>${t("challenges.par_of", { score: t(`challenges.score.${challenge.kind}`, {}, parOf(challenge)) })}</strong></p>
         <h1 tabindex="-1">${textOf(challenge, "title")}</h1>
         <p class="challenge-goal">${textOf(challenge, "goal")}</p>
         ${board.rules()}
@@ -136,16 +136,16 @@ export class Game {
     const { challenge, next } = this;
     const over = score - parOf(challenge);
     const title = !won
-      ? say(`challenges.result.lost.${challenge.kind}`)
-      : say(over > 0 ? "challenges.result.over" : "challenges.result.par", {}, over);
+      ? t(`challenges.result.lost.${challenge.kind}`)
+      : t(over > 0 ? "challenges.result.over" : "challenges.result.par", {}, over);
     const movesOn = next && won && this.attempts.some(({ result }) => result.won);
     return html`<div class="challenge-result" role="status" tabindex="-1" data-won=${won}>
-        <h2><span aria-hidden="true">${won ? "✓" : "✗"}</span> ${whose === "yours" || !won ? title : say(`challenges.whose.${whose}`)}</h2>
+        <h2><span aria-hidden="true">${won ? "✓" : "✗"}</span> ${whose === "yours" || !won ? title : t(`challenges.whose.${whose}`)}</h2>
         <p>${(won && textOf(challenge, "takeaway")) || sentenceText(feedback)}</p>
       </div>
       <p class="row">
         ${this.button(this.attempts.length ? "challenges.again" : "challenges.yourself", () => this.retry(), movesOn ? "" : "primary")}
-        ${movesOn ? html`<a class="button primary" href=${challengeLink(next)}>${say("challenges.next")}</a>` : nothing}
+        ${movesOn ? html`<a class="button primary" href=${challengeLink(next)}>${t("challenges.next")}</a>` : nothing}
       </p>`;
   }
 
@@ -153,7 +153,7 @@ export class Game {
     const [first] = this.compared;
     if (!first) return nothing;
     const side = (/** @type {Attempt} */ attempt) => html`<div>
-      <h2>${say(`challenges.whose.${attempt.whose}`)}</h2>
+      <h2>${t(`challenges.whose.${attempt.whose}`)}</h2>
       <p class="soft">${this.scoreText(attempt)}</p>
       <ul>${this.board.moves(attempt.solution, attempt.result).map((move) => html`<li>${move}</li>`)}</ul>
       ${this.button("challenges.replay", () => this.review(attempt))}
@@ -161,7 +161,7 @@ export class Game {
     return html`<div class="card">
       <div class="challenge-solutions">${this.compared.map(side)}</div>
       ${this.compared.at(-1)?.whose === "best" ? nothing : this.button("challenges.compare", () => this.showBest())}
-      ${linkField(say("challenges.share"), challengeLink(this.challenge, first.solution))}
+      ${linkField(t("challenges.share"), challengeLink(this.challenge, first.solution))}
     </div>`;
   }
 
@@ -173,15 +173,15 @@ export class Game {
       ${this.button("challenges.replay", () => this.review(attempt), "quiet")}
     </li>`;
     return html`<div class="card">
-      <h2>${say("challenges.attempts")}</h2>
-      ${attempts.length ? html`<ol class="challenge-attempts">${attempts.map(row)}</ol>` : html`<p class="soft">${say("challenges.no_attempts")}</p>`}
-      ${hint ? html`<details class="more"><summary>${say("challenges.hint")}</summary><p>${hint}</p></details>` : nothing}
+      <h2>${t("challenges.attempts")}</h2>
+      ${attempts.length ? html`<ol class="challenge-attempts">${attempts.map(row)}</ol>` : html`<p class="soft">${t("challenges.no_attempts")}</p>`}
+      ${hint ? html`<details class="more"><summary>${t("challenges.hint")}</summary><p>${hint}</p></details>` : nothing}
       ${attempts.length > 1 && !this.compared.length ? this.button("challenges.reveal", () => this.showBest()) : nothing}
     </div>`;
   }
 
   /** @param {Attempt} attempt */
   scoreText({ result }) {
-    return say(`challenges.score.${this.challenge.kind}`, {}, result.score);
+    return t(`challenges.score.${this.challenge.kind}`, {}, result.score);
   }
 }

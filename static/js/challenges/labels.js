@@ -5,7 +5,7 @@
  */
 import { html } from "lit";
 import { copy } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { nameOf, valueText } from "../rooms/settings/setting_fields.js";
 import { listLink } from "./links.js";
 
@@ -31,14 +31,14 @@ export function settingNames(settings) {
 
 /** @param {string} name */
 export function settingName(name) {
-  return SIZES.includes(name) ? say(`challenges.size.${name}`) : nameOf(name);
+  return SIZES.includes(name) ? t(`challenges.size.${name}`) : nameOf(name);
 }
 
 /** @param {string} name @param {unknown} value */
 export function settingText(name, value) {
   return name.length === 1
     ? `${name} = ${value}`
-    : say("challenges.setting", { name: settingName(name), value: valueText({ name }, value) });
+    : t("challenges.setting", { name: settingName(name), value: valueText({ name }, value) });
 }
 
 /** @param {Record<string, any>} cluster some of its settings */
@@ -51,7 +51,7 @@ export function clusterChips(cluster) {
 
 /** @param {Operation} operation */
 export function stepText({ type, client, value = "" }) {
-  return say(`challenges.step.${type}`, { client, value });
+  return t(`challenges.step.${type}`, { client, value });
 }
 
 /**
@@ -65,7 +65,7 @@ export function pips(count, filled, par) {
 }
 
 export function backLink() {
-  return html`<a class="challenge-back" href=${listLink()}>${say("challenges.all")}</a>`;
+  return html`<a class="challenge-back" href=${listLink()}>${t("challenges.all")}</a>`;
 }
 
 /** @param {string} label @param {string} link */
@@ -74,6 +74,6 @@ export function linkField(label, link) {
   return html`<div><label class="soft" for="challenge-link">${label}</label>
     <div class="copy-row">
       <input id="challenge-link" readonly .value=${link}>
-      <button class="button" type="button" data-copy="challenge-link" .textContent=${say("share.copy")} @click=${(/** @type {{ target: HTMLButtonElement }} */ { target }) => copy(target)}></button>
+      <button class="button" type="button" data-copy="challenge-link" .textContent=${t("share.copy")} @click=${(/** @type {{ target: HTMLButtonElement }} */ { target }) => copy(target)}></button>
     </div></div>`;
 }

@@ -11,22 +11,22 @@
  * @import { Challenge, Solution } from "./model.js"
  */
 import { fromBase64, toBase64 } from "../lib/base64.js";
-import { keepLanguage } from "../lib/http.js";
+import { withCurrentLanguage } from "../lib/http.js";
 
 /** The most faults that a teacher's challenge can need. */
 export const FAULTS_MAX = 6;
 
-export const listLink = () => keepLanguage("challenges#");
+export const listLink = () => withCurrentLanguage("challenges#");
 
 /** @param {Challenge} challenge @param {Solution} [solution] */
 export function challengeLink(challenge, solution) {
   const which = challenge.slug ? `play=${challenge.slug}` : `custom=${encode(challenge)}`;
-  return keepLanguage(`challenges#${which}${solution ? `&solution=${encode(solution)}` : ""}`);
+  return withCurrentLanguage(`challenges#${which}${solution ? `&solution=${encode(solution)}` : ""}`);
 }
 
 /** @param {object} cluster its settings, and `nodes` */
 export function makerLink(cluster) {
-  return keepLanguage(`challenges#make=${encode(cluster)}`);
+  return withCurrentLanguage(`challenges#make=${encode(cluster)}`);
 }
 
 /**

@@ -5,7 +5,7 @@
  */
 import { html, nothing } from "lit";
 import { show } from "../lib/templates.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { lines } from "../model/history.js";
 import { typeOf } from "../model/operations.js";
 import { backLink, clusterChips, linkField, stepText } from "./labels.js";
@@ -69,8 +69,8 @@ export class ChallengeMaker {
       space,
       best: [],
     };
-    this.draw(say("challenges.make.searching", { runs: 0 }));
-    if ((await judge(challenge, [])).won) return this.draw(say("challenges.make.trivial"));
+    this.draw(t("challenges.make.searching", { runs: 0 }));
+    if ((await judge(challenge, [])).won) return this.draw(t("challenges.make.trivial"));
     for await (const line of lines("search", {
       method: "POST",
       body: JSON.stringify({ space, faults_max: FAULTS_MAX }),
@@ -80,7 +80,7 @@ export class ChallengeMaker {
       const par = line.faults && (await judge(challenge, line.faults)).score;
       if (revision !== this.revision || !this.root.isConnected) return;
       this.draw(
-        say(`challenges.make.${line.status ?? "searching"}`, { ...line, par }),
+        t(`challenges.make.${line.status ?? "searching"}`, { ...line, par }),
         par && challengeLink({ ...challenge, best: line.faults }),
       );
     }
@@ -98,27 +98,27 @@ export class ChallengeMaker {
     const step = (
       /** @type {string} */ _,
       /** @type {number} */ turn,
-    ) => html`<select name="step" aria-label=${say("challenges.make.step", { step: turn + 1 })} ?required=${turn === 0}>
-      <option value="">${say("challenges.make.no_step")}</option>
+    ) => html`<select name="step" aria-label=${t("challenges.make.step", { step: turn + 1 })} ?required=${turn === 0}>
+      <option value="">${t("challenges.make.no_step")}</option>
       ${ACTIONS.map((action) => html`<option value=${action}>${stepText(operationOf(action, turn))}</option>`)}
     </select>`;
     show(
       html`<form class="reading challenge-maker" @submit=${submit} @input=${edit}>
-      <div>${backLink()}<h1 tabindex="-1">${say("challenges.make.title")}</h1></div>
-      <fieldset><legend>${say("challenges.make.cluster")}</legend>${clusterChips(this.cluster)}<p class="soft">${say("challenges.make.about")}</p></fieldset>
-      <label>${say("challenges.make.name")} <input name="title" required maxlength="60"></label>
-      <label>${say("challenges.make.story")} <input name="story" maxlength="200"></label>
-      <label>${say("challenges.make.guarantee")}
+      <div>${backLink()}<h1 tabindex="-1">${t("challenges.make.title")}</h1></div>
+      <fieldset><legend>${t("challenges.make.cluster")}</legend>${clusterChips(this.cluster)}<p class="soft">${t("challenges.make.about")}</p></fieldset>
+      <label>${t("challenges.make.name")} <input name="title" required maxlength="60"></label>
+      <label>${t("challenges.make.story")} <input name="story" maxlength="200"></label>
+      <label>${t("challenges.make.guarantee")}
         <select name="guarantee" @change=${(/** @type {{ target: HTMLSelectElement }} */ { target }) => this.suggest(target.value)}>
-          ${Object.keys(SUGGESTED).map((name) => html`<option value=${name}>${say(`challenges.goal.${name}`)}</option>`)}
+          ${Object.keys(SUGGESTED).map((name) => html`<option value=${name}>${t(`challenges.goal.${name}`)}</option>`)}
         </select>
       </label>
-      <fieldset class="row"><legend>${say("challenges.make.steps")}</legend>${VALUES.map(step)}</fieldset>
-      <fieldset class="row"><legend>${say("challenges.make.faults")}</legend>
-        ${FAULTS.map((kind) => html`<label class="button with-icon"><input type="checkbox" name="fault" value=${kind} ?checked=${kind === "loss"}> ${say(`challenges.fault.${kind}`)}</label>`)}
+      <fieldset class="row"><legend>${t("challenges.make.steps")}</legend>${VALUES.map(step)}</fieldset>
+      <fieldset class="row"><legend>${t("challenges.make.faults")}</legend>
+        ${FAULTS.map((kind) => html`<label class="button with-icon"><input type="checkbox" name="fault" value=${kind} ?checked=${kind === "loss"}> ${t(`challenges.fault.${kind}`)}</label>`)}
       </fieldset>
-      <p class="row"><button class="button primary" type="submit">${say("challenges.make.submit")}</button> <span role="status">${status}</span></p>
-      ${link ? html`${linkField(say("challenges.make.link"), link)}<p><a class="button" href=${link}>${say("challenges.play")}</a></p>` : nothing}
+      <p class="row"><button class="button primary" type="submit">${t("challenges.make.submit")}</button> <span role="status">${status}</span></p>
+      ${link ? html`${linkField(t("challenges.make.link"), link)}<p><a class="button" href=${link}>${t("challenges.play")}</a></p>` : nothing}
     </form>`,
       this.root,
     );

@@ -25,8 +25,8 @@
  * @typedef {Result & { points: ChoicePoint[], changes: Change[], ends_us: number }} AttackResult
  */
 import { send } from "../lib/http.js";
-import { keep, recall } from "../lib/storage.js";
-import { say } from "../lib/words.js";
+import { readStored, writeStored } from "../lib/storage.js";
+import { t } from "../lib/words.js";
 import { SCORE } from "./scores.js";
 
 /**
@@ -38,7 +38,7 @@ export async function judge(challenge, solution) {
   const answer = await (challenge.kind === "break"
     ? send("challenges/attack", { space: challenge.space, faults: solution })
     : send("challenges/design", { challenge: challenge.slug, design: solution }));
-  if (!answer.done) throw new Error(answer.error?.sentence ?? say("challenges.offline"));
+  if (!answer.done) throw new Error(answer.error?.sentence ?? t("challenges.offline"));
   return answer;
 }
 
@@ -48,9 +48,9 @@ export async function judge(challenge, solution) {
  * @returns {string} "": it has none
  */
 export function textOf(challenge, part) {
-  if (challenge.slug || challenge.kind === "build") return say(`challenge.${challenge.slug}.${part}`);
+  if (challenge.slug || challenge.kind === "build") return t(`challenge.${challenge.slug}.${part}`);
   const { title = "", story = "", space } = challenge;
-  return { title: `${title}`, goal: `${story} ${say(`challenges.goal.${space.guarantee}`)}`, hint: "", takeaway: "" }[
+  return { title: `${title}`, goal: `${story} ${t(`challenges.goal.${space.guarantee}`)}`, hint: "", takeaway: "" }[
     part
   ];
 }
@@ -67,12 +67,12 @@ export function parOf(challenge) {
 
 /** Return the learner's lowest score, or Infinity if it's unsolved. @param {Challenge} challenge */
 export function scoreOf({ slug }) {
-  return Number(recall(SCORE + slug)) || Infinity;
+  return Number(readStored(SCORE + slug)) || Infinity;
 }
 
 /** @param {Challenge} challenge @param {number} score */
 export function saveScore(challenge, score) {
-  if (challenge.slug && score < scoreOf(challenge)) keep(SCORE + challenge.slug, String(score));
+  if (challenge.slug && score < scoreOf(challenge)) writeStored(SCORE + challenge.slug, String(score));
 }
 
 /**

@@ -1,5 +1,5 @@
 /** The best score in each challenge, as a part of the file with a learner's progress. Lower is better. */
-import { keep, recall } from "../lib/storage.js";
+import { readStored, writeStored } from "../lib/storage.js";
 
 /** Followed by a challenge's slug, the name under which its score is stored. */
 export const SCORE = "quorumscope.challenge.";
@@ -10,7 +10,7 @@ export function exportScores() {
   try {
     const names = Object.keys(localStorage).filter((name) => name.startsWith(SCORE));
     return names.length
-      ? Object.fromEntries(names.map((name) => [name.slice(SCORE.length), Number(recall(name))]))
+      ? Object.fromEntries(names.map((name) => [name.slice(SCORE.length), Number(readStored(name))]))
       : undefined;
   } catch {
     return undefined;
@@ -20,8 +20,8 @@ export function exportScores() {
 /** Keep the valid scores that are better than this browser's. @param {any} scores */
 export function importScores(scores) {
   for (const [slug, score] of Object.entries(scores ?? {}).slice(0, SCORES_MAX)) {
-    const best = Number(recall(SCORE + slug)) || Infinity;
+    const best = Number(readStored(SCORE + slug)) || Infinity;
     if (/^[\w-]{1,64}$/.test(slug) && typeof score === "number" && score > 0 && score < best)
-      keep(SCORE + slug, String(score));
+      writeStored(SCORE + slug, String(score));
   }
 }

@@ -12,8 +12,8 @@
  * @typedef {{ id: string, name: string }} Account
  * @typedef {{ account: Account, classes: { id: string, key: string }[] }} AccountTokens
  */
-import { fetchAnswer, keepLanguage, send } from "../lib/http.js";
-import { keep, recall, WANTED } from "../lib/storage.js";
+import { fetchAnswer, send, withCurrentLanguage } from "../lib/http.js";
+import { AFTER_SIGN_IN, readStored, writeStored } from "../lib/storage.js";
 
 const CLASSES = "quorumscope.classes";
 /** Stores which classes this browser got from which account. */
@@ -23,7 +23,7 @@ const ROLES = /** @type {const} */ (["owner", "assistant", "student", "viewer"])
 /** Return all classes, the newest first. @returns {Map<string, KnownClass>} */
 export function knownClasses() {
   try {
-    const stored = JSON.parse(recall(CLASSES) ?? "[]");
+    const stored = JSON.parse(readStored(CLASSES) ?? "[]");
     return new Map(
       stored.filter(
         (/** @type {any} */ entry) =>
@@ -73,7 +73,7 @@ export function keyInAddress(roles) {
 
 /** @param {Map<string, KnownClass>} all */
 function write(all) {
-  keep(CLASSES, all.size ? JSON.stringify([...all]) : null);
+  writeStored(CLASSES, all.size ? JSON.stringify([...all]) : null);
 }
 
 /**
@@ -84,8 +84,8 @@ function write(all) {
 export async function createClass(wanted) {
   const answer = await send("classes", wanted);
   if (answer.error?.code === "sign_in_first") {
-    keep(WANTED, wanted.title, true);
-    location.assign(keepLanguage(`account?then=${encodeURIComponent(location.pathname + location.search)}`));
+    writeStored(AFTER_SIGN_IN, wanted.title, true);
+    location.assign(withCurrentLanguage(`account?then=${encodeURIComponent(location.pathname + location.search)}`));
     return null;
   }
   if ("error" in answer) return answer.error ?? {};
@@ -93,19 +93,19 @@ export async function createClass(wanted) {
   keepKey(class_id, "owner", key, wanted.title);
   if (account) {
     const before = fromAccount();
-    keep(
+    writeStored(
       FROM_ACCOUNT,
       JSON.stringify({ account, classes: [class_id, ...(before.account === account ? before.classes : [])] }),
     );
   }
-  location.assign(keepLanguage(`teach/${class_id}`));
+  location.assign(withCurrentLanguage(`teach/${class_id}`));
   return null;
 }
 
 /** Return the title of the class that the user wanted to start before signing in, and forget it. */
 export function wantedBefore() {
-  const wanted = recall(WANTED, true);
-  keep(WANTED, null, true);
+  const wanted = readStored(AFTER_SIGN_IN, true);
+  writeStored(AFTER_SIGN_IN, null, true);
   return wanted;
 }
 
@@ -154,7 +154,7 @@ export async function keepAccountTokens() {
   const answer = await fetchTokens();
   if (!("account" in answer)) return false;
   keepTokens(answer);
-  keep(FROM_ACCOUNT, null);
+  writeStored(FROM_ACCOUNT, null);
   return answer.classes.every(
     (/** @type {{ id: string, key: string }} */ { id, key }) => keyTo(id, ["owner"])?.key === key,
   );
@@ -173,12 +173,12 @@ function keepTokens({ account, classes }) {
   for (const id of before.classes) if (before.account !== account.id || !ids.includes(id)) forgetOwner(id);
   // The class stored last is the first in the list.
   for (const { id, key } of [...classes].reverse()) if (keyTo(id, ["owner"])?.key !== key) keepKey(id, "owner", key);
-  keep(FROM_ACCOUNT, JSON.stringify({ account: account.id, classes: ids }));
+  writeStored(FROM_ACCOUNT, JSON.stringify({ account: account.id, classes: ids }));
 }
 
 function forgetTokens() {
   for (const id of fromAccount().classes) forgetOwner(id);
-  keep(FROM_ACCOUNT, null);
+  writeStored(FROM_ACCOUNT, null);
 }
 
 /** @param {string} id */
@@ -190,7 +190,7 @@ function forgetOwner(id) {
 /** @returns {{ account: string, classes: string[] }} */
 function fromAccount() {
   try {
-    const stored = JSON.parse(recall(FROM_ACCOUNT) ?? "null");
+    const stored = JSON.parse(readStored(FROM_ACCOUNT) ?? "null");
     return { account: String(stored.account), classes: stored.classes.map(String) };
   } catch {
     return { account: "", classes: [] };

@@ -3,7 +3,7 @@
 import { startPops } from "../lib/dialogs.js";
 import { byId } from "../lib/dom.js";
 import { startThemes } from "../lib/theme.js";
-import { say, useWords } from "../lib/words.js";
+import { t, useWords } from "../lib/words.js";
 import { Stages } from "../rooms/views.js";
 import { mountActivity } from "./activities/mount.js";
 import { openClass } from "./classroom.js";
@@ -21,5 +21,5 @@ if (opened) {
   startScreen();
 } else {
   startThemes();
-  showOut(say("board.no_key"));
+  showOut(t("board.no_key"));
 }

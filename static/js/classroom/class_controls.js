@@ -8,9 +8,9 @@
  * @import { Prompt } from "./prompt.js"
  */
 import { closePops } from "../lib/dialogs.js";
-import { byId, options, tell, toast } from "../lib/dom.js";
-import { keepLanguage } from "../lib/http.js";
-import { say } from "../lib/words.js";
+import { byId, options, setText, toast } from "../lib/dom.js";
+import { withCurrentLanguage } from "../lib/http.js";
+import { t } from "../lib/words.js";
 import { forgetKey, keyTo } from "./access_tokens.js";
 import { askForNewCode } from "./new_code.js";
 
@@ -28,9 +28,9 @@ export function startControls(app, classroom, prompt) {
   end.addEventListener("click", () => {
     closePops();
     prompt.ask({
-      title: say("classroom.end_title"),
-      hint: say("classroom.end_hint"),
-      go: say("classroom.end_go"),
+      title: t("classroom.end_title"),
+      hint: t("classroom.end_hint"),
+      go: t("classroom.end_go"),
       command: () => ({ type: "end" }),
     });
   });
@@ -51,7 +51,7 @@ function leave({ id, key, out }) {
     return;
   }
   for (const open of document.querySelectorAll("dialog")) open.close();
-  tell(byId("out-why", HTMLElement), out?.sentence ?? "");
+  setText(byId("out-why", HTMLElement), out?.sentence ?? "");
   byId("class-out", HTMLDialogElement).showModal();
 }
 
@@ -64,35 +64,35 @@ function startHeader(app, classroom, prompt) {
   const rename = () => {
     closePops();
     prompt.ask({
-      title: say("classroom.rename"),
+      title: t("classroom.rename"),
       hint: "",
-      field: { label: say("classroom.name"), value: classroom.seen?.title ?? "", max: app.boot.limits?.title ?? 0 },
-      go: say("classroom.save"),
+      field: { label: t("classroom.name"), value: classroom.seen?.title ?? "", max: app.boot.limits?.title ?? 0 },
+      go: t("classroom.save"),
       command: (typed) => ({ type: "title", title: typed }),
     });
   };
   for (const button of [title, openRename]) button.addEventListener("click", rename);
   for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll("[data-report]")))
-    link.href = keepLanguage(`teach/${classroom.id}/report`);
+    link.href = withCurrentLanguage(`teach/${classroom.id}/report`);
 
   classroom.on(["class", "roster"], () => {
     const { seen, rows } = classroom;
     if (!seen) return;
     const { here, ended } = seen;
-    tell(title, seen.title);
+    setText(title, seen.title);
     title.disabled = openRename.hidden = ended;
-    document.title = `${seen.title} · ${say("app.name")}`;
+    document.title = `${seen.title} · ${t("app.name")}`;
     const code = byId("class-code", HTMLButtonElement);
-    tell(code, seen.code);
-    code.setAttribute("aria-label", `${seen.code}: ${say("classroom.invite")}`);
+    setText(code, seen.code);
+    code.setAttribute("aria-label", `${seen.code}: ${t("classroom.invite")}`);
     code.hidden = seen.code === "";
     const hands = rows.filter(({ hand }) => hand !== null).length;
-    tell(byId("class-here", HTMLElement), say("classroom.here", {}, here));
-    tell(byId("class-hands-count", HTMLElement), String(hands));
+    setText(byId("class-here", HTMLElement), t("classroom.here", {}, here));
+    setText(byId("class-hands-count", HTMLElement), String(hands));
     byId("class-hands", HTMLElement).hidden = hands === 0;
     byId("class-people", HTMLElement).setAttribute(
       "aria-label",
-      hands ? say("classroom.people_hands", { here }, hands) : say("classroom.people", {}, here),
+      hands ? t("classroom.people_hands", { here }, hands) : t("classroom.people", {}, here),
     );
   });
   // Announce each raised hand once.
@@ -101,7 +101,7 @@ function startHeader(app, classroom, prompt) {
     const news = rows.filter(({ id }) => raised && !raised.has(id));
     raised = new Set(rows.map(({ id }) => id));
     if (news.length)
-      tell(byId("class-said", HTMLElement), news.map(({ name }) => say("classroom.hand_rose", { name })).join(" "));
+      setText(byId("class-said", HTMLElement), news.map(({ name }) => t("classroom.hand_rose", { name })).join(" "));
   });
 }
 
@@ -124,7 +124,7 @@ class ModeCard {
       this.groups,
       Array.from({ length: app.boot.limits?.groups ?? 1 }, (_, i) => [
         String(i + 1),
-        say("classroom.groups_of", {}, i + 1),
+        t("classroom.groups_of", {}, i + 1),
       ]),
     );
     for (const button of this.modes)
@@ -181,7 +181,7 @@ class ModeCard {
         : { type: "mode", mode, fresh: isNew || !this.hasCopies },
     );
     this.isStarting = false;
-    if (!answer) toast(say("classroom.no_answer"));
+    if (!answer) toast(t("classroom.no_answer"));
     else if (!("error" in answer)) this.cancel();
   }
 
@@ -211,19 +211,19 @@ class ModeCard {
     // A question or a replay takes the activity's place.
     const isPlaying = seen.activity?.replay === null && !seen.poll;
     const does = isPlaying ? "activity" : mode === "hands_on" ? `${groups > 1 ? "groups" : "hands"}_${hands}` : mode;
-    tell(byId("class-does", HTMLElement), say(`classroom.does.${does}`, { groups }));
+    setText(byId("class-does", HTMLElement), t(`classroom.does.${does}`, { groups }));
     for (const button of this.boards)
-      tell(
+      setText(
         button,
-        say(`classroom.shows.${isPlaying && button.dataset.board === "stage" ? "activity" : button.dataset.board}`),
+        t(`classroom.shows.${isPlaying && button.dataset.board === "stage" ? "activity" : button.dataset.board}`),
       );
     this.form.hidden = plan === null;
     if (plan === null) return;
-    tell(byId("class-plan-title", HTMLElement), say(`classroom.plan.${plan}`));
-    tell(byId("class-plan-does", HTMLElement), say(`classroom.plan_does.${plan}`));
+    setText(byId("class-plan-title", HTMLElement), t(`classroom.plan.${plan}`));
+    setText(byId("class-plan-does", HTMLElement), t(`classroom.plan_does.${plan}`));
     byId("plan-hands", HTMLElement).hidden = plan !== "hands_on";
     byId("plan-copies", HTMLElement).hidden = plan !== "own_copy" || !this.hasCopies;
-    tell(byId("plan-go", HTMLElement), say(mode === plan ? "classroom.plan_again" : "classroom.plan_go"));
+    setText(byId("plan-go", HTMLElement), t(mode === plan ? "classroom.plan_again" : "classroom.plan_go"));
   }
 }
 

@@ -4,8 +4,8 @@
  * @import { App } from "../app.js"
  */
 import { byId, toast } from "../lib/dom.js";
-import { keepLanguage } from "../lib/http.js";
-import { say } from "../lib/words.js";
+import { withCurrentLanguage } from "../lib/http.js";
+import { t } from "../lib/words.js";
 import { createClass, wantedBefore } from "./access_tokens.js";
 
 let isStarting = false;
@@ -18,10 +18,10 @@ export async function startClass(app) {
   if (isStarting) return;
   isStarting = true;
   const room = app.joined?.room;
-  const refusal = await createClass({ title: say("class_entry.named"), ...(room && { room }) });
+  const refusal = await createClass({ title: t("class_entry.named"), ...(room && { room }) });
   if (!refusal) return;
   isStarting = false;
-  toast(refusal.sentence ?? say("join.no_answer"));
+  toast(refusal.sentence ?? t("join.no_answer"));
 }
 
 /** Open the class menu again for users who had to sign in first. */
@@ -34,5 +34,5 @@ export function goOn() {
 /** Open the page that asks for a name. */
 export function joinClass() {
   const code = byId("class-join-code", HTMLInputElement).value.replace(/[^\p{L}\p{N}]/gu, "");
-  location.assign(keepLanguage(code ? `join/${encodeURIComponent(code)}` : "join"));
+  location.assign(withCurrentLanguage(code ? `join/${encodeURIComponent(code)}` : "join"));
 }

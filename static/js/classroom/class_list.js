@@ -32,10 +32,10 @@
  */
 import { html, nothing, render, repeat } from "lit";
 import { startDialog } from "../lib/dialogs.js";
-import { byId, tell } from "../lib/dom.js";
-import { keepLanguage, send } from "../lib/http.js";
-import { forgetRoom, keptRooms } from "../lib/storage.js";
-import { say } from "../lib/words.js";
+import { byId, setText } from "../lib/dom.js";
+import { send, withCurrentLanguage } from "../lib/http.js";
+import { forgetRoom, recentRooms } from "../lib/storage.js";
+import { t } from "../lib/words.js";
 import { forgetKey, keyTo, knownClasses } from "./access_tokens.js";
 import { ask, day, fileName, moment, saveFile } from "./documents.js";
 
@@ -76,7 +76,7 @@ export class ClassList {
       return held ? [{ id, title, key: held.key }] : [];
     });
     this.again.hidden = true;
-    if (known.length && !this.list.children.length) tell(this.note, say("teach.loading"));
+    if (known.length && !this.list.children.length) setText(this.note, t("teach.loading"));
     /** @type {(Listed | { error: Refusal })[]} */
     const listed = [];
     for (let from = 0; from < known.length; from += KEYS_MAX) {
@@ -84,7 +84,7 @@ export class ClassList {
       if (number !== this.requests) return;
       if (!Array.isArray(answer)) {
         render(nothing, this.list);
-        tell(this.note, answer.error?.sentence ?? say("teach.failed"));
+        setText(this.note, answer.error?.sentence ?? t("teach.failed"));
         this.again.hidden = false;
         return;
       }
@@ -101,7 +101,7 @@ export class ClassList {
       );
     };
     this.draw();
-    tell(this.note, known.length ? this.news : `${this.news} ${say("teach.none")}`.trim());
+    setText(this.note, known.length ? this.news : `${this.news} ${t("teach.none")}`.trim());
   }
 
   /** @param {Listed} listed @param {string} key */
@@ -111,14 +111,14 @@ export class ClassList {
     const inAccount = this.account.holds(id);
     const addable = isOwner && this.account.isSignedIn && !inAccount;
     return html`<li class="class-card" data-class=${id}>
-      ${head(html`<a href=${keepLanguage(`teach/${id}`)}>${title}</a>`, ended ? "ended" : "open")}
+      ${head(html`<a href=${withCurrentLanguage(`teach/${id}`)}>${title}</a>`, ended ? "ended" : "open")}
       <p class="class-facts">${factsOf(listed, isOwner && inAccount).map((text) => html`<span>${text}</span>`)}</p>
       <p class="row">
-        <a class="button" href=${keepLanguage(`teach/${id}`)} aria-label=${say("teach.open_of", { title })}>${say("teach.open")}</a>
-        <a class="button" href=${keepLanguage(`teach/${id}/report`)} aria-label=${say("teach.report_of", { title })}>${say("teach.report")}</a>
-        ${addable ? button("account.take_in", say("account.take_in_of", { title }), () => this.addToAccount(listed, key)) : nothing}
-        ${isOwner ? button("teach.export", say("teach.export_of", { title }), ({ currentTarget }) => saveFile(currentTarget, `classes/${id}/export`, key, fileName(title, "class.json"))) : nothing}
-        ${isOwner ? button("teach.delete", say("teach.delete_of", { title }), () => this.askToDelete(listed, key)) : nothing}
+        <a class="button" href=${withCurrentLanguage(`teach/${id}`)} aria-label=${t("teach.open_of", { title })}>${t("teach.open")}</a>
+        <a class="button" href=${withCurrentLanguage(`teach/${id}/report`)} aria-label=${t("teach.report_of", { title })}>${t("teach.report")}</a>
+        ${addable ? button("account.take_in", t("account.take_in_of", { title }), () => this.addToAccount(listed, key)) : nothing}
+        ${isOwner ? button("teach.export", t("teach.export_of", { title }), ({ currentTarget }) => saveFile(currentTarget, `classes/${id}/export`, key, fileName(title, "class.json"))) : nothing}
+        ${isOwner ? button("teach.delete", t("teach.delete_of", { title }), () => this.askToDelete(listed, key)) : nothing}
       </p>
       ${this.roomList(listed, key)}
     </li>`;
@@ -133,7 +133,7 @@ export class ClassList {
     return html`<li class="class-card" data-class=${id}>
       ${head(title || id, "gone")}
       <p class="class-facts">${error.sentence}</p>
-      <p class="row">${button("teach.forget", say("teach.forget_class", { title }), forget)}</p>
+      <p class="row">${button("teach.forget", t("teach.forget_class", { title }), forget)}</p>
     </li>`;
   }
 
@@ -142,14 +142,14 @@ export class ClassList {
     const loaded = this.rooms.get(id) ?? "";
     const load = async () => {
       if (Array.isArray(this.rooms.get(id))) return;
-      this.rooms.set(id, say("teach.rooms_loading"));
+      this.rooms.set(id, t("teach.rooms_loading"));
       this.draw();
       const answer = await ask(`classes/${id}/rooms`, key);
-      this.rooms.set(id, Array.isArray(answer) ? answer : (answer.error?.sentence ?? say("teach.no_answer")));
+      this.rooms.set(id, Array.isArray(answer) ? answer : (answer.error?.sentence ?? t("teach.no_answer")));
       this.draw();
     };
     return html`<details class="class-rooms" @toggle=${(/** @type {{ target: HTMLDetailsElement }} */ { target }) => target.open && load()}>
-      <summary>${say("teach.rooms", {}, rooms)}</summary>
+      <summary>${t("teach.rooms", {}, rooms)}</summary>
       <p class="soft" role="status">${typeof loaded === "string" ? loaded : ""}</p>
       <ul class="teach-rooms">${typeof loaded === "string" ? nothing : loaded.map(roomRow)}</ul>
     </details>`;
@@ -158,8 +158,7 @@ export class ClassList {
   /** @param {Listed} listed @param {string} key */
   async addToAccount({ id, title }, key) {
     const answer = await ask(`classes/${id}/account`, key, "POST");
-    this.news =
-      "error" in answer ? (answer.error?.sentence ?? say("teach.no_answer")) : say("account.taken_in", { title });
+    this.news = "error" in answer ? (answer.error?.sentence ?? t("teach.no_answer")) : t("account.taken_in", { title });
     await this.account.load();
     await this.load();
     // The focused button is gone.
@@ -170,17 +169,17 @@ export class ClassList {
   askToDelete(listed, key) {
     const { title, members, rooms, runs } = listed;
     this.deleting = { listed, key };
-    tell(byId("delete-title", HTMLElement), say("teach.delete_title", { title }));
+    setText(byId("delete-title", HTMLElement), t("teach.delete_title", { title }));
     const lost = [
-      say("teach.delete_members", {}, members),
-      say("teach.delete_rooms", {}, rooms),
-      ...(runs ? [say("teach.delete_runs", {}, runs)] : []),
+      t("teach.delete_members", {}, members),
+      t("teach.delete_rooms", {}, rooms),
+      ...(runs ? [t("teach.delete_runs", {}, runs)] : []),
     ];
     render(
       lost.map((text) => html`<li>${text}</li>`),
       byId("delete-list", HTMLElement),
     );
-    tell(byId("delete-problem", HTMLElement), "");
+    setText(byId("delete-problem", HTMLElement), "");
     this.deletion.showModal();
   }
 
@@ -193,12 +192,12 @@ export class ClassList {
     button.disabled = false;
     // The class may already be deleted.
     if ("error" in answer && answer.error?.code !== "unknown_class") {
-      tell(byId("delete-problem", HTMLElement), answer.error?.sentence ?? say("teach.no_answer"));
+      setText(byId("delete-problem", HTMLElement), answer.error?.sentence ?? t("teach.no_answer"));
       return;
     }
     forgetKey(listed.id);
     this.deletion.close();
-    this.news = say("teach.deleted", { title: listed.title });
+    this.news = t("teach.deleted", { title: listed.title });
     void this.load();
     // The focused element is gone.
     byId("teach-name", HTMLInputElement).focus();
@@ -208,19 +207,19 @@ export class ClassList {
 /** The facts on a class's card, in this order. @param {Listed} listed @param {boolean} isInAccount */
 function factsOf({ code, ended, here, members, opened_ms, last_ms, kept_until_ms, role }, isInAccount) {
   return [
-    ...(ended || code === null ? [] : [say("teach.code", { code })]),
-    say("teach.members", { here }, members),
-    say("teach.opened", { when: moment(opened_ms) }),
-    say("teach.last", { when: moment(last_ms) }),
-    ...(kept_until_ms === null ? [] : [say("teach.kept", { when: day(kept_until_ms) })]),
-    say(`teach.role.${role}`),
-    ...(isInAccount ? [say("account.holds")] : []),
+    ...(ended || code === null ? [] : [t("teach.code", { code })]),
+    t("teach.members", { here }, members),
+    t("teach.opened", { when: moment(opened_ms) }),
+    t("teach.last", { when: moment(last_ms) }),
+    ...(kept_until_ms === null ? [] : [t("teach.kept", { when: day(kept_until_ms) })]),
+    t(`teach.role.${role}`),
+    ...(isInAccount ? [t("account.holds")] : []),
   ];
 }
 
 /** @param {string | TemplateResult} title @param {"open" | "ended" | "gone"} state */
 function head(title, state) {
-  return html`<div class="class-head"><h2>${title}</h2><span class="class-state" data-state=${state}>${say(`teach.state.${state}`)}</span></div>`;
+  return html`<div class="class-head"><h2>${title}</h2><span class="class-state" data-state=${state}>${t(`teach.state.${state}`)}</span></div>`;
 }
 
 /**
@@ -229,15 +228,15 @@ function head(title, state) {
  * @param {(event: any) => unknown} act
  */
 function button(code, label, act) {
-  return html`<button class="button quiet" type="button" aria-label=${label} @click=${act}>${say(code)}</button>`;
+  return html`<button class="button quiet" type="button" aria-label=${label} @click=${act}>${t(code)}</button>`;
 }
 
 /** @param {ClassRoom} room */
 function roomRow({ use, name, group, member, made_at, commands }) {
-  const what = say(`teach.use.${use}`, { group: group ?? 0, member: member ?? "" });
+  const what = t(`teach.use.${use}`, { group: group ?? 0, member: member ?? "" });
   return html`<li class="room-row">
     <span class="room-what">${name === null ? what : `${what}: ${name}`}</span>
-    <span class="soft">${say("teach.commands", {}, commands)}</span>
+    <span class="soft">${t("teach.commands", {}, commands)}</span>
     <span class="soft">${moment(Date.parse(`${made_at.replace(" ", "T")}Z`))}</span>
   </li>`;
 }
@@ -245,7 +244,7 @@ function roomRow({ use, name, group, member, made_at, commands }) {
 /** List the rooms that this browser has opened outside of classes. */
 export function drawRooms() {
   const list = byId("teach-rooms", HTMLElement);
-  const rooms = keptRooms();
+  const rooms = recentRooms();
   const forget = (/** @type {string} */ id, /** @type {number} */ place) => {
     forgetRoom(id);
     drawRooms();
@@ -254,15 +253,15 @@ export function drawRooms() {
       list.querySelectorAll("button")[Math.min(place, rooms.length - 2)] ?? byId("teach-rooms-title", HTMLElement)
     ).focus();
   };
-  tell(byId("teach-rooms-note", HTMLElement), say(rooms.length ? "teach.rooms_about" : "teach.rooms_none"));
+  setText(byId("teach-rooms-note", HTMLElement), t(rooms.length ? "teach.rooms_about" : "teach.rooms_none"));
   list.hidden = !rooms.length;
   const row = (
     /** @type {{ id: string, title: string }} */ { id, title },
     /** @type {number} */ place,
   ) => html`<li class="room-row">
-    <a class="room-what" href=${keepLanguage(`r/${id}`)}>${title}</a>
+    <a class="room-what" href=${withCurrentLanguage(`r/${id}`)}>${title}</a>
     <code class="soft">${id}</code>
-    ${button("teach.forget", say("teach.forget_room", { title }), () => forget(id, place))}
+    ${button("teach.forget", t("teach.forget_room", { title }), () => forget(id, place))}
   </li>`;
   render(
     repeat(rooms, ({ id }) => id, row),

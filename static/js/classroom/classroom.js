@@ -8,7 +8,7 @@
  *
  * @typedef {"class" | "seat" | "look" | "roster" | "agenda" | "entered" | "out"} News
  */
-import { keepLanguage } from "../lib/http.js";
+import { withCurrentLanguage } from "../lib/http.js";
 import { openPage } from "../page.js";
 import { keepKey, keyInAddress, keyTo, knownClasses } from "./access_tokens.js";
 
@@ -66,7 +66,7 @@ export function turnToLessons(kind, app, classroom) {
     // The access token from the address is stored once the server has confirmed it.
     if (isTurning || !seat || !isInOtherLesson(app, classroom)) return;
     isTurning = true;
-    location.replace(keepLanguage(seen?.slug ? `${kind}/${id}/lesson/${seen.slug}` : `${kind}/${id}`));
+    location.replace(withCurrentLanguage(seen?.slug ? `${kind}/${id}/lesson/${seen.slug}` : `${kind}/${id}`));
   });
 }
 
@@ -151,6 +151,6 @@ export class Classroom {
    * @returns {Promise<any>} null: no answer
    */
   do(command) {
-    return this.line ? this.line.ask("class", { command }) : Promise.resolve(null);
+    return this.line ? this.line.call("class", { command }) : Promise.resolve(null);
   }
 }

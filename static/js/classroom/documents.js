@@ -3,7 +3,7 @@
  */
 import { toast } from "../lib/dom.js";
 import { fetchAnswer, fetchFrom } from "../lib/http.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 
 const REVOKE_AFTER_MS = 1000;
 
@@ -32,7 +32,7 @@ export async function saveFile(button, path, key, name) {
       setTimeout(() => URL.revokeObjectURL(link.href), REVOKE_AFTER_MS);
     } else toast((await answer.json()).error.sentence);
   } catch {
-    toast(say("teach.no_answer"));
+    toast(t("teach.no_answer"));
   }
   button.disabled = false;
 }

@@ -11,9 +11,9 @@
  */
 import { html, nothing, repeat } from "lit";
 import { Thumbnail } from "../draw/thumbnail.js";
-import { byId, tell } from "../lib/dom.js";
+import { byId, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { Playhead } from "../model/playhead.js";
 import { titleOf, WORDS } from "../rooms/analysis/verdict.js";
 import { lessonResult } from "./lesson_result.js";
@@ -87,11 +87,11 @@ export class Gallery {
     if (!isOffered) return this.open(false);
     const clusters = studentClusters(seen, rows);
     const kind = seen.mode === "own_copy" ? "copies" : "groups";
-    tell(this.galleryButton, say(`wall.all.${kind}`, {}, clusters.length));
+    setText(this.galleryButton, t(`wall.all.${kind}`, {}, clusters.length));
     this.draw();
     if (!this.isOpen) return;
     const none = byId("wall-none", HTMLElement);
-    tell(none, say(`wall.none.${kind}`));
+    setText(none, t(`wall.none.${kind}`));
     none.hidden = clusters.length > 0;
     const before = this.tiles;
     this.tiles = new Map(
@@ -130,8 +130,8 @@ export class Gallery {
       <button class="tile-open" type="button" @click=${() => this.visiting.visit(room, true)}>
         <div class="tile-picture">${picture?.box ?? nothing}</div>
         <span class="tile-head">
-          <span class="tile-name">${group === null ? row?.name : say("wall.group", { number: group })}</span>
-          <span class="tile-hand" ?hidden=${hand === null}><span class="unseen">${say("wall.hand")}</span></span>
+          <span class="tile-name">${group === null ? row?.name : t("wall.group", { number: group })}</span>
+          <span class="tile-hand" ?hidden=${hand === null}><span class="unseen">${t("wall.hand")}</span></span>
           ${verdict && picture?.view ? html`<span class="tile-verdict" data-word=${verdict.word}><span aria-hidden="true">${WORDS[verdict.word].sign}</span><span>${titleOf(verdict.word, picture.view)}</span></span>` : nothing}
         </span>
         <span class="tile-state">${states(cluster).join(" · ")}</span>
@@ -142,9 +142,9 @@ export class Gallery {
 
   /** @param {RosterRow} row */
   callButton({ id, name, called_back }) {
-    const label = say(called_back ? "wall.let_go_of" : "wall.call_back_of", { name });
+    const label = t(called_back ? "wall.let_go_of" : "wall.call_back_of", { name });
     const call = () => this.classroom.do({ type: "call_back", member: id, on: !called_back });
-    return html`<button class="tile-call" type="button" aria-label=${label} @click=${call}>${say(called_back ? "wall.let_go" : "wall.call_back")}</button>`;
+    return html`<button class="tile-call" type="button" aria-label=${label} @click=${call}>${t(called_back ? "wall.let_go" : "wall.call_back")}</button>`;
   }
 
   /** Return to the gallery, at the tile that was opened. @param {string} room */
@@ -182,7 +182,7 @@ export class Gallery {
     this.requested_ms = tile.requested_ms = now_ms;
     this.requests += 1;
     tile.isLoading = true;
-    const answer = await this.app.connection.ask("peek", { room: tile.cluster.room }, MAY_BE_GONE);
+    const answer = await this.app.connection.call("peek", { room: tile.cluster.room }, MAY_BE_GONE);
     tile.isLoading = false;
     this.requests -= 1;
     if (!answer || "error" in answer || !this.isOpen || answer.frame.room !== tile.cluster.room) return;
@@ -219,13 +219,13 @@ class Tile {
 /** @param {StudentCluster} cluster */
 function states({ group, rows, isOnStage, study }) {
   const [row] = rows;
-  const onStage = isOnStage ? [say("wall.on_stage")] : [];
+  const onStage = isOnStage ? [t("wall.on_stage")] : [];
   if (group !== null) return [...onStage, rows.map(({ name }) => name).join(", ")];
   if (!row) return onStage;
-  const away = row.here ? [] : [say("wall.away")];
-  const follows = row.called_back ? [say("wall.follows")] : [];
+  const away = row.here ? [] : [t("wall.away")];
+  const follows = row.called_back ? [t("wall.follows")] : [];
   const progress =
-    study === null ? [] : [lessonResult(study) || say("wall.step", { step: study.place + 1, steps: study.steps })];
+    study === null ? [] : [lessonResult(study) || t("wall.step", { step: study.place + 1, steps: study.steps })];
   return [...onStage, ...away, ...follows, ...progress];
 }
 
@@ -251,7 +251,7 @@ class GalleryPicture extends Thumbnail {
     // Adjust a known clock smoothly, unless the picture is ahead of the room.
     const isKnown = this.epoch === frame.epoch && playhead.present() <= frame.now_us;
     this.epoch = frame.epoch;
-    playhead.take({ ...frame, is_keyframe: !isKnown, quiet_until_us: null });
+    playhead.receive({ ...frame, is_keyframe: !isKnown, quiet_until_us: null });
     this.view = this.viewOf(frame);
     if (!this.view) return;
     this.ends_us = -Infinity;
@@ -261,7 +261,7 @@ class GalleryPicture extends Thumbnail {
       flight.until_us = state.due_us;
       this.ends_us = Math.max(this.ends_us, state.due_us);
     }
-    this.view.isMoving = frame.pace.running && !this.isStill && !this.app.calm.matches;
+    this.view.isMoving = frame.pace.running && !this.isStill && !this.app.reducedMotion.matches;
     if (this.view.isMoving) this.view.at_us = playhead.present();
     this.draw();
   }

@@ -6,10 +6,10 @@
  * @import { Prompt } from "./prompt.js"
  */
 import { startDialog } from "../lib/dialogs.js";
-import { byId, copy, tell, toast } from "../lib/dom.js";
-import { keepLanguage } from "../lib/http.js";
+import { byId, copy, setText, toast } from "../lib/dom.js";
+import { withCurrentLanguage } from "../lib/http.js";
 import { shortUrl, urlOf } from "../lib/urls.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 
 const LINKS = /** @type {const} */ (["assistant", "viewer", "owner"]);
 
@@ -25,7 +25,7 @@ export class Invitations {
       if (button?.dataset.copy) void copy(button);
       if (button?.dataset.replace) this.replace(/** @type {"assistant" | "viewer"} */ (button.dataset.replace));
     });
-    tell(byId("invite-where", HTMLElement), shortUrl("join"));
+    setText(byId("invite-where", HTMLElement), shortUrl("join"));
     byId("invite-loopback", HTMLElement).hidden = !isLoopback(location.hostname);
     classroom.on(["class"], () => this.dialog.open && this.show());
   }
@@ -45,7 +45,7 @@ export class Invitations {
     const { seen } = this.classroom;
     if (!seen) return;
     if (seen.ended) this.dialog.close();
-    tell(byId("invite-code", HTMLElement), seen.code);
+    setText(byId("invite-code", HTMLElement), seen.code);
     byId("invite-locked", HTMLElement).hidden = !seen.locked;
     const picture = byId("invite-qr", HTMLImageElement);
     const source = urlOf(`join/${seen.code}/qr.svg`);
@@ -62,9 +62,9 @@ export class Invitations {
   /** @param {"assistant" | "viewer"} link */
   replace(link) {
     this.prompt.ask({
-      title: say("invite.replace_title"),
-      hint: say("invite.replace_hint"),
-      go: say("invite.replace_go"),
+      title: t("invite.replace_title"),
+      hint: t("invite.replace_hint"),
+      go: t("invite.replace_go"),
       command: () => ({ type: "revoke", link }),
       onDone: ({ key }) => key && this.take(link, key),
     });
@@ -91,8 +91,8 @@ export class Projector {
     this.button.addEventListener("click", () => {
       const { key } = this;
       if (opened.window && !opened.window.closed && opened.key === key) return opened.window.focus();
-      opened = { window: window.open(keepLanguage(accessPath(classroom.id, "viewer", key)), "_blank"), key };
-      if (!opened.window) toast(say("classroom.window_blocked"));
+      opened = { window: window.open(withCurrentLanguage(accessPath(classroom.id, "viewer", key)), "_blank"), key };
+      if (!opened.window) toast(t("classroom.window_blocked"));
     });
     classroom.on(["seat", "class"], async () => {
       const isOffered = classroom.seat?.role === "owner" && classroom.seen?.ended === false;

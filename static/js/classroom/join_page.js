@@ -1,10 +1,10 @@
 /** The page for joining a class with a code and a name. */
 import { html, render } from "lit";
-import { byId, tell } from "../lib/dom.js";
-import { keepLanguage, send } from "../lib/http.js";
-import { JOINED_AS, keep, REMOVED, recall } from "../lib/storage.js";
+import { byId, setText } from "../lib/dom.js";
+import { send, withCurrentLanguage } from "../lib/http.js";
+import { JOINED_AS, REMOVED, readStored, writeStored } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { keepKey, keyTo, knownClasses } from "./access_tokens.js";
 
 /** How many of the classes that this browser is already in to list, the newest first. */
@@ -32,7 +32,7 @@ form.addEventListener("submit", (event) => {
 });
 again.addEventListener("click", () => void join(true));
 byId("join-cancel", HTMLButtonElement).addEventListener("click", () => {
-  keep(WAITING, null, true);
+  writeStored(WAITING, null, true);
   location.reload();
 });
 code.addEventListener("keydown", (event) => {
@@ -52,7 +52,7 @@ void resume();
 /** Continue to wait after a reload. Or return to the class, if the student has scanned its code again. */
 async function resume() {
   /** @type {[string, JoinRequest] | null} */
-  const waiting = JSON.parse(recall(WAITING, true) ?? "null");
+  const waiting = JSON.parse(readStored(WAITING, true) ?? "null");
   const hasJoined = [...knownClasses().values()].some(({ keys }) => keys.student);
   const found =
     code.value && (waiting || hasJoined) ? (await send("classes/find", { code: code.value })).class_id : waiting?.[0];
@@ -68,13 +68,13 @@ async function resume() {
 /** @param {boolean} returning whether the student has joined under this name on another device */
 async function join(returning) {
   const isComplete = [
-    judge(name, name.value.trim() ? "" : say("join.name_wanted")),
-    judge(code, code.value.trim() ? "" : say("join.code_wanted")),
+    judge(name, name.value.trim() ? "" : t("join.name_wanted")),
+    judge(code, code.value.trim() ? "" : t("join.code_wanted")),
   ];
   if (isAsking || isComplete.includes(false)) return;
   // A second request would add a second member.
   isAsking = true;
-  tell(byId("join-problem", HTMLElement), "");
+  setText(byId("join-problem", HTMLElement), "");
   const found = await send("classes/find", { code: code.value });
   if ("error" in found) refuse(found.error);
   else if (keyTo(found.class_id, ["student"])) enter(found.class_id);
@@ -90,30 +90,30 @@ async function ask(id, request) {
   const { key, error, number, ticket = request.ticket } = await send(`classes/${id}/members`, request);
   if (key) {
     keepKey(id, "student", key);
-    keep(JOINED_AS, request.name, true);
+    writeStored(JOINED_AS, request.name, true);
     enter(id);
   } else if (error || !ticket) refuse(error);
   else {
     // Without a connection, keep waiting.
     if (number) showWaiting(number, request);
-    keep(WAITING, JSON.stringify([id, { ...request, ticket }]), true);
+    writeStored(WAITING, JSON.stringify([id, { ...request, ticket }]), true);
     setTimeout(() => void ask(id, { ...request, ticket }), ASK_EVERY_MS);
   }
 }
 
 /** Replace this page, or the Back button would lead into the class again. @param {string} id */
 function enter(id) {
-  keep(WAITING, null, true);
-  location.replace(keepLanguage(`class/${id}`));
+  writeStored(WAITING, null, true);
+  location.replace(withCurrentLanguage(`class/${id}`));
 }
 
 /** @param {number} number @param {JoinRequest} request */
 function showWaiting(number, request) {
-  tell(byId("join-number", HTMLElement), String(number));
-  tell(byId("join-how", HTMLElement), say(request.returning ? "join.confirm" : "join.wait", { name: request.name }));
+  setText(byId("join-number", HTMLElement), String(number));
+  setText(byId("join-how", HTMLElement), t(request.returning ? "join.confirm" : "join.wait", { name: request.name }));
   if (form.hidden) return;
   form.hidden = true;
-  tell(byId("join-removed", HTMLElement), "");
+  setText(byId("join-removed", HTMLElement), "");
   const box = byId("join-waiting", HTMLElement);
   box.hidden = false;
   box.focus();
@@ -122,17 +122,17 @@ function showWaiting(number, request) {
 /** @param {import("../protocol.js").Error | null} error null: no answer */
 function refuse(error) {
   isAsking = false;
-  keep(WAITING, null, true);
+  writeStored(WAITING, null, true);
   byId("join-waiting", HTMLElement).hidden = true;
   if (form.hidden) {
     form.hidden = false;
     name.focus();
   }
   again.hidden = !FOR_NEWCOMERS.has(error?.code ?? "");
-  const sentence = error?.code === "name_taken" ? say("join.name_taken") : (error?.sentence ?? say("join.no_answer"));
+  const sentence = error?.code === "name_taken" ? t("join.name_taken") : (error?.sentence ?? t("join.no_answer"));
   if (error?.field === "code") judge(code, sentence);
   else if (error?.field === "name") judge(name, sentence);
-  else tell(byId("join-problem", HTMLElement), sentence);
+  else setText(byId("join-problem", HTMLElement), sentence);
 }
 
 /**
@@ -141,7 +141,7 @@ function refuse(error) {
  * @param {string} problem
  */
 function judge(field, problem) {
-  tell(byId(`${field.id}-problem`, HTMLElement), problem);
+  setText(byId(`${field.id}-problem`, HTMLElement), problem);
   if (!problem) {
     field.removeAttribute("aria-invalid");
     return true;
@@ -153,17 +153,17 @@ function judge(field, problem) {
 
 /** Tell students who were removed from a class what happened. */
 function showRemoval() {
-  const why = recall(REMOVED, true);
+  const why = readStored(REMOVED, true);
   if (!why) return;
-  keep(REMOVED, null, true);
-  tell(byId("join-removed", HTMLElement), `${why} ${say("join.removed")}`);
-  name.value ||= recall(JOINED_AS, true) ?? "";
+  writeStored(REMOVED, null, true);
+  setText(byId("join-removed", HTMLElement), `${why} ${t("join.removed")}`);
+  name.value ||= readStored(JOINED_AS, true) ?? "";
 }
 
 function offerKnown() {
   const known = [...knownClasses()].filter(([, { keys }]) => keys.student).slice(0, KNOWN_SHOWN);
   byId("join-known", HTMLElement).hidden = !known.length;
   const item = (/** @type {[string, { title: string }]} */ [id, { title }]) =>
-    html`<li><a href=${keepLanguage(`class/${id}`)}>${say("join.back_to", { title: title || id })}</a></li>`;
+    html`<li><a href=${withCurrentLanguage(`class/${id}`)}>${t("join.back_to", { title: title || id })}</a></li>`;
   render(known.map(item), byId("join-known-list", HTMLElement));
 }

@@ -10,8 +10,8 @@
  * @typedef {{ label: string, go: (() => unknown) | null }} Move a button; go null: wait
  */
 import { html, nothing, render } from "lit";
-import { byId, tell } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { byId, setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 import { hasModifier, isBusy, usedBy } from "../rooms/inspector/keys.js";
 import { isInOtherLesson } from "./classroom.js";
 import { PollCard } from "./poll_asking.js";
@@ -124,7 +124,7 @@ export class Lecture {
   get moves() {
     const { seen } = this.classroom;
     if (!seen || seen.ended) return {};
-    if (isInOtherLesson(this.app, this.classroom)) return { next: { label: say("lecture.loading"), go: null } };
+    if (isInOtherLesson(this.app, this.classroom)) return { next: { label: t("lecture.loading"), go: null } };
     const [next, other] = this.forward(seen);
     // One slip of a finger must not end a vote or an activity.
     const isBusy = seen.activity || (seen.poll && !seen.poll.tally);
@@ -142,26 +142,26 @@ export class Lecture {
     const kind = classroom.agenda[item?.place ?? -1]?.kind;
     if (poll) {
       const moves = this.poll.moves(poll);
-      if (here && !poll.answers && isOpen(classroom)) return [{ label: say("lecture.no_answers"), go: null }, moves[0]];
+      if (here && !poll.answers && isOpen(classroom)) return [{ label: t("lecture.no_answers"), go: null }, moves[0]];
       // A lesson finds the answer in its next steps.
       const step = poll.slug === null ? undefined : lesson?.next;
-      if (step && poll.phase === "results") return [{ ...step, label: say("polls.next.run") }, moves[1]];
+      if (step && poll.phase === "results") return [{ ...step, label: t("polls.next.run") }, moves[1]];
       if (step && poll.phase === "closed" && !lesson?.hasProved(poll.step)) return [step, moves.at(-1)];
       if (moves.length) return moves;
-      if (!step && kind !== "question") return [this.command(say("polls.put_away"), { type: "put_away" })];
+      if (!step && kind !== "question") return [this.command(t("polls.put_away"), { type: "put_away" })];
     }
     const { playhead } = app;
     const watch =
       activity?.replay != null && playhead.pace.running && playhead.limit_us !== Infinity
-        ? { label: say("lesson.watch"), go: null }
+        ? { label: t("lesson.watch"), go: null }
         : undefined;
     if (activity && (activity.next !== "end" || kind !== "activity")) {
-      const advance = this.command(say(`activity.next.${activity.phase === "intro" ? "first" : activity.next}`), {
+      const advance = this.command(t(`activity.next.${activity.phase === "intro" ? "first" : activity.next}`), {
         type: "activity_next",
         step: activity.step,
       });
       return activity.is_waiting
-        ? [{ label: say(`activity.waiting.${activity.kind}`), go: null }, advance]
+        ? [{ label: t(`activity.waiting.${activity.kind}`), go: null }, advance]
         : watch
           ? [watch, advance]
           : [advance];
@@ -169,17 +169,15 @@ export class Lecture {
     if (lesson?.next) return [lesson.next];
     const end =
       item && classroom.seat?.role === "owner"
-        ? { label: say("classroom.end"), go: () => byId("class-end", HTMLElement).click() }
+        ? { label: t("classroom.end"), go: () => byId("class-end", HTMLElement).click() }
         : undefined;
     const onward = this.toItem((item?.place ?? -1) + 1) ?? end;
     if (lesson?.puzzle)
-      return lesson.isUnsolved
-        ? [{ label: say("lecture.unsolved"), go: null }, lesson.puzzle]
-        : [lesson.puzzle, onward];
+      return lesson.isUnsolved ? [{ label: t("lecture.unsolved"), go: null }, lesson.puzzle] : [lesson.puzzle, onward];
     if (watch) return [watch, onward];
     const isPaused = kind === "cluster" && app.run.room === stage && !playhead.pace.running;
     return isPaused
-      ? [{ label: say("lecture.run"), go: () => app.connection.command({ type: "run" }) }, onward]
+      ? [{ label: t("lecture.run"), go: () => app.connection.command({ type: "run" }) }, onward]
       : [onward];
   }
 
@@ -187,8 +185,7 @@ export class Lecture {
   toItem(place) {
     const item = this.classroom.agenda[place];
     return (
-      item &&
-      this.command(say(place ? "lecture.next" : "lecture.start", { title: item.title }), { type: "item", place })
+      item && this.command(t(place ? "lecture.next" : "lecture.start", { title: item.title }), { type: "item", place })
     );
   }
 
@@ -205,8 +202,8 @@ export class Lecture {
   move() {
     this.poll.move();
     const { moves, buttons } = this;
-    tell(byId("lecture-label", HTMLElement), moves.next?.label ?? say("lecture.idle"));
-    tell(buttons.other, moves.other?.label ?? "");
+    setText(byId("lecture-label", HTMLElement), moves.next?.label ?? t("lecture.idle"));
+    setText(buttons.other, moves.other?.label ?? "");
     if (!moves.other && document.activeElement === buttons.other) buttons.next.focus();
     buttons.other.toggleAttribute("hidden", !moves.other);
     for (const name of /** @type {const} */ (["back", "next", "other"])) {
@@ -224,7 +221,7 @@ export class Lecture {
     byId("agenda-again", HTMLElement).hidden = current < 0;
     const row = (/** @type {AgendaItem} */ { kind, title, minutes }, /** @type {number} */ place) => html`<li>
       <button type="button" title=${title} aria-current=${place === current ? "step" : nothing} @click=${this.toItem(place)?.go}>
-        <strong>${title}</strong> <span>${place < current ? "✓" : minutes ? say("plan.minutes", { minutes }) : say(`plan.kind.${kind}`)}</span>
+        <strong>${title}</strong> <span>${place < current ? "✓" : minutes ? t("plan.minutes", { minutes }) : t(`plan.kind.${kind}`)}</span>
       </button>
     </li>`;
     const list = byId("agenda-items", HTMLElement);
@@ -233,9 +230,9 @@ export class Lecture {
       this.listed = current;
       list.scrollTop = list.querySelectorAll("li")[current - 1]?.offsetTop ?? 0;
     }
-    const notes = agenda[current]?.notes ?? (agenda.length ? say("lecture.welcome") : "");
+    const notes = agenda[current]?.notes ?? (agenda.length ? t("lecture.welcome") : "");
     byId("lecture-notes", HTMLElement).hidden = !notes || seen?.ended === true;
-    tell(byId("lecture-notes-text", HTMLElement), notes);
+    setText(byId("lecture-notes-text", HTMLElement), notes);
     markPicture(seen?.poll);
     this.showTime();
     this.move();
@@ -247,7 +244,7 @@ export class Lecture {
     const now_ms = this.classroom.now_ms();
     this.minute = Math.floor(now_ms / MINUTE_MS);
     if (!now_ms) return;
-    tell(
+    setText(
       byId("lecture-clock", HTMLElement),
       new Date(now_ms).toLocaleTimeString(document.documentElement.lang, { timeStyle: "short" }),
     );
@@ -258,6 +255,6 @@ export class Lecture {
     const late = Math.trunc(Math.max(since_ms - due_ms(place), now_ms - due_ms(place + 1)) / MINUTE_MS);
     const pace = byId("lecture-pace", HTMLElement);
     pace.dataset.pace = late > 0 ? "behind" : late < 0 ? "ahead" : "on_time";
-    tell(pace, say(`lecture.pace.${pace.dataset.pace}`, { minutes: Math.abs(late) }));
+    setText(pace, t(`lecture.pace.${pace.dataset.pace}`, { minutes: Math.abs(late) }));
   }
 }

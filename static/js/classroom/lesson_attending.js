@@ -12,9 +12,9 @@ import { Course } from "../lessons/course.js";
 import { Controls, Results, StepView } from "../lessons/experiment.js";
 import { Progress } from "../lessons/progress.js";
 import { startTerms } from "../lessons/terms.js";
-import { byId, tell } from "../lib/dom.js";
-import { keep } from "../lib/storage.js";
-import { say } from "../lib/words.js";
+import { byId, setText } from "../lib/dom.js";
+import { writeStored } from "../lib/storage.js";
+import { t } from "../lib/words.js";
 import { ClassCard } from "./lesson_card.js";
 import { fetchProse } from "./lesson_prose.js";
 import { isOpen } from "./poll_steps.js";
@@ -52,7 +52,7 @@ class AttendedLesson {
     this.reported = "";
     this.isReporting = false;
     classroom.on(["class", "seat"], () => this.hear());
-    classroom.on(["out"], () => classroom.seat && keep(this.name(classroom.seat), null));
+    classroom.on(["out"], () => classroom.seat && writeStored(this.name(classroom.seat), null));
   }
 
   hear() {
@@ -334,9 +334,9 @@ class AttendingCard extends ClassCard {
     this.return.hidden = !this.attended.isBehind;
     this.help.again.hidden = this.isTogether;
     if (!this.isTogether) {
-      tell(
+      setText(
         byId("lesson-with", HTMLElement),
-        isLast && isDone && this.course.known.finished ? say("class_lesson.finished") : "",
+        isLast && isDone && this.course.known.finished ? t("class_lesson.finished") : "",
       );
       return;
     }
@@ -345,15 +345,15 @@ class AttendingCard extends ClassCard {
     this.next.hidden = isHere;
     this.next.disabled = false;
     this.next.classList.remove("primary");
-    tell(this.next, say("lesson.next"));
+    setText(this.next, t("lesson.next"));
     if (hadFocus && isHere) this.sections[place]?.querySelector("h2")?.focus({ preventScroll: true });
     this.help.play.hidden = true;
     if (this.help.hint.hidden) this.help.row.hidden = true;
     // Keep this in view, however long the question is.
-    tell(byId("lesson-with", HTMLElement), this.predicted() || (isHere && !isLast ? say("class_lesson.with") : ""));
+    setText(byId("lesson-with", HTMLElement), this.predicted() || (isHere && !isLast ? t("class_lesson.with") : ""));
     const isWatched = this.course.isWatching && step.tasks.length > 0 && isHere;
     const isPast = step.kind === "predict" && !this.attended.poll(step.id) && isDone;
-    this.noteWith(isPast ? say("lesson.chosen") : isWatched && !isDone ? say("class_lesson.watch") : "");
+    this.noteWith(isPast ? t("lesson.chosen") : isWatched && !isDone ? t("class_lesson.watch") : "");
   }
 
   /** Say what happened to the answer to the class's question about this step, if there is one. */
@@ -362,9 +362,9 @@ class AttendingCard extends ClassCard {
     const poll = attended.poll(attended.step.id);
     if (!poll || poll.phase === "discuss") return "";
     if (poll.phase !== "open")
-      return say(attended.own.final === null ? "class_lesson.closed_without" : "class_lesson.closed");
-    if (attended.own.unsent.length) return say("class_lesson.sending");
-    return say(attended.own.choice === null ? "class_lesson.choose" : "class_lesson.sent");
+      return t(attended.own.final === null ? "class_lesson.closed_without" : "class_lesson.closed");
+    if (attended.own.unsent.length) return t("class_lesson.sending");
+    return t(attended.own.choice === null ? "class_lesson.choose" : "class_lesson.sent");
   }
 }
 

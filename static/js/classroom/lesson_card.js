@@ -4,8 +4,8 @@
  * @import { Classroom } from "./classroom.js"
  */
 import { Card } from "../lessons/card.js";
-import { tell } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 
 export class ClassCard extends Card {
   get classroom() {
@@ -19,7 +19,7 @@ export class ClassCard extends Card {
     this.arrive(isLost);
     const title =
       (this.isWaiting ? this.waiting : this.sections[this.course.place]?.querySelector("h2"))?.textContent ?? "";
-    this.help.status.textContent = say("class_lesson.at_step", { place: this.course.place + 1, title });
+    this.help.status.textContent = t("class_lesson.at_step", { place: this.course.place + 1, title });
   }
 
   /** @override The reader has already seen what's above it in the panel. */
@@ -36,7 +36,7 @@ export class ClassCard extends Card {
 
   /** @param {string} note */
   noteWith(note) {
-    tell(this.note, note);
+    setText(this.note, note);
     this.note.hidden = !note;
   }
 }

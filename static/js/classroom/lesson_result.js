@@ -1,5 +1,5 @@
 /** How a student ended a lesson, in the same words on all of the teacher's pages. */
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 
 /**
  * Return "" if they have neither finished nor seen the solution.
@@ -7,5 +7,5 @@ import { say } from "../lib/words.js";
  */
 export function lessonResult({ finished, watched }) {
   if (!finished && !watched) return "";
-  return say(`class_lesson.state.${!finished ? "watched" : watched ? "finished_after" : "finished"}`);
+  return t(`class_lesson.state.${!finished ? "watched" : watched ? "finished_after" : "finished"}`);
 }

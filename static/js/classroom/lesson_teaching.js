@@ -1,7 +1,7 @@
 /**
  * Teach a lesson: the card sets the class's step, and the class cluster is the lesson's.
  *
- * @import { App, LessonPlan, LessonTold, Part } from "../app.js"
+ * @import { App, LessonPlan, LessonSummary, Part } from "../app.js"
  * @import { Classroom } from "./classroom.js"
  * @import { Move } from "./lecture.js"
  */
@@ -11,8 +11,8 @@ import { Controls, Results, StepView } from "../lessons/experiment.js";
 import { Progress } from "../lessons/progress.js";
 import { startTerms } from "../lessons/terms.js";
 import { startDialog } from "../lib/dialogs.js";
-import { byId, tell } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { byId, setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 import { turnToLessons } from "./classroom.js";
 import { ClassCard } from "./lesson_card.js";
 import { ProgressBoard } from "./progress_board.js";
@@ -49,14 +49,14 @@ export class TaughtLesson {
     const { coach } = card;
     // If students do the tasks, the teacher only moves on.
     if (this.classroom.seen?.mode === "follow" && card.mayBegin) {
-      if (card.isWaiting) return { label: say("lesson.watch"), go: null };
+      if (card.isWaiting) return { label: t("lesson.watch"), go: null };
       if (!coach.button.hidden)
         return {
           label: coach.button.textContent ?? "",
           go: coach.button.getAttribute("aria-disabled") === "true" ? null : () => coach.press(),
         };
     }
-    return { label: say("lecture.next_step"), go: () => card.take(course.place + 1) };
+    return { label: t("lecture.next_step"), go: () => card.take(course.place + 1) };
   }
 
   /** Students try an unsolved puzzle, and then watch its solution. @returns {Move | undefined} */
@@ -64,14 +64,14 @@ export class TaughtLesson {
     const { card, course, classroom } = this;
     if (!card?.mayBegin || course.step.kind !== "puzzle" || course.isDone) return undefined;
     const { coach } = card;
-    if (coach.beginning || coach.isShowing) return { label: say("lesson.watch"), go: null };
+    if (coach.beginning || coach.isShowing) return { label: t("lesson.watch"), go: null };
     if (classroom.seen?.mode === "follow")
       return {
-        label: say("lecture.try_puzzle"),
+        label: t("lecture.try_puzzle"),
         go: () => classroom.do({ type: "mode", mode: "own_copy", fresh: true }),
       };
     return {
-      label: say("lecture.solve_puzzle"),
+      label: t("lecture.solve_puzzle"),
       go: () => classroom.do({ type: "mode", mode: "follow" }).then(() => coach.begin(true)),
     };
   }
@@ -89,7 +89,7 @@ export class TaughtLesson {
   /** @returns {Move | undefined} */
   get back() {
     const { card, course } = this;
-    return card && course.place > 0 ? { label: say("lesson.back"), go: () => card.take(course.place - 1) } : undefined;
+    return card && course.place > 0 ? { label: t("lesson.back"), go: () => card.take(course.place - 1) } : undefined;
   }
 
   /** Whether the class has seen how a prediction turns out. @param {string | null} step */
@@ -201,9 +201,9 @@ class TeachingCard extends ClassCard {
     const isAsked = seen?.poll?.slug === this.course.slug && seen.poll.step === step.id && seen.poll.phase === "open";
     const isAlone = seen?.mode === "own_copy";
     this.noteWith(
-      step.kind === "predict" && isAlone ? say("class_lesson.each_alone") : isAsked ? say("class_lesson.asked") : "",
+      step.kind === "predict" && isAlone ? t("class_lesson.each_alone") : isAsked ? t("class_lesson.asked") : "",
     );
-    tell(byId("lesson-with", HTMLElement), place === steps.length - 1 ? say("class_lesson.last") : "");
+    setText(byId("lesson-with", HTMLElement), place === steps.length - 1 ? t("class_lesson.last") : "");
   }
 }
 
@@ -228,15 +228,15 @@ class LessonChoice {
     const card = html`
       <p class="class-lesson-name" ?hidden=${!lesson}><span class="lesson-number">${lesson?.number}</span> <span class="class-lesson-title">${lesson?.title}</span></p>
       <div class="row">
-        <button class="button small" id="class-progress" type="button" aria-haspopup="dialog" ?hidden=${!lesson}>${say("class_lesson.progress")}</button>
-        <button class=${lesson ? "button small quiet" : "button small"} id="class-take-lesson" type="button" aria-haspopup="dialog">${say(lesson ? "class_lesson.take_another" : "class_lesson.take")}</button>
-        <button class="button small quiet" id="class-leave-lesson" type="button" ?hidden=${!lesson} @click=${() => classroom.do({ type: "lesson" })}>${say("class_lesson.leave")}</button>
+        <button class="button small" id="class-progress" type="button" aria-haspopup="dialog" ?hidden=${!lesson}>${t("class_lesson.progress")}</button>
+        <button class=${lesson ? "button small quiet" : "button small"} id="class-take-lesson" type="button" aria-haspopup="dialog">${t(lesson ? "class_lesson.take_another" : "class_lesson.take")}</button>
+        <button class="button small quiet" id="class-leave-lesson" type="button" ?hidden=${!lesson} @click=${() => classroom.do({ type: "lesson" })}>${t("class_lesson.leave")}</button>
       </div>`;
     render(card, byId("class-lesson", HTMLElement));
-    const item = (/** @type {LessonTold} */ { slug: its, number, title, claim, minutes, steps, first }) => html`<li>
+    const item = (/** @type {LessonSummary} */ { slug: its, number, title, claim, minutes, steps, first }) => html`<li>
       <button class="scenario-item lesson-item" type="button" data-slug=${its} aria-current=${its === slug} @click=${() => this.choose(its, first)}>
         <span class="lesson-number">${number}</span>
-        <span class="lesson-item-words"><strong>${title}</strong><span>${claim}</span><span class="lesson-item-facts">${say("class_lesson.facts", { steps, minutes })}</span></span>
+        <span class="lesson-item-words"><strong>${title}</strong><span>${claim}</span><span class="lesson-item-facts">${t("class_lesson.facts", { steps, minutes })}</span></span>
       </button>
     </li>`;
     render(lessons.map(item), byId("take-lesson-list", HTMLElement));

@@ -10,9 +10,9 @@
  */
 import { html, nothing, repeat } from "lit";
 import { startDialog } from "../lib/dialogs.js";
-import { byId, tell } from "../lib/dom.js";
+import { byId, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { lessonResult } from "./lesson_result.js";
 import { Overview } from "./overview.js";
 
@@ -61,10 +61,10 @@ export class Members {
     const all = inOrder(rows);
     const found = all.filter(({ name }) => name.toLowerCase().includes(wanted));
     const here = rows.filter((row) => row.here).length;
-    tell(byId("members-sum", HTMLElement), rows.length ? say("members.sum", { here, away: rows.length - here }) : "");
-    tell(
+    setText(byId("members-sum", HTMLElement), rows.length ? t("members.sum", { here, away: rows.length - here }) : "");
+    setText(
       byId("members-none", HTMLElement),
-      !rows.length ? say("members.none") : found.length ? "" : say("members.not_found"),
+      !rows.length ? t("members.none") : found.length ? "" : t("members.not_found"),
     );
     // Don't mark the first hand if it's the only one.
     const first = all[1]?.hand == null ? undefined : all[0];
@@ -92,7 +92,7 @@ export class Members {
   row(row, seen, isFirst) {
     const { id, name } = row;
     const isOpen = id === this.open && !seen.ended;
-    const hand = say(isFirst ? "members.hand_first" : "members.hand");
+    const hand = t(isFirst ? "members.hand_first" : "members.hand");
     const toggle = () => {
       this.open = this.open === id ? "" : id;
       this.draw();
@@ -105,10 +105,10 @@ export class Members {
     return html`<li class=${row.here ? "member" : "member away"} data-member=${id}>
       <div class="member-head">
         <span class="member-dot" aria-hidden="true"></span>
-        <button class="member-name" type="button" ?disabled=${seen.ended} aria-expanded=${isOpen} aria-label=${say("members.more", { name })} @click=${toggle}>${name}</button>
+        <button class="member-name" type="button" ?disabled=${seen.ended} aria-expanded=${isOpen} aria-label=${t("members.more", { name })} @click=${toggle}>${name}</button>
         <span class="member-where soft">${whereabouts(row, seen).join(" · ")}</span>
-        <button class="button small member-hand" type="button" ?hidden=${row.hand === null || seen.ended} title=${say("members.lower")}
-          aria-label="${hand}, ${name}: ${say("members.lower")}" @click=${lower}>${hand}</button>
+        <button class="button small member-hand" type="button" ?hidden=${row.hand === null || seen.ended} title=${t("members.lower")}
+          aria-label="${hand}, ${name}: ${t("members.lower")}" @click=${lower}>${hand}</button>
       </div>
       <div class="row member-acts" ?hidden=${!isOpen}>${isOpen ? repeat(this.actions(row, seen), ([act]) => act, button) : nothing}</div>
     </li>`;
@@ -125,31 +125,31 @@ export class Members {
     };
     const rename = () =>
       prompt.ask({
-        title: say("members.rename_title", { name }),
+        title: t("members.rename_title", { name }),
         hint: "",
-        field: { label: say("members.new_name"), value: name, max: this.app.boot.limits?.name ?? 0 },
-        go: say("classroom.save"),
+        field: { label: t("members.new_name"), value: name, max: this.app.boot.limits?.name ?? 0 },
+        go: t("classroom.save"),
         command: (text) => ({ type: "rename", member: id, name: text }),
       });
     const remove = () =>
       prompt.ask({
-        title: say("members.remove_title", { name }),
-        hint: say("members.remove_hint"),
-        go: say("members.remove_go"),
+        title: t("members.remove_title", { name }),
+        hint: t("members.remove_hint"),
+        go: t("members.remove_go"),
         command: () => ({ type: "remove", member: id }),
       });
     /** @type {[isOffered: boolean, ...Action][]} */
     const all = [
-      [true, "say", say("members.say"), () => prompt.write({ name, members: [id] })],
-      [hasCopy || (mode === "hands_on" && groups > 1 && row.room !== null), "open", say("members.open"), visit],
+      [true, "say", t("members.say"), () => prompt.write({ name, members: [id] })],
+      [hasCopy || (mode === "hands_on" && groups > 1 && row.room !== null), "open", t("members.open"), visit],
       [
         hasCopy,
         "call_back",
-        say(called_back ? "members.let_go" : "members.call_back"),
+        t(called_back ? "members.let_go" : "members.call_back"),
         () => void classroom.do({ type: "call_back", member: id, on: !called_back }),
       ],
-      [true, "rename", say("members.rename"), rename],
-      [true, "remove", say("members.remove"), remove],
+      [true, "rename", t("members.rename"), rename],
+      [true, "remove", t("members.remove"), remove],
     ];
     return all.filter(([isOffered]) => isOffered).map(([, ...action]) => action);
   }
@@ -171,13 +171,13 @@ function inOrder(rows) {
 /** Say briefly where a member is. @param {Row} row @param {ClassView} seen */
 function whereabouts(row, { mode, slug, poll }) {
   const { client, group } = row;
-  const texts = row.here ? [] : [say("members.away")];
-  if (mode === "own_copy" && row.called_back) texts.push(say("members.back"));
-  else if (mode === "own_copy" && row.copy) texts.push(say("members.copy"));
+  const texts = row.here ? [] : [t("members.away")];
+  if (mode === "own_copy" && row.called_back) texts.push(t("members.back"));
+  else if (mode === "own_copy" && row.copy) texts.push(t("members.copy"));
   else if (mode === "hands_on" && client)
-    texts.push(group === null ? say("members.client", { client }) : say("members.group", { group, client }));
+    texts.push(group === null ? t("members.client", { client }) : t("members.group", { group, client }));
   if (slug !== null && row.slug === slug)
-    texts.push(lessonResult(row) || say("members.step", { place: row.place + 1, steps: row.steps }));
-  if (poll && row.answered) texts.push(say("members.answered"));
+    texts.push(lessonResult(row) || t("members.step", { place: row.place + 1, steps: row.steps }));
+  if (poll && row.answered) texts.push(t("members.answered"));
   return texts;
 }

@@ -9,7 +9,7 @@
  *   first
  *   of them
  */
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 
 const MINUTE_MS = 60_000;
 /** How far back students can be removed, in minutes before the latest one joined. */
@@ -22,19 +22,19 @@ const JUMP_MS = 2000;
 export function askForNewCode(classroom, prompt) {
   const { jump, spans } = recentJoins(classroom.rows);
   const option = (/** @type {Joins} */ { first, since_ms, count }) =>
-    /** @type {[string, string]} */ ([first, say("new_code.since", { time: timeOf(since_ms) }, count)]);
+    /** @type {[string, string]} */ ([first, t("new_code.since", { time: timeOf(since_ms) }, count)]);
   const joins = jump ? [jump, ...spans.filter(({ first }) => first !== jump.first)] : spans;
   prompt.ask({
-    title: say("new_code.title"),
-    hint: say(jump ? "new_code.hint_jump" : "new_code.hint"),
+    title: t("new_code.title"),
+    hint: t(jump ? "new_code.hint_jump" : "new_code.hint"),
     ...(joins.length > 0 && {
       choice: {
-        label: say("new_code.remove"),
-        options: [["", say("new_code.no_one")], ...joins.map(option)],
+        label: t("new_code.remove"),
+        options: [["", t("new_code.no_one")], ...joins.map(option)],
         value: jump?.first ?? "",
       },
     }),
-    go: say("new_code.go"),
+    go: t("new_code.go"),
     command: (_, first) => ({ type: "new_code", first: first || null }),
   });
 }

@@ -5,9 +5,9 @@
  * @import { Classroom } from "./classroom.js"
  */
 import { html, nothing, repeat } from "lit";
-import { byId, tell } from "../lib/dom.js";
+import { byId, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 
 /** Each need has a sign, so that color isn't the only difference. */
 const SIGNS = { hand: "!", stuck: "?", behind: "‹", offline: "" };
@@ -34,11 +34,11 @@ export class Overview {
         : "here";
     const isFilled = (/** @type {RosterRow} */ row) =>
       row[counted] && (counted !== "finished" || row.slug === seen?.slug);
-    tell(
+    setText(
       byId("overview-sum", HTMLElement),
-      say(`overview.${counted}`, { some: rows.filter(isFilled).length, of: rows.length }),
+      t(`overview.${counted}`, { some: rows.filter(isFilled).length, of: rows.length }),
     );
-    tell(byId("overview-said", HTMLElement), waiting.length ? say("overview.waiting", {}, waiting.length) : "");
+    setText(byId("overview-said", HTMLElement), waiting.length ? t("overview.waiting", {}, waiting.length) : "");
     const kinds = new Map(needs.map(({ member, kind }) => [member, kind]));
     const members = new Map(rows.map((row) => [row.id, row]));
     const square = (/** @type {RosterRow} */ row) => {
@@ -48,7 +48,7 @@ export class Overview {
     const counts = Object.entries(SIGNS).map(([kind, sign]) => {
       const count = needs.filter((need) => need.kind === kind).length;
       return count
-        ? html`<span><span class="square" data-need=${kind} aria-hidden="true">${sign}</span> ${say(`overview.count.${kind}`, {}, count)}</span>`
+        ? html`<span><span class="square" data-need=${kind} aria-hidden="true">${sign}</span> ${t(`overview.count.${kind}`, {}, count)}</span>`
         : nothing;
     });
     // Requests for a student's name need a look at each one.
@@ -56,7 +56,7 @@ export class Overview {
     const content = html`
       <div class="squares" ?data-many=${rows.length > LARGE_SQUARES_MAX} aria-hidden="true">${rows.map(square)}</div>
       <p class="overview-counts" ?hidden=${!needs.length}>${counts}</p>
-      <button class="button small" type="button" ?hidden=${newcomers.length < 2} @click=${() => this.answer(newcomers, true)}>${say("overview.admit_all", {}, newcomers.length)}</button>
+      <button class="button small" type="button" ?hidden=${newcomers.length < 2} @click=${() => this.answer(newcomers, true)}>${t("overview.admit_all", {}, newcomers.length)}</button>
       <ul class="overview-list" ?hidden=${!needs.length && !waiting.length}>
         ${repeat(
           waiting,
@@ -80,12 +80,12 @@ export class Overview {
   /** @param {PendingJoin} request @param {RosterRow | undefined} row the student who they say they are */
   request(request, row) {
     const { name, number } = request;
-    const why = say(!row ? "overview.newcomer" : row.here ? "overview.second_device" : "overview.returning", {
+    const why = t(!row ? "overview.newcomer" : row.here ? "overview.second_device" : "overview.returning", {
       number,
     });
     return html`<li data-need="waiting">
       <span class="overview-who"><strong>${name}</strong> <span class="soft">${why}</span></span>
-      <span class="row">${action(say("overview.admit"), name, () => this.answer([request], true))}${action(say("overview.decline"), name, () => this.answer([request], false))}</span>
+      <span class="row">${action(t("overview.admit"), name, () => this.answer([request], true))}${action(t("overview.decline"), name, () => this.answer([request], false))}</span>
     </li>`;
   }
 
@@ -93,11 +93,11 @@ export class Overview {
   need({ member, kind, amount, cause }, { name, reached, answered }) {
     const why =
       kind === "offline" && answered
-        ? say("overview.answer_counts")
-        : say(`overview.need.${kind}${cause ? `.${cause}` : ""}`, { step: reached + 1 }, amount);
+        ? t("overview.answer_counts")
+        : t(`overview.need.${kind}${cause ? `.${cause}` : ""}`, { step: reached + 1 }, amount);
     return html`<li data-need=${kind}>
       <button class="overview-who" type="button" aria-haspopup="dialog" @click=${() => this.open(member)}><strong>${name}</strong> <span class="soft">${why}</span></button>
-      ${kind === "hand" ? action(say("members.lower"), name, () => void this.classroom.do({ type: "lower_hand", member })) : nothing}
+      ${kind === "hand" ? action(t("members.lower"), name, () => void this.classroom.do({ type: "lower_hand", member })) : nothing}
     </li>`;
   }
 }

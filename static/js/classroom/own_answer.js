@@ -5,8 +5,8 @@
  * @import { AnswerQuestion } from "../protocol.js"
  * @import { Classroom } from "./classroom.js"
  */
-import { keep, recall } from "../lib/storage.js";
-import { say } from "../lib/words.js";
+import { readStored, writeStored } from "../lib/storage.js";
+import { t } from "../lib/words.js";
 import { TYPED } from "./classroom.js";
 import { isOpen } from "./poll_steps.js";
 
@@ -44,9 +44,9 @@ export class OwnAnswer {
   load() {
     this.name = `quorumscope.answers.${this.classroom.id}.${this.classroom.seat?.member}`;
     try {
-      this.unsent = JSON.parse(recall(this.name) ?? "[]").filter(Boolean);
+      this.unsent = JSON.parse(readStored(this.name) ?? "[]").filter(Boolean);
     } catch {
-      keep(this.name, null);
+      writeStored(this.name, null);
     }
   }
 
@@ -83,7 +83,7 @@ export class OwnAnswer {
   /** @param {AnswerQuestion[]} unsent */
   store(unsent) {
     this.unsent = unsent;
-    keep(this.name, unsent.length ? JSON.stringify(unsent) : null);
+    writeStored(this.name, unsent.length ? JSON.stringify(unsent) : null);
     this.tell();
     void this.send();
   }
@@ -97,7 +97,7 @@ export class OwnAnswer {
     if (this.isSending || !command || this.classroom.out) return;
     clearTimeout(this.retry);
     this.isSending = true;
-    const answer = await this.classroom.line?.ask("class", { command }, EXPECTED);
+    const answer = await this.classroom.line?.call("class", { command }, EXPECTED);
     this.isSending = false;
     const error = answer?.error;
     this.hasFailed = !answer || Boolean(error?.retry_s) || TEMPORARY.has(error?.code);
@@ -112,7 +112,7 @@ export class OwnAnswer {
     else if (!isKnown)
       this.refused = {
         poll: command.poll,
-        sentence: error.code === "poll_closed" ? say("polls.note.late") : error.sentence,
+        sentence: error.code === "poll_closed" ? t("polls.note.late") : error.sentence,
       };
     this.store(this.unsent.filter((one) => one !== command));
   }

@@ -6,8 +6,8 @@
  * @import { Scene } from "../model/scene.js"
  * @import { Stages } from "../rooms/views.js"
  */
-import { make, tell } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { createElement, setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 
 /** Up to this many clients fit next to the ring. */
 const CLIENTS_FIT = 4;
@@ -26,7 +26,7 @@ export class PhoneStage {
     this.showsAll = false;
     /** The parts of the view that have fewer clients. @type {Partial<View>} */
     this.reduced = {};
-    this.button = make("button", "button small more-clients");
+    this.button = createElement("button", "button small more-clients");
     this.button.hidden = true;
     this.button.addEventListener("click", () => {
       this.showsAll = !this.showsAll;
@@ -40,10 +40,7 @@ export class PhoneStage {
     const { scene, other } = view;
     const isCrowded = this.narrow.matches && scene.clients.length > CLIENTS_FIT;
     this.button.hidden = !isCrowded || this.stages.row.hidden;
-    tell(
-      this.button,
-      this.showsAll ? say("student.few_clients") : say("student.all_clients", {}, scene.clients.length),
-    );
+    setText(this.button, this.showsAll ? t("student.few_clients") : t("student.all_clients", {}, scene.clients.length));
     const shown = [...(this.app.own ? [this.app.own] : activeClients(scene)), view.selection.thing?.id];
     const reduce = (/** @type {Scene} */ whole) => ({
       ...whole,

@@ -1,21 +1,21 @@
 /**
  * The form for one item of a plan. It changes the item in place.
  *
- * @import { Boot, LessonTold } from "../app.js"
+ * @import { Boot, LessonSummary } from "../app.js"
  * @import { Command } from "../lessons/moves.js"
  * @import { AskQuestion } from "../protocol.js"
  * @import { Cluster, Item } from "./plans.js"
  *
- * @typedef {{ scenarios: Boot["scenarios"], lessons: LessonTold[], activities: Record<string, string[]>,
+ * @typedef {{ scenarios: Boot["scenarios"], lessons: LessonSummary[], activities: Record<string, string[]>,
  *   limits: Record<string, number> }} Catalog
  * @typedef {{ nodes: string[], clients: string[], operations: { at_us: number, command: Command }[], preview: string }}
  *   Described
  */
 import { html, nothing } from "lit";
 import { labelOf } from "../lessons/moves.js";
-import { keepLanguage, send } from "../lib/http.js";
-import { keptRooms } from "../lib/storage.js";
-import { milliseconds, say } from "../lib/words.js";
+import { send, withCurrentLanguage } from "../lib/http.js";
+import { recentRooms } from "../lib/storage.js";
+import { milliseconds, t } from "../lib/words.js";
 import {
   actionsOf,
   linesField,
@@ -31,11 +31,11 @@ export function newItem(kind, { scenarios: [scenario], lessons: [lesson], activi
   const [activity = ""] = Object.keys(activities);
   /** @type {Record<Item["kind"], Partial<Item>>} */
   const fields = {
-    note: { title: say("plan.kind.note"), minutes: 2 },
+    note: { title: t("plan.kind.note"), minutes: 2 },
     cluster: { title: scenario?.title ?? "", cluster: { scenario: scenario?.name ?? "" } },
     lesson: { title: lesson?.title ?? "", slug: lesson?.slug ?? "", minutes: 15 },
     question: { ask: { type: "ask", question: "" } },
-    activity: { title: say(`activity.${activity}`), activity, minutes: 10 },
+    activity: { title: t(`activity.${activity}`), activity, minutes: 10 },
   };
   return { kind, minutes: 5, ...fields[kind] };
 }
@@ -67,7 +67,7 @@ export class ItemForm {
     this.requested = source;
     const answer = source && (await send("plan/cluster", source));
     if (source !== this.requested) return;
-    this.problem = answer && "error" in answer ? (answer.error?.sentence ?? say("teach.no_answer")) : "";
+    this.problem = answer && "error" in answer ? (answer.error?.sentence ?? t("teach.no_answer")) : "";
     if (this.problem) return this.onChange();
     this.described = answer;
     this.link = null;
@@ -88,25 +88,25 @@ export class ItemForm {
       this.set({ minutes: Math.max(0, Math.min(600, Math.round(Number(target.value)))) });
     return html`
       ${item.kind === "lesson" ? this.lessonFields() : item.kind === "activity" ? this.activityFields() : item.kind === "note" ? nothing : this.clusterFields()}
-      ${item.ask ? this.askFields(item.ask) : textField("title", say("plan.item_title"), item.title, limits.question, (title) => this.set({ title }))}
-      ${item.kind === "activity" ? nothing : textField("caption", say(item.kind === "note" ? "plan.text" : "plan.caption"), item.caption, limits.comment, (caption) => this.set({ caption }))}
-      ${linesField("notes", say("plan.notes"), item.notes, limits.notes, (notes) => this.set({ notes }))}
-      <label class="form-field">${say("plan.duration")}<input name="minutes" type="number" min="0" max="600" value=${item.minutes ?? 0} @input=${minutes}></label>`;
+      ${item.ask ? this.askFields(item.ask) : textField("title", t("plan.item_title"), item.title, limits.question, (title) => this.set({ title }))}
+      ${item.kind === "activity" ? nothing : textField("caption", t(item.kind === "note" ? "plan.text" : "plan.caption"), item.caption, limits.comment, (caption) => this.set({ caption }))}
+      ${linesField("notes", t("plan.notes"), item.notes, limits.notes, (notes) => this.set({ notes }))}
+      <label class="form-field">${t("plan.duration")}<input name="minutes" type="number" min="0" max="600" value=${item.minutes ?? 0} @input=${minutes}></label>`;
   }
 
   /** @param {AskQuestion} ask */
   askFields(ask) {
     const { limits } = this.catalog;
     const { nodes = [], clients = ["A", "B"] } = this.described ?? {};
-    const actions = this.item.cluster?.before == null ? actionsOf(clients, "x", say("polls.value")) : null;
+    const actions = this.item.cluster?.before == null ? actionsOf(clients, "x", t("polls.value")) : null;
     return html`${questionFields(ask, { limits, nodes, actions }, (changed) => this.set({ ask: changed }))}
-      ${textField("explanation", say("plan.explanation"), ask.explanation, limits.comment, (explanation) => this.set({ ask: { ...ask, explanation } }))}`;
+      ${textField("explanation", t("plan.explanation"), ask.explanation, limits.comment, (explanation) => this.set({ ask: { ...ask, explanation } }))}`;
   }
 
   lessonFields() {
     const { lessons } = this.catalog;
     const options = lessons.map(({ slug, number, title }) => option(slug, `${number}. ${title}`));
-    return html`${selectField("slug", say("plan.kind.lesson"), options, this.item.slug ?? "", (slug) => this.set({ slug, title: lessons.find((one) => one.slug === slug)?.title ?? "" }))}
+    return html`${selectField("slug", t("plan.kind.lesson"), options, this.item.slug ?? "", (slug) => this.set({ slug, title: lessons.find((one) => one.slug === slug)?.title ?? "" }))}
       ${secondVoteField(this.item.second_vote, (second_vote) => this.set({ second_vote }))}`;
   }
 
@@ -117,47 +117,47 @@ export class ItemForm {
     return html`<div class="form-row">
       ${selectField(
         "activity",
-        say("plan.kind.activity"),
-        Object.keys(activities).map((one) => option(one, say(`activity.${one}`))),
+        t("plan.kind.activity"),
+        Object.keys(activities).map((one) => option(one, t(`activity.${one}`))),
         activity,
-        (one) => this.set({ activity: one, variant: null, title: say(`activity.${one}`) }),
+        (one) => this.set({ activity: one, variant: null, title: t(`activity.${one}`) }),
       )}
       ${selectField(
         "variant",
-        say("plan.variant"),
-        variants.map((one) => option(one, say(`activity.variant.${one}`))),
+        t("plan.variant"),
+        variants.map((one) => option(one, t(`activity.variant.${one}`))),
         variant ?? variants[0] ?? "",
         (one) => this.set({ variant: one }),
       )}
     </div>
-    <p>${say(`activity.about.${activity}`)}</p>`;
+    <p>${t(`activity.about.${activity}`)}</p>`;
   }
 
   clusterFields() {
     const { item, described, link } = this;
     const { cluster } = item;
     const sources = [
-      ...(item.ask ? [option("same", say("plan.source.same"))] : []),
-      ...(cluster?.packed ? [option("packed", say("plan.source.packed"))] : []),
-      option("link", say("plan.source.link")),
-      ...keptRooms().map(({ id, title }, place) =>
-        option(`room ${id}`, say(place ? "plan.source.room" : "plan.source.latest", { title, id })),
+      ...(item.ask ? [option("same", t("plan.source.same"))] : []),
+      ...(cluster?.packed ? [option("packed", t("plan.source.packed"))] : []),
+      option("link", t("plan.source.link")),
+      ...recentRooms().map(({ id, title }, place) =>
+        option(`room ${id}`, t(place ? "plan.source.room" : "plan.source.latest", { title, id })),
       ),
       ...this.catalog.scenarios.map(({ name, title }) => option(`scenario ${name}`, title)),
     ];
     const source =
       link !== null ? "link" : !cluster ? "same" : cluster.packed ? "packed" : `scenario ${cluster.scenario}`;
     const moments = (described?.operations ?? []).map(({ at_us, command }, place) =>
-      option(place, say("plan.before", { move: labelOf([command]), ms: milliseconds(at_us) })),
+      option(place, t("plan.before", { move: labelOf([command]), ms: milliseconds(at_us) })),
     );
-    const whole = option(null, say(cluster?.packed ? "plan.at_end" : "plan.at_start"));
+    const whole = option(null, t(cluster?.packed ? "plan.at_end" : "plan.at_start"));
     return html`<div class="form-row">
-        ${selectField("scenario", say("plan.kind.cluster"), sources, source, (chosen) => this.choose(chosen))}
-        ${(item.ask || cluster?.packed) && moments.length ? selectField("before", say(item.ask ? "plan.moment" : "plan.starting_point"), [whole, ...moments], cluster?.before ?? null, (before) => this.load({ ...cluster, before })) : nothing}
+        ${selectField("scenario", t("plan.kind.cluster"), sources, source, (chosen) => this.choose(chosen))}
+        ${(item.ask || cluster?.packed) && moments.length ? selectField("before", t(item.ask ? "plan.moment" : "plan.starting_point"), [whole, ...moments], cluster?.before ?? null, (before) => this.load({ ...cluster, before })) : nothing}
       </div>
-      ${link === null ? nothing : textField("link", say("plan.link"), link, undefined, (text) => this.paste(text))}
+      ${link === null ? nothing : textField("link", t("plan.link"), link, undefined, (text) => this.paste(text))}
       <p class="problem" role="alert" ?hidden=${!this.problem}>${this.problem}</p>
-      ${described ? html`<a class="plan-preview" target="_blank" href=${keepLanguage(`run#${described.preview}`)}>${say("plan.preview")}</a>` : nothing}`;
+      ${described ? html`<a class="plan-preview" target="_blank" href=${withCurrentLanguage(`run#${described.preview}`)}>${t("plan.preview")}</a>` : nothing}`;
   }
 
   /** @param {string} chosen */
@@ -168,7 +168,7 @@ export class ItemForm {
       catalog.scenarios.find((one) => one.name === name)?.title;
     this.link = kind === "link" ? "" : null;
     if (item.title && item.title === titleOf(item.cluster?.scenario))
-      item.title = titleOf(id) ?? keptRooms().find((room) => room.id === id)?.title ?? say("plan.kind.cluster");
+      item.title = titleOf(id) ?? recentRooms().find((room) => room.id === id)?.title ?? t("plan.kind.cluster");
     if (id || kind === "same") void this.load(id ? { [kind]: id } : null);
     else this.onChange();
   }
@@ -177,7 +177,7 @@ export class ItemForm {
   paste(link) {
     this.link = link;
     const [, packed, room] = link.match(/#(?:run=)?([\w-]{20,})|\/(?:r|run)\/([\w-]+)/) ?? [];
-    this.problem = packed || room || !link ? "" : say("plan.bad_link");
+    this.problem = packed || room || !link ? "" : t("plan.bad_link");
     if (packed) void this.load({ packed });
     else if (room) void this.load({ room });
     this.onChange();

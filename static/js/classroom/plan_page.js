@@ -4,11 +4,11 @@
  * @import { Item, Plan } from "./plans.js"
  */
 import { html, keyed, nothing, repeat } from "lit";
-import { byId, tell } from "../lib/dom.js";
+import { byId, setText } from "../lib/dom.js";
 import { send } from "../lib/http.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { createClass } from "./access_tokens.js";
 import { ItemForm, newItem } from "./plan_item.js";
 import { exportPlan, newPlanId, problemOf, storedPlans, storePlan, summaryOf } from "./plans.js";
@@ -23,14 +23,14 @@ const start = byId("plan-start", HTMLButtonElement);
 const fields = byId("plan-item", HTMLElement);
 const problem = byId("plan-problem", HTMLElement);
 /** @type {Plan} */
-let plan = { quorumscope_plan: 1, title: say("plan.named"), items: [] };
+let plan = { quorumscope_plan: 1, title: t("plan.named"), items: [] };
 /** @type {ItemForm | null} */
 let form = null;
 /** The item that was removed last. @type {{ item: Item, place: number } | null} */
 let removed = null;
 
 title.addEventListener("input", () => {
-  plan.title = title.value.trim() || say("plan.named");
+  plan.title = title.value.trim() || t("plan.named");
   save();
 });
 byId("plan-export", HTMLElement).addEventListener("click", async () => {
@@ -57,7 +57,7 @@ function load() {
 }
 
 function save() {
-  tell(problem, storePlan(id, plan) ? "" : say("plan.not_saved"));
+  setText(problem, storePlan(id, plan) ? "" : t("plan.not_saved"));
   draw();
 }
 
@@ -72,7 +72,7 @@ function select(item, focus) {
 function refuse(refusal) {
   const { place, field, text } = problemOf(refusal);
   select(plan.items[place] ?? form?.item, `[name="${field}"]`);
-  tell(problem, text);
+  setText(problem, text);
   fields.addEventListener("input", save, { once: true });
 }
 
@@ -105,24 +105,24 @@ function draw() {
   const row = (
     /** @type {Item} */ item,
   ) => html`<li><button type="button" aria-current=${item === form?.item} @click=${() => select(item, "h2")}>
-    <strong>${item.title || item.ask?.question || say("plan.untitled")}</strong>
-    <span>${say(`plan.kind.${item.kind}`)} · ${say("plan.minutes", { minutes: item.minutes ?? 0 })}</span>
+    <strong>${item.title || item.ask?.question || t("plan.untitled")}</strong>
+    <span>${t(`plan.kind.${item.kind}`)} · ${t("plan.minutes", { minutes: item.minutes ?? 0 })}</span>
   </button></li>`;
   const list = html`<h2>${summaryOf(plan)}</h2>
     <ol class="agenda-items">${repeat(items, (item) => item, row)}</ol>
     <div class="row">
-      ${KINDS.map((kind) => button(say(`plan.add.${kind}`), () => put(newItem(kind, boot), items.length), isFull))}
-      ${removed ? button(say("plan.restore"), () => removed && put(removed.item, removed.place), isFull) : nothing}
+      ${KINDS.map((kind) => button(t(`plan.add.${kind}`), () => put(newItem(kind, boot), items.length), isFull))}
+      ${removed ? button(t("plan.restore"), () => removed && put(removed.item, removed.place), isFull) : nothing}
     </div>`;
   show(list, byId("plan-items", HTMLElement));
-  if (!form) return show(html`<p>${say("plan.empty")}</p>`, fields);
+  if (!form) return show(html`<p>${t("plan.empty")}</p>`, fields);
   const { item } = form;
   const place = items.indexOf(item);
   const head = html`<div class="row">
-      <h2 tabindex="-1">${place + 1}. ${say(`plan.kind.${item.kind}`)}</h2>
-      ${button(say("plan.up"), () => put(item, place - 1), place === 0)} ${button(say("plan.down"), () => put(item, place + 1), place === items.length - 1)}
-      ${button(say("plan.duplicate"), () => put({ ...item }, place + 1), isFull)} ${button(say("plan.remove"), () => remove(item, place))}
+      <h2 tabindex="-1">${place + 1}. ${t(`plan.kind.${item.kind}`)}</h2>
+      ${button(t("plan.up"), () => put(item, place - 1), place === 0)} ${button(t("plan.down"), () => put(item, place + 1), place === items.length - 1)}
+      ${button(t("plan.duplicate"), () => put({ ...item }, place + 1), isFull)} ${button(t("plan.remove"), () => remove(item, place))}
     </div>
-    <p class="soft">${say(`plan.about.${item.kind}`)}</p>`;
+    <p class="soft">${t(`plan.about.${item.kind}`)}</p>`;
   show(html`${head}${keyed(item, form.draw())}`, fields);
 }

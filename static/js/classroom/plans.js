@@ -19,11 +19,11 @@
  * @typedef {{ quorumscope_plan: 1, title: string, items: Item[] }} Plan
  */
 import { html } from "lit";
-import { byId, download, tell } from "../lib/dom.js";
-import { fetchAnswer, keepLanguage } from "../lib/http.js";
-import { keep, recall } from "../lib/storage.js";
+import { byId, download, setText } from "../lib/dom.js";
+import { fetchAnswer, withCurrentLanguage } from "../lib/http.js";
+import { readStored, writeStored } from "../lib/storage.js";
 import { show } from "../lib/templates.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { createClass } from "./access_tokens.js";
 
 const NAME = "quorumscope.plans";
@@ -32,7 +32,7 @@ const NAME = "quorumscope.plans";
 export function storedPlans() {
   try {
     return new Map(
-      JSON.parse(recall(NAME) ?? "[]").filter((/** @type {any} */ entry) => Array.isArray(entry?.[1]?.items)),
+      JSON.parse(readStored(NAME) ?? "[]").filter((/** @type {any} */ entry) => Array.isArray(entry?.[1]?.items)),
     );
   } catch {
     return new Map();
@@ -45,8 +45,8 @@ export function storePlan(id, plan) {
   if (plan) all.set(id, plan);
   else all.delete(id);
   const text = JSON.stringify([...all]);
-  keep(NAME, text);
-  return recall(NAME) === text;
+  writeStored(NAME, text);
+  return readStored(NAME) === text;
 }
 
 export function newPlanId() {
@@ -60,7 +60,7 @@ export function exportPlan(plan) {
 
 /** @param {Plan} plan */
 export function summaryOf({ items }) {
-  return say("plan.summary", { minutes: items.reduce((sum, { minutes = 0 }) => sum + minutes, 0) }, items.length);
+  return t("plan.summary", { minutes: items.reduce((sum, { minutes = 0 }) => sum + minutes, 0) }, items.length);
 }
 
 /**
@@ -68,12 +68,12 @@ export function summaryOf({ items }) {
  * @param {{ sentence?: string, field?: string } | null} refusal
  */
 export function problemOf(refusal) {
-  const sentence = refusal?.sentence ?? say("teach.no_answer");
+  const sentence = refusal?.sentence ?? t("teach.no_answer");
   const [, place, field = ""] = refusal?.field?.match(/^items\[(\d+)\](?:\.ask)?\.?(\w*)/) ?? [];
   return {
     place: Number(place),
     field,
-    text: place ? say("plan.problem", { number: Number(place) + 1, sentence }) : sentence,
+    text: place ? t("plan.problem", { number: Number(place) + 1, sentence }) : sentence,
   };
 }
 
@@ -96,7 +96,7 @@ export class PlanList {
         headers: { "Content-Type": "application/json" },
         body,
       });
-      if ("error" in answer) tell(this.problem, say("plan.not_imported", { reason: problemOf(answer.error).text }));
+      if ("error" in answer) setText(this.problem, t("plan.not_imported", { reason: problemOf(answer.error).text }));
       else this.open(answer);
     });
     this.draw();
@@ -105,8 +105,8 @@ export class PlanList {
   /** Add a plan, and open it in the editor. @param {Plan} plan */
   open(plan) {
     const id = newPlanId();
-    if (storePlan(id, plan)) location.assign(keepLanguage(`plan#${id}`));
-    else tell(this.problem, say("plan.not_saved"));
+    if (storePlan(id, plan)) location.assign(withCurrentLanguage(`plan#${id}`));
+    else setText(this.problem, t("plan.not_saved"));
   }
 
   /** @param {Plan} plan */
@@ -115,7 +115,7 @@ export class PlanList {
     this.isStarting = true;
     const refusal = await createClass({ title: plan.title, plan });
     this.isStarting = false;
-    if (refusal) tell(this.problem, problemOf(refusal).text);
+    if (refusal) setText(this.problem, problemOf(refusal).text);
   }
 
   /** Delete a plan, or restore it. @param {string} id @param {Plan} plan */
@@ -127,17 +127,17 @@ export class PlanList {
 
   draw() {
     const button = (/** @type {string} */ code, /** @type {() => unknown} */ onClick, kind = "quiet") =>
-      html`<button class="button ${kind}" type="button" @click=${onClick}>${say(code)}</button>`;
+      html`<button class="button ${kind}" type="button" @click=${onClick}>${t(code)}</button>`;
     const row = (/** @type {[string, Plan]} */ [id, plan]) =>
       this.deleted.has(id)
-        ? html`<li class="row">${say("plan.deleted", { title: plan.title })} ${button("plan.undo", () => this.toggle(id, plan), "")}</li>`
+        ? html`<li class="row">${t("plan.deleted", { title: plan.title })} ${button("plan.undo", () => this.toggle(id, plan), "")}</li>`
         : html`<li class="card">
             <h3>${plan.title}</h3>
             <p class="soft">${summaryOf(plan)}</p>
             <div class="row" role="group" aria-label=${plan.title}>
               ${button("plan.start", () => this.start(plan), "primary")}
-              <a class="button" href=${keepLanguage(`plan#${id}`)}>${say("plan.edit")}</a>
-              ${button("plan.duplicate", () => this.open({ ...plan, title: [...say("plan.copy", { title: plan.title })].slice(0, this.title_max).join("") }))}
+              <a class="button" href=${withCurrentLanguage(`plan#${id}`)}>${t("plan.edit")}</a>
+              ${button("plan.duplicate", () => this.open({ ...plan, title: [...t("plan.copy", { title: plan.title })].slice(0, this.title_max).join("") }))}
               ${button("plan.export", () => exportPlan(plan))} ${button("plan.delete", () => this.toggle(id, plan))}
             </div>
           </li>`;

@@ -8,8 +8,8 @@
  * @import { PollTexts } from "./poll_results.js"
  */
 import { html, keyed, live, nothing, render } from "lit";
-import { byId, tell } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { byId, setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 import { answered, clusterFacts, isTyped, letter, pollResults, pollTexts } from "./poll_results.js";
 import { headingOf, isOpen, markPicture, startTimer, stepOf } from "./poll_steps.js";
 
@@ -59,7 +59,7 @@ export class PollAnswering {
     markPicture(poll, this.answer.final);
     const facts = byId("poll-facts", HTMLElement);
     facts.hidden = !poll?.predicts || poll.tally !== null;
-    if (!facts.hidden) tell(facts, clusterFacts(this.app));
+    if (!facts.hidden) setText(facts, clusterFacts(this.app));
   }
 
   show() {
@@ -76,19 +76,19 @@ export class PollAnswering {
     const own = textOf(this.answer.final);
     const first = poll.vote > 1 ? textOf(seat.first_answer) : "";
     const isInProse = this.isInProse(poll);
-    const talk = html`<div class="poll-talk"><strong>${say("polls.talk")}</strong> ${own ? say("polls.talk.own", { answer: own }) : say("polls.talk.all")}</div>`;
+    const talk = html`<div class="poll-talk"><strong>${t("polls.talk")}</strong> ${own ? t("polls.talk.own", { answer: own }) : t("polls.talk.all")}</div>`;
     const caption = poll.phase === "open" && seen?.item?.room === seen?.stage && seen?.item?.caption;
     const body = html`
       ${caption ? html`<p class="soft">${caption}</p>` : nothing}
       ${poll.phase === "discuss" ? talk : nothing}
       ${poll.tally ? pollResults({ ...poll, ...poll.tally }, texts, "", texts.choices.indexOf(own)) : isInProse ? nothing : keyed(`${poll.id} ${poll.vote}`, this.fields(poll, texts, first))}
-      ${first && !poll.tally && (isInProse || isTyped(poll)) ? html`<p class="soft">${say("polls.first_was", { answer: first })}</p>` : nothing}`;
+      ${first && !poll.tally && (isInProse || isTyped(poll)) ? html`<p class="soft">${t("polls.first_was", { answer: first })}</p>` : nothing}`;
     render(body, byId("poll-picture", HTMLElement));
-    tell(byId("poll-answering-title", HTMLElement), headingOf(poll));
-    tell(byId("poll-count", HTMLElement), answered(poll, seen?.here ?? 0));
+    setText(byId("poll-answering-title", HTMLElement), headingOf(poll));
+    setText(byId("poll-count", HTMLElement), answered(poll, seen?.here ?? 0));
     // The prose has its own note.
     const isElsewhere = isInProse && poll.phase === "open" && !this.answer.hasFailed;
-    tell(
+    setText(
       byId("poll-note", HTMLElement),
       isElsewhere ? "" : `${this.noteOn(poll, own, textOf(poll.tally?.right ?? null))} ${poll.explanation}`.trim(),
     );
@@ -108,7 +108,7 @@ export class PollAnswering {
       /** @type {number} */ place,
     ) => html`<label class="choice" data-letter=${poll.kind === "node" ? nothing : letter(place)}>
       <input type="radio" name="poll-choice" value=${place} .checked=${live(place === answer.final)} ?disabled=${isClosed} @change=${() => answer.choose(place)}><span>${text}</span>
-      ${text === first ? html`<small>${say("polls.first")}</small>` : nothing}
+      ${text === first ? html`<small>${t("polls.first")}</small>` : nothing}
     </label>`;
     const submit = (/** @type {Event} */ event) => {
       event.preventDefault();
@@ -116,8 +116,8 @@ export class PollAnswering {
     };
     const typed = html`<form class="poll-typed" @submit=${submit}>
       <input id="poll-typed" required autocomplete="off" enterkeyhint="send" inputmode=${poll.kind === "number" ? "decimal" : "text"} maxlength=${this.app.boot.limits?.answer}
-        aria-labelledby="poll-asked-question" placeholder=${say(`polls.kind.${poll.kind}`)} value=${answer.final ?? ""} ?disabled=${isClosed}>
-      <button class="button primary" ?disabled=${isClosed}>${say("classroom.send")}</button>
+        aria-labelledby="poll-asked-question" placeholder=${t(`polls.kind.${poll.kind}`)} value=${answer.final ?? ""} ?disabled=${isClosed}>
+      <button class="button primary" ?disabled=${isClosed}>${t("classroom.send")}</button>
     </form>`;
     return html`<fieldset class="poll-answers" id="poll-answers" data-kind=${poll.kind}>
       <legend id="poll-asked-question">${question}</legend>
@@ -128,17 +128,17 @@ export class PollAnswering {
   /** @param {PollView} poll @param {string} own the student's answer, or "" @param {string} right */
   noteOn({ id, phase, kind, predicts, tally, vote }, own, right) {
     const { unsent, hasFailed, refused } = this.answer;
-    if (unsent.length) return say(hasFailed ? "polls.note.waiting" : "polls.note.sending");
+    if (unsent.length) return t(hasFailed ? "polls.note.waiting" : "polls.note.sending");
     if (refused?.poll === id && phase !== "revealed") return refused.sentence;
     if (isOpen(this.classroom) && !own && vote > 1 && this.classroom.seat?.first_answer != null)
-      return say("polls.note.again");
+      return t("polls.note.again");
     if (isOpen(this.classroom))
-      return say(own ? "polls.note.sent" : kind === "node" ? "polls.note.node" : "polls.note.choose");
-    if (phase === "open") return say("polls.time_up");
+      return t(own ? "polls.note.sent" : kind === "node" ? "polls.note.node" : "polls.note.choose");
+    if (phase === "open") return t("polls.time_up");
     if (phase === "discuss") return "";
-    if (phase === "closed" && predicts) return say("polls.note.closed");
-    if (!tally) return say("polls.note.review");
-    return say(!right || !own ? "polls.note.shown" : own === right ? "polls.note.right" : "polls.note.wrong");
+    if (phase === "closed" && predicts) return t("polls.note.closed");
+    if (!tally) return t("polls.note.review");
+    return t(!right || !own ? "polls.note.shown" : own === right ? "polls.note.right" : "polls.note.wrong");
   }
 
   /**
@@ -151,8 +151,8 @@ export class PollAnswering {
     if (`${poll.id} ${step}` === this.announced) return;
     this.announced = `${poll.id} ${step}`;
     const said =
-      poll.phase === "open" ? say(`polls.said.${step}`, { question }) : step === "discuss" ? say("polls.talk") : "";
-    tell(byId("poll-said", HTMLElement), said);
+      poll.phase === "open" ? t(`polls.said.${step}`, { question }) : step === "discuss" ? t("polls.talk") : "";
+    setText(byId("poll-said", HTMLElement), said);
     // On a phone, the details of a node would cover the choices.
     if (said && !this.app.selection.thing?.isOffered) this.app.selection.clear();
     if (step !== "run") this.card.scrollIntoView({ block: "nearest" });

@@ -8,8 +8,8 @@
  * @import { Proposal, Since } from "./poll_questions.js"
  */
 import { html, nothing, render } from "lit";
-import { byId, tell } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { byId, setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 import { proposal } from "./poll_questions.js";
 import { answered, isTyped, pollResults, pollTexts } from "./poll_results.js";
 import { startTimer, stepOf } from "./poll_steps.js";
@@ -73,7 +73,7 @@ export class PollCard {
     this.isPending = isRunning && app.run.timeline.operationsBy(Infinity, 1)[0]?.[1].outcome === "pending";
     const isPrepared = this.classroom.seen?.item?.room === app.run.room && !app.boot.lesson;
     if (isRunning && wasPending && !this.isPending && isPrepared)
-      void app.connection.ask("command", { command: { type: "pause" } }, new Set(["already_paused"]));
+      void app.connection.call("command", { command: { type: "pause" } }, new Set(["already_paused"]));
   }
 
   draw() {
@@ -93,7 +93,7 @@ export class PollCard {
    */
   moves(poll) {
     const move = (/** @type {string} */ code, /** @type {ClassCommand} */ command) => ({
-      label: say(`polls.next.${code}`),
+      label: t(`polls.next.${code}`),
       go: () => this.classroom.do(command),
     });
     const results = move("results", { type: "results" });
@@ -110,7 +110,7 @@ export class PollCard {
       review: [results],
       results: poll.predicts ? [move("run", { type: "find_out" }), reveal] : hasAnswer ? [reveal] : [],
       run: this.isPending
-        ? [{ label: say("lesson.watch"), go: null }, reveal]
+        ? [{ label: t("lesson.watch"), go: null }, reveal]
         : poll.tally
           ? [reveal]
           : [reveal, results],
@@ -140,28 +140,28 @@ export class PollCard {
     // While a lesson runs, its text needs the space.
     this.card.toggleAttribute("data-brief", poll.slug !== null && step === "run");
     render(
-      steps.map((one) => html`<li aria-current=${one === step ? "step" : nothing}>${say(`polls.step.${one}`)}</li>`),
+      steps.map((one) => html`<li aria-current=${one === step ? "step" : nothing}>${t(`polls.step.${one}`)}</li>`),
       byId("poll-steps", HTMLElement),
     );
-    const sees = say(`polls.sees.${step === "answer" ? "all" : poll.tally ? "results" : "question"}`);
+    const sees = t(`polls.sees.${step === "answer" ? "all" : poll.tally ? "results" : "question"}`);
     const hide = (/** @type {string} */ choice) =>
-      html`<button class="button quiet small" type="button" aria-label="${say("polls.hide")}: ${choice}" @click=${() => this.hide(choice)}>${say("polls.hide")}</button>`;
+      html`<button class="button quiet small" type="button" aria-label="${t("polls.hide")}: ${choice}" @click=${() => this.hide(choice)}>${t("polls.hide")}</button>`;
     const unhide = tally?.hidden
-      ? html`<button class="button quiet small" type="button" @click=${() => this.hide(null)}>${say("polls.unhide", {}, tally.hidden)}</button>`
+      ? html`<button class="button quiet small" type="button" @click=${() => this.hide(null)}>${t("polls.unhide", {}, tally.hidden)}</button>`
       : nothing;
     render(
       [pollResults({ ...poll, ...judged }, texts, sees, null, poll.kind === "text" ? hide : undefined), unhide],
       byId("poll-asked-picture", HTMLElement),
     );
-    tell(byId("poll-count", HTMLElement), this.count(poll));
+    setText(byId("poll-count", HTMLElement), this.count(poll));
     const { sentence = "", choice } = this.proposed ?? {};
     // The first few answers say little about the class.
     const isEarly = poll.phase === "open" && 2 * poll.answers < (classroom.seen?.here ?? 0);
     const remark =
       choice === null
-        ? say("polls.settled_none", { sentence })
+        ? t("polls.settled_none", { sentence })
         : sentence || (judged && !isEarly ? advice(judged, step) : "");
-    tell(byId("poll-advice", HTMLElement), `${remark} ${poll.explanation}`.trim());
+    setText(byId("poll-advice", HTMLElement), `${remark} ${poll.explanation}`.trim());
     // A lesson knows its right answers.
     render(
       poll.slug === null && !["open", "discuss"].includes(poll.phase) ? this.judge(poll, right) : nothing,
@@ -187,11 +187,11 @@ export class PollCard {
       this.show();
     };
     const options = [
-      ...(right ? [] : [option("", say("polls.nobody_knows"))]),
+      ...(right ? [] : [option("", t("polls.nobody_knows"))]),
       ...poll.choices.map((one) => option(one)),
     ];
     return html`<div @change=${() => poll.phase === "revealed" && this.classroom.do({ type: "reveal", right: this.marked || null })}>
-      ${isTyped(poll) ? textField("right", say("polls.which"), right, this.app.boot.limits?.answer, mark) : selectField("right", say("polls.which"), options, right, mark)}
+      ${isTyped(poll) ? textField("right", t("polls.which"), right, this.app.boot.limits?.answer, mark) : selectField("right", t("polls.which"), options, right, mark)}
     </div>`;
   }
 
@@ -199,8 +199,8 @@ export class PollCard {
   count(poll) {
     if (poll.phase !== "open") return answered(poll, 0);
     const able = this.classroom.rows.filter((row) => row.here || row.answered);
-    if (!able.length) return say("polls.nobody_here");
-    return say("polls.answers_of", { of: able.length }, able.filter((row) => row.answered).length);
+    if (!able.length) return t("polls.nobody_here");
+    return t("polls.answers_of", { of: able.length }, able.filter((row) => row.answered).length);
   }
 }
 
@@ -217,12 +217,12 @@ function advice({ counts, total, first_counts, first_total, right }, step) {
   if (right === null || !total) return "";
   const percent = Math.round((100 * (counts[right] ?? 0)) / total);
   if (first_counts)
-    return say("polls.advice.change", {
+    return t("polls.advice.change", {
       percent,
       before: Math.round((100 * (first_counts[right] ?? 0)) / (first_total || 1)),
     });
   return step === "vote"
-    ? say(`polls.advice.${percent < WORTH_TALKING.from ? "few" : percent > WORTH_TALKING.to ? "most" : "some"}`, {
+    ? t(`polls.advice.${percent < WORTH_TALKING.from ? "few" : percent > WORTH_TALKING.to ? "most" : "some"}`, {
         percent,
       })
     : "";

@@ -8,8 +8,8 @@
  */
 import { html, keyed, render } from "lit";
 import { startDialog } from "../lib/dialogs.js";
-import { byId, tell } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { byId, setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 import { TYPED } from "./classroom.js";
 import { newValue, quickQuestions } from "./poll_questions.js";
 import { actionsOf, questionFields } from "./question_form.js";
@@ -42,7 +42,7 @@ export class PollDialog {
   /** @param {AskQuestion} draft */
   edit(draft) {
     this.draft = draft;
-    tell(this.problem, "");
+    setText(this.problem, "");
     const {
       view,
       boot: { limits },
@@ -91,7 +91,7 @@ export class PollDialog {
     const { playhead, actions, connection } = this.app;
     // In the past, students could look ahead. A branch has no future yet.
     if (!playhead.isLive && command.predicts !== false) await actions.fork();
-    const answer = await connection.ask("class", { command }, TYPED);
+    const answer = await connection.call("class", { command }, TYPED);
     this.isAsking = false;
     if (answer?.accepted) {
       this.asked += 1;
@@ -99,7 +99,7 @@ export class PollDialog {
       this.dialog.close();
       byId("lecture-next", HTMLElement).focus();
     } else {
-      tell(this.problem, answer?.error.sentence ?? say("classroom.no_answer"));
+      setText(this.problem, answer?.error.sentence ?? t("classroom.no_answer"));
       this.focus(answer?.error.field ?? "");
     }
   }

@@ -13,7 +13,7 @@
  * @typedef {{ before: Set<string>, at_us: number }} Since when the question was asked, and the operations that
  *   existed by then. The time alone isn't enough while the clock is paused
  */
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { reads, writes } from "../model/operations.js";
 
 /** The choices of a question without text. */
@@ -35,30 +35,30 @@ export function quickQuestions({ scene }, most) {
   });
   return [
     {
-      question: say("polls.ask.read", { key }),
+      question: t("polls.ask.read", { key }),
       action: read,
       choices: [
         ...found(scene, most - 1 - unanswered.length),
-        ...["fail", ...unanswered].map((word) => say(`polls.read.${word}`)),
+        ...["fail", ...unanswered].map((word) => t(`polls.read.${word}`)),
       ],
     },
     {
-      question: say("polls.ask.write", { key }),
+      question: t("polls.ask.write", { key }),
       action: write,
-      choices: ["ok", "fail", ...unanswered].map((word) => say(`polls.write.${word}`)),
+      choices: ["ok", "fail", ...unanswered].map((word) => t(`polls.write.${word}`)),
     },
     ...(scene.nodes.length > 1
-      ? [{ question: say("polls.ask.node", { key }), action: write, kind: /** @type {const} */ ("node") }]
+      ? [{ question: t("polls.ask.node", { key }), action: write, kind: /** @type {const} */ ("node") }]
       : []),
-    { question: say("polls.ask.letters"), choices: LETTERS },
+    { question: t("polls.ask.letters"), choices: LETTERS },
   ];
 }
 
 /** Return a value that no node has, so that the class can follow its write. @param {View["scene"]} scene */
 export function newValue({ records }) {
-  let value = say("polls.value");
+  let value = t("polls.value");
   for (let number = 2; records.some((record) => record.value === value); number++)
-    value = `${say("polls.value")} ${number}`;
+    value = `${t("polls.value")} ${number}`;
   return value;
 }
 
@@ -77,12 +77,12 @@ function found({ key, nodes, records, operations, cluster }, most) {
     .flatMap((record) => record.siblings.map(({ value }) => value));
   const values = [...new Set([...pending, ...stored, ...beside].filter((value) => value !== null))];
   const others = [
-    ...(cluster.versions === "vector" && values.length > 1 ? [say("polls.read.several")] : []),
-    ...([...pending, ...stored].includes(null) ? [say("polls.read.nothing")] : []),
+    ...(cluster.versions === "vector" && values.length > 1 ? [t("polls.read.several")] : []),
+    ...([...pending, ...stored].includes(null) ? [t("polls.read.nothing")] : []),
   ];
   const room = most - others.length;
-  const named = values.map((value) => say("polls.read.value", { value }));
-  return [...(named.length > room ? [...named.slice(0, room - 1), say("polls.read.another")] : named), ...others];
+  const named = values.map((value) => t("polls.read.value", { value }));
+  return [...(named.length > room ? [...named.slice(0, room - 1), t("polls.read.another")] : named), ...others];
 }
 
 /**
@@ -99,14 +99,14 @@ export function proposal(poll, timeline, { before, at_us }) {
   /** @param {"read" | "write" | "node"} about @param {(kind: string) => boolean} is */
   const latest = (about, is) => {
     const own = ended.filter(
-      ([, state]) => is(state.type) && poll.question === say(`polls.ask.${about}`, { key: state.key }),
+      ([, state]) => is(state.type) && poll.question === t(`polls.ask.${about}`, { key: state.key }),
     );
     return own[0] && { id: own[0][0], state: own[0][1], count: own.length };
   };
   const read = latest("read", reads);
   if (read) return settled(poll, "read", readAs(read.state), read.state.key, read.count);
   const write = latest("write", writes);
-  if (write) return settled(poll, "write", say(`polls.write.${word(write.state)}`), write.state.key, write.count);
+  if (write) return settled(poll, "write", t(`polls.write.${word(write.state)}`), write.state.key, write.count);
   const spread = latest("node", writes);
   const node = spread && firstWith(timeline, spread.id);
   return spread && node ? settled(poll, "node", node, spread.state.key, spread.count) : null;
@@ -120,7 +120,7 @@ export function proposal(poll, timeline, { before, at_us }) {
  * @param {number} count
  */
 function settled(poll, about, result, key, count) {
-  return { choice: placeOf(poll, result), sentence: say(`polls.settled.${about}`, { key, result }, count) };
+  return { choice: placeOf(poll, result), sentence: t(`polls.settled.${about}`, { key, result }, count) };
 }
 
 /**
@@ -139,9 +139,9 @@ function firstWith(timeline, write) {
 
 /** @param {OperationState} state */
 function readAs(state) {
-  if (state.outcome !== "ok") return say(`polls.read.${word(state)}`);
-  if (state.siblings.length > 1) return say("polls.read.several");
-  return state.value === null ? say("polls.read.nothing") : say("polls.read.value", { value: state.value });
+  if (state.outcome !== "ok") return t(`polls.read.${word(state)}`);
+  if (state.siblings.length > 1) return t("polls.read.several");
+  return state.value === null ? t("polls.read.nothing") : t("polls.read.value", { value: state.value });
 }
 
 /** @param {OperationState} state */

@@ -8,7 +8,7 @@
  */
 import { html, keyed, nothing } from "lit";
 import { share } from "../lib/templates.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 
 const NODES_LISTED = 6;
 
@@ -44,7 +44,7 @@ export function pollResults(
     // In a large cluster, list only the nodes that matter.
     if (kind === "node" && texts.choices.length > NODES_LISTED && !counts?.[i] && !first_counts?.[i] && i !== right)
       return nothing;
-    const marks = [...(right === i ? [say("polls.right")] : []), ...(own === i ? [say("polls.yours")] : [])];
+    const marks = [...(right === i ? [t("polls.right")] : []), ...(own === i ? [t("polls.yours")] : [])];
     return html`<li class="poll-choice" data-judged=${right === null ? "" : right === i ? "right" : "other"}>
       <span class="poll-label" data-letter=${kind === "choice" ? letter(i) : nothing}>
         <span><span class="poll-text">${text}</span> <span class="poll-marks">${marks.map((mark) => html`<span class="poll-mark">${mark}</span>`)}</span></span>
@@ -52,7 +52,7 @@ export function pollResults(
       </span>
       ${
         counts
-          ? html`<span class="poll-number">${first_counts ? say("polls.change", { before, percent }) : say("polls.number", { count: counts[i] ?? 0, percent })}</span>
+          ? html`<span class="poll-number">${first_counts ? t("polls.change", { before, percent }) : t("polls.number", { count: counts[i] ?? 0, percent })}</span>
             ${first_counts ? html`<span class="poll-first" ${share(before)}></span>` : nothing}
             <span class="poll-track"><span class="poll-bar" ${share(percent)}></span></span>`
           : nothing
@@ -65,8 +65,8 @@ export function pollResults(
     <h3 class="poll-question">${texts.question}</h3>
     ${count ? html`<p class="poll-count">${count}</p>` : nothing}
     ${keyed(id, html`<ol class="poll-choices">${texts.choices.map(choice)}</ol>`)}
-    ${others > 0 ? html`<p class="poll-legend">${say("polls.others", {}, others)}</p>` : nothing}
-    ${first_counts ? html`<p class="poll-legend"><span>${say("polls.before")}</span> <span>${say("polls.after")}</span></p>` : nothing}
+    ${others > 0 ? html`<p class="poll-legend">${t("polls.others", {}, others)}</p>` : nothing}
+    ${first_counts ? html`<p class="poll-legend"><span>${t("polls.before")}</span> <span>${t("polls.after")}</span></p>` : nothing}
   </div>`;
 }
 
@@ -86,9 +86,7 @@ export function isTyped({ kind }) {
  * @param {number} here
  */
 export function answered({ answers, phase, tally }, here) {
-  return phase === "open"
-    ? say("polls.answers", { here }, answers)
-    : say("polls.answers_in", {}, tally?.total ?? answers);
+  return phase === "open" ? t("polls.answers", { here }, answers) : t("polls.answers_in", {}, tally?.total ?? answers);
 }
 
 /**
@@ -106,7 +104,7 @@ export function pollTexts(poll, prose) {
   const texts = new Map(fields.map((field) => [field.value, textOf(field.closest("label"))]));
   // Without the prose, show letters. They have the same order.
   return {
-    question: textOf(section?.querySelector("h2")) || say("polls.of_lesson"),
+    question: textOf(section?.querySelector("h2")) || t("polls.of_lesson"),
     choices: poll.choices.map((id, i) => texts.get(id) || letter(i)),
   };
 }
@@ -120,7 +118,7 @@ export function letter(place) {
 export function clusterFacts({ view }) {
   const { nodes = 0, n = 0, w = 0, r = 0, strategy, read_from } = view?.scene.cluster ?? {};
   return nodes
-    ? say(`board.facts.${strategy === "leader" ? "leader" : "quorum"}`, { n, w, r: read_from === "one" ? 1 : r }, nodes)
+    ? t(`board.facts.${strategy === "leader" ? "leader" : "quorum"}`, { n, w, r: read_from === "one" ? 1 : r }, nodes)
     : "";
 }
 
@@ -131,6 +129,6 @@ export function clusterFacts({ view }) {
 export function textOf(element) {
   const copy = /** @type {Element | undefined} */ (element?.cloneNode(true));
   for (const value of copy?.querySelectorAll("q-value") ?? [])
-    value.textContent = say("polls.read.value", { value: value.textContent ?? "" });
+    value.textContent = t("polls.read.value", { value: value.textContent ?? "" });
   return (copy?.textContent ?? "").trim().replace(/\s+/g, " ");
 }

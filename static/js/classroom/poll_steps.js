@@ -4,8 +4,8 @@
  * @import { PollView } from "../protocol.js"
  * @import { Classroom } from "./classroom.js"
  */
-import { byId, tell } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { byId, setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 
 const STEPS = /** @type {const} */ ({
   open: "vote",
@@ -24,7 +24,7 @@ export function stepOf({ phase, vote, predicts, tally }) {
 /** Return the heading that the class sees above a question. @param {PollView} poll */
 export function headingOf(poll) {
   const step = stepOf(poll);
-  return say(
+  return t(
     `polls.heading.${step === "vote" && poll.second_vote ? "first" : step === "results" && poll.vote > 1 ? "both" : step}`,
   );
 }
@@ -47,9 +47,9 @@ export function startTimer(classroom, onEnd) {
     if (!ends_ms || timer.hidden) return;
     const left_ms = ends_ms - classroom.now_ms();
     const seconds = Math.ceil(left_ms / 1000);
-    tell(
+    setText(
       timer,
-      seconds > 0 ? `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}` : say("polls.time_up"),
+      seconds > 0 ? `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}` : t("polls.time_up"),
     );
     if (seconds > 0) next = setTimeout(tick, (left_ms % 1000) + 1);
     else onEnd?.();

@@ -8,8 +8,8 @@
  */
 import { html, nothing, render, repeat } from "lit";
 import { startDialog } from "../lib/dialogs.js";
-import { byId, tell } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { byId, setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 import { lessonResult } from "./lesson_result.js";
 
 /**
@@ -41,15 +41,15 @@ function standing(row, slug) {
 
 /** Sum up the progress of students who work alone, in a few sentences. Pure. @param {Standing[]} all */
 export function summary(all) {
-  if (!all.length) return say("class_lesson.nobody");
+  if (!all.length) return t("class_lesson.nobody");
   const finished = all.filter(({ state }) => state === "finished").length;
   const begun = all.filter(({ state }) => state === "begun");
   const none = all.length - finished - begun.length;
   const watched = all.filter(({ row, state }) => state !== "none" && row.watched).length;
-  const help = watched ? [say("class_lesson.watched", {}, watched)] : [];
-  if (finished === all.length) return [say("class_lesson.all_finished", {}, finished), ...help].join(" ");
+  const help = watched ? [t("class_lesson.watched", {}, watched)] : [];
+  if (finished === all.length) return [t("class_lesson.all_finished", {}, finished), ...help].join(" ");
   return [
-    say("class_lesson.finished_of", { of: all.length }, finished),
+    t("class_lesson.finished_of", { of: all.length }, finished),
     ...(begun.length
       ? [
           whereabouts(
@@ -59,7 +59,7 @@ export function summary(all) {
           ),
         ]
       : []),
-    ...(none ? [say("class_lesson.not_begun", {}, none)] : []),
+    ...(none ? [t("class_lesson.not_begun", {}, none)] : []),
     ...help,
   ].join(" ");
 }
@@ -72,10 +72,10 @@ export function summary(all) {
 function whereabouts(steps, left, areOthers) {
   const step = steps.reduce((most, one) => (countOf(steps, one) > countOf(steps, most) ? one : most));
   const most = countOf(steps, step);
-  if (most === left && left > 1) return say(areOthers ? "class_lesson.others_at" : "class_lesson.all_at", { step });
-  if (most === steps.length) return say("class_lesson.so_many_at", { step }, most);
-  if (most * 2 > left) return say(areOthers ? "class_lesson.most_others_at" : "class_lesson.most_at", { step });
-  return say("class_lesson.between", { count: steps.length, first: Math.min(...steps), last: Math.max(...steps) });
+  if (most === left && left > 1) return t(areOthers ? "class_lesson.others_at" : "class_lesson.all_at", { step });
+  if (most === steps.length) return t("class_lesson.so_many_at", { step }, most);
+  if (most * 2 > left) return t(areOthers ? "class_lesson.most_others_at" : "class_lesson.most_at", { step });
+  return t("class_lesson.between", { count: steps.length, first: Math.min(...steps), last: Math.max(...steps) });
 }
 
 /** @param {number[]} steps @param {number} step */
@@ -102,7 +102,7 @@ export class ProgressBoard {
     if (!seen || !this.steps.length) return;
     const isAlone = seen.mode === "own_copy";
     const all = isAlone ? standings(rows, seen.slug) : rows.map((row) => standing(row, seen.slug));
-    tell(byId("progress-said", HTMLElement), isAlone ? summary(all) : this.together(seen, all));
+    setText(byId("progress-said", HTMLElement), isAlone ? summary(all) : this.together(seen, all));
     byId("progress-key", HTMLElement).hidden = !isAlone || !all.length;
     const poll = pollOf(seen);
     render(
@@ -117,13 +117,13 @@ export class ProgressBoard {
 
   /** @param {ClassView} seen @param {Standing[]} all */
   together(seen, all) {
-    if (!all.length) return say("class_lesson.nobody");
-    const here = say("class_lesson.together", {
+    if (!all.length) return t("class_lesson.nobody");
+    const here = t("class_lesson.together", {
       step: this.steps.findIndex(({ id }) => id === seen.step) + 1,
       of: this.steps.length,
     });
     if (!pollOf(seen)) return here;
-    return `${here} ${say("class_lesson.answered_of", { of: all.length }, all.filter(({ row }) => row.answered).length)}`;
+    return `${here} ${t("class_lesson.answered_of", { of: all.length }, all.filter(({ row }) => row.answered).length)}`;
   }
 
   /** @param {Standing} standing */
@@ -135,16 +135,16 @@ export class ProgressBoard {
     });
     const text =
       state === "none"
-        ? say("class_lesson.state.none")
-        : lessonResult(row) || say("class_lesson.step_of", { step: place + 1, steps });
-    return memberRow(row, state, marks, row.called_back ? say("class_lesson.called_back") : text);
+        ? t("class_lesson.state.none")
+        : lessonResult(row) || t("class_lesson.step_of", { step: place + 1, steps });
+    return memberRow(row, state, marks, row.called_back ? t("class_lesson.called_back") : text);
   }
 }
 
 /** @param {Standing} standing @param {ReturnType<typeof pollOf>} poll */
 function togetherRow({ row, state }, poll) {
   if (!poll) return memberRow(row, "", nothing, state === "none" ? "" : lessonResult(row));
-  const text = say(
+  const text = t(
     row.answered ? "class_lesson.answered" : poll.phase === "open" ? "class_lesson.not_yet" : "class_lesson.no_answer",
   );
   return memberRow(row, row.answered ? "answered" : "open", nothing, text);
@@ -153,7 +153,7 @@ function togetherRow({ row, state }, poll) {
 /** @param {RosterRow} row @param {string} state @param {unknown} marks @param {string} text */
 function memberRow({ name, here }, state, marks, text) {
   return html`<li class="progress-row" data-state=${state}>
-    <span class="progress-who"><span class="progress-name">${name}</span><span class="progress-away" ?hidden=${here}>${say("class_lesson.away")}</span></span>
+    <span class="progress-who"><span class="progress-name">${name}</span><span class="progress-away" ?hidden=${here}>${t("class_lesson.away")}</span></span>
     <span class="progress-marks" aria-hidden="true" ?hidden=${marks === nothing}>${marks}</span>
     <span class="progress-words">${text}</span>
   </li>`;

@@ -9,9 +9,9 @@
  */
 import { html, render } from "lit";
 import { ELSEWHERE } from "../connection.js";
-import { byId, tell } from "../lib/dom.js";
+import { byId, setText } from "../lib/dom.js";
 import { shortUrl, urlOf } from "../lib/urls.js";
-import { milliseconds, say } from "../lib/words.js";
+import { milliseconds, t } from "../lib/words.js";
 import { lineText } from "../model/descriptions.js";
 import { headline, importantLines } from "../rooms/analysis/narration.js";
 import { titleOf, WORDS } from "../rooms/analysis/verdict.js";
@@ -31,7 +31,7 @@ export function startBoard(app, classroom) {
     const { seen } = classroom;
     if (!seen || classroom.out) return;
     byId("board-main", HTMLElement).hidden = false;
-    tell(byId("class-title", HTMLElement), seen.title);
+    setText(byId("class-title", HTMLElement), seen.title);
     code.show(seen);
     stage.section.hidden = seen.board !== "stage";
     showMode(seen);
@@ -47,12 +47,12 @@ export function startBoard(app, classroom) {
 function showMode({ ended, frozen, mode, groups }) {
   const text = byId("board-mode", HTMLElement);
   text.classList.toggle("frozen", frozen && !ended);
-  if (ended) tell(text, say("board.ended"));
-  else if (frozen) tell(text, say("board.frozen"));
-  else if (mode === "own_copy") tell(text, say("board.mode.own_copy"));
+  if (ended) setText(text, t("board.ended"));
+  else if (frozen) setText(text, t("board.frozen"));
+  else if (mode === "own_copy") setText(text, t("board.mode.own_copy"));
   else if (mode === "hands_on")
-    tell(text, groups > 1 ? say("board.mode.groups", {}, groups) : say("board.mode.together"));
-  else tell(text, "");
+    setText(text, groups > 1 ? t("board.mode.groups", {}, groups) : t("board.mode.together"));
+  else setText(text, "");
 }
 
 /** Split the code into groups of this many characters, so that it's easier to read out. */
@@ -64,7 +64,7 @@ class BoardCode {
     const address = shortUrl("join");
     this.sheet = /** @type {HTMLElement} */ (byId("board-code", HTMLElement).querySelector(".code-sheet"));
     this.sheet.style.setProperty("--letters", String(address.length));
-    for (const id of ["code-address", "board-corner-address"]) tell(byId(id, HTMLElement), address);
+    for (const id of ["code-address", "board-corner-address"]) setText(byId(id, HTMLElement), address);
   }
 
   /** @param {ClassView} seen */
@@ -77,15 +77,15 @@ class BoardCode {
     closed.hidden = isOpen;
     byId("board-corner", HTMLElement).hidden = isLarge || !isOpen;
     byId("board-count", HTMLElement).hidden = isLarge && isOpen;
-    tell(closed, ended ? say("board.ended") : locked ? say("board.locked") : "");
-    for (const id of ["code-count", "board-count"]) tell(byId(id, HTMLElement), say("board.here", {}, here));
+    setText(closed, ended ? t("board.ended") : locked ? t("board.locked") : "");
+    for (const id of ["code-count", "board-count"]) setText(byId(id, HTMLElement), t("board.here", {}, here));
     if (!isOpen) return;
     const parts = code.match(new RegExp(`.{1,${PART}}`, "g")) ?? [];
     render(
       parts.map((part) => html`<span>${part}</span>`),
       byId("code-letters", HTMLElement),
     );
-    tell(byId("board-corner-code", HTMLElement), code);
+    setText(byId("board-corner-code", HTMLElement), code);
     const picture = byId("code-qr", HTMLImageElement);
     const source = urlOf(`join/${encodeURIComponent(code)}/qr.svg`);
     if (picture.getAttribute("src") !== source) picture.src = source;
@@ -100,7 +100,7 @@ class BoardCode {
 export function showOut(why, hasOther = true) {
   byId("link", HTMLElement).hidden = true;
   byId("board-main", HTMLElement).hidden = true;
-  tell(byId("board-out-title", HTMLElement), why);
+  setText(byId("board-out-title", HTMLElement), why);
   byId("board-again", HTMLElement).hidden = !hasOther;
   byId("board-out", HTMLElement).hidden = false;
 }
@@ -184,7 +184,7 @@ class BoardStage {
   draw(view) {
     const { timeline, scene } = view;
     const latest = headline(timeline, importantLines(view, this.app));
-    tell(byId("caption", HTMLElement), latest ? lineText(timeline, latest) : "");
+    setText(byId("caption", HTMLElement), latest ? lineText(timeline, latest) : "");
     // A lesson tells its own results, and a verdict on its whole run would seem to contradict them.
     this.verdict.hidden = !scene.verdict || Boolean(this.classroom.seen?.slug);
     if (scene.verdict) this.judge(scene.verdict.word, view);
@@ -196,8 +196,8 @@ class BoardStage {
     const { sign } = WORDS[word];
     const [mark, text] = this.verdict.children;
     this.verdict.dataset.word = word;
-    tell(/** @type {Element} */ (mark), sign);
-    tell(/** @type {Element} */ (text), titleOf(word, view));
+    setText(/** @type {Element} */ (mark), sign);
+    setText(/** @type {Element} */ (text), titleOf(word, view));
   }
 
   /** @param {View} view */
@@ -205,7 +205,7 @@ class BoardStage {
     const { playhead } = this.app;
     this.following.move();
     this.past.hidden = playhead.isLive;
-    if (!playhead.isLive) tell(this.past, say("board.past", { ms: milliseconds(Math.max(0, view.at_us)) }));
+    if (!playhead.isLive) setText(this.past, t("board.past", { ms: milliseconds(Math.max(0, view.at_us)) }));
     if (this.frames.spacetime.hidden || !this.diagram) return;
     // No one scrolls here, but resizing a box can count as scrolling.
     if (!this.diagram.scroll.following) this.diagram.scroll.setFollowing(true);

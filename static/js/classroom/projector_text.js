@@ -7,8 +7,8 @@
  */
 import { html, nothing, render } from "lit";
 import { showNumbers } from "../lessons/experiment.js";
-import { byId, tell } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { byId, setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 import { fetchProse } from "./lesson_prose.js";
 import { answered, clusterFacts, pollResults, pollTexts, textOf } from "./poll_results.js";
 import { headingOf, markPicture, startTimer } from "./poll_steps.js";
@@ -37,8 +37,8 @@ export class BoardText {
     const { seen } = this.classroom;
     if (!seen) return;
     byId("board-note", HTMLElement).hidden = seen.board !== "note";
-    tell(byId("board-note-title", HTMLElement), seen.item?.title || seen.title);
-    tell(byId("board-note-text", HTMLElement), seen.item?.caption ?? "");
+    setText(byId("board-note-title", HTMLElement), seen.item?.title || seen.title);
+    setText(byId("board-note-text", HTMLElement), seen.item?.caption ?? "");
     this.draw();
     if (seen.poll) this.ask(seen.poll, seen.here);
   }
@@ -53,7 +53,7 @@ export class BoardText {
     // A step must not tell a result before the run does.
     const section =
       app.run.timeline.at("goal", found?.getAttribute("data-awaits") ?? "", Infinity)?.done_us === null ? null : found;
-    tell(byId("board-lesson", HTMLElement), lesson?.title ?? "");
+    setText(byId("board-lesson", HTMLElement), lesson?.title ?? "");
     // The steps that answer a lesson's question take its place.
     this.question.hidden =
       !poll || (poll.slug !== null && poll.phase === "closed" && poll.step !== seen.step && section !== null);
@@ -83,8 +83,8 @@ export class BoardText {
     const right = poll && pollTexts(poll, this.prose(poll.slug)).choices[poll.tally?.right ?? -1];
     const context = byId("board-context", HTMLElement);
     context.toggleAttribute("data-answer", Boolean(right));
-    tell(context, right ? poll.explanation || right : story || this.about(seen, lesson?.claim));
-    tell(byId("board-facts", HTMLElement), clusterFacts(app));
+    setText(context, right ? poll.explanation || right : story || this.about(seen, lesson?.claim));
+    setText(byId("board-facts", HTMLElement), clusterFacts(app));
     markPicture(poll);
   }
 
@@ -99,7 +99,7 @@ export class BoardText {
     if (activity) return "";
     if (planned?.caption || lesson) return planned?.caption || (lesson ?? "");
     // A scenario's claim would give the answer away.
-    if (poll) return poll.predicts && !["closed", "revealed"].includes(poll.phase) ? say("board.waits") : "";
+    if (poll) return poll.predicts && !["closed", "revealed"].includes(poll.phase) ? t("board.waits") : "";
     return (
       planned?.title || (boot.scenarios.find(({ name }) => name === joined?.scenario)?.claim ?? joined?.title ?? "")
     );
@@ -107,10 +107,10 @@ export class BoardText {
 
   /** @param {PollView} poll @param {number} here */
   ask(poll, here) {
-    tell(byId("board-poll-title", HTMLElement), headingOf(poll));
+    setText(byId("board-poll-title", HTMLElement), headingOf(poll));
     const body = html`${pollResults({ ...poll, ...poll.tally }, pollTexts(poll, this.prose(poll.slug)), "")}
-      ${poll.phase === "open" && poll.kind !== "choice" ? html`<p>${say(`board.answer.${poll.kind}`)}</p>` : nothing}
-      ${poll.phase === "discuss" ? html`<p class="poll-talk"><strong>${say("polls.talk")}</strong> ${say("polls.talk.all")}</p>` : html`<p class="poll-count">${answered(poll, here)}</p>`}`;
+      ${poll.phase === "open" && poll.kind !== "choice" ? html`<p>${t(`board.answer.${poll.kind}`)}</p>` : nothing}
+      ${poll.phase === "discuss" ? html`<p class="poll-talk"><strong>${t("polls.talk")}</strong> ${t("polls.talk.all")}</p>` : html`<p class="poll-count">${answered(poll, here)}</p>`}`;
     render(body, byId("board-poll-picture", HTMLElement));
     fit(this.question);
   }

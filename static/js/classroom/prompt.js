@@ -16,8 +16,8 @@
  * @property {(answer: any) => void} [onDone]
  */
 import { startDialog } from "../lib/dialogs.js";
-import { byId, options, tell } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { byId, options, setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 import { TYPED } from "./classroom.js";
 
 export class Prompt {
@@ -47,15 +47,15 @@ export class Prompt {
   ask(question) {
     const { field, choice } = question;
     this.question = question;
-    tell(this.title, question.title);
-    tell(this.hint, question.hint);
-    tell(this.go, question.go);
+    setText(this.title, question.title);
+    setText(this.hint, question.hint);
+    setText(this.go, question.go);
     this.row.hidden = !field;
-    tell(this.label, field?.label ?? "");
+    setText(this.label, field?.label ?? "");
     this.field.value = field?.value ?? "";
     this.field.maxLength = field?.max ?? 0;
     byId("prompt-choices", HTMLElement).hidden = !choice;
-    tell(byId("prompt-choice-label", HTMLElement), choice?.label ?? "");
+    setText(byId("prompt-choice-label", HTMLElement), choice?.label ?? "");
     options(this.choice, choice?.options ?? []);
     this.choice.value = choice?.value ?? "";
     this.showProblem("");
@@ -70,10 +70,10 @@ export class Prompt {
     const [first = null, ...others] = to?.members ?? [];
     let text = "";
     this.ask({
-      title: to ? say("classroom.say_one", { name: to.name }) : say("classroom.say_all"),
-      hint: say("classroom.word_hint"),
-      field: { label: say("classroom.word"), value: "", max: this.app.boot.limits?.comment ?? 0 },
-      go: say("classroom.send"),
+      title: to ? t("classroom.say_one", { name: to.name }) : t("classroom.say_all"),
+      hint: t("classroom.word_hint"),
+      field: { label: t("classroom.word"), value: "", max: this.app.boot.limits?.comment ?? 0 },
+      go: t("classroom.send"),
       command: (typed) => {
         text = typed;
         return { type: "comment", text, member: first };
@@ -86,13 +86,13 @@ export class Prompt {
     const { question } = this;
     if (!question || this.go.disabled) return;
     this.go.disabled = true;
-    const answer = await this.classroom.line?.ask(
+    const answer = await this.classroom.line?.call(
       "class",
       { command: question.command(this.field.value, this.choice.value) },
       TYPED,
     );
     this.go.disabled = false;
-    if (!answer) this.showProblem(say("classroom.no_answer"));
+    if (!answer) this.showProblem(t("classroom.no_answer"));
     else if ("error" in answer) this.showProblem(answer.error.sentence);
     else {
       this.dialog.close();
@@ -102,7 +102,7 @@ export class Prompt {
 
   /** @param {string} sentence */
   showProblem(sentence) {
-    tell(this.problem, sentence);
+    setText(this.problem, sentence);
     this.field.setAttribute("aria-invalid", String(sentence !== ""));
     if (sentence && !this.row.hidden) this.field.focus();
   }

@@ -8,7 +8,7 @@
  */
 import { html, live, nothing } from "lit";
 import { labelOf } from "../lessons/moves.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 
 const KINDS = /** @type {const} */ (["choice", "number", "text", "node"]);
 const SECONDS = [20, 30, 60, 90, 120];
@@ -30,38 +30,38 @@ export function questionFields(ask, { limits, nodes, actions }, onChange) {
     set({ choices: lines, right: lines.includes(rightText) ? rightText : (edited ?? null) });
   };
   const timers = [...new Set([...SECONDS, seconds ?? 60])].map((one) =>
-    option(one, say("polls.seconds", { seconds: one })),
+    option(one, t("polls.seconds", { seconds: one })),
   );
   const runs = new Map([...(actions ?? []), ...(action ? [action] : [])].map((one) => [labelOf([one]), one]));
   const runOptions = [
-    option("time", say("polls.runs.time")),
+    option("time", t("polls.runs.time")),
     ...[...runs.keys()].map((label) => option(label)),
-    option("none", say("polls.runs.none")),
+    option("none", t("polls.runs.none")),
   ];
   return html`
-    ${textField("question", say("polls.question"), ask.question, limits.question, (question) => set({ question }))}
+    ${textField("question", t("polls.question"), ask.question, limits.question, (question) => set({ question }))}
     ${selectField(
       "kind",
-      say("polls.answer_with"),
-      KINDS.map((one) => option(one, say(`polls.kind.${one}`))),
+      t("polls.answer_with"),
+      KINDS.map((one) => option(one, t(`polls.kind.${one}`))),
       kind,
       (chosen) => set({ kind: chosen, right: null, predicts: chosen !== "text" }),
     )}
-    ${kind === "choice" ? linesField("choices", say("polls.choices", { max: limits.choices ?? 0 }), choices.join("\n"), undefined, setChoices) : nothing}
+    ${kind === "choice" ? linesField("choices", t("polls.choices", { max: limits.choices ?? 0 }), choices.join("\n"), undefined, setChoices) : nothing}
     <div class="form-row">
       ${
         kind === "choice" || listed.length
           ? selectField(
               "right",
-              say("polls.which"),
-              [option("", say("polls.nobody_knows")), ...listed.map((one) => option(one))],
+              t("polls.which"),
+              [option("", t("polls.nobody_knows")), ...listed.map((one) => option(one))],
               rightText,
               (text) => set({ right: text || null }),
             )
-          : textField("right", say("polls.which"), rightText, limits.answer, (text) => set({ right: text || null }))
+          : textField("right", t("polls.which"), rightText, limits.answer, (text) => set({ right: text || null }))
       }
-      ${selectField("seconds", say("polls.timer"), [option(null, say("polls.no_timer")), ...timers], seconds, (chosen) => set({ seconds: chosen }))}
-      ${actions ? selectField("action", say("polls.runs"), runOptions, !predicts ? "none" : action ? labelOf([action]) : "time", (chosen) => set({ predicts: chosen !== "none", action: runs.get(chosen) ?? null })) : nothing}
+      ${selectField("seconds", t("polls.timer"), [option(null, t("polls.no_timer")), ...timers], seconds, (chosen) => set({ seconds: chosen }))}
+      ${actions ? selectField("action", t("polls.runs"), runOptions, !predicts ? "none" : action ? labelOf([action]) : "time", (chosen) => set({ predicts: chosen !== "none", action: runs.get(chosen) ?? null })) : nothing}
     </div>
     ${secondVoteField(ask.second_vote, (second_vote) => set({ second_vote }))}`;
 }
@@ -82,7 +82,7 @@ export function actionsOf(clients, key, value) {
 
 /** @param {boolean | undefined} isOn @param {(isOn: boolean) => void} onChange */
 export function secondVoteField(isOn, onChange) {
-  return html`<label class="check"><input type="checkbox" name="second_vote" .checked=${isOn ?? false} @change=${() => onChange(!isOn)}>${say("polls.second_vote")}</label>`;
+  return html`<label class="check"><input type="checkbox" name="second_vote" .checked=${isOn ?? false} @change=${() => onChange(!isOn)}>${t("polls.second_vote")}</label>`;
 }
 
 /**

@@ -18,7 +18,7 @@
  */
 import { html, nothing, render } from "lit";
 import { byId } from "../lib/dom.js";
-import { say, useWords } from "../lib/words.js";
+import { t, useWords } from "../lib/words.js";
 import { openPage } from "../page.js";
 import { parts } from "../parts.js";
 import { after } from "./documents.js";
@@ -98,15 +98,15 @@ class Moments {
 /** @param {Moment} moment */
 function label({ kind, mode, groups = 1, title }) {
   if (kind === "mode")
-    return mode === "hands_on" && groups > 1 ? say("replay.groups", { count: groups }) : say(`replay.mode.${mode}`);
-  if (kind === "lesson") return title ? say("replay.lesson", { title }) : say("replay.lesson_left");
-  return say(`replay.${kind}`);
+    return mode === "hands_on" && groups > 1 ? t("replay.groups", { count: groups }) : t(`replay.mode.${mode}`);
+  if (kind === "lesson") return title ? t("replay.lesson", { title }) : t("replay.lesson_left");
+  return t(`replay.${kind}`);
 }
 
 /** @param {NonNullable<Moment["poll"]>} poll @param {number} place */
 function results(poll, place) {
   const answers = poll.counts?.reduce((sum, count) => sum + count, 0) ?? 0;
-  const count = poll.counts ? say("replay.counts", {}, answers) : say("report.not_revealed");
+  const count = poll.counts ? t("replay.counts", {}, answers) : t("report.not_revealed");
   return pollResults({ ...poll, id: String(place), phase: poll.counts ? "revealed" : "closed", answers }, poll, count);
 }
 
@@ -117,4 +117,4 @@ useWords(boot.words);
 const app = openPage(boot, boot, (_app, { room }) => moments.arrived(room));
 const moments = new Moments(app, boot.moments);
 app.start([...parts(app), moments]);
-document.title = `${say("replay.title")} · ${say("app.name")}`;
+document.title = `${t("replay.title")} · ${t("app.name")}`;

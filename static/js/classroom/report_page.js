@@ -54,11 +54,11 @@
  */
 import { html, nothing, render } from "lit";
 import { startDialog } from "../lib/dialogs.js";
-import { byId, copy, tell, toast } from "../lib/dom.js";
-import { keepLanguage } from "../lib/http.js";
+import { byId, copy, setText, toast } from "../lib/dom.js";
+import { withCurrentLanguage } from "../lib/http.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
-import { isolated, say } from "../lib/words.js";
+import { isolated, t } from "../lib/words.js";
 import { keyTo } from "./access_tokens.js";
 import { after, ask, fileName, moment, saveFile } from "./documents.js";
 import { lessonResult } from "./lesson_result.js";
@@ -85,15 +85,15 @@ let forgetting = "";
 async function load() {
   const note = byId("report-note", HTMLElement);
   again.hidden = true;
-  tell(note, say("report.loading"));
+  setText(note, t("report.loading"));
   /** @type {Report & { error?: { sentence: string } | null }} */
   const report = await ask(`classes/${id}/report.json`, key);
   again.hidden = !("error" in report);
-  tell(note, "error" in report ? (report.error?.sentence ?? say("teach.no_answer")) : "");
+  setText(note, "error" in report ? (report.error?.sentence ?? t("teach.no_answer")) : "");
   if ("error" in report) return;
   title = report.title;
-  document.title = `${say("report.title")}: ${title} · ${say("app.name")}`;
-  tell(byId("report-class", HTMLElement), title);
+  document.title = `${t("report.title")}: ${title} · ${t("app.name")}`;
+  setText(byId("report-class", HTMLElement), title);
   const { questions, members, activities } = report;
   render(facts(report), byId("report-facts", HTMLElement));
   render(findings(questions), byId("report-findings", HTMLElement));
@@ -120,17 +120,17 @@ async function load() {
 
 /** @param {string} code */
 function empty(code) {
-  return html`<p class="soft">${say(code)}</p>`;
+  return html`<p class="soft">${t(code)}</p>`;
 }
 
 /** @param {Report} report */
 function facts({ opened_ms, last_ms, members, questions, ended }) {
   return [
-    [say("report.when"), moment(opened_ms)],
-    [say("report.lasted"), say("report.minutes", {}, Math.round((last_ms - opened_ms) / 60_000))],
-    [say("report.members"), members.length],
-    [say("report.questions"), questions.length],
-    [say("report.state"), say(`report.state.${ended ? "ended" : "open"}`)],
+    [t("report.when"), moment(opened_ms)],
+    [t("report.lasted"), t("report.minutes", {}, Math.round((last_ms - opened_ms) / 60_000))],
+    [t("report.members"), members.length],
+    [t("report.questions"), questions.length],
+    [t("report.state"), t(`report.state.${ended ? "ended" : "open"}`)],
   ].map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`);
 }
 
@@ -143,7 +143,7 @@ function findings(questions) {
   return ["not_understood", "learned", "understood"].map((level) => {
     const found = judged.filter(({ understanding }) => understanding === level);
     return found.length
-      ? html`<div class="report-finding" data-level=${level}><h3>${say(`report.level.${level}`)}</h3><ul>${found.map(finding)}</ul></div>`
+      ? html`<div class="report-finding" data-level=${level}><h3>${t(`report.level.${level}`)}</h3><ul>${found.map(finding)}</ul></div>`
       : nothing;
   });
 }
@@ -160,29 +160,29 @@ function finding({ question, choices, counts, answers, right, right_share, first
   };
   return html`<li>
     <strong>${question}</strong>
-    <p>${say(first_right_share === null ? "report.one_vote" : "report.two_votes", facts)}</p>
-    ${mistake === null ? nothing : html`<p>${say("report.mistake", { answer: choices[mistake] ?? "" }, counts[mistake])}</p>`}
+    <p>${t(first_right_share === null ? "report.one_vote" : "report.two_votes", facts)}</p>
+    ${mistake === null ? nothing : html`<p>${t("report.mistake", { answer: choices[mistake] ?? "" }, counts[mistake])}</p>`}
   </li>`;
 }
 
 /** @param {Question} question @param {Member[]} members */
 function article(question, members) {
   const { answers, lesson, right, right_share, phase } = question;
-  const count = say("report.answered", { count: answers.length, of: members.length });
+  const count = t("report.answered", { count: answers.length, of: members.length });
   const judged =
     right_share !== null
-      ? say("report.right_share", { percent: Math.round(100 * right_share) })
+      ? t("report.right_share", { percent: Math.round(100 * right_share) })
       : right !== null
         ? ""
-        : say(phase === "revealed" ? "report.nobody_said" : "report.not_revealed");
+        : t(phase === "revealed" ? "report.nobody_said" : "report.not_revealed");
   // Large classes have many answers, and few readers open them. Make the table on demand.
   const open = (/** @type {{ target: HTMLDetailsElement }} */ { target }) =>
     render(answerTable(question, members), /** @type {HTMLElement} */ (target.lastElementChild));
   return html`<article class="report-question">
-    ${lesson === null ? nothing : html`<p class="soft">${say("report.of_lesson", { title: lessons.get(lesson)?.title ?? lesson })}</p>`}
+    ${lesson === null ? nothing : html`<p class="soft">${t("report.of_lesson", { title: lessons.get(lesson)?.title ?? lesson })}</p>`}
     ${pollResults({ ...question, slug: lesson, phase: "revealed", answers: answers.length }, question, count)}
     <p class="soft">${judged}</p>
-    ${members.length ? html`<details class="report-who" @toggle=${open}><summary>${say("report.who")}</summary><div></div></details>` : nothing}
+    ${members.length ? html`<details class="report-who" @toggle=${open}><summary>${t("report.who")}</summary><div></div></details>` : nothing}
   </article>`;
 }
 
@@ -192,51 +192,51 @@ function answerTable({ answers, choices, right, asked_ms, question, first_counts
   const given = new Map(answers.map((answer) => [answer.member, answer]));
   const rows = members.map((member) => {
     const answer = given.get(member.id);
-    const first = first_counts ? [choices[answer?.first_choice ?? -1] ?? say("report.no_answer")] : [];
-    if (!answer) return [member.name, ...first, say("report.no_answer"), ...(isJudged ? [""] : []), ""];
+    const first = first_counts ? [choices[answer?.first_choice ?? -1] ?? t("report.no_answer")] : [];
+    if (!answer) return [member.name, ...first, t("report.no_answer"), ...(isJudged ? [""] : []), ""];
     const word = answer.right === null ? "unknown" : answer.right ? "right" : "wrong";
     return [
       member.name,
       ...first,
       choices[answer.choice],
-      ...(isJudged ? [say(`report.judged.${word}`)] : []),
+      ...(isJudged ? [t(`report.judged.${word}`)] : []),
       after(answer.at_ms - asked_ms),
     ];
   });
   const heads = [
-    say("report.name"),
-    ...(first_counts ? [say("report.first_vote")] : []),
-    say("report.answer"),
-    ...(isJudged ? [say("report.judged")] : []),
-    say("report.when_answered"),
+    t("report.name"),
+    ...(first_counts ? [t("report.first_vote")] : []),
+    t("report.answer"),
+    ...(isJudged ? [t("report.judged")] : []),
+    t("report.when_answered"),
   ];
-  return table(`${say("report.who")}: ${question}`, heads, rows);
+  return table(`${t("report.who")}: ${question}`, heads, rows);
 }
 
 /** @param {Activity} activity @param {Member[]} members */
 function activityResults({ kind, variant, groups, winner }, members) {
   const names = new Map(members.map(({ id, name }) => [id, isolated(name)]));
-  const title = `${say(`activity.${kind}`)} · ${say(`activity.variant.${variant}`)}`;
+  const title = `${t(`activity.${kind}`)} · ${t(`activity.variant.${variant}`)}`;
   const rows = groups.map(({ members: team, moves, status, design }, place) => [
-    say(place + 1 === winner ? "report.winner" : "activity.group", { group: place + 1 }),
-    html`${say(`activity.status.${kind}.${status}`)} ${design ? html`<p class="soft">${say("report.design", { ...design, read_repair: say(`activity.design.${design.read_repair}`) })}</p>` : nothing}`,
-    team.map((member, seat) => say("report.player", { name: names.get(member) ?? "" }, moves[seat])).join(", "),
+    t(place + 1 === winner ? "report.winner" : "activity.group", { group: place + 1 }),
+    html`${t(`activity.status.${kind}.${status}`)} ${design ? html`<p class="soft">${t("report.design", { ...design, read_repair: t(`activity.design.${design.read_repair}`) })}</p>` : nothing}`,
+    team.map((member, seat) => t("report.player", { name: names.get(member) ?? "" }, moves[seat])).join(", "),
   ]);
-  return html`<article class="report-question"><h3 class="poll-question">${title}</h3>${table(title, [say("report.group"), say("report.result"), say("report.members")], rows)}</article>`;
+  return html`<article class="report-question"><h3 class="poll-question">${title}</h3>${table(title, [t("report.group"), t("report.result"), t("report.members")], rows)}</article>`;
 }
 
 /** @param {Member[]} members */
 function memberTable(members) {
   const taken = new Map(members.flatMap(({ studies }) => studies.map(({ lesson, title }) => [lesson, title])));
   const heads = [
-    say("report.name"),
-    say("report.answers"),
-    say("report.right_answers"),
-    say("report.reads"),
-    say("report.writes"),
-    say("report.others"),
+    t("report.name"),
+    t("report.answers"),
+    t("report.right_answers"),
+    t("report.reads"),
+    t("report.writes"),
+    t("report.others"),
     ...taken.values(),
-    ...(isOwner ? [say("report.data")] : []),
+    ...(isOwner ? [t("report.data")] : []),
   ];
   const rows = members.map(({ id: member, name, removed, right, judged, answered, commands, studies }) => {
     const { read = 0, write = 0 } = commands;
@@ -246,16 +246,16 @@ function memberTable(members) {
       if (!study) return "–";
       return (
         lessonResult(study) ||
-        say(study.reached < study.steps ? "report.progress_of" : "report.progress_last", {
+        t(study.reached < study.steps ? "report.progress_of" : "report.progress_last", {
           reached: study.reached,
           steps: study.steps,
         })
       );
     });
     return [
-      removed ? say("report.removed", { name }) : name,
+      removed ? t("report.removed", { name }) : name,
       answered,
-      judged ? say("report.right_of", { right, count: judged }) : "–",
+      judged ? t("report.right_of", { right, count: judged }) : "–",
       read,
       write,
       others,
@@ -264,8 +264,8 @@ function memberTable(members) {
     ];
   });
   return [
-    table(say("report.members_table"), heads, rows),
-    taken.size ? html`<p class="soft">${say("report.self_reported")}</p>` : nothing,
+    table(t("report.members_table"), heads, rows),
+    taken.size ? html`<p class="soft">${t("report.self_reported")}</p>` : nothing,
   ];
 }
 
@@ -275,12 +275,12 @@ function dataOf(member, name) {
     saveFile(currentTarget, `classes/${id}/members/${member}`, key, fileName(name, "student.json"));
   const forget = () => {
     forgetting = member;
-    tell(byId("forget-title", HTMLElement), say("report.forget_title", { name }));
-    tell(byId("forget-problem", HTMLElement), "");
+    setText(byId("forget-title", HTMLElement), t("report.forget_title", { name }));
+    setText(byId("forget-problem", HTMLElement), "");
     deletion.showModal();
   };
-  return html`<button class="button quiet" type="button" aria-label=${say("report.save_of", { name })} @click=${save}>${say("report.save")}</button>
-    <button class="button quiet" type="button" aria-haspopup="dialog" aria-label=${say("report.forget_of", { name })} @click=${forget}>${say("report.forget")}</button>`;
+  return html`<button class="button quiet" type="button" aria-label=${t("report.save_of", { name })} @click=${save}>${t("report.save")}</button>
+    <button class="button quiet" type="button" aria-haspopup="dialog" aria-label=${t("report.forget_of", { name })} @click=${forget}>${t("report.forget")}</button>`;
 }
 
 /**
@@ -307,7 +307,7 @@ function eventsOf({ timeline, questions, plan }) {
     if (event.type === "item")
       events.push({
         at_ms,
-        text: say("report.event.item", { number: event.place + 1, title: plan[event.place] ?? "" }),
+        text: t("report.event.item", { number: event.place + 1, title: plan[event.place] ?? "" }),
       });
     else if (event.type !== "joined")
       events.push({ at_ms, text: sentence(event, names.get(event.member) ?? "", asked) });
@@ -320,7 +320,7 @@ function eventsOf({ timeline, questions, plan }) {
   return events.map(({ at_ms, text, joined }) => {
     if (!joined) return { at_ms, text };
     const listed = joined.slice(0, NAMES_MAX).join(", ") + (joined.length > NAMES_MAX ? ", …" : "");
-    return { at_ms, text: say("report.event.joined", { names: listed }, joined.length) };
+    return { at_ms, text: t("report.event.joined", { names: listed }, joined.length) };
   });
 }
 
@@ -330,31 +330,31 @@ function sentence(event, name, questions) {
   const lesson = lessons.get(slug);
   switch (type) {
     case "titled":
-      return say("report.event.titled", { title: event.title });
+      return t("report.event.titled", { title: event.title });
     case "renamed":
-      return say("report.event.renamed", { before: name, name: event.name });
+      return t("report.event.renamed", { before: name, name: event.name });
     case "removed":
-      return say("report.event.removed", { name });
+      return t("report.event.removed", { name });
     case "switched":
       return event.rooms
-        ? say("report.event.groups", { count: event.rooms.length })
-        : say(`report.event.switched.${event.mode}`);
+        ? t("report.event.groups", { count: event.rooms.length })
+        : t(`report.event.switched.${event.mode}`);
     case "called_back":
-      return say(`report.event.called_back.${on ? "on" : "off"}`, { name });
+      return t(`report.event.called_back.${on ? "on" : "off"}`, { name });
     case "studied":
       // The lesson may no longer exist.
       return slug
-        ? say("report.event.studied", { title: lesson?.title ?? slug, heading: lesson?.steps[step] ?? step })
-        : say("report.event.studied_no_more");
+        ? t("report.event.studied", { title: lesson?.title ?? slug, heading: lesson?.steps[step] ?? step })
+        : t("report.event.studied_no_more");
     case "asked":
-      return say("report.event.asked", { question: questions.get(event.poll) ?? "" });
+      return t("report.event.asked", { question: questions.get(event.poll) ?? "" });
     case "activity_started":
-      return say("report.event.activity", { title: say(`activity.${event.kind}`) });
+      return t("report.event.activity", { title: t(`activity.${event.kind}`) });
     case "locked":
     case "frozen":
-      return say(`report.event.${type}.${on ? "on" : "off"}`);
+      return t(`report.event.${type}.${on ? "on" : "off"}`);
     default:
-      return say(`report.event.${type}`);
+      return t(`report.event.${type}`);
   }
 }
 
@@ -377,14 +377,14 @@ replay.addEventListener("click", async () => {
   const answer = await ask(`classes/${id}/replay`, key, "POST");
   replay.disabled = false;
   if ("error" in answer) {
-    toast(answer.error?.sentence ?? say("teach.no_answer"));
+    toast(answer.error?.sentence ?? t("teach.no_answer"));
     return;
   }
   const path = `class-run/${answer.id}`;
   byId("report-address", HTMLInputElement).value = urlOf(path);
-  byId("report-open", HTMLAnchorElement).href = keepLanguage(path);
+  byId("report-open", HTMLAnchorElement).href = withCurrentLanguage(path);
   byId("report-shared", HTMLElement).hidden = false;
-  tell(byId("report-shared-said", HTMLElement), say("report.shared"));
+  setText(byId("report-shared-said", HTMLElement), t("report.shared"));
 });
 
 byId("report-shared", HTMLElement).addEventListener("click", (event) => {
@@ -397,7 +397,7 @@ forgetYes.addEventListener("click", async () => {
   const answer = await ask(`classes/${id}/members/${forgetting}`, key, "DELETE");
   forgetYes.disabled = false;
   if ("error" in answer) {
-    tell(byId("forget-problem", HTMLElement), answer.error?.sentence ?? say("teach.no_answer"));
+    setText(byId("forget-problem", HTMLElement), answer.error?.sentence ?? t("teach.no_answer"));
     return;
   }
   deletion.close();
@@ -406,4 +406,4 @@ forgetYes.addEventListener("click", async () => {
 again.addEventListener("click", () => void load());
 
 if (key) void load();
-else location.replace(keepLanguage("teach"));
+else location.replace(withCurrentLanguage("teach"));

@@ -17,8 +17,8 @@
  * @property {boolean} isOnStage
  * @property {RosterRow | null} study the member, with their place in the class's lesson
  */
-import { byId, tell, toast } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { byId, setText, toast } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 
 /** Return true if students have their own clusters at the moment. @param {ClassView | null} seen */
 export function hasGallery(seen) {
@@ -158,14 +158,14 @@ export class Visiting {
     this.bar.hidden =
       !seen || this.room === "" || isReturning || (isOnStage && (!owners || seen.origin === seen.stage));
     if (this.bar.hidden || !seen) return;
-    tell(this.where, sentence(owners, isOnStage));
+    setText(this.where, sentence(owners, isOnStage));
     const [row] = owners?.rows ?? [];
     const isOver = seen.ended;
     this.putOn.hidden = isOnStage || isOver;
     this.takeOff.hidden = !isOnStage || isOver || seen.origin === null;
     this.message.hidden = !owners || isOver;
     this.call.hidden = !row || owners?.group !== null || seen.mode !== "own_copy";
-    if (row) tell(this.call, say(row.called_back ? "wall.let_go" : "wall.call_back"));
+    if (row) setText(this.call, t(row.called_back ? "wall.let_go" : "wall.call_back"));
     this.back.hidden = isOnStage;
   }
 
@@ -174,7 +174,7 @@ export class Visiting {
     const row = this.classroom.rows.find(({ id }) => id === member);
     const room = row && (row.group === null ? row.copy : row.room);
     if (room) void this.visit(room, false);
-    else if (row) toast(say("visit.none", { name: row.name }));
+    else if (row) toast(t("visit.none", { name: row.name }));
   }
 
   /** Open a room. @param {string} room @param {boolean} isFromGallery */
@@ -220,12 +220,12 @@ export class Visiting {
 
 /** @param {StudentCluster} owners */
 function nameOf({ group, rows }) {
-  return group === null ? (rows[0]?.name ?? "") : say("wall.group", { number: group });
+  return group === null ? (rows[0]?.name ?? "") : t("wall.group", { number: group });
 }
 
 /** @param {StudentCluster | null} owners @param {boolean} isOnStage */
 function sentence(owners, isOnStage) {
-  if (!owners) return say("visit.elsewhere");
-  if (owners.group !== null) return say(isOnStage ? "visit.group_on_stage" : "visit.group", { number: owners.group });
-  return say(isOnStage ? "visit.copy_on_stage" : "visit.copy", { name: nameOf(owners) });
+  if (!owners) return t("visit.elsewhere");
+  if (owners.group !== null) return t(isOnStage ? "visit.group_on_stage" : "visit.group", { number: owners.group });
+  return t(isOnStage ? "visit.copy_on_stage" : "visit.copy", { name: nameOf(owners) });
 }

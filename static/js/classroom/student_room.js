@@ -3,12 +3,12 @@
  *
  * The server enforces the rules (webapp/classroom/permissions.py). The page follows them to offer only what works.
  *
- * @import { App, Part, Power } from "../app.js"
+ * @import { App, Part, Permission } from "../app.js"
  * @import { ClassView, OwnView } from "../protocol.js"
  * @import { Classroom } from "./classroom.js"
  */
 import { byId } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { hold } from "../page.js";
 import { isInOtherLesson, turnToLessons } from "./classroom.js";
 
@@ -58,7 +58,7 @@ export class AssignedRoom {
       return true;
     }
     if (seat.room === null) {
-      const answer = await classroom.line?.ask("class", { command: { type: "take_place" } }, ELSEWHERE);
+      const answer = await classroom.line?.call("class", { command: { type: "take_place" } }, ELSEWHERE);
       this.retryUnless(Boolean(answer && !answer.error), seat, answer?.error?.retry_s);
     } else if (seat.room !== app.connection.room) {
       const { connection } = app;
@@ -94,16 +94,20 @@ export class AssignedRoom {
  * @returns {Set<string> | null}
  */
 export function controlsFor(seen, seat) {
-  const powers = powersFor(seen, seat);
-  if (powers.has("arrange")) return null;
-  return new Set([...TO_LOOK, ...(powers.has("operate") ? TO_OPERATE : []), ...(powers.has("break") ? TO_BREAK : [])]);
+  const permissions = powersFor(seen, seat);
+  if (permissions.has("arrange")) return null;
+  return new Set([
+    ...TO_LOOK,
+    ...(permissions.has("operate") ? TO_OPERATE : []),
+    ...(permissions.has("break") ? TO_BREAK : []),
+  ]);
 }
 
 /**
  * Return what a student may do to the cluster now. Without a copy or client, that's nothing yet. Pure.
  * @param {ClassView | null} seen
  * @param {OwnView | null} seat
- * @returns {Set<Power>}
+ * @returns {Set<Permission>}
  */
 function powersFor(seen, seat) {
   if (!seen || !seat || seat.room === null || seen.ended || seat.mode === "follow") return new Set();
@@ -127,25 +131,25 @@ export class Permissions {
   show() {
     const { app, classroom } = this;
     const { seen, seat } = classroom;
-    const powers = powersFor(seen, seat);
-    const isHeld = seen?.frozen === true && !seen.ended && powers.size > 0;
+    const permissions = powersFor(seen, seat);
+    const isHeld = seen?.frozen === true && !seen.ended && permissions.size > 0;
     const own = seat?.mode === "hands_on" ? seat.client : null;
-    const applied = JSON.stringify([...powers, isHeld, own]);
+    const applied = JSON.stringify([...permissions, isHeld, own]);
     if (applied === this.applied) return;
     this.applied = applied;
-    app.powers = powers;
+    app.permissions = permissions;
     app.own = own;
-    app.held = isHeld ? say("refused.class_frozen") : null;
-    app.actions.forks = powers.has("arrange");
-    const named = [...powers].join(" ");
-    const isOther = document.body.dataset.powers !== named;
-    document.body.dataset.powers = named;
+    app.held = isHeld ? t("refused.class_frozen") : null;
+    app.actions.forks = permissions.has("arrange");
+    const named = [...permissions].join(" ");
+    const isOther = document.body.dataset.permissions !== named;
+    document.body.dataset.permissions = named;
     hold(isHeld);
     app.redraw();
     if (app.boot.lesson) return;
     this.showControls(controlsFor(seen, seat));
     // Open the actions first or, if there aren't any, the story.
-    if (isOther) byId(powers.has("operate") ? "tab-act" : "tab-story", HTMLElement).click();
+    if (isOther) byId(permissions.has("operate") ? "tab-act" : "tab-story", HTMLElement).click();
   }
 
   /** @param {Set<string> | null} controls */

@@ -7,10 +7,10 @@
  * @import { Classroom } from "./classroom.js"
  */
 import { startDialog } from "../lib/dialogs.js";
-import { byId, tell, toast } from "../lib/dom.js";
-import { keepLanguage } from "../lib/http.js";
-import { JOINED_AS, keep, REMOVED, recall } from "../lib/storage.js";
-import { say } from "../lib/words.js";
+import { byId, setText, toast } from "../lib/dom.js";
+import { withCurrentLanguage } from "../lib/http.js";
+import { JOINED_AS, REMOVED, readStored, writeStored } from "../lib/storage.js";
+import { t } from "../lib/words.js";
 import { forgetKey, keyTo } from "./access_tokens.js";
 import { TYPED } from "./classroom.js";
 import { Following } from "./shared_view.js";
@@ -27,13 +27,13 @@ export function startAttending(app, classroom) {
     forgetKey(classroom.id, classroom.key);
     if (classroom.out?.code === "removed") {
       // They may have been removed by accident, so let them join again.
-      if (classroom.seat) keep(JOINED_AS, classroom.seat.name, true);
-      keep(REMOVED, classroom.out.sentence, true);
-      location.replace(keepLanguage("join"));
+      if (classroom.seat) writeStored(JOINED_AS, classroom.seat.name, true);
+      writeStored(REMOVED, classroom.out.sentence, true);
+      location.replace(withCurrentLanguage("join"));
       return;
     }
     for (const dialog of document.querySelectorAll("dialog")) dialog.close();
-    showOut(say("student.out"), classroom.out?.sentence ?? "", "join", say("student.join"));
+    showOut(t("student.out"), classroom.out?.sentence ?? "", "join", t("student.join"));
     byId("out-title", HTMLElement).focus();
   });
   return [following, new Permissions(app, classroom)];
@@ -49,14 +49,14 @@ class StatusCard {
     this.dismiss = byId("attend-seen", HTMLButtonElement);
     /** Where the tab stores which message was dismissed. */
     this.storage = `quorumscope.word.${classroom.id}`;
-    this.dismissed = Number(recall(this.storage, true) ?? -1);
+    this.dismissed = Number(readStored(this.storage, true) ?? -1);
     this.back.addEventListener("click", () => {
       following.back();
       this.title.focus();
     });
     this.dismiss.addEventListener("click", () => {
       this.dismissed = classroom.seat?.comment?.number ?? this.dismissed;
-      keep(this.storage, String(this.dismissed), true);
+      writeStored(this.storage, String(this.dismissed), true);
       this.show();
       this.title.focus();
     });
@@ -70,12 +70,12 @@ class StatusCard {
     const box = byId("attend", HTMLElement);
     box.hidden = false;
     box.dataset.state = state;
-    tell(this.title, title);
-    tell(byId("attend-hint", HTMLElement), hint);
+    setText(this.title, title);
+    setText(byId("attend-hint", HTMLElement), hint);
     this.back.hidden = !isExploring;
     const { comment } = seat;
     const isNew = comment !== null && comment.number > this.dismissed;
-    tell(byId("attend-text", HTMLElement), isNew ? comment.text : "");
+    setText(byId("attend-text", HTMLElement), isNew ? comment.text : "");
     byId("attend-word", HTMLElement).hidden = this.dismiss.hidden = !isNew;
   }
 }
@@ -89,22 +89,22 @@ class StatusCard {
  */
 function stateOf(seen, seat, isExploring) {
   const { client, group } = seat;
-  if (seen.ended) return ["ended", say("student.ended"), say("student.ended_hint")];
-  if (seen.frozen) return ["frozen", say("student.frozen"), say("student.frozen_hint")];
+  if (seen.ended) return ["ended", t("student.ended"), t("student.ended_hint")];
+  if (seen.frozen) return ["frozen", t("student.frozen"), t("student.frozen_hint")];
   if (seat.mode === "own_copy") {
-    if (seat.room === null) return ["waits", say("student.copy_wait"), say("student.copy_wait_hint")];
-    return ["copy", say("student.copy"), say(seat.room === seen.stage ? "student.copy_staged" : "student.copy_hint")];
+    if (seat.room === null) return ["waits", t("student.copy_wait"), t("student.copy_wait_hint")];
+    return ["copy", t("student.copy"), t(seat.room === seen.stage ? "student.copy_staged" : "student.copy_hint")];
   }
   if (seat.mode === "hands_on") {
-    if (client === null) return ["waits", say("student.client_wait"), say("student.client_wait_hint")];
-    const title = group === null ? say("student.client", { client }) : say("student.client_in", { client, group });
-    return ["client", title, say(seen.hands === "nodes" ? "student.client_breaks" : "student.client_hint", { client })];
+    if (client === null) return ["waits", t("student.client_wait"), t("student.client_wait_hint")];
+    const title = group === null ? t("student.client", { client }) : t("student.client_in", { client, group });
+    return ["client", title, t(seen.hands === "nodes" ? "student.client_breaks" : "student.client_hint", { client })];
   }
-  if (isExploring) return ["wanders", say("student.wander"), say("student.wander_hint")];
+  if (isExploring) return ["wanders", t("student.wander"), t("student.wander_hint")];
   if (seen.board === "note" && seen.item) return ["note", seen.item.title, seen.item.caption];
   return seat.called_back
-    ? ["called", say("student.called"), say("student.called_hint")]
-    : ["follows", say("student.follow"), say("student.follow_hint")];
+    ? ["called", t("student.called"), t("student.called_hint")]
+    : ["follows", t("student.follow"), t("student.follow_hint")];
 }
 
 /** The student's name and raised hand, in the header. @param {App} app @param {Classroom} classroom */
@@ -114,7 +114,7 @@ function startOwnName(app, classroom) {
   const field = byId("me-field", HTMLInputElement);
   field.maxLength = app.boot.limits?.name ?? -1;
   const showProblem = (/** @type {string} */ sentence) => {
-    tell(byId("me-problem", HTMLElement), sentence);
+    setText(byId("me-problem", HTMLElement), sentence);
     field.setAttribute("aria-invalid", String(sentence !== ""));
   };
   const dialog = startDialog("me-dialog", "me", () => {
@@ -124,26 +124,26 @@ function startOwnName(app, classroom) {
   });
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
-    const answer = await classroom.line?.ask("class", { command: { type: "name", name: field.value } }, TYPED);
+    const answer = await classroom.line?.call("class", { command: { type: "name", name: field.value } }, TYPED);
     if (answer && !answer.error) dialog.close();
-    else showProblem(answer?.error.sentence ?? say("classroom.no_answer"));
+    else showProblem(answer?.error.sentence ?? t("classroom.no_answer"));
   });
   byId("me-leave", HTMLButtonElement).addEventListener("click", () => {
     const { id, key, seen } = classroom;
     // The next user of this computer may be someone else.
     forgetKey(id, key);
-    location.href = keepLanguage(seen && !seen.ended ? `join/${seen.code}` : "join");
+    location.href = withCurrentLanguage(seen && !seen.ended ? `join/${seen.code}` : "join");
   });
   hand.addEventListener("click", async () => {
     const answer = await classroom.do({ type: "hand", up: classroom.seat?.hand !== true });
-    if (answer === null) toast(say("classroom.no_answer"));
+    if (answer === null) toast(t("classroom.no_answer"));
   });
   classroom.on(["class", "seat"], () => {
     const { seen, seat } = classroom;
     if (!seen || !seat) return;
-    tell(byId("class-title", HTMLElement), seen.title);
-    tell(byId("me-name", HTMLElement), seat.name);
-    tell(byId("me-not", HTMLElement), say("student.not_you", { name: seat.name }));
+    setText(byId("class-title", HTMLElement), seen.title);
+    setText(byId("me-name", HTMLElement), seat.name);
+    setText(byId("me-not", HTMLElement), t("student.not_you", { name: seat.name }));
     hand.setAttribute("aria-pressed", String(seat.hand));
     byId("me", HTMLElement).hidden = false;
     hand.hidden = form.hidden = seen.ended;
@@ -156,12 +156,12 @@ function startDeviceForm(classroom) {
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
     const number = Number(byId("device-number", HTMLInputElement).value);
-    const answer = await classroom.line?.ask("class", { command: { type: "confirm_device", number } }, TYPED);
-    tell(byId("device-problem", HTMLElement), answer ? (answer.error?.sentence ?? "") : say("classroom.no_answer"));
+    const answer = await classroom.line?.call("class", { command: { type: "confirm_device", number } }, TYPED);
+    setText(byId("device-problem", HTMLElement), answer ? (answer.error?.sentence ?? "") : t("classroom.no_answer"));
     if (!answer?.accepted) return;
     form.reset();
     byId("me-dialog", HTMLDialogElement).close();
-    toast(say("student.device_added"));
+    toast(t("student.device_added"));
   });
   classroom.on(["class"], () => (form.hidden = classroom.seen?.ended === true));
 }
@@ -169,17 +169,17 @@ function startDeviceForm(classroom) {
 /** This browser has no access token for the class, or only a teacher's. @param {string} id */
 export function showNoAccess(id) {
   const isStaff = keyTo(id, ["owner", "assistant"]) !== null;
-  if (isStaff) showOut(say("student.staff"), say("student.staff_hint"), `teach/${id}`, say("student.teach"));
-  else showOut(say("student.none"), say("student.none_hint"), "join", say("student.join"));
+  if (isStaff) showOut(t("student.staff"), t("student.staff_hint"), `teach/${id}`, t("student.teach"));
+  else showOut(t("student.none"), t("student.none_hint"), "join", t("student.join"));
 }
 
 /** @param {string} title @param {string} why @param {string} path @param {string} on */
 function showOut(title, why, path, on) {
   document.body.dataset.out = "";
-  tell(byId("out-title", HTMLElement), title);
-  tell(byId("out-why", HTMLElement), why);
+  setText(byId("out-title", HTMLElement), title);
+  setText(byId("out-why", HTMLElement), why);
   const link = byId("out-on", HTMLAnchorElement);
-  link.href = keepLanguage(path);
-  tell(link, on);
+  link.href = withCurrentLanguage(path);
+  setText(link, on);
   byId("out", HTMLElement).hidden = false;
 }

@@ -1,8 +1,8 @@
 /** The teacher's plans, classes, and rooms that this browser knows. */
 
-import { byId, tell } from "../lib/dom.js";
+import { byId, setText } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { AccountClasses, createClass, wantedBefore } from "./access_tokens.js";
 import { ClassList, drawRooms } from "./class_list.js";
 import { PlanList } from "./plans.js";
@@ -25,9 +25,9 @@ byId("teach-new", HTMLFormElement).addEventListener("submit", async (event) => {
   // A double click creates only one class.
   if (start.disabled) return;
   start.disabled = true;
-  const refusal = await createClass({ title: name.value.trim() || say("teach.named") });
+  const refusal = await createClass({ title: name.value.trim() || t("teach.named") });
   start.disabled = false;
-  if (refusal) tell(byId("teach-problem", HTMLElement), refusal.sentence ?? say("teach.no_answer"));
+  if (refusal) setText(byId("teach-problem", HTMLElement), refusal.sentence ?? t("teach.no_answer"));
 });
 
 // Update the list when the teacher returns from a class, or when another tab has created one.

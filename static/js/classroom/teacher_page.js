@@ -1,7 +1,7 @@
 /** A teacher's page of a class. */
 
 import { byId } from "../lib/dom.js";
-import { keepLanguage } from "../lib/http.js";
+import { withCurrentLanguage } from "../lib/http.js";
 import { useWords } from "../lib/words.js";
 import { parts } from "../parts.js";
 import { Scenarios } from "../rooms/settings/scenarios.js";
@@ -40,4 +40,4 @@ if (opened) {
     ...(lesson ? [lesson] : []),
     new Lecture(app, classroom, lesson),
   ]);
-} else location.replace(keepLanguage("teach"));
+} else location.replace(withCurrentLanguage("teach"));

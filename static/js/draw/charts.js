@@ -7,7 +7,7 @@
  * @typedef {{ r: number, w: number, fresh: number, t_visibility_ms: number, read_ms: number, write_ms: number }} Cell
  */
 import { select } from "d3-selection";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { wrap } from "./wrap.js";
 
 const WIDTH = 340;
@@ -33,7 +33,7 @@ export class Chart {
       .append("svg")
       .attr("viewBox", `0 0 ${WIDTH} ${HEIGHT}`)
       .attr("role", "img")
-      .attr("aria-label", say("staleness.chart"));
+      .attr("aria-label", t("staleness.chart"));
     /** Called with the point of the curve under the pointer. @type {(place: number) => void} */
     this.onPoint = () => {};
     /** @type {readonly (readonly [ms: number, share: number, margin: number])[]} */
@@ -127,7 +127,7 @@ export class Chart {
         .attr("y", foot + 16)
         .text(String(ms));
     }
-    const about = wrap(say("staleness.axis_time"), right - MARGIN.left, AXIS);
+    const about = wrap(t("staleness.axis_time"), right - MARGIN.left, AXIS);
     svg.attr("viewBox", `0 0 ${WIDTH} ${HEIGHT + (about.length - 1) * LINE}`);
     for (const [place, line] of about.entries()) {
       svg
@@ -195,9 +195,9 @@ function binned(measured, last_ms) {
 function wilson(hits, count) {
   const share = hits / count;
   const square = Z99 ** 2 / count;
-  const centre = (share + square / 2) / (1 + square);
+  const center = (share + square / 2) / (1 + square);
   const half = (Z99 / (1 + square)) * Math.sqrt((share * (1 - share)) / count + square / (4 * count));
-  return { low: Math.max(0, centre - half), high: Math.min(1, centre + half) };
+  return { low: Math.max(0, center - half), high: Math.min(1, center + half) };
 }
 
 /** @param {number} least */
@@ -214,9 +214,9 @@ function shareTicks(least) {
  */
 function timeTicks(last_ms, x) {
   const ticks = [0];
-  for (let power = 0.01; power <= last_ms; power *= 10) {
+  for (let decade = 0.01; decade <= last_ms; decade *= 10) {
     for (const digit of [1, 2, 5]) {
-      const ms = Number((digit * power).toPrecision(1));
+      const ms = Number((digit * decade).toPrecision(1));
       if (ms <= last_ms && x(ms) - x(/** @type {number} */ (ticks.at(-1))) >= TICK_GAP) ticks.push(ms);
     }
   }
@@ -329,28 +329,28 @@ export class HeatMap {
 
 /** @param {Cell} cell @param {{ read_ms: number, write_ms: number }} most @param {number} n */
 function button({ r, w, fresh, read_ms, write_ms }, most, n) {
-  const made = element("button");
+  const cellButton = element("button");
   const overlaps = w + r > n;
-  made.type = "button";
-  made.className = `cell ${overlaps ? "overlaps" : "partial"}`;
-  made.dataset.r = String(r);
-  made.dataset.w = String(w);
-  made.title = say("map.cell", { r, w, fresh: short(fresh), read: span(read_ms), write: span(write_ms) });
-  made.style.setProperty("--fresh", String(fresh));
-  made.append(
-    part("unseen", `${made.title} ${say(overlaps ? "map.overlaps" : "map.partial")}`),
+  cellButton.type = "button";
+  cellButton.className = `cell ${overlaps ? "overlaps" : "partial"}`;
+  cellButton.dataset.r = String(r);
+  cellButton.dataset.w = String(w);
+  cellButton.title = t("map.cell", { r, w, fresh: short(fresh), read: span(read_ms), write: span(write_ms) });
+  cellButton.style.setProperty("--fresh", String(fresh));
+  cellButton.append(
+    part("unseen", `${cellButton.title} ${t(overlaps ? "map.overlaps" : "map.partial")}`),
     drawn(part("fresh", short(fresh))),
     drawn(bar("write", write_ms, most.write_ms)),
     drawn(bar("read", read_ms, most.read_ms)),
   );
-  return made;
+  return cellButton;
 }
 
 /** @param {string} name @param {number} ms @param {number} most_ms */
 function bar(name, ms, most_ms) {
-  const made = part(`took ${name}`, brief(ms));
-  made.style.setProperty("--part", String(most_ms > 0 ? ms / most_ms : 0));
-  return made;
+  const latencyBar = part(`latency ${name}`, brief(ms));
+  latencyBar.style.setProperty("--part", String(most_ms > 0 ? ms / most_ms : 0));
+  return latencyBar;
 }
 
 /** @param {string} name @param {string} text */

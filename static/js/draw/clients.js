@@ -8,7 +8,7 @@
  *
  * @typedef {import("../model/scene.js").SceneClient & { word: string }} SceneClient word: the outcome to show
  */
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { outcomeOf, progress, valuesOf } from "../model/descriptions.js";
 import { reads } from "../model/operations.js";
 import { ahead, CLOCK, drawBadges } from "./nodes.js";
@@ -76,7 +76,7 @@ function place(groups, layout, selection) {
     .attr(
       "class",
       (client) =>
-        `client who-${client.state.place % 2}${selection.is("client", client.id) ? " selected" : ""}${size < 24 ? " snug" : ""}`,
+        `client client-${client.state.place % 2}${selection.is("client", client.id) ? " selected" : ""}${size < 24 ? " compact" : ""}`,
     )
     .attr("transform", (client) => {
       const { x, y } = /** @type {Point} */ (layout.clients[client.state.place]);
@@ -97,7 +97,7 @@ function place(groups, layout, selection) {
   if (layout.meter === "none") return;
   groups
     .attr("aria-description", (client) =>
-      client.state.skew_us ? say("node.clock", { skew: ahead(client.state.skew_us) }) : null,
+      client.state.skew_us ? t("node.clock", { skew: ahead(client.state.skew_us) }) : null,
     )
     .attr("aria-pressed", (client) => String(selection.is("client", client.id)));
   groups
@@ -176,9 +176,9 @@ function drawProgress(groups, layout) {
 
 /**
  * Draw a pip for each replica that the client itself waits for, and fill them as answers arrive.
- * @param {Drawn<any, SceneClient, any, unknown>} groups @param {boolean} centred
+ * @param {Drawn<any, SceneClient, any, unknown>} groups @param {boolean} centerd
  */
-function drawPips(groups, centred) {
+function drawPips(groups, centerd) {
   groups
     .select("g.pips")
     .selectAll("rect")
@@ -188,7 +188,7 @@ function drawPips(groups, centred) {
       const have = operation.outcome === "ok" ? operation.needed : Math.min(operation.have, operation.needed);
       const step = Math.min(PIP + GAP, 112 / operation.needed);
       const width = operation.needed * step - GAP;
-      const start = centred ? -width / 2 : isLeft(client) ? -width : 0;
+      const start = centerd ? -width / 2 : isLeft(client) ? -width : 0;
       return Array.from({ length: operation.needed }, (_, i) => ({
         full: i < have,
         x: start + i * step,
@@ -207,7 +207,7 @@ function drawPips(groups, centred) {
 function what({ latest }) {
   if (!latest) return "";
   const [, { type, key, value }] = latest;
-  return say(`operation.doing.${type}`, { key, value: value ?? "" });
+  return t(`operation.doing.${type}`, { key, value: value ?? "" });
 }
 
 /** @param {SceneClient} client */
@@ -217,11 +217,11 @@ function outcome(client) {
   const [, operation] = latest;
   if (operation.outcome === "pending") {
     // It waits only for the coordinator's answer, however many replicas the write needs.
-    if (operation.via !== null) return say("operation.via", { node: operation.via });
+    if (operation.via !== null) return t("operation.via", { node: operation.via });
     return progress(operation);
   }
   const read = reads(operation.type) && operation.outcome === "ok" ? `: ${valuesOf(operation)}` : "";
-  return `${mark(client.word)} ${say(`operation.${client.word}`)}${read}`;
+  return `${mark(client.word)} ${t(`operation.${client.word}`)}${read}`;
 }
 
 /** Return the outcome for clients without room for words. @param {SceneClient} client */

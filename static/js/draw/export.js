@@ -44,9 +44,9 @@ function standalone(svg, title = "") {
   const { width, height } = svg.viewBox.baseVal;
   const copy = /** @type {SVGSVGElement} */ (svg.cloneNode(true));
   const copies = [...copy.querySelectorAll("*")];
-  dress(svg, copy, null);
+  inlineStyles(svg, copy, null);
   for (const [place, original] of [...svg.querySelectorAll("*")].entries())
-    dress(original, /** @type {Element} */ (copies[place]), original.parentElement);
+    inlineStyles(original, /** @type {Element} */ (copies[place]), original.parentElement);
   for (const element of copy.querySelectorAll(`${NOT_SHOWN}, [display="none"]`)) element.remove();
   const ground = document.createElementNS("http://www.w3.org/2000/svg", "rect");
   for (const [name, value] of Object.entries({ width: "100%", height: "100%", fill: surface(), stroke: "none" }))
@@ -69,7 +69,7 @@ function standalone(svg, title = "") {
  * @param {Element} copy
  * @param {Element | null} parent the original's parent
  */
-function dress(original, copy, parent) {
+function inlineStyles(original, copy, parent) {
   const style = getComputedStyle(original);
   const above = parent && getComputedStyle(parent);
   for (const { name } of [...copy.attributes]) {
@@ -92,9 +92,9 @@ function surface() {
   const probe = document.createElement("div");
   probe.style.color = "var(--surface)";
   document.body.append(probe);
-  const colour = getComputedStyle(probe).color;
+  const color = getComputedStyle(probe).color;
   probe.remove();
-  return colour;
+  return color;
 }
 
 /**
@@ -126,10 +126,10 @@ export function png(canvas) {
   );
 }
 
-/** @param {string} look the CSS class of the drawing @param {{ width: number, height: number }} [size] */
-function darkroom(look, size) {
+/** @param {string} className the CSS class of the drawing @param {{ width: number, height: number }} [size] */
+function offscreenBox(className, size) {
   const box = document.createElement("div");
-  box.className = `${look} darkroom`;
+  box.className = `${className} offscreen`;
   if (size) Object.assign(box.style, { width: `${size.width}px`, height: `${size.height}px` });
   box.setAttribute("aria-hidden", "true");
   box.inert = true;
@@ -138,7 +138,7 @@ function darkroom(look, size) {
 }
 
 /** A stage for pictures of any moment of a run. */
-export class Studio {
+export class OffscreenStage {
   /**
    * @param {Timeline} timeline
    * @param {string} key
@@ -149,7 +149,7 @@ export class Studio {
     this.timeline = timeline;
     this.key = key;
     this.selection = selection;
-    this.box = darkroom("stage", size);
+    this.box = offscreenBox("stage", size);
     this.stage = new Stage(this.box, null);
   }
 
@@ -171,10 +171,10 @@ export class Studio {
 
 /**
  * Make a picture of a drawing that isn't in the page yet.
- * @param {SVGSVGElement} svg @param {string} look @param {string} title @returns {Picture}
+ * @param {SVGSVGElement} svg @param {string} className @param {string} title @returns {Picture}
  */
-export function develop(svg, look, title) {
-  const box = darkroom(look);
+export function renderPicture(svg, className, title) {
+  const box = offscreenBox(className);
   try {
     box.append(svg);
     return standalone(svg, title);

@@ -7,7 +7,7 @@
  * @property {number} width
  * @property {number} height
  * @property {boolean} narrow clients are below the ring, not next to it
- * @property {Point} centre
+ * @property {Point} center
  * @property {number} ring its radius
  * @property {number} node radius of a node
  * @property {"full" | "compact" | "dots" | "small"} detail how much fits into a node; small: a thumbnail
@@ -15,7 +15,7 @@
  * @property {boolean} named whether the nodes' names and versions fit
  * @property {"below" | "beside" | "mark" | "none"} meter where a client's progress is; mark: only its outcome
  * @property {number} dot the radius of a message
- * @property {Point[]} nodes by seat
+ * @property {Point[]} nodes by position
  * @property {Point[]} clients by place
  */
 const NARROW = 620;
@@ -70,23 +70,23 @@ export function layOut(width, height, nodeCount, clientCount, small = false) {
   const named = detail !== "dots" || chord(found.ring + node - 4, nodeCount) >= NAMES_APART;
   const names = detail === "dots" && named ? NAME : 0;
   const ring = found.ring - names;
-  const centre = { x: width / 2, y: 10 + node + ring + names };
-  if (!narrow) centre.y = Math.max(centre.y, (height - LABEL) / 2);
+  const center = { x: width / 2, y: 10 + node + ring + names };
+  if (!narrow) center.y = Math.max(center.y, (height - LABEL) / 2);
   return {
     width,
     height,
     narrow,
-    centre,
+    center,
     ring,
     node,
     detail,
     named,
     dot: clamp(node * 0.3, 5, narrow ? 8 : 10),
-    nodes: Array.from({ length: nodeCount }, (_, seat) => onRing(centre, ring, seat / nodeCount)),
+    nodes: Array.from({ length: nodeCount }, (_, position) => onRing(center, ring, position / nodeCount)),
     ...(row ??
       (squat
-        ? clientsAtEdges(width, centre, clientCount)
-        : columnsBeside(width, height, centre, ring, node, nodeCount, clientCount))),
+        ? clientsAtEdges(width, center, clientCount)
+        : columnsBeside(width, height, center, ring, node, nodeCount, clientCount))),
   };
 }
 
@@ -107,7 +107,7 @@ export function enlarged({ width, height }, letter) {
  * @returns {Layout}
  */
 function thumbnail(width, height, nodeCount, clientCount) {
-  const centre = { x: width / 2, y: height / 2 };
+  const center = { x: width / 2, y: height / 2 };
   const base = Math.min(width, height) * 0.11;
   const client = clamp((height - 8) / (Math.ceil(clientCount / 2) || 1) / 2 - 2, 2, base * 0.75);
   const { ring, node } = ringIn(width / 2 - 3 * client - 4, height / 2 - 3, base, nodeCount, 0);
@@ -116,7 +116,7 @@ function thumbnail(width, height, nodeCount, clientCount) {
     width,
     height,
     narrow: true,
-    centre,
+    center,
     ring,
     node,
     detail: "small",
@@ -124,10 +124,10 @@ function thumbnail(width, height, nodeCount, clientCount) {
     client,
     meter: "none",
     dot: Math.max(2, node * 0.35),
-    nodes: Array.from({ length: nodeCount }, (_, seat) => onRing(centre, ring, seat / nodeCount)),
+    nodes: Array.from({ length: nodeCount }, (_, position) => onRing(center, ring, position / nodeCount)),
     clients: Array.from({ length: clientCount }, (_, place) => ({
       x: place % 2 === 0 ? client + 3 : width - client - 3,
-      y: centre.y + (Math.floor(place / 2) - (rows - 1) / 2) * (2 * client + 4),
+      y: center.y + (Math.floor(place / 2) - (rows - 1) / 2) * (2 * client + 4),
     })),
   };
 }
@@ -195,16 +195,16 @@ function isSquat(width, height, count) {
 /**
  * Place a few clients along both sides.
  * @param {number} width
- * @param {Point} centre
+ * @param {Point} center
  * @param {number} count
  * @returns {{ client: number, meter: Layout["meter"], clients: Point[] }}
  */
-function clientsAtEdges(width, centre, count) {
+function clientsAtEdges(width, center, count) {
   const rows = Math.ceil(count / 2);
   const edge = SMALL_CLIENT + 10;
   const clients = Array.from({ length: count }, (_, place) => ({
     x: place % 2 === 0 ? edge : width - edge,
-    y: centre.y + (Math.floor(place / 2) - (rows - 1) / 2) * (2 * SMALL_CLIENT + 30),
+    y: center.y + (Math.floor(place / 2) - (rows - 1) / 2) * (2 * SMALL_CLIENT + 30),
   }));
   return { client: SMALL_CLIENT, meter: "mark", clients };
 }
@@ -213,22 +213,22 @@ function clientsAtEdges(width, centre, count) {
  * Place clients alternately to the left and right of the ring.
  * @param {number} width
  * @param {number} height
- * @param {Point} centre
+ * @param {Point} center
  * @param {number} ring
  * @param {number} node
  * @param {number} nodeCount
  * @param {number} count
  * @returns {{ client: number, meter: Layout["meter"], clients: Point[] }}
  */
-function columnsBeside(width, height, centre, ring, node, nodeCount, count) {
+function columnsBeside(width, height, center, ring, node, nodeCount, count) {
   const rows = Math.ceil(count / 2);
   const pitch = Math.min(132, (height - 12) / Math.max(1, rows));
   const full = pitch >= 116;
   const client = full ? 26 : clamp(pitch / 2 - 4, 9, 22);
-  const gap = onRing(centre, Math.min(ring * 1.4, width / 2 - 120), gapBeside(nodeCount));
+  const gap = onRing(center, Math.min(ring * 1.4, width / 2 - 120), gapBeside(nodeCount));
   gap.y = Math.min(gap.y, height - client - METER);
   const isFree = [0, 1].every((step) => {
-    const { x, y } = onRing(centre, ring, (Math.floor(nodeCount / 4) + step) / nodeCount);
+    const { x, y } = onRing(center, ring, (Math.floor(nodeCount / 4) + step) / nodeCount);
     const isBesideLabel =
       Math.abs(x - gap.x) > client + LETTERS.x || Math.abs(y + node + LETTERS.below - gap.y) > client + LETTERS.y;
     return (
@@ -242,7 +242,7 @@ function columnsBeside(width, height, centre, ring, node, nodeCount, count) {
   const x = isInGap ? gap.x : clear;
   const below = full ? METER : 0;
   // Farther away, place a single row halfway down to the gap. At a node's height, that node would hide the others.
-  const level = rows < 2 && nodeCount > 1 ? (centre.y + gap.y) / 2 : centre.y - ((rows - 1) * pitch + below) / 2;
+  const level = rows < 2 && nodeCount > 1 ? (center.y + gap.y) / 2 : center.y - ((rows - 1) * pitch + below) / 2;
   const top = isInGap ? gap.y : clamp(level, client + 6, height - (rows - 1) * pitch - client - below);
   const clients = Array.from({ length: count }, (_, place) => ({
     x: place % 2 === 0 ? width - x : x,
@@ -326,7 +326,7 @@ export function hull(points) {
  * @param {number} away
  */
 export function around(points, away) {
-  const told = (/** @type {Point} */ { x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`;
+  const format = (/** @type {Point} */ { x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`;
   const [only] = points;
   if (!only) return "";
   const arc = `A${away} ${away} 0 0 1 `;
@@ -335,13 +335,13 @@ export function around(points, away) {
       { x: only.x - away, y: only.y },
       { x: only.x + away, y: only.y },
     ];
-    return `M${told(a)}${arc}${told(b)}${arc}${told(a)}z`;
+    return `M${format(a)}${arc}${format(b)}${arc}${format(a)}z`;
   }
   const edges = points.map((a, i) => {
     const b = /** @type {Point} */ (points[(i + 1) % points.length]);
     const length = distance(a, b) || 1;
     const [dx, dy] = [((b.y - a.y) / length) * away, ((a.x - b.x) / length) * away];
-    return `${told({ x: a.x + dx, y: a.y + dy })}L${told({ x: b.x + dx, y: b.y + dy })}`;
+    return `${format({ x: a.x + dx, y: a.y + dy })}L${format({ x: b.x + dx, y: b.y + dy })}`;
   });
   return `M${edges.join(arc)}${arc}${/** @type {string} */ (edges[0]).split("L")[0]}z`;
 }
@@ -351,10 +351,10 @@ function chord(radius, count) {
   return count < 2 ? Infinity : 2 * radius * Math.sin(Math.PI / count);
 }
 
-/** @param {Point} centre @param {number} radius @param {number} turn 0 at the top, clockwise */
-export function onRing(centre, radius, turn) {
+/** @param {Point} center @param {number} radius @param {number} turn 0 at the top, clockwise */
+export function onRing(center, radius, turn) {
   const angle = 2 * Math.PI * turn - Math.PI / 2;
-  return { x: centre.x + radius * Math.cos(angle), y: centre.y + radius * Math.sin(angle) };
+  return { x: center.x + radius * Math.cos(angle), y: center.y + radius * Math.sin(angle) };
 }
 
 /** @param {number} value @param {number} low @param {number} high */

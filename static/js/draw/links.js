@@ -11,10 +11,10 @@
  * @property {Point} from
  * @property {Point} to
  * @property {boolean} selected
- * @property {boolean} isParted whether it crosses a partition that's drawn as one line
+ * @property {boolean} isPartitioned whether it crosses a partition that's drawn as one line
  */
-import { say } from "../lib/words.js";
-import { isParted } from "../model/scene.js";
+import { t } from "../lib/words.js";
+import { isPartitioned } from "../model/scene.js";
 import { between, distance, edgeToEdge } from "./geometry.js";
 import { changed } from "./svg.js";
 
@@ -59,7 +59,7 @@ export function drawLinks(layer, picture) {
       const { x, y } = between(from, to, state?.cut ? 0.5 : 0.36);
       return `translate(${x.toFixed(1)} ${(y - 8).toFixed(1)})`;
     })
-    .text(({ state, isParted }) => (withLabel && state && !isParted ? faults(state) : ""));
+    .text(({ state, isPartitioned }) => (withLabel && state && !isPartitioned ? faults(state) : ""));
 }
 
 /** @param {Picture} picture @returns {Line[]} */
@@ -80,11 +80,11 @@ function linesOf({ scene, places, selection }) {
       state,
       ...ends,
       selected: selection.is("link", id),
-      isParted: isParted(scene.groups, source, target),
+      isPartitioned: isPartitioned(scene.groups, source, target),
     });
   };
   for (const { source, target, cut, loss, duplicate, reorder } of scene.links) {
-    if (!cut || loss || duplicate || reorder || !isParted(scene.groups, source, target)) add(source, target);
+    if (!cut || loss || duplicate || reorder || !isPartitioned(scene.groups, source, target)) add(source, target);
   }
   const { thing } = selection;
   if (thing?.kind === "link") add(.../** @type {[string, string]} */ (thing.id.split(">")));
@@ -138,16 +138,16 @@ function at({ x, y }) {
 /** @param {Line} line */
 function name({ id, state }) {
   const [source = "", target = ""] = id.split(">");
-  return say("stage.link", { source, target, what: state ? faults(state) : say("stage.link.whole") });
+  return t("stage.link", { source, target, what: state ? faults(state) : t("stage.link.whole") });
 }
 
 /** @param {LinkState} state */
 function faults({ cut, loss, duplicate, reorder }) {
-  if (cut) return say("stage.link.cut");
+  if (cut) return t("stage.link.cut");
   const percent = (/** @type {number} */ part) => Number((part * 100).toPrecision(2));
-  const told = [];
-  if (loss) told.push(say("stage.link.loss", { percent: percent(loss) }));
-  if (duplicate) told.push(say("stage.link.duplicate", { percent: percent(duplicate) }));
-  if (reorder) told.push(say(reorder === 1 ? "stage.link.slow" : "stage.link.reorder", { percent: percent(reorder) }));
-  return told.join(", ");
+  const labels = [];
+  if (loss) labels.push(t("stage.link.loss", { percent: percent(loss) }));
+  if (duplicate) labels.push(t("stage.link.duplicate", { percent: percent(duplicate) }));
+  if (reorder) labels.push(t(reorder === 1 ? "stage.link.slow" : "stage.link.reorder", { percent: percent(reorder) }));
+  return labels.join(", ");
 }

@@ -4,7 +4,7 @@
  *
  * @import { Inspection, MerkleLeaf } from "../protocol.js"
  */
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { fit, mark } from "./svg.js";
 
 const WIDTH = 320;
@@ -49,9 +49,9 @@ export function merklePicture({ merkle_root, merkle_branches }, { leaf }, key) {
     x = middle(open);
   }
   svg.append(
-    mark("text", { class: "root", x: (WIDTH - WIDE) / 2 - 6, y: 13 }, say("inspector.root")),
+    mark("text", { class: "root", x: (WIDTH - WIDE) / 2 - 6, y: 13 }, t("inspector.root")),
     mark("text", { x, y: LEVELS * ROW + HIGH + 14 }, fit(key, WIDE, 12)),
   );
-  svg.setAttribute("aria-label", say("inspector.tree_path", { key, hashes: hashes.join(", ") }));
+  svg.setAttribute("aria-label", t("inspector.tree_path", { key, hashes: hashes.join(", ") }));
   return svg;
 }

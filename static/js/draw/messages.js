@@ -3,7 +3,7 @@
  * and gossip is a diamond. A cross marks a lost message.
  *
  * Dots move in every frame. So this code doesn't use D3 joins or read from the page, and it updates only the dots that
- * have moved. If there are too many, it draws them together (batched_messages.js).
+ * have moved. If there are too many, it draws them together (`Batches`).
  *
  * @import { Flight, Version } from "../model/timeline.js"
  * @import { MessageState } from "../protocol.js"
@@ -19,11 +19,12 @@
  * @property {Point} at
  * @property {number} round the last frame that contained it
  * @property {{ dot: SVGGElement, path: SVGLineElement, place: string } | null} drawn null: drawn with many others
+ *
+ * @typedef {{ elements: SVGPathElement[], text: string, isDrawn: boolean }} Batch
  */
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { progress } from "../model/scene.js";
 import { countUntil } from "../model/timeline.js";
-import { Batches } from "./batched_messages.js";
 import { between, distance, edgeToEdge, footOn } from "./geometry.js";
 import { mark, set } from "./svg.js";
 
@@ -180,7 +181,7 @@ export class Messages {
     // The name contains the dot's text, so that voice control finds it.
     dot.setAttribute(
       "aria-label",
-      `${isHeld ? say("stage.message.held", facts) : say("stage.message", facts)} ${contents(state)}`,
+      `${isHeld ? t("stage.message.held", facts) : t("stage.message", facts)} ${contents(state)}`,
     );
   }
 
@@ -211,9 +212,9 @@ export class Messages {
    * Mark where messages were lost, with a cross that fades over time.
    * @param {Picture} picture
    * @param {number} fade_us how long to show it; 0: never
-   * @param {boolean} isCalm
+   * @param {boolean} isReducedMotion
    */
-  markLost({ timeline, at_us, places }, fade_us, isCalm) {
+  markLost({ timeline, at_us, places }, fade_us, isReducedMotion) {
     const flights = fade_us > 0 ? timeline.flightsBetween(at_us - fade_us, at_us) : [];
     const isLost = (/** @type {Flight} */ { until_us, versions }) =>
       until_us <= at_us && versions.at(-1)?.fields?.fate === "lost" && pathOf(versions.at(-1)?.fields, places);
@@ -231,7 +232,7 @@ export class Messages {
         {
           "data-lost": id,
           transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})`,
-          opacity: isCalm ? 1 : (1 - age * age).toFixed(2),
+          opacity: isReducedMotion ? 1 : (1 - age * age).toFixed(2),
         },
       );
     }
@@ -356,7 +357,7 @@ function shapeOf({ operation }, radius, width) {
 
 /** Return whose color a message has: its client's, or gossip's. @param {MessageState} state @param {Places} places */
 function familyOf({ operation, source, target }, places) {
-  return operation ? `who-${places.get(source)?.who ?? places.get(target)?.who ?? 0}` : "gossip";
+  return operation ? `client-${places.get(source)?.colorIndex ?? places.get(target)?.colorIndex ?? 0}` : "gossip";
 }
 
 /** Return the text in a dot. @param {MessageState} state */
@@ -394,4 +395,69 @@ function contents({ type, role, version, count }) {
  */
 function toggle(element, name, on) {
   if (element.classList.contains(name) !== on) element.classList.toggle(name, on);
+}
+
+/** Outline width. */
+const LINE = 2;
+
+/**
+ * Many moving messages, too many for one element each. All messages of a kind share one path.
+ *
+ * A dot is a line of zero length with round caps, as wide as the dot. That's the shortest path text for it. A hollow
+ * dot needs two: a wide one in its color, and a narrower one in the background's.
+ */
+class Batches {
+  /** @param {SVGGElement} layer */
+  constructor(layer) {
+    this.layer = layer;
+    /** By message kind. @type {Map<string, Batch>} */
+    this.kinds = new Map();
+    this.radius = 0;
+    /** The path around a diamond, starting at its top. */
+    this.diamond = "";
+  }
+
+  /** @param {number} radius the radius of a dot */
+  begin(radius) {
+    for (const batch of this.kinds.values()) batch.text = "";
+    if (radius === this.radius) return;
+    this.radius = radius;
+    const side = radius * 1.2;
+    this.diamond = `l${side} ${side}l${-side} ${side}l${-side} ${-side}z`;
+    this.layer.replaceChildren();
+    this.kinds.clear();
+  }
+
+  /** @param {MessageState} state @param {string} family @param {number} x @param {number} y */
+  add(state, family, x, y) {
+    const kind = `${state.role} ${family}`;
+    let batch = this.kinds.get(kind);
+    if (!batch) {
+      batch = this.enter(kind, state);
+      this.kinds.set(kind, batch);
+    }
+    batch.text += state.operation ? `M${x} ${y}h0` : `M${x} ${y - this.radius * 1.2}${this.diamond}`;
+  }
+
+  end() {
+    for (const batch of this.kinds.values()) {
+      if (!batch.text && !batch.isDrawn) continue;
+      batch.isDrawn = batch.text !== "";
+      for (const element of batch.elements) {
+        if (batch.isDrawn) element.setAttribute("d", batch.text);
+        else element.removeAttribute("d");
+      }
+    }
+  }
+
+  /** @param {string} kind @param {MessageState} state @returns {Batch} */
+  enter(kind, { operation, role }) {
+    const dot = (/** @type {string} */ name, /** @type {number} */ wider) =>
+      mark("path", { class: name, "stroke-width": 2 * this.radius + wider });
+    const elements = !operation
+      ? [mark("path", { class: "shape" })]
+      : [dot("dots", LINE), ...(role === "reply" ? [dot("dots inner", -LINE)] : [])];
+    this.layer.appendChild(mark("g", { class: `crowd-mark ${kind}` })).append(...elements);
+    return { elements, text: "", isDrawn: false };
+  }
 }

@@ -14,7 +14,7 @@
  * @property {string | null} mark an SVG path of 12 by 12
  * @property {string} text
  */
-import { milliseconds, say } from "../lib/words.js";
+import { milliseconds, t } from "../lib/words.js";
 import { valuesOf } from "../model/descriptions.js";
 import { onRing } from "./geometry.js";
 import { appendTexts, callByTexts, changed, fit } from "./svg.js";
@@ -22,7 +22,7 @@ import { appendTexts, callByTexts, changed, fit } from "./svg.js";
 const STATUS = { down: "node.down", frozen: "node.frozen", joining: "node.joining", leaving: "node.leaving", up: "" };
 const ROLE = { leader: "node.leader", follower: "node.follower", candidate: "node.candidate" };
 /** Nodes smaller than this have smaller text. */
-const SNUG = 36;
+const COMPACT = 36;
 /** Nodes smaller than this show a version instead of a value. */
 const TINY = 16;
 /** With this much room next to the ring, badges are outside their nodes. */
@@ -44,7 +44,7 @@ export function drawNodes(layer, { scene, layout, selection }) {
       group.append("g").attr("class", "badges").attr("aria-hidden", "true");
       return group;
     });
-  const seats = [scene.nodes.length, layout.node, layout.ring, layout.centre];
+  const seats = [scene.nodes.length, layout.node, layout.ring, layout.center];
   const others = changed(groups, ({ id, ...node }) => [node, selection.is("node", id), seats]);
   if (!others.empty()) update(others, layout, selection);
 }
@@ -54,18 +54,18 @@ function update(groups, layout, selection) {
   const { node: radius, detail, named } = layout;
   const isFull = detail === "full";
   const hasValue = radius >= TINY;
-  const isSnug = layout.narrow || radius < SNUG;
-  const snug = isSnug ? " snug" : "";
+  const isCompact = layout.narrow || radius < COMPACT;
+  const compact = isCompact ? " compact" : "";
   groups
     .attr(
       "class",
       (node) =>
-        `node ${node.state.status} ${freshness(node)}${isSplit(node) ? " split" : ""}${selection.is("node", node.id) ? " selected" : ""}${snug}`,
+        `node ${node.state.status} ${freshness(node)}${isSplit(node) ? " split" : ""}${selection.is("node", node.id) ? " selected" : ""}${compact}`,
     )
     .attr("data-status", (node) => node.state.status)
     .attr("data-version", (node) => node.record?.version.counter ?? 0)
-    .attr("transform", ({ seat }) => {
-      const { x, y } = /** @type {Point} */ (layout.nodes[seat]);
+    .attr("transform", ({ position }) => {
+      const { x, y } = /** @type {Point} */ (layout.nodes[position]);
       return `translate(${x} ${y})`;
     });
   groups.selectAll("circle").attr("r", radius);
@@ -79,8 +79,8 @@ function update(groups, layout, selection) {
   groups
     .attr("aria-description", (node) => description(node))
     .attr("aria-pressed", (node) => String(selection.is("node", node.id)));
-  const outward = (/** @type {SceneNode} */ { seat }) =>
-    onRing({ x: 0, y: 0 }, radius + 10, seat / layout.nodes.length);
+  const outward = (/** @type {SceneNode} */ { position }) =>
+    onRing({ x: 0, y: 0 }, radius + 10, position / layout.nodes.length);
   groups
     .select("text.name")
     .attr("x", (node) => (detail === "dots" ? outward(node).x : 0))
@@ -93,11 +93,11 @@ function update(groups, layout, selection) {
   const lines = (/** @type {SceneNode} */ node) =>
     isStacked(node)
       ? siblingLines(node, radius)
-      : [hasValue ? fit(value(node), radius * 1.85, !isFull ? 11 : isSnug ? 13 : 16) : ""];
+      : [hasValue ? fit(value(node), radius * 1.85, !isFull ? 11 : isCompact ? 13 : 16) : ""];
   groups
     .select("text.value")
     .classed("stacked", isStacked)
-    .attr("y", (node) => (isStacked(node) && !isSnug ? -3 : isFull || isStacked(node) ? radius * 0.08 : 8))
+    .attr("y", (node) => (isStacked(node) && !isCompact ? -3 : isFull || isStacked(node) ? radius * 0.08 : 8))
     .selectAll("tspan")
     .data(lines)
     .join("tspan")
@@ -108,7 +108,7 @@ function update(groups, layout, selection) {
     .select("text.version")
     .attr("y", (node) => (isFull && !isSplit(node) ? radius * 0.52 : detail === "dots" ? 3 : radius * 0.6))
     .text((node) =>
-      isStacked(node) && isSnug
+      isStacked(node) && isCompact
         ? ""
         : isFull
           ? fit(version(node), radius * 1.7, 12)
@@ -117,21 +117,21 @@ function update(groups, layout, selection) {
             : "",
     );
   // The text may be wider than the node, but not leave the picture.
-  const room = (/** @type {SceneNode} */ { seat }) => {
-    const { x } = /** @type {Point} */ (layout.nodes[seat]);
+  const room = (/** @type {SceneNode} */ { position }) => {
+    const { x } = /** @type {Point} */ (layout.nodes[position]);
     return 2 * Math.min(x, layout.width - x);
   };
   groups
     .select("text.label")
     .attr("y", radius + 16)
-    .text((node) => (isFull ? fit(label(node), room(node), isSnug ? 11 : 12) : ""));
-  drawBadges(groups.select("g.badges"), badges, radius, isFull, layout.centre.x - layout.ring - radius > BADGE_ROOM);
+    .text((node) => (isFull ? fit(label(node), room(node), isCompact ? 11 : 12) : ""));
+  drawBadges(groups.select("g.badges"), badges, radius, isFull, layout.center.x - layout.ring - radius > BADGE_ROOM);
   callByTexts(groups, (node) => [
     node.id,
     value(node),
     version(node),
     label(node),
-    node.state.role === "leader" ? say("node.leads") : "",
+    node.state.role === "leader" ? t("node.leads") : "",
   ]);
 }
 
@@ -152,7 +152,7 @@ function sign(status, radius) {
 function badges({ state, hints, replica }) {
   /** @type {Badge[]} */
   const found = [];
-  const term = state.term === null ? "" : say("node.term", { term: state.term });
+  const term = state.term === null ? "" : t("node.term", { term: state.term });
   if (state.role === "leader") found.push({ name: "leader", turn: 0, mark: CROWN, text: term });
   if (state.role === "candidate") found.push({ name: "candidate", turn: 0, mark: QUESTION, text: term });
   if (state.role === "follower") found.push({ name: "follower", turn: 0, mark: null, text: term });
@@ -160,13 +160,13 @@ function badges({ state, hints, replica }) {
   if (hints) found.push({ name: "hints", turn: 0.13, mark: ENVELOPE, text: String(hints) });
   if (state.skew_us) found.push({ name: "skew", turn: 0.37, mark: CLOCK, text: ahead(state.skew_us) });
   if (state.slow !== 1)
-    found.push({ name: "slow", turn: 0.63, mark: null, text: say("node.slow", { factor: state.slow }) });
+    found.push({ name: "slow", turn: 0.63, mark: null, text: t("node.slow", { factor: state.slow }) });
   return found;
 }
 
 /** Format a clock's skew with its sign. @param {number} skew_us */
 export function ahead(skew_us) {
-  return say("node.skew", { ms: `${skew_us > 0 ? "+" : "−"}${Number(milliseconds(Math.abs(skew_us)))}` });
+  return t("node.skew", { ms: `${skew_us > 0 ? "+" : "−"}${Number(milliseconds(Math.abs(skew_us)))}` });
 }
 
 /** @param {SceneNode} node */
@@ -205,20 +205,20 @@ function version({ record }) {
 /** @param {SceneNode} node */
 function label(node) {
   const status = STATUS[node.state.status];
-  if (status) return say(status);
-  if (!node.record) return say(node.replica === false ? "node.aside" : "node.empty");
-  return node.behind === 0 ? say("node.newest") : say("node.behind", {}, node.behind);
+  if (status) return t(status);
+  if (!node.record) return t(node.replica === false ? "node.aside" : "node.empty");
+  return node.behind === 0 ? t("node.newest") : t("node.behind", {}, node.behind);
 }
 
 /** Describe a node's badges for screen readers. @param {SceneNode} node */
 function description({ id, state, hints, replica }) {
-  const told = [say(`node.tip.${state.status}`, { node: id })];
-  if (state.role) told.push(say(ROLE[state.role], { term: state.term ?? 0 }));
-  if (replica) told.push(say("node.home"));
-  if (hints) told.push(say("node.hints", {}, hints));
-  if (state.slow !== 1) told.push(say("node.takes", { factor: state.slow }));
-  if (state.skew_us) told.push(say("node.clock", { skew: ahead(state.skew_us) }));
-  return told.join(" ");
+  const sentences = [t(`node.tip.${state.status}`, { node: id })];
+  if (state.role) sentences.push(t(ROLE[state.role], { term: state.term ?? 0 }));
+  if (replica) sentences.push(t("node.home"));
+  if (hints) sentences.push(t("node.hints", {}, hints));
+  if (state.slow !== 1) sentences.push(t("node.takes", { factor: state.slow }));
+  if (state.skew_us) sentences.push(t("node.clock", { skew: ahead(state.skew_us) }));
+  return sentences.join(" ");
 }
 
 const CROWN = "M-6 4 -7 -3.5 -3 0 0 -5.5 3 0 7 -3.5 6 4z";

@@ -5,7 +5,7 @@
  * @import { Layout, Point } from "./geometry.js"
  * @import { Layer, Mark, Place, Places } from "./stage.js"
  */
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { around, between, distance, footOn, hull } from "./geometry.js";
 import { changed } from "./svg.js";
 
@@ -36,25 +36,25 @@ export function drawPartition(layer, { scene: { groups }, places, layout }) {
     .join((enter) => {
       const group = enter.append("g").attr("class", "island");
       group.append("path").attr("class", (_, i) => `patch patch-${i % 3}`);
-      group.append("path").attr("class", "shore");
+      group.append("path").attr("class", "partition-outline");
       return group;
     });
   const others = changed(patches, ({ path, isLargest }) => [path, isLargest, line !== null]);
   others.select("path.patch").attr("d", ({ path }) => path);
   // If no straight line separates the groups, outline each one.
-  others.select("path.shore").attr("d", ({ path, isLargest }) => (line || isLargest ? "" : path));
+  others.select("path.partition-outline").attr("d", ({ path, isLargest }) => (line || isLargest ? "" : path));
   const cuts = layer
     .selectAll("g.cut-line")
     .data(line ? [line] : [])
     .join((enter) => {
       const group = enter.append("g").attr("class", "cut-line");
       group.append("path");
-      if (layout.detail !== "small") group.append("text").text(say("stage.cut"));
+      if (layout.detail !== "small") group.append("text").text(t("stage.cut"));
       return group;
     });
   cuts.select("path").attr("d", ([a, b]) => `M${a.x.toFixed(1)} ${a.y.toFixed(1)}L${b.x.toFixed(1)} ${b.y.toFixed(1)}`);
   cuts.select("text").attr("transform", ([a, b]) => {
-    const { x, y } = between(a, b, distance(a, layout.centre) + 1 > distance(b, layout.centre) ? 0.06 : 0.94);
+    const { x, y } = between(a, b, distance(a, layout.center) + 1 > distance(b, layout.center) ? 0.06 : 0.94);
     return `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
   });
 }

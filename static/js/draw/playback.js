@@ -53,7 +53,7 @@ export class Playback {
     const next = (/** @type {number} */ now_ms) => {
       if (this.animation !== next) return;
       start_ms ??= now_ms;
-      const hops = this.stage.calm.matches ? moments.length : (now_ms - start_ms) / hop_ms;
+      const hops = this.stage.reducedMotion.matches ? moments.length : (now_ms - start_ms) / hop_ms;
       const [before_us = until_us, after_us = until_us] = moments.slice(Math.floor(hops));
       const at_us = before_us + (after_us - before_us) * (hops % 1);
       const isMoving = at_us < until_us;

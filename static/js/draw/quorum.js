@@ -5,7 +5,7 @@
  * @import { Part } from "../model/quorums.js"
  * @import { Mark, Picture, Place } from "./stage.js"
  */
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { partsIn } from "../model/quorums.js";
 import { onRing } from "./geometry.js";
 import { changed } from "./svg.js";
@@ -50,7 +50,7 @@ export function drawQuorum(layer, picture) {
   const others = changed(groups, (mark) => [mark, withTag, places.size]);
   if (others.empty()) return;
   const text = (/** @type {{ part: Part, wins: boolean }} */ { part, wins }) =>
-    (TAGS[part] || say("stage.quorum.late")) + (wins ? " ★" : "");
+    (TAGS[part] || t("stage.quorum.late")) + (wins ? " ★" : "");
   const wide = (/** @type {{ part: Part, wins: boolean }} */ mark) => text(mark).length * 7 + 12;
   others
     .attr("class", ({ part }) => `quorum-mark ${part}`)
@@ -81,11 +81,11 @@ export function drawQuorum(layer, picture) {
 function tagSpot({ layout, places }, { place: { point, radius, inward }, hasHints }, half) {
   const spots = TURNS.slice(hasHints && inward < 0 ? 1 : 0).map((turn) => {
     const edge = onRing(point, radius + 11, -inward * turn);
-    const wanted = edge.x - inward * Math.sign(turn) * (half - 3);
-    const x = Math.max(half + 2, Math.min(layout.width - half - 2, wanted));
+    const preferredX = edge.x - inward * Math.sign(turn) * (half - 3);
+    const x = Math.max(half + 2, Math.min(layout.width - half - 2, preferredX));
     const gaps = [...places.values()].map((one) =>
       one.point === point
-        ? -Math.abs(x - wanted)
+        ? -Math.abs(x - preferredX)
         : Math.max(Math.abs(one.point.x - x) - half, Math.abs(one.point.y + 9 - edge.y) - 18) - one.radius,
     );
     return { x: x - point.x, y: edge.y - point.y, room: Math.min(...gaps) };

@@ -32,9 +32,9 @@ const BETWEEN = 10.5;
  * @param {SVGSVGElement} box
  * @param {Overlap} overlap
  * @param {Labels} labels
- * @param {{ write: number, read: number }} who the clients' colors
+ * @param {{ write: number, read: number }} colorIndex the clients' colors
  */
-export function drawOverlap(box, { columns }, labels, who) {
+export function drawOverlap(box, { columns }, labels, colorIndex) {
   const step = Math.min(MOST, Math.max(LEAST, WIDTH / Math.max(1, columns.length)));
   const width = Math.max(WIDTH, step * columns.length);
   const left = (width - step * columns.length) / 2;
@@ -68,8 +68,8 @@ export function drawOverlap(box, { columns }, labels, who) {
         .attr("height", lower - upper + 2 * half)
         .attr("rx", half);
     }
-    node(group, column.node, upper, column.ack, `who-${who.write % 2}`);
-    node(group, column.node, lower, column.reply, `who-${who.read % 2}`);
+    node(group, column.node, upper, column.ack, `client-${colorIndex.write % 2}`);
+    node(group, column.node, lower, column.reply, `client-${colorIndex.read % 2}`);
     text(group, fit(between(column), step, BETWEEN), upper + radius + 15, column.both ? "both-word" : "soft");
     text(group, under(column), lower + radius + 18, "version");
     if (column.won) {
@@ -97,17 +97,17 @@ export function drawOverlap(box, { columns }, labels, who) {
    * @param {string} name
    * @param {number} y
    * @param {Column["ack"]} part
-   * @param {string} colour
+   * @param {string} color
    */
-  function node(group, name, y, part, colour) {
+  function node(group, name, y, part, color) {
     group
       .append("circle")
-      .attr("class", `member ${part ?? "out"} ${colour}`)
+      .attr("class", `member ${part ?? "out"} ${color}`)
       .attr("cy", y)
       .attr("r", radius);
     group
       .append("text")
-      .attr("class", `name ${part ?? "out"} ${colour}`)
+      .attr("class", `name ${part ?? "out"} ${color}`)
       .attr("y", y + 4)
       .text(name);
   }

@@ -16,8 +16,9 @@
  * @typedef {Drawn<SVGGElement, unknown, null, undefined>} Layer
  * @typedef {(layer: Layer, picture: Picture) => void} Mark draws into its layer, or updates what's there
  *
- * @typedef {{ point: Point, radius: number, who: number | null, inward: number }} Place radius: from its center to its
- *   edge; who: a
+ * @typedef {{ point: Point, radius: number, colorIndex: number | null, inward: number }} Place radius: from its center
+ *   to its
+ *   edge; colorIndex: a
  *   client's color, 0 or 1; null: a node; inward: 1 if the middle of the stage is to its right, otherwise -1
  * @typedef {Map<string, Place>} Places by the name of the node or client
  *
@@ -81,7 +82,7 @@ export class Stage {
     this.places = new Map();
     /** The nodes and clients that the layout was made for. */
     this.roster = "";
-    this.calm = matchMedia("(prefers-reduced-motion: reduce)");
+    this.reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
     this.svg = mark("svg", isSmall ? { class: "small", "aria-hidden": "true" } : { role: "group" });
     addPatterns(this.svg);
     this.layers = new Map(
@@ -115,7 +116,7 @@ export class Stage {
     const picture = this.picture(shown);
     this.svg.setAttribute("data-now-us", String(shown.at_us));
     this.messages.move(picture);
-    this.messages.markLost(picture, fade_us, this.calm.matches);
+    this.messages.markLost(picture, fade_us, this.reducedMotion.matches);
     if (this.messages.isCrowded !== this.svg.classList.contains("busy")) this.svg.classList.toggle("busy");
   }
 
@@ -157,14 +158,14 @@ export class Stage {
 /** @type {Mark} */
 function drawRing(layer, { layout }) {
   if (layer.datum() === layout) return;
-  const { centre, ring } = layout;
+  const { center, ring } = layout;
   layer
     .datum(layout)
     .selectAll("circle")
     .data([ring])
     .join("circle")
-    .attr("cx", centre.x)
-    .attr("cy", centre.y)
+    .attr("cx", center.x)
+    .attr("cy", center.y)
     .attr("r", ring);
 }
 
@@ -187,15 +188,15 @@ function placesIn(layout, { nodes, clients }) {
    * @param {string} id
    * @param {Point | undefined} point
    * @param {number} radius
-   * @param {number | null} who
+   * @param {number | null} colorIndex
    * @returns {[string, Place]}
    */
-  const place = (id, point = layout.centre, radius, who) => [
+  const place = (id, point = layout.center, radius, colorIndex) => [
     id,
-    { point, radius, who, inward: point.x < layout.centre.x + 1 ? 1 : -1 },
+    { point, radius, colorIndex, inward: point.x < layout.center.x + 1 ? 1 : -1 },
   ];
   return new Map([
-    ...nodes.map(({ id, seat }) => place(id, layout.nodes[seat], layout.node, null)),
+    ...nodes.map(({ id, position }) => place(id, layout.nodes[position], layout.node, null)),
     ...clients.map(({ id, state }, i) => place(id, layout.clients[i], layout.client, state.place % 2)),
   ]);
 }

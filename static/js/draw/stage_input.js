@@ -165,7 +165,7 @@ export class StageInput {
   /** @param {PointerEvent} event */
   move(event) {
     const point = this.point(event);
-    if (this.press && distance(point, this.press.from) > STILL) this.letGo();
+    if (this.press && distance(point, this.press.from) > STILL) this.endPress();
     const { stroke } = this;
     if (!stroke || stroke.pointer !== event.pointerId) return;
     const last = /** @type {Point} */ (stroke.points.at(-1));
@@ -182,7 +182,7 @@ export class StageInput {
 
   /** @param {PointerEvent} event */
   up(event) {
-    this.letGo();
+    this.endPress();
     const { stroke } = this;
     if (!stroke || stroke.pointer !== event.pointerId) return;
     const sides = stroke.line ? sidesOf(stroke.points, this.stage.places) : null;
@@ -192,14 +192,14 @@ export class StageInput {
   }
 
   cancel() {
-    this.letGo();
+    this.endPress();
     document.removeEventListener("keydown", this.escape, true);
     this.stroke?.line?.remove();
     if (this.stroke) this.tint(null);
     this.stroke = null;
   }
 
-  letGo() {
+  endPress() {
     if (this.press) clearTimeout(this.press.timer);
     this.press = null;
   }

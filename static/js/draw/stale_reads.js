@@ -6,9 +6,9 @@
  * @import { Point } from "./geometry.js"
  * @import { Mark, Picture, Place } from "./stage.js"
  */
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { outcomeOf, staleText } from "../model/descriptions.js";
-import { asking, stillHas, winnerOf } from "../model/quorums.js";
+import { requestOf, stillHas, winnerOf } from "../model/quorums.js";
 import { isRushing } from "../model/scene.js";
 import { edgeToEdge } from "./geometry.js";
 import { changed, mark, set } from "./svg.js";
@@ -24,7 +24,7 @@ export function drawStaleReads(layer, picture) {
     const isNow = latest !== null && !isRushing(picture) && Boolean(timeline.at("stale_read", latest[0], at_us));
     const read = isNow ? latest[0] : staleRead;
     if (!read || !place) return [];
-    const label = isNow ? say(`operation.${outcomeOf(timeline, ...latest)}`) : say("stale.earlier");
+    const label = isNow ? t(`operation.${outcomeOf(timeline, ...latest)}`) : t("stale.earlier");
     return [{ id, place, read, label, isNow, source: isNow ? sourceOf(picture, latest) : undefined }];
   });
   const groups = layer
@@ -56,7 +56,7 @@ export function drawStaleReads(layer, picture) {
  * @param {Entry} read
  */
 function sourceOf({ timeline, at_us, places }, [id, read]) {
-  const node = winnerOf(read, asking(timeline, id, read, at_us));
+  const node = winnerOf(read, requestOf(timeline, id, read, at_us));
   return node && stillHas(timeline, node, read, at_us) ? places.get(node) : undefined;
 }
 
@@ -88,7 +88,7 @@ function frame({ isSmall }, { point, radius }, node) {
 /** @param {Picture} picture @param {Place} client @param {string} label @param {boolean} isNow */
 function tag(picture, client, label, isNow) {
   const { canExplain, layout } = picture;
-  const lines = [label, ...(canExplain ? [say("why.title")] : [])];
+  const lines = [label, ...(canExplain ? [t("why.title")] : [])];
   const size = layout.narrow || !isNow ? 12 : 16;
   const half = {
     x: Math.max(...lines.map(({ length }) => length)) * size * 0.33 + 6,
@@ -112,10 +112,10 @@ function tag(picture, client, label, isNow) {
  * @param {Picture} picture @param {Place} client @param {Point} half half of the tag's size
  */
 function freeSpot({ layout, places }, { point, radius }, half) {
-  const across = (radius + FRAME + half.x + 3) * (point.x < layout.centre.x ? -1 : 1);
+  const across = (radius + FRAME + half.x + 3) * (point.x < layout.center.x ? -1 : 1);
   const down = radius + FRAME + half.y + 3;
   // Stay out of the way of the replies.
-  const isBelowRing = point.y > layout.centre.y + layout.ring;
+  const isBelowRing = point.y > layout.center.y + layout.ring;
   const spots = [[across, 0], ...(isBelowRing ? [[-across, 0]] : []), [0, -down], [0, down]].map(([dx = 0, dy = 0]) => {
     const x = Math.max(half.x + 1, Math.min(layout.width - half.x - 1, point.x + dx));
     const y = Math.max(half.y + 1, Math.min(layout.height - half.y - 1, point.y + dy));

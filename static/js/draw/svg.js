@@ -30,9 +30,9 @@ export function appendTexts(group, names) {
  */
 export function callByTexts(groups, whole) {
   groups.attr("aria-label", function (datum) {
-    const seen = [.../** @type {Element} */ (this).querySelectorAll("text")].map((text) => text.textContent ?? "");
-    const rest = whole(datum).filter((text) => !seen.includes(text));
-    return [...seen, ...rest].filter(Boolean).join(" ");
+    const texts = [.../** @type {Element} */ (this).querySelectorAll("text")].map((text) => text.textContent ?? "");
+    const rest = whole(datum).filter((text) => !texts.includes(text));
+    return [...texts, ...rest].filter(Boolean).join(" ");
   });
 }
 
@@ -47,12 +47,12 @@ const aspects = new Map();
  * @param {string} [aspect] names a part of the group that's drawn separately
  */
 export function changed(groups, sign, aspect = "") {
-  let told = aspects.get(aspect);
-  if (!told) {
-    told = new WeakMap();
-    aspects.set(aspect, told);
+  let signatures = aspects.get(aspect);
+  if (!signatures) {
+    signatures = new WeakMap();
+    aspects.set(aspect, signatures);
   }
-  const known = told;
+  const known = signatures;
   return groups.filter(function (datum) {
     const now = JSON.stringify(sign(datum));
     if (known.get(this) === now) return false;
@@ -67,10 +67,10 @@ export function changed(groups, sign, aspect = "") {
  * @returns {SVGElementTagNameMap[K]}
  */
 export function mark(tag, attributes = {}, text = "") {
-  const made = document.createElementNS("http://www.w3.org/2000/svg", tag);
-  set(made, attributes);
-  if (text) made.textContent = text;
-  return made;
+  const created = document.createElementNS("http://www.w3.org/2000/svg", tag);
+  set(created, attributes);
+  if (text) created.textContent = text;
+  return created;
 }
 
 /** @param {Element} element @param {Record<string, string | number>} attributes */
@@ -88,8 +88,8 @@ export class Marks {
   /** @param {SVGGElement} layer */
   constructor(layer) {
     this.layer = layer;
-    /** @type {Map<string, { element: SVGGElement, told: string, round: number }>} */
-    this.kept = new Map();
+    /** @type {Map<string, { element: SVGGElement, signature: string, round: number }>} */
+    this.marks = new Map();
     this.round = 0;
   }
 
@@ -100,28 +100,28 @@ export class Marks {
 
   /**
    * @param {string} id
-   * @param {string} told describes the mark's look. If it's the same, nothing is drawn
+   * @param {string} signature describes the mark's look. If it's the same, nothing is drawn
    * @param {(element: SVGGElement) => void} draw draws into an empty group
    */
-  show(id, told, draw) {
-    let found = this.kept.get(id);
+  show(id, signature, draw) {
+    let found = this.marks.get(id);
     if (!found) {
-      found = { element: mark("g"), told: "", round: 0 };
-      this.kept.set(id, found);
+      found = { element: mark("g"), signature: "", round: 0 };
+      this.marks.set(id, found);
       this.layer.append(found.element);
     }
     found.round = this.round;
-    if (found.told === told) return;
-    found.told = told;
+    if (found.signature === signature) return;
+    found.signature = signature;
     found.element.replaceChildren();
     draw(found.element);
   }
 
   end() {
-    for (const [id, { element, round }] of this.kept) {
+    for (const [id, { element, round }] of this.marks) {
       if (round === this.round) continue;
       element.remove();
-      this.kept.delete(id);
+      this.marks.delete(id);
     }
   }
 }

@@ -4,7 +4,7 @@
  * @import { App, View } from "../app.js"
  * @import { Frame } from "../protocol.js"
  */
-import { make } from "../lib/dom.js";
+import { createElement } from "../lib/dom.js";
 import { sceneAt } from "../model/scene.js";
 import { Selection } from "../model/selection.js";
 import { Timeline } from "../model/timeline.js";
@@ -14,7 +14,7 @@ export class Thumbnail {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
-    this.box = make("div", "thumbnail");
+    this.box = createElement("div", "thumbnail");
     this.box.setAttribute("aria-hidden", "true");
     /** @type {View | null} */
     this.view = null;

@@ -9,7 +9,7 @@ import { html, live } from "lit";
 import { Actions } from "../actions.js";
 import { byId } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { typeOf } from "../model/operations.js";
 import { VALUES } from "../rooms/clients.js";
 import { actionsOffered, perform } from "../rooms/inspector/thing_actions.js";
@@ -44,11 +44,11 @@ export class EmbedControls {
     const value = VALUES[(VALUES.indexOf(latest) + 1) % VALUES.length] ?? "";
     const controls = [
       has.has("write") &&
-        button(say("move.write", { value, client: writer }), () => actions.write(writer, scene.key, value)),
-      has.has("read") && button(say("move.read", { client: reader }), () => actions.read(reader, scene.key)),
+        button(t("move.write", { value, client: writer }), () => actions.write(writer, scene.key, value)),
+      has.has("read") && button(t("move.read", { client: reader }), () => actions.read(reader, scene.key)),
       (has.has("crash") || has.has("partition")) && this.nodeControls(view),
-      has.has("partition") && button(say("move.heal"), () => actions.send({ type: "heal" })),
-      has.has("gossip") && button(say("action.gossip"), () => actions.gossip()),
+      has.has("partition") && button(t("move.heal"), () => actions.send({ type: "heal" })),
+      has.has("gossip") && button(t("action.gossip"), () => actions.gossip()),
       has.has("w") && this.quorum("w", scene),
       has.has("r") && this.quorum("r", scene),
     ];
@@ -65,7 +65,7 @@ export class EmbedControls {
     });
     const offered = actionsOffered(app, thing, view).filter(({ code }) => this.has.has(NODE_ACTIONS[code] ?? ""));
     return html`<span class="node-controls">
-      ${choice(say("embed.node"), nodes, thing.id, (id) => app.selection.select("node", id))}
+      ${choice(t("embed.node"), nodes, thing.id, (id) => app.selection.select("node", id))}
       ${offered.map((action) => button(action.label, () => perform(app, thing, action)))}
     </span>`;
   }

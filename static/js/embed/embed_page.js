@@ -6,8 +6,8 @@
  * @import { Source } from "./embedded_run.js"
  */
 import { App } from "../app.js";
-import { byId, tell } from "../lib/dom.js";
-import { say, useWords } from "../lib/words.js";
+import { byId, setText } from "../lib/dom.js";
+import { t, useWords } from "../lib/words.js";
 import { Playhead } from "../model/playhead.js";
 import { Selection } from "../model/selection.js";
 import { Stages } from "../rooms/views.js";
@@ -50,9 +50,9 @@ async function start() {
 start().catch(({ message, cause }) => {
   const text =
     cause?.code === "invalid" && cause.field
-      ? say("embed.invalid", { option: cause.field, reason: message })
-      : say("embed.failed", { reason: message });
+      ? t("embed.invalid", { option: cause.field, reason: message })
+      : t("embed.failed", { reason: message });
   main.classList.add("failed");
-  tell(byId("caption", HTMLElement), text);
+  setText(byId("caption", HTMLElement), text);
   notifyHost("error", text);
 });

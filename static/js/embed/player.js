@@ -5,9 +5,9 @@
  * @import { RoomCommand } from "../protocol.js"
  * @import { EmbeddedRun, Move } from "./embedded_run.js"
  */
-import { byId, tell, toast } from "../lib/dom.js";
-import { keepLanguage } from "../lib/http.js";
-import { milliseconds, say } from "../lib/words.js";
+import { byId, setText, toast } from "../lib/dom.js";
+import { withCurrentLanguage } from "../lib/http.js";
+import { milliseconds, t } from "../lib/words.js";
 import { lineText } from "../model/descriptions.js";
 import { headline, importantLines } from "../rooms/analysis/narration.js";
 import { notifyHost, onWatched } from "./host.js";
@@ -43,7 +43,7 @@ export class Player {
     this.scrub.hidden = this.clock.hidden = !this.controls.has("time");
     this.open.hidden = !this.controls.has("open");
     this.task.hidden = !this.options.task;
-    tell(byId("task-text", HTMLElement), this.options.task);
+    setText(byId("task-text", HTMLElement), this.options.task);
     const again = byId("again", HTMLButtonElement);
     again.disabled = this.scrub.disabled = false;
     again.addEventListener("click", () => void this.enqueue(() => this.restart()));
@@ -55,13 +55,13 @@ export class Player {
     this.wasMoving = false;
     this.isWatched = false;
     /** Whether to play from the next frame that someone watches, however late it's drawn. */
-    this.resumes = !app.calm.matches && !this.options.paused;
+    this.resumes = !app.reducedMotion.matches && !this.options.paused;
     this.show(embedded, this.from_us);
     onWatched((isWatched) => {
       this.isWatched = isWatched;
       if (!isWatched && app.playhead.isMoving) {
         this.resumes = true;
-        app.playhead.stand();
+        app.playhead.pauseHere();
       }
       app.wake();
     });
@@ -78,7 +78,7 @@ export class Player {
     run.timeline = embedded.timeline;
     run.comparison = embedded.comparison;
     const pace = { running: false, speed: this.options.speed };
-    playhead.take({
+    playhead.receive({
       room: "",
       epoch: "",
       number: 0,
@@ -94,7 +94,7 @@ export class Player {
     playhead.seek(at_us);
     Object.assign(this.scrub, { min: String(this.from_us), max: String(this.to_us) });
     this.button.disabled = this.from_us === this.to_us;
-    this.open.href = keepLanguage(embedded.copy);
+    this.open.href = withCurrentLanguage(embedded.copy);
     this.app.redraw();
   }
 
@@ -118,7 +118,7 @@ export class Player {
     const { playhead } = this.app;
     return this.enqueue(async () => {
       const { isMoving } = playhead;
-      playhead.stand();
+      playhead.pauseHere();
       // After everything on screen: operations at the same microsecond would count as concurrent.
       const at_us = Math.floor(playhead.now()) + 1;
       try {
@@ -138,7 +138,7 @@ export class Player {
   }
 
   toggle() {
-    if (this.app.playhead.isMoving) this.app.playhead.stand();
+    if (this.app.playhead.isMoving) this.app.playhead.pauseHere();
     else this.play();
   }
 
@@ -177,18 +177,18 @@ export class Player {
   draw(view) {
     const { timeline, at_us, isMoving } = view;
     const { title, stopped } = this.embedded.ending;
-    tell(this.button, say(isMoving ? "embed.pause" : "embed.play"));
+    setText(this.button, t(isMoving ? "embed.pause" : "embed.play"));
     const line = headline(timeline, importantLines(view));
     // Only the player that the reader is using may interrupt a screen reader.
     this.caption.setAttribute("aria-live", document.hasFocus() ? "polite" : "off");
-    tell(
+    setText(
       this.caption,
       (stopped && at_us >= stopped.at_us && this.stoppedText) || (line ? lineText(timeline, line) : title),
     );
     const isDone = typeof timeline.at("goal", "task", at_us)?.done_us === "number";
     if (isDone && !this.task.classList.contains("done")) notifyHost("done");
     this.task.classList.toggle("done", isDone);
-    tell(byId("task-state", HTMLElement), say(isDone ? "lesson.done" : "lesson.not_done"));
+    setText(byId("task-state", HTMLElement), t(isDone ? "lesson.done" : "lesson.not_done"));
   }
 
   /** @param {View} view */
@@ -203,7 +203,7 @@ export class Player {
     if (at_us >= this.to_us && !playhead.isMoving && loops && this.wasMoving) this.play(this.from_us);
     if (playhead.isMoving) this.skipIdleTime(view);
     this.wasMoving = playhead.isMoving;
-    const text = say("time.now", { ms: milliseconds(at_us) });
+    const text = t("time.now", { ms: milliseconds(at_us) });
     if (this.clock.textContent === text) return;
     this.clock.textContent = text;
     this.scrub.value = String(at_us);

@@ -5,7 +5,7 @@
  * @import { Editor } from "./editor.js"
  */
 import { html, live, nothing } from "lit";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { reads } from "../model/operations.js";
 import { NEW_WIDTH } from "./chart.js";
 import { classOf, labelOf, thumbnail, valueName } from "./timelines.js";
@@ -22,23 +22,22 @@ export function answer(editor) {
   const { chart, verdict, sheet, loading } = editor;
   const plain = (/** @type {string} */ title, /** @type {unknown} */ detail = "") =>
     html`<p class="history-word">${title}</p><p>${detail}</p>`;
-  if (loading) return plain(say("history.checking"));
+  if (loading) return plain(t("history.checking"));
   const error = sheet.error || (!verdict && chart.bars.length ? editor.checker.error : "");
-  if (error)
-    return plain(say("history.not_checked"), html`${error} ${button(say("history.retry"), () => editor.retry())}`);
+  if (error) return plain(t("history.not_checked"), html`${error} ${button(t("history.retry"), () => editor.retry())}`);
   if (!chart.bars.length && !verdict)
     return sheet.problems.length
-      ? plain(say("history.unreadable"), sheet.problems[0])
-      : plain(say("history.empty"), say("history.empty_hint"));
-  if (!verdict) return plain(say("history.checking"));
-  const start = sheet.initial ? `${say("history.starts_with", { value: sheet.initial })} ` : "";
+      ? plain(t("history.unreadable"), sheet.problems[0])
+      : plain(t("history.empty"), t("history.empty_hint"));
+  if (!verdict) return plain(t("history.checking"));
+  const start = sheet.initial ? `${t("history.starts_with", { value: sheet.initial })} ` : "";
   if (editor.isAsking)
-    return plain(say("history.ask"), [
+    return plain(t("history.ask"), [
       start,
-      button(say("history.yes"), () => editor.guess("ok"), "guess"),
-      button(say("history.no"), () => editor.guess("violated"), "guess"),
+      button(t("history.yes"), () => editor.guess("ok"), "guess"),
+      button(t("history.no"), () => editor.guess("violated"), "guess"),
     ]);
-  return html`<p class="history-word" data-word=${verdict.word}><span aria-hidden="true">${SIGNS[verdict.word]}</span> ${say(`history.verdict.${verdict.word}`)}</p>
+  return html`<p class="history-word" data-word=${verdict.word}><span aria-hidden="true">${SIGNS[verdict.word]}</span> ${t(`history.verdict.${verdict.word}`)}</p>
     <p class="soft">${start}${covered(verdict)}</p>
     ${warnings(editor, verdict)}${reason(chart, verdict)}${verdict.arrows.length ? nothing : otherInitial(editor, verdict)}
     ${editor.guessFirst ? feedback(editor) : nothing}`;
@@ -52,18 +51,18 @@ export function answer(editor) {
 function warnings({ sheet }, { notes }) {
   const texts = notes
     .filter(({ code }) => code !== "other_initial")
-    .map(({ code, facts }) => say(`check.note.${code}`, facts));
-  if (sheet.problems.length) texts.unshift(say("history.partly", { problem: sheet.problems[0] }));
+    .map(({ code, facts }) => t(`check.note.${code}`, facts));
+  if (sheet.problems.length) texts.unshift(t("history.partly", { problem: sheet.problems[0] }));
   return texts.map((text) => html`<p class="problem">${text}</p>`);
 }
 
 /** @param {Verdict} verdict */
 function covered({ coverage: { operations, failed, unanswered } }) {
   const some = [
-    failed ? say("history.covered_failed", {}, failed) : "",
-    unanswered ? say("history.covered_unanswered", {}, unanswered) : "",
+    failed ? t("history.covered_failed", {}, failed) : "",
+    unanswered ? t("history.covered_unanswered", {}, unanswered) : "",
   ];
-  return [say("history.covered", {}, operations), ...some].filter(Boolean).join(" ");
+  return [t("history.covered", {}, operations), ...some].filter(Boolean).join(" ");
 }
 
 /**
@@ -79,15 +78,15 @@ function otherInitial(editor, { notes }) {
   const facts = notes.find(({ code }) => code === "other_initial")?.facts;
   if (!facts) return nothing;
   const use = () => void editor.load(editor.text, { initial: String(facts.value) });
-  return html`<p class="soft history-initial">${say("check.note.other_initial", facts)} ${editor.guessFirst ? nothing : button(say("history.use_initial", facts), use)}</p>`;
+  return html`<p class="soft history-initial">${t("check.note.other_initial", facts)} ${editor.guessFirst ? nothing : button(t("history.use_initial", facts), use)}</p>`;
 }
 
 /** @param {Chart} chart @param {Verdict} verdict */
 function reason(chart, { order, code, facts }) {
-  if (!order.length) return html`<p>${say(`check.${code}`, facts)}</p>`;
+  if (!order.length) return html`<p>${t(`check.${code}`, facts)}</p>`;
   const step = (/** @type {Bar} */ bar) =>
     html`<li class=${classOf(bar)}><small>${chart.lanes[bar.lane]}:</small> ${labelOf(chart, bar)}</li>`;
-  return html`<ol class="history-order" aria-label=${say("history.order")}>${order.map((index) => step(chart.bars[index]))}</ol>`;
+  return html`<ol class="history-order" aria-label=${t("history.order")}>${order.map((index) => step(chart.bars[index]))}</ol>`;
 }
 
 /** @param {Editor} editor */
@@ -99,8 +98,8 @@ function feedback(editor) {
     ({ id }) => !guesses.has(id),
   );
   return html`<p class="history-feedback">
-    ${guess?.chart === chart ? say(guess.isRight ? "history.right" : "history.wrong") : nothing}
-    ${next ? button(say("history.next"), () => editor.open(next), "primary") : nothing}
+    ${guess?.chart === chart ? t(guess.isRight ? "history.right" : "history.wrong") : nothing}
+    ${next ? button(t("history.next"), () => editor.open(next), "primary") : nothing}
   </p>`;
 }
 
@@ -108,7 +107,7 @@ function feedback(editor) {
 export function tools(editor) {
   const { chart, selected } = editor;
   if (!editor.isEditable) return html`<p class="soft">${about(editor).join(" ")}</p>`;
-  if (!selected) return html`<p class="soft">${say("history.hint")}</p>`;
+  if (!selected) return html`<p class="soft">${t("history.hint")}</p>`;
   const { kind, value, start, end } = selected;
   const choice = (
     /** @type {string} */ text,
@@ -121,18 +120,18 @@ export function tools(editor) {
     ...new Set([...VALUES, ...chart.bars.map((bar) => bar.value).filter(Boolean), ...(reads(kind) ? [""] : [])]),
   ];
   return html`
-    <div role="group" aria-label=${say("history.operation")}>${["write", "read"].map((one) => choice(say(`history.make.${one}`), one === kind, { kind: one }))}</div>
-    <div role="group" aria-label=${say("history.value")}>${values.map((one) => choice(valueName(one), one === value, { value: one }, classOf({ kind: one === value ? "write" : "read", value: one })))}</div>
-    <label class="check"><input type="checkbox" .checked=${live(end === null)} @change=${() => editor.change({ end: end === null ? start + NEW_WIDTH : null })}>${say("history.unanswered")}</label>
-    ${button(say("history.delete"), () => editor.edit(selected, null), "quiet")}
-    ${editor.grip && !editor.isAsking ? html`<p class="soft">${say("history.strip")}</p>` : nothing}`;
+    <div role="group" aria-label=${t("history.operation")}>${["write", "read"].map((one) => choice(t(`history.make.${one}`), one === kind, { kind: one }))}</div>
+    <div role="group" aria-label=${t("history.value")}>${values.map((one) => choice(valueName(one), one === value, { value: one }, classOf({ kind: one === value ? "write" : "read", value: one })))}</div>
+    <label class="check"><input type="checkbox" .checked=${live(end === null)} @change=${() => editor.change({ end: end === null ? start + NEW_WIDTH : null })}>${t("history.unanswered")}</label>
+    ${button(t("history.delete"), () => editor.edit(selected, null), "quiet")}
+    ${editor.grip && !editor.isAsking ? html`<p class="soft">${t("history.strip")}</p>` : nothing}`;
 }
 
 /** Return sentences about a history that can't be edited. @param {Editor} editor */
 function about({ chart, selected, verdict, isAsking }) {
   if (selected)
     return [
-      say("history.source", {
+      t("history.source", {
         label: labelOf(chart, selected),
         client: chart.lanes[selected.lane],
         source: selected.source,
@@ -146,9 +145,9 @@ function about({ chart, selected, verdict, isAsking }) {
     ),
   };
   return [
-    chart.omitted ? say(violated.length ? "history.excerpt_proof" : "history.excerpt", counts) : "",
-    violated.length > 1 ? say("history.violated_keys", { keys: violated.join(", ") }) : "",
-    say("history.read_only"),
+    chart.omitted ? t(violated.length ? "history.excerpt_proof" : "history.excerpt", counts) : "",
+    violated.length > 1 ? t("history.violated_keys", { keys: violated.join(", ") }) : "",
+    t("history.read_only"),
   ];
 }
 
@@ -158,20 +157,20 @@ export function choices(editor) {
   const results = all.flatMap(({ id }) => guesses.get(id) ?? []);
   const mark = (/** @type {Chart} */ chart) => {
     const guess = guesses.get(chart.id);
-    if (guess) return html`<small>${say(guess.isRight ? "history.was_right" : "history.was_wrong")}</small>`;
+    if (guess) return html`<small>${t(guess.isRight ? "history.was_right" : "history.was_wrong")}</small>`;
     const word = !guessFirst && all !== examples && editor.checker.verdict(chart)?.word;
     return word
-      ? html`<b role="img" data-word=${word} aria-label=${say(`history.mark.${word}`)}>${SIGNS[word]}</b>`
+      ? html`<b role="img" data-word=${word} aria-label=${t(`history.mark.${word}`)}>${SIGNS[word]}</b>`
       : nothing;
   };
   const choice = (/** @type {Chart} */ chart, /** @type {number} */ index) =>
     html`<li><button type="button" aria-current=${chart.id === editor.chart.id} @click=${() => editor.open(chart)}>
-      ${thumbnail(chart)}<span>${chart.name || say("history.number", { number: index + 1 })}</span> ${mark(chart)}
+      ${thumbnail(chart)}<span>${chart.name || t("history.number", { number: index + 1 })}</span> ${mark(chart)}
     </button></li>`;
   return html`<div class="card-head">
-      <h2>${say(all === examples ? "history.examples" : "history.histories")}</h2>
-      <label class="check"><input id="guess-first" type="checkbox" .checked=${live(guessFirst)} @change=${() => editor.setGuessFirst(!guessFirst)}>${say("history.guess_first")}</label>
+      <h2>${t(all === examples ? "history.examples" : "history.histories")}</h2>
+      <label class="check"><input id="guess-first" type="checkbox" .checked=${live(guessFirst)} @change=${() => editor.setGuessFirst(!guessFirst)}>${t("history.guess_first")}</label>
     </div>
     <ul>${all.map(choice)}</ul>
-    ${guessFirst ? html`<p class="soft">${results.length ? say("history.score", { right: results.filter(({ isRight }) => isRight).length, answered: results.length }) : say("history.exercise_hint")}</p>` : nothing}`;
+    ${guessFirst ? html`<p class="soft">${results.length ? t("history.score", { right: results.filter(({ isRight }) => isRight).length, answered: results.length }) : t("history.exercise_hint")}</p>` : nothing}`;
 }

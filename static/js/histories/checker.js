@@ -4,7 +4,7 @@
  * @import { Chart, Verdict } from "./chart.js"
  */
 import { fetchAnswer } from "../lib/http.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { drawingOf, newChart, textOf } from "./chart.js";
 
 const CACHED_MAX = 5000;
@@ -22,10 +22,10 @@ export async function check(text, initial = "") {
     method: "POST",
     body: text,
   });
-  if (!answer.charts) return { charts: [], problems: [], error: answer.error?.sentence ?? say("history.no_answer") };
+  if (!answer.charts) return { charts: [], problems: [], error: answer.error?.sentence ?? t("history.no_answer") };
   const problem = (/** @type {any} */ { line, code, facts, count }) => {
-    const reason = `${say(`check.refused.${code}`, facts)}${count > 1 ? ` ${say("history.repeated", { count })}` : ""}`;
-    return line > 1 || text.trim().includes("\n") ? say("history.in_line", { line, reason }) : reason;
+    const reason = `${t(`check.refused.${code}`, facts)}${count > 1 ? ` ${t("history.repeated", { count })}` : ""}`;
+    return line > 1 || text.trim().includes("\n") ? t("history.in_line", { line, reason }) : reason;
   };
   return { charts: answer.charts.map(newChart), problems: answer.problems.map(problem), error: "" };
 }

@@ -12,7 +12,7 @@
  * @property {string} error why the text wasn't checked, or ""
  */
 import { toast } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { typeOf } from "../model/operations.js";
 import { columnOf, fits, nearest, newBar, newChart, positions, replaced, textOf, widened } from "./chart.js";
 import { Checker, check } from "./checker.js";
@@ -198,7 +198,7 @@ export class Editor {
   /** @param {Bar | null} old @param {Bar | undefined} bar */
   #place(old, bar) {
     if (bar) return this.edit(old, bar);
-    toast(say("history.no_room"));
+    toast(t("history.no_room"));
     this.onChange();
   }
 

@@ -3,7 +3,7 @@ import { html } from "lit";
 import { byId, toast } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { answer, choices, remark, tools } from "./cards.js";
 import { newChart } from "./chart.js";
 import { check } from "./checker.js";
@@ -64,7 +64,7 @@ async function updateAddress() {
 
 async function openAddress() {
   clearTimeout(addressTimer);
-  const link = await readLink(location.hash.slice(1)).catch(() => toast(say("history.bad_link")));
+  const link = await readLink(location.hash.slice(1)).catch(() => toast(t("history.bad_link")));
   editor.guessFirst = link?.guessFirst ?? false;
   if (typeof link?.text === "string") await editor.load(link.text, link);
   editor.examples = (await examples).charts;
@@ -77,7 +77,7 @@ function openText(text, after_ms = 0) {
   // Typing edits this history. Anything else is another one, which has its own initial value.
   const initial = after_ms ? editor.initial : "";
   if (new Blob([text]).size <= BYTES_MAX) return void editor.load(text, { initial, after_ms });
-  toast(say("history.too_long"));
+  toast(t("history.too_long"));
   draw();
 }
 
@@ -85,7 +85,7 @@ function openText(text, after_ms = 0) {
 function openFile(file) {
   if (file)
     readFile(file).then(openText, (error) =>
-      toast(say(error instanceof RangeError ? "history.too_long" : "history.bad_file")),
+      toast(t(error instanceof RangeError ? "history.too_long" : "history.bad_file")),
     );
 }
 
@@ -93,9 +93,9 @@ async function copyLink() {
   await updateAddress();
   try {
     await navigator.clipboard.writeText(location.href);
-    toast(say(editor.guessFirst ? "history.copied_exercise" : "history.copied"));
+    toast(t(editor.guessFirst ? "history.copied_exercise" : "history.copied"));
   } catch {
-    toast(say("history.copy_by_hand"));
+    toast(t("history.copy_by_hand"));
   }
 }
 

@@ -6,7 +6,7 @@
  * @import { Editor } from "./editor.js"
  */
 import { html, nothing, svg } from "lit";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { isOperation, writes } from "../model/operations.js";
 import { columnOf } from "./chart.js";
 
@@ -31,12 +31,12 @@ export function timelines(editor) {
     <div class="chart-names" aria-hidden="true">
       ${chart.lanes.map((client) => html`<p><b>${client}</b></p>`)}
       ${isEditable ? html`<p><b class="new">+</b></p>` : nothing}
-      ${copies.map((key) => html`<p class="chart-copy">${say(keys.length > 1 ? "history.copy_of" : "history.copy", { key })}</p>`)}
+      ${copies.map((key) => html`<p class="chart-copy">${t(keys.length > 1 ? "history.copy_of" : "history.copy", { key })}</p>`)}
     </div>
     <div class="chart-plot">
       ${chart.lanes.map(() => html`<div class="chart-line"></div>`)}
-      ${isEditable ? html`<div class="chart-line new"><span>${say("history.add_client")}</span></div>` : nothing}
-      ${copies.map((key) => html`<div class="chart-copy">${verdict?.violated.includes(key) ? html`<p>${say("history.no_order")}</p>` : nothing}</div>`)}
+      ${isEditable ? html`<div class="chart-line new"><span>${t("history.add_client")}</span></div>` : nothing}
+      ${copies.map((key) => html`<div class="chart-copy">${verdict?.violated.includes(key) ? html`<p>${t("history.no_order")}</p>` : nothing}</div>`)}
       ${chart.bars.map((bar, index) => barButton(editor, verdict, bar, index))}
       <div class="chart-proof" aria-hidden="true">
         ${verdict ? [order(chart, verdict, copies, lines), arrows(chart, verdict, rows)] : nothing}
@@ -55,7 +55,7 @@ export function thumbnail({ bars, lanes, columns }) {
 
 /** Return what a bar says, such as "write 1". @param {Chart} chart @param {Bar} bar */
 export function labelOf(chart, { kind, key, value, expected }) {
-  const label = say(`history.kind.${kind}`, { value: valueName(value), expected: valueName(expected) });
+  const label = t(`history.kind.${kind}`, { value: valueName(value), expected: valueName(expected) });
   return keysOf(chart).length > 1 ? `${key}: ${label}` : label;
 }
 
@@ -69,7 +69,7 @@ export function classOf(bar) {
 }
 
 /** @param {string} value */
-export const valueName = (value) => value || say("history.nothing");
+export const valueName = (value) => value || t("history.nothing");
 
 /** @param {Pick<Bar, "kind">} bar */
 const isWriting = ({ kind }) => (isOperation(kind) ? writes(kind) : ["cas", "append", "put", "maybe"].includes(kind));
@@ -87,14 +87,14 @@ function barButton({ chart, selected, isEditable }, verdict, bar, index) {
   const isProof = verdict?.word === "violated" && verdict.witness.includes(index);
   const isFaded =
     verdict?.word === "violated" ? !isProof : Boolean(verdict?.order.length && !verdict.order.includes(index));
-  const name = say(end === null ? "history.bar_open" : "history.bar", {
+  const name = t(end === null ? "history.bar_open" : "history.bar", {
     label,
     client: chart.lanes[lane],
     start,
     end: end ?? "",
   });
   return html`<button class="chart-bar ${classOf(bar)}" type="button" data-bar=${index} ?data-proof=${isProof} ?data-faded=${isFaded} ?data-open=${end === null}
-    aria-current=${bar === selected} aria-label=${isProof ? say("history.bar_proves", { bar: name }) : name} aria-describedby=${isEditable ? "history-keys" : nothing}
+    aria-current=${bar === selected} aria-label=${isProof ? t("history.bar_proves", { bar: name }) : name} aria-describedby=${isEditable ? "history-keys" : nothing}
     .style=${at(lane, start, end ?? chart.columns)}>
     <span>${label}</span>${isEditable ? html`<i data-grip="start"></i><i data-grip="end"></i>` : nothing}
   </button>`;
@@ -153,7 +153,7 @@ function arrows({ bars, columns }, verdict, rows) {
     const row = Math.ceil((earlier.lane + later.lane) / 2);
     const share = earlier.lane === later.lane ? 0.5 : (row - earlier.lane - 0.5) / (later.lane - earlier.lane);
     const column = Number(earlier.end) * (1 - share) + later.start * share;
-    return html`<b class="chart-before" .style=${at(row, column)}>${say("history.before", { earlier: valueName(earlier.value), later: valueName(later.value) })}</b>`;
+    return html`<b class="chart-before" .style=${at(row, column)}>${t("history.before", { earlier: valueName(earlier.value), later: valueName(later.value) })}</b>`;
   };
   return html`<svg>
       <marker id="chart-arrow" viewBox="0 0 10 10" refX="9" refY="5" markerWidth="4.5" markerHeight="4.5" orient="auto"><path d="M0 0 10 5 0 10z"></path></marker>

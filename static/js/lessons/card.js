@@ -5,8 +5,8 @@
  * @import { App, LessonStep } from "../app.js"
  * @import { Course } from "./course.js"
  */
-import { byId, tell } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { byId, setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 import { Coach } from "./coach.js";
 
 export class Card {
@@ -102,7 +102,7 @@ export class Card {
     if (!isWaiting && document.activeElement === this.waiting) this.arrive(true);
     this.waiting.hidden = !isWaiting;
     this.card.dataset.kind = step.kind;
-    tell(this.count, say("lesson.count", { place: place + 1, steps: steps.length }));
+    setText(this.count, t("lesson.count", { place: place + 1, steps: steps.length }));
     for (const [i, dot] of this.dots.entries()) this.dot(dot, i, place, this.furthest);
     this.choices.show();
     this.help.show();
@@ -112,9 +112,9 @@ export class Card {
     this.next.hidden = isLast;
     this.next.disabled = step.kind === "predict" && !isDone;
     this.next.classList.toggle("primary", !isOpen);
-    tell(
+    setText(
       this.next,
-      say(
+      t(
         isOpen
           ? "lesson.skip"
           : steps[place + 1]?.awaits && !course.isLocked(place)
@@ -127,8 +127,8 @@ export class Card {
     const isOvertaken =
       steps.slice(place + 1).some(({ tasks }) => tasks.some((task) => course.met.has(task))) && place < course.reached;
     const prediction = !isDone ? "lesson.choose" : course.isLocked(place) ? "lesson.chosen" : "lesson.may_change";
-    const note = step.kind === "predict" ? say(prediction) : isOvertaken ? say("lesson.looking_back") : "";
-    tell(this.note, note);
+    const note = step.kind === "predict" ? t(prediction) : isOvertaken ? t("lesson.looking_back") : "";
+    setText(this.note, note);
     this.note.hidden = !note;
   }
 
@@ -146,7 +146,7 @@ export class Card {
     if (i <= reached) dot.setAttribute("href", `#${dot.dataset.dot}`);
     else dot.removeAttribute("href");
     // Don't reveal the titles of later steps.
-    dot.title = say(i <= reached ? "lesson.dot" : "lesson.dot_ahead", { place: i + 1, title });
+    dot.title = t(i <= reached ? "lesson.dot" : "lesson.dot_ahead", { place: i + 1, title });
     dot.setAttribute("aria-label", dot.title);
   }
 }
@@ -231,7 +231,7 @@ class Choices {
         // The feedback answers a choice that's no longer on the screen.
         const label =
           question !== step.id && document.querySelector(`#prose input[name="${question}"][value="${choice}"] + span`);
-        if (label) feedback.dataset.chosen = say("lesson.your_choice", { choice: label.textContent ?? "" });
+        if (label) feedback.dataset.chosen = t("lesson.your_choice", { choice: label.textContent ?? "" });
       }
     }
   }

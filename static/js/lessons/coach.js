@@ -9,8 +9,8 @@
  * @import { Course } from "./course.js"
  * @import { Command } from "./moves.js"
  */
-import { byId, tell, toast } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { byId, setText, toast } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 import { changesOf, isInEffect, isRepeatable, labelOf, matches } from "./moves.js";
 import { Puzzle } from "./puzzle.js";
 
@@ -163,7 +163,7 @@ export class Coach {
     });
     // After a reload, the page would offer the commands that the script is about to send.
     if (show) course.forgetRoom();
-    if (answer) this.status.textContent = show ? say("lesson.shown") : say("lesson.begun");
+    if (answer) this.status.textContent = show ? t("lesson.shown") : t("lesson.begun");
     this.show();
   }
 
@@ -172,7 +172,7 @@ export class Coach {
     const paced = `${this.app.run.room} ${this.course.place} ${type}`;
     if (paced === this.paced || !this.leads()) return;
     this.paced = paced;
-    void this.app.connection.ask("command", { command: { type } }, ALREADY).then((answer) => {
+    void this.app.connection.call("command", { command: { type } }, ALREADY).then((answer) => {
       // Try again after reconnecting.
       if (!answer) this.paced = "";
     });
@@ -279,10 +279,10 @@ export class Coach {
   refusal(command) {
     const { step, isWaiting } = this.course;
     if (step.kind === "puzzle")
-      return this.isCounting ? say("puzzle.busy") : this.puzzle.refusal(command, this.sent.length);
-    if (isWaiting && this.leads()) return say("lesson.watch_first");
+      return this.isCounting ? t("puzzle.busy") : this.puzzle.refusal(command, this.sent.length);
+    if (isWaiting && this.leads()) return t("lesson.watch_first");
     return !this.app.playhead.pace.running && (step.kind === "predict" ? step.stopped : step.stops && !this.task)
-      ? say("lesson.stopped")
+      ? t("lesson.stopped")
       : "";
   }
 
@@ -341,13 +341,13 @@ export class Coach {
 
   /** The latest typical mistake that still matters. */
   get mistake() {
-    const made = this.course.step.near.flatMap(({ id, at_least, until }) => {
+    const mistakes = this.course.step.near.flatMap(({ id, at_least, until }) => {
       const latest = this.timeline.versions("measure", id).at(-1);
       return this.task && latest && latest.fields?.count >= at_least && !this.isMet(until)
         ? [{ id, at_us: latest.at_us }]
         : [];
     });
-    return made.sort((a, b) => b.at_us - a.at_us)[0]?.id;
+    return mistakes.sort((a, b) => b.at_us - a.at_us)[0]?.id;
   }
 
   /** The answer to a mistake that the lesson has no text for. */
@@ -355,13 +355,13 @@ export class Coach {
     const { course, task } = this;
     const { moves, kind, tasks } = course.step;
     const last = this.sent.at(-1);
-    if (this.wasReset && this.sent.length === 0) return say("lesson.reset");
+    if (this.wasReset && this.sent.length === 0) return t("lesson.reset");
     if (!task || !last || !this.hasStrayed || kind === "puzzle") return "";
     const isFor = (/** @type {string} */ one) => moves[one]?.flat().some((expected) => matches(last.command, expected));
     const move = labelOf([last.command]);
-    if (last.task !== task) return !last.isAsked && isFor(task) ? say("lesson.was_early", { move }) : "";
-    if (isFor(task)) return this.isBusy || this.movesLeft.length > 0 ? "" : say("lesson.stuck");
-    return say(tasks.slice(tasks.indexOf(task)).some(isFor) ? "lesson.too_early" : "lesson.other_move", { move });
+    if (last.task !== task) return !last.isAsked && isFor(task) ? t("lesson.was_early", { move }) : "";
+    if (isFor(task)) return this.isBusy || this.movesLeft.length > 0 ? "" : t("lesson.stuck");
+    return t(tasks.slice(tasks.indexOf(task)).some(isFor) ? "lesson.too_early" : "lesson.other_move", { move });
   }
 
   show() {
@@ -384,16 +384,15 @@ export class Coach {
     button.hidden = !isOffered;
     button.setAttribute("aria-disabled", String(offer === "wait"));
     const { count = 0, needed = 0 } = this.timeline.at("goal", task ?? "", Infinity) ?? {};
-    const waiting =
-      needed > 1 && this.hasWorkload ? say("lesson.counting", { done: count, needed }) : say("lesson.watch");
-    tell(button, offer === "wait" ? waiting : offer === "again" ? say("lesson.try_again") : labelOf(offer));
+    const waiting = needed > 1 && this.hasWorkload ? t("lesson.counting", { done: count, needed }) : t("lesson.watch");
+    setText(button, offer === "wait" ? waiting : offer === "again" ? t("lesson.try_again") : labelOf(offer));
     const targets = isOffered && Array.isArray(offer) ? offer.map(({ node }) => node) : [];
     for (const node of document.querySelectorAll(".stages g.node"))
       node.toggleAttribute("data-target", targets.includes(node.getAttribute("data-node")));
     for (const answer of this.answers) this.reveal(answer, answer.dataset.near === mistake);
     const remark = mistake ? "" : this.remark;
     if (remark !== this.detour.textContent) this.detour.hidden = true;
-    tell(this.detour, remark);
+    setText(this.detour, remark);
     this.reveal(this.detour, remark !== "");
   }
 

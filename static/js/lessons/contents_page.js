@@ -5,12 +5,12 @@
  */
 import { exportScores, importScores } from "../challenges/scores.js";
 import { startDialog } from "../lib/dialogs.js";
-import { byId, copy, download, make, tell } from "../lib/dom.js";
+import { byId, copy, createElement, download, setText } from "../lib/dom.js";
 import { engine } from "../lib/http.js";
-import { keptRooms } from "../lib/storage.js";
+import { recentRooms } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { nextLesson } from "./next_lesson.js";
 import { Progress, ProgressError } from "./progress.js";
 import { importQuizResults, resetQuizResults, storedQuizResults } from "./quiz_record.js";
@@ -32,19 +32,19 @@ function draw() {
     const row = /** @type {HTMLElement} */ (rowOf(slug).querySelector(".lesson-state"));
     row.dataset.state = state;
     row.style.setProperty("--part", String(step / steps));
-    tell(
+    setText(
       /** @type {HTMLElement} */ (row.querySelector(".lesson-state-text")),
-      say(`contents.state.${state}`, { step, steps }),
+      t(`contents.state.${state}`, { step, steps }),
     );
   }
   if (lessons.length) drawNext();
-  document.getElementById("sandboxes")?.replaceChildren(...keptRooms().map(sandboxItem));
+  document.getElementById("sandboxes")?.replaceChildren(...recentRooms().map(sandboxItem));
 }
 
 /** @param {{ id: string, title: string }} room */
 function sandboxItem({ id, title }) {
-  const item = make("li");
-  item.append(Object.assign(make("a", "", title), { href: urlOf(`r/${id}`) }));
+  const item = createElement("li");
+  item.append(Object.assign(createElement("a", "", title), { href: urlOf(`r/${id}`) }));
   return item;
 }
 
@@ -52,8 +52,8 @@ function drawNext() {
   const { url, label, about } = nextLesson(progress, lessons);
   const button = byId("go", HTMLAnchorElement);
   button.href = url;
-  tell(button, label);
-  tell(byId("go-title", HTMLElement), about);
+  setText(button, label);
+  setText(byId("go-title", HTMLElement), about);
 }
 
 /** @param {string} slug */
@@ -69,8 +69,8 @@ function rowOf(slug) {
 
 /** Say what was done with the progress, and draw it. @param {string} text @param {boolean} [isProblem] */
 function report(text, isProblem = false) {
-  tell(byId("progress-status", HTMLElement), isProblem ? "" : text);
-  tell(byId("progress-problem", HTMLElement), isProblem ? text : "");
+  setText(byId("progress-status", HTMLElement), isProblem ? "" : text);
+  setText(byId("progress-problem", HTMLElement), isProblem ? text : "");
   draw();
 }
 
@@ -78,12 +78,12 @@ async function exportProgress() {
   const rooms = engine ? await (await backup()).exportRooms().catch(() => null) : {};
   const all = { ...progress.all(), ...rooms, quiz: storedQuizResults(), challenges: exportScores() };
   download(new Blob([`${JSON.stringify(all, null, 2)}\n`], { type: "application/json" }), FILE);
-  report(say(rooms ? "contents.exported" : "local.no_database", { file: FILE }), !rooms);
+  report(t(rooms ? "contents.exported" : "local.no_database", { file: FILE }), !rooms);
 }
 
 /** @param {File} file */
 async function importProgress(file) {
-  if (file.size > BYTES_MAX) return report(say("contents.too_large"), true);
+  if (file.size > BYTES_MAX) return report(t("contents.too_large"), true);
   const reached = () =>
     new Map([...progress.lessons].map(([slug, { reached, finished }]) => [slug, finished ? Infinity : reached]));
   const before = reached();
@@ -95,24 +95,24 @@ async function importProgress(file) {
     importScores(challenges);
   } catch (error) {
     if (!(error instanceof ProgressError)) throw error;
-    return report(say(error.code), true);
+    return report(t(error.code), true);
   }
   const further = [...reached()].filter(([slug, place]) => place > (before.get(slug) ?? -1)).length;
   const runs = engine ? await (await backup()).importRooms(JSON.parse(text)).catch(() => undefined) : 0;
-  if (typeof runs !== "number") return report(say(runs === null ? "local.damaged" : "local.no_database"), true);
-  return report(`${say("contents.imported", {}, further)}${runs ? ` ${say("local.imported", {}, runs)}` : ""}`);
+  if (typeof runs !== "number") return report(t(runs === null ? "local.damaged" : "local.no_database"), true);
+  return report(`${t("contents.imported", {}, further)}${runs ? ` ${t("local.imported", {}, runs)}` : ""}`);
 }
 
 function resetProgress() {
   for (const slug of [...progress.lessons.keys()]) progress.reset(slug);
   resetQuizResults();
-  report(say("contents.was_reset"));
+  report(t("contents.was_reset"));
 }
 
 /** Show a lesson's link for a class, and its embed code for another page. @param {Lesson} lesson */
 function share({ slug, title }) {
-  const name = `${title} · ${say("app.name")}`.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
-  tell(byId("send-title", HTMLElement), title);
+  const name = `${title} · ${t("app.name")}`.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
+  setText(byId("send-title", HTMLElement), title);
   byId("send-address", HTMLInputElement).value = urlOf(`lessons/${slug}`);
   byId("send-embed", HTMLTextAreaElement).value =
     `<iframe src="${urlOf(`embed/lessons/${slug}`)}" width="100%" height="720" title="${name}" loading="lazy"></iframe>`;

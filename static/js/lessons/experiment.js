@@ -7,8 +7,8 @@
  * @import { Timeline } from "../model/timeline.js"
  * @import { Course } from "./course.js"
  */
-import { byId, tell } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { byId, setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 
 const SETTING = "settings:";
 /** @type {readonly Kind[]} */
@@ -36,7 +36,7 @@ export class Controls {
     this.elements = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("[data-control]")]);
     this.time = /** @type {HTMLElement} */ (document.querySelector(".time"));
     this.settings = byId("more-settings", HTMLDetailsElement);
-    tell(/** @type {HTMLElement} */ (this.settings.querySelector("h2")), say("lesson.settings"));
+    setText(/** @type {HTMLElement} */ (this.settings.querySelector("h2")), t("lesson.settings"));
     this.last_shown = "";
     course.onChange(() => this.show());
     this.show();
@@ -150,9 +150,9 @@ export class Results {
     this.room = room;
     for (const [task, item] of this.tasks) {
       item.classList.toggle("met", met.has(task));
-      tell(
+      setText(
         /** @type {Element} */ (item.querySelector("[data-state]")),
-        met.has(task) ? say("lesson.done") : say("lesson.not_done"),
+        met.has(task) ? t("lesson.done") : t("lesson.not_done"),
       );
     }
     course.meet(met);
@@ -161,9 +161,9 @@ export class Results {
     // On a phone, bring the next task into view, or the numbers that it counts.
     (open?.closest(".step")?.querySelector("table") ?? open)?.scrollIntoView({ block: "nearest" });
     const texts = newlyMet.map((task) =>
-      say("lesson.did", { task: this.tasks.get(task)?.querySelector(".text")?.textContent ?? "" }),
+      t("lesson.did", { task: this.tasks.get(task)?.querySelector(".text")?.textContent ?? "" }),
     );
-    byId("lesson-status", HTMLElement).textContent = [...texts, ...(course.isDone ? [say("lesson.did_all")] : [])].join(
+    byId("lesson-status", HTMLElement).textContent = [...texts, ...(course.isDone ? [t("lesson.did_all")] : [])].join(
       " ",
     );
   }
@@ -176,7 +176,7 @@ export function showNumbers(prose, { timeline, comparison }) {
     const { number = "", after } = output.dataset;
     // Before the counting starts, 0 would look like a result.
     const isCounting = !after || run?.at("goal", after, Infinity)?.done_us != null;
-    tell(output, numberText((isCounting ? run?.at("measure", number, Infinity)?.value : null) ?? null));
+    setText(output, numberText((isCounting ? run?.at("measure", number, Infinity)?.value : null) ?? null));
   }
   for (const table of prose.querySelectorAll("table")) sizeBars(table);
 }

@@ -4,7 +4,7 @@
  * @import { Timeline } from "../model/timeline.js"
  * @typedef {import("../protocol.js").RoomCommand & Record<string, any>} Command
  */
-import { listed, say } from "../lib/words.js";
+import { listed, t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
 import { nameOf, valueText } from "../rooms/settings/setting_fields.js";
 
@@ -32,8 +32,8 @@ function label({ type, ...fields }) {
       .map(([name, value]) => settingLabel(name, value))
       .join(" + ");
   const facts = { ...fields, percent: Math.round(100 * fields.loss), by_us: Math.abs(fields.skew_us) };
-  const text = say(`move.${variantOf(type, fields) || type}`, facts);
-  return fields.via ? say("move.via", { move: text, node: fields.via }) : text;
+  const text = t(`move.${variantOf(type, fields) || type}`, facts);
+  return fields.via ? t("move.via", { move: text, node: fields.via }) : text;
 }
 
 /** Some commands do different things, depending on a field. @param {string} type @param {Record<string, any>} fields */
@@ -48,8 +48,8 @@ function variantOf(type, { disk, node, rate, cut, loss, skew_us, key = "x" }) {
 function settingLabel(name, value) {
   const text = valueText({ name }, value);
   return name.length === 1
-    ? say("move.quorum", { name, value: text })
-    : say("move.configure", { name: nameOf(name), value: text });
+    ? t("move.quorum", { name, value: text })
+    : t("move.configure", { name: nameOf(name), value: text });
 }
 
 /**

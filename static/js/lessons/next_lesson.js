@@ -1,6 +1,6 @@
 /** @import { Progress } from "./progress.js" */
 import { urlOf } from "../lib/urls.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 
 /**
  * Return a link to the unfinished lesson that the learner worked on last, or else to the first one that's left, or else
@@ -15,12 +15,12 @@ export function nextLesson(progress, lessons) {
     .at(-1);
   const isNew = !begun && left.length === lessons.length;
   const next = begun ?? left[0];
-  if (!next) return { isNew, url: urlOf("lessons/quiz"), label: say("contents.all_done"), about: "" };
+  if (!next) return { isNew, url: urlOf("lessons/quiz"), label: t("contents.all_done"), about: "" };
   const { slug, number, title, minutes } = next;
   return {
     isNew,
     url: urlOf(`lessons/${slug}`),
-    label: say(isNew ? "contents.start" : "contents.continue", { number }),
-    about: say("contents.go_title", { title, count: minutes }),
+    label: t(isNew ? "contents.start" : "contents.continue", { number }),
+    about: t("contents.go_title", { title, count: minutes }),
   };
 }

@@ -125,10 +125,10 @@ export class Progress {
   }
 }
 
-/** @param {Known} here @param {Known} imported @returns {Known} */
-function further(here, imported) {
-  const isImportAhead = Number(imported.finished) - Number(here.finished) || imported.reached - here.reached;
-  const [ahead, behind] = isImportAhead > 0 ? [imported, here] : [here, imported];
+/** @param {Known} local @param {Known} imported @returns {Known} */
+function further(local, imported) {
+  const isImportAhead = Number(imported.finished) - Number(local.finished) || imported.reached - local.reached;
+  const [ahead, behind] = isImportAhead > 0 ? [imported, local] : [local, imported];
   return {
     ...ahead,
     answers: { ...behind.answers, ...ahead.answers },

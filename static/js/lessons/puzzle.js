@@ -6,10 +6,10 @@
  * @import { Command } from "./moves.js"
  */
 import { html, nothing } from "lit";
-import { byId, make } from "../lib/dom.js";
+import { byId, createElement } from "../lib/dom.js";
 import { fetchFrom } from "../lib/http.js";
 import { show } from "../lib/templates.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { isInEffect, labelOf, matches } from "./moves.js";
 
 const RETRY_MS = 3000;
@@ -24,7 +24,7 @@ export class Puzzle {
      * @type {{ room: string, isOwn: boolean | null }}
      */
     this.solution = { room: "", isOwn: null };
-    this.board = make("div", "puzzle");
+    this.board = createElement("div", "puzzle");
     this.board.tabIndex = -1;
     const section = document.querySelector("#prose [data-kind=puzzle]");
     section?.insertBefore(this.board, section.querySelector(".hint, .near, .won, .next"));
@@ -93,8 +93,8 @@ export class Puzzle {
   refusal(command, used) {
     const { step, isDone } = this.course;
     if (isDone) return "";
-    if (!step.allowed.flat().some((allowed) => matches(command, allowed))) return say("puzzle.not_allowed");
-    return used < step.actions ? "" : say("puzzle.none_left");
+    if (!step.allowed.flat().some((allowed) => matches(command, allowed))) return t("puzzle.not_allowed");
+    return used < step.actions ? "" : t("puzzle.none_left");
   }
 
   /**
@@ -110,9 +110,9 @@ export class Puzzle {
     const slot = (/** @type {Command | undefined} */ command) =>
       command ? html`<li class="slot">${labelOf([command])}</li>` : html`<li class="slot" aria-hidden="true"></li>`;
     const board = html`
-      ${isDone || !mayAct || left <= 0 ? nothing : html`<div class="options" role="group" aria-label=${say("puzzle.options")}>${step.allowed.map((row) => this.row(row))}</div>`}
-      <ol class="slots" aria-label=${say("puzzle.used")}>${slots.map(slot)}</ol>
-      ${isDone ? this.celebration(mayAct) : html`<p class="soft" role="status">${isBusy ? say("puzzle.busy") : say("puzzle.left", {}, Math.max(0, left))}</p>`}`;
+      ${isDone || !mayAct || left <= 0 ? nothing : html`<div class="options" role="group" aria-label=${t("puzzle.options")}>${step.allowed.map((row) => this.row(row))}</div>`}
+      <ol class="slots" aria-label=${t("puzzle.used")}>${slots.map(slot)}</ol>
+      ${isDone ? this.celebration(mayAct) : html`<p class="soft" role="status">${isBusy ? t("puzzle.busy") : t("puzzle.left", {}, Math.max(0, left))}</p>`}`;
     // Students who share a cluster don't know how many actions were used.
     show(mayAct || isDone ? board : html``, this.board);
     const isNews = isDone && this.ending.some(({ hidden }) => hidden);
@@ -142,19 +142,17 @@ export class Puzzle {
   }
 
   get title() {
-    return say(this.solution.isOwn ? "puzzle.solved" : "puzzle.shown");
+    return t(this.solution.isOwn ? "puzzle.solved" : "puzzle.shown");
   }
 
   /** @param {boolean} mayAct */
   celebration(mayAct) {
     if (!this.solution.isOwn) {
       const isNext = mayAct && !this.course.known.finished && this.app.classroom?.seat?.member !== null;
-      return html`<p class="solved"><strong>${this.title}</strong> ${isNext ? html`<span class="soft">${say("puzzle.your_turn")}</span>` : nothing}</p>`;
+      return html`<p class="solved"><strong>${this.title}</strong> ${isNext ? html`<span class="soft">${t("puzzle.your_turn")}</span>` : nothing}</p>`;
     }
     const finished = [...this.course.progress.lessons.values()].filter((lesson) => lesson.finished).length;
-    const count = this.app.classroom
-      ? nothing
-      : html`<span class="soft">${say("puzzle.finished", {}, finished)}</span>`;
+    const count = this.app.classroom ? nothing : html`<span class="soft">${t("puzzle.finished", {}, finished)}</span>`;
     return html`<p class="solved"><span class="medal" aria-hidden="true">✓</span><strong>${this.title}</strong> ${count}</p>`;
   }
 }

@@ -31,9 +31,9 @@
  */
 import { html, keyed, nothing, render } from "lit";
 import { byId, copy } from "../lib/dom.js";
-import { fetchFrom, keepLanguage } from "../lib/http.js";
+import { fetchFrom, withCurrentLanguage } from "../lib/http.js";
 import { startReadingPage } from "../lib/theme.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { QuizRecord } from "./quiz_record.js";
 
 /** Show a run in about this many seconds, but never slower than one second per virtual millisecond. */
@@ -123,23 +123,23 @@ function draw() {
   const mark = (/** @type {string} */ level, /** @type {number} */ i) =>
     html`<li class=${i + 1 === question?.number ? "current" : ""} ?data-level-up=${i && level !== levels[i - 1]} data-judged=${judged(given[i]?.right)}></li>`;
   const where = question
-    ? html`${say(practice.length ? "quiz.practice" : "quiz.of", { number: question.number, count })} · <strong>${say(`quiz.level.${levels[question.number - 1]}`)}</strong>`
+    ? html`${t(practice.length ? "quiz.practice" : "quiz.of", { number: question.number, count })} · <strong>${t(`quiz.level.${levels[question.number - 1]}`)}</strong>`
     : isDone
       ? ""
-      : say("quiz.loading");
+      : t("quiz.loading");
   const page = html`
-    <p class="lead" id="about" ?data-started=${given.length}>${say("quiz.about")}</p>
+    <p class="lead" id="about" ?data-started=${given.length}>${t("quiz.about")}</p>
     <div class="quiz-steps">
       <ol class="quiz-marks" id="marks" aria-hidden="true">${levels.map(mark)}</ol>
       <p id="place" tabindex="-1">${where}</p>
       <ul class="quiz-badges" id="badges">
-        ${streak > 1 ? keyed(streak, html`<li class="quiz-streak" id="streak">${say("quiz.streak", {}, streak)}</li>`) : nothing}
-        ${beat === null ? nothing : html`<li>${say("quiz.beat", { of: count }, beat)}</li>`}
-        ${days ? html`<li id="days">${say("quiz.days", {}, days)}</li>` : nothing}
-        <li>${say(seed === today ? "quiz.today" : "quiz.numbered", { seed })}</li>
+        ${streak > 1 ? keyed(streak, html`<li class="quiz-streak" id="streak">${t("quiz.streak", {}, streak)}</li>`) : nothing}
+        ${beat === null ? nothing : html`<li>${t("quiz.beat", { of: count }, beat)}</li>`}
+        ${days ? html`<li id="days">${t("quiz.days", {}, days)}</li>` : nothing}
+        <li>${t(seed === today ? "quiz.today" : "quiz.numbered", { seed })}</li>
       </ul>
     </div>
-    <div role="alert">${retry ? html`<div id="trouble" class="quiz-trouble"><p>${say("quiz.failed")}</p><button class="button" type="button" id="retry" @click=${retry}>${say("quiz.again")}</button></div>` : nothing}</div>
+    <div role="alert">${retry ? html`<div id="trouble" class="quiz-trouble"><p>${t("quiz.failed")}</p><button class="button" type="button" id="retry" @click=${retry}>${t("quiz.again")}</button></div>` : nothing}</div>
     ${isDone ? result() : question ? keyed(question.number, form(question)) : nothing}`;
   render(page, byId("quiz", HTMLElement));
 }
@@ -148,7 +148,7 @@ function draw() {
 const judged = (right) => (right === undefined ? nothing : right ? "right" : "wrong");
 
 /** @param {Sentence} sentence */
-const textOf = ({ code, facts }) => say(code, facts);
+const textOf = ({ code, facts }) => t(code, facts);
 
 /** @param {number} us */
 const ms = (us) => String(Number((us / 1000).toFixed(1)));
@@ -172,19 +172,19 @@ function form({ picture, past, has_comparison, then, asks, choices, lesson }) {
   return html`<form class="quiz-question" id="question" @submit=${submit}>
     <div class="quiz-cluster">
       ${settings(picture)}
-      ${past.length ? html`<h2>${say("quiz.so_far")}</h2>${story(past)}` : nothing}
-      <h2 id="cluster-title">${say("quiz.cluster", { ms: ms(picture.at_us) })}</h2>
+      ${past.length ? html`<h2>${t("quiz.so_far")}</h2>${story(past)}` : nothing}
+      <h2 id="cluster-title">${t("quiz.cluster", { ms: ms(picture.at_us) })}</h2>
       <ul class="quiz-nodes ${picture.nodes.length > NODES_MAX ? "many" : ""}" aria-labelledby="cluster-title">${picture.nodes.map((node) => box(node, picture.n < picture.nodes.length))}</ul>
-      ${has_comparison ? html`<p id="comparison">${say("quiz.comparison")}</p>` : nothing}
+      ${has_comparison ? html`<p id="comparison">${t("quiz.comparison")}</p>` : nothing}
     </div>
     <div class="quiz-ask">
-      <h2>${say("quiz.next_up")}</h2>
+      <h2>${t("quiz.next_up")}</h2>
       ${story(then)}
       <fieldset><legend>${textOf(asks)}</legend><ul class="choices" id="choices">${choices.map(item)}</ul></fieldset>
       <div id="explanation">
         <div class="quiz-feedback" role="status">${feedback && verdict(feedback, choices)}</div>
         ${feedback ? run(feedback) : nothing}
-        <p class="quiz-foot">${feedback ? lessonLink(lesson, "quiz-lesson") : nothing} <button class="button primary" id="go" ?disabled=${!choice || isWaiting} @click=${click}>${say(!feedback ? "quiz.answer" : upcoming() ? "quiz.next" : "quiz.finish")}</button></p>
+        <p class="quiz-foot">${feedback ? lessonLink(lesson, "quiz-lesson") : nothing} <button class="button primary" id="go" ?disabled=${!choice || isWaiting} @click=${click}>${t(!feedback ? "quiz.answer" : upcoming() ? "quiz.next" : "quiz.finish")}</button></p>
       </div>
     </div>
   </form>`;
@@ -193,47 +193,47 @@ function form({ picture, past, has_comparison, then, asks, choices, lesson }) {
 /** The settings that matter. @param {Cluster} cluster */
 function settings({ n, w, r, rules }) {
   const numbers = Object.entries({ n, w, r }).filter(([, value]) => value !== null);
-  return html`<dl class="quiz-numbers">${numbers.map(([name, value]) => html`<div><dt>${name} = ${value}</dt><dd class="soft">${say(`quiz.quorum.${name}`)}</dd></div>`)}</dl>
-    <ul class="quiz-rules">${rules.map((rule) => html`<li>${textOf(rule)}</li>`)}<li>${say("quiz.defaults")}</li></ul>`;
+  return html`<dl class="quiz-numbers">${numbers.map(([name, value]) => html`<div><dt>${name} = ${value}</dt><dd class="soft">${t(`quiz.quorum.${name}`)}</dd></div>`)}</dl>
+    <ul class="quiz-rules">${rules.map((rule) => html`<li>${textOf(rule)}</li>`)}<li>${t("quiz.defaults")}</li></ul>`;
 }
 
 /** @param {ClusterNode} node @param {boolean} isPartial whether only some nodes store the key */
 function box({ id, status, leads, slow, holds, hints, is_replica }, isPartial) {
   const notes = [
-    status !== "up" && say(`quiz.node.${status}`),
-    leads && say("quiz.node.leads"),
-    slow > 1 && say("quiz.node.slow", { factor: slow }),
-    isPartial && !is_replica && say("quiz.node.guest"),
-    ...hints.map((value) => say("quiz.node.hint", { value })),
+    status !== "up" && t(`quiz.node.${status}`),
+    leads && t("quiz.node.leads"),
+    slow > 1 && t("quiz.node.slow", { factor: slow }),
+    isPartial && !is_replica && t("quiz.node.guest"),
+    ...hints.map((value) => t("quiz.node.hint", { value })),
   ].filter(Boolean);
-  return html`<li class="quiz-node" data-status=${status}><strong>${id}</strong> <span class=${holds.length ? "quiz-value" : "quiz-nothing"}>${holds.join(", ") || say("quiz.node.empty")}</span>${notes.map((note) => html` <span class="quiz-is">${note}</span>`)}</li>`;
+  return html`<li class="quiz-node" data-status=${status}><strong>${id}</strong> <span class=${holds.length ? "quiz-value" : "quiz-nothing"}>${holds.join(", ") || t("quiz.node.empty")}</span>${notes.map((note) => html` <span class="quiz-is">${note}</span>`)}</li>`;
 }
 
 /** @param {Event[]} events */
 function story(events) {
-  return html`<ol class="quiz-story">${events.map(({ at_us, sentence }) => html`<li><span class="quiz-at">${at_us === null ? "" : say("quiz.at", { ms: ms(at_us) })}</span> <span>${textOf(sentence)}</span></li>`)}</ol>`;
+  return html`<ol class="quiz-story">${events.map(({ at_us, sentence }) => html`<li><span class="quiz-at">${at_us === null ? "" : t("quiz.at", { ms: ms(at_us) })}</span> <span>${textOf(sentence)}</span></li>`)}</ol>`;
 }
 
 /** @param {Feedback} feedback @param {Question["choices"]} choices */
 function verdict({ right, correct, why }, choices) {
   const sentence = choices.find(({ id }) => id === correct)?.sentence;
-  return html`<p class="quiz-verdict" data-judged=${judged(right)}>${right ? say("quiz.right") : say("quiz.wrong", { choice: sentence ? textOf(sentence) : "" })}</p><p>${textOf(why)}</p>`;
+  return html`<p class="quiz-verdict" data-judged=${judged(right)}>${right ? t("quiz.right") : t("quiz.wrong", { choice: sentence ? textOf(sentence) : "" })}</p><p>${textOf(why)}</p>`;
 }
 
 /** The run. It plays up to the moment that shows the answer. @param {Feedback} feedback */
 function run({ packed, from_us, to_us }) {
   const speed = Math.min(1, Math.max(SPEED_MIN, (to_us - from_us) / 1e6 / RUN_S));
-  const player = keepLanguage(
+  const player = withCurrentLanguage(
     `embed?speed=${Number(speed.toPrecision(3))}&from=${from_us / 1000}&to=${to_us / 1000}#${packed}`,
   );
-  return html`<iframe class="quiz-run" id="run" title=${say("quiz.watched")} src=${player}></iframe>`;
+  return html`<iframe class="quiz-run" id="run" title=${t("quiz.watched")} src=${player}></iframe>`;
 }
 
 /** @param {string} slug @param {string} [style] */
 function lessonLink(slug, style = "") {
   const lesson = lessons.find((one) => one.slug === slug);
   return lesson
-    ? html`<a class=${style} href=${keepLanguage(`lessons/${slug}`)}>${say("quiz.from_lesson", { number: lesson.number, title: lesson.title })}</a>`
+    ? html`<a class=${style} href=${withCurrentLanguage(`lessons/${slug}`)}>${t("quiz.from_lesson", { number: lesson.number, title: lesson.title })}</a>`
     : nothing;
 }
 
@@ -245,25 +245,25 @@ function result() {
     void attempt(next);
   };
   const statistics = [
-    [say("quiz.stat_streak"), Math.max(...streaks)],
-    [say("quiz.stat_days"), days],
-    [say("quiz.stat_best"), `${results.best}/${count}`],
-    [say("quiz.stat_topics"), `${lessons.filter(({ slug }) => results.lessons[slug]?.right).length}/${lessons.length}`],
+    [t("quiz.stat_streak"), Math.max(...streaks)],
+    [t("quiz.stat_days"), days],
+    [t("quiz.stat_best"), `${results.best}/${count}`],
+    [t("quiz.stat_topics"), `${lessons.filter(({ slug }) => results.lessons[slug]?.right).length}/${lessons.length}`],
   ];
   const isTodayDone = record.answersTo(today).length === count;
   return html`<section id="result" aria-labelledby="score">
     <div>
-      <h2 id="score" tabindex="-1">${say("quiz.score", { of: count }, right)}</h2>
-      ${beat === null ? nothing : html`<p id="duel">${say(right > beat ? "quiz.won" : right < beat ? "quiz.lost" : "quiz.tied", {}, beat)}</p>`}
+      <h2 id="score" tabindex="-1">${t("quiz.score", { of: count }, right)}</h2>
+      ${beat === null ? nothing : html`<p id="duel">${t(right > beat ? "quiz.won" : right < beat ? "quiz.lost" : "quiz.tied", {}, beat)}</p>`}
       <dl class="quiz-statistics">${statistics.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
-      <p class="soft">${say("quiz.tomorrow")}</p>
+      <p class="soft">${t("quiz.tomorrow")}</p>
       ${sharing()}
     </div>
     <div>
-      <ol class="quiz-rows">${given.map(({ lesson, right }) => html`<li class="quiz-row" data-judged=${judged(right)}><span class="quiz-row-word">${say(right ? "quiz.row_right" : "quiz.row_wrong")}</span> ${lessonLink(lesson)}</li>`)}</ol>
+      <ol class="quiz-rows">${given.map(({ lesson, right }) => html`<li class="quiz-row" data-judged=${judged(right)}><span class="quiz-row-word">${t(right ? "quiz.row_right" : "quiz.row_wrong")}</span> ${lessonLink(lesson)}</li>`)}</ol>
       <p class="row">
-        ${right < count ? html`<button class="button" type="button" id="missed" @click=${retryMissed}>${say("quiz.missed")}</button>` : nothing}
-        <a class="button" id="another" href=${keepLanguage(isTodayDone ? `lessons/quiz?seed=${next_seed}` : "lessons/quiz")}>${say(isTodayDone ? "quiz.new" : "quiz.play_today")}</a>
+        ${right < count ? html`<button class="button" type="button" id="missed" @click=${retryMissed}>${t("quiz.missed")}</button>` : nothing}
+        <a class="button" id="another" href=${withCurrentLanguage(isTodayDone ? `lessons/quiz?seed=${next_seed}` : "lessons/quiz")}>${t(isTodayDone ? "quiz.new" : "quiz.play_today")}</a>
       </p>
     </div>
   </section>`;
@@ -274,18 +274,18 @@ function sharing() {
   const { given, right } = record;
   const marks = given.map((one) => (one.right ? "✓" : "✗")).join("");
   const text = [
-    say("quiz.shared", { of: count }, right),
+    t("quiz.shared", { of: count }, right),
     marks,
-    keepLanguage(`lessons/quiz?seed=${seed}&beat=${right}`),
+    withCurrentLanguage(`lessons/quiz?seed=${seed}&beat=${right}`),
   ].join("\n");
   // Closing the system's dialog rejects the promise.
   const share = () => navigator.share({ text }).catch(() => {});
   return html`<div class="quiz-share">
-    <label for="shared">${say("quiz.send")}</label>
+    <label for="shared">${t("quiz.send")}</label>
     <textarea id="shared" rows="5" readonly .value=${text}></textarea>
     <p class="row">
-      <button class="button primary" type="button" id="copy" data-copy="shared" aria-live="polite" .textContent=${say("share.copy")} @click=${() => copy(byId("copy", HTMLButtonElement))}></button>
-      ${"share" in navigator ? html`<button class="button" type="button" @click=${share}>${say("quiz.share")}</button>` : nothing}
+      <button class="button primary" type="button" id="copy" data-copy="shared" aria-live="polite" .textContent=${t("share.copy")} @click=${() => copy(byId("copy", HTMLButtonElement))}></button>
+      ${"share" in navigator ? html`<button class="button" type="button" @click=${share}>${t("quiz.share")}</button>` : nothing}
     </p>
   </div>`;
 }

@@ -12,7 +12,7 @@
  * @property {{ last: number, count: number }} [days] the latest series of days with a finished quiz
  * @property {{ seed: number, given: Given[] }[]} [recent] the latest quizzes, the newest first
  */
-import { keep, recall } from "../lib/storage.js";
+import { readStored, writeStored } from "../lib/storage.js";
 
 const KEY = "quorumscope.quiz";
 const VERSION = 1;
@@ -66,7 +66,7 @@ export class QuizRecord {
     const others = this.results.recent?.filter(({ seed }) => seed !== this.seed) ?? [];
     this.results.recent = [{ seed: this.seed, given: [...before, answer] }, ...others].slice(0, RECENT_MAX);
     if (number === this.questions) this.#finish();
-    keep(KEY, JSON.stringify(this.results));
+    writeStored(KEY, JSON.stringify(this.results));
   }
 
   #finish() {
@@ -84,7 +84,7 @@ export class QuizRecord {
 /** Return the results of all quizzes. @returns {Results | null} */
 export function storedQuizResults() {
   try {
-    const data = JSON.parse(recall(KEY) ?? "null");
+    const data = JSON.parse(readStored(KEY) ?? "null");
     return isResults(data) ? data : null;
   } catch {
     return null;
@@ -95,11 +95,11 @@ export function storedQuizResults() {
 export function importQuizResults(imported) {
   const here = storedQuizResults();
   if (isResults(imported) && imported.taken > (here?.taken ?? 0))
-    keep(KEY, JSON.stringify({ ...imported, best: Math.max(imported.best, here?.best ?? 0) }));
+    writeStored(KEY, JSON.stringify({ ...imported, best: Math.max(imported.best, here?.best ?? 0) }));
 }
 
 export function resetQuizResults() {
-  keep(KEY, null);
+  writeStored(KEY, null);
 }
 
 /** @param {any} data @returns {data is Results} */

@@ -3,9 +3,9 @@
  * a time, and Escape closes it.
  */
 import { html, nothing, render } from "lit";
-import { make } from "../lib/dom.js";
+import { createElement } from "../lib/dom.js";
 import { urlOf } from "../lib/urls.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 
 const ID = "term-note";
 
@@ -50,13 +50,13 @@ export function startTerms(root) {
 
 /** @param {string} id the term's ID */
 function note(id) {
-  const box = make("div", "term-note");
+  const box = createElement("div", "term-note");
   box.id = ID;
   box.setAttribute("role", "note");
   // There's no room for the glossary in an embedded page.
   const target = "embedded" in document.body.dataset ? "_blank" : nothing;
   render(
-    html`<p><strong>${say(`term.${id}.word`)}</strong> ${say(`term.${id}.means`)} <a href=${urlOf(`glossary#${id}`)} target=${target} rel="noopener">${say("glossary.open")}</a></p>`,
+    html`<p><strong>${t(`term.${id}.word`)}</strong> ${t(`term.${id}.means`)} <a href=${urlOf(`glossary#${id}`)} target=${target} rel="noopener">${t("glossary.open")}</a></p>`,
     box,
   );
   return box;

@@ -1,5 +1,5 @@
 /** Find, make, and fill elements, save and copy data, and show short messages. */
-import { say } from "./words.js";
+import { t } from "./words.js";
 
 /**
  * Return the element with an ID. If it's missing or of another class, throw an error, because that's a mistake in a
@@ -22,29 +22,29 @@ export function byId(id, kind) {
  * @param {string} [name]
  * @param {string} [text]
  */
-export function make(tag, name = "", text = "") {
-  const made = document.createElement(tag);
-  if (name) made.className = name;
-  if (text) made.textContent = text;
-  return made;
+export function createElement(tag, name = "", text = "") {
+  const created = document.createElement(tag);
+  if (name) created.className = name;
+  if (text) created.textContent = text;
+  return created;
 }
 
 /**
  * Set the options of a select or a datalist, if they've changed. The user's choice stays selected.
  * @param {HTMLSelectElement | HTMLDataListElement} field
- * @param {[value: string, text: string][]} wanted
+ * @param {[value: string, text: string][]} choices
  */
-export function options(field, wanted) {
-  const told = JSON.stringify(wanted);
-  if (field.dataset.options === told) return;
-  field.dataset.options = told;
+export function options(field, choices) {
+  const signature = JSON.stringify(choices);
+  if (field.dataset.options === signature) return;
+  field.dataset.options = signature;
   const chosen = field instanceof HTMLSelectElement ? field.value : "";
-  field.replaceChildren(...wanted.map(([value, text]) => new Option(text, value)));
-  if (field instanceof HTMLSelectElement && wanted.some(([value]) => value === chosen)) field.value = chosen;
+  field.replaceChildren(...choices.map(([value, text]) => new Option(text, value)));
+  if (field instanceof HTMLSelectElement && choices.some(([value]) => value === chosen)) field.value = chosen;
 }
 
 /** Set an element's text, if it has changed. @param {Element} element @param {string} text */
-export function tell(element, text) {
+export function setText(element, text) {
   if (element.textContent !== text) element.textContent = text;
 }
 
@@ -63,7 +63,7 @@ const LASTS_MS = 6000;
 export function toast(text) {
   const box = byId("toasts", HTMLElement);
   if (box.lastElementChild?.textContent === text) box.lastElementChild.remove();
-  const shown = make("p", "toast", text);
+  const shown = createElement("p", "toast", text);
   box.append(shown);
   setTimeout(() => shown.remove(), LASTS_MS);
 }
@@ -73,10 +73,10 @@ export async function copy(button) {
   const field = /** @type {HTMLInputElement | HTMLTextAreaElement} */ (byId(button.dataset.copy ?? "", HTMLElement));
   try {
     await navigator.clipboard.writeText(field.value);
-    tell(button, say("share.copied"));
-    setTimeout(() => tell(button, say("share.copy")), 2000);
+    setText(button, t("share.copied"));
+    setTimeout(() => setText(button, t("share.copy")), 2000);
   } catch {
     field.select();
-    toast(say("share.copy_by_hand"));
+    toast(t("share.copy_by_hand"));
   }
 }

@@ -1,7 +1,7 @@
 /** The functions of gifenc that this project uses. The package has no type declarations. */
 declare module "gifenc" {
   export type Palette = number[][];
-  export function quantize(rgba: Uint8ClampedArray, colours: number): Palette;
+  export function quantize(rgba: Uint8ClampedArray, colors: number): Palette;
   export function applyPalette(rgba: Uint8ClampedArray, palette: Palette): Uint8Array;
   export function GIFEncoder(): {
     writeFrame(

@@ -7,9 +7,9 @@ import { urlOf } from "./urls.js";
 /** @type {string | null} */
 let key = null;
 
-/** Use this access token for all requests from now on. @param {string | null} mine */
-export function useKey(mine) {
-  key = mine;
+/** Use this access token for all requests from now on. @param {string | null} token */
+export function useKey(token) {
+  key = token;
 }
 
 /** If set, it answers instead of the server. @type {import("../local/engine.js").LocalEngine | null} */
@@ -58,9 +58,9 @@ export function send(path, body) {
  * stays in it.
  * @param {string} path
  */
-export function keepLanguage(path) {
-  const asked = new URLSearchParams(location.search).get("lang");
-  return asked === null ? urlOf(path) : withLanguage(path, asked);
+export function withCurrentLanguage(path) {
+  const requested = new URLSearchParams(location.search).get("lang");
+  return requested === null ? urlOf(path) : withLanguage(path, requested);
 }
 
 /** @param {string} path @param {string} language */

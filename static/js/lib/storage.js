@@ -2,16 +2,16 @@
  * Store the user's choices and progress in this browser: permanently or, with `session`, until the tab closes. If the
  * browser blocks storage, they last as long as the page.
  *
- * @typedef {{ id: string, title: string }} KeptRoom
+ * @typedef {{ id: string, title: string }} RecentRoom
  */
 /** What the user wanted to do before signing in. Stored until the tab closes. */
-export const WANTED = "quorumscope.wanted";
+export const AFTER_SIGN_IN = "quorumscope.wanted";
 /** The name under which the user joined a class, and why they were removed from it. Stored until the tab closes. */
 export const JOINED_AS = "quorumscope.joined-as";
 export const REMOVED = "quorumscope.removed";
 
 /** @param {string} name @param {boolean} [session] @returns {string | null} */
-export function recall(name, session = false) {
+export function readStored(name, session = false) {
   try {
     return storage(session).getItem(name);
   } catch {
@@ -20,7 +20,7 @@ export function recall(name, session = false) {
 }
 
 /** @param {string} name @param {string | null} text null: delete the entry @param {boolean} [session] */
-export function keep(name, text, session = false) {
+export function writeStored(name, text, session = false) {
   try {
     if (text === null) storage(session).removeItem(name);
     else storage(session).setItem(name, text);
@@ -38,27 +38,27 @@ const NAME = "quorumscope.rooms";
 const ROOMS_MAX = 30;
 const ID = /^[\w-]{1,32}$/;
 
-/** Return the rooms outside of classes that this browser has opened, the newest first. @returns {KeptRoom[]} */
-export function keptRooms() {
+/** Return the rooms outside of classes that this browser has opened, the newest first. @returns {RecentRoom[]} */
+export function recentRooms() {
   try {
-    const kept = JSON.parse(recall(NAME) ?? "[]");
-    return Array.isArray(kept) ? kept.filter((room) => ID.test(room?.id) && typeof room.title === "string") : [];
+    const stored = JSON.parse(readStored(NAME) ?? "[]");
+    return Array.isArray(stored) ? stored.filter((room) => ID.test(room?.id) && typeof room.title === "string") : [];
   } catch {
     return [];
   }
 }
 
-/** Add the room that's open now. @param {KeptRoom} room */
-export function keepRoom({ id, title }) {
-  write([{ id, title }, ...keptRooms().filter((room) => room.id !== id)].slice(0, ROOMS_MAX));
+/** Add the room that's open now. @param {RecentRoom} room */
+export function addRecentRoom({ id, title }) {
+  write([{ id, title }, ...recentRooms().filter((room) => room.id !== id)].slice(0, ROOMS_MAX));
 }
 
 /** @param {string} id */
 export function forgetRoom(id) {
-  write(keptRooms().filter((room) => room.id !== id));
+  write(recentRooms().filter((room) => room.id !== id));
 }
 
-/** @param {KeptRoom[]} rooms */
+/** @param {RecentRoom[]} rooms */
 function write(rooms) {
-  keep(NAME, rooms.length ? JSON.stringify(rooms) : null);
+  writeStored(NAME, rooms.length ? JSON.stringify(rooms) : null);
 }

@@ -1,8 +1,8 @@
 /** What every page has in its header: menus, the color theme, and the connection status. */
 import { startPops } from "./dialogs.js";
 import { byId } from "./dom.js";
-import { keep, recall } from "./storage.js";
-import { say, useWords } from "./words.js";
+import { readStored, writeStored } from "./storage.js";
+import { t, useWords } from "./words.js";
 
 const NAME = "theme";
 const THEMES = ["light", "dark", "contrast"];
@@ -21,18 +21,18 @@ export function showLink(state) {
   const link = byId("link", HTMLElement);
   if (link.dataset.state === state) return;
   link.dataset.state = state;
-  link.textContent = say(`link.${state}`);
+  link.textContent = t(`link.${state}`);
 }
 
 /** Follow the system's theme until the user chooses one. */
 export function startThemes() {
   const root = document.documentElement;
   const field = byId("theme", HTMLSelectElement);
-  const chosen = recall(NAME);
+  const chosen = readStored(NAME);
   if (chosen && THEMES.includes(chosen)) root.dataset.theme = field.value = chosen;
   field.addEventListener("change", () => {
     if (field.value === "system") delete root.dataset.theme;
     else root.dataset.theme = field.value;
-    keep(NAME, field.value);
+    writeStored(NAME, field.value);
   });
 }

@@ -22,14 +22,14 @@ export function useWords(words, language = document.documentElement.lang) {
  * @param {Facts} [facts]
  * @param {number} [count]
  */
-export function say(code, facts = {}, count) {
+export function t(code, facts = {}, count) {
   const known = count === undefined ? facts : { count, ...facts };
-  const sentence = formed(code, count ?? facts.count);
+  const sentence = pluralForm(code, count ?? facts.count);
   return sentence.replace(/\{(\w+)\}/g, (_, name) => show(name, known[name]));
 }
 
 /** @param {string} code @param {string | number | undefined} count */
-function formed(code, count) {
+function pluralForm(code, count) {
   if (!(code in catalog || topics.has(code.split(".")[0]))) console.error(new Error(`Missing text: ${code}`));
   const usual = catalog[code] ?? code;
   if (typeof count !== "number") return usual;
@@ -39,19 +39,19 @@ function formed(code, count) {
 }
 
 /** @param {{ code: string, facts: Facts }} note */
-export function sayNote({ code, facts }) {
-  const told = { ...facts };
-  if (typeof facts.code === "string") told.reason = say(`reason.${facts.code}`);
-  if (typeof facts.type === "string") told.type = say(`message.${facts.type}`);
-  if (code === "setting") Object.assign(told, setting(facts));
+export function noteText({ code, facts }) {
+  const values = { ...facts };
+  if (typeof facts.code === "string") values.reason = t(`reason.${facts.code}`);
+  if (typeof facts.type === "string") values.type = t(`message.${facts.type}`);
+  if (code === "setting") Object.assign(values, setting(facts));
   const count = facts.acks ?? facts.records ?? facts.count ?? facts.needed;
-  return say(`note.${code}`, told, typeof count === "number" ? count : undefined);
+  return t(`note.${code}`, values, typeof count === "number" ? count : undefined);
 }
 
 /** Return a setting's name and its current value. @param {Facts} facts @returns {Facts} */
 function setting({ name, value }) {
   const is = catalog[`setting.${name}.is_${value}`] ?? catalog[`settings.${value}`];
-  return { name: say(`setting.${name}`), value: is ?? show(String(name), value) };
+  return { name: t(`setting.${name}`), value: is ?? show(String(name), value) };
 }
 
 /** Format virtual time in milliseconds, with two decimal places below 10 ms. @param {number} us */

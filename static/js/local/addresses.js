@@ -2,7 +2,7 @@
  * Addresses on a host of static files. Each page is a folder, and all rooms share one page, so `r/ID` becomes
  * `r/?id=ID`. The host ignores parameters and cookies, so the page reads them.
  */
-import { keep, recall } from "../lib/storage.js";
+import { readStored, writeStored } from "../lib/storage.js";
 import { addresses } from "../lib/urls.js";
 
 const LANGUAGE = "quorumscope.language";
@@ -65,11 +65,11 @@ export function switchesLanguage(languages, home, root) {
       link.href = url.href;
     });
   }
-  const asked = parameter("lang");
+  const requested = parameter("lang");
   const preferred =
-    lang === "en" ? [recall(LANGUAGE), ...navigator.languages.flatMap((code) => [code, code.split("-")[0]])] : [];
-  const chosen = [asked, ...preferred].find((code) => code && languages.includes(code)) ?? lang;
-  if (chosen === asked) keep(LANGUAGE, asked);
+    lang === "en" ? [readStored(LANGUAGE), ...navigator.languages.flatMap((code) => [code, code.split("-")[0]])] : [];
+  const chosen = [requested, ...preferred].find((code) => code && languages.includes(code)) ?? lang;
+  if (chosen === requested) writeStored(LANGUAGE, requested);
   if (chosen !== lang) location.replace(urlIn(chosen));
   return chosen !== lang;
 }

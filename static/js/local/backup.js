@@ -3,7 +3,7 @@
  *
  * @typedef {{ row: { id: string, root?: string | null }, entries: unknown[] }} SavedRoom Python checks the rest
  */
-import { keepRoom, keptRooms } from "../lib/storage.js";
+import { addRecentRoom, recentRooms } from "../lib/storage.js";
 import { resultOf, transaction } from "./database.js";
 
 const ID = /^[\w-]{1,32}$/;
@@ -11,7 +11,7 @@ const ID = /^[\w-]{1,32}$/;
 /** Return all rooms, and the list of sandboxes. */
 export async function exportRooms() {
   const records = await transaction((store) => resultOf(store.getAll()));
-  return { rooms: records.map(({ json }) => JSON.parse(json)), sandboxes: keptRooms() };
+  return { rooms: records.map(({ json }) => JSON.parse(json)), sandboxes: recentRooms() };
 }
 
 /**
@@ -42,7 +42,7 @@ export async function importRooms({ rooms = [], sandboxes = [] }) {
   });
   for (const sandbox of sandboxes.toReversed()) {
     const id = added.get(sandbox?.id);
-    if (id) keepRoom({ id, title: String(sandbox.title) });
+    if (id) addRecentRoom({ id, title: String(sandbox.title) });
   }
   return added.size;
 }

@@ -53,7 +53,7 @@ const CALLS = {
     const { tick } = host;
     setInterval(() => tick(), TICK_MS);
     if (!persist) return;
-    const synchronize = () => inTurn(() => withRooms(null));
+    const synchronize = () => enqueue(() => withRooms(null));
     tabs = Object.assign(new BroadcastChannel("quorumscope.rooms"), { onmessage: synchronize });
     setInterval(synchronize, SAVE_MS);
   },
@@ -85,7 +85,7 @@ const CALLS = {
 };
 
 self.onmessage = (/** @type {MessageEvent<Call>} */ { data: [name, ...values] }) =>
-  inTurn(async () => {
+  enqueue(async () => {
     try {
       postMessage({ result: await /** @type {Function} */ (CALLS[name])(...values) });
     } catch (error) {
@@ -95,7 +95,7 @@ self.onmessage = (/** @type {MessageEvent<Call>} */ { data: [name, ...values] })
   });
 
 /** @param {() => Promise<unknown>} work */
-function inTurn(work) {
+function enqueue(work) {
   last = last.then(work, work);
 }
 

@@ -2,19 +2,19 @@
  * Describe things in words: operations and links.
  *
  * @import { Answer, LinkState, OperationState, Version } from "../protocol.js"
- * @import { Asking } from "./quorums.js"
+ * @import { QuorumRequest } from "./quorums.js"
  * @import { Thing } from "./selection.js"
  * @import { Line, Timeline } from "./timeline.js"
  */
-import { isolated, milliseconds, say, sayNote } from "../lib/words.js";
+import { isolated, milliseconds, noteText, t } from "../lib/words.js";
 import { reads, writes } from "./operations.js";
 import { endsOf } from "./scene.js";
 
 /** @param {Thing} thing */
 export function nameOf({ kind, id }) {
-  if (kind === "client") return say("clients.name", { client: id });
+  if (kind === "client") return t("clients.name", { client: id });
   const [source, target] = endsOf(id);
-  return kind === "link" ? say("inspector.link", { source, target }) : id;
+  return kind === "link" ? t("inspector.link", { source, target }) : id;
 }
 
 /** Explanations of outcomes. Obvious ones have none. @type {Record<string, { write: string, read: string }>} */
@@ -29,7 +29,7 @@ const OUTCOMES = {
 
 /** Return an operation's request as a sentence. @param {OperationState} state */
 export function what({ client, type, key, value }) {
-  return say(`operation.${type}`, { client, key, value: value ?? "" });
+  return t(`operation.${type}`, { client, key, value: value ?? "" });
 }
 
 /**
@@ -62,9 +62,8 @@ export function staleText(timeline, id, at_us) {
   const read = stale && timeline.at("operation", id, at_us);
   if (!stale || !read) return "";
   const facts = { reader: read.client, key: read.key, value: valuesOf(read), client: stale.client, newer: stale.value };
-  if (stale.reason === "inversion")
-    return say(read.value === null ? "stale.inversion_empty" : "stale.inversion", facts);
-  return say(read.value === null ? "stale.missed_empty" : "stale.missed", facts);
+  if (stale.reason === "inversion") return t(read.value === null ? "stale.inversion_empty" : "stale.inversion", facts);
+  return t(read.value === null ? "stale.missed_empty" : "stale.missed", facts);
 }
 
 const RESULTS = new Set(["read_ok", "read_empty", "read_siblings", "told_ok", "told_empty"]);
@@ -82,8 +81,8 @@ export function staleReadIn(timeline, { note, at_us }) {
 /** @param {Timeline} timeline @param {Line} line */
 export function lineText(timeline, line) {
   const cluster = line.note.code === "settings" && timeline.at("cluster", "cluster", line.at_us);
-  if (cluster && cluster.strategy === "leader") return say("log.copies", {}, Number(line.note.facts.w));
-  return staleText(timeline, staleReadIn(timeline, line), line.at_us) || sayNote(line.note);
+  if (cluster && cluster.strategy === "leader") return t("log.copies", {}, Number(line.note.facts.w));
+  return staleText(timeline, staleReadIn(timeline, line), line.at_us) || noteText(line.note);
 }
 
 /**
@@ -92,56 +91,56 @@ export function lineText(timeline, line) {
  */
 export function progress({ type, round, have, needed }) {
   const phase = writes(type) ? (round === 0 ? "versions" : "acks") : round > 1 ? "written_back" : "replies";
-  return say(`operation.${phase}`, { have: Math.min(have, needed), needed });
+  return t(`operation.${phase}`, { have: Math.min(have, needed), needed });
 }
 
-/** Say the same in more detail, for a card. @param {OperationState} state @param {Asking} asked */
-export function count({ type }, asked) {
-  const counts = progress({ ...asked, type, have: asked.outcome === "ok" ? asked.needed : asked.have });
-  return writes(type) && asked.round > 1 ? `${counts} · ${say("operation.round", { round: asked.round })}` : counts;
+/** Say the same in more detail, for a card. @param {OperationState} state @param {QuorumRequest} request */
+export function count({ type }, request) {
+  const counts = progress({ ...request, type, have: request.outcome === "ok" ? request.needed : request.have });
+  return writes(type) && request.round > 1 ? `${counts} · ${t("operation.round", { round: request.round })}` : counts;
 }
 
 /** Name the coordinator, and how many attempts the operation took. @param {OperationState} state */
 export function through({ via, attempt }) {
   return [
-    ...(via ? [say("operation.via", { node: via })] : []),
-    ...(attempt > 1 ? [say("operation.attempt", { attempt })] : []),
+    ...(via ? [t("operation.via", { node: via })] : []),
+    ...(attempt > 1 ? [t("operation.attempt", { attempt })] : []),
   ].join(" · ");
 }
 
 /**
  * Say what the outcome means.
- * @param {OperationState} state @param {Asking} asked @param {string | null} winner @param {number} copies
+ * @param {OperationState} state @param {QuorumRequest} request @param {string | null} winner @param {number} copies
  */
-export function means(state, asked, winner, copies) {
+export function means(state, request, winner, copies) {
   const { type, outcome } = state;
-  if (isUnsent(state, asked)) return say("operation.unsent");
-  if (outcome === "pending" && asked.round === 0) return say("operation.asks_first");
+  if (isUnsent(state, request)) return t("operation.unsent");
+  if (outcome === "pending" && request.round === 0) return t("operation.asks_first");
   if (outcome === "ok" && reads(type)) return found(state, winner);
-  if (outcome === "fail" && reads(type)) return say("operation.read_failed");
+  if (outcome === "fail" && reads(type)) return t("operation.read_failed");
   if (reads(type) || (outcome !== "fail" && outcome !== "unknown")) return "";
-  return say(outcome === "fail" ? "operation.copies" : "operation.copies_unknown", {}, copies);
+  return t(outcome === "fail" ? "operation.copies" : "operation.copies_unknown", {}, copies);
 }
 
 /**
  * Return true if a client's write failed before it sent the value to any node.
- * @param {OperationState} state @param {Asking} asked
+ * @param {OperationState} state @param {QuorumRequest} request
  */
 function isUnsent({ outcome }, { by, round }) {
   return outcome === "fail" && round === 0 && by === null;
 }
 
-/** Explain the outcome. @param {OperationState} state @param {Asking} asked */
-export function reason(state, asked) {
-  const meaning = OUTCOMES[state.code]?.[writes(state.type) && !isUnsent(state, asked) ? "write" : "read"];
-  return meaning ? say(meaning) : "";
+/** Explain the outcome. @param {OperationState} state @param {QuorumRequest} request */
+export function reason(state, request) {
+  const meaning = OUTCOMES[state.code]?.[writes(state.type) && !isUnsent(state, request) ? "write" : "read"];
+  return meaning ? t(meaning) : "";
 }
 
 /** @param {OperationState} state @param {string | null} winner */
 function found({ value, version, siblings }, winner) {
-  if (siblings.length > 1) return say("operation.got_siblings", {}, siblings.length);
-  if (value === null) return say("operation.got_nothing");
-  return say("operation.got", { value, counter: version?.counter ?? 0, winner: winner ?? "" });
+  if (siblings.length > 1) return t("operation.got_siblings", {}, siblings.length);
+  if (value === null) return t("operation.got_nothing");
+  return t("operation.got", { value, counter: version?.counter ?? 0, winner: winner ?? "" });
 }
 
 /**
@@ -153,8 +152,8 @@ function found({ value, version, siblings }, winner) {
 export function cost(state, messages, trips, isLed) {
   const parts = [];
   if (messages !== null)
-    parts.push(say(isLed && writes(state.type) ? "cost.messages_led" : "cost.messages", {}, messages));
-  parts.push(say("cost.trips", {}, trips));
+    parts.push(t(isLed && writes(state.type) ? "cost.messages_led" : "cost.messages", {}, messages));
+  parts.push(t("cost.trips", {}, trips));
   if (state.responded_us !== null) parts.push(`${milliseconds(state.responded_us - state.invoked_us)} ms`);
   return parts.join(" · ");
 }
@@ -174,18 +173,18 @@ export function sign(answer) {
 /** @param {string} node @param {Answer | undefined} answer */
 export function describe(node, answer) {
   const says = !answer ? "none" : answer.says === "value" && !answer.version ? "empty" : answer.says;
-  return say(`operation.answer.${says}`, { node, counter: answer?.version?.counter ?? 0 });
+  return t(`operation.answer.${says}`, { node, counter: answer?.version?.counter ?? 0 });
 }
 
 /** Describe the faults of one direction of a link. @param {LinkState | null} state */
 export function linkText(state) {
-  if (!state) return say("link_state.whole");
+  if (!state) return t("link_state.whole");
   const percent = (/** @type {number} */ share) => Number((share * 100).toPrecision(3));
   const faults = [
-    state.cut && say("link_state.cut"),
-    state.loss > 0 && say("link_state.loses", { percent: percent(state.loss) }),
-    state.duplicate > 0 && say("link_state.doubles", { percent: percent(state.duplicate) }),
-    state.reorder > 0 && say("link_state.reorders", { percent: percent(state.reorder) }),
+    state.cut && t("link_state.cut"),
+    state.loss > 0 && t("link_state.loses", { percent: percent(state.loss) }),
+    state.duplicate > 0 && t("link_state.doubles", { percent: percent(state.duplicate) }),
+    state.reorder > 0 && t("link_state.reorders", { percent: percent(state.reorder) }),
   ];
   return faults.filter(Boolean).join(", ");
 }

@@ -36,7 +36,7 @@ export async function* lines(path, request) {
       for (const text of texts) {
         yield JSON.parse(text);
         // A hidden page has nothing to draw in between, and its timers are slow.
-        if (!document.hidden) await breathe();
+        if (!document.hidden) await yieldControl();
       }
     }
   } finally {
@@ -49,21 +49,22 @@ export async function* lines(path, request) {
  * Load a complete run.
  * @param {string} path
  * @param {RequestInit} [request]
- * @param {() => boolean} [isWanted] checked between lines
- * @returns {Promise<{ timeline: Timeline, comparison: Timeline | null, ending: Ending } | null>} null: canceled or incomplete
+ * @param {() => boolean} [shouldContinue] checked between lines
+ * @returns {Promise<{ timeline: Timeline, comparison: Timeline | null, ending: Ending } | null>} null: canceled or
+ *   incomplete
  */
-export async function history(path, request, isWanted = () => true) {
+export async function history(path, request, shouldContinue = () => true) {
   const timeline = new Timeline();
   /** @type {Timeline | null} */
   let comparison = null;
   for await (const line of lines(path, request)) {
-    if (!isWanted()) return null;
+    if (!shouldContinue()) return null;
     if (line.error) throw new Error(line.error.sentence, { cause: line.error });
     if (line.done) return { timeline, comparison, ending: line };
-    timeline.take(line.changes);
+    timeline.append(line.changes);
     if (line.comparison) {
       comparison ??= new Timeline();
-      comparison.take(line.comparison);
+      comparison.append(line.comparison);
     } else comparison = null;
   }
   return null;
@@ -74,12 +75,13 @@ const RETRY_MS = [500, 2000, 8000];
 /** After these refusals, another try would end the same way. */
 const OVER_LIMIT = new Set(["took_too_long", "too_much_memory"]);
 
-function breathe() {
+function yieldControl() {
   return new Promise((resolve) => setTimeout(resolve));
 }
 
 /**
- * @typedef {{ from_us: number, until_us: number, timeline: Timeline, comparison: Timeline | null }} Stretch a part of the run
+ * @typedef {{ from_us: number, until_us: number, timeline: Timeline, comparison: Timeline | null }} Stretch a part of
+ *   the run
  */
 
 /** The cluster on screen and its comparison cluster, if any: the live frames, and the history before them. */
@@ -96,7 +98,7 @@ export class Run {
     this.comparison = null;
     /** Frames that arrived after the snapshot. They're added to the history. @type {Frame[]} */
     this.since = [];
-    this.stay = 0;
+    this.generation = 0;
     /** Whether the history is still loading. */
     this.waiting = false;
     /** The earliest moment that the page can show. Once the history has loaded, that's the start of the run. */
@@ -117,13 +119,15 @@ export class Run {
   async reach(at_us) {
     if (this.reaching) return;
     this.reaching = true;
-    const { stay, timeline } = this;
-    const isWanted = () => stay === this.stay;
+    const { generation, timeline } = this;
+    const shouldContinue = () => generation === this.generation;
     // Load as much as the timeline keeps, with the moment near the middle.
     const until_us = Math.floor(Math.min(timeline.from_us, at_us + (timeline.until_us - timeline.from_us) / 2));
-    const found = await history(`r/${this.room}/history?until=${until_us}`, undefined, isWanted).catch(() => null);
+    const found = await history(`r/${this.room}/history?until=${until_us}`, undefined, shouldContinue).catch(
+      () => null,
+    );
     this.reaching = false;
-    if (!isWanted()) return;
+    if (!shouldContinue()) return;
     if (found)
       this.earlier = {
         from_us: found.timeline.from_us,
@@ -138,7 +142,7 @@ export class Run {
   }
 
   /** @param {Frame} frame */
-  take(frame) {
+  receive(frame) {
     if (!frame.is_keyframe) {
       this.follow(frame);
       if (this.waiting) this.since.push(frame);
@@ -157,37 +161,37 @@ export class Run {
     this.reaching = false;
     this.waiting = frame.now_us > 0 || frame.seq > 0;
     this.starts_us = frame.now_us;
-    this.stay += 1;
-    if (this.waiting) void this.lookBack(frame, this.stay);
+    this.generation += 1;
+    if (this.waiting) void this.loadPast(frame, this.generation);
   }
 
   /** @param {Frame} frame */
   follow(frame) {
-    this.timeline.take(frame.changes);
+    this.timeline.append(frame.changes);
     if (!frame.comparison) this.comparison = null;
     else {
       this.comparison ??= new Timeline();
-      this.comparison.take(frame.comparison);
+      this.comparison.append(frame.comparison);
     }
   }
 
-  /** @param {Frame} frame @param {number} stay */
-  async lookBack(frame, stay) {
-    const isWanted = () => stay === this.stay;
+  /** @param {Frame} frame @param {number} generation */
+  async loadPast(frame, generation) {
+    const shouldContinue = () => generation === this.generation;
     const path = `r/${frame.room}/history?seq=${frame.seq}&until=${frame.now_us}`;
     let refusal = "";
     const load = () =>
-      history(path, undefined, isWanted).catch((error) => {
+      history(path, undefined, shouldContinue).catch((error) => {
         if (OVER_LIMIT.has(error.cause?.code)) refusal = error.message;
         return null;
       });
     let found = await load();
     for (const wait_ms of RETRY_MS) {
-      if (found || refusal || !isWanted()) break;
+      if (found || refusal || !shouldContinue()) break;
       await new Promise((resolve) => setTimeout(resolve, wait_ms));
-      if (isWanted()) found = await load();
+      if (shouldContinue()) found = await load();
     }
-    if (!isWanted()) return;
+    if (!shouldContinue()) return;
     // Without a history, the run starts at the snapshot, and the timeline shows that.
     this.waiting = false;
     if (found) {

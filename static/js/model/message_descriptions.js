@@ -3,7 +3,7 @@
  *
  * @import { MessageState } from "../protocol.js"
  */
-import { isolated, say } from "../lib/words.js";
+import { isolated, t } from "../lib/words.js";
 
 /** @type {Record<string, string>} */
 const CODES = {
@@ -35,12 +35,12 @@ const CODES = {
 /** @param {string} type */
 export function messageName(type) {
   const code = CODES[type];
-  return code ? say(code) : type;
+  return code ? t(code) : type;
 }
 
 /** Return a record, a number of records, or "". @param {MessageState} message */
 export function carries({ key, value, version, count }) {
-  if (count !== null) return say("message.carries_many", {}, count);
+  if (count !== null) return t("message.carries_many", {}, count);
   const held = version ? ` v${version.counter}·${version.writer}` : "";
   if (value !== null) return `${isolated(key ?? "")} = ${isolated(value)}${held}`;
   return key === null ? "" : `${isolated(key)}${held}`;

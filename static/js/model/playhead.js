@@ -13,7 +13,7 @@
 const BEHIND_MS = 45;
 /** If the estimate of the server's clock is off by more than this, replace it. Otherwise adjust it smoothly. */
 const JUMP_MS = 250;
-const MEND = 0.1;
+const SMOOTHING = 0.1;
 /** The longest animation of a single step. */
 const STEP_MS = 400;
 
@@ -39,7 +39,7 @@ export class Playhead {
   }
 
   /** @param {Frame} frame */
-  take(frame) {
+  receive(frame) {
     const wall_ms = this.clock();
     if (frame.is_keyframe) this.shown_us = frame.pace.running ? -Infinity : frame.now_us;
     const shown_us = frame.is_keyframe ? frame.now_us : this.present();
@@ -57,7 +57,7 @@ export class Playhead {
       if (frame.is_keyframe || changed || Math.abs(off_us) > JUMP_MS * speed * 1000) {
         this.anchor = { wall_ms, at_us: frame.now_us };
       } else {
-        this.anchor.at_us += MEND * off_us;
+        this.anchor.at_us += SMOOTHING * off_us;
       }
     }
     this.pace = frame.pace;
@@ -119,7 +119,7 @@ export class Playhead {
   }
 
   /** Pause at the current moment. */
-  stand() {
+  pauseHere() {
     this.seek(this.now());
   }
 

@@ -5,7 +5,7 @@
  * @import { Answer, OperationState, Version } from "../protocol.js"
  * @import { Timeline } from "./timeline.js"
  *
- * @typedef {object} Asking an operation as seen by the client or coordinator that contacts the replicas
+ * @typedef {object} QuorumRequest an operation as seen by the client or coordinator that contacts the replicas
  * @property {string | null} by the coordinator; null: the client does it itself
  * @property {readonly string[]} asked
  * @property {number} needed
@@ -18,7 +18,8 @@
  *
  * @typedef {[id: string, state: OperationState]} Entry
  *
- * @typedef {"saw" | "missed" | "outranked" | "inversion" | "concurrent" | "newer" | "not_yet_ok" | "other" | "pending" |
+ * @typedef {"saw" | "missed" | "outranked" | "inversion" | "concurrent" | "newer" | "not_yet_ok" | "other" | "pending"
+ *   |
  *   "unanswered"} Relation
  * @typedef {{ write: Entry, read: Entry, relation: Relation }} Pair a write and a read of the same key
  *
@@ -49,7 +50,7 @@ import { reads, typeOf, writes } from "./operations.js";
 import { compare } from "./scene.js";
 
 /** How many operations to search for the other half of a pair, and how many pairs to offer. */
-const LOOKED_THROUGH = 500;
+const SEARCHED_MAX = 500;
 const OFFERED = 12;
 
 /**
@@ -57,9 +58,9 @@ const OFFERED = 12;
  * @param {string} id
  * @param {OperationState} state
  * @param {number} at_us
- * @returns {Asking}
+ * @returns {QuorumRequest}
  */
-export function asking(timeline, id, state, at_us) {
+export function requestOf(timeline, id, state, at_us) {
   const name = `${id}@${state.via}`;
   const coordination = state.via ? timeline.at("coordination", name, at_us) : null;
   const versions = coordination ? timeline.versions("coordination", name) : timeline.versions("operation", id);
@@ -71,8 +72,8 @@ export function asking(timeline, id, state, at_us) {
 
 /**
  * Return true if an answer arrived after the outcome.
- * @param {Asking} asked
- * @param {Asking["answers"][number]} answer
+ * @param {QuorumRequest} request
+ * @param {QuorumRequest["answers"][number]} answer
  */
 function isLate({ answers, timely, ended_us }, answer) {
   return answer.at_us > ended_us || answers.indexOf(answer) >= timely;
@@ -80,20 +81,20 @@ function isLate({ answers, timely, ended_us }, answer) {
 
 /**
  * Return the answers that count toward the quorum: acknowledgments in the current round, or replies to a read.
- * @param {Asking} asked @param {Answer["says"]} says
+ * @param {QuorumRequest} request @param {Answer["says"]} says
  */
 export function counted({ answers, round }, says) {
   // Replies belong to the read's first round. In the second one, the read writes the result back.
   return answers.filter((answer) => answer.says === says && (says === "value" || answer.round === round));
 }
 
-/** Return the node whose reply gave a read its value. @param {OperationState} state @param {Asking} asked */
-export function winnerOf(state, asked) {
+/** Return the node whose reply gave a read its value. @param {OperationState} state @param {QuorumRequest} request */
+export function winnerOf(state, request) {
   if (state.version === null) return null;
-  if (!asked.by) return state.winner;
+  if (!request.by) return state.winner;
   const { version } = state;
   return (
-    counted(asked, "value").find((answer) => answer.version && compare(answer.version, version) === 0)?.node ?? null
+    counted(request, "value").find((answer) => answer.version && compare(answer.version, version) === 0)?.node ?? null
   );
 }
 
@@ -107,7 +108,7 @@ export function pairs(timeline, id, state, at_us) {
   // Only earlier writes matter for a read, and many operations may have followed it.
   const until_us = reads(state.type) ? state.invoked_us : at_us;
   const others = timeline
-    .operationsBy(until_us, LOOKED_THROUGH)
+    .operationsBy(until_us, SEARCHED_MAX)
     .filter(([, other]) => other.key === state.key && writes(other.type) !== writes(state.type));
   const ordered = timeline.at("cluster", "cluster", at_us)?.versions !== "vector";
   if (writes(state.type)) {
@@ -186,27 +187,28 @@ function isAfter(write, read) {
 
 /** @param {Timeline} timeline @param {Pair} pair @param {number} at_us @returns {Overlap} */
 export function overlap(timeline, { write: [writeId, write], read: [readId, read] }, at_us) {
-  const puts = asking(timeline, writeId, write, at_us);
-  const gets = asking(timeline, readId, read, at_us);
+  const writeRequest = requestOf(timeline, writeId, write, at_us);
+  const readRequest = requestOf(timeline, readId, read, at_us);
   const [atWrite, atRead] = [write, read].map((operation) => timeline.at("cluster", "cluster", operation.invoked_us));
   const n = Math.max(atWrite?.n ?? 0, atRead?.n ?? 0);
   const names = [
     ...new Set([
-      ...puts.asked,
-      ...gets.asked,
-      ...puts.answers.map(({ node }) => node),
-      ...gets.answers.map(({ node }) => node),
+      ...writeRequest.asked,
+      ...readRequest.asked,
+      ...writeRequest.answers.map(({ node }) => node),
+      ...readRequest.answers.map(({ node }) => node),
     ]),
   ];
   const after = isAfter(write, read);
-  const winner = winnerOf(read, gets);
+  const winner = winnerOf(read, readRequest);
   const columns = names.sort(inOrder).map((node) => {
-    const ack = said(puts, "ack", node);
-    const reply = said(gets, "value", node);
-    const held = counted(gets, "value").find((answer) => answer.node === node)?.version ?? null;
-    const saw = shows(read, write, writeId, held);
-    const both = (ack === "counted" || ack === "late") && reply === "counted" && (saw || (ack === "counted" && after));
-    return { node, ack, reply, held, both, won: node === winner, forgot: both && !saw };
+    const ack = answerStatus(writeRequest, "ack", node);
+    const reply = answerStatus(readRequest, "value", node);
+    const held = counted(readRequest, "value").find((answer) => answer.node === node)?.version ?? null;
+    const hasWrite = shows(read, write, writeId, held);
+    const both =
+      (ack === "counted" || ack === "late") && reply === "counted" && (hasWrite || (ack === "counted" && after));
+    return { node, ack, reply, held, both, won: node === winner, forgot: both && !hasWrite };
   });
   const shifted = columns.length > n;
   return {
@@ -214,8 +216,8 @@ export function overlap(timeline, { write: [writeId, write], read: [readId, read
     n,
     // A write that looks for the newest version first needs r replies. A read that writes back needs acknowledgments,
     // too.
-    w: puts.round === 0 ? (atWrite?.w ?? puts.needed) : puts.needed,
-    r: gets.round > 1 ? (atRead?.r ?? gets.needed) : gets.needed,
+    w: writeRequest.round === 0 ? (atWrite?.w ?? writeRequest.needed) : writeRequest.needed,
+    r: readRequest.round > 1 ? (atRead?.r ?? readRequest.needed) : readRequest.needed,
     promised: after && !shifted,
     shifted,
     both: columns.filter(({ both }) => both).map(({ node }) => node),
@@ -232,11 +234,11 @@ function shows(read, write, id, held) {
   return compare(held, write.version) >= 0 || read.siblings.some((sibling) => sibling.write === id);
 }
 
-/** @param {Asking} asked @param {Answer["says"]} says @param {string} node @returns {Column["ack"]} */
-function said(asked, says, node) {
-  const answer = counted(asked, says).find((one) => one.node === node);
-  if (answer) return isLate(asked, answer) ? "late" : "counted";
-  return asked.answers.some((one) => one.node === node && (one.says === "refused" || one.says === "stale"))
+/** @param {QuorumRequest} request @param {Answer["says"]} says @param {string} node @returns {Column["ack"]} */
+function answerStatus(request, says, node) {
+  const answer = counted(request, says).find((one) => one.node === node);
+  if (answer) return isLate(request, answer) ? "late" : "counted";
+  return request.answers.some((one) => one.node === node && (one.says === "refused" || one.says === "stale"))
     ? "refused"
     : null;
 }
@@ -264,23 +266,26 @@ export function partsIn(timeline, id, at_us) {
         { part: partIn(column), wins: column.won && stillHas(timeline, column.node, operation, at_us) },
       ]),
     );
-  const asked = asking(timeline, id, operation, at_us);
-  const winner = winnerOf(operation, asked);
+  const request = requestOf(timeline, id, operation, at_us);
+  const winner = winnerOf(operation, request);
   // A write that first looks for the newest version waits for replies, like a read.
   const yes = new Map(
-    counted(asked, asked.round === 0 ? "value" : typeOf(operation.type).says).map((answer) => [answer.node, answer]),
+    counted(request, request.round === 0 ? "value" : typeOf(operation.type).says).map((answer) => [
+      answer.node,
+      answer,
+    ]),
   );
   const no = new Set(
-    asked.answers.filter(({ says }) => says === "refused" || says === "stale").map(({ node }) => node),
+    request.answers.filter(({ says }) => says === "refused" || says === "stale").map(({ node }) => node),
   );
   /** @param {string} node @returns {Part} */
   const part = (node) => {
     const answer = yes.get(node);
-    if (answer) return isLate(asked, answer) ? "late" : "yes";
+    if (answer) return isLate(request, answer) ? "late" : "yes";
     return no.has(node) ? "no" : "asked";
   };
   return new Map(
-    [...new Set([...asked.asked, ...yes.keys()])].map((node) => [
+    [...new Set([...request.asked, ...yes.keys()])].map((node) => [
       node,
       { part: part(node), wins: node === winner && stillHas(timeline, node, operation, at_us) },
     ]),

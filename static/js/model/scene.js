@@ -7,7 +7,7 @@
  *
  * @typedef {object} SceneNode
  * @property {string} id
- * @property {number} seat its position on the ring: nodes are counted in the order in which they joined, without
+ * @property {number} position its position on the ring: nodes are counted in the order in which they joined, without
  *   those that left
  * @property {NodeState} state
  * @property {RecordState | null} record what it stores for the selected key
@@ -133,11 +133,11 @@ function nodesAt(timeline, at_us, key, cluster, records, hints, operations) {
   return timeline
     .all("node", at_us)
     .sort(([, a], [, b]) => a.place - b.place)
-    .map(([id, state], seat) => {
+    .map(([id, state], position) => {
       const record = ofKey.find((held) => held.node === id) ?? null;
       return {
         id,
-        seat,
+        position,
         state,
         record,
         behind: record ? versions.findIndex((version) => compare(version, record.version) === 0) : versions.length,
@@ -206,7 +206,7 @@ export function endsOf(id) {
  * Return true if two nodes or clients are in different groups.
  * @param {readonly string[][]} groups @param {string} a @param {string} b
  */
-export function isParted(groups, a, b) {
+export function isPartitioned(groups, a, b) {
   const here = groups.find((group) => group.includes(a));
   return here !== undefined && !here.includes(b) && groups.some((group) => group.includes(b));
 }

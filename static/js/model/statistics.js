@@ -5,7 +5,7 @@
  * the timeline has dropped.
  *
  * @import { ClusterState, OperationState } from "../protocol.js"
- * @import { Asking } from "./quorums.js"
+ * @import { QuorumRequest } from "./quorums.js"
  * @import { Flight, Timeline } from "./timeline.js"
  *
  * @typedef {object} Sums over all operations that ended by some moment
@@ -68,7 +68,7 @@ class Tallies {
     const open = new Set([...this.pending, ...timeline.invoked.slice(place + 1)].filter((id) => !this.ended.has(id)));
     this.invoked = timeline.invoked.at(-1) ?? this.invoked;
     this.pending = [];
-    const ended = [...open].flatMap((id) => this.look(id)).sort((a, b) => a.at_us - b.at_us);
+    const ended = [...open].flatMap((id) => this.endingOf(id)).sort((a, b) => a.at_us - b.at_us);
     for (const { id, at_us, state } of ended) this.add(id, at_us, state);
     return this;
   }
@@ -90,7 +90,7 @@ class Tallies {
    * Return how an operation ended, or an empty list if it's pending.
    * @param {string} id @returns {{ id: string, at_us: number, state: OperationState }[]}
    */
-  look(id) {
+  endingOf(id) {
     const version = this.timeline
       .versions("operation", id)
       .find(({ fields }) => fields && fields.outcome !== "pending");
@@ -147,7 +147,7 @@ export function talliesOf(timeline) {
 class Traffic {
   constructor() {
     /** @type {WeakSet<Flight>} */
-    this.seen = new WeakSet();
+    this.visited = new WeakSet();
     /** @type {Map<string, Sent>} */
     this.operations = new Map();
     this.from_us = 0;
@@ -156,7 +156,7 @@ class Traffic {
   /** Count the messages sent since the last call. @param {Timeline} timeline */
   follow({ flights, kinds, from_us }) {
     let next = flights.length;
-    while (next > 0 && !this.seen.has(/** @type {Flight} */ (flights[next - 1]))) next -= 1;
+    while (next > 0 && !this.visited.has(/** @type {Flight} */ (flights[next - 1]))) next -= 1;
     for (; next < flights.length; next++) this.add(/** @type {Flight} */ (flights[next]));
     if (from_us === this.from_us) return;
     // Forget operations that the timeline has dropped.
@@ -166,7 +166,7 @@ class Traffic {
 
   /** @param {Flight} flight */
   add(flight) {
-    this.seen.add(flight);
+    this.visited.add(flight);
     const { operation, type } = /** @type {import("../protocol.js").MessageState} */ (flight.versions[0]?.fields) ?? {};
     if (!operation) return;
     let sent = this.operations.get(operation);
@@ -207,15 +207,15 @@ export function messagesOf(timeline, id, state, at_us) {
  * @param {Timeline} timeline
  * @param {string} id
  * @param {OperationState} state
- * @param {Asking} asked
+ * @param {QuorumRequest} request
  * @param {ClusterState} cluster
  * @param {number} at_us
  */
-export function roundTrips(timeline, id, state, asked, cluster, at_us) {
-  const rounds = new Set([...asked.answers.map(({ round }) => round), asked.round]).size;
+export function roundTrips(timeline, id, state, request, cluster, at_us) {
+  const rounds = new Set([...request.answers.map(({ round }) => round), request.round]).size;
   if (!state.via) return rounds + state.attempt - 1;
   const requests = countUntil(sentFor(timeline, id)?.requests ?? [], at_us, (sent_us) => sent_us) || state.attempt;
   // A leader that needs only its own copy asks no other node. The same goes for a node that answers a read alone.
-  const alone = !asked.by || (cluster.strategy === "leader" && asked.needed === 1);
+  const alone = !request.by || (cluster.strategy === "leader" && request.needed === 1);
   return requests + (alone ? 0 : rounds);
 }

@@ -18,7 +18,7 @@
  * @typedef {{ id: string, at_us: number, note: NoteState }} Line
  */
 /** The most changes to store. That's enough for a little over 10,000 messages. */
-export const KEPT = 60_000;
+export const CHANGES_MAX = 60_000;
 
 /** Flights are searched in blocks of this size. */
 const BLOCK = 64;
@@ -73,10 +73,10 @@ export class Timeline {
   }
 
   /** Add the changes that follow, in time order. @param {readonly Change[]} changes */
-  take(changes) {
+  append(changes) {
     for (const change of changes) this.add(change);
-    if (this.moments.length > KEPT)
-      this.forget(/** @type {number} */ (this.moments[this.moments.length - Math.floor(KEPT * 0.8)]));
+    if (this.moments.length > CHANGES_MAX)
+      this.forget(/** @type {number} */ (this.moments[this.moments.length - Math.floor(CHANGES_MAX * 0.8)]));
   }
 
   /** @param {Change} change */
@@ -245,12 +245,12 @@ export class Timeline {
 
   /** Return how many changes have happened by a moment. @param {number} at_us */
   changesBy(at_us) {
-    return countUntil(this.moments, at_us, itself);
+    return countUntil(this.moments, at_us, identity);
   }
 
   /** Return the time of the next change, or null. @param {number} at_us */
   momentAfter(at_us) {
-    return this.moments[countUntil(this.moments, at_us, itself)] ?? null;
+    return this.moments[countUntil(this.moments, at_us, identity)] ?? null;
   }
 
   /** Return the time of the previous change, or null. @param {number} at_us */
@@ -260,7 +260,7 @@ export class Timeline {
 
   /** Return when the next operation starts or ends, or null. @param {number} at_us */
   turnAfter(at_us) {
-    return this.turns[countUntil(this.turns, at_us, itself)] ?? null;
+    return this.turns[countUntil(this.turns, at_us, identity)] ?? null;
   }
 
   /** Return when the previous operation started or ended, or null. @param {number} at_us */
@@ -275,8 +275,8 @@ export class Timeline {
     this.from_us = Math.max(this.from_us, at_us);
     for (const [kind, entities] of this.kinds) {
       for (const [id, versions] of entities) {
-        const keep = countUntil(versions, at_us, (version) => version.at_us) - 1;
-        if (keep > 0) versions.splice(0, keep);
+        const firstRetained = countUntil(versions, at_us, (version) => version.at_us) - 1;
+        if (firstRetained > 0) versions.splice(0, firstRetained);
         const only = /** @type {Version} */ (versions[0]);
         if (versions.length === 1 && only.at_us <= at_us && isOver(kind, only.fields)) entities.delete(id);
       }
@@ -288,8 +288,8 @@ export class Timeline {
       0,
       countUntil(this.notes, at_us, (note) => note.at_us),
     );
-    this.moments.splice(0, countUntil(this.moments, at_us, itself));
-    this.turns.splice(0, countUntil(this.turns, at_us, itself));
+    this.moments.splice(0, countUntil(this.moments, at_us, identity));
+    this.turns.splice(0, countUntil(this.turns, at_us, identity));
     this.flights = this.flights.filter((flight) => flight.until_us > at_us);
     this.flightOf = new Map(this.flights.map((flight, place) => [flight.id, place]));
     this.ends = [];
@@ -333,7 +333,7 @@ export function countUntil(items, at_us, time) {
  * @param {number[]} moments @param {number} at_us @param {number} first_us
  */
 function before(moments, at_us, first_us) {
-  const count = countUntil(moments, at_us - 1, itself);
+  const count = countUntil(moments, at_us - 1, identity);
   const found = count ? /** @type {number} */ (moments[count - 1]) : first_us;
   const moment = Math.max(found, first_us);
   return moment < at_us ? moment : null;
@@ -341,10 +341,10 @@ function before(moments, at_us, first_us) {
 
 /** Insert into a sorted list, usually near its end. @param {number[]} moments @param {number} at_us */
 function insert(moments, at_us) {
-  moments.splice(countUntil(moments, at_us, itself), 0, at_us);
+  moments.splice(countUntil(moments, at_us, identity), 0, at_us);
 }
 
 /** @param {number} moment */
-function itself(moment) {
+function identity(moment) {
   return moment;
 }

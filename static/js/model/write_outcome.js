@@ -2,12 +2,12 @@
  * Explain why a write ended as it did, and what has become of its value. Pure.
  *
  * @import { OperationState } from "../protocol.js"
- * @import { Asking } from "./quorums.js"
+ * @import { QuorumRequest } from "./quorums.js"
  * @import { Timeline } from "./timeline.js"
  */
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { versionName } from "./descriptions.js";
-import { asking, counted, inOrder } from "./quorums.js";
+import { counted, inOrder, requestOf } from "./quorums.js";
 import { compare } from "./scene.js";
 
 /**
@@ -18,33 +18,33 @@ import { compare } from "./scene.js";
  * @returns {string[]} paragraphs
  */
 export function explainWrite(timeline, id, write, at_us) {
-  const asked = asking(timeline, id, write, at_us);
+  const request = requestOf(timeline, id, write, at_us);
   const { outcome, client, via } = write;
-  const { needed, have } = asked;
+  const { needed, have } = request;
   const acks = [
     ...new Set(
-      counted(asked, "ack")
-        .filter((answer) => answer.at_us <= asked.ended_us)
+      counted(request, "ack")
+        .filter((answer) => answer.at_us <= request.ended_us)
         .map(({ node }) => node),
     ),
   ];
   const facts = { client, node: via ?? "", nodes: list(acks), needed, have };
   // Without a coordinator that began the write, there are no replicas to count.
-  const hasQuorum = via === asked.by;
+  const hasQuorum = via === request.by;
   const result = {
-    ok: () => say(hasQuorum && acks.length ? "why.write.ok" : "why.write.told_ok", facts, needed),
-    fail: () => say("why.write.fail", { reason: say(`reason.${write.code}`) }),
-    unknown: () => say("why.write.unknown", facts),
-    pending: () => say("why.write.pending"),
+    ok: () => t(hasQuorum && acks.length ? "why.write.ok" : "why.write.told_ok", facts, needed),
+    fail: () => t("why.write.fail", { reason: t(`reason.${write.code}`) }),
+    unknown: () => t("why.write.unknown", facts),
+    pending: () => t("why.write.pending"),
   }[outcome]();
   const count =
     hasQuorum && outcome !== "ok"
-      ? say(asked.round === 0 ? "why.write.versions" : "why.write.acks", facts, acks.length)
+      ? t(request.round === 0 ? "why.write.versions" : "why.write.acks", facts, acks.length)
       : "";
   const paragraphs =
     outcome === "pending"
       ? [[count]]
-      : [[count, ...obstacles(timeline, write, asked)], whereabouts(timeline, id, write, at_us)];
+      : [[count, ...obstacles(timeline, write, request)], describeCopies(timeline, id, write, at_us)];
   return [result, ...paragraphs.map((sentences) => sentences.join(" ").trim())].filter(Boolean);
 }
 
@@ -52,17 +52,17 @@ export function explainWrite(timeline, id, write, at_us) {
  * Say what kept nodes from answering.
  * @param {Timeline} timeline
  * @param {OperationState} write
- * @param {Asking} quorum
+ * @param {QuorumRequest} quorum
  */
 function obstacles(timeline, write, quorum) {
   const ended_us = write.responded_us ?? Infinity;
   // If the client heard nothing, the trouble is between it and the nodes that it asked.
-  const asked = write.outcome === "unknown" ? { ...write, by: null, timely: Infinity, ended_us } : quorum;
-  const at_us = Math.min(asked.ended_us, ended_us);
-  const sender = asked.by ?? write.client;
+  const request = write.outcome === "unknown" ? { ...write, by: null, timely: Infinity, ended_us } : quorum;
+  const at_us = Math.min(request.ended_us, ended_us);
+  const sender = request.by ?? write.client;
   const obstacle = (/** @type {string} */ node) => {
-    const answer = asked.answers.findLast(
-      (one) => one.node === node && one.round === asked.round && one.at_us <= at_us,
+    const answer = request.answers.findLast(
+      (one) => one.node === node && one.round === request.round && one.at_us <= at_us,
     );
     if (answer && answer.says !== "refused") return answer.says === "stale" ? "newer" : "";
     for (const when_us of [answer?.at_us ?? at_us, write.invoked_us]) {
@@ -74,10 +74,10 @@ function obstacles(timeline, write, quorum) {
     return !answer && write.code === "timeout" ? "silent" : "";
   };
   return ["down", "frozen", "cut", "newer", "silent"].flatMap((kind) => {
-    const nodes = [...new Set([...asked.asked, ...asked.answers.map(({ node }) => node)])].filter(
+    const nodes = [...new Set([...request.asked, ...request.answers.map(({ node }) => node)])].filter(
       (node) => obstacle(node) === kind,
     );
-    return nodes.length ? say(`why.write.${kind}`, { sender, nodes: list(nodes) }, nodes.length) : [];
+    return nodes.length ? t(`why.write.${kind}`, { sender, nodes: list(nodes) }, nodes.length) : [];
   });
 }
 
@@ -88,7 +88,7 @@ function obstacles(timeline, write, quorum) {
  * @param {OperationState} write
  * @param {number} at_us
  */
-function whereabouts(timeline, id, { key, value, version }, at_us) {
+function describeCopies(timeline, id, { key, value, version }, at_us) {
   const records = timeline
     .all("record", at_us)
     .map(([, record]) => record)
@@ -97,7 +97,7 @@ function whereabouts(timeline, id, { key, value, version }, at_us) {
     records.filter((record) => [record, ...record.siblings].some(({ write }) => write === id)).map(({ node }) => node),
   );
   for (const [, hint] of timeline.all("hint", at_us)) if (hint.write === id) holders.add(hint.holder);
-  const stored = say("why.write.stored", { nodes: list([...holders]), value: value ?? "" }, holders.size);
+  const stored = t("why.write.stored", { nodes: list([...holders]), value: value ?? "" }, holders.size);
   const [top] = records.sort((a, b) => compare(b.version, a.version));
   if (!top || !version || top.write === id || compare(top.version, version) <= 0) return [stored];
   // Counters don't order version vectors, or the writes of two leaders.
@@ -105,14 +105,12 @@ function whereabouts(timeline, id, { key, value, version }, at_us) {
   if (cluster?.strategy === "leader" ? top.version.writer !== version.writer : cluster?.versions === "vector")
     return [stored];
   const nodes = list(records.filter(({ write }) => write === top.write).map(({ node }) => node));
-  return [stored, say("why.write.replaced", { nodes, value: top.value, version: versionName(top.version) })];
+  return [stored, t("why.write.replaced", { nodes, value: top.value, version: versionName(top.version) })];
 }
 
 /** @param {string[]} nodes */
 export function list(nodes) {
   const sorted = [...nodes].sort(inOrder);
   const last = sorted.pop() ?? "";
-  return sorted.length
-    ? say(sorted.length > 1 ? "why.long_list" : "why.list", { nodes: sorted.join(", "), last })
-    : last;
+  return sorted.length ? t(sorted.length > 1 ? "why.long_list" : "why.list", { nodes: sorted.join(", "), last }) : last;
 }

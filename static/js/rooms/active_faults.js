@@ -14,9 +14,9 @@
 import { html, repeat } from "lit";
 import { byId } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
-import { milliseconds, say } from "../lib/words.js";
+import { milliseconds, t } from "../lib/words.js";
 import { linkText } from "../model/descriptions.js";
-import { actorsOf, cutLinks, islands, isParted } from "../model/scene.js";
+import { actorsOf, cutLinks, islands, isPartitioned } from "../model/scene.js";
 
 /** How many faults to show. The others are only counted. */
 const SHOWN = 8;
@@ -40,8 +40,8 @@ export class ActiveFaults {
       html`<li><button type="button" class="condition ${sort}" @click=${() => this.selectNext(things)}>${text}</button></li>`;
     show(
       html`<ul class="conditions-list" id="conditions-list">${repeat(faults.slice(0, SHOWN), ({ name }) => name, button)}</ul>
-        <span class="conditions-more" id="conditions-more">${faults.length > SHOWN ? say("conditions.more", { count: faults.length - SHOWN }) : ""}</span>
-        <button class="button small" id="heal" type="button" ?hidden=${!canHeal} @click=${() => void app.actions.send({ type: "heal" })}>${say("conditions.heal")}</button>`,
+        <span class="conditions-more" id="conditions-more">${faults.length > SHOWN ? t("conditions.more", { count: faults.length - SHOWN }) : ""}</span>
+        <button class="button small" id="heal" type="button" ?hidden=${!canHeal} @click=${() => void app.actions.send({ type: "heal" })}>${t("conditions.heal")}</button>`,
       this.box,
     );
   }
@@ -61,7 +61,7 @@ function ofActors({ scene: { nodes, clients } }) {
     const by = `${skew_us > 0 ? "+" : "−"}${milliseconds(Math.abs(skew_us))}`;
     return {
       name: `${id} skew`,
-      text: skew_us ? say("conditions.skew", { actor: id, by }) : "",
+      text: skew_us ? t("conditions.skew", { actor: id, by }) : "",
       sort: "clock",
       things: [{ kind, id }],
     };
@@ -71,13 +71,13 @@ function ofActors({ scene: { nodes, clients } }) {
     return [
       {
         name: `${id} status`,
-        text: status === "up" ? "" : say(`conditions.${status}`, { node: id }),
+        text: status === "up" ? "" : t(`conditions.${status}`, { node: id }),
         sort: "node",
         things,
       },
       {
         name: `${id} slow`,
-        text: slow > 1 ? say("conditions.slow", { node: id, factor: slow }) : "",
+        text: slow > 1 ? t("conditions.slow", { node: id, factor: slow }) : "",
         sort: "clock",
         things,
       },
@@ -97,24 +97,24 @@ function ofActors({ scene: { nodes, clients } }) {
 function ofNetwork({ scene }) {
   const { links } = scene;
   const groups = islands(cutLinks(scene), actorsOf(scene));
-  const parted = links.filter(({ source, target, cut }) => cut && isParted(groups, source, target));
+  const partitioned = links.filter(({ source, target, cut }) => cut && isPartitioned(groups, source, target));
   const thing = (/** @type {{ source: string, target: string }} */ { source, target }) =>
     /** @type {Thing} */ ({ kind: "link", id: `${source}>${target}` });
   const faults = links
-    .filter((link) => !parted.includes(link) || link.loss + link.duplicate + link.reorder > 0)
+    .filter((link) => !partitioned.includes(link) || link.loss + link.duplicate + link.reorder > 0)
     .map((link) => {
-      const how = linkText(parted.includes(link) ? { ...link, cut: false } : link);
+      const how = linkText(partitioned.includes(link) ? { ...link, cut: false } : link);
       const things = [thing(link)];
       return /** @type {Fault} */ ({
         name: `${link.source}>${link.target}`,
-        text: say("conditions.link", { source: link.source, target: link.target, how }),
+        text: t("conditions.link", { source: link.source, target: link.target, how }),
         sort: "network",
         things,
       });
     });
   if (!groups.length) return faults;
-  const text = say("conditions.cut", { groups: groups.map((group) => group.join(" ")).join(" | ") });
-  return [{ name: "groups", text, sort: "network", things: parted.map(thing) }, ...faults];
+  const text = t("conditions.cut", { groups: groups.map((group) => group.join(" ")).join(" | ") });
+  return [{ name: "groups", text, sort: "network", things: partitioned.map(thing) }, ...faults];
 }
 
 /** @param {View} view @returns {Fault[]} */
@@ -124,7 +124,7 @@ function ofMessages({ timeline, at_us }) {
   return [
     {
       name: "held",
-      text: say("conditions.held", {}, held.length),
+      text: t("conditions.held", {}, held.length),
       sort: "message",
       things: held.map(([id]) => ({ kind: "message", id })),
     },

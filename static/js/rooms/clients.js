@@ -7,9 +7,9 @@
  * @import { RoomCommand } from "../protocol.js"
  */
 import { html, live, repeat } from "lit";
-import { byId, options, tell } from "../lib/dom.js";
+import { byId, options, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { FURTHER, typeOf } from "../model/operations.js";
 
 /** Suggested values, in this order. */
@@ -31,8 +31,8 @@ export class ClientControls {
     this.values = new Map();
     this.suggested = 0;
     /** What the lesson's step still asks for, and the room in which it does. @type {Suggestion[]} */
-    this.wanted = [];
-    this.wanted_by = /** @type {readonly unknown[]} */ ([]);
+    this.requestedWrites = [];
+    this.requestedBy = /** @type {readonly unknown[]} */ ([]);
     const key = byId("key", HTMLInputElement);
     key.addEventListener("input", () => {
       app.key = key.value.trim() || "x";
@@ -73,7 +73,7 @@ export class ClientControls {
     byId("how-via-row", HTMLElement).hidden = cluster.strategy === "client";
     // A leader answers reads alone.
     byId("how-r-row", HTMLElement).hidden = cluster.strategy === "leader";
-    options(this.via, [["", say("clients.any")], ...nodes.map(({ id }) => /** @type {[string, string]} */ ([id, id]))]);
+    options(this.via, [["", t("clients.any")], ...nodes.map(({ id }) => /** @type {[string, string]} */ ([id, id]))]);
     options(this.w, counts(cluster.w, cluster.n));
     options(this.r, counts(cluster.r, cluster.n));
   }
@@ -81,10 +81,11 @@ export class ClientControls {
   /** In a new step of a lesson, or if it starts over, fill in what it asks for. */
   follow() {
     const by = [this.app.suggestions, this.app.run.room];
-    if (by.every((one, i) => one === this.wanted_by[i])) return;
-    this.wanted_by = by;
-    this.wanted = [...this.app.suggestions];
-    for (const client of new Set(this.wanted.map((one) => one.client))) this.values.set(client, this.suggest(client));
+    if (by.every((one, i) => one === this.requestedBy[i])) return;
+    this.requestedBy = by;
+    this.requestedWrites = [...this.app.suggestions];
+    for (const client of new Set(this.requestedWrites.map((one) => one.client)))
+      this.values.set(client, this.suggest(client));
   }
 
   /** @param {SceneClient} client */
@@ -108,12 +109,12 @@ export class ClientControls {
       values.set(id, target.value);
     };
     const read = () => void app.actions.read(id, app.key, { ...chosen("via", this.via), ...chosen("r", this.r) });
-    return html`<form class="client-row who-${place % 2}" data-client=${id} @submit=${write}>
-      <span class="badge" aria-label=${say("clients.name", { client: id })}>${id}</span>
-      <input maxlength="64" autocomplete="off" spellcheck="false" aria-label=${say("clients.value_of", { client: id })}
+    return html`<form class="client-row client-${place % 2}" data-client=${id} @submit=${write}>
+      <span class="badge" aria-label=${t("clients.name", { client: id })}>${id}</span>
+      <input maxlength="64" autocomplete="off" spellcheck="false" aria-label=${t("clients.value_of", { client: id })}
         .value=${live(values.get(id) ?? "")} @input=${type}>
-      <button class="button" data-do="write" aria-label=${say("clients.write_of", { client: id })}>${say("clients.write")}</button>
-      <button class="button" type="button" data-do="read" aria-label=${say("clients.read_of", { client: id })} @click=${read}>${say("clients.read")}</button>
+      <button class="button" data-do="write" aria-label=${t("clients.write_of", { client: id })}>${t("clients.write")}</button>
+      <button class="button" type="button" data-do="read" aria-label=${t("clients.read_of", { client: id })} @click=${read}>${t("clients.read")}</button>
     </form>`;
   }
 
@@ -126,14 +127,14 @@ export class ClientControls {
       const how = { ...chosen("via", this.via), ...chosen(quorum, this[quorum]) };
       void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...value, ...how }));
     };
-    return html`<button class="button" type="button" data-do=${type} @click=${send}>${say(`move.${type}_key`, { client, key: app.key })}</button>`;
+    return html`<button class="button" type="button" data-do=${type} @click=${send}>${t(`move.${type}_key`, { client, key: app.key })}</button>`;
   }
 
   /** @param {string} client */
   suggest(client) {
-    const place = this.wanted.findIndex((one) => one.client === client);
-    const [wanted] = place < 0 ? [] : this.wanted.splice(place, 1);
-    if (wanted) return wanted.value;
+    const place = this.requestedWrites.findIndex((one) => one.client === client);
+    const [requested] = place < 0 ? [] : this.requestedWrites.splice(place, 1);
+    if (requested) return requested.value;
     return /** @type {string} */ (VALUES[this.suggested++ % VALUES.length]);
   }
 }
@@ -146,7 +147,7 @@ export class ClientControls {
  */
 function counts(usual, most) {
   return [
-    ["", say("clients.as_set", { count: usual })],
+    ["", t("clients.as_set", { count: usual })],
     ...Array.from({ length: most }, (_, i) => /** @type {[string, string]} */ ([String(i + 1), String(i + 1)])),
   ];
 }
@@ -179,7 +180,7 @@ export class WorkloadControls {
     this.read();
   }
 
-  /** Operations per second of virtual time. The slider's values are powers of ten. */
+  /** Operations per second of virtual time. The slider's values are permissions of ten. */
   get chosen() {
     return Number((10 ** Number(this.rate.value)).toPrecision(2));
   }
@@ -196,10 +197,10 @@ export class WorkloadControls {
 
   /** Show the sliders' values. */
   read() {
-    const texts = [say("workload.every", { ms: interval_ms(this.chosen) }), `${this.reads.value}%`, this.keys.value];
+    const texts = [t("workload.every", { ms: interval_ms(this.chosen) }), `${this.reads.value}%`, this.keys.value];
     for (const [i, field] of [this.rate, this.reads, this.keys].entries()) {
       const text = /** @type {string} */ (texts[i]);
-      tell(/** @type {HTMLElement} */ (field.nextElementSibling), text);
+      setText(/** @type {HTMLElement} */ (field.nextElementSibling), text);
       field.setAttribute("aria-valuetext", text);
     }
   }
@@ -207,11 +208,11 @@ export class WorkloadControls {
   /** @param {View} view */
   draw({ scene: { workload } }) {
     this.isRunning = workload !== null;
-    tell(byId("load-run", HTMLElement), say(workload ? "workload.stop" : "workload.run"));
-    tell(
+    setText(byId("load-run", HTMLElement), t(workload ? "workload.stop" : "workload.run"));
+    setText(
       byId("load-state", HTMLElement),
       workload
-        ? say("workload.runs", { ms: interval_ms(workload.rate), reads: Math.round(workload.read_share * 100) })
+        ? t("workload.runs", { ms: interval_ms(workload.rate), reads: Math.round(workload.read_share * 100) })
         : "",
     );
   }

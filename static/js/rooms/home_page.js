@@ -3,11 +3,11 @@ import { html } from "lit";
 import { nextLesson } from "../lessons/next_lesson.js";
 import { Progress } from "../lessons/progress.js";
 import { startPops } from "../lib/dialogs.js";
-import { byId, tell } from "../lib/dom.js";
-import { keptRooms } from "../lib/storage.js";
+import { byId, setText } from "../lib/dom.js";
+import { recentRooms } from "../lib/storage.js";
 import { show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
-import { say, useWords } from "../lib/words.js";
+import { t, useWords } from "../lib/words.js";
 import { openPage } from "../page.js";
 import { HomeStory } from "./home_story.js";
 
@@ -30,16 +30,16 @@ function drawProgress() {
   const { lessons = [] } = boot;
   const progress = Progress.load();
   const { url, label, about, isNew } = nextLesson(progress, lessons);
-  const [room] = keptRooms();
-  tell(byId("home-title", HTMLElement), say(isNew ? "home.title" : "home.welcome"));
+  const [room] = recentRooms();
+  setText(byId("home-title", HTMLElement), t(isNew ? "home.title" : "home.welcome"));
   const toLesson = isNew ? null : html`<span>${about}</span> <a class="button primary" href=${url}>${label}</a>`;
-  const toSandbox = room && html`<a href=${urlOf(`r/${room.id}`)}>${say("home.last_sandbox")}</a>`;
+  const toSandbox = room && html`<a href=${urlOf(`r/${room.id}`)}>${t("home.last_sandbox")}</a>`;
   show([toLesson, toSandbox], byId("resume", HTMLElement));
   Object.assign(byId("home-story-lesson", HTMLAnchorElement), { href: url, textContent: label });
   const finished = lessons.filter(({ slug }) => progress.lesson(slug).finished).length;
-  tell(
+  setText(
     byId("about-lessons", HTMLElement),
-    say(finished ? "home.lessons_finished" : "home.lessons_about", { finished }, lessons.length),
+    t(finished ? "home.lessons_finished" : "home.lessons_about", { finished }, lessons.length),
   );
 }
 

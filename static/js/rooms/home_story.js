@@ -15,8 +15,8 @@
  * @property {RoomCommand} [next] what Ada or Ben does next
  */
 import { Stage } from "../draw/stage.js";
-import { byId, tell } from "../lib/dom.js";
-import { say } from "../lib/words.js";
+import { byId, setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
 import { reads } from "../model/operations.js";
 import { sceneAt } from "../model/scene.js";
 
@@ -75,7 +75,7 @@ export class HomeStory {
   /** @param {View} view */
   draw(view) {
     this.stage.draw(view);
-    const beat = beatOf(view, this.app.calm.matches ? ORDERS.slice(0, 1) : ORDERS);
+    const beat = beatOf(view, this.app.reducedMotion.matches ? ORDERS.slice(0, 1) : ORDERS);
     const { name, node, value = "" } = beat;
     if (this.beat && name !== this.beat.name) {
       this.requested = null;
@@ -84,17 +84,17 @@ export class HomeStory {
     this.beat = beat;
     const facts = { node, value, order: ORDER };
     byId("home-story", HTMLElement).dataset.beat = name;
-    tell(byId("caption", HTMLElement), say(`home_story.caption.${name}`, facts));
-    tell(byId("home-story-detail", HTMLElement), say(`home_story.detail.${name}`, facts));
+    setText(byId("caption", HTMLElement), t(`home_story.caption.${name}`, facts));
+    setText(byId("home-story-detail", HTMLElement), t(`home_story.detail.${name}`, facts));
     const [label, onPress] = (!this.requested && this.offer(beat, view)) || ["home_story.watch"];
     this.onPress = onPress;
-    tell(this.button, say(label, facts));
+    setText(this.button, t(label, facts));
     // A disabled button would lose the focus.
     if (onPress) this.button.removeAttribute("aria-disabled");
     else this.button.setAttribute("aria-disabled", "true");
     this.button.classList.toggle("primary", Boolean(onPress) && name !== "explained");
     byId("home-story-lesson", HTMLElement).hidden = name !== "explained";
-    tell(this.pause, say(this.app.playhead.isMoving ? "home_story.pause" : "home_story.resume"));
+    setText(this.pause, t(this.app.playhead.isMoving ? "home_story.pause" : "home_story.resume"));
     this.pause.hidden = name === "stale" || name === "explained";
   }
 

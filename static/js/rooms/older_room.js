@@ -5,28 +5,28 @@
  * @import { Stopped } from "../protocol.js"
  */
 import { html, render } from "lit";
-import { byId, make } from "../lib/dom.js";
-import { keep, recall } from "../lib/storage.js";
-import { milliseconds, say } from "../lib/words.js";
+import { byId, createElement } from "../lib/dom.js";
+import { readStored, writeStored } from "../lib/storage.js";
+import { milliseconds, t } from "../lib/words.js";
 
 /** Show the notice until it's dismissed in this tab. @param {string} room @param {Stopped} stopped */
 export function showStopped(room, stopped) {
   const dismissed = `quorumscope.stopped.${room}`;
-  if (recall(dismissed, true) !== null) return;
-  const notice = make("div", "toast notice");
+  if (readStored(dismissed, true) !== null) return;
+  const notice = createElement("div", "toast notice");
   const dismiss = () => {
-    keep(dismissed, "", true);
+    writeStored(dismissed, "", true);
     notice.remove();
   };
-  render(html`<p>${stoppedText(stopped)}</p><button @click=${dismiss}>${say("older.dismiss")}</button>`, notice);
+  render(html`<p>${stoppedText(stopped)}</p><button @click=${dismiss}>${t("older.dismiss")}</button>`, notice);
   byId("toasts", HTMLElement).append(notice);
 }
 
 /** @param {Stopped} stopped */
 export function stoppedText({ at_us, command, code, facts }) {
-  return say("older.stopped", {
+  return t("older.stopped", {
     ms: milliseconds(at_us),
     command: command.replace("_", " "),
-    reason: say(`refused.${code}`, facts),
+    reason: t(`refused.${code}`, facts),
   });
 }

@@ -1,9 +1,9 @@
 /** The sandbox page. */
 import { byId } from "../lib/dom.js";
-import { keepLanguage } from "../lib/http.js";
-import { keepRoom, recall, WANTED } from "../lib/storage.js";
+import { withCurrentLanguage } from "../lib/http.js";
+import { AFTER_SIGN_IN, addRecentRoom, readStored } from "../lib/storage.js";
 import { currentPath } from "../lib/urls.js";
-import { say, useWords } from "../lib/words.js";
+import { t, useWords } from "../lib/words.js";
 import { openPage } from "../page.js";
 import { parts } from "../parts.js";
 import { Scenarios } from "./settings/scenarios.js";
@@ -13,11 +13,11 @@ const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
 useWords(boot.words);
 
 const app = openPage(boot, boot, ({ joined }, { room, title }) => {
-  keepRoom({ id: room, title });
+  addRecentRoom({ id: room, title });
   const path = `r/${room}`;
-  if (joined === null) history.replaceState(null, "", keepLanguage(path));
+  if (joined === null) history.replaceState(null, "", withCurrentLanguage(path));
   // After back or forward, the address is already right.
-  else if (currentPath() !== path) history.pushState(null, "", keepLanguage(path));
+  else if (currentPath() !== path) history.pushState(null, "", withCurrentLanguage(path));
 });
 
 // Back and forward switch between branches.
@@ -33,9 +33,9 @@ const classEntry = () => import("../classroom/class_entry.js");
 document
   .getElementById("class-start")
   ?.addEventListener("click", () => void classEntry().then(({ startClass }) => startClass(app)));
-if (recall(WANTED, true) !== null) void classEntry().then(({ goOn }) => goOn());
+if (readStored(AFTER_SIGN_IN, true) !== null) void classEntry().then(({ goOn }) => goOn());
 document.getElementById("class-join")?.addEventListener("submit", (event) => {
   event.preventDefault();
   void classEntry().then(({ joinClass }) => joinClass());
 });
-document.title = say("app.name");
+document.title = t("app.name");

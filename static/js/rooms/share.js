@@ -5,10 +5,10 @@
  * @import { App } from "../app.js"
  * @import { Shared } from "../protocol.js"
  */
-import { byId, copy, download, tell, toast } from "../lib/dom.js";
+import { byId, copy, download, setText, toast } from "../lib/dom.js";
 import { engine } from "../lib/http.js";
 import { urlOf } from "../lib/urls.js";
-import { milliseconds, say } from "../lib/words.js";
+import { milliseconds, t } from "../lib/words.js";
 
 /** The size of the picture if the page shows no stage. */
 const SIZE = { width: 960, height: 640 };
@@ -29,7 +29,7 @@ export class Share {
     this.dialog.addEventListener("click", (event) => {
       const button = /** @type {HTMLElement} */ (event.target).closest("button");
       if (button?.dataset.copy) void copy(button);
-      if (button?.dataset.export) void this.export(button.dataset.export).catch(() => toast(say("share.failed")));
+      if (button?.dataset.export) void this.export(button.dataset.export).catch(() => toast(t("share.failed")));
     });
     this.dialog.addEventListener("close", () => (this.exports += 1));
     byId("share-remix", HTMLButtonElement).addEventListener("click", () => void this.remix());
@@ -45,8 +45,8 @@ export class Share {
     this.shared = null;
     this.show();
     // The picture is slightly behind the live state. Share everything that has happened.
-    const shared = await connection.ask("share", playhead.isLive ? {} : { at_us: this.at_us });
-    if (!shared || "error" in shared) return tell(byId("share-run-hint", HTMLElement), say("share.unavailable"));
+    const shared = await connection.call("share", playhead.isLive ? {} : { at_us: this.at_us });
+    if (!shared || "error" in shared) return setText(byId("share-run-hint", HTMLElement), t("share.unavailable"));
     this.shared = /** @type {Shared} */ (shared);
     this.at_us = this.shared.at_us;
     for (const [id, file] of Object.entries({ "export-log": "log", "export-history": "operations" })) {
@@ -60,14 +60,14 @@ export class Share {
   /** Update the links and the embed code. */
   show() {
     const { shared } = this;
-    tell(
+    setText(
       byId("share-run-hint", HTMLElement),
-      say(engine && shared?.run ? "local.too_long" : "share.run_hint", { ms: milliseconds(this.at_us) }),
+      t(engine && shared?.run ? "local.too_long" : "share.run_hint", { ms: milliseconds(this.at_us) }),
     );
-    tell(byId("share-digest", HTMLElement), shared?.digest ?? "…");
+    setText(byId("share-digest", HTMLElement), shared?.digest ?? "…");
     field("share-run").value = shared ? urlOf(shared.packed ? `run#${shared.packed}` : `run/${shared.run}`) : "";
     field("share-embed").value = shared
-      ? `<iframe src="${player(shared).replaceAll("&", "&amp;")}" width="640" height="480" title="${say("app.name")}" loading="lazy"></iframe>`
+      ? `<iframe src="${player(shared).replaceAll("&", "&amp;")}" width="640" height="480" title="${t("app.name")}" loading="lazy"></iframe>`
       : "";
   }
 
@@ -78,7 +78,7 @@ export class Share {
     const answer = await app.connection.join("copy", { room: app.joined?.room ?? "", at_us: this.at_us });
     if (!answer || "error" in answer) return;
     app.leave();
-    toast(say("share.remixed"));
+    toast(t("share.remixed"));
   }
 
   /** @param {string} what a view and a format, or "gif" */
@@ -94,25 +94,25 @@ export class Share {
 
   /** Return the stage as it looks now, in the same size. */
   async stage() {
-    const { Studio } = await import("../draw/export.js");
+    const { OffscreenStage } = await import("../draw/export.js");
     const { timeline, key, selection, playhead } = this.app;
     const { clientWidth: width, clientHeight: height } = byId("stage", HTMLElement);
-    const studio = new Studio(timeline, key, width && height ? { width, height } : SIZE, selection);
-    const picture = studio.at(playhead.now(), false, say("app.name"));
-    studio.close();
+    const offscreen = new OffscreenStage(timeline, key, width && height ? { width, height } : SIZE, selection);
+    const picture = offscreen.at(playhead.now(), false, t("app.name"));
+    offscreen.close();
     return picture;
   }
 
   /** Return the last part of the run as a space-time diagram. */
   async spacetime() {
-    const { develop } = await import("../draw/export.js");
+    const { renderPicture: develop } = await import("../draw/export.js");
     const { drawAll } = await import("../draw/spacetime/diagram.js");
     const { timeline, key, playhead } = this.app;
     const to_us = playhead.now();
     const flights = timeline.flightsBetween(timeline.from_us, to_us);
     const from_us = flights.length > MESSAGES_MAX ? flights.at(-MESSAGES_MAX)?.from_us : undefined;
     const svg = drawAll(timeline, from_us ?? timeline.from_us, to_us, key);
-    return develop(svg, "spacetime", say("app.name"));
+    return develop(svg, "spacetime", t("app.name"));
   }
 
   /** Export the run up to the moment on screen as a GIF. If it's too long, export only the end. */
@@ -126,7 +126,7 @@ export class Share {
     const state = byId("gif-state", HTMLElement);
     const current = ++this.exports;
     bar.hidden = false;
-    tell(state, say("share.gif_progress"));
+    setText(state, t("share.gif_progress"));
     try {
       const blob = await gif(
         timeline,
@@ -138,7 +138,7 @@ export class Share {
       if (blob) download(blob, "quorumscope.gif");
     } finally {
       bar.hidden = true;
-      tell(state, "");
+      setText(state, "");
     }
   }
 }

@@ -5,12 +5,12 @@
  * @import { App, Part, View } from "../app.js"
  */
 import { Stage } from "../draw/stage.js";
-import { byId, make, tell } from "../lib/dom.js";
-import { keep, recall } from "../lib/storage.js";
-import { say } from "../lib/words.js";
+import { byId, createElement, setText } from "../lib/dom.js";
+import { readStored, writeStored } from "../lib/storage.js";
+import { t } from "../lib/words.js";
 
 const VIEWS = ["stage", "spacetime", "both"];
-const KEPT = "view";
+const STORAGE_KEY = "view";
 
 export class Views {
   /** @param {App} app */
@@ -24,8 +24,8 @@ export class Views {
     this.group.addEventListener("change", () => this.choose(this.field(":checked").value));
     // A lesson sets the view for each step, until the learner chooses another.
     document.addEventListener("view", (event) => this.show(/** @type {CustomEvent} */ (event).detail ?? this.chosen));
-    const kept = app.introduced ? null : recall(KEPT);
-    if (kept && VIEWS.includes(kept)) this.choose(kept);
+    const stored = app.introduced ? null : readStored(STORAGE_KEY);
+    if (stored && VIEWS.includes(stored)) this.choose(stored);
   }
 
   /** @param {string} which */
@@ -36,7 +36,7 @@ export class Views {
   /** @param {string} view */
   choose(view) {
     this.chosen = view;
-    if (!this.app.introduced) keep(KEPT, view);
+    if (!this.app.introduced) writeStored(STORAGE_KEY, view);
     this.show(view);
   }
 
@@ -88,7 +88,7 @@ export class Stages {
     this.second = null;
     this.hasWaited = false;
     /** @type {[HTMLElement, HTMLElement]} */
-    this.titles = [make("p", "stage-title"), make("p", "stage-title")];
+    this.titles = [createElement("p", "stage-title"), createElement("p", "stage-title")];
     /** Loaded with the first comparison. @type {typeof import("./analysis/comparison_titles.js").titlesOf | null} */
     this.titlesOf = null;
   }
@@ -114,9 +114,9 @@ export class Stages {
     if (!other) return;
     this.second?.draw({ ...view, ...other });
     const titles = other.title
-      ? [say("stage.this"), other.title]
+      ? [t("stage.this"), other.title]
       : this.titlesOf?.(view.scene.cluster, other.scene.cluster);
-    for (const [i, title] of this.titles.entries()) tell(title, titles?.[i] ?? "");
+    for (const [i, title] of this.titles.entries()) setText(title, titles?.[i] ?? "");
   }
 
   /** @param {View} view */
@@ -137,10 +137,10 @@ export class Stages {
       this.titlesOf = titlesOf;
       this.app.redraw();
     });
-    const box = make("div", "stage");
+    const box = createElement("div", "stage");
     box.id = "stage-other";
     box.setAttribute("role", "group");
-    box.setAttribute("aria-label", say("compare.other"));
+    box.setAttribute("aria-label", t("compare.other"));
     box.append(this.titles[1]);
     byId("stage", HTMLElement).append(this.titles[0]);
     this.row.append(box);

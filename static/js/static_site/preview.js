@@ -7,9 +7,9 @@
  */
 import { App } from "../app.js";
 import { Stage } from "../draw/stage.js";
-import { byId, make, tell } from "../lib/dom.js";
+import { byId, createElement, setText } from "../lib/dom.js";
 import { showLink } from "../lib/theme.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { Playhead } from "../model/playhead.js";
 import { Selection } from "../model/selection.js";
 
@@ -27,7 +27,7 @@ export async function showPreview(boot, engine) {
   const isStarting = () => link.dataset.state === "connecting";
   engine.start().ready.catch(() => {
     showLink("none");
-    tell(caption, say("local.failed"));
+    setText(caption, t("local.failed"));
   });
   const cluster = boot.lesson ? `lesson-${boot.lesson.slug}` : boot.scenario;
   const recording =
@@ -38,20 +38,20 @@ export async function showPreview(boot, engine) {
   if (!recording || !isStarting()) return;
 
   const usual = caption.textContent;
-  tell(caption, say("local.preview"));
-  const box = Object.assign(make("div", "preview"), { inert: true });
+  setText(caption, t("local.preview"));
+  const box = Object.assign(createElement("div", "preview"), { inert: true });
   byId("stage", HTMLElement).append(box);
   const playhead = new Playhead();
-  playhead.take(recording);
+  playhead.receive(recording);
   playhead.seek(0);
   const app = new App({ boot, playhead, selection: new Selection(), connection: null, actions: null });
-  app.run.timeline.take(recording.changes);
+  app.run.timeline.append(recording.changes);
   app.add(new Stage(box, null));
   let timer = 0;
   const draw = () => {
     const began_ms = playhead.wall_ms();
     if (playhead.isLive) playhead.seek(0);
-    if (!playhead.isMoving && !app.calm.matches) playhead.play();
+    if (!playhead.isMoving && !app.reducedMotion.matches) playhead.play();
     app.draw();
     timer = setTimeout(
       draw,
@@ -62,6 +62,6 @@ export async function showPreview(boot, engine) {
   new MutationObserver(() => {
     clearTimeout(timer);
     box.remove();
-    if (caption.textContent === say("local.preview")) tell(caption, usual);
+    if (caption.textContent === t("local.preview")) setText(caption, usual);
   }).observe(link, { attributeFilter: ["data-state"] });
 }

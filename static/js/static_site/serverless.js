@@ -2,7 +2,7 @@
 import { byId, download, toast } from "../lib/dom.js";
 import { fetchFrom, useEngine } from "../lib/http.js";
 import { addresses } from "../lib/urls.js";
-import { say } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { folderAddresses, readQuery, switchesLanguage } from "../local/addresses.js";
 import { LocalEngine } from "../local/engine.js";
 
@@ -33,7 +33,7 @@ function start({ languages, words }) {
   Object.assign(window, { quorumscopeEngine: engine });
   if (switchesLanguage(languages, home, root)) return;
   document.addEventListener("click", (event) => saveDownload(event, home));
-  engine.addEventListener("unsaved", () => document.getElementById("toasts") && toast(say("local.unsaved")));
+  engine.addEventListener("unsaved", () => document.getElementById("toasts") && toast(t("local.unsaved")));
   if (document.getElementById("link")) {
     engine.start();
     const preview = import("./preview.js");
@@ -41,7 +41,7 @@ function start({ languages, words }) {
     addEventListener("DOMContentLoaded", () => void preview.then(({ showPreview }) => showPreview(boot, engine)));
   }
   // Visitors of another site's page haven't asked for all of this one.
-  if (parent === window) addEventListener("load", () => void keepOffline(engine, root));
+  if (parent === window) addEventListener("load", () => void cacheForOffline(engine, root));
 }
 
 /** Return the engine of the page around this frame, such as the quiz. @returns {LocalEngine | undefined} */
@@ -60,11 +60,11 @@ function saveDownload(event, home) {
         ? download(await answer.blob(), link.pathname.split(/\//).slice(-2).join("."))
         : toast((await answer.json()).error.sentence),
     )
-    .catch(() => toast(say("share.failed")));
+    .catch(() => toast(t("share.failed")));
 }
 
 /** Download the rest of the site, once the page has what it needs. @param {LocalEngine} engine @param {URL} root */
-async function keepOffline(engine, root) {
+async function cacheForOffline(engine, root) {
   try {
     if (engine.rooms)
       await engine.rooms.ready.then(() => new Promise((resolve) => setTimeout(resolve, FIRST_CLICK_MS)));

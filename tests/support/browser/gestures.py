@@ -25,9 +25,9 @@ from engine.commands import (
 # Count the commands that the server has accepted from this page.
 WATCH = """() => {
   const { connection } = window.quorumscope;
-  const ask = connection.ask.bind(connection);
+  const ask = connection.call.bind(connection);
   const taken = (window.taken = { count: 0, refused: "" });
-  connection.ask = async (event, request, expected) => {
+  connection.call = async (event, request, expected) => {
     const answer = await ask(event, request, expected);
     if (event === "command" && !["set_speed", "run", "pause", "step"].includes(request.command.type)) {
       if (answer && !("error" in answer)) taken.count += 1;

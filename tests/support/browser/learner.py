@@ -57,7 +57,7 @@ def ready(page: Page) -> None:
     """Wait until a lesson's page shows its room."""
     page.wait_for_selector("#stage g.node")
     # The first frame is drawn shortly before the answer arrives.
-    page.wait_for_function("() => document.documentElement.dataset.line === 'up' && window.quorumscope.joined")
+    page.wait_for_function("() => document.documentElement.dataset.connection === 'up' && window.quorumscope.joined")
 
 
 def painted(page: Page) -> None:
@@ -205,7 +205,7 @@ class Learner:
         """Let time run. If it has to stop at the right moment, that's at the lesson's own speed."""
         self._set_speed(1 if self.step.stops else 5)
         self.page.evaluate(
-            "quorumscope.connection.ask('command', { command: { type: 'run' } }, new Set(['already_running']))"
+            "quorumscope.connection.call('command', { command: { type: 'run' } }, new Set(['already_running']))"
         )
 
     def do(self) -> None:

@@ -42,7 +42,7 @@ function runOf(scenario, options) {
 /** @param {string} scenario @param {...string} options of `quorumscope run` */
 export function timelineOf(scenario, ...options) {
   const timeline = new Timeline();
-  timeline.take(changesOf(scenario, ...options));
+  timeline.append(changesOf(scenario, ...options));
   return timeline;
 }
 

@@ -18,7 +18,7 @@ export async function pass({ connection, playhead, run }, ms) {
   /** Send a command, and wait until everything that's due has happened. @param {string} type @param {object} [more] */
   const send = async (type, more) => {
     // A lesson may have stopped or continued time, too.
-    const { seq } = await connection.ask(
+    const { seq } = await connection.call(
       "command",
       { command: { type, ...more } },
       new Set(["already_running", "already_paused"]),

@@ -9,12 +9,12 @@
  */
 import { html, keyed, nothing } from "lit";
 import { share } from "../../lib/templates.js";
-import { listed, say } from "../../lib/words.js";
+import { listed, t } from "../../lib/words.js";
 import { writes } from "../../model/operations.js";
 import { outcome, versioned } from "./pieces.js";
 
 /** @param {string} code @param {Record<string, string | number>} [facts] @param {number} [count] */
-const words = (code, facts, count) => say(`activity.node.${code}`, facts, count);
+const words = (code, facts, count) => t(`activity.node.${code}`, facts, count);
 
 /** @param {Activity} activity @returns {Overview} */
 export function overview({ phase, groups, summary: { message, seconds } }) {
@@ -46,9 +46,9 @@ export function phone(activity, own, send) {
     (reply) =>
       html`<button class="button" type="button" @click=${() => send({ type: "activity_answer", step, reply })}>${words(`reply.${message?.type}.${reply}`, facts)}</button>`,
   );
-  return html`<div class="node-game ${message?.type === "read" ? "who-1" : "who-0"}">
+  return html`<div class="node-game ${message?.type === "read" ? "client-1" : "client-0"}">
     ${seats(own)}
-    <p class="node-tally"><span class="soft">${say("activity.group", { group: own.group })}</span> ${play.operation ? tally(play.operation) : nothing}</p>
+    <p class="node-tally"><span class="soft">${t("activity.group", { group: own.group })}</span> ${play.operation ? tally(play.operation) : nothing}</p>
     <div class="node-inbox" role="status">${isCurrent ? inbox(activity, own) : nothing}</div>
     <p class="node-self"><span>${words("you_are", { node: play.node })}</span> ${versioned(play.record)}</p>
     <div class="node-replies">${keyed(step, replies)}</div>
@@ -65,7 +65,7 @@ function seats({ play, names }) {
     <span>${node === play.node ? words("own_seat") : (names[seat] ?? words("algorithm"))}</span>
   </li>`,
   );
-  return html`<ol class="node-seats" aria-label=${say("activity.your_group")}>${all}</ol>`;
+  return html`<ol class="node-seats" aria-label=${t("activity.your_group")}>${all}</ol>`;
 }
 
 /** @param {OperationResult} operation */
@@ -116,8 +116,8 @@ function consequence(message, own) {
 function afterWrite({ status, nodes, needed, value }, { node, reply, record }) {
   if (status === "fail")
     return {
-      title: say("activity.write_fails"),
-      text: say("activity.too_few", { have: nodes.length, needed }),
+      title: t("activity.write_fails"),
+      text: t("activity.too_few", { have: nodes.length, needed }),
       isBad: true,
     };
   if (reply === "skip_write")
@@ -133,7 +133,7 @@ function afterWrite({ status, nodes, needed, value }, { node, reply, record }) {
     };
   if (nodes.at(-1) === node) return { title: words("decisive"), text: words("decisive_why") };
   return {
-    title: say("activity.write_ok", { value: value ?? "" }),
+    title: t("activity.write_ok", { value: value ?? "" }),
     text: words(nodes.includes(node) ? "with_you" : "without_you"),
   };
 }
@@ -142,15 +142,15 @@ function afterWrite({ status, nodes, needed, value }, { node, reply, record }) {
 function afterRead({ status, nodes, needed, value, missed }, { play, names }) {
   if (status === "fail")
     return {
-      title: say("activity.read_fails"),
-      text: say("activity.too_few", { have: nodes.length, needed }),
+      title: t("activity.read_fails"),
+      text: t("activity.too_few", { have: nodes.length, needed }),
       isBad: true,
     };
   if (status === "pending")
     return { title: words(`ben.${play.reply}`), text: words("replies_missing", {}, needed - nodes.length) };
   const all = Object.keys(play.nodes);
   const who = listed(nodes.map((node) => (node === play.node ? words("you") : (names[all.indexOf(node)] ?? node))));
-  const title = value === null ? words("reads_nothing") : say("activity.reads", { value });
+  const title = value === null ? words("reads_nothing") : t("activity.reads", { value });
   return missed === null
     ? { title, text: words("fresh_why", { who }) }
     : { title, text: words("stale_why", { who, missed }), isBad: true };

@@ -7,7 +7,7 @@
  * @typedef {GroupView & { play: BreakItGroup }} Own
  */
 import { html, nothing } from "lit";
-import { listed, say } from "../../lib/words.js";
+import { listed, t } from "../../lib/words.js";
 import { writes } from "../../model/operations.js";
 import { outcome, team, versioned } from "./pieces.js";
 
@@ -17,8 +17,8 @@ const FAULTS = /** @type {const} */ (["crash", "cut_writer", "cut_reader"]);
 export function overview({ summary: { finishers, ...target } }) {
   const [group] = finishers;
   return {
-    title: group ? say("activity.break.winner", { group }) : say("activity.break.goal"),
-    text: say("activity.break.rules", target),
+    title: group ? t("activity.break.winner", { group }) : t("activity.break.goal"),
+    text: t("activity.break.rules", target),
   };
 }
 
@@ -31,7 +31,7 @@ export function phone(activity, own, send) {
     send({ type: "activity_attack", turn, move, node });
   const toggle = (/** @type {string} */ node, /** @type {Attack["move"]} */ fault) => {
     const isOn = faults[node]?.includes(fault) ?? false;
-    return html`<button class="button" type="button" aria-pressed=${isOn} ?disabled=${isDone || !(isOn || faults_left)} @click=${() => attack(fault, node)}>${say(`activity.break.${fault}`)}</button>`;
+    return html`<button class="button" type="button" aria-pressed=${isOn} ?disabled=${isDone || !(isOn || faults_left)} @click=${() => attack(fault, node)}>${t(`activity.break.${fault}`)}</button>`;
   };
   const nodes = Object.entries(records).map(
     ([node, record]) =>
@@ -40,21 +40,21 @@ export function phone(activity, own, send) {
   return html`${team(activity, own, send)}
     <div class="break-news" role="status">
       ${outcome(news(activity, own))}
-      ${finishers[0] && !isDone ? html`<p class="activity-notice">${say("activity.break.go_on", { group: finishers[0] })}</p>` : nothing}
+      ${finishers[0] && !isDone ? html`<p class="activity-notice">${t("activity.break.go_on", { group: finishers[0] })}</p>` : nothing}
     </div>
-    <p class="break-budget"><span class="soft">${say("activity.break.settings", target)}</span> <b role="status">${say("activity.break.faults_left", {}, faults_left)}</b></p>
+    <p class="break-budget"><span class="soft">${t("activity.break.settings", target)}</span> <b role="status">${t("activity.break.faults_left", {}, faults_left)}</b></p>
     <div>${nodes}</div>
-    <p class="soft">${say("activity.break.repair")}</p>
+    <p class="soft">${t("activity.break.repair")}</p>
     <fieldset class="break-moves" ?disabled=${isDone}>
-      <button class="button primary" type="button" @click=${() => attack("write")}>${say("activity.break.write", { value: next_value })}</button>
-      <button class="button primary" type="button" @click=${() => attack("read")}>${say("activity.break.read")}</button>
-      <button class="button quiet" type="button" @click=${() => attack("start_over")}>${say("activity.break.start_over")}</button>
+      <button class="button primary" type="button" @click=${() => attack("write")}>${t("activity.break.write", { value: next_value })}</button>
+      <button class="button primary" type="button" @click=${() => attack("read")}>${t("activity.break.read")}</button>
+      <button class="button quiet" type="button" @click=${() => attack("start_over")}>${t("activity.break.start_over")}</button>
     </fieldset>`;
 }
 
 /** Say what the group's latest operation did. @param {Activity} activity @param {Own} own @returns {Outcome} */
 function news({ summary }, { group, play: { operation } }) {
-  if (!operation) return { title: say("activity.break.goal"), text: say("activity.break.stale_means") };
+  if (!operation) return { title: t("activity.break.goal"), text: t("activity.break.stale_means") };
   const { type, status, nodes, needed } = operation;
   const facts = {
     value: operation.value ?? "",
@@ -65,13 +65,12 @@ function news({ summary }, { group, play: { operation } }) {
   };
   if (status === "stale")
     return {
-      title: say(summary.finishers[0] === group ? "activity.break.won" : "activity.break.broke"),
-      text: say("activity.break.stale", facts),
+      title: t(summary.finishers[0] === group ? "activity.break.won" : "activity.break.broke"),
+      text: t("activity.break.stale", facts),
     };
-  if (status !== "ok")
-    return { title: say(`activity.${type}_fails`), text: say("activity.too_few", facts), isBad: true };
+  if (status !== "ok") return { title: t(`activity.${type}_fails`), text: t("activity.too_few", facts), isBad: true };
   return {
-    title: say(writes(type) ? "activity.write_ok" : "activity.reads", facts),
-    text: say(`activity.break.${type}_by`, facts),
+    title: t(writes(type) ? "activity.write_ok" : "activity.reads", facts),
+    text: t(`activity.break.${type}_by`, facts),
   };
 }

@@ -6,7 +6,7 @@
  * @typedef {ActivityView & { summary: DesignItSummary }} Activity
  */
 import { html, nothing } from "lit";
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 import { outcome, team } from "./pieces.js";
 
 const MEASURES = /** @type {const} */ (["lost", "stale", "failed", "wait_us"]);
@@ -24,11 +24,11 @@ const ROWS_MAX = 8;
 export function overview({ variant, groups, summary }) {
   if (!summary.results)
     return {
-      title: say(`activity.design.${variant}`),
-      text: say(`activity.design.${variant}_story`),
+      title: t(`activity.design.${variant}`),
+      text: t(`activity.design.${variant}_story`),
       details: brief(summary),
     };
-  const title = say("activity.design.results", {}, groups.filter((status) => status === "ok").length);
+  const title = t("activity.design.results", {}, groups.filter((status) => status === "ok").length);
   return { title, text: "", details: html`${needs(summary)}${comparison(summary.results)}` };
 }
 
@@ -38,29 +38,29 @@ export function phone(activity, own, send) {
   const result = summary.results?.find(({ groups }) => groups.includes(own.group));
   const isBad = Boolean(result?.missed.length);
   const words = result
-    ? { title: say(isBad ? "activity.design.unhappy" : "activity.design.happy"), text: "", isBad }
+    ? { title: t(isBad ? "activity.design.unhappy" : "activity.design.happy"), text: "", isBad }
     : overview(activity);
   const settings = SETTINGS.map(
     ([name, values]) => html`<fieldset class="design-setting" ?disabled=${activity.phase !== "play"}>
-    <legend>${say(`activity.design.${name}`)}</legend>
+    <legend>${t(`activity.design.${name}`)}</legend>
     <div class="segments">${values.map(
       (value) =>
-        html`<button class="segment" type="button" aria-pressed=${own.play.design[name] === value} @click=${() => send({ type: "activity_design", [name]: value })}>${typeof value === "number" ? value : say(`activity.design.${value}`)}</button>`,
+        html`<button class="segment" type="button" aria-pressed=${own.play.design[name] === value} @click=${() => send({ type: "activity_design", [name]: value })}>${typeof value === "number" ? value : t(`activity.design.${value}`)}</button>`,
     )}</div>
   </fieldset>`,
   );
   const score =
     result &&
     MEASURES.map(
-      (measure) => html`<tr><th scope="row">${say(`activity.design.${measure}`)}</th>${cell(result, measure)}</tr>`,
+      (measure) => html`<tr><th scope="row">${t(`activity.design.${measure}`)}</th>${cell(result, measure)}</tr>`,
     );
   return html`${team(activity, own, send)}<div role="status">${outcome(words)}</div>
     ${score ? html`${needs(summary)}<table class="design-table"><tbody>${score}</tbody></table>` : brief(summary)}
-    ${settings}${score ? nothing : html`<p class="soft">${say("activity.design.shared")}</p>`}`;
+    ${settings}${score ? nothing : html`<p class="soft">${t("activity.design.shared")}</p>`}`;
 }
 
 /** @param {DesignItSummary} summary */
-const brief = (summary) => html`${needs(summary)}<p class="design-day">${say("activity.design.day")}</p>`;
+const brief = (summary) => html`${needs(summary)}<p class="design-day">${t("activity.design.day")}</p>`;
 
 /** @param {DesignItSummary} summary */
 function needs({ limits, operations }) {
@@ -68,7 +68,7 @@ function needs({ limits, operations }) {
     const limit = limits[measure];
     return limit === null
       ? nothing
-      : html`<li>${say(`activity.design.limit.${measure}`, { operations, limit_us: limit }, limit)}</li>`;
+      : html`<li>${t(`activity.design.limit.${measure}`, { operations, limit_us: limit }, limit)}</li>`;
   });
   return html`<ul class="design-needs">${all}</ul>`;
 }
@@ -79,23 +79,22 @@ function comparison(results) {
   const rows = results.map(
     (result, place) => html`<tr ?data-skipped=${isSkipped(place)}>
     <th scope="row">${result.missed.length ? "" : "✓ "}${result.groups.join(", ")}</th>
-    <td>${say("activity.design.quorums", { ...result.design })}</td><td>${say(`activity.design.${result.design.read_repair}`)}</td>
+    <td>${t("activity.design.quorums", { ...result.design })}</td><td>${t(`activity.design.${result.design.read_repair}`)}</td>
     ${MEASURES.map((measure) => cell(result, measure))}
   </tr>`,
   );
   const heads = ["groups", "settings", "read_repair", ...MEASURES].map(
-    (name) => html`<th scope="col">${say(`activity.design.${name}`)}</th>`,
+    (name) => html`<th scope="col">${t(`activity.design.${name}`)}</th>`,
   );
-  return html`<div class="design-comparison" role="group" tabindex="0" aria-label=${say("activity.design.comparison")}>
+  return html`<div class="design-comparison" role="group" tabindex="0" aria-label=${t("activity.design.comparison")}>
       <table class="design-table"><thead><tr>${heads}</tr></thead><tbody>${rows}</tbody></table>
     </div>
-    ${results.length > ROWS_MAX ? html`<p class="design-skipped soft">${say("activity.design.skipped", { designs: results.length })}</p>` : nothing}`;
+    ${results.length > ROWS_MAX ? html`<p class="design-skipped soft">${t("activity.design.skipped", { designs: results.length })}</p>` : nothing}`;
 }
 
 /** @param {DesignResult} result @param {(typeof MEASURES)[number]} measure */
 function cell({ score, missed }, measure) {
   const isOver = missed.includes(measure);
-  const text =
-    measure === "wait_us" ? say("activity.design.duration", { wait_us: score.wait_us ?? 0 }) : score[measure];
-  return html`<td ?data-bad=${isOver}>${text} ${isOver ? html`<span role="img" aria-label=${say("activity.design.over")}>✗</span>` : nothing}</td>`;
+  const text = measure === "wait_us" ? t("activity.design.duration", { wait_us: score.wait_us ?? 0 }) : score[measure];
+  return html`<td ?data-bad=${isOver}>${text} ${isOver ? html`<span role="img" aria-label=${t("activity.design.over")}>✗</span>` : nothing}</td>`;
 }

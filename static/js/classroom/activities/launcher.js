@@ -7,7 +7,7 @@
 import { html, render } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
 import { byId } from "../../lib/dom.js";
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 import { mountActivity } from "./mount.js";
 
 /** Each activity with its variants, the default first. @type {[ActivityView["kind"], ActivityView["variant"][]][]} */
@@ -21,11 +21,11 @@ const ACTIVITIES = [
 export function startActivities(classroom) {
   const choices = ACTIVITIES.map(
     ([kind, variants]) => html`<fieldset name=${kind}>
-    <legend>${say(`activity.${kind}`)}</legend>
-    <p>${say(`activity.about.${kind}`)}</p>
+    <legend>${t(`activity.${kind}`)}</legend>
+    <p>${t(`activity.about.${kind}`)}</p>
     <p class="row">${variants.map(
       (variant, place) =>
-        html`<button class="button ${place ? "" : "primary"}" type="button" data-close @click=${() => classroom.do({ type: "activity_start", kind, variant })}>${say(`activity.variant.${variant}`)}</button>`,
+        html`<button class="button ${place ? "" : "primary"}" type="button" data-close @click=${() => classroom.do({ type: "activity_start", kind, variant })}>${t(`activity.variant.${variant}`)}</button>`,
     )}</p>
   </fieldset>`,
   );
@@ -36,8 +36,8 @@ export function startActivities(classroom) {
 
   const shortcuts = byId("activity-shortcuts", HTMLElement);
   const buttons = ACTIVITIES.map(
-    ([kind]) => html`<button class="button small" type="button" title=${say(`activity.about.${kind}`)}
-    @click=${() => classroom.do({ type: "activity_start", kind }).then(focusNext)}>${say(`activity.${kind}`)}</button>`,
+    ([kind]) => html`<button class="button small" type="button" title=${t(`activity.about.${kind}`)}
+    @click=${() => classroom.do({ type: "activity_start", kind }).then(focusNext)}>${t(`activity.${kind}`)}</button>`,
   );
   render(buttons, shortcuts);
   // One slip of a finger must not end a vote or another activity.

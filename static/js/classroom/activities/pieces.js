@@ -7,7 +7,7 @@
  * @typedef {{ title: string, text: string, details?: unknown }} Overview what the teacher and the projector show
  */
 import { html, live, nothing } from "lit";
-import { listed, say } from "../../lib/words.js";
+import { listed, t } from "../../lib/words.js";
 
 /** @param {Versioned} record */
 export const versioned = ({ value, version }) => html`<b>${value}</b> <code>v${version}</code>`;
@@ -27,8 +27,8 @@ export function team({ open_groups }, own, send) {
   const join = (/** @type {{ target: HTMLSelectElement }} */ { target }) =>
     send({ type: "activity_group", group: Number(target.value) });
   return html`<div class="activity-team">
-    <select aria-label=${say("activity.your_group")} ?disabled=${groups.length < 2} @change=${join}>
-      ${groups.map((group) => html`<option value=${group} .selected=${live(group === own.group)}>${say("activity.group", { group })}</option>`)}
+    <select aria-label=${t("activity.your_group")} ?disabled=${groups.length < 2} @change=${join}>
+      ${groups.map((group) => html`<option value=${group} .selected=${live(group === own.group)}>${t("activity.group", { group })}</option>`)}
     </select>
     <span class="soft">${listed(own.names.filter((name) => name !== null))}</span>
   </div>`;
@@ -44,23 +44,23 @@ const SIGNS = { pending: "…", ok: "✓", fail: "✗", unknown: "?", stale: "!"
  * @param {((group: number) => unknown) | null} onReplay makes each tile a button
  */
 export function groupTiles({ kind, phase, groups, open_groups }, onReplay) {
-  if (!groups.length) return html`<p>${say("activity.no_groups")}</p>`;
+  if (!groups.length) return html`<p>${t("activity.no_groups")}</p>`;
   const meaning = (/** @type {string} */ status) =>
-    say(`activity.status.${kind === "design_it" && phase === "play" ? "choosing" : kind}.${status}`);
+    t(`activity.status.${kind === "design_it" && phase === "play" ? "choosing" : kind}.${status}`);
   const isFew = groups.length <= WIDE_TILES_MAX;
   const tiles = groups.map((status, place) => {
     const facts = { group: place + 1, status: meaning(status) };
-    const face = `${isFew ? say("activity.group", facts) : facts.group} ${SIGNS[status]}`;
+    const face = `${isFew ? t("activity.group", facts) : facts.group} ${SIGNS[status]}`;
     return onReplay
-      ? html`<button type="button" data-status=${status} aria-label=${say("activity.replay_tile", facts)} @click=${() => onReplay(facts.group)}>${face}</button>`
-      : html`<span role="img" data-status=${status} aria-label=${say("activity.tile", facts)}>${face}</span>`;
+      ? html`<button type="button" data-status=${status} aria-label=${t("activity.replay_tile", facts)} @click=${() => onReplay(facts.group)}>${face}</button>`
+      : html`<span role="img" data-status=${status} aria-label=${t("activity.tile", facts)}>${face}</span>`;
   });
   const legend = Object.entries(SIGNS).map(([status, sign]) => {
     const count = groups.filter((each) => each === status).length;
     return count
-      ? html`<li><span data-status=${status} aria-hidden="true">${sign}</span> ${say("activity.legend", { status: meaning(status) }, count)}</li>`
+      ? html`<li><span data-status=${status} aria-hidden="true">${sign}</span> ${t("activity.legend", { status: meaning(status) }, count)}</li>`
       : nothing;
   });
   return html`<ul class="activity-legend">${legend}</ul><div class="activity-tiles" ?data-few=${isFew}>${tiles}</div>
-    ${open_groups.length > 1 ? html`<p class="soft">${say("activity.choose_group")}</p>` : nothing}`;
+    ${open_groups.length > 1 ? html`<p class="soft">${t("activity.choose_group")}</p>` : nothing}`;
 }

@@ -6,7 +6,7 @@
  * @import { Overview, Send } from "./pieces.js"
  */
 import { html, nothing } from "lit";
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 import * as beTheNode from "./be_the_node.js";
 import * as breakIt from "./break_it.js";
 import * as designIt from "./design_it.js";
@@ -30,11 +30,11 @@ export function phone(activity, classroom, seenComment) {
       ? view.phone(activity, own, (command) => classroom.do(command))
       : outcome(view.overview(activity));
   const notice = isPaused
-    ? say("refused.class_frozen")
+    ? t("refused.class_frozen")
     : comment && comment.number !== seenComment
-      ? say("activity.comment", { text: comment.text })
+      ? t("activity.comment", { text: comment.text })
       : "";
-  return html`<h1 class="unseen">${say(`activity.${activity.kind}`)}</h1>
+  return html`<h1 class="unseen">${t(`activity.${activity.kind}`)}</h1>
     <div role="status">${notice ? html`<p class="activity-notice">${notice}</p>` : nothing}</div>
     <fieldset class="activity-play" ?disabled=${isPaused}>${content}</fieldset>`;
 }
@@ -43,7 +43,7 @@ export function phone(activity, classroom, seenComment) {
 export function projector(activity) {
   const { details, ...words } = VIEWS[activity.kind].overview(activity);
   if (activity.replay !== null)
-    return html`<h2>${replayTitle(activity)}</h2>${activity.kind === "be_the_node" ? html`<p>${say("activity.node.replay")}</p>` : nothing}`;
+    return html`<h2>${replayTitle(activity)}</h2>${activity.kind === "be_the_node" ? html`<p>${t("activity.node.replay")}</p>` : nothing}`;
   const hasTable = activity.summary.kind === "design_it" && activity.summary.results;
   return html`${heading(activity)}${outcome(words)}${details}${hasTable ? nothing : groupTiles(activity, null)}`;
 }
@@ -56,13 +56,13 @@ export function teacher(activity, classroom) {
   const button = (/** @type {string} */ text, /** @type {() => unknown} */ onClick) =>
     html`<button class="button small" type="button" @click=${onClick}>${text}</button>`;
   // Outside of a replay, the page's main heading is hidden with the cluster.
-  return html`${activity.replay === null ? html`<h1 class="unseen">${say("plan.kind.activity")}</h1>` : nothing}${heading(activity)}
+  return html`${activity.replay === null ? html`<h1 class="unseen">${t("plan.kind.activity")}</h1>` : nothing}${heading(activity)}
     <div role="status">${outcome(activity.replay === null ? words : { title: replayTitle(activity), text: "" })}</div>
     ${activity.replay === null ? details : nothing}${groupTiles(activity, isOver ? replay : null)}
     <p class="row">
-      ${isOver ? html`<span class="soft">${say("activity.replay_hint")}</span>${button(say(`activity.reference.${activity.kind}`), () => replay(0))}` : nothing}
-      ${activity.replay === null ? nothing : button(say("activity.next.results"), () => replay(null))}
-      ${button(say("activity.next.end"), () => classroom.do({ type: "activity_end" }))}
+      ${isOver ? html`<span class="soft">${t("activity.replay_hint")}</span>${button(t(`activity.reference.${activity.kind}`), () => replay(0))}` : nothing}
+      ${activity.replay === null ? nothing : button(t("activity.next.results"), () => replay(null))}
+      ${button(t("activity.next.end"), () => classroom.do({ type: "activity_end" }))}
     </p>`;
 }
 
@@ -70,15 +70,15 @@ export function teacher(activity, classroom) {
 function heading({ kind, seconds_left, step, summary }) {
   const progress =
     summary.kind === "be_the_node" && summary.message
-      ? say("activity.node.progress", { step, steps: summary.messages })
+      ? t("activity.node.progress", { step, steps: summary.messages })
       : "";
-  return html`<div class="activity-head"><h2>${say(`activity.${kind}`)}</h2><span>${progress}</span>
-    ${seconds_left === null ? nothing : html`<b role="timer">${say("activity.seconds", { seconds: seconds_left })}</b>`}</div>`;
+  return html`<div class="activity-head"><h2>${t(`activity.${kind}`)}</h2><span>${progress}</span>
+    ${seconds_left === null ? nothing : html`<b role="timer">${t("activity.seconds", { seconds: seconds_left })}</b>`}</div>`;
 }
 
 /** @param {ActivityView} activity */
 function replayTitle({ kind, replay, summary }) {
-  if (!replay) return say(`activity.replaying.${kind}`);
+  if (!replay) return t(`activity.replaying.${kind}`);
   const hasWon = summary.kind === "break_it" && summary.finishers[0] === replay;
-  return say(hasWon ? "activity.replaying.winner" : "activity.replaying.group", { group: replay });
+  return t(hasWon ? "activity.replaying.winner" : "activity.replaying.group", { group: replay });
 }

@@ -38,10 +38,10 @@ export function pastOf(timeline, actor, at_us) {
   const left = [actor];
   for (let lane = left.pop(); lane !== undefined; lane = left.pop()) {
     const until_us = /** @type {number} */ (past.get(lane));
-    const taken = arrivals.get(lane) ?? [];
+    const received = arrivals.get(lane) ?? [];
     let i = followed.get(lane) ?? 0;
-    for (; i < taken.length && /** @type {Flight} */ (taken[i]).until_us <= until_us; i++) {
-      const { source, sent_us } = sent(/** @type {Flight} */ (taken[i]));
+    for (; i < received.length && /** @type {Flight} */ (received[i]).until_us <= until_us; i++) {
+      const { source, sent_us } = sent(/** @type {Flight} */ (received[i]));
       if ((past.get(source) ?? -1) >= sent_us) continue;
       past.set(source, sent_us);
       left.push(source);
@@ -53,11 +53,11 @@ export function pastOf(timeline, actor, at_us) {
 
 /** Return true if a message was received in the past of the event. @param {Flight} flight @param {Past} past */
 export function isMessageIn(flight, past) {
-  return isTaken(flight) && flight.until_us <= (past.get(sent(flight).target) ?? -1);
+  return isDelivered(flight) && flight.until_us <= (past.get(sent(flight).target) ?? -1);
 }
 
 /** @param {Flight} flight */
-export function isTaken({ versions }) {
+export function isDelivered({ versions }) {
   return versions.at(-1)?.fields?.fate === "delivered";
 }
 
@@ -70,7 +70,7 @@ function arrivalsBy(timeline, at_us) {
   const arrivals = new Map();
   const end = countUntil(timeline.flights, at_us, (flight) => flight.from_us);
   for (const flight of timeline.flights.slice(Math.max(0, end - MESSAGES), end)) {
-    if (flight.until_us > at_us || !isTaken(flight)) continue;
+    if (flight.until_us > at_us || !isDelivered(flight)) continue;
     const { target } = sent(flight);
     const of = arrivals.get(target);
     if (of) of.push(flight);
@@ -117,7 +117,7 @@ export function courseOf(flight, now_us) {
 const ORDER = { state: 0, invoke: 1, receive: 2, respond: 3, send: 4 };
 
 /** Search this far first, then farther and farther. */
-const LOOK_US = 2000;
+const FIRST_SEARCH_US = 2000;
 
 /**
  * @param {Timeline} timeline
@@ -157,7 +157,7 @@ export function eventsOn(timeline, { id: lane, kind }, from_us, to_us) {
 export function beside(timeline, lane, event, step) {
   const { at_us } = event;
   const isAll = (/** @type {number} */ span_us) => (step > 0 ? at_us + span_us >= timeline.until_us : span_us >= at_us);
-  for (let span_us = LOOK_US; ; span_us *= 8) {
+  for (let span_us = FIRST_SEARCH_US; ; span_us *= 8) {
     const events =
       step > 0 ? eventsOn(timeline, lane, at_us, at_us + span_us) : eventsOn(timeline, lane, at_us - span_us, at_us);
     const place = events.findIndex((other) => isSame(other, event));
@@ -171,7 +171,7 @@ export function beside(timeline, lane, event, step) {
  * @param {Timeline} timeline @param {Lane} lane @param {number} at_us @returns {Event | null}
  */
 export function nearest(timeline, lane, at_us) {
-  for (let span_us = LOOK_US; ; span_us *= 8) {
+  for (let span_us = FIRST_SEARCH_US; ; span_us *= 8) {
     const events = eventsOn(timeline, lane, at_us - span_us, at_us + span_us);
     const off = (/** @type {Event} */ event) => Math.abs(event.at_us - at_us);
     if (events.length) return events.reduce((best, event) => (off(event) < off(best) ? event : best));

@@ -13,7 +13,7 @@
  * @property {Lanes} lanes
  * @property {number} from the left edge, in pixels of the scale
  * @property {number} to the right edge
- * @property {number} seen where the visible part starts. The text of earlier events starts there, too
+ * @property {number} visibleFrom where the visible part starts. The text of earlier events starts there, too
  * @property {number} now_us where events without an end stop
  * @property {string} of the key that the picture is about
  * @property {Thing | null} selected
@@ -21,7 +21,7 @@
  * @property {(operation: string) => string | undefined} clientOf
  * @property {string} key identifies the window: if it's the same, so is the window
  */
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 import { mark, px } from "../svg.js";
 import { isMessageIn, pastOf } from "./causality.js";
 import { ConditionMarks } from "./faults.js";
@@ -71,16 +71,17 @@ export class Diagram {
   }
 
   /**
-   * @param {Pick<Window, "scale" | "from" | "to" | "seen" | "now_us" | "of" | "selected"> & { verdict: VerdictState |
+   * @param {Pick<Window, "scale" | "from" | "to" | "visibleFrom" | "now_us" | "of" | "selected"> &
+   *   { verdict: VerdictState |
    *   null }} seen
    */
-  draw({ verdict, ...seen }) {
+  draw({ verdict, ...viewport }) {
     const { lanes, timeline } = this;
     const witness = verdict?.word === "violated" ? verdict.witness : [];
-    const { scale, from, to } = seen;
+    const { scale, from, to } = viewport;
     /** @type {Window} */
     const window = {
-      ...seen,
+      ...viewport,
       lanes,
       witness,
       clientOf: (id) => this.boxes.clients.get(id),
@@ -162,7 +163,7 @@ export function drawAll(timeline, from_us, to_us, of) {
   const scale = new TimeScale(from_us);
   scale.extend([timeline]);
   const width = scale.x(to_us) + 24;
-  const svg = mark("svg", { class: "st-drawing", role: "img", "aria-label": say("spacetime.title") });
+  const svg = mark("svg", { class: "st-drawing", role: "img", "aria-label": t("spacetime.title") });
   const inner = mark("svg", { x: LABELS, y: 0, width: px(width), overflow: "hidden" });
   const diagram = new Diagram(inner.appendChild(mark("g")), timeline);
   const lanes = diagram.layOut(RULER, 0);
@@ -170,7 +171,7 @@ export function drawAll(timeline, from_us, to_us, of) {
     scale,
     from: 0,
     to: width,
-    seen: 0,
+    visibleFrom: 0,
     now_us: to_us,
     of,
     selected: null,
@@ -180,7 +181,7 @@ export function drawAll(timeline, from_us, to_us, of) {
   const height = lanes.bottom + 8;
   inner.setAttribute("height", px(height));
   inner.setAttribute("viewBox", `0 0 ${px(width)} ${px(height)}`);
-  svg.append(inner, mark("text", { class: "st-tick", x: 12, y: RULER - 8 }, say("spacetime.unit")));
+  svg.append(inner, mark("text", { class: "st-tick", x: 12, y: RULER - 8 }, t("spacetime.unit")));
   for (const { id, y } of lanes.list) svg.append(mark("text", { class: "st-name", x: 12, y: px(y), dy: "0.35em" }, id));
   const size = { width: px(width + LABELS), height: px(height) };
   svg.setAttribute("viewBox", `0 0 ${size.width} ${size.height}`);
@@ -189,8 +190,8 @@ export function drawAll(timeline, from_us, to_us, of) {
   return svg;
 }
 
-/** @param {string} id @param {string} looks */
-function stripes(id, looks) {
+/** @param {string} id @param {string} className */
+function stripes(id, className) {
   const pattern = mark("pattern", {
     id,
     width: 7,
@@ -198,7 +199,7 @@ function stripes(id, looks) {
     patternUnits: "userSpaceOnUse",
     patternTransform: "rotate(45)",
   });
-  pattern.append(mark("rect", { class: looks, width: 2, height: 7 }));
+  pattern.append(mark("rect", { class: className, width: 2, height: 7 }));
   const defs = mark("defs");
   defs.append(pattern);
   return defs;

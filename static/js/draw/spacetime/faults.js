@@ -15,8 +15,8 @@
  * @property {string[][]} groups groups that couldn't reach each other; empty: only single links were cut
  * @property {[source: string, target: string, bothWays: boolean][]} links the other cut links
  */
-import { say } from "../../lib/words.js";
-import { endsOf, islands, isParted } from "../../model/scene.js";
+import { t } from "../../lib/words.js";
+import { endsOf, islands, isPartitioned } from "../../model/scene.js";
 import { mark, px } from "../svg.js";
 
 export class ConditionMarks {
@@ -29,7 +29,7 @@ export class ConditionMarks {
     this.under = under;
     this.over = over;
     this.stripes = stripes;
-    this.told = "";
+    this.last_drawn = "";
     /** @type {{ timeline: Timeline | null, count: number, cuts: Cut[] }} */
     this.known = { timeline: null, count: 0, cuts: [] };
   }
@@ -38,14 +38,14 @@ export class ConditionMarks {
   draw(timeline, window) {
     const shapes = window.lanes.list.flatMap((lane) => this.lane(timeline, lane, window));
     for (const cut of this.cuts(timeline)) shapes.push(...cutShapes(cut, window));
-    const told = JSON.stringify(shapes);
-    if (told === this.told) return;
-    this.told = told;
-    const made = shapes.map(
+    const signature = JSON.stringify(shapes);
+    if (signature === this.last_drawn) return;
+    this.last_drawn = signature;
+    const elements = shapes.map(
       ([tag, attributes, text]) => /** @type {[string, SVGElement]} */ ([tag, mark(tag, attributes, text)]),
     );
-    this.under.replaceChildren(...made.filter(([tag]) => tag !== "text").map(([, element]) => element));
-    this.over.replaceChildren(...made.filter(([tag]) => tag === "text").map(([, element]) => element));
+    this.under.replaceChildren(...elements.filter(([tag]) => tag !== "text").map(([, element]) => element));
+    this.over.replaceChildren(...elements.filter(([tag]) => tag === "text").map(([, element]) => element));
   }
 
   /** Return the cuts. Compute them only if a link has changed. @param {Timeline} timeline */
@@ -61,8 +61,8 @@ export class ConditionMarks {
     /** @type {Shape[]} */
     const shapes = [];
     const versions = timeline.versions(kind, id);
-    /** @param {(state: any) => string} told */
-    const spans = (told) => spansOf(versions, told, window);
+    /** @param {(state: any) => string} labelOf */
+    const spans = (labelOf) => spansOf(versions, labelOf, window);
     for (const { from, to, open } of spans(() => "there"))
       shapes.push(["path", { class: "st-lane", d: `M${px(from)} ${px(y)}H${px(open ? window.to : to)}` }]);
     if (kind === "client") return shapes;
@@ -78,28 +78,28 @@ export class ConditionMarks {
         { class: "st-word", x: px(start(from, to, window) + 5), y: px(y + height * 0.4 - 4) },
         text,
       ]);
-    for (const { from, to, told } of spans(statusOf)) {
-      if (told === "down")
+    for (const { from, to, label } of spans(statusOf)) {
+      if (label === "down")
         shapes.push(
           ["rect", { class: "st-down", ...box(from, to) }],
           ["rect", { class: "st-down-stripes", fill: `url("#${this.stripes}")`, ...box(from, to) }],
-          word(from, to, say("spacetime.down")),
+          word(from, to, t("spacetime.down")),
         );
-      if (told === "frozen")
+      if (label === "frozen")
         shapes.push(
           ["rect", { class: "st-frozen", ...box(from, to) }],
           ["path", { class: "st-bars", d: `M${px(from + 5)} ${px(y - 5)}v10M${px(from + 10)} ${px(y - 5)}v10` }],
-          word(from, to, say("spacetime.frozen")),
+          word(from, to, t("spacetime.frozen")),
         );
-      if (told === "joining" || told === "leaving")
-        shapes.push(["rect", { class: "st-moving", ...box(from, to) }], word(from, to, say(`spacetime.${told}`)));
+      if (label === "joining" || label === "leaving")
+        shapes.push(["rect", { class: "st-moving", ...box(from, to) }], word(from, to, t(`spacetime.${label}`)));
     }
-    for (const { from, to, told } of spans(slowOf))
-      shapes.push(["path", { class: "st-slow", d: `M${px(from)} ${px(y + 4)}H${px(to)}` }], word(from, to, told));
-    for (const { from, to, told } of spans(leaderOf))
+    for (const { from, to, label } of spans(slowOf))
+      shapes.push(["path", { class: "st-slow", d: `M${px(from)} ${px(y + 4)}H${px(to)}` }], word(from, to, label));
+    for (const { from, to, label } of spans(leaderOf))
       shapes.push(
         ["path", { class: "st-leader", d: `M${px(from)} ${px(y - height * 0.36)}H${px(to)}` }],
-        ["text", { class: "st-word leader", x: px(start(from, to, window) + 5), y: px(y - height * 0.36 + 11) }, told],
+        ["text", { class: "st-word leader", x: px(start(from, to, window) + 5), y: px(y - height * 0.36 + 11) }, label],
       );
     return shapes;
   }
@@ -109,8 +109,8 @@ export class ConditionMarks {
  * Return where the text of a time span starts, so that it stays visible as long as the span.
  * @param {number} from @param {number} to @param {Window} window
  */
-export function start(from, to, { seen }) {
-  return to > seen + 50 ? Math.max(from, seen + 4) : from;
+export function start(from, to, { visibleFrom }) {
+  return to > visibleFrom + 50 ? Math.max(from, visibleFrom + 4) : from;
 }
 
 /** @param {NodeState} state */
@@ -125,24 +125,24 @@ function slowOf({ slow }) {
 
 /** @param {NodeState} state */
 function leaderOf({ role, term, status }) {
-  return role === "leader" && status !== "down" ? say("spacetime.leader", { term: term ?? 0 }) : "";
+  return role === "leader" && status !== "down" ? t("spacetime.leader", { term: term ?? 0 }) : "";
 }
 
 /**
  * Return the time spans in the window in which an actor's state gives the same text.
  * @param {readonly { at_us: number, fields: any }[]} versions
- * @param {(state: any) => string} tell "": nothing to show
+ * @param {(state: any) => string} labelOf "": nothing to show
  * @param {Window} window
  */
-function spansOf(versions, tell, window) {
+function spansOf(versions, labelOf, window) {
   const spans = [];
   for (const [i, { at_us, fields }] of versions.entries()) {
-    const told = fields ? tell(fields) : "";
+    const label = fields ? labelOf(fields) : "";
     const before = i > 0 ? versions[i - 1]?.fields : null;
-    if (!told || (before && tell(before) === told)) continue;
-    const end = versions.slice(i + 1).find((version) => !version.fields || tell(version.fields) !== told);
+    if (!label || (before && labelOf(before) === label)) continue;
+    const end = versions.slice(i + 1).find((version) => !version.fields || labelOf(version.fields) !== label);
     const [from, to] = [window.scale.x(at_us), window.scale.x(end?.at_us ?? window.now_us)];
-    if (from <= window.to && to >= window.from) spans.push({ from, to, told, open: !end });
+    if (from <= window.to && to >= window.from) spans.push({ from, to, label, open: !end });
   }
   return spans;
 }
@@ -183,7 +183,7 @@ function cutShapes({ from_us, to_us, groups, links }, window) {
         },
       ]);
     }
-    word(lanes.top + 1, say("spacetime.cut", { groups: groups.map((group) => group.join(" ")).join(" | ") }));
+    word(lanes.top + 1, t("spacetime.cut", { groups: groups.map((group) => group.join(" ")).join(" | ") }));
   }
   for (const [source, target, bothWays] of links) {
     const [a, b] = [middle(source), middle(target)];
@@ -194,7 +194,7 @@ function cutShapes({ from_us, to_us, groups, links }, window) {
       "path",
       { class: "st-bracket", d: `M${px(from + 3)} ${px(a)}V${px(b)}M${px(from - 1)} ${px(half - 4)}l8 8m0 -8l-8 8` },
     ]);
-    word(half - 8, say("spacetime.cut", { groups: `${source} ${bothWays ? "|" : "→"} ${target}` }));
+    word(half - 8, t("spacetime.cut", { groups: `${source} ${bothWays ? "|" : "→"} ${target}` }));
   }
   return shapes;
 }
@@ -230,7 +230,7 @@ function shape(cut) {
   const pairs = [...cut].map(endsOf);
   const groups = islands(cut, [...new Set(pairs.flat())].sort());
   const links = pairs
-    .filter(([a, b]) => !isParted(groups, a, b) && (a < b || !cut.has(`${b}>${a}`)))
+    .filter(([a, b]) => !isPartitioned(groups, a, b) && (a < b || !cut.has(`${b}>${a}`)))
     .map(([a, b]) => /** @type {[string, string, boolean]} */ ([a, b, cut.has(`${b}>${a}`)]));
   return { groups, links };
 }

@@ -7,7 +7,7 @@
  * @typedef {object} Lane
  * @property {string} id
  * @property {"client" | "node"} kind
- * @property {number} who which of the two colors a client has; for a node, 0
+ * @property {number} colorIndex which of the two colors a client has; for a node, 0
  * @property {number} y the lane's center
  * @property {number} height
  * @property {number} rows how many operations fit above each other
@@ -151,9 +151,9 @@ export function ticks(scale, from, to) {
  */
 function roundest(from_us, to_us) {
   if (to_us <= from_us) return null;
-  for (let power = 10 ** Math.floor(Math.log10(Math.max(to_us, 1))); power >= 1; power /= 10) {
+  for (let decade = 10 ** Math.floor(Math.log10(Math.max(to_us, 1))); decade >= 1; decade /= 10) {
     for (const step of [5, 2, 1]) {
-      const number = Math.ceil(from_us / (step * power)) * step * power;
+      const number = Math.ceil(from_us / (step * decade)) * step * decade;
       if (number <= to_us) return number;
     }
   }
@@ -186,7 +186,7 @@ export function layLanes(timeline, rowsOf, top, height) {
     for (const [place, id] of ids.entries()) {
       const rows = kind === "client" ? (rowsOf.get(id) ?? 1) : 1;
       const tall = Math.max(usual, rows * ROW + 10);
-      list.push({ id, kind, who: kind === "client" ? place % 2 : 0, y: y + tall / 2, height: tall, rows });
+      list.push({ id, kind, colorIndex: kind === "client" ? place % 2 : 0, y: y + tall / 2, height: tall, rows });
       y += tall;
     }
   }

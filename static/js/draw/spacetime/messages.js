@@ -61,8 +61,8 @@ export class MessageMarks {
     this.marks.show(flight.id, `${flight.versions.length} ${until} ${selected} ${window.lanes.key}`, (element) => {
       const { turns, ending } = courseOf(flight, window.now_us);
       const points = turns.map((turn) => place(turn, source, target, window));
-      const looks = `st-message ${styleOf(state)} ${familyOf(state, window)} ${ending}${selected ? " selected" : ""}`;
-      element.setAttribute("class", looks);
+      const className = `st-message ${styleOf(state)} ${familyOf(state, window)} ${ending}${selected ? " selected" : ""}`;
+      element.setAttribute("class", className);
       element.dataset.flight = flight.id;
       const d = way(points, source === target);
       element.append(mark("path", { class: "hit", d }), mark("path", { class: "st-line", d }));
@@ -101,7 +101,7 @@ function styleOf({ operation, role }) {
 function familyOf({ operation, source, target }, { lanes, clientOf }) {
   if (!operation) return "gossip";
   const lane = lanes.of.get(clientOf(operation) ?? source) ?? lanes.of.get(target);
-  return `who-${lane?.who ?? 0}`;
+  return `client-${lane?.colorIndex ?? 0}`;
 }
 
 /** @param {Turn} turn @param {Lane} source @param {Lane} target @param {Window} window @returns {Point} */

@@ -13,7 +13,7 @@
  * @property {number} from_us
  * @property {number} row the row among operations of the same client that overlap
  */
-import { isolated, say } from "../../lib/words.js";
+import { isolated, t } from "../../lib/words.js";
 import { outcomeOf, valuesOf } from "../../model/descriptions.js";
 import { reads, typeOf, writes } from "../../model/operations.js";
 import { countUntil } from "../../model/timeline.js";
@@ -77,7 +77,7 @@ export class Boxes {
    * Return the boxes of a row that are visible between two moments, each with the one after it.
    * @param {Box[]} boxes @param {number} from_us @param {number} to_us @returns {[Box, Box | undefined][]}
    */
-  seen(boxes, from_us, to_us) {
+  between(boxes, from_us, to_us) {
     const end = countUntil(boxes, to_us, (box) => box.from_us);
     // Start a few boxes earlier: boxes that share the last row can overlap, so an earlier one may end later.
     const start = Math.max(0, countUntil(boxes, from_us, (box) => box.from_us) - 8);
@@ -110,7 +110,7 @@ export class OperationMarks {
       const lane = lanes.of.get(client);
       if (!lane) continue;
       for (const row of rows) {
-        for (const [box, next] of boxes.seen(row, from_us, to_us)) this.box(box, next, lane, window, boxes.timeline);
+        for (const [box, next] of boxes.between(row, from_us, to_us)) this.box(box, next, lane, window, boxes.timeline);
       }
     }
     this.marks.end();
@@ -135,13 +135,13 @@ export class OperationMarks {
     const isSelected = selected?.kind === "operation" && selected.id === id;
     const isWitness = witness.includes(id);
     const aside = state.key !== window.of;
-    const told = `${px(left)} ${px(right)} ${px(begin)} ${px(room)} ${outcome} ${state.value} ${isSelected} ${isWitness} ${aside} ${lane.y} ${lane.rows}`;
+    const signature = `${px(left)} ${px(right)} ${px(begin)} ${px(room)} ${outcome} ${state.value} ${isSelected} ${isWitness} ${aside} ${lane.y} ${lane.rows}`;
     const top = lane.y - (lane.rows * ROW) / 2 + row * ROW + (ROW - HEIGHT) / 2;
-    this.marks.show(id, told, (element) => {
+    this.marks.show(id, signature, (element) => {
       const open = state.responded_us === null;
       element.setAttribute(
         "class",
-        `st-op ${outcome} who-${lane.who}${aside ? " aside" : ""}${isSelected ? " selected" : ""}${isWitness ? " witness" : ""}`,
+        `st-op ${outcome} client-${lane.colorIndex}${aside ? " aside" : ""}${isSelected ? " selected" : ""}${isWitness ? " witness" : ""}`,
       );
       element.dataset.op = id;
       const d = `M${px(right)} ${px(top)}H${px(left)}v${HEIGHT}H${px(right)}${open ? "" : "Z"}`;
@@ -150,8 +150,8 @@ export class OperationMarks {
         element.append(mark("path", { class: "st-failed", d, fill: `url("#${this.stripes}")` }));
     });
     if (room < 16) return;
-    this.texts.show(id, told, (element) => {
-      const word = outcome === "pending" ? "…" : say(`operation.${outcome}`);
+    this.texts.show(id, signature, (element) => {
+      const word = outcome === "pending" ? "…" : t(`operation.${outcome}`);
       const text = fit(
         outcome !== state.outcome ? `✗ ${word}: ${textOf(state)}` : `${isWitness ? "✗ " : ""}${textOf(state)} ${word}`,
         room,
@@ -164,7 +164,7 @@ export class OperationMarks {
           mark(
             "text",
             { class: "st-text witness", x: px(begin), y: px(top - 4) },
-            fit(say("spacetime.witness"), room, SIZE),
+            fit(t("spacetime.witness"), room, SIZE),
           ),
         );
     });

@@ -10,9 +10,9 @@
  * @typedef {{ row: number, name: string, value: any }} Chosen a setting of the other cluster; `row` identifies its row
  */
 import { html, keyed, live, repeat } from "lit";
-import { byId, make, tell } from "../../lib/dom.js";
+import { byId, createElement, setText } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { milliseconds, say } from "../../lib/words.js";
+import { milliseconds, t } from "../../lib/words.js";
 import { staleText } from "../../model/descriptions.js";
 import { reads } from "../../model/operations.js";
 import { talliesOf } from "../../model/statistics.js";
@@ -31,7 +31,7 @@ export class Comparison {
     this.app = app;
     this.box = byId("sides", HTMLElement);
     /** The narration is only about the first cluster, so this announces the stale reads of the other one. */
-    this.status = make("span", "unseen");
+    this.status = createElement("span", "unseen");
     this.status.setAttribute("role", "status");
     this.box.after(this.status);
     byId("end-comparing", HTMLButtonElement).addEventListener("click", () => this.end());
@@ -52,10 +52,10 @@ export class Comparison {
   /** @param {View} view */
   draw({ other, scene, timeline, at_us }) {
     this.box.hidden = !other;
-    if (!other) return tell(this.status, "");
+    if (!other) return setText(this.status, "");
     const [latest = ""] = other.scene.operations.find(([, { type }]) => reads(type)) ?? [];
     const stale = other.scene.workload ? "" : staleText(other.timeline, latest, at_us);
-    tell(this.status, stale && `${other.title || titlesOf(scene.cluster, other.scene.cluster)[1]}. ${stale}`);
+    setText(this.status, stale && `${other.title || titlesOf(scene.cluster, other.scene.cluster)[1]}. ${stale}`);
     const [first, second] = this.titles(scene.cluster, other.scene.cluster, other.title);
     show(
       [side(first, { scene, timeline }, at_us), side(second, other, at_us)],
@@ -65,15 +65,15 @@ export class Comparison {
 
   /**
    * Return titles that say how the clusters differ or, for another branch, its name.
-   * @param {ClusterState} here
-   * @param {ClusterState} there
+   * @param {ClusterState} original
+   * @param {ClusterState} compared
    * @param {string} title
    */
-  titles(here, there, title) {
-    if (title) return [say("sides.here"), title];
-    const clusters = /** @type {Record<string, any>[]} */ ([here, there]);
+  titles(original, compared, title) {
+    if (title) return [t("sides.here"), title];
+    const clusters = /** @type {Record<string, any>[]} */ ([original, compared]);
     const differing = this.app.boot.settings.filter(({ name }) => clusters[0]?.[name] !== clusters[1]?.[name]);
-    if (!differing.length) return [say("sides.first"), say("sides.second")];
+    if (!differing.length) return [t("sides.first"), t("sides.second")];
     return clusters.map((cluster) =>
       differing.map((setting) => `${nameOf(setting.name)}: ${valueText(setting, cluster[setting.name])}`).join(" · "),
     );
@@ -87,12 +87,12 @@ export class Comparison {
  */
 function side(title, { scene: { verdict }, timeline }, at_us) {
   const { messages, ok, fail, unknown, write_us, read_us } = talliesOf(timeline).by(at_us);
-  const costs = [say("sides.messages", {}, messages), say("sides.outcomes", { ok, fail, unknown })];
-  if (write_us !== null) costs.push(say("sides.write", { ms: milliseconds(write_us) }));
-  if (read_us !== null) costs.push(say("sides.read", { ms: milliseconds(read_us) }));
+  const costs = [t("sides.messages", {}, messages), t("sides.outcomes", { ok, fail, unknown })];
+  if (write_us !== null) costs.push(t("sides.write", { ms: milliseconds(write_us) }));
+  if (read_us !== null) costs.push(t("sides.read", { ms: milliseconds(read_us) }));
   return html`<section class="side">
     <h2>${title}</h2>
-    <p class="side-verdict" data-word=${verdict?.word ?? "none"}>${verdict ? `${SIGNS[verdict.word]} ${say(`check.${verdict.code}`, verdict.facts)}` : say("sides.no_verdict")}</p>
+    <p class="side-verdict" data-word=${verdict?.word ?? "none"}>${verdict ? `${SIGNS[verdict.word]} ${t(`check.${verdict.code}`, verdict.facts)}` : t("sides.no_verdict")}</p>
     <p class="soft">${costs.join(" · ")}</p>
   </section>`;
 }
@@ -124,7 +124,7 @@ export class ComparisonDialog {
   open() {
     const cluster = this.app.view?.scene.cluster;
     if (!cluster) return;
-    tell(this.error, "");
+    setText(this.error, "");
     const preset = (/** @type {[string, Settings]} */ [text, settings]) =>
       html`<button class="button" type="button" data-preset=${Object.keys(settings).join()} @click=${() => void this.start(settings)}>${text}</button>`;
     show(presets(cluster).map(preset), byId("compare-presets", HTMLElement));
@@ -175,11 +175,11 @@ export class ComparisonDialog {
       .filter(({ name }) => name === chosen.name)
       .map((setting) => settingField(setting, boot, chosen.value, { label: nameOf(setting.name), onChange }));
     return html`<div class="compare-row">
-      <select data-which aria-label=${say("compare.which")} @change=${choose}>
+      <select data-which aria-label=${t("compare.which")} @change=${choose}>
         ${boot.settings.map(({ name }) => html`<option value=${name} .selected=${live(name === chosen.name)}>${nameOf(name)}</option>`)}
       </select>
       <span class="compare-value">${keyed(chosen.name, fields)}</span>
-      <button class="button quiet" type="button" @click=${remove}>${say("compare.remove")}</button>
+      <button class="button quiet" type="button" @click=${remove}>${t("compare.remove")}</button>
     </div>`;
   }
 
@@ -188,9 +188,9 @@ export class ComparisonDialog {
    * @param {Settings} settings
    */
   async start(settings) {
-    tell(this.error, "");
+    setText(this.error, "");
     const answer = await this.app.connection.command({ type: "compare", settings: { type: "configure", ...settings } });
-    if (answer && "error" in answer) tell(this.error, answer.error.sentence);
+    if (answer && "error" in answer) setText(this.error, answer.error.sentence);
     if (!answer || "error" in answer) return;
     this.app.comparedBranch = null;
     this.dialog.close();
@@ -205,12 +205,12 @@ export class ComparisonDialog {
 function presets({ strategy, n, w }) {
   const other = w === 1 ? Math.min(3, n) : 1;
   return [
-    [say("compare.w_instead", { other, w }), { w: other }],
+    [t("compare.w_instead", { other, w }), { w: other }],
     strategy === "leader"
-      ? [say("compare.leaderless"), { strategy: "client" }]
-      : [say("compare.leader"), { strategy: "leader" }],
+      ? [t("compare.leaderless"), { strategy: "client" }]
+      : [t("compare.leader"), { strategy: "leader" }],
     strategy === "coordinator"
-      ? [say("compare.client"), { strategy: "client" }]
-      : [say("compare.coordinator"), { strategy: "coordinator" }],
+      ? [t("compare.client"), { strategy: "client" }]
+      : [t("compare.coordinator"), { strategy: "coordinator" }],
   ];
 }

@@ -3,7 +3,7 @@
  *
  * @import { ClusterState } from "../../protocol.js"
  */
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 import { nameOf, valueText } from "../settings/setting_fields.js";
 
 /** Settings whose values have their own titles. */
@@ -20,26 +20,24 @@ const TITLED = [
 /** @type {Record<string, string>} */
 const DISKS = { "LNKD-DISK": "sides.slow_disks", "LNKD-SSD": "sides.fast_disks" };
 
-/** @param {ClusterState} here @param {ClusterState} there */
-export function titlesOf(here, there) {
-  const clusters = [here, there];
+/** @param {ClusterState} original @param {ClusterState} compared */
+export function titlesOf(original, compared) {
+  const clusters = [original, compared];
   // All other differences are small next to this one.
-  if ((here.strategy === "leader") !== (there.strategy === "leader")) {
-    return clusters.map(({ strategy }) =>
-      say(strategy === "leader" ? "sides.with.strategy.leader" : "sides.leaderless"),
-    );
+  if ((original.strategy === "leader") !== (compared.strategy === "leader")) {
+    return clusters.map(({ strategy }) => t(strategy === "leader" ? "sides.with.strategy.leader" : "sides.leaderless"));
   }
-  const names = /** @type {(keyof ClusterState)[]} */ (Object.keys(here)).filter(
-    (name) => here[name] !== there[name] && name !== "overlap" && name !== "nodes",
+  const names = /** @type {(keyof ClusterState)[]} */ (Object.keys(original)).filter(
+    (name) => original[name] !== compared[name] && name !== "overlap" && name !== "nodes",
   );
-  if (!names.length) return [say("sides.first"), say("sides.second")];
+  if (!names.length) return [t("sides.first"), t("sides.second")];
   return clusters.map((cluster) => names.map((name) => title(name, cluster[name])).join(", "));
 }
 
 /** @param {string} name @param {string | number | boolean} value */
 function title(name, value) {
-  if (TITLED.includes(name)) return say(`sides.with.${name}.${value}`);
+  if (TITLED.includes(name)) return t(`sides.with.${name}.${value}`);
   if (["n", "w", "r"].includes(name)) return `${name} = ${value}`;
   const disks = DISKS[String(value)];
-  return disks ? say(disks) : `${nameOf(name)}: ${valueText({ name }, value)}`;
+  return disks ? t(disks) : `${nameOf(name)}: ${valueText({ name }, value)}`;
 }

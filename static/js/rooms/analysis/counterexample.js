@@ -10,9 +10,9 @@
  */
 import { html, nothing } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
-import { make } from "../../lib/dom.js";
+import { createElement } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 import { titlesOf } from "./comparison_titles.js";
 import { WalkthroughPlayer } from "./walkthrough.js";
 
@@ -20,16 +20,16 @@ export class CounterexampleDialog {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
-    this.dialog = document.body.appendChild(make("dialog", "dialog counterexample"));
+    this.dialog = document.body.appendChild(createElement("dialog", "dialog counterexample"));
     this.dialog.id = "counterexample";
     this.dialog.setAttribute("aria-labelledby", "counterexample-title");
-    this.player = new WalkthroughPlayer(make("div"));
+    this.player = new WalkthroughPlayer(createElement("div"));
     startDialog(this.dialog.id).addEventListener("close", () => this.dialog.open || this.player.stop());
   }
 
   /** @param {Row} row @param {ClusterState} cluster @param {{ broken: Walkthrough, fix: Fix | null }} found */
   open({ name }, cluster, { broken, fix }) {
-    this.play(say(`guarantees.no.${name}`), cluster, broken, fix ? this.offer(cluster, fix) : nothing);
+    this.play(t(`guarantees.no.${name}`), cluster, broken, fix ? this.offer(cluster, fix) : nothing);
     this.dialog.showModal();
   }
 
@@ -43,11 +43,11 @@ export class CounterexampleDialog {
     // Versioning can't change in a cluster that has data.
     const canUse = this.app.can("arrange") && !settings.versions && !this.app.boot.lesson;
     const ending = canUse
-      ? html`<button class="button primary" type="button" @click=${use}>${say("guarantees.use")}</button>`
+      ? html`<button class="button primary" type="button" @click=${use}>${t("guarantees.use")}</button>`
       : nothing;
-    const costs = price.map(({ holds, name }) => say(`guarantees.${holds}.${name}`)).join(" · ");
-    return html`${costs ? html`<p class="soft">${say("guarantees.price", { costs })}</p>` : nothing}
-      <button class="button primary" type="button" @click=${() => this.play(say("guarantees.again"), fixed, run, ending)}>${say("guarantees.fix", { settings: titlesOf(cluster, fixed)[1] ?? "" })}</button>`;
+    const costs = price.map(({ holds, name }) => t(`guarantees.${holds}.${name}`)).join(" · ");
+    return html`${costs ? html`<p class="soft">${t("guarantees.price", { costs })}</p>` : nothing}
+      <button class="button primary" type="button" @click=${() => this.play(t("guarantees.again"), fixed, run, ending)}>${t("guarantees.fix", { settings: titlesOf(cluster, fixed)[1] ?? "" })}</button>`;
   }
 
   /** @param {string} title @param {ClusterState} cluster @param {Walkthrough} run @param {unknown} ending */
@@ -55,7 +55,7 @@ export class CounterexampleDialog {
     show(
       html`<div class="dialog-head">
           <h2 id="counterexample-title">${title} <span class="soft">n = ${n}, w = ${w}${strategy === "leader" ? "" : `, r = ${r}`}</span></h2>
-          <button class="button quiet" type="button" data-close>${say("dialog.close")}</button>
+          <button class="button quiet" type="button" data-close>${t("dialog.close")}</button>
         </div>
         ${this.player.root}`,
       this.dialog,

@@ -6,9 +6,9 @@
  * @import { Line, Timeline } from "../../model/timeline.js"
  */
 import { html, repeat } from "lit";
-import { byId, make } from "../../lib/dom.js";
+import { byId, createElement } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { milliseconds, say } from "../../lib/words.js";
+import { milliseconds, t } from "../../lib/words.js";
 import { lineText, staleReadIn } from "../../model/descriptions.js";
 import { isRushing } from "../../model/scene.js";
 
@@ -63,11 +63,11 @@ export class Narration {
     this.list = byId("log-lines", HTMLOListElement);
     this.caption = byId("caption", HTMLElement);
     /** The caption before anything has happened. */
-    this.start = location.hash === "#guarantees" ? say("guarantees.start") : (this.caption.textContent ?? "");
+    this.start = location.hash === "#guarantees" ? t("guarantees.start") : (this.caption.textContent ?? "");
     /** The stale read that the caption is about. */
     this.stale = "";
-    this.why = make("button", "why-button");
-    this.why.textContent = say("why.title");
+    this.why = createElement("button", "why-button");
+    this.why.textContent = t("why.title");
     this.why.addEventListener("click", () => app.explain(this.stale));
     this.announcements = new Announcements(app);
     /** The messages in the list. @type {Line[]} */
@@ -85,7 +85,7 @@ export class Narration {
     this.stale = line && !isRushing(view) ? staleReadIn(timeline, line) : "";
     const sentence = line && lineText(timeline, line);
     // The caption spans both clusters of a comparison.
-    const text = sentence && view.other ? say("stage.in_first", { sentence }) : (sentence ?? this.start);
+    const text = sentence && view.other ? t("stage.in_first", { sentence }) : (sentence ?? this.start);
     if (this.caption.firstChild?.textContent !== text || this.why.isConnected !== Boolean(this.stale)) {
       this.caption.replaceChildren(text, ...(this.stale ? [" ", this.why] : []));
     }
@@ -105,7 +105,7 @@ export class Narration {
   }
 
   move() {
-    this.announcements.speak();
+    this.announcements.announce();
   }
 
   /** @param {Line[]} lines */
@@ -173,7 +173,7 @@ class Announcements {
     if (!isMoving) this.announced_ms = -Infinity;
   }
 
-  speak() {
+  announce() {
     const { timeline } = this;
     const last = this.waiting.at(-1);
     if (!last || !timeline) return;
@@ -183,7 +183,7 @@ class Announcements {
     const stale = this.waiting.findLast((line) => staleReadIn(timeline, line)) ?? last;
     const text = [...new Set([stale, last])].map((line) => lineText(timeline, line)).join(" ");
     const skipped = this.waiting.length - (stale === last ? 1 : 2);
-    this.status.textContent = skipped ? say("log.skipped", { text }, skipped) : text;
+    this.status.textContent = skipped ? t("log.skipped", { text }, skipped) : text;
     this.waiting = [];
   }
 }

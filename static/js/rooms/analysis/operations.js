@@ -2,14 +2,14 @@
  * The latest operations as cards: each node's answer, the outcome, what it means, and what it cost.
  *
  * @import { App, Part, View } from "../../app.js"
- * @import { Asking, Entry } from "../../model/quorums.js"
+ * @import { QuorumRequest, Entry } from "../../model/quorums.js"
  * @import { OperationState } from "../../protocol.js"
  */
 import { html, repeat } from "lit";
 import { everyMsIn } from "../../app.js";
 import { byId } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 import {
   cost,
   count,
@@ -24,7 +24,7 @@ import {
   what,
 } from "../../model/descriptions.js";
 import { reads } from "../../model/operations.js";
-import { asking, inOrder, winnerOf } from "../../model/quorums.js";
+import { inOrder, requestOf, winnerOf } from "../../model/quorums.js";
 import { isRushing } from "../../model/scene.js";
 import { messagesOf, roundTrips } from "../../model/statistics.js";
 
@@ -60,14 +60,14 @@ export class OperationCards {
     const { type, client, siblings } = state;
     const outcome = outcomeOf(timeline, id, state);
     const { cluster } = scene;
-    const asked = asking(timeline, id, state, at_us);
-    const winner = winnerOf(state, asked);
+    const request = requestOf(timeline, id, state, at_us);
+    const winner = winnerOf(state, request);
     const place = scene.clients.find((one) => one.id === client)?.state.place ?? 0;
     const isSelected = selection.is("operation", id);
     const price = cost(
       state,
       messagesOf(timeline, id, state, at_us),
-      roundTrips(timeline, id, state, asked, cluster, at_us),
+      roundTrips(timeline, id, state, request, cluster, at_us),
       cluster.strategy === "leader",
     );
     const select = () => (isSelected ? selection.clear() : selection.select("operation", id));
@@ -76,14 +76,14 @@ export class OperationCards {
       this.app.explain(id);
     };
     // Empty elements are hidden, so they may contain no spaces.
-    return html`<li class="operation who-${place % 2} ${outcome} ${isSelected ? "selected" : ""}" data-operation=${id} data-outcome=${outcome} @click=${select}>
-      <div class="head"><button class="what" type="button" aria-pressed=${isSelected}>${what(state)}</button><span class="outcome">${say(`operation.${outcome}`)}</span></div>
-      ${outcome !== state.outcome ? html`<p class="missed">${staleText(timeline, id, at_us)} <button class="why-button" type="button" @click=${explain}>${say("why.title")}</button></p>` : ""}
-      <div class="meter"><span class="answers">${answers(type, asked, winner)}</span><span class="count">${count(state, asked)}</span></div>
+    return html`<li class="operation client-${place % 2} ${outcome} ${isSelected ? "selected" : ""}" data-operation=${id} data-outcome=${outcome} @click=${select}>
+      <div class="head"><button class="what" type="button" aria-pressed=${isSelected}>${what(state)}</button><span class="outcome">${t(`operation.${outcome}`)}</span></div>
+      ${outcome !== state.outcome ? html`<p class="missed">${staleText(timeline, id, at_us)} <button class="why-button" type="button" @click=${explain}>${t("why.title")}</button></p>` : ""}
+      <div class="meter"><span class="answers">${answers(type, request, winner)}</span><span class="count">${count(state, request)}</span></div>
       <p class="through">${through(state)}</p>
       <ul class="siblings">${siblings.length > 1 ? siblings.map(({ value, version }) => html`<li>${value} ${versionName(version)}</li>`) : ""}</ul>
-      <p class="means">${means(state, asked, winner, scene.copies.get(id) ?? 0)}</p>
-      <p class="reason">${reason(state, asked)}</p>
+      <p class="means">${means(state, request, winner, scene.copies.get(id) ?? 0)}</p>
+      <p class="reason">${reason(state, request)}</p>
       <p class="cost">${price}</p>
     </li>`;
   }
@@ -100,7 +100,7 @@ function entries({ scene, timeline, at_us, selection }) {
 /**
  * Return a box for each node that was contacted.
  * @param {OperationState["type"]} type
- * @param {Asking} asked
+ * @param {QuorumRequest} request
  * @param {string | null} winner
  */
 function answers(type, { asked, answers, round }, winner) {

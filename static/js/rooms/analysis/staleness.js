@@ -11,9 +11,9 @@
  */
 import { html } from "lit";
 import { Chart, HeatMap, percent, span } from "../../draw/charts.js";
-import { byId, tell } from "../../lib/dom.js";
+import { byId, setText } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 import { lines } from "../../model/history.js";
 
 const TRIALS = 400_000;
@@ -76,7 +76,7 @@ export class Staleness {
       const isFirst = this.key === "";
       this.key = key;
       this.cluster = cluster;
-      tell(byId("staleness-about", HTMLElement), describe(cluster));
+      setText(byId("staleness-about", HTMLElement), describe(cluster));
       this.map.mark(cluster.r, cluster.w, cluster.n);
       clearTimeout(this.waiting);
       this.waiting = setTimeout(() => void this.compute(), isFirst ? 0 : SETTLE_MS);
@@ -137,24 +137,24 @@ export class Staleness {
     if (!working) return;
     this.working = null;
     working.abort();
-    this.showWork(null, say("staleness.stopped"));
+    this.showWork(null, t("staleness.stopped"));
   }
 
   /** @param {number | null} progress null: nothing is being computed @param {string} [state] */
   showWork(progress, state = "") {
     this.progress.hidden = progress === null;
     this.progress.value = progress ?? 0;
-    tell(this.work, say(progress === null ? "staleness.compute" : "staleness.stop"));
-    tell(byId("staleness-state", HTMLElement), state);
+    setText(this.work, t(progress === null ? "staleness.compute" : "staleness.stop"));
+    setText(byId("staleness-state", HTMLElement), state);
   }
 
   /** @param {{ curve: CurvePoint[], t_visibility_ms: number, read_ms: number, write_ms: number }} found */
   showCurve({ curve, t_visibility_ms, read_ms, write_ms }) {
     this.curve = curve;
     this.at.max = String(curve.length - 1);
-    tell(
+    setText(
       byId("staleness-sum", HTMLElement),
-      say("staleness.sum", { visible: span(t_visibility_ms), read: span(read_ms), write: span(write_ms) }),
+      t("staleness.sum", { visible: span(t_visibility_ms), read: span(read_ms), write: span(write_ms) }),
     );
     const row = (/** @type {CurvePoint} */ [ms, share, margin]) =>
       html`<tr><th scope="row">${span(ms)}</th><td>${percent(share)}</td><td>± ${percent(margin)}</td></tr>`;
@@ -174,8 +174,8 @@ export class Staleness {
     const point = this.curve[place];
     if (!point) return;
     const [ms, share, margin] = point;
-    const text = say("staleness.reading", { at: span(ms), share: percent(share), margin: percent(margin) });
-    tell(byId("staleness-reading", HTMLElement), text);
+    const text = t("staleness.reading", { at: span(ms), share: percent(share), margin: percent(margin) });
+    setText(byId("staleness-reading", HTMLElement), text);
     this.at.setAttribute("aria-valuetext", text);
     this.chart.point(place);
   }
@@ -186,14 +186,14 @@ export class Staleness {
     this.isMeasuring = true;
     this.last = { room: run.room, turns: timeline.turns.length, wall_ms: playhead.wall_ms() };
     // This request needs only the measurements, so keep the model's part minimal.
-    const wanted = new URLSearchParams({ n: "1", r: "1", w: "1", trials: "1", room: run.room });
+    const query = new URLSearchParams({ n: "1", r: "1", w: "1", trials: "1", room: run.room });
     try {
-      for await (const line of lines(`staleness?${wanted}`)) {
+      for await (const line of lines(`staleness?${query}`)) {
         if (line.error) throw new Error(line.error.sentence);
         if (line.measured) this.showMeasured(line.measured);
       }
     } catch (error) {
-      tell(byId("staleness-measured", HTMLElement), /** @type {Error} */ (error).message);
+      setText(byId("staleness-measured", HTMLElement), /** @type {Error} */ (error).message);
     }
     this.isMeasuring = false;
     this.comeBack();
@@ -203,9 +203,9 @@ export class Staleness {
   showMeasured(measured) {
     this.measured = measured;
     const fresh = measured.filter((read) => read.fresh).length;
-    tell(
+    setText(
       byId("staleness-measured", HTMLElement),
-      measured.length ? say("staleness.measured", { fresh, count: measured.length }) : say("staleness.measured_none"),
+      measured.length ? t("staleness.measured", { fresh, count: measured.length }) : t("staleness.measured_none"),
     );
     this.drawChart();
   }
@@ -213,7 +213,7 @@ export class Staleness {
 
 /** Describe the settings, and where the model differs from the cluster. @param {ClusterState} cluster */
 function describe({ n, r, w, latency, strategy, write_to, read_from }) {
-  const about = say("staleness.about", { n, r, w, latency });
-  if (strategy === "leader") return `${about} ${say("staleness.led")}`;
-  return write_to === "all" && read_from === "all" ? about : `${about} ${say("staleness.not_all")}`;
+  const about = t("staleness.about", { n, r, w, latency });
+  if (strategy === "leader") return `${about} ${t("staleness.led")}`;
+  return write_to === "all" && read_from === "all" ? about : `${about} ${t("staleness.not_all")}`;
 }

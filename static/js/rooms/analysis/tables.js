@@ -7,7 +7,7 @@
 import { html, render } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
 import { byId } from "../../lib/dom.js";
-import { isolated, milliseconds, say } from "../../lib/words.js";
+import { isolated, milliseconds, t } from "../../lib/words.js";
 import { outcomeOf, what } from "../../model/descriptions.js";
 import { messageName } from "../../model/message_descriptions.js";
 import { coverageOf } from "./verdict.js";
@@ -28,7 +28,7 @@ export class Tables {
   draw(view) {
     if (!this.dialog.open) return;
     const { verdict } = view.scene;
-    const lead = verdict ? `${say(`check.${verdict.code}`, verdict.facts)} ${coverageOf(view)}` : "";
+    const lead = verdict ? `${t(`check.${verdict.code}`, verdict.facts)} ${coverageOf(view)}` : "";
     render(html`<p class="lead">${lead}</p>${[nodes(view), operations(view), messages(view)].map(table)}`, this.body);
   }
 }
@@ -38,16 +38,16 @@ export class Tables {
 /** @param {View} view @returns {Table} */
 function nodes({ scene }) {
   return {
-    title: say("tables.nodes", { key: scene.key }),
-    heads: ["node", "state", "value", "version", "freshness", "hints"].map((head) => say(`tables.${head}`)),
+    title: t("tables.nodes", { key: scene.key }),
+    heads: ["node", "state", "value", "version", "freshness", "hints"].map((head) => t(`tables.${head}`)),
     rows: scene.nodes.map(({ id, state, record, behind, hints }) => [
       id,
-      say(`tables.status.${state.status}`) + (state.role ? `, ${say(`tables.role.${state.role}`)}` : ""),
+      t(`tables.status.${state.status}`) + (state.role ? `, ${t(`tables.role.${state.role}`)}` : ""),
       record
         ? [...record.siblings.map(({ value }) => value), ...(record.siblings.length ? [] : [record.value])].join(" | ")
         : "–",
       version(record?.version),
-      record ? (behind ? say("node.behind", {}, behind) : say("node.newest")) : say("node.empty"),
+      record ? (behind ? t("node.behind", {}, behind) : t("node.newest")) : t("node.empty"),
       String(hints),
     ]),
     none: "",
@@ -57,39 +57,39 @@ function nodes({ scene }) {
 /** @param {View} view @returns {Table} */
 function operations({ scene, timeline }) {
   return {
-    title: say("tables.operations"),
-    heads: ["operation", "what", "outcome", "value", "began", "took", "answers"].map((head) => say(`tables.${head}`)),
+    title: t("tables.operations"),
+    heads: ["operation", "what", "outcome", "value", "began", "took", "answers"].map((head) => t(`tables.${head}`)),
     rows: scene.operations
       .slice(0, OPERATIONS)
       .map(([id, operation]) => [
         id,
         what(operation),
-        say(`operation.${outcomeOf(timeline, id, operation)}`),
+        t(`operation.${outcomeOf(timeline, id, operation)}`),
         operation.value === null ? "–" : `${isolated(operation.value)} ${version(operation.version)}`,
         `${milliseconds(operation.invoked_us)} ms`,
         operation.responded_us === null ? "–" : `${milliseconds(operation.responded_us - operation.invoked_us)} ms`,
-        operation.answers.map(({ node, says }) => `${node} ${say(`tables.says.${says}`)}`).join(", ") || "–",
+        operation.answers.map(({ node, says }) => `${node} ${t(`tables.says.${says}`)}`).join(", ") || "–",
       ]),
-    none: say("operations.none"),
+    none: t("operations.none"),
   };
 }
 
 /** @param {View} view @returns {Table} */
 function messages({ timeline, at_us }) {
   return {
-    title: say("tables.messages"),
-    heads: ["message", "what", "from", "to", "sent", "due"].map((head) => say(`tables.${head}`)),
+    title: t("tables.messages"),
+    heads: ["message", "what", "from", "to", "sent", "due"].map((head) => t(`tables.${head}`)),
     rows: timeline
       .inFlight(at_us)
       .map(([id, message]) => [
         id,
-        messageName(message.type) + (message.fate === "held" ? `, ${say("tables.held")}` : ""),
+        messageName(message.type) + (message.fate === "held" ? `, ${t("tables.held")}` : ""),
         message.source,
         message.target,
         `${milliseconds(message.sent_us)} ms`,
         message.fate === "held" ? "–" : `${milliseconds(message.due_us)} ms`,
       ]),
-    none: say("tables.no_messages"),
+    none: t("tables.no_messages"),
   };
 }
 

@@ -6,9 +6,9 @@
  * @import { VerdictState } from "../../protocol.js"
  */
 import { html, nothing, render } from "lit";
-import { byId, tell } from "../../lib/dom.js";
+import { byId, setText } from "../../lib/dom.js";
 import { showTab } from "../../lib/tabs.js";
-import { milliseconds, say } from "../../lib/words.js";
+import { milliseconds, t } from "../../lib/words.js";
 import { what } from "../../model/descriptions.js";
 import { talliesOf } from "../../model/statistics.js";
 
@@ -25,13 +25,13 @@ export const WORDS = {
  * @param {Pick<View, "timeline" | "at_us">} view
  */
 export function titleOf(word, view) {
-  return say(isDespiteStale(word, view) ? "verdict.still" : WORDS[word].code);
+  return t(isDespiteStale(word, view) ? "verdict.still" : WORDS[word].code);
 }
 
 /** Say how many operations the verdict covers. @param {Pick<View, "timeline" | "at_us">} view */
 export function coverageOf({ timeline, at_us }) {
   const { ok, fail, unknown } = talliesOf(timeline).by(at_us);
-  return say("verdict.covered", {}, ok + fail + unknown);
+  return t("verdict.covered", {}, ok + fail + unknown);
 }
 
 /** @param {VerdictState["word"]} word @param {Pick<View, "timeline" | "at_us">} view */
@@ -57,9 +57,7 @@ export class Verdict {
     if (!verdict) return;
     const { word, code, facts, witness } = verdict;
     const title = titleOf(word, { timeline, at_us });
-    const sentence = isDespiteStale(word, { timeline, at_us })
-      ? say("verdict.either_order")
-      : say(`check.${code}`, facts);
+    const sentence = isDespiteStale(word, { timeline, at_us }) ? t("verdict.either_order") : t(`check.${code}`, facts);
     this.chip.dataset.word = word;
     render(
       html`<span class="sign" aria-hidden="true">${WORDS[word].sign}</span> <span class="text">${title}</span>`,
@@ -74,11 +72,11 @@ export class Verdict {
       html`
       <h2 id="verdict-title">${title}</h2>
       <p>${sentence}</p>
-      <p class="soft">${coverageOf({ timeline, at_us })} ${isLive ? "" : say("verdict.then")}</p>
+      <p class="soft">${coverageOf({ timeline, at_us })} ${isLive ? "" : t("verdict.then")}</p>
       ${
         witness.length
-          ? html`<ul id="verdict-witness" aria-label=${say("verdict.witness")}>${witness.map(operation)}</ul>
-        <button class="button primary" id="verdict-go" type="button" @click=${() => this.goTo(witness[0] ?? "")}>${say("verdict.go")}</button>`
+          ? html`<ul id="verdict-witness" aria-label=${t("verdict.witness")}>${witness.map(operation)}</ul>
+        <button class="button primary" id="verdict-go" type="button" @click=${() => this.goTo(witness[0] ?? "")}>${t("verdict.go")}</button>`
           : nothing
       }`,
       this.box,
@@ -93,7 +91,7 @@ export class Verdict {
     this.live = { room, word };
     if (word === "violated" && !isNew) return;
     this.chip.classList.toggle("new", isNew);
-    tell(byId("verdict-status", HTMLElement), isNew ? text : "");
+    setText(byId("verdict-status", HTMLElement), isNew ? text : "");
   }
 
   /** Go to the moment at which the violating operation ended. @param {string} id */

@@ -10,11 +10,11 @@
  */
 import { html, nothing } from "lit";
 import { Playback } from "../../draw/playback.js";
-import { make } from "../../lib/dom.js";
-import { keepLanguage } from "../../lib/http.js";
+import { createElement } from "../../lib/dom.js";
+import { withCurrentLanguage } from "../../lib/http.js";
 import { loadStyles } from "../../lib/styles.js";
 import { show } from "../../lib/templates.js";
-import { listed, say } from "../../lib/words.js";
+import { listed, t } from "../../lib/words.js";
 import { history } from "../../model/history.js";
 
 /** Longer lists of nodes are only counted. */
@@ -26,7 +26,7 @@ export class WalkthroughPlayer {
     this.root = root;
     root.classList.add("walkthrough");
     this.styled = loadStyles("walkthrough");
-    this.box = make("div", "stage");
+    this.box = createElement("div", "stage");
     // The sentences say everything that the picture shows.
     this.box.inert = true;
     this.playback = new Playback(this.box, null);
@@ -52,7 +52,7 @@ export class WalkthroughPlayer {
     this.loading = loading;
     const [found] = await Promise.all([loading, this.styled]);
     if (this.loading !== loading) return;
-    if (!found) return show(html`<p class="caption" role="alert">${say("walkthrough.failed")}</p>`, this.root);
+    if (!found) return show(html`<p class="caption" role="alert">${t("walkthrough.failed")}</p>`, this.root);
     this.run = { ...walkthrough, timeline: found.timeline, ending };
     this.go(0);
     /** @type {HTMLElement | null} */ (this.root.querySelector(".walkthrough-next"))?.focus();
@@ -73,17 +73,17 @@ export class WalkthroughPlayer {
     const { steps, packed, ending, timeline } = this.run;
     const isLast = place === steps.length - 1;
     const dot = (/** @type {Step} */ _, /** @type {number} */ i) =>
-      html`<button type="button" aria-label=${say("walkthrough.step", { number: i + 1 }, steps.length)} aria-current=${i === place ? "step" : nothing} @click=${() => this.go(i)}></button>`;
+      html`<button type="button" aria-label=${t("walkthrough.step", { number: i + 1 }, steps.length)} aria-current=${i === place ? "step" : nothing} @click=${() => this.go(i)}></button>`;
     show(
       html`<p class="caption" role="status">${step.sentences.map(sentenceText).join(" ")}</p>
         ${this.box}
         <div class="walkthrough-ending">
-          ${isLast ? html`${ending} <a class="button" target="_blank" rel="noopener" href=${keepLanguage(`run#${packed}`)}>${say("walkthrough.open")}</a>` : nothing}
+          ${isLast ? html`${ending} <a class="button" target="_blank" rel="noopener" href=${withCurrentLanguage(`run#${packed}`)}>${t("walkthrough.open")}</a>` : nothing}
         </div>
         <div class="walkthrough-controls">
-          <button class="button" type="button" aria-disabled=${place === 0} @click=${() => this.go(place - 1)}>${say("walkthrough.back")}</button>
+          <button class="button" type="button" aria-disabled=${place === 0} @click=${() => this.go(place - 1)}>${t("walkthrough.back")}</button>
           <div class="walkthrough-dots">${steps.map(dot)}</div>
-          <button class="button walkthrough-next ${isLast ? "" : "primary"}" type="button" @click=${() => this.go(isLast ? 0 : place + 1)}>${say(isLast ? "walkthrough.replay" : "walkthrough.next")}</button>
+          <button class="button walkthrough-next ${isLast ? "" : "primary"}" type="button" @click=${() => this.go(isLast ? 0 : place + 1)}>${t(isLast ? "walkthrough.replay" : "walkthrough.next")}</button>
         </div>`,
       this.root,
     );
@@ -94,11 +94,11 @@ export class WalkthroughPlayer {
 /** @param {Sentence} sentence */
 export function sentenceText({ code, facts, nodes }) {
   const sorted = [...nodes].sort(new Intl.Collator("en", { numeric: true }).compare);
-  const named = nodes.length > NAMED_MAX ? say("walkthrough.nodes", {}, nodes.length) : listed(sorted);
+  const named = nodes.length > NAMED_MAX ? t("walkthrough.nodes", {}, nodes.length) : listed(sorted);
   const count = facts.count ?? facts.records;
-  return say(
+  return t(
     code,
-    { nodes: named, ...facts, type: say(`message.${facts.type}`), reason: say(`reason.${facts.code}`) },
+    { nodes: named, ...facts, type: t(`message.${facts.type}`), reason: t(`reason.${facts.code}`) },
     typeof count === "number" ? count : undefined,
   );
 }

@@ -8,9 +8,9 @@
  * @import { Thing } from "../../model/selection.js"
  */
 import { selectedSide } from "../../app.js";
-import { byId, tell } from "../../lib/dom.js";
+import { byId, setText } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 import { nameOf } from "../../model/descriptions.js";
 import { focusedThing, hasModifier, isBusy } from "./keys.js";
 
@@ -98,8 +98,8 @@ export class Inspector {
     const found = this.things[thing.kind](this, selectedSide(view), thing);
     const isOperation = thing.kind === "operation";
     this.box.dataset.kind = thing.kind;
-    tell(this.title, nameOf(thing));
-    tell(this.summary, found?.summary ?? say("inspector.not_there"));
+    setText(this.title, nameOf(thing));
+    setText(this.summary, found?.summary ?? t("inspector.not_there"));
     this.past.hidden = view.isLive || isOperation || !this.app.can("arrange");
     this.why.box.hidden = !isOperation || !found;
     show(found?.body, this.body);

@@ -3,20 +3,21 @@
  *
  * @import { App, View } from "../../app.js"
  * @import { Thing } from "../../model/selection.js"
- * @import { NodeState, RecordState } from "../../protocol.js"
+ * @import { Inspection, NodeState, RecordState } from "../../protocol.js"
  * @import { Inspector } from "./inspector.js"
  * @import { Action } from "./thing_actions.js"
  *
  * @typedef {{ summary: string, body?: unknown }} Details
  */
+
 import { html, keyed, live, nothing, repeat } from "lit";
 import { merklePicture } from "../../draw/merkle_tree.js";
+import { fetchFrom } from "../../lib/http.js";
 import { facts, more, table, unlessTyped } from "../../lib/templates.js";
-import { milliseconds, say } from "../../lib/words.js";
+import { milliseconds, t } from "../../lib/words.js";
 import { linkText, outcomeOf, versionName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
-import { actorsOf, compare, endsOf, isParted, linksBetween } from "../../model/scene.js";
-import { MerkleTree } from "./merkle_tree.js";
+import { actorsOf, compare, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
 import { actionsOffered, perform, setLink } from "./thing_actions.js";
 
 /** The server's limit. */
@@ -43,12 +44,12 @@ function node(card, view, thing) {
     body: html`
       ${usesTree ? treeFigure(card.app, view, id) : nothing}
       ${actions(card, view, thing, clockForm(card.app, id, state.skew_us))}
-      ${facts([{ name: say("inspector.clock"), text: clockText(view.at_us, state.skew_us) }])}
-      ${records.length ? recordTable(records, scene.records) : html`<p class="soft">${say("inspector.no_records")}</p>`}
-      ${hints.length ? more(card, "hints", say("inspector.hints_held", {}, hints.length), () => hintTable(hints)) : nothing}
+      ${facts([{ name: t("inspector.clock"), text: clockText(view.at_us, state.skew_us) }])}
+      ${records.length ? recordTable(records, scene.records) : html`<p class="soft">${t("inspector.no_records")}</p>`}
+      ${hints.length ? more(card, "hints", t("inspector.hints_held", {}, hints.length), () => hintTable(hints)) : nothing}
       ${links(card, view, id)}
-      ${more(card, "traffic", say("inspector.traffic"), () => traffic(view, id))}
-      ${more(card, "tree", say(usesTree ? "inspector.leaves" : "inspector.tree"), () => merkleTree(card.app, view, id))}`,
+      ${more(card, "traffic", t("inspector.traffic"), () => traffic(view, id))}
+      ${more(card, "tree", t(usesTree ? "inspector.leaves" : "inspector.tree"), () => merkleTree(card.app, view, id))}`,
   };
 }
 
@@ -59,18 +60,18 @@ function client(card, view, thing) {
   if (!found) return null;
   const { state, latest } = found;
   const [operation, request] = latest ?? ["", null];
-  const outcome = request && say(`operation.${outcomeOf(view.timeline, operation, request)}`);
+  const outcome = request && t(`operation.${outcomeOf(view.timeline, operation, request)}`);
   return {
-    summary: outcome ?? say("inspector.idle"),
+    summary: outcome ?? t("inspector.idle"),
     body: html`
       ${actions(card, view, thing, clockForm(card.app, id, state.skew_us))}
       ${facts([
         {
-          name: say("inspector.latest"),
+          name: t("inspector.latest"),
           text: request ? `${what(request)}: ${outcome}` : "",
           onClick: () => view.selection.select("operation", operation),
         },
-        { name: say("inspector.clock"), text: clockText(view.at_us, state.skew_us) },
+        { name: t("inspector.clock"), text: clockText(view.at_us, state.skew_us) },
       ])}
       ${links(card, view, id)}`,
   };
@@ -86,19 +87,19 @@ function message(card, view, thing) {
   // When a held message is released, its `sent_us` moves forward. So take the time from the first version.
   const { sent_us } = versions[0].fields;
   const changed_us = timeline.changedAt("message", thing.id, at_us);
-  const at = (/** @type {number} */ us) => say("inspector.at", { ms: milliseconds(us) });
+  const at = (/** @type {number} */ us) => t("inspector.at", { ms: milliseconds(us) });
   return {
-    summary: `${messageName(type)}, ${source} → ${target} · ${say(`fate.${fate}`, { target })}`,
+    summary: `${messageName(type)}, ${source} → ${target} · ${t(`fate.${fate}`, { target })}`,
     body: html`
       ${actions(card, view, thing)}
       ${facts([
-        { name: say("inspector.carries"), text: carries(state) },
-        { name: say("inspector.sent"), text: at(sent_us) },
-        { name: say("inspector.due"), text: fate === "in_flight" ? at(due_us) : "" },
-        { name: say("inspector.ended"), text: fate === "in_flight" || fate === "held" ? "" : at(changed_us) },
-        { name: say("inspector.size"), text: say("inspector.size_bytes", { bytes }) },
+        { name: t("inspector.carries"), text: carries(state) },
+        { name: t("inspector.sent"), text: at(sent_us) },
+        { name: t("inspector.due"), text: fate === "in_flight" ? at(due_us) : "" },
+        { name: t("inspector.ended"), text: fate === "in_flight" || fate === "held" ? "" : at(changed_us) },
+        { name: t("inspector.size"), text: t("inspector.size_bytes", { bytes }) },
         {
-          name: say("inspector.operation"),
+          name: t("inspector.operation"),
           text: operation ?? "",
           onClick: () => operation && selection.select("operation", operation),
         },
@@ -113,10 +114,10 @@ function link(card, view, thing) {
   if (!actors.includes(source) || !actors.includes(target)) return null;
   const { there, back } = linksBetween(view.scene, source, target);
   return {
-    summary: say(
+    summary: t(
       !there && !back
         ? "link_state.whole"
-        : isParted(view.scene.partition, source, target)
+        : isPartitioned(view.scene.partition, source, target)
           ? "link_state.parted"
           : "link_state.not_whole",
     ),
@@ -147,7 +148,7 @@ function actions(card, view, thing, settings = nothing) {
   const row = (/** @type {Action["group"]} */ group) => {
     const these = all.filter((action) => action.group === group);
     if (!these.length) return nothing;
-    const name = say(`action.group.${group}`);
+    const name = t(`action.group.${group}`);
     // A button that turns into its opposite (crash, restart) has the same key. So it keeps its position and the focus.
     return html`<div class="action-row ${group}" role="group" aria-label=${name}>
       ${group === "speed" ? html`<span class="row-name">${name}</span>` : nothing}
@@ -178,17 +179,17 @@ function actions(card, view, thing, settings = nothing) {
     card.redraw();
   };
   const hasMore = app.can("break") && (settings !== nothing || all.some(({ group }) => group !== "main"));
-  return html`<div class="actions asks" @pointerover=${explain} @pointerleave=${explain} @focusin=${explain} @focusout=${explain}>
+  return html`<div class="actions needs-connection" @pointerover=${explain} @pointerleave=${explain} @focusin=${explain} @focusout=${explain}>
     ${row("main")}
     <p class="why-not" role="status">${all.find(({ code }) => code === input.explained)?.why}</p>
-    ${hasMore ? more(card, "actions", say("action.more"), () => html`${row("speed")}${row("network")}${row("rest")}${settings}`) : nothing}
+    ${hasMore ? more(card, "actions", t("action.more"), () => html`${row("speed")}${row("network")}${row("rest")}${settings}`) : nothing}
   </div>`;
 }
 
 /** @param {App} app @param {Thing} thing @param {Action} action */
 function button(app, thing, action) {
   const { code, label, key, why, pressed } = action;
-  return html`<button class="button small" type="button" data-action=${code} title=${why ?? (key ? say("action.key", { key }) : nothing)}
+  return html`<button class="button small" type="button" data-action=${code} title=${why ?? (key ? t("action.key", { key }) : nothing)}
     aria-disabled=${why ? "true" : nothing} aria-description=${why ?? nothing} aria-pressed=${pressed ?? nothing} aria-keyshortcuts=${key ?? nothing}
     @click=${() => void perform(app, thing, action)}>${label}</button>`;
 }
@@ -208,8 +209,8 @@ function clockForm(app, actor, skew_us) {
   return keyed(
     actor,
     html`<form class="skew" @submit=${submit}>
-    <label>${say("inspector.skew")} <input type="number" min=${-SKEW_MAX_MS} max=${SKEW_MAX_MS} step="any" required ${unlessTyped(String(skew_us / 1000))}> ${say("inspector.ms")}</label>
-    <button class="button small">${say("inspector.set")}</button>
+    <label>${t("inspector.skew")} <input type="number" min=${-SKEW_MAX_MS} max=${SKEW_MAX_MS} step="any" required ${unlessTyped(String(skew_us / 1000))}> ${t("inspector.ms")}</label>
+    <button class="button small">${t("inspector.set")}</button>
   </form>`,
   );
 }
@@ -237,7 +238,7 @@ function faultSliders(card, { scene }, id) {
     const share = Math.max(...ways.map(({ from, to }) => linksBetween(scene, from, to).there?.[fault] ?? 0));
     // Frames don't move a slider that the user is moving.
     const percent = input.slider?.fault === fault ? input.slider.percent : String(Math.round(share * 100));
-    return html`<label class="setting"><span>${say(`inspector.${fault}`)}</span>
+    return html`<label class="setting"><span>${t(`inspector.${fault}`)}</span>
       <input type="range" min="0" max="100" step="5" data-fault=${fault} aria-valuetext="${percent}%" .value=${live(percent)}
         @input=${(/** @type {ChangeEvent} */ { target: { value } }) => change({ slider: { fault, percent: value } })}
         @change=${(/** @type {ChangeEvent} */ { target: { value } }) => {
@@ -247,10 +248,10 @@ function faultSliders(card, { scene }, id) {
       <output>${percent}%</output></label>`;
   };
   return html`<div class="sliders">
-    <label class="way">${say("inspector.way")} ${keyed(
+    <label class="way">${t("inspector.way")} ${keyed(
       id,
       html`<select @change=${(/** @type {ChangeEvent} */ { target: { value } }) => change({ way: value || undefined })}>
-      <option value="">${say("inspector.both_ways")}</option>${both.map(({ from, to }) => html`<option value=${from}>${from} → ${to}</option>`)}
+      <option value="">${t("inspector.both_ways")}</option>${both.map(({ from, to }) => html`<option value=${from}>${from} → ${to}</option>`)}
     </select>`,
     )}</label>
     ${FAULTS.map(slider)}
@@ -276,13 +277,13 @@ function links(card, { scene, selection }, id) {
   return more(
     card,
     "links",
-    say("inspector.links_broken", { all: rows.length }, rows.filter(({ faults }) => faults).length),
+    t("inspector.links_broken", { all: rows.length }, rows.filter(({ faults }) => faults).length),
     () => html`
     <ul class="link-rows">${repeat(
       rows,
       ({ other }) => other,
       ({ other, faults }) => html`<li class=${faults ? "broken" : ""}>
-      <button class="to" type="button" data-to=${other} @click=${() => open(other)}><span class="who">${id} ⇄ ${other}</span><span class="how">${faults || say("link_state.whole")}</span></button>
+      <button class="to" type="button" data-to=${other} @click=${() => open(other)}><span class="who">${id} ⇄ ${other}</span><span class="how">${faults || t("link_state.whole")}</span></button>
     </li>`,
     )}</ul>`,
   );
@@ -296,7 +297,7 @@ function links(card, { scene, selection }, id) {
  */
 function faultsBetween(scene, id, other) {
   const { there, back } = linksBetween(scene, id, other);
-  if (there?.cut && back?.cut) return say("link_state.cut_both");
+  if (there?.cut && back?.cut) return t("link_state.cut_both");
   return [there && `→ ${linkText(there)}`, back && `← ${linkText(back)}`].filter(Boolean).join(", ");
 }
 
@@ -313,12 +314,12 @@ function recordTable(records, all) {
       key,
       values.map((one) => one.value).join(" / "),
       values.map((one) => versionName(one.version)).join(" / "),
-      newer ? say("inspector.newer_exist", {}, newer) : say("inspector.newest"),
+      newer ? t("inspector.newer_exist", {}, newer) : t("inspector.newest"),
     ];
   });
   return table(
-    say("inspector.records"),
-    [say("inspector.key"), say("inspector.value"), say("inspector.version"), say("inspector.freshness")],
+    t("inspector.records"),
+    [t("inspector.key"), t("inspector.value"), t("inspector.version"), t("inspector.freshness")],
     rows,
     { isTitled: true },
   );
@@ -327,15 +328,11 @@ function recordTable(records, all) {
 /** @param {View["scene"]["hints"]} hints */
 function hintTable(hints) {
   const rows = hints.map(({ target, key, value, version }) => [
-    say("inspector.hint", { key, target }),
+    t("inspector.hint", { key, target }),
     value,
     versionName(version),
   ]);
-  return table(
-    say("inspector.hints"),
-    [say("inspector.hint_for"), say("inspector.value"), say("inspector.version")],
-    rows,
-  );
+  return table(t("inspector.hints"), [t("inspector.hint_for"), t("inspector.value"), t("inspector.version")], rows);
 }
 
 /** How many messages of each type a node has sent and received. @param {View} view @param {string} id */
@@ -356,8 +353,8 @@ function traffic({ timeline, at_us }, id) {
   }
   const rows = [...types].map(([type, { sent, received }]) => [messageName(type), sent, received]);
   return html`
-    ${rows.length ? table(say("inspector.traffic"), [say("inspector.type"), say("inspector.sent"), say("inspector.received")], rows) : nothing}
-    <p class="soft">${say("inspector.bytes", bytes)} ${timeline.from_us > 0 ? say("inspector.since", { ms: milliseconds(timeline.from_us) }) : ""}</p>`;
+    ${rows.length ? table(t("inspector.traffic"), [t("inspector.type"), t("inspector.sent"), t("inspector.received")], rows) : nothing}
+    <p class="soft">${t("inspector.bytes", bytes)} ${timeline.from_us > 0 ? t("inspector.since", { ms: milliseconds(timeline.from_us) }) : ""}</p>`;
 }
 
 /** @type {MerkleTree | null} */
@@ -382,10 +379,10 @@ function treeFigure(app, view, id) {
   const selected = leaves?.find(({ keys }) => keys.includes(view.scene.key));
   const leaf = selected ?? leaves?.[0];
   const key = selected ? view.scene.key : (leaf?.keys[0] ?? "");
-  const text = leaf ? say("inspector.tree_means", { key }) : say(leaves ? "inspector.tree_empty" : "inspector.asking");
+  const text = leaf ? t("inspector.tree_means", { key }) : t(leaves ? "inspector.tree_empty" : "inspector.asking");
   return html`<figure class="merkle">
     ${answer && leaf ? merklePicture(answer, leaf, key) : nothing}
-    <figcaption><b>${say("inspector.tree")}</b> ${problem || text}</figcaption>
+    <figcaption><b>${t("inspector.tree")}</b> ${problem || text}</figcaption>
   </figure>`;
 }
 
@@ -398,14 +395,14 @@ function merkleTree(app, view, id) {
     ${
       answer
         ? facts([
-            { name: say("inspector.root"), text: answer.merkle_root },
-            { name: say("inspector.key_count"), text: String(answer.keys) },
-            { name: say("inspector.log"), text: String(answer.log ?? "") },
-            { name: say("inspector.believes"), text: answer.leader ?? "" },
+            { name: t("inspector.root"), text: answer.merkle_root },
+            { name: t("inspector.key_count"), text: String(answer.keys) },
+            { name: t("inspector.log"), text: String(answer.log ?? "") },
+            { name: t("inspector.believes"), text: answer.leader ?? "" },
           ])
         : nothing
     }
-    ${rows.length ? table(say("inspector.leaves"), [say("inspector.leaf"), say("inspector.hash"), say("inspector.keys")], rows) : nothing}`;
+    ${rows.length ? table(t("inspector.leaves"), [t("inspector.leaf"), t("inspector.hash"), t("inspector.keys")], rows) : nothing}`;
 }
 
 /** Sort k2 before k10. @param {RecordState} a @param {RecordState} b */
@@ -416,16 +413,76 @@ function byKey({ key: a }, { key: b }) {
 /** @param {NodeState} state */
 function nodeStatus({ status, role, term, slow }) {
   const parts = [
-    say(`inspector.${status}`),
-    role && say(`inspector.${role}`, { term: term ?? 0 }),
-    slow > 1 && say("inspector.slow", { factor: slow }),
+    t(`inspector.${status}`),
+    role && t(`inspector.${role}`, { term: term ?? 0 }),
+    slow > 1 && t("inspector.slow", { factor: slow }),
   ];
   return parts.filter(Boolean).join(" · ");
 }
 
 /** Say what a clock shows. @param {number} at_us @param {number} skew_us */
 function clockText(at_us, skew_us) {
-  const reads = say("inspector.reads", { ms: milliseconds(Math.max(0, at_us + skew_us)) });
+  const reads = t("inspector.reads", { ms: milliseconds(Math.max(0, at_us + skew_us)) });
   if (skew_us === 0) return reads;
-  return `${reads}, ${say(skew_us > 0 ? "inspector.ahead" : "inspector.behind_clock", { by_us: Math.abs(skew_us) })}`;
+  return `${reads}, ${t(skew_us > 0 ? "inspector.ahead" : "inspector.behind_clock", { by_us: Math.abs(skew_us) })}`;
+}
+
+/** Shortest time between two requests. */
+const EVERY_MS = 500;
+
+/**
+ * A node's Merkle tree and its view of the cluster. The server computes them when the inspector shows them.
+ */
+class MerkleTree {
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    /** @type {Inspection | null} */
+    this.answer = null;
+    /** Why there's no current answer; "": there is. */
+    this.problem = "";
+    /** The node and its records that the last request was about. */
+    this.requested = "";
+    /** When the next request is allowed, in wall-clock time. */
+    this.next_ms = -Infinity;
+  }
+
+  /** Request the tree of a node, if the node or its records have changed. @param {View} view @param {string} id */
+  follow({ scene, at_us, timeline }, id) {
+    const { joined, playhead } = this.app;
+    const records = timeline.all("record", at_us).filter(([, record]) => record.node === id);
+    const signature = JSON.stringify([
+      joined?.room,
+      id,
+      scene.cluster.strategy,
+      records.map(([key, { version, siblings }]) => [key, version, siblings]),
+    ]);
+    if (!joined || signature === this.requested) return;
+    const wait_ms = this.next_ms - playhead.wall_ms();
+    if (wait_ms > 0) {
+      setTimeout(() => this.app.redraw(), wait_ms);
+      return;
+    }
+    this.requested = signature;
+    this.next_ms = playhead.wall_ms() + EVERY_MS;
+    if (this.answer?.node !== id) this.problem = t("inspector.asking");
+    void this.request(`r/${joined.room}/inspect?node=${encodeURIComponent(id)}&at_us=${Math.floor(at_us)}`, signature);
+  }
+
+  /** @param {string} path @param {string} signature */
+  async request(path, signature) {
+    const answer = await fetchFrom(path).catch(() => null);
+    const found = await answer?.json().catch(() => null);
+    if (this.requested !== signature) return;
+    if (answer?.ok && found) {
+      this.answer = found;
+      this.problem = "";
+    } else {
+      this.problem = found?.error?.sentence ?? t("inspector.no_answer");
+      // Try again, but not before the server allows it.
+      this.requested = "";
+      this.next_ms = this.app.playhead.wall_ms() + Math.max(EVERY_MS, 1000 * (found?.error?.retry_s ?? 0));
+    }
+    this.app.redraw();
+  }
 }

@@ -10,7 +10,7 @@
  */
 import { startDialog } from "../../lib/dialogs.js";
 import { byId } from "../../lib/dom.js";
-import { keep, recall } from "../../lib/storage.js";
+import { readStored, writeStored } from "../../lib/storage.js";
 import { showTab } from "../../lib/tabs.js";
 
 /** Two presses make it ten times faster. */
@@ -65,7 +65,7 @@ const THING_KEYS = {
 /** @param {App} app @param {Travel} travel */
 export function startKeys(app, travel) {
   const root = document.documentElement;
-  root.dataset.keys = recall(SWITCH) === "off" ? "off" : "on";
+  root.dataset.keys = readStored(SWITCH) === "off" ? "off" : "on";
   // Run before all other key handlers.
   addEventListener(
     "keydown",
@@ -95,7 +95,7 @@ export function startKeys(app, travel) {
   field.checked = root.dataset.keys === "on";
   field.addEventListener("change", () => {
     root.dataset.keys = field.checked ? "on" : "off";
-    keep(SWITCH, root.dataset.keys);
+    writeStored(SWITCH, root.dataset.keys);
   });
 }
 
@@ -167,8 +167,8 @@ export function usedBy(target, key) {
 
 /** @param {App} app @param {Travel} travel @param {number} factor */
 function speed({ playhead, boot }, travel, factor) {
-  const wanted = Math.min(boot.speed.max, Math.max(boot.speed.min, playhead.speed * factor));
-  travel.setSpeed(Number(wanted.toPrecision(3)));
+  const nextSpeed = Math.min(boot.speed.max, Math.max(boot.speed.min, playhead.speed * factor));
+  travel.setSpeed(Number(nextSpeed.toPrecision(3)));
 }
 
 function nextView() {

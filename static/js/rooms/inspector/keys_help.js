@@ -1,7 +1,7 @@
 /** The help for keyboard shortcuts, for the page and for the things on the stage. */
 import { html, nothing, render } from "lit";
 import { byId } from "../../lib/dom.js";
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 
 /** How to write the names of keys. All others are written as they are. @type {Record<string, string>} */
 const CAPS = {
@@ -27,19 +27,19 @@ export function showKeys(pageKeys, thingKeys) {
     shift,
     code,
   } of pageKeys) {
-    page.set(code, [...(page.get(code) ?? []), shift ? [say("keys.cap_shift"), cap(key)] : [cap(key)]]);
+    page.set(code, [...(page.get(code) ?? []), shift ? [t("keys.cap_shift"), cap(key)] : [cap(key)]]);
   }
   const ofThings = Object.entries(thingKeys).filter(([, keys]) => Object.keys(keys).length);
   render(
     [
       section(
-        say("keys.of.page"),
-        [...page].map(([code, chords]) => [chords, say(code)]),
+        t("keys.of.page"),
+        [...page].map(([code, chords]) => [chords, t(code)]),
       ),
       ...ofThings.map(([kind, keys]) =>
         section(
-          say(`keys.of.${kind}`),
-          Object.entries(keys).map(([key, code]) => [[[cap(key)]], say(`thing_keys.${code}`)]),
+          t(`keys.of.${kind}`),
+          Object.entries(keys).map(([key, code]) => [[[cap(key)]], t(`thing_keys.${code}`)]),
         ),
       ),
     ],
@@ -49,13 +49,13 @@ export function showKeys(pageKeys, thingKeys) {
 
 /** @param {string} key */
 function cap(key) {
-  return CAPS[key] ? say(CAPS[key]) : key;
+  return CAPS[key] ? t(CAPS[key]) : key;
 }
 
 /** @param {string} title @param {[chords: string[][], does: string][]} lines */
 function section(title, lines) {
   const chord = (/** @type {string[]} */ caps, /** @type {number} */ place) =>
-    html`${place ? ` ${say("keys.or")} ` : nothing}${caps.map((key, i) => html`${i ? "+" : nothing}<kbd>${key}</kbd>`)}`;
+    html`${place ? ` ${t("keys.or")} ` : nothing}${caps.map((key, i) => html`${i ? "+" : nothing}<kbd>${key}</kbd>`)}`;
   return html`<section class="keys-part"><h3>${title}</h3>
     <dl>${lines.map(([chords, does]) => html`<dt>${chords.map(chord)}</dt><dd>${does}</dd>`)}</dl></section>`;
 }

@@ -5,7 +5,7 @@
  * list that in keys.js. `powerFor` decides who sees it in a class. An action that isn't possible right now says why.
  * Actions that a thing never has aren't listed.
  *
- * @import { App, Power, View } from "../../app.js"
+ * @import { App, Permission, View } from "../../app.js"
  * @import { Scene } from "../../model/scene.js"
  * @import { Thing } from "../../model/selection.js"
  * @import { LinkState, RoomCommand } from "../../protocol.js"
@@ -23,9 +23,9 @@
  */
 import { toast } from "../../lib/dom.js";
 import { showTab } from "../../lib/tabs.js";
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 import { FURTHER, isOperation, typeOf } from "../../model/operations.js";
-import { actorsOf, cutLinks, endsOf, isParted, linksBetween } from "../../model/scene.js";
+import { actorsOf, cutLinks, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
 
 const SLOW_FACTORS = [1, 3, 10];
 /** The message loss of a link that's made lossy with one click. */
@@ -45,13 +45,13 @@ const ACTIONS = { node, client, message, link, operation: () => [] };
 export function actionsOffered(app, { kind, id }, view) {
   const isOthers = kind === "client" && app.own !== null && app.own !== id;
   const offered = ACTIONS[kind](id, view).filter(
-    ({ code }) => app.can(powerFor(code)) && !(isOthers && powerFor(code) === "operate"),
+    ({ code }) => app.can(permissionFor(code)) && !(isOthers && permissionFor(code) === "operate"),
   );
   return app.held === null ? offered : offered.map((action) => ({ ...action, why: app.held ?? undefined }));
 }
 
-/** @param {string} code @returns {Power} */
-function powerFor(code) {
+/** @param {string} code @returns {Permission} */
+function permissionFor(code) {
   if (isOperation(code)) return typeOf(code).permission;
   return code === "remove" ? "arrange" : "break";
 }
@@ -99,7 +99,7 @@ function focusValue(client) {
 
 /** Fill in what most actions have in common. @param {string} code @param {Partial<Action>} details @returns {Action} */
 function offer(code, details) {
-  return { code, label: say(`action.${code}`), group: "main", commands: [], ...details };
+  return { code, label: t(`action.${code}`), group: "main", commands: [], ...details };
 }
 
 /** @param {string} id @param {View} view @returns {Action[]} */
@@ -114,7 +114,7 @@ function node(id, { scene }) {
   /** Say why a node in one of these states can't do something. @param {(typeof status)[]} states */
   const unless = (...states) =>
     states.includes(status)
-      ? say(status === "down" ? "refused.node_down" : `refused.${status}`, { node: id })
+      ? t(status === "down" ? "refused.node_down" : `refused.${status}`, { node: id })
       : undefined;
   return [
     status === "down"
@@ -131,14 +131,14 @@ function node(id, { scene }) {
             key: "l",
             why:
               unless("down", "frozen", "leaving", "joining") ??
-              (isLeader ? say("refused.already_leader", { node: id }) : undefined),
+              (isLeader ? t("refused.already_leader", { node: id }) : undefined),
             commands: [{ type: "promote", node: id }],
           }),
         ]
       : []),
     ...SLOW_FACTORS.map((factor) =>
       offer(`slow_${factor}`, {
-        label: say(factor === 1 ? "action.slow_1" : "action.slow", { factor }),
+        label: t(factor === 1 ? "action.slow_1" : "action.slow", { factor }),
         group: "speed",
         pressed: slow === factor,
         key: factor === nextFactor ? "s" : undefined,
@@ -160,9 +160,9 @@ function node(id, { scene }) {
       why:
         unless("leaving") ??
         (isLeader
-          ? say("refused.leads", { node: id })
+          ? t("refused.leads", { node: id })
           : nodes <= needed
-            ? say("refused.too_few_nodes", { needed })
+            ? t("refused.too_few_nodes", { needed })
             : undefined),
       commands: [{ type: "remove_node", node: id }],
     }),
@@ -174,11 +174,11 @@ function client(id, { scene }) {
   if (!scene.clients.some((one) => one.id === id)) return [];
   const { key } = scene;
   return [
-    offer("write", { label: say("action.write", { key }), key: "w", opens: "value" }),
-    offer("read", { label: say("action.read", { key }), key: "r", commands: [{ type: "read", client: id, key }] }),
+    offer("write", { label: t("action.write", { key }), key: "w", opens: "value" }),
+    offer("read", { label: t("action.read", { key }), key: "r", commands: [{ type: "read", client: id, key }] }),
     ...FURTHER.map((type) =>
       offer(type, {
-        label: say(`action.${type}`, { key }),
+        label: t(`action.${type}`, { key }),
         group: "rest",
         commands: [/** @type {RoomCommand} */ ({ type, client: id, key })],
       }),
@@ -197,7 +197,7 @@ function sections() {
 function message(id, { timeline, at_us }) {
   const state = timeline.at("message", id, at_us);
   if (!state) return [];
-  const why = state.fate === "in_flight" || state.fate === "held" ? undefined : say("action.why.over");
+  const why = state.fate === "in_flight" || state.fate === "held" ? undefined : t("action.why.over");
   return [
     state.fate === "held"
       ? offer("release", { key: "h", commands: [{ type: "release", message: id }] })
@@ -214,7 +214,7 @@ function link(id, { scene }) {
   const actors = actorsOf(scene);
   if (!actors.includes(source) || !actors.includes(target)) return [];
   const { there, back } = linksBetween(scene, source, target);
-  const parted = isParted(scene.partition, source, target) ? say("action.why.parted") : undefined;
+  const partitionReason = isPartitioned(scene.partition, source, target) ? t("action.why.parted") : undefined;
   const isCut = Boolean(there?.cut && back?.cut);
   const isLossy = Boolean(there?.loss || back?.loss);
   const isFaulty = [there, back].some((state) => state && state.loss + state.duplicate + state.reorder > 0);
@@ -230,28 +230,28 @@ function link(id, { scene }) {
     /** @type {LinkState | null} */ state,
   ) =>
     offer(code, {
-      label: say(state?.cut ? "action.mend_one" : "action.cut_one", { source: from, target: to }),
+      label: t(state?.cut ? "action.mend_one" : "action.cut_one", { source: from, target: to }),
       key,
-      why: parted,
+      why: partitionReason,
       commands: [setLink(scene, from, to, { cut: !state?.cut })],
     });
   return [
-    ...(parted ? [offer("unite", { commands: [partition([])] })] : []),
+    ...(partitionReason ? [offer("unite", { commands: [partition([])] })] : []),
     oneWay("cut_there", ">", source, target, there),
     oneWay("cut_back", "<", target, source, back),
     offer("cut_both", {
-      label: say(isCut ? "action.mend_both" : "action.cut_both"),
+      label: t(isCut ? "action.mend_both" : "action.cut_both"),
       key: "c",
-      why: parted,
+      why: partitionReason,
       commands: bothWays({ cut: !isCut }),
     }),
     offer("lossy", {
-      label: say(isLossy ? "action.not_lossy" : "action.lossy", { percent: LOSS * 100 }),
+      label: t(isLossy ? "action.not_lossy" : "action.lossy", { percent: LOSS * 100 }),
       group: "rest",
       commands: bothWays({ loss: isLossy ? 0 : LOSS }),
     }),
     offer("whole", {
-      why: !there && !back ? say("action.why.whole") : isFaulty ? undefined : parted,
+      why: !there && !back ? t("action.why.whole") : isFaulty ? undefined : partitionReason,
       commands: [
         { type: "link", source, target },
         { type: "link", source: target, target: source },
@@ -273,7 +273,7 @@ function link(id, { scene }) {
  */
 export function setLink(scene, source, target, change) {
   const state = linksBetween(scene, source, target).there;
-  const own = isParted(scene.partition, source, target) ? { cut: false } : {};
+  const own = isPartitioned(scene.partition, source, target) ? { cut: false } : {};
   const { cut = false, loss = 0, duplicate = 0, reorder = 0 } = { ...state, ...own, ...change };
   return { type: "link", source, target, cut, loss, duplicate, reorder };
 }
@@ -291,7 +291,7 @@ function cutOneWay(code, id, scene) {
       const [source, target] = code === "cut_out" ? [id, other] : [other, id];
       return linksBetween(scene, source, target).there?.cut ? [] : [setLink(scene, source, target, { cut: true })];
     });
-  return offer(code, { group: "network", why: commands.length ? undefined : say("action.why.cut_already"), commands });
+  return offer(code, { group: "network", why: commands.length ? undefined : t("action.why.cut_already"), commands });
 }
 
 /** Isolate a node or client from all others, or reconnect it. @param {string} id @param {Scene} scene */
@@ -303,7 +303,7 @@ function isolation(id, scene) {
   }
   const groups = scene.partition;
   const own = scene.links.filter(
-    ({ cut, source, target }) => cut && (source === id || target === id) && !isParted(groups, source, target),
+    ({ cut, source, target }) => cut && (source === id || target === id) && !isPartitioned(groups, source, target),
   );
   return offer("rejoin", {
     key: "o",

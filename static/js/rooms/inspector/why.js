@@ -2,17 +2,17 @@
  * Why an operation had its outcome: the two quorums, the nodes in both, and the reply that the read returned.
  *
  * @import { App, View } from "../../app.js"
- * @import { Asking, Overlap, Pair } from "../../model/quorums.js"
+ * @import { QuorumRequest, Overlap, Pair } from "../../model/quorums.js"
  * @import { OperationState } from "../../protocol.js"
  */
 import { html, live, nothing, render, repeat } from "lit";
 import { selectedSide } from "../../app.js";
 import { drawOverlap } from "../../draw/quorum_overlap.js";
 import { byId } from "../../lib/dom.js";
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 import { reason, staleText, valuesOf, what } from "../../model/descriptions.js";
 import { reads, typeOf, writes } from "../../model/operations.js";
-import { asking, isMissed, overlap, pairs, stillHas, winnerOf } from "../../model/quorums.js";
+import { isMissed, overlap, pairs, requestOf, stillHas, winnerOf } from "../../model/quorums.js";
 import { explainWrite, list } from "../../model/write_outcome.js";
 
 /** The inspector draws this together with its heading, so both are always about the same operation. */
@@ -47,13 +47,13 @@ export class Why {
     const alone = state && writes(state.type) ? "why.no_read" : stale ? "why.long_ago" : "why.no_write";
     const sentences = [
       ...(state ? ownOutcome(view, id, state, pair) : []),
-      ...(pair && shown ? explain(view, pair, shown) : [say(alone)]),
-      stale && view.scene.verdict?.word === "ok" ? say("verdict.either_order") : "",
+      ...(pair && shown ? explain(view, pair, shown) : [t(alone)]),
+      stale && view.scene.verdict?.word === "ok" ? t("verdict.either_order") : "",
     ].filter(Boolean);
     render(
       html`${stale ? html`<p class="missed">${stale}</p>` : nothing}
-      <h3>${say("why.title")}</h3>
-      <div class="why-told">${sentences.map((sentence) => html`<p>${sentence}</p>`)}</div>
+      <h3>${t("why.title")}</h3>
+      <div class="why-text">${sentences.map((sentence) => html`<p>${sentence}</p>`)}</div>
       <div class="why-picture" ?hidden=${!shown}><svg></svg></div>
       ${pair && found.length > 1 ? this.choice(found, id, pair) : nothing}`,
       this.box,
@@ -72,14 +72,14 @@ export class Why {
       const [name, state] = other(pair, id);
       return html`<option value=${name} .selected=${live(pair === shown)}>${what(state)} (${name}): ${relationName(pair)}</option>`;
     };
-    return html`<label class="why-choice"><span>${say(reads(other(shown, id)[1].type) ? "why.with_read" : "why.with_write")}</span>
+    return html`<label class="why-choice"><span>${t(reads(other(shown, id)[1].type) ? "why.with_read" : "why.with_write")}</span>
       <select @change=${choose}>${repeat(found, (pair) => other(pair, id)[0], option)}</select></label>`;
   }
 
   /** @param {View} view @param {Pair} pair @param {Overlap} shown */
   drawPicture({ scene, timeline, at_us }, { write: [writeId, write], read: [readId, read] }, shown) {
-    const writer = asking(timeline, writeId, write, at_us).by;
-    const reader = asking(timeline, readId, read, at_us).by;
+    const writer = requestOf(timeline, writeId, write, at_us).by;
+    const reader = requestOf(timeline, readId, read, at_us).by;
     const drawn = JSON.stringify([writeId, readId, writer, reader, shown]);
     if (drawn === this.drawn) return;
     this.drawn = drawn;
@@ -88,27 +88,27 @@ export class Why {
       shown.columns
         .filter((column) => column[side] === "counted" || column[side] === "late")
         .map(({ node }) => node)
-        .join(", ") || say("why.nobody");
+        .join(", ") || t("why.nobody");
     drawOverlap(
       /** @type {SVGSVGElement} */ (this.box.querySelector("svg")),
       shown,
       {
         write: writer
-          ? say("why.acknowledged_to", { operation: writeId, node: writer })
-          : say("why.acknowledged", { operation: writeId }),
+          ? t("why.acknowledged_to", { operation: writeId, node: writer })
+          : t("why.acknowledged", { operation: writeId }),
         read: reader
-          ? say("why.answered_to", { operation: readId, node: reader })
-          : say("why.answered", { operation: readId }),
-        whole: say("why.picture", {
+          ? t("why.answered_to", { operation: readId, node: reader })
+          : t("why.answered", { operation: readId }),
+        whole: t("why.picture", {
           acks: names("ack"),
           replies: names("reply"),
-          both: shown.both.join(", ") || say("why.nobody"),
+          both: shown.both.join(", ") || t("why.nobody"),
         }),
-        both: say("why.both_word"),
-        late: say("why.late"),
-        down: say("why.down"),
-        won: say("why.won"),
-        nothing: say("why.nothing"),
+        both: t("why.both_word"),
+        late: t("why.late"),
+        down: t("why.down"),
+        won: t("why.won"),
+        nothing: t("why.nothing"),
       },
       { write: place(write.client), read: place(read.client) },
     );
@@ -123,11 +123,11 @@ export class Why {
  * @param {Pair | undefined} pair
  */
 function ownOutcome({ timeline, at_us }, id, state, pair) {
-  if (reads(state.type)) return [reason(state, asking(timeline, id, state, at_us))];
+  if (reads(state.type)) return [reason(state, requestOf(timeline, id, state, at_us))];
   return [
-    typeOf(state.type).is_basic ? "" : say(`operation.${state.type}.about`),
+    typeOf(state.type).is_basic ? "" : t(`operation.${state.type}.about`),
     ...explainWrite(timeline, id, state, at_us),
-    pair ? say("why.next_read", { client: pair.read[1].client, operation: pair.read[0] }) : "",
+    pair ? t("why.next_read", { client: pair.read[1].client, operation: pair.read[0] }) : "",
   ];
 }
 
@@ -138,15 +138,15 @@ function explain(view, pair, shown) {
     write: [writeId, write],
     read: [readId, read],
   } = pair;
-  const gets = asking(timeline, readId, read, at_us);
-  const winner = winnerOf(read, gets);
+  const readRequest = requestOf(timeline, readId, read, at_us);
+  const winner = winnerOf(read, readRequest);
   return [
     relationText(pair, winner, shown.r),
     reasonText(view, pair, shown),
-    winner && !stillHas(timeline, winner, read, at_us) ? say("why.since", { winner, value: valuesOf(read) }) : "",
-    shown.forgot.length ? say("why.forgot", { nodes: list(shown.forgot) }) : "",
-    unheardOutcome(asking(timeline, writeId, write, at_us), write, writeId),
-    unheardOutcome(gets, read, readId),
+    winner && !stillHas(timeline, winner, read, at_us) ? t("why.since", { winner, value: valuesOf(read) }) : "",
+    shown.forgot.length ? t("why.forgot", { nodes: list(shown.forgot) }) : "",
+    unheardOutcome(requestOf(timeline, writeId, write, at_us), write, writeId),
+    unheardOutcome(readRequest, read, readId),
   ];
 }
 
@@ -158,16 +158,16 @@ function other({ write, read }, id) {
 /** @param {Pair} pair */
 function relationName({ relation }) {
   return {
-    saw: say("why.saw_it"),
-    missed: say("why.missed_it"),
-    outranked: say("why.missed_it"),
-    inversion: say("why.missed_it"),
-    concurrent: say("why.saw_not"),
-    newer: say("why.saw_newer"),
-    not_yet_ok: say("why.saw_not"),
-    other: say("why.saw_not"),
-    pending: say("operation.pending"),
-    unanswered: say("operation.fail"),
+    saw: t("why.saw_it"),
+    missed: t("why.missed_it"),
+    outranked: t("why.missed_it"),
+    inversion: t("why.missed_it"),
+    concurrent: t("why.saw_not"),
+    newer: t("why.saw_newer"),
+    not_yet_ok: t("why.saw_not"),
+    other: t("why.saw_not"),
+    pending: t("operation.pending"),
+    unanswered: t("operation.fail"),
   }[relation];
 }
 
@@ -182,25 +182,25 @@ function relationText({ write: [, write], read: [, read], relation }, winner, r)
   };
   switch (relation) {
     case "saw":
-      return say(read.siblings.length > 1 ? "why.saw_siblings" : r === 1 ? "why.saw_alone" : "why.saw", facts);
+      return t(read.siblings.length > 1 ? "why.saw_siblings" : r === 1 ? "why.saw_alone" : "why.saw", facts);
     case "missed":
-      return read.value === null ? say("why.missed_nothing") : say("why.missed", facts);
+      return read.value === null ? t("why.missed_nothing") : t("why.missed", facts);
     case "outranked":
-      return say("why.outranked", facts);
+      return t("why.outranked", facts);
     case "inversion":
-      return say("why.inversion", facts);
+      return t("why.inversion", facts);
     case "concurrent":
-      return say("why.concurrent", facts);
+      return t("why.concurrent", facts);
     case "newer":
-      return say("why.newer", facts);
+      return t("why.newer", facts);
     case "not_yet_ok":
-      return say("why.not_yet_ok");
+      return t("why.not_yet_ok");
     case "other":
-      return say("why.other", facts);
+      return t("why.other", facts);
     case "pending":
-      return say("why.pending");
+      return t("why.pending");
     case "unanswered":
-      return say("why.unanswered");
+      return t("why.unanswered");
   }
 }
 
@@ -218,29 +218,29 @@ function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, pro
   if (cluster.strategy === "leader") {
     if (read.outcome !== "ok") return "";
     const leads = timeline.at("node", facts.node, read.responded_us ?? 0)?.role === "leader";
-    if (leads && isMissed(pair) && facts.leader && facts.leader !== facts.node) return say("why.other_leader", facts);
-    return say(both.length || relation === "saw" ? "why.led_both" : "why.led_none", facts);
+    if (leads && isMissed(pair) && facts.leader && facts.leader !== facts.node) return t("why.other_leader", facts);
+    return t(both.length || relation === "saw" ? "why.led_both" : "why.led_none", facts);
   }
-  if (relation === "unanswered") return read.outcome === "fail" ? say("why.no_quorum", facts) : "";
+  if (relation === "unanswered") return read.outcome === "fail" ? t("why.no_quorum", facts) : "";
   if (relation === "pending" && w + r <= n) return "";
   if (relation === "outranked" || relation === "concurrent")
-    return say(cluster.versions === "clock" ? "why.by_clock" : "why.by_version");
-  if (relation === "saw" && write.outcome === "fail") return say("why.not_undone");
-  if (shifted) return say(both.length ? "why.shifted_both" : "why.shifted_none", facts);
-  if (!promised) return say(both.length ? "why.unpromised_both" : "why.unpromised_none", facts);
+    return t(cluster.versions === "clock" ? "why.by_clock" : "why.by_version");
+  if (relation === "saw" && write.outcome === "fail") return t("why.not_undone");
+  if (shifted) return t(both.length ? "why.shifted_both" : "why.shifted_none", facts);
+  if (!promised) return t(both.length ? "why.unpromised_both" : "why.unpromised_none", facts);
   const least = w + r - n;
-  if (both.length) return least > 0 ? say("why.had_to", facts, least) : say("why.lucky", facts);
-  return say(least > 0 ? "why.not_yet" : "why.none", facts);
+  if (both.length) return least > 0 ? t("why.had_to", facts, least) : t("why.lucky", facts);
+  return t(least > 0 ? "why.not_yet" : "why.none", facts);
 }
 
 /**
  * Explain how the coordinator's outcome differs from what the client knows.
- * @param {Asking} asked
+ * @param {QuorumRequest} request
  * @param {OperationState} state
  * @param {string} id
  */
 function unheardOutcome({ by, outcome }, state, id) {
   if (!by || outcome === state.outcome) return "";
-  const facts = { node: by, operation: id, client: state.client, outcome: say(`operation.${outcome}`) };
-  return outcome === "pending" ? say("why.undecided", facts) : say("why.unheard", facts);
+  const facts = { node: by, operation: id, client: state.client, outcome: t(`operation.${outcome}`) };
+  return outcome === "pending" ? t("why.undecided", facts) : t("why.unheard", facts);
 }

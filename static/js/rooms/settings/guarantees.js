@@ -13,7 +13,7 @@ import { byId } from "../../lib/dom.js";
 import { fetchAnswer } from "../../lib/http.js";
 import { loadStyles } from "../../lib/styles.js";
 import { share, show } from "../../lib/templates.js";
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 import { lines } from "../../model/history.js";
 
 const SIGNS = { yes: "✓", no: "✗", unproven: "?" };
@@ -81,7 +81,7 @@ export class GuaranteesCard {
       this.search = { name: row.name, text, stop: isOver ? null : stop };
       this.render();
     };
-    report(say("guarantees.searching", {}, 0));
+    report(t("guarantees.searching", {}, 0));
     try {
       const { CounterexampleDialog } = await import("../analysis/counterexample.js");
       this.counterexample ??= new CounterexampleDialog(this.app);
@@ -89,42 +89,42 @@ export class GuaranteesCard {
       for await (last of lines(`guarantees/counterexample?promise=${row.name}&${queryOf(this.app, cluster)}`, {
         signal: stop.signal,
       })) {
-        if (last.runs) report(say("guarantees.searching", {}, last.runs));
+        if (last.runs) report(t("guarantees.searching", {}, last.runs));
       }
-      if (!last.done) return report(last.error?.sentence ?? say("walkthrough.failed"), true);
-      report(last.broken ? "" : say("guarantees.not_found", {}, last.runs), true);
+      if (!last.done) return report(last.error?.sentence ?? t("walkthrough.failed"), true);
+      report(last.broken ? "" : t("guarantees.not_found", {}, last.runs), true);
       if (last.broken && !stop.signal.aborted) this.counterexample.open(row, cluster, last);
     } catch (error) {
       // The server's refusals have a sentence, but network errors don't.
-      report(error instanceof TypeError ? say("walkthrough.failed") : /** @type {Error} */ (error).message, true);
+      report(error instanceof TypeError ? t("walkthrough.failed") : /** @type {Error} */ (error).message, true);
     }
   }
 
   render() {
-    show(this.isWithheld ? html`<p class="soft">${say("guarantees.withheld")}</p>` : this.content(), this.root);
+    show(this.isWithheld ? html`<p class="soft">${t("guarantees.withheld")}</p>` : this.content(), this.root);
   }
 
   content() {
     if (!this.shown) return nothing;
     const { cluster, promises, replies = 0 } = this.shown;
     if (!promises)
-      return html`<p class="row soft">${say("guarantees.offline")} <button class="button" type="button" @click=${() => this.load(cluster)}>${say("guarantees.retry")}</button></p>`;
-    return html`${cluster.strategy === "leader" ? html`<p class="soft">${say("guarantees.leader")}</p>` : overlapPicture(cluster, replies)}
-      <ul class="promises" aria-label=${say("guarantees.title")}>${promises.map((row) => this.row(row, cluster))}</ul>
-      <p class="soft">${say("guarantees.fine_print")}</p>`;
+      return html`<p class="row soft">${t("guarantees.offline")} <button class="button" type="button" @click=${() => this.load(cluster)}>${t("guarantees.retry")}</button></p>`;
+    return html`${cluster.strategy === "leader" ? html`<p class="soft">${t("guarantees.leader")}</p>` : overlapPicture(cluster, replies)}
+      <ul class="promises" aria-label=${t("guarantees.title")}>${promises.map((row) => this.row(row, cluster))}</ul>
+      <p class="soft">${t("guarantees.fine_print")}</p>`;
   }
 
   /** @param {Row} row @param {ClusterState} cluster */
   row(row, cluster) {
     const { name, holds, reason, count } = row;
     const search = this.search?.name === name ? this.search : null;
-    const label = say(search?.stop ? "guarantees.cancel" : holds === "no" ? "guarantees.show" : "guarantees.search");
+    const label = t(search?.stop ? "guarantees.cancel" : holds === "no" ? "guarantees.show" : "guarantees.search");
     const press = () => (search?.stop ? this.cancel() : this.showMe(row, cluster));
     return html`<li data-promise=${name} data-holds=${holds}>
       ${keyed(holds, html`<span class="promise-sign" aria-hidden="true">${SIGNS[holds]}</span>`)}
       <div aria-live="polite" aria-busy=${Boolean(search?.stop)}>
-        <strong id="promise-${name}">${say(`guarantees.${holds}.${name}`, {}, count)}</strong>
-        <span class="soft">${search?.text || say(`guarantees.why.${reason}`, {}, count)}</span>
+        <strong id="promise-${name}">${t(`guarantees.${holds}.${name}`, {}, count)}</strong>
+        <span class="soft">${search?.text || t(`guarantees.why.${reason}`, {}, count)}</span>
       </div>
       ${holds === "yes" ? nothing : html`<button class="button" type="button" aria-describedby="promise-${name}" @click=${press}>${label}</button>`}
     </li>`;
@@ -158,9 +158,9 @@ function overlapPicture({ n, w }, r) {
   const sign = w + r > n ? ">" : "≤";
   return html`<div class="overlap" id="overlap">
     <div class="overlap-picture" aria-hidden="true">
-      <b class="who-0" ${share((100 * w) / n)}>${say("guarantees.write")}</b>
+      <b class="client-0" ${share((100 * w) / n)}>${t("guarantees.write")}</b>
       <div>${Array.from({ length: n }, (_, i) => html`<i class=${i < w && i >= n - r ? "both" : ""}></i>`)}</div>
-      <b class="who-1" ${share((100 * r) / n)}>${say("guarantees.read")}</b>
+      <b class="client-1" ${share((100 * r) / n)}>${t("guarantees.read")}</b>
     </div>
     <p><span class="soft">${`w + r ${sign} n`}</span> <strong>${`${w} + ${r} ${sign} ${n}`}</strong></p>
   </div>`;

@@ -7,9 +7,9 @@
  * @import { Setting } from "./setting_fields.js"
  */
 import { html, nothing } from "lit";
-import { byId, tell, toast } from "../../lib/dom.js";
+import { byId, setText, toast } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 import { settingField, valueText } from "./setting_fields.js";
 
 /** The order and headings of the settings. n, w, and r are elsewhere on the page. */
@@ -54,12 +54,12 @@ export class MoreSettings {
   /** @param {View} view */
   draw({ at_us, scene: { cluster }, timeline }) {
     if (!this.box.open) return;
-    tell(byId("how-many-nodes", HTMLElement), say("settings.nodes", {}, cluster.nodes));
+    setText(byId("how-many-nodes", HTMLElement), t("settings.nodes", {}, cluster.nodes));
     for (const [name, { until_us }] of this.requested)
       if (at_us >= until_us || this.room !== this.app.run.room) this.requested.delete(name);
     const before = /** @type {Record<string, any>} */ (timeline.versions("cluster", "cluster")[0]?.fields ?? {});
     const group = (/** @type {[string, string[]]} */ [group, names]) => html`<section class="setting-group">
-      <h3>${say(`settings.${group}`)}</h3>
+      <h3>${t(`settings.${group}`)}</h3>
       ${this.app.boot.settings.filter(({ name }) => names.includes(name)).map((setting) => this.row(setting, cluster, before[setting.name]))}
     </section>`;
     show(Object.entries(GROUPS).map(group), byId("settings-list", HTMLElement));
@@ -79,14 +79,14 @@ export class MoreSettings {
       void this.request(setting, before, field);
     };
     return html`<div class="more-setting" ?hidden=${!isIntroduced || !applies(name, cluster)}>
-      <label for="setting-${name}">${say(`setting.${name}`)}</label>
+      <label for="setting-${name}">${t(`setting.${name}`)}</label>
       ${settingField(setting, app.boot, requested.has(name) ? requested.get(name)?.value : current, {
         id: `setting-${name}`,
         description: `means-${name}`,
         onChange: (value, field) => void this.request(setting, value, field),
       })}
-      <p class="soft" id="means-${name}">${say(`setting.${name}.${typeof current === "string" ? current : "means"}`)}</p>
-      ${before === undefined || before === current ? nothing : html`<button class="button quiet" type="button" @click=${reset}>${say("settings.was", { value: valueText(setting, before) })}</button>`}
+      <p class="soft" id="means-${name}">${t(`setting.${name}.${typeof current === "string" ? current : "means"}`)}</p>
+      ${before === undefined || before === current ? nothing : html`<button class="button quiet" type="button" @click=${reset}>${t("settings.was", { value: valueText(setting, before) })}</button>`}
     </div>`;
   }
 
@@ -95,7 +95,7 @@ export class MoreSettings {
     const { app } = this;
     const { name } = setting;
     const isValid = field.checkValidity();
-    if (!isValid) toast(`${say(`setting.${name}`)}: ${field.validationMessage}`);
+    if (!isValid) toast(`${t(`setting.${name}`)}: ${field.validationMessage}`);
     const isDone = isValid && (await this.send(name, value));
     if (!isDone && app.view) write(field, setting, currentValue(app.view.scene.cluster, name));
     app.redraw();
@@ -113,7 +113,7 @@ export class MoreSettings {
     const isDone = answer && !("error" in answer);
     if (isDone && "at_us" in answer) requested.set(name, { value, until_us: answer.at_us });
     else requested.delete(name);
-    if (isLate && isDone) toast(say("settings.from_the_beginning"));
+    if (isLate && isDone) toast(t("settings.from_the_beginning"));
     if (isLate && !isDone) app.playhead.goLive();
     return isDone;
   }

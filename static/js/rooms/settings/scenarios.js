@@ -5,9 +5,9 @@
  */
 import { html } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
-import { byId, tell } from "../../lib/dom.js";
+import { byId, setText } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 
 /** @implements {Part} */
 export class Scenarios {
@@ -27,12 +27,12 @@ export class Scenarios {
   }
 
   fill() {
-    const wanted = this.find.value.trim().toLowerCase();
+    const query = this.find.value.trim().toLowerCase();
     const found = this.app.boot.scenarios.filter(({ name, title, claim }) =>
-      `${name} ${title} ${claim}`.toLowerCase().includes(wanted),
+      `${name} ${title} ${claim}`.toLowerCase().includes(query),
     );
     show(
-      found.length ? found.map((scenario) => this.item(scenario)) : html`<li class="soft">${say("scenario.none")}</li>`,
+      found.length ? found.map((scenario) => this.item(scenario)) : html`<li class="soft">${t("scenario.none")}</li>`,
       this.list,
     );
   }
@@ -70,6 +70,6 @@ export class Scenarios {
     if (!scenario) return;
     const { title, claim, text } = scenario;
     const texts = { "scenario-name": title, "about-title": title, "about-claim": claim, "about-text": text };
-    for (const [id, shown] of Object.entries(texts)) tell(byId(id, HTMLElement), shown);
+    for (const [id, shown] of Object.entries(texts)) setText(byId(id, HTMLElement), shown);
   }
 }

@@ -7,21 +7,21 @@
  */
 import { html, live, nothing } from "lit";
 import { unlessTyped } from "../../lib/templates.js";
-import { say } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 
 /** Settings that aren't in the list of all settings. @type {Record<string, string>} */
 const SHORT = { n: "compare.n", w: "compare.w", r: "compare.r", gossip_every_us: "compare.gossip_every_us" };
 
 /** @param {string} name */
 export function nameOf(name) {
-  return say(SHORT[name] ?? `setting.${name}`);
+  return t(SHORT[name] ?? `setting.${name}`);
 }
 
 /** Return a value as it's shown: times are in milliseconds. @param {Setting} setting @param {any} value */
 export function valueText({ name }, value) {
-  if (typeof value === "boolean") return say(value ? "settings.on" : "settings.off");
+  if (typeof value === "boolean") return t(value ? "settings.on" : "settings.off");
   if (typeof value === "number") return String(isTime(name) ? value / 1000 : value);
-  return name === "latency" ? value : say(`setting.${name}.is_${value}`);
+  return name === "latency" ? value : t(`setting.${name}.is_${value}`);
 }
 
 /**

@@ -6,8 +6,8 @@
  *
  * @typedef {Record<"n" | "w" | "r", number>} Quorum
  */
-import { byId, tell } from "../../lib/dom.js";
-import { say } from "../../lib/words.js";
+import { byId, setText } from "../../lib/dom.js";
+import { t } from "../../lib/words.js";
 
 /** The interval of automatic gossip. It's long enough to follow at normal speed. */
 const GOSSIP_EVERY_US = 20_000;
@@ -91,12 +91,12 @@ export class SettingsControls {
     }
     this.show({ n, w, r });
     this.reset.hidden = strategy === "leader" || (first.n === n && first.w === w && first.r === r);
-    tell(this.reset, say("quorum.was", this.first));
+    setText(this.reset, t("quorum.was", this.first));
     this.gossipRun.checked = gossip_every_us > 0;
     if (gossip_every_us > 0) this.gossip_every_us = gossip_every_us;
-    tell(
+    setText(
       byId("gossip-every", HTMLElement),
-      gossip_every_us > 0 ? say("gossip.every", { ms: gossip_every_us / 1000 }) : "",
+      gossip_every_us > 0 ? t("gossip.every", { ms: gossip_every_us / 1000 }) : "",
     );
   }
 
@@ -105,7 +105,7 @@ export class SettingsControls {
     for (const [i, name] of NAMES.entries()) {
       const [slider, value] = [/** @type {HTMLInputElement} */ (this.sliders[i]), String(quorum[name])];
       if (slider.value !== value) slider.value = value;
-      tell(byId(`show-${name}`, HTMLElement), value);
+      setText(byId(`show-${name}`, HTMLElement), value);
     }
     const { cluster } = this;
     if (!cluster || this.app.introduced?.has("quorum") === false) return;

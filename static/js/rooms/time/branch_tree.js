@@ -9,7 +9,7 @@ import { html, nothing, repeat } from "lit";
 import { Thumbnail } from "../../draw/thumbnail.js";
 import { byId, toast } from "../../lib/dom.js";
 import { show, unlessTyped } from "../../lib/templates.js";
-import { milliseconds, say } from "../../lib/words.js";
+import { milliseconds, t } from "../../lib/words.js";
 import { history } from "../../model/history.js";
 
 const NAME_MAX = 40;
@@ -50,13 +50,13 @@ export class BranchTree {
 
   /** @param {Branch} branch @param {number} number its default name */
   card({ room, name, parent, forked_us, clock_us }, number) {
-    const title = name ?? (parent === null ? say("branches.root") : say("branches.untitled", { number }));
+    const title = name ?? (parent === null ? t("branches.root") : t("branches.untitled", { number }));
     const isHere = room === this.app.joined?.room;
     const ms = milliseconds(clock_us);
     const rename = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
-      const wanted = target.value.trim();
-      if (!wanted || wanted === name) target.value = title;
-      else void this.app.connection.ask("rename", { room, name: wanted });
+      const newName = target.value.trim();
+      if (!newName || newName === name) target.value = title;
+      else void this.app.connection.call("rename", { room, name: newName });
     };
     const select = (/** @type {{ target: HTMLInputElement }} */ { target }) => target.select();
     const button = (/** @type {string} */ code, /** @type {string} */ text, /** @type {() => void} */ press) =>
@@ -64,15 +64,15 @@ export class BranchTree {
     return html`<article class="branch" data-room=${room} aria-label=${title} aria-current=${isHere ? "true" : nothing}>
       ${this.pictureOf(room).thumbnail.box}
       <div class="branch-words">
-        <input class="branch-name" maxlength=${NAME_MAX} autocomplete="off" spellcheck="false" data-branch-does="name-${room}" aria-label=${say("branches.name", { title })}
+        <input class="branch-name" maxlength=${NAME_MAX} autocomplete="off" spellcheck="false" data-branch-does="name-${room}" aria-label=${t("branches.name", { title })}
           ${unlessTyped(title)} @focus=${select} @keydown=${(/** @type {any} */ event) => event.key === "Enter" && select(event)} @change=${rename}>
-        <p class="soft">${forked_us === null ? say("branches.first", { ms }) : say("branches.forked", { ms, at: milliseconds(forked_us) })}</p>
+        <p class="soft">${forked_us === null ? t("branches.first", { ms }) : t("branches.forked", { ms, at: milliseconds(forked_us) })}</p>
         <p class="row">${
           isHere
-            ? html`<strong class="here">${say("branches.here")}</strong>`
+            ? html`<strong class="here">${t("branches.here")}</strong>`
             : [
-                button("go", say("branches.go"), () => this.go(room)),
-                button("compare", say("branches.compare"), () => void this.compare(room, title)),
+                button("go", t("branches.go"), () => this.go(room)),
+                button("compare", t("branches.compare"), () => void this.compare(room, title)),
               ]
         }</p>
       </div>
@@ -97,7 +97,7 @@ export class BranchTree {
   async compare(room, title) {
     this.dialog.close();
     const found = await history(`r/${room}/history`).catch(() => null);
-    if (!found) return toast(say("branches.failed"));
+    if (!found) return toast(t("branches.failed"));
     this.app.comparedBranch = { title, timeline: found.timeline };
     this.app.redraw();
   }
@@ -109,7 +109,7 @@ export class BranchTree {
       const picture = this.pictureOf(room);
       const state = `${clock_us} ${entries}`;
       if (picture.state === state) continue;
-      const answer = await this.app.connection.ask("peek", { room });
+      const answer = await this.app.connection.call("peek", { room });
       if (load !== this.loads) return;
       if (!answer || "error" in answer) continue;
       picture.thumbnail.show(answer.frame);

@@ -5,8 +5,8 @@
  * @import { Branch } from "../../protocol.js"
  */
 import { startDialog } from "../../lib/dialogs.js";
-import { byId, tell } from "../../lib/dom.js";
-import { milliseconds, say } from "../../lib/words.js";
+import { byId, setText } from "../../lib/dom.js";
+import { milliseconds, t } from "../../lib/words.js";
 
 /** In a class, this refusal means that the class has moved on to another room. */
 const ELSEWHERE = new Set(["not_your_room"]);
@@ -26,24 +26,24 @@ export class Branches {
       if (answer && "room" in answer) this.dialog.close();
     });
     this.dialog = startDialog("branches-dialog", "branches", () => void this.open());
-    document.addEventListener("branches", () => void this.ask());
+    document.addEventListener("branches", () => void this.refresh());
   }
 
   async open() {
-    tell(byId("branch-off", HTMLElement), say("branches.off", { ms: milliseconds(this.app.playhead.now()) }));
+    setText(byId("branch-off", HTMLElement), t("branches.off", { ms: milliseconds(this.app.playhead.now()) }));
     const { BranchTree } = await import("./branch_tree.js");
     this.tree ??= new BranchTree(this.app, this.dialog);
     this.tree.show(this.branches);
-    await this.ask();
+    await this.refresh();
   }
 
-  async ask() {
+  async refresh() {
     if (!this.app.can("arrange")) return;
-    const answer = await this.app.connection.ask("branches", {}, ELSEWHERE);
+    const answer = await this.app.connection.call("branches", {}, ELSEWHERE);
     if (!answer || "error" in answer) return;
     this.branches = answer.branches;
-    tell(byId("branch-count", HTMLElement), String(this.branches.length));
-    byId("branches", HTMLElement).setAttribute("aria-label", say("branches.count", {}, this.branches.length));
+    setText(byId("branch-count", HTMLElement), String(this.branches.length));
+    byId("branches", HTMLElement).setAttribute("aria-label", t("branches.count", {}, this.branches.length));
     if (this.dialog.open) this.tree?.show(this.branches);
   }
 
@@ -51,6 +51,6 @@ export class Branches {
     const room = this.app.joined?.room ?? "";
     if (room === this.room || !this.app.can("arrange")) return;
     this.room = room;
-    void this.ask();
+    void this.refresh();
   }
 }

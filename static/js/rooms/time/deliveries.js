@@ -5,9 +5,9 @@
  * @import { MessageState, RoomCommand } from "../../protocol.js"
  */
 import { html, repeat } from "lit";
-import { byId, tell } from "../../lib/dom.js";
+import { byId, setText } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { milliseconds, say } from "../../lib/words.js";
+import { milliseconds, t } from "../../lib/words.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
 
 /** How many messages to list. If there are more, the earliest are the most useful. */
@@ -47,12 +47,12 @@ export class Deliveries {
     if (this.box.hidden || !this.app.can("break")) return;
     if (view.isMoving) this.pause(view);
     const messages = view.timeline.inFlight(view.at_us).sort(byDue);
-    tell(
+    setText(
       this.none,
       messages.length === 0
-        ? say("deliveries.none")
+        ? t("deliveries.none")
         : messages.length > SHOWN
-          ? say("deliveries.more", { count: messages.length - SHOWN })
+          ? t("deliveries.more", { count: messages.length - SHOWN })
           : "",
     );
     const place = this.placeOf(document.activeElement);
@@ -73,13 +73,13 @@ export class Deliveries {
   row(id, state, isSelected) {
     const select = () => this.app.selection.select("message", id);
     return html`<li class=${isSelected ? "selected" : ""} data-delivery=${id} @pointerenter=${select} @focusin=${select}>
-      <button class="delivery" type="button" data-do="deliver" title=${say("deliveries.deliver")} @click=${() => this.request({ type: "deliver", message: id })}>
+      <button class="delivery" type="button" data-do="deliver" title=${t("deliveries.deliver")} @click=${() => this.request({ type: "deliver", message: id })}>
         <span class="what">${`${messageName(state.type)} ${carries(state)}`.trim()}</span>
         <span class="way">${state.source} → ${state.target} · ${id}</span>
-        <span class="when">${state.fate === "held" ? say("deliveries.held") : `${milliseconds(state.due_us)} ms`}</span>
+        <span class="when">${state.fate === "held" ? t("deliveries.held") : `${milliseconds(state.due_us)} ms`}</span>
       </button>
-      <button class="button small" type="button" data-do="drop" aria-label=${say("deliveries.drop_it", { message: id })}
-        @click=${() => this.request({ type: "drop", message: id })}>${say("deliveries.drop")}</button>
+      <button class="button small" type="button" data-do="drop" aria-label=${t("deliveries.drop_it", { message: id })}
+        @click=${() => this.request({ type: "drop", message: id })}>${t("deliveries.drop")}</button>
     </li>`;
   }
 
@@ -102,7 +102,7 @@ export class Deliveries {
   /** @param {View} view */
   pause(view) {
     const { playhead, connection } = this.app;
-    if (!view.isLive) playhead.stand();
+    if (!view.isLive) playhead.pauseHere();
     else if (!this.isPausing && this.pending.size === 0 && this.app.can("arrange")) {
       this.isPausing = true;
       void connection.command({ type: "pause" }).then(() => (this.isPausing = false));

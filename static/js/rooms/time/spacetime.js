@@ -6,16 +6,19 @@
  *
  * @import { App, Part, View } from "../../app.js"
  * @import { Event } from "../../draw/spacetime/causality.js"
+ * @import { Lane } from "../../draw/spacetime/layout.js"
  * @import { Kind } from "../../model/selection.js"
- * @import { Timeline } from "../../model/timeline.js"
+ * @import { Flight, Timeline } from "../../model/timeline.js"
+ * @import { NodeState, OperationState } from "../../protocol.js"
  */
-import { isTaken } from "../../draw/spacetime/causality.js";
+import { beside, courseOf, eventsOn, isDelivered, nearest, sent } from "../../draw/spacetime/causality.js";
 import { Diagram, drawRuler, LABELS, RULER } from "../../draw/spacetime/diagram.js";
 import { TimeScale } from "../../draw/spacetime/layout.js";
 import { mark, px, set } from "../../draw/svg.js";
-import { byId, make, tell } from "../../lib/dom.js";
-import { say } from "../../lib/words.js";
-import { eventName, SpaceTimeCursor } from "./spacetime_cursor.js";
+import { byId, createElement, setText } from "../../lib/dom.js";
+import { milliseconds, t } from "../../lib/words.js";
+import { outcomeOf, what } from "../../model/descriptions.js";
+import { carries, messageName } from "../../model/message_descriptions.js";
 import { SpaceTimeScroll } from "./spacetime_scroll.js";
 
 /** Space for the title above each of two diagrams. */
@@ -30,17 +33,17 @@ export class SpaceTime {
   constructor(app) {
     this.app = app;
     this.box = byId("spacetime", HTMLElement);
-    this.reading = make("p", "st-reading");
+    this.reading = createElement("p", "st-reading");
     this.reading.setAttribute("aria-hidden", "true");
-    this.plane = make("div", "st-plane");
-    this.ruler = make("div", "st-ruler");
+    this.plane = createElement("div", "st-plane");
+    this.ruler = createElement("div", "st-ruler");
     this.rulerSvg = this.ruler.appendChild(mark("svg", { "aria-hidden": "true" }));
     this.rulerLayer = this.rulerSvg.appendChild(mark("g"));
-    this.grip = make("div", "st-grip");
-    this.ruler.append(make("span", "st-corner", say("spacetime.unit")), this.grip);
-    this.labels = make("div", "st-labels");
+    this.grip = createElement("div", "st-grip");
+    this.ruler.append(createElement("span", "st-corner", t("spacetime.unit")), this.grip);
+    this.labels = createElement("div", "st-labels");
     this.drawing = mark("svg", { class: "st-drawing", "aria-hidden": "true" });
-    this.head = make("div", "st-head");
+    this.head = createElement("div", "st-head");
     this.scroll = new SpaceTimeScroll(
       app,
       () => this.scale,
@@ -49,9 +52,9 @@ export class SpaceTime {
     this.scroll.box.append(this.plane);
     this.cursor = new SpaceTimeCursor(app, this);
     this.plane.append(this.ruler, this.labels, this.drawing, this.head, this.cursor.layer);
-    const foot = make("div", "st-foot");
+    const foot = createElement("div", "st-foot");
     foot.append(this.reading, this.scroll.button);
-    const frame = make("div", "st-frame");
+    const frame = createElement("div", "st-frame");
     frame.append(this.scroll.box, foot);
     this.box.replaceChildren(frame, legend());
     this.scale = new TimeScale(0);
@@ -61,8 +64,8 @@ export class SpaceTime {
     this.view = null;
     /** The height of all lanes. */
     this.height = 0;
-    this.told = { labels: "", plane: "", ruler: "" };
-    this.placed = { x: -1, from: -1, to: -1, height: -1, now: 0, seen: 0 };
+    this.last_drawn = { labels: "", plane: "", ruler: "" };
+    this.placed = { x: -1, from: -1, to: -1, height: -1, now: 0, visibleFrom: 0 };
     /** @type {Element | null} */
     this.hovered = null;
     /** The last selection that was checked for this. @type {import("../../model/selection.js").Thing | null} */
@@ -136,8 +139,8 @@ export class SpaceTime {
       height: `${RULER + this.height}px`,
     };
     const plane = JSON.stringify(size);
-    if (plane !== this.told.plane) {
-      this.told.plane = plane;
+    if (plane !== this.last_drawn.plane) {
+      this.last_drawn.plane = plane;
       Object.assign(this.plane.style, size);
     }
     this.name(view, top);
@@ -145,17 +148,21 @@ export class SpaceTime {
 
   /** Draw the names of the lanes. @param {View} view @param {number} height */
   name({ selection, other }, height) {
-    const titles = [say("spacetime.this"), other?.title || say("compare.other")];
-    const told = JSON.stringify([selection.thing, titles, this.diagrams.map(({ lanes }) => lanes.key)]);
-    if (told === this.told.labels) return;
-    this.told.labels = told;
+    const titles = [t("spacetime.this"), other?.title || t("compare.other")];
+    const signature = JSON.stringify([selection.thing, titles, this.diagrams.map(({ lanes }) => lanes.key)]);
+    if (signature === this.last_drawn.labels) return;
+    this.last_drawn.labels = signature;
     const lanes = this.diagrams.map((diagram) => diagram.lanes);
     this.labels.style.height = `${height}px`;
     this.labels.replaceChildren(
       ...lanes.flatMap(({ list, top }, side) => [
-        ...(lanes.length > 1 ? [at(make("span", "st-title", titles[side]), top - TITLE)] : []),
-        ...list.map(({ id, kind, who, y }) => {
-          const label = make("button", `st-label ${kind}${kind === "client" ? ` who-${who}` : ""}`, id);
+        ...(lanes.length > 1 ? [at(createElement("span", "st-title", titles[side]), top - TITLE)] : []),
+        ...list.map(({ id, kind, colorIndex, y }) => {
+          const label = createElement(
+            "button",
+            `st-label ${kind}${kind === "client" ? ` client-${colorIndex}` : ""}`,
+            id,
+          );
           label.type = "button";
           label.tabIndex = -1;
           Object.assign(label.dataset, { kind, id });
@@ -165,7 +172,7 @@ export class SpaceTime {
       ]),
     );
     const count = lanes[0]?.list.length ?? 0;
-    this.scroll.box.setAttribute("aria-label", say("spacetime.summary", { lanes: count }));
+    this.scroll.box.setAttribute("aria-label", t("spacetime.summary", { lanes: count }));
   }
 
   /** Draw the window around the visible part. */
@@ -181,23 +188,23 @@ export class SpaceTime {
       this.drawing.style.translate = `${from}px`;
       this.rulerSvg.style.translate = `${from}px`;
     }
-    const told = `${from} ${to} ${scale.moments[0]} ${scale.width}`;
-    if (told !== this.told.ruler) drawRuler(this.rulerLayer, scale, from, to);
-    this.told.ruler = told;
+    const signature = `${from} ${to} ${scale.moments[0]} ${scale.width}`;
+    if (signature !== this.last_drawn.ruler) drawRuler(this.rulerLayer, scale, from, to);
+    this.last_drawn.ruler = signature;
     this.placed.now = scale.x(this.now_us());
-    this.placed.seen = scroll.left;
-    const seen = {
+    this.placed.visibleFrom = scroll.left;
+    const viewport = {
       scale,
       from,
       to,
-      seen: scroll.left,
+      visibleFrom: scroll.left,
       now_us: this.now_us(),
       of: view.scene.key,
       selected: view.selection.thing,
     };
     const scenes = [view.scene, view.other?.scene ?? view.scene];
     for (const [side, diagram] of this.diagrams.entries())
-      diagram.draw({ ...seen, verdict: scenes[side]?.verdict ?? null });
+      diagram.draw({ ...viewport, verdict: scenes[side]?.verdict ?? null });
   }
 
   /** Return how far the run has got. */
@@ -215,7 +222,7 @@ export class SpaceTime {
     this.scroll.follow(x, isLive, isMoving);
     // Marks without an end grow with time, even if nothing happens.
     const grown = isLive && isMoving && x > this.placed.now + GROWTH;
-    const scrolled = Math.abs(this.scroll.left - this.placed.seen) > SCROLLED;
+    const scrolled = Math.abs(this.scroll.left - this.placed.visibleFrom) > SCROLLED;
     if (grown || scrolled) this.paint();
   }
 
@@ -236,7 +243,7 @@ export class SpaceTime {
       const { source, target, sent_us } = flight.versions[0].fields;
       return [
         side,
-        isTaken(flight)
+        isDelivered(flight)
           ? { lane: target, kind: "receive", id: flight.id, at_us: flight.until_us }
           : { lane: source, kind: "send", id: flight.id, at_us: sent_us },
       ];
@@ -267,7 +274,7 @@ export class SpaceTime {
   light(shown) {
     for (const [side, diagram] of this.diagrams.entries()) diagram.trace(shown?.[0] === side ? shown[1] : null);
     const timeline = shown && this.diagrams[shown[0]]?.timeline;
-    tell(this.reading, timeline ? eventName(timeline, shown[1]) : "");
+    setText(this.reading, timeline ? eventName(timeline, shown[1]) : "");
   }
 
   /** @param {Element} element @returns {[Kind, string] | null} */
@@ -303,21 +310,224 @@ function at(element, y) {
 }
 
 function legend() {
-  const list = make("ul", "st-legend");
+  const list = createElement("ul", "st-legend");
   list.setAttribute("aria-hidden", "true");
   const kinds = /** @type {const} */ ([
-    ["request who-0", say("spacetime.legend.request"), "M2 7H30", "M34 7l-9 4v-8z"],
-    ["reply who-0", say("spacetime.legend.reply"), "M2 7H27", "M34 7A3.5 3.5 0 1 1 27 7A3.5 3.5 0 1 1 34 7Z"],
-    ["exchange gossip", say("spacetime.legend.gossip"), "M2 7H24", "M34 7l-5 4l-5 -4l5 -4z"],
-    ["request who-0 lost", say("spacetime.legend.lost"), "M2 7H30", "M24 2l10 10M34 2l-10 10"],
+    ["request client-0", t("spacetime.legend.request"), "M2 7H30", "M34 7l-9 4v-8z"],
+    ["reply client-0", t("spacetime.legend.reply"), "M2 7H27", "M34 7A3.5 3.5 0 1 1 27 7A3.5 3.5 0 1 1 34 7Z"],
+    ["exchange gossip", t("spacetime.legend.gossip"), "M2 7H24", "M34 7l-5 4l-5 -4l5 -4z"],
+    ["request client-0 lost", t("spacetime.legend.lost"), "M2 7H30", "M24 2l10 10M34 2l-10 10"],
   ]);
-  for (const [looks, text, line, end] of kinds) {
-    const item = make("li");
+  for (const [className, text, line, end] of kinds) {
+    const item = createElement("li");
     const svg = mark("svg", { viewBox: "0 0 36 14", width: 36, height: 14 });
-    const group = svg.appendChild(mark("g", { class: `st-message ${looks}` }));
+    const group = svg.appendChild(mark("g", { class: `st-message ${className}` }));
     group.append(mark("path", { class: "st-line", d: line }), mark("path", { class: "st-end", d: end }));
     item.append(svg, text);
     list.append(item);
   }
   return list;
+}
+
+/**
+ * Move between events with the keyboard: left and right along a lane, and up and down to the nearest event of the next
+ * lane. Enter selects the event and goes to its moment. Only one event is in the tab order. Each step focuses a new
+ * element, so that screen readers read its name.
+ */
+class SpaceTimeCursor {
+  /** @param {App} app @param {SpaceTime} diagram */
+  constructor(app, diagram) {
+    this.app = app;
+    this.diagram = diagram;
+    this.layer = createElement("div", "st-cursor");
+    /** The current event, and which of two diagrams it's in. @type {[side: number, event: Event] | null} */
+    this.at = null;
+    this.isFocused = false;
+    this.forget();
+  }
+
+  /** Start over with another run. */
+  forget() {
+    this.at = null;
+    this.renew(t("spacetime.enter"));
+  }
+
+  /** Return the focused event. */
+  shown() {
+    return this.isFocused ? this.at : null;
+  }
+
+  /** @param {string} name */
+  renew(name) {
+    const wasFocused = this.isFocused;
+    const button = createElement("button", "st-event");
+    button.type = "button";
+    button.setAttribute("aria-label", name);
+    button.addEventListener("keydown", (event) => this.press(event));
+    button.addEventListener("click", () => this.choose());
+    button.addEventListener("focus", () => this.light(true));
+    button.addEventListener("blur", () => this.light(false));
+    this.button = button;
+    this.layer.replaceChildren(button);
+    if (wasFocused) button.focus({ preventScroll: true });
+  }
+
+  /** @param {boolean} on */
+  light(on) {
+    this.isFocused = on;
+    // Before the first step, there's nothing to highlight.
+    this.diagram.light(this.shown());
+  }
+
+  /** Return all lanes of all diagrams, from top to bottom. @returns {[side: number, lane: Lane][]} */
+  lanes() {
+    return this.diagram.diagrams.flatMap(({ lanes }, side) =>
+      lanes.list.map((lane) => /** @type {[number, Lane]} */ ([side, lane])),
+    );
+  }
+
+  /** @param {KeyboardEvent} event */
+  press(event) {
+    const { key, altKey, ctrlKey, metaKey } = event;
+    if (altKey || ctrlKey || metaKey) return;
+    const found = this.target(key);
+    if (found === undefined) return;
+    event.preventDefault();
+    event.stopPropagation();
+    if (found) this.go(found);
+  }
+
+  /**
+   * Return the event that a key leads to; null: there is none; undefined: another key.
+   * @param {string} key @returns {[side: number, event: Event] | null | undefined}
+   */
+  target(key) {
+    const steps = /** @type {Record<string, 1 | -1>} */ ({ ArrowRight: 1, ArrowLeft: -1, ArrowDown: 1, ArrowUp: -1 });
+    const step = steps[key];
+    if (step === undefined && key !== "Home" && key !== "End") return undefined;
+    const lanes = this.lanes();
+    if (!this.at) return this.from(lanes, 0, 1);
+    const [side, event] = this.at;
+    const place = lanes.findIndex(([other, { id }]) => other === side && id === event.lane);
+    if (key === "ArrowUp" || key === "ArrowDown") return this.from(lanes, place + (step ?? 1), step ?? 1);
+    const lane = lanes[place]?.[1];
+    const timeline = this.diagram.diagrams[side]?.timeline;
+    if (!lane || !timeline) return null;
+    const found = step
+      ? beside(timeline, lane, event, step)
+      : eventsOn(timeline, lane, timeline.from_us, Infinity).at(key === "Home" ? 0 : -1);
+    return found ? [side, found] : null;
+  }
+
+  /**
+   * Return the nearest event in the next lane that has one.
+   * @param {[number, Lane][]} lanes @param {number} place @param {1 | -1} step @returns {[number, Event] | null}
+   */
+  from(lanes, place, step) {
+    const at_us = this.at?.[1].at_us ?? this.app.playhead.now();
+    for (let i = place; i >= 0 && i < lanes.length; i += step) {
+      const [side, lane] = /** @type {[number, Lane]} */ (lanes[i]);
+      const timeline = this.diagram.diagrams[side]?.timeline;
+      const event = timeline && nearest(timeline, lane, at_us);
+      if (event) return [side, event];
+    }
+    return null;
+  }
+
+  /** @param {[side: number, event: Event]} destination */
+  go(destination) {
+    this.at = destination;
+    const [side, event] = destination;
+    const { scroll, scale, diagrams } = this.diagram;
+    // Ignore the event under a resting pointer.
+    this.diagram.hovered = null;
+    scroll.show(scale.x(event.at_us));
+    const timeline = diagrams[side]?.timeline;
+    if (timeline) this.renew(eventName(timeline, event));
+    this.place();
+    this.button?.scrollIntoView({ block: "nearest", inline: "nearest" });
+  }
+
+  /** Move the focused element to its event. */
+  place() {
+    const [side, event] = this.at ?? [0, null];
+    const { diagrams, scale } = this.diagram;
+    const lane = event ? diagrams[side]?.lanes.of.get(event.lane) : diagrams[0]?.lanes.list[0];
+    if (!lane || !this.button) return;
+    const x = scale.x(event?.at_us ?? this.app.playhead.now());
+    const translation = `${Math.round(LABELS + x)}px ${Math.round(RULER + lane.y)}px`;
+    if (this.button.style.translate !== translation) this.button.style.translate = translation;
+  }
+
+  /** Select the event's thing, and go to its moment. */
+  choose() {
+    if (!this.at) return;
+    const [side, { kind, id, lane, at_us }] = this.at;
+    const { app } = this;
+    /** @type {Kind} */
+    const what =
+      kind === "state"
+        ? (this.diagram.diagrams[side]?.lanes.of.get(lane)?.kind ?? "node")
+        : kind === "send" || kind === "receive"
+          ? "message"
+          : "operation";
+    app.playhead.seek(Math.min(at_us, app.playhead.present()));
+    app.selection.select(what, id);
+    app.redraw();
+  }
+}
+
+const ENDINGS = {
+  delivered: "spacetime.delivered",
+  refused: "spacetime.refused",
+  lost: "spacetime.lost",
+  held: "spacetime.held",
+  in_flight: "spacetime.due",
+};
+
+const STATES = {
+  up: "spacetime.is_up",
+  down: "spacetime.is_down",
+  frozen: "spacetime.is_frozen",
+  joining: "spacetime.is_joining",
+  leaving: "spacetime.is_leaving",
+};
+
+/** @param {Timeline} timeline @param {Event} event */
+function eventName(timeline, event) {
+  const { kind, id, at_us, lane } = event;
+  const at = milliseconds(at_us);
+  if (kind === "state") return t("spacetime.state", { lane, at, state: stateName(timeline, id, at_us) });
+  if (kind === "invoke" || kind === "respond") {
+    const state = /** @type {OperationState} */ (timeline.versions("operation", id).at(-1)?.fields);
+    const facts = { id, at, what: what(state), outcome: t(`operation.${outcomeOf(timeline, id, state)}`) };
+    return kind === "invoke" ? t("spacetime.invoke", facts) : t("spacetime.respond", facts);
+  }
+  const flight = timeline.flights[timeline.flightOf.get(id) ?? -1];
+  if (!flight) return "";
+  return kind === "send"
+    ? t("spacetime.send", { course: courseName(flight) })
+    : t("spacetime.receive", { course: courseName(flight) });
+}
+
+/** @param {Flight} flight */
+function courseName(flight) {
+  const state = sent(flight);
+  const { ending, turns } = courseOf(flight, flight.from_us);
+  return t("spacetime.course", {
+    message: flight.id,
+    what: [messageName(state.type), carries(state)].filter(Boolean).join(" "),
+    source: state.source,
+    target: state.target,
+    sent: milliseconds(state.sent_us),
+    ending: t(ENDINGS[ending], { at: milliseconds(turns.at(-1)?.at_us ?? state.due_us) }),
+  });
+}
+
+/** @param {Timeline} timeline @param {string} id @param {number} at_us */
+function stateName(timeline, id, at_us) {
+  const node = /** @type {NodeState | null} */ (timeline.at("node", id, at_us));
+  if (!node) return timeline.at("client", id, at_us) ? t("spacetime.is_there") : t("spacetime.is_gone");
+  const lead = node.role === "leader" ? t("spacetime.leader", { term: node.term ?? 0 }) : "";
+  return [t(STATES[node.status]), lead].filter(Boolean).join(", ");
 }

@@ -6,8 +6,8 @@
  * @import { TimeScale } from "../../draw/spacetime/layout.js"
  */
 import { LABELS } from "../../draw/spacetime/diagram.js";
-import { make } from "../../lib/dom.js";
-import { say } from "../../lib/words.js";
+import { createElement } from "../../lib/dom.js";
+import { t } from "../../lib/words.js";
 
 /** The playhead's position while it's followed, as a share of the visible width. */
 const FOLLOWED = 0.72;
@@ -19,9 +19,9 @@ export class SpaceTimeScroll {
   constructor(app, scale, onResize) {
     this.app = app;
     this.scale = scale;
-    this.box = make("div", "st-scroll");
+    this.box = createElement("div", "st-scroll");
     this.box.setAttribute("role", "figure");
-    this.button = make("button", "button quiet st-follow", say("spacetime.follow"));
+    this.button = createElement("button", "button quiet st-follow", t("spacetime.follow"));
     this.button.type = "button";
     this.button.hidden = true;
     this.button.addEventListener("click", () => this.setFollowing(true));
@@ -72,8 +72,8 @@ export class SpaceTimeScroll {
     const place = x - this.left;
     // Scroll only if the playhead leaves the visible part: while it's paused, or with reduced motion.
     const isSeen = place > 0.05 * this.width && place < 0.9 * this.width;
-    if (isSeen && (!isMoving || this.app.calm.matches)) return;
-    this.goTo(x - (isMoving && this.app.calm.matches ? 0.2 : FOLLOWED) * this.width);
+    if (isSeen && (!isMoving || this.app.reducedMotion.matches)) return;
+    this.goTo(x - (isMoving && this.app.reducedMotion.matches ? 0.2 : FOLLOWED) * this.width);
   }
 
   /** @param {number} left */

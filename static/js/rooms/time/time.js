@@ -7,8 +7,8 @@
  * @import { Timeline } from "../../model/timeline.js"
  * @import { RoomCommand } from "../../protocol.js"
  */
-import { byId, tell } from "../../lib/dom.js";
-import { milliseconds, say } from "../../lib/words.js";
+import { byId, setText } from "../../lib/dom.js";
+import { milliseconds, t } from "../../lib/words.js";
 import { talliesOf } from "../../model/statistics.js";
 
 /** How often to update the scrubber's range, in ms of wall-clock time. */
@@ -35,7 +35,7 @@ export class TimeControls {
     this.now_us = -1;
     this.read_ms = -Infinity;
     /** What the scrubber and the strip show. */
-    this.made = { from_us: -1, to_us: -1, size: -1, timeline: /** @type {Timeline | null} */ (null) };
+    this.last_drawn = { from_us: -1, to_us: -1, size: -1, timeline: /** @type {Timeline | null} */ (null) };
     this.extended_ms = -Infinity;
     /** The slider that the user is moving. Nothing else changes it. @type {HTMLInputElement | null} */
     this.held = null;
@@ -69,7 +69,7 @@ export class TimeControls {
       const at_us = Number(this.scrub.value);
       // Sliders round their value. One microsecond is less than a pixel.
       if (at_us > Number(this.scrub.max) - 1) travel.live();
-      else travel.standAt(at_us);
+      else travel.seekTo(at_us);
     });
   }
 
@@ -98,29 +98,29 @@ export class TimeControls {
   /** @param {number} speed */
   read(speed) {
     const reading =
-      speed >= 1 ? say("time.real") : say("time.reading", { seconds: Number((0.001 / speed).toPrecision(2)) });
+      speed >= 1 ? t("time.real") : t("time.reading", { seconds: Number((0.001 / speed).toPrecision(2)) });
     this.shownSpeed = speed;
-    tell(byId("reading", HTMLElement), reading);
+    setText(byId("reading", HTMLElement), reading);
     this.speed.setAttribute("aria-valuetext", reading);
   }
 
   /** @param {View} view */
   draw({ isLive, isMoving }) {
-    tell(byId("run", HTMLElement), say(isMoving ? "time.pause" : "time.run"));
+    setText(byId("run", HTMLElement), t(isMoving ? "time.pause" : "time.run"));
     // Only some users may control the room's clock.
-    const looks = isLive && !this.app.can("arrange");
-    byId("step", HTMLButtonElement).disabled = looks;
+    const isReadOnly = isLive && !this.app.can("arrange");
+    byId("step", HTMLButtonElement).disabled = isReadOnly;
     const bar = this.where.closest(".time");
-    bar?.toggleAttribute("data-looks", looks);
-    bar?.toggleAttribute("data-stands", looks && !isMoving);
-    const present = document.documentElement.dataset.line === "down" ? "offline" : "live";
+    bar?.toggleAttribute("data-read-only", isReadOnly);
+    bar?.toggleAttribute("data-paused", isReadOnly && !isMoving);
+    const present = document.documentElement.dataset.connection === "down" ? "offline" : "live";
     const where = isLive ? present : "past";
     if (this.where.dataset.where === where) return;
     this.where.dataset.where = where;
-    const text = say({ live: "time.live", offline: "time.offline", past: "time.past" }[where]);
-    tell(this.where, text);
-    this.where.setAttribute("aria-label", isLive ? text : `${text}: ${say("time.back_to_live")}`);
-    this.where.title = isLive ? "" : say("time.back_to_live");
+    const text = t({ live: "time.live", offline: "time.offline", past: "time.past" }[where]);
+    setText(this.where, text);
+    this.where.setAttribute("aria-label", isLive ? text : `${text}: ${t("time.back_to_live")}`);
+    this.where.title = isLive ? "" : t("time.back_to_live");
   }
 
   /** @param {View} view */
@@ -135,20 +135,20 @@ export class TimeControls {
     if (wall_ms - this.extended_ms >= EXTEND_MS && !this.held) {
       this.extended_ms = wall_ms;
       this.extend(view);
-      this.speak(view);
+      this.announce(view);
     }
     // No one can read a faster clock, and each update costs a layout.
     if (at_us === this.now_us || (isMoving && wall_ms - this.read_ms < CLOCK_MS)) return;
     this.read_ms = wall_ms;
     this.now_us = at_us;
-    tell(byId("clock", HTMLElement), say("time.now", { ms: milliseconds(at_us) }));
+    setText(byId("clock", HTMLElement), t("time.now", { ms: milliseconds(at_us) }));
     if (!isLive && this.held !== this.scrub) this.scrub.value = String(at_us);
-    if (!isMoving) this.speak(view);
+    if (!isMoving) this.announce(view);
   }
 
   /** Describe the scrubber's position for screen readers, but not in every frame. @param {View} view */
-  speak({ at_us, isLive }) {
-    const text = say(isLive ? "time.at_live" : "time.at_past", { ms: milliseconds(at_us) });
+  announce({ at_us, isLive }) {
+    const text = t(isLive ? "time.at_live" : "time.at_past", { ms: milliseconds(at_us) });
     if (this.scrub.getAttribute("aria-valuetext") !== text) this.scrub.setAttribute("aria-valuetext", text);
   }
 
@@ -156,12 +156,17 @@ export class TimeControls {
   extend({ at_us, isLive }) {
     const { starts_us: from_us, timeline } = this.app.run;
     const to_us = Math.max(this.app.playhead.present(), from_us + 1);
-    const { made } = this;
-    if (made.timeline === timeline && made.from_us === from_us && made.to_us === to_us && made.size === timeline.size) {
+    const { last_drawn } = this;
+    if (
+      last_drawn.timeline === timeline &&
+      last_drawn.from_us === from_us &&
+      last_drawn.to_us === to_us &&
+      last_drawn.size === timeline.size
+    ) {
       if (isLive) this.scrub.value = String(to_us);
       return;
     }
-    this.made = { timeline, from_us, to_us, size: timeline.size };
+    this.last_drawn = { timeline, from_us, to_us, size: timeline.size };
     this.scrub.min = String(from_us);
     this.scrub.max = String(to_us);
     this.scrub.value = String(isLive ? to_us : at_us);
@@ -203,21 +208,21 @@ export class Travel {
   /** Run or pause. */
   toggle() {
     const { playhead } = this.app;
-    if (playhead.isLive && this.app.can("arrange")) this.ask({ type: playhead.pace.running ? "pause" : "run" });
-    else if (playhead.isMoving) playhead.stand();
+    if (playhead.isLive && this.app.can("arrange")) this.send({ type: playhead.pace.running ? "pause" : "run" });
+    else if (playhead.isMoving) playhead.pauseHere();
     else if (!playhead.isLive) playhead.play();
   }
 
   /** Go to the next change. Live, the room takes a step. */
   forward() {
     const { playhead, timeline } = this.app;
-    if (playhead.isLive) this.ask({ type: "step" });
+    if (playhead.isLive) this.send({ type: "step" });
     else this.goTo(timeline.momentAfter(playhead.now()));
   }
 
   back() {
     const { playhead, timeline } = this.app;
-    this.standAt(timeline.momentBefore(playhead.now()) ?? this.beforeStretch());
+    this.seekTo(timeline.momentBefore(playhead.now()) ?? this.beforeStretch());
   }
 
   /** Go to the next start or end of an operation. */
@@ -228,7 +233,7 @@ export class Travel {
 
   turnBack() {
     const { playhead, timeline } = this.app;
-    this.standAt(timeline.turnBefore(playhead.now()) ?? this.beforeStretch());
+    this.seekTo(timeline.turnBefore(playhead.now()) ?? this.beforeStretch());
   }
 
   /** Return the last moment before the loaded part; null: there is none. */
@@ -238,7 +243,7 @@ export class Travel {
   }
 
   first() {
-    this.standAt(this.app.run.starts_us);
+    this.seekTo(this.app.run.starts_us);
   }
 
   live() {
@@ -248,7 +253,7 @@ export class Travel {
   /** Set the speed in virtual seconds per second of wall-clock time. Resolves once it applies. @param {number} speed */
   async setSpeed(speed) {
     const { playhead } = this.app;
-    if (playhead.isLive) await this.ask({ type: "set_speed", speed });
+    if (playhead.isLive) await this.send({ type: "set_speed", speed });
     else playhead.setSpeed(speed);
   }
 
@@ -261,14 +266,14 @@ export class Travel {
   }
 
   /** @param {number | null} at_us null: there's no earlier moment */
-  standAt(at_us) {
+  seekTo(at_us) {
     if (at_us !== null) this.app.playhead.seek(at_us);
   }
 
   /** @param {RoomCommand} command */
-  async ask(command) {
+  async send(command) {
     // Otherwise the command would be sent after reconnecting, when it may no longer be wanted.
-    if (document.documentElement.dataset.line === "up" && this.app.can("arrange") && this.app.held === null)
+    if (document.documentElement.dataset.connection === "up" && this.app.can("arrange") && this.app.held === null)
       await this.app.connection.command(command);
   }
 }
