@@ -58,6 +58,7 @@ REFUSALS: dict[str, str] = {
     "unknown_latency": "No latency profile has this name.",
     "unknown_strategy": "No protocol has this name.",
     "unsupported": "The replication strategy does not offer this.",
+    "wrong_node": "In this replication strategy, the node cannot handle the operation.",
     "already_down": "The node is already down.",
     "already_up": "The node is already up.",
     "node_down": "The node is down.",

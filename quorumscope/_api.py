@@ -3,6 +3,23 @@
 from engine import ENGINE_VERSION, SCENARIOS, Refused, Scenario, Scripted, pbs
 from engine.changes import Change
 from engine.checks import History, HistoryError, Operation
+from engine.cluster import (
+    Client,
+    ClientReply,
+    ClientRequest,
+    ClientRPC,
+    GossipTimer,
+    Message,
+    Node,
+    Outbox,
+    Protocol,
+    Role,
+    Storage,
+    Timer,
+    handles,
+    handles_refusal,
+    register_protocol,
+)
 from engine.commands import (
     AddClient,
     AddNode,
@@ -34,6 +51,7 @@ from engine.commands import (
 from engine.counterexamples import InjectedFault, SearchSpace
 from engine.pbs import Staleness
 from engine.units import MS, SECOND
+from engine.values import Record, Version
 from quorumscope._checks import Verdict, check, read_histories, write_history
 from quorumscope._search import Counterexample, SearchResult, find, search
 from quorumscope._simulation import Simulation
@@ -96,6 +114,24 @@ __all__ = [  # noqa: RUF022 (sorted by topic)
     "SearchSpace",
     "find",
     "search",
+    # Your own protocol
+    "Client",
+    "ClientRPC",
+    "ClientReply",
+    "ClientRequest",
+    "GossipTimer",
+    "Message",
+    "Node",
+    "Outbox",
+    "Protocol",
+    "Record",
+    "Role",
+    "Storage",
+    "Timer",
+    "Version",
+    "handles",
+    "handles_refusal",
+    "register_protocol",
     # Staleness
     "Staleness",
     "staleness",

@@ -9,18 +9,22 @@ from pathlib import Path
 import pytest
 
 from tests.support import ROOT
+from tests.support.protocols import own_protocols
 from webapp.cli import COMMANDS
 
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *(ROOT / "docs").rglob("*.md")]
 
 
-def test_the_python_examples_work(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize(("page", "examples_min"), [("PYTHON.md", 21), ("WRITE_A_PROTOCOL.md", 10)])
+def test_the_python_examples_work(
+    page: str, examples_min: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.chdir(tmp_path)
-    text = (ROOT / "docs" / "PYTHON.md").read_text()
-    example = doctest.DocTestParser().get_doctest(text, {}, "PYTHON.md", "docs/PYTHON.md", 0)
-    assert len(example.examples) > 20
-    results = doctest.DocTestRunner(verbose=False).run(example)
-    assert results.failed == 0
+    text = (ROOT / "docs" / page).read_text()
+    example = doctest.DocTestParser().get_doctest(text, {"__name__": "__main__"}, page, f"docs/{page}", 0)
+    assert len(example.examples) >= examples_min
+    with own_protocols():
+        assert doctest.DocTestRunner(verbose=False).run(example).failed == 0
 
 
 def test_examples_import_only_the_public_name() -> None:

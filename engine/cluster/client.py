@@ -15,7 +15,7 @@ from engine.cluster.actor import Actor, Role, Timer, handles, handles_refusal
 from engine.commands import OperationCommand
 from engine.kernel.network import Message
 from engine.operations import OPERATION_TYPES, OperationKind, OperationType
-from engine.outcomes import OUTCOMES
+from engine.outcomes import OUTCOMES, Refused
 from engine.settings import Settings
 from engine.units import Us
 from engine.values import Past, Record, Says, Siblings, Version
@@ -29,13 +29,13 @@ PATIENCE = 1.5
 class ClientReply(Message, frozen=True, gc=False, kw_only=True):
     """The outcome of a client's operation, and the records that it read or wrote. Any node can send it.
 
-    ``code`` is a key of OUTCOMES. Or it's ``not_leader``, and the client should ask ``leader``.
+    ``code`` is a key of OUTCOMES, and means OK by default. With ``not_leader``, the client asks ``leader``.
     """
 
     leg = "A"
     operation: str
     key: str
-    code: str
+    code: str = "quorum_reached"
     leader: str | None = None
 
 
@@ -67,9 +67,9 @@ class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
         assert self.value is not None
         return Record(self.value, version, self.operation)
 
-    def reply(self, records: Siblings, code: str = "quorum_reached") -> ClientReply:
-        """Return the reply with the records that were read or written. By default, the outcome is OK."""
-        return ClientReply(operation=self.operation, key=self.key, records=records, code=code)
+    def reply(self, records: Siblings) -> ClientReply:
+        """Return the reply that says OK, with the records that were read or written."""
+        return ClientReply(operation=self.operation, key=self.key, records=records)
 
     def invocation(self, client: str, settings: Settings, now_us: Us) -> tuple[Any, ...]:
         """Return the first fields of the operation's ``Invocation``, as the node that handles it knows them."""
@@ -119,6 +119,9 @@ class ClientRole(Role):
     def pending(self) -> Collection[str]:
         """The operations that have no outcome yet."""
         raise NotImplementedError
+
+    def check(self, command: OperationCommand) -> None:
+        """Raise Refused if this client can't begin an operation. Change nothing."""
 
     def learned(self, key: str, records: Siblings) -> None:
         """React to records that this client has read or written."""
@@ -185,7 +188,10 @@ class ClientRPC(ClientRole):
         self.requests: dict[str, Request] = {}
 
     def nodes_for(self, request: Request) -> Sequence[str]:
-        """Return the nodes that can handle an operation. The client picks one at random, and another if it refuses."""
+        """Return the nodes that can handle an operation. The client picks one at random, and another if it refuses.
+
+        A learner can only choose one of these as the operation's ``via``.
+        """
         return self.host.members
 
     def first_node(self, request: Request) -> str:
@@ -204,6 +210,13 @@ class ClientRPC(ClientRole):
     @property
     def pending(self) -> Collection[str]:
         return self.requests
+
+    def check(self, command: OperationCommand) -> None:
+        # A node that is joining or leaving can be chosen, too, if all members can.
+        if command.via is not None:
+            nodes = self.nodes_for(Request(*self.invocation("", command)))
+            if command.via not in nodes and len(nodes) < len(self.host.members):
+                raise Refused("wrong_node", "via", nodes=", ".join(nodes))
 
     def begin(self, operation: str, command: OperationCommand) -> None:
         request = self.requests[operation] = Request(*self.invocation(operation, command))
@@ -246,6 +259,8 @@ class ClientRPC(ClientRole):
         request = self.requests.get(reply.operation)
         if request is None:
             return
+        if request.type.writes and reply.code == "quorum_reached" and not reply.records:
+            raise ValueError(f"{node} says that {request.id} is OK, but its reply lacks the record that was written")
         self._answer(request, node, request.type.says, reply.records)
         request.records = reply.records
         if reply.code == "quorum_reached":

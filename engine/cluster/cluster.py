@@ -124,6 +124,8 @@ class Cluster:
         elif isinstance(actor, Node) and actor.frozen and len(actor.waiting) < MESSAGES_MAX:
             self.network.end(envelope, "delivered")
             actor.waiting.append((envelope.source, envelope.body))
+        elif actor is None and envelope.target not in (f"n{place + 1}" for place in range(self._joined)):
+            raise ValueError(f"{envelope.source} sent a message, but there is no node or client {envelope.target!r}")
         elif envelope.body.role == "request" and not (isinstance(actor, Node) and actor.frozen):
             # The process is down but its host is up, so the host refuses the connection, as in TCP.
             self.network.end(envelope, "refused")

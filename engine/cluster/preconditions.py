@@ -54,6 +54,7 @@ def _(command: commands.OperationCommand, cluster: Cluster) -> None:
     _check_capacity(cluster)
     if command.via is not None:
         _member(cluster, command.via, "via")
+    client.driver.check(command)
     cluster.protocol.check(command)
     if command.own_quorum is not None:
         field = OPERATION_TYPES[command.kind].quorum

@@ -92,7 +92,7 @@ class Protocol:
         return True
 
     def decommission(self, node: Node[Any]) -> bool:
-        """Prepare a node's removal. Return False to remove it at once, or True if it's now ``leaving``."""
+        """Prepare a node's removal. Return False to remove it now, or True if it's now ``leaving``."""
         return False
 
     def is_needed(self, node: Node[Any]) -> bool:
@@ -135,7 +135,7 @@ def protocol_of(settings: Settings) -> type[Protocol]:
 
 
 def has_siblings(settings: Settings) -> bool:
-    """Return True if a key can have several values at once. Its versions then have no single order."""
+    """Return True if a key can have several concurrent values. Its versions then have no single order."""
     return settings.versions == "vector" and "versions" in protocol_of(settings).settings
 
 

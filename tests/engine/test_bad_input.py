@@ -168,6 +168,7 @@ def test_every_command_and_every_refusal_is_tested() -> None:
         "no_read_quorum",
         "unknown_strategy",
         "unsupported",
+        "wrong_node",
         "time_runs_forward",
     }
     assert {code for _, code, _ in BAD} | elsewhere == set(REFUSALS)

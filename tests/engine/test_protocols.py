@@ -1,0 +1,142 @@
+"""The interface for protocols, used as someone outside the engine would."""
+
+import ast
+import random
+from collections.abc import Iterator
+from contextlib import suppress
+
+import pytest
+
+import quorumscope as qs
+from engine.cluster import PROTOCOLS
+from engine.commands import Command
+from tests.support import ROOT
+from tests.support.engine import story_of
+from tests.support.protocols import chain_replication
+
+
+@pytest.fixture(autouse=True)
+def chain() -> Iterator[None]:
+    with chain_replication():
+        yield
+
+
+def test_the_example_is_short_and_imports_only_the_public_module() -> None:
+    text = (ROOT / "examples" / "chain_replication.py").read_text()
+    imports = [node for node in ast.walk(ast.parse(text)) if isinstance(node, ast.Import | ast.ImportFrom)]
+    assert [getattr(node, "module", None) for node in imports] == ["quorumscope"]
+    assert len(text.splitlines()) <= 150
+
+
+def test_a_write_passes_through_the_chain_and_waits_for_a_node_that_is_down() -> None:
+    story = story_of(5, strategy="chain")
+    assert [story.state("node", f"n{place}").role for place in (1, 3, 5)] == ["head", "middle", "tail"]
+    story.play(qs.Write("A", "x", "apple"))
+    assert (story.last_operation().outcome, story.last_operation().responded_us) == ("ok", 6 * qs.MS)
+    story.play(qs.Crash("n3"), qs.Write("A", "x", "pear"))
+    assert (story.last_operation().outcome, story.versions()) == ("unknown", [2, 2, 1, 1, 1])
+    story.play(qs.Read("B", "x"))
+    assert story.last_operation().value == "apple"
+    story.play(qs.Restart("n3"), qs.Read("B", "x"))
+    assert (story.last_operation().value, story.versions()) == ("pear", [2] * 5)
+
+
+def random_run(seed: int, *faults: Command) -> qs.Simulation:
+    choose = random.Random(seed).choice
+    sim = qs.Simulation(nodes=3, seed=seed, strategy="chain", retries=choose((0, 2)), timeout_us=20 * qs.MS)
+    for step in range(60):
+        node, client = choose(("n1", "n2", "n3")), choose("AB")
+        link = qs.Link(node, choose(("n1", "n2", "n3")), loss=0.3, duplicate=0.3, reorder=0.5)
+        others = qs.Crash(node), qs.Restart(node), qs.Restart(node), qs.Freeze(node), qs.Thaw(node), link, *faults
+        with suppress(qs.Refused):
+            sim.apply(choose((qs.Write(client, "x", f"v{step}"), qs.Read(client, "x"), choose(others))))
+        sim.run_until(sim.now_us + choose((0, qs.MS, 30 * qs.MS)))
+        sim = sim.fork() if step == 30 else sim
+    return sim
+
+
+def test_the_chain_is_linearizable_unless_a_disk_is_lost() -> None:
+    words = [qs.check(random_run(seed)).word for seed in range(30)]
+    assert "violated" not in words and words.count("ok") > 20
+    assert any(qs.check(random_run(seed, qs.Wipe("n3"))).word == "violated" for seed in range(30))
+
+
+@pytest.mark.parametrize(
+    ("command", "code"),
+    [
+        (qs.Write("A", "x", "apple", via="n2"), "wrong_node"),
+        (qs.Read("A", "x", via="n1"), "wrong_node"),
+        (qs.Read("A", "x", via="n5"), None),
+        (qs.Write("A", "x", "apple", w=1), "unsupported"),
+        (qs.Read("A", "x", r=1), "unsupported"),
+        (qs.Gossip(), "unsupported"),
+        (qs.AddNode(), "unsupported"),
+        (qs.RemoveNode("n2"), "unsupported"),
+        (qs.Promote("n2"), "no_leader_here"),
+        (qs.Configure(n=3), "out_of_range"),
+    ],
+)
+def test_what_a_protocol_lacks_is_refused(command: Command, code: str | None) -> None:
+    assert story_of(5, strategy="chain").refusal(command) == code
+
+
+@pytest.mark.parametrize("after", ["client", "coordinator", "leader", "chain"])
+@pytest.mark.parametrize("before", ["client", "coordinator", "leader", "chain"])
+def test_the_strategy_can_change_with_messages_in_flight_and_nodes_that_are_down(before: str, after: str) -> None:
+    story = story_of(5, strategy=before, gossip_every_us=qs.MS, failover_us=8 * qs.MS)
+    story.do(qs.Crash("n2"), qs.Freeze("n3"))
+    story.wait(4.5)
+    story.play(qs.Configure(strategy=after), qs.Restart("n2"), qs.Thaw("n3"), qs.Write("A", "x", "apple"))
+    assert (story.last_operation().outcome, story.versions()) == ("ok", [1] * 5)
+    assert (story.state("node", "n2").role is None) == (after in ("client", "coordinator"))
+
+
+class Hello(qs.Message, frozen=True):
+    pass
+
+
+class Later(qs.Timer, frozen=True):
+    pass
+
+
+@pytest.mark.parametrize(
+    ("mistake", "error"),
+    [
+        (lambda out, request: out.send("n1", Hello()), "no role of n1 handles Hello"),
+        (lambda out, request: out.send("n9", Hello()), "no node or client 'n9'"),
+        (lambda out, request: out.wake_after(1, Later()), "no role of n1 handles Later"),
+        (lambda out, request: out.wake_after(0, Later()), "positive integer"),
+        (lambda out, request: out.send("A", request.reply(())), "lacks the record"),
+    ],
+)
+def test_a_mistake_in_a_protocol_is_an_error_that_names_it(mistake: object, error: str) -> None:
+    class Careless(qs.Role):
+        @qs.handles(qs.ClientRequest)
+        def on_request(self, client: str, request: qs.ClientRequest) -> None:
+            mistake(self.out, request)  # type: ignore[operator]
+
+    @qs.register_protocol
+    class Mistaken(qs.Protocol):
+        name = "mistaken"
+
+        def node_roles(self, node: qs.Node) -> tuple[qs.Role, ...]:
+            return (Careless(node),)
+
+    with pytest.raises((TypeError, ValueError), match=error):
+        story_of(1, strategy="mistaken").play(qs.Write("A", "x", "apple"))
+
+
+@pytest.mark.parametrize(
+    ("attributes", "error"),
+    [
+        ({}, "needs a name"),
+        ({"name": "My protocol"}, "needs a name"),
+        ({"name": "leader"}, "already called leader"),
+        ({"name": "mine", "settings": ("w", "colour")}, "don't exist: colour"),
+    ],
+)
+def test_an_invalid_protocol_is_not_registered(attributes: dict[str, object], error: str) -> None:
+    before = dict(PROTOCOLS)
+    with pytest.raises(ValueError, match=error):
+        qs.register_protocol(type("Mine", (qs.Protocol,), attributes))
+    assert before == PROTOCOLS
