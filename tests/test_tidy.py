@@ -17,6 +17,9 @@ JS = ROOT / "static" / "js"
 SCRIPTS = list(JS.rglob("*.js"))
 PYTHON = [path for folder in ("engine", "quorumscope", "webapp") for path in (ROOT / folder).rglob("*.py")]
 
+# The end of a code that picks a variant of a text: by the value of a fact, or by a count.
+VARIANT = re.compile(r"(\.\w+=[^.]*)?(\.one|\.zero)?$")
+
 # Phrases that make correct English sound translated, and what to write instead.
 STILTED = {
     "whoever": "the person's role: the teacher, the client",
@@ -172,10 +175,10 @@ def test_every_code_has_a_message_that_uses_only_its_facts() -> None:
     words = ENGLISH.words
     assert {f"refused.{code}" for code in ALL_REFUSALS} == {key for key in words if key.startswith("refused.")}
     for code, known in all_notes().items():
-        for key in (f"note.{code}", f"note.{code}.zero"):
+        for key in [key for key in words if f"{key}.".startswith(f"note.{code}.")]:
             assert facts(words.get(key, "")) <= {*known, "reason"}, key
         assert f"note.{code}" in words
-    noted = {re.sub(r"\.(one|zero)$", "", key).removeprefix("note.") for key in words if key.startswith("note.")}
+    noted = {VARIANT.sub("", key).removeprefix("note.") for key in words if key.startswith("note.")}
     assert noted == set(all_notes())
     failed = {code for code, outcome in OUTCOMES.items() if outcome.word == "fail"}
     assert {f"reason.{code}" for code in failed} == {key for key in words if key.startswith("reason.")}
@@ -197,8 +200,6 @@ def test_the_catalog_has_exactly_the_messages_that_are_used() -> None:
     begun |= set(re.findall(r'f"((?:\w+\.)+)\{', python))
     for prefix in re.findall(r"\bt\(`((?:\w+\.)+)\$\{", scripts):
         assert any(key.startswith(prefix) for key in words), prefix
-    # The variants .one and .zero belong to their code.
-    unused = {
-        key for key in words if re.sub(r"\.(one|zero)$", "", key) not in asked and not key.startswith(tuple(begun))
-    }
+    # Variants belong to their code.
+    unused = {key for key in words if VARIANT.sub("", key) not in asked and not key.startswith(tuple(begun))}
     assert unused == set()

@@ -107,6 +107,7 @@ REFUSED: dict[str, tuple[str, ...]] = {
     "ends_before_start": ("field", "end", "start"),
     "ok_without_end": ("field",),
     "write_of_nothing": ("field",),
+    "takes_no_value": ("field", "kind"),
     "not_old_and_new": ("field",),
     "not_drawn": ("field", "value"),
     "no_version": ("field",),
@@ -146,7 +147,7 @@ class Operation(Struct, frozen=True, gc=False):
     """One operation on one key: the closed interval from ``start_us`` to ``end_us``, in microseconds.
 
     ``value`` is what it wrote, appended, or read. In a run's own history, that's the ID of the write, and
-    ``shown`` is the value for people. A read's None is the initial value. ``end_us`` is None if the client
+    ``shown`` is the value for people. None means no value, as before the first write. ``end_us`` is None if the client
     never got an answer: a write may take effect at any later time, or never, and a read says nothing.
     ``version`` is what a write chose, or what a read returned. ``siblings`` is how many values a read
     returned: with more than one, ``value`` is only one of them.
@@ -162,7 +163,7 @@ class Operation(Struct, frozen=True, gc=False):
 
     If versions are checked, a read has the version that it returned in ``expected``.
 
-    Raises HistoryError if ``kind`` is unknown, a write has no value, or the times are out of order.
+    Raises HistoryError if ``kind`` is unknown, ``value`` doesn't fit it, or the times are out of order.
     """
 
     id: str
@@ -182,6 +183,8 @@ class Operation(Struct, frozen=True, gc=False):
             raise HistoryError("unknown_op", "kind", value=str(self.kind), known=", ".join(WRITES))
         if self.value is None and self.kind in TAKES_VALUE:
             raise HistoryError("write_of_nothing", "value")
+        if self.value not in (None, "") and self.kind not in TAKES_VALUE and not self.reads:
+            raise HistoryError("takes_no_value", "value", kind=self.kind)
         end_us = self.end_us
         if not -TIME_MAX <= self.start_us <= TIME_MAX:
             raise HistoryError("out_of_range", "start_us", value=self.start_us, min=-TIME_MAX, max=TIME_MAX)
@@ -272,15 +275,16 @@ def from_state(operation: str, state: OperationState) -> Operation | None:
     if not ok and not writes(state.type):
         return None
     write = operation if writes(state.type) else state.write
+    has_value = state.value is not None and (state.type in READS or state.type in TAKES_VALUE)
     return Operation(
         id=operation,
         client=state.client,
         kind=state.type,
         key=state.key,
-        value=None if state.value is None else write,
+        value=write if has_value else None,
         start_us=state.invoked_us,
         end_us=state.responded_us if ok else None,
-        shown=state.value,
+        shown=state.value if has_value else None,
         version=state.version,
         siblings=max(1, len(state.siblings)),
     )

@@ -90,7 +90,10 @@ def from_json(line: bytes | str, initial: WriteId | None = None) -> History:
         (failed if op.type == "fail" else operations).append(operation)
     initial = decoded.initial if initial is None else initial
     if initial is not None:
-        operations = [msgspec.structs.replace(op, value=initial) if op.value is None else op for op in operations]
+        # A read of null found the initial value, unless an operation can leave its key without a value.
+        emptied = {op.key for op in operations if op.writes and op.value is None}
+        found_initial = {op.id for op in operations if op.value is None and op.key not in emptied}
+        operations = [msgspec.structs.replace(op, value=initial) if op.id in found_initial else op for op in operations]
     return History(decoded.id, beginning_with(initial, operations), failed, notes=_gaps(decoded.ops))
 
 

@@ -78,6 +78,11 @@ class ReadStaleness(Struct, frozen=True, gc=False):
     missed: str | None
 
 
+def _origin(operation: Operation) -> tuple[str, WriteId | Version | None]:
+    """Return what identifies the write that an operation made or saw."""
+    return operation.key, operation.version if operation.value is None else operation.value
+
+
 def read_staleness(history: Iterable[Operation], by_version: bool = True) -> tuple[ReadStaleness, ...]:
     """Measure every read that has ended, in order of invocation, except those that returned siblings.
 
@@ -92,10 +97,10 @@ def read_staleness(history: Iterable[Operation], by_version: bool = True) -> tup
     # The keys whose writes are ordered by real time.
     timed = {op.key for op in (*writes, *reads) if not by_version or (op.value is not None and op.version is None)}
     # If a write was sent in several rounds, its highest version counts.
-    ranks: dict[tuple[str, WriteId | None], Rank] = {}
+    ranks: dict[tuple[str, WriteId | Version | None], Rank] = {}
     for op in (*writes, *reads):
-        place = op.key, op.value
-        if op.value is None:
+        place = _origin(op)
+        if op.value is None and op.version is None:
             ranks[place] = LOWEST
         elif op.key in timed:
             ranks[place] = min((op.end_us or 0, ""), ranks.get(place, (op.end_us or 0, "")))
@@ -108,6 +113,6 @@ def read_staleness(history: Iterable[Operation], by_version: bool = True) -> tup
             write = writes.popleft()
             rank = (write.start_us, "") if write.key in timed else rank_of(write.version)
             acknowledged[write.key].add(write.end_us or 0, rank, write.id)
-        versions, since_us, missed = acknowledged[read.key].newer(ranks[read.key, read.value], read.start_us)
+        versions, since_us, missed = acknowledged[read.key].newer(ranks[_origin(read)], read.start_us)
         measured.append(ReadStaleness(read.id, read.client, read.key, versions, read.start_us - since_us, missed))
     return tuple(measured)

@@ -104,6 +104,12 @@ class Invocation(Struct, eq=False):
     def type(self) -> OperationType:
         return OPERATION_TYPES[self.kind]
 
+    def client_value(self, found: Record | None) -> str | None:
+        """Return the value that the client writes, or that it reads from the newest record that was found."""
+        if self.type.writes:
+            return self.value
+        return found.value if found else None
+
     def conclude(self, code: str, at_us: Us) -> None:
         self.code, self.pending, self.responded_us = code, False, at_us
 
@@ -340,14 +346,14 @@ class ClientRPC(ClientRole):
 
     def _show(self, request: Request) -> None:
         newest = request.records[-1] if request.records else None
-        read = not request.type.writes
+        read = request.type.reads
         self.out.show(
             request.id,
             OperationState(
                 client=self.host.id,
                 type=request.kind,
                 key=request.key,
-                value=newest.value if read and newest else request.value,
+                value=request.client_value(newest),
                 version=newest.version if newest else None,
                 write=(newest.write if newest else None) if read else request.id,
                 asked=(request.via,),

@@ -153,6 +153,8 @@ class _Reader:
         key, value, expected = _arguments(event, kind)
         if kind in TAKES_VALUE and value is None:
             raise HistoryError("write_of_nothing", ":value")
+        if kind not in TAKES_VALUE and kind not in READS and value is not None:
+            raise HistoryError("takes_no_value", ":value", kind=f)
         if kind not in READS or key is not None:
             self._check_key(line, key)
         client = str(_name(event, "client") if event.get("client") is not None else process)

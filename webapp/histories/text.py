@@ -77,8 +77,10 @@ def run_rows(states: Iterable[OperationState]) -> list[tuple[str, ...]]:
 
 
 def _request(op: OperationState) -> str:
-    if op.value is None:
-        return f"{op.type} {op.key}{': nothing' if reads(op.type) and op.outcome == 'ok' else ''}"
+    if not (reads(op.type) or OPERATION_TYPES[op.type].takes_value):
+        return f"{op.type} {op.key}"
+    if op.value is None and not op.siblings:
+        return f"{op.type} {op.key}{': nothing' if op.outcome == 'ok' else ''}"
     return f"{op.type} {op.key} = {' or '.join(str(one.value) for one in op.siblings or (op,))}"
 
 

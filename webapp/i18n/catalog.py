@@ -75,7 +75,7 @@ def form_code(code: str, category: str) -> str:
 def sentence(code: str, facts: Facts | None = None, language: Language = ENGLISH) -> str:
     """Return the sentence for a code. Raises KeyError if the code or one of its facts is missing."""
     facts = facts or {}
-    return _formed(code, facts.get("count"), language).format_map(facts)
+    return _formed(code, facts, facts.get("count"), language).format_map(facts)
 
 
 def explain(refused: Refused, *, with_field: bool = True) -> str:
@@ -98,11 +98,13 @@ def narrate(code: str, facts: Facts, language: Language = ENGLISH) -> str:
         texts["name"] = words[f"setting.{name}"]
         texts["value"] = words.get(f"setting.{name}.is_{value}") or words.get(f"settings.{value}") or _show(name, value)
     count = next((facts[name] for name in ("acks", "records", "count", "needed") if name in facts), None)
-    return _formed(f"note.{code}", count, language).format_map(texts)
+    return _formed(f"note.{code}", facts, count, language).format_map(texts)
 
 
-def _formed(code: str, count: str | int | None, language: Language) -> str:
+def _formed(code: str, facts: Facts, count: str | int | None, language: Language) -> str:
+    """Choose the variant for a fact's value, such as ``code.name=value``, if there is one, and then the plural form."""
     words = language.words
+    code = next((variant for name in facts if (variant := f"{code}.{name}={facts[name]}") in words), code)
     if not isinstance(count, int):
         return words[code]
     special = words.get(f"{code}.zero") if count == 0 else None

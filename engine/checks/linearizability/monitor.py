@@ -10,7 +10,7 @@ from itertools import accumulate
 from operator import attrgetter, itemgetter
 
 from engine.changes import Change, OperationState, VerdictState
-from engine.checks.history import HistoryError, Operation, from_state
+from engine.checks.history import TAKES_VALUE, HistoryError, Operation, from_state
 from engine.checks.linearizability.search import BUDGET, search, search_order
 from engine.checks.linearizability.zones import LINEARIZABLE, Register, zone_order
 from engine.checks.verdict import Verdict, Word
@@ -27,7 +27,7 @@ class Monitor:
 
     def __init__(self) -> None:
         self._registers: defaultdict[str, Register] = defaultdict(Register)
-        # The registers that have had each verdict other than ok, in the order in which they got it.
+        # The registers that may have each verdict other than ok, in the order in which they gave a reason for it.
         self._flagged: dict[Word, dict[Register, None]] = {"violated": {}, "unknown": {}}
         self._now_us: Us | None = None
         self._begun: set[str] = set()
@@ -68,8 +68,10 @@ class Monitor:
         self._now_us = end_us
         register = self._register(operation)
         register.respond(operation)
-        if register.verdict.word != "ok":
-            self._flagged[register.verdict.word][register] = None
+        if register.verdict.word == "violated":
+            self._flagged["violated"][register] = None
+        if operation.siblings > 1:
+            self._flagged["unknown"][register] = None
         return self.verdict
 
     def observe_change(self, change: Change) -> Verdict:
@@ -171,7 +173,8 @@ def linearization(history: Iterable[Operation], budget: int = BUDGET) -> list[Op
         verdict = _zones(operations)
         if verdict not in (None, LINEARIZABLE) or any(op.siblings > 1 for op in operations):
             return None
-        order = zone_order(operations) if verdict else search_order(operations, budget)
+        has_zones = verdict and all(op.kind in TAKES_VALUE for op in operations if op.writes)
+        order = zone_order(operations) if has_zones else search_order(operations, budget)
         if order is None:
             return None
         # Merge the keys by the earliest moment at which each operation can take effect.

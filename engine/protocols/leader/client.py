@@ -21,7 +21,7 @@ class LeaderClient(ClientRPC):
         return False  # Any leader would find the write in its log.
 
     def may_ask_anyone(self, request: Request) -> bool:
-        return not request.type.writes and request.settings.follower_reads
+        return request.type.reads and request.settings.follower_reads
 
     def on_client_reply(self, node: str, reply: ClientReply) -> None:
         request = self.requests.get(reply.operation)

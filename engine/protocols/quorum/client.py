@@ -52,7 +52,7 @@ class FanOutClient(CausalClient, QuorumRequest):
                 operation.client,
                 operation.kind,
                 operation.key,
-                record.value if record else operation.value,
+                operation.client_value(record),
                 record.version if record else None,
                 operation.id if writes else record.write if record else None,
                 operation.tally.asked,

@@ -78,7 +78,7 @@ class QuorumRequest(Role):
             for ended in [name for name, known in self.operations.items() if not known.pending][:1]:
                 del self.operations[ended]
         self.out.wake_after(settings.timeout_us, AttemptTimeout(operation.id, 1))
-        if not operation.type.writes:
+        if operation.type.reads:
             self._begin_round(operation, "get", 1, sampled=settings.read_from != "all")
             self._note_beginning("read_begins", operation)
             self._send(operation)
@@ -179,7 +179,7 @@ class QuorumRequest(Role):
         have: dict[str, Fact] = {"have": operation.have, "needed": operation.tally.needed}
         if not operation.pending or operation.round != reply.round:
             self.note("late_reply", operation, node=node)
-            if not operation.type.writes and operation.code == "quorum_reached":
+            if operation.type.reads and operation.code == "quorum_reached":
                 operation.replies[node] = reply.records
                 self._repair(operation, (node,))
         elif not reply.records:
@@ -292,7 +292,7 @@ class QuorumRequest(Role):
         operation.conclude(code, self.out.now_us)
         self.show(operation)
         self.concluded(operation)
-        if not operation.type.writes and code == "quorum_reached":
+        if operation.type.reads and code == "quorum_reached":
             self._repair(operation, tuple(operation.replies))
 
     def _repair(self, operation: QuorumOperation, nodes: tuple[str, ...]) -> None:

@@ -17,14 +17,16 @@ export function useWords(words, language = document.documentElement.lang) {
 
 /**
  * Return the text for a code. With a count, as an argument or a fact, prefer the matching plural form: `code.zero` for
- * none, otherwise the language's own form, such as `code.one` or `code.few`.
+ * none, otherwise the language's own form, such as `code.one` or `code.few`. Before that, prefer the variant for the
+ * value of a fact, `code.name=value`.
  * @param {string} code
  * @param {Facts} [facts]
  * @param {number} [count]
  */
 export function t(code, facts = {}, count) {
   const known = count === undefined ? facts : { count, ...facts };
-  const sentence = pluralForm(code, count ?? facts.count);
+  const variants = Object.entries(facts).map(([name, value]) => `${code}.${name}=${value}`);
+  const sentence = pluralForm(variants.find((variant) => variant in catalog) ?? code, count ?? facts.count);
   return sentence.replace(/\{(\w+)\}/g, (_, name) => show(name, known[name]));
 }
 

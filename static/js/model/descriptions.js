@@ -62,8 +62,9 @@ export function staleText(timeline, id, at_us) {
   const read = stale && timeline.at("operation", id, at_us);
   if (!stale || !read) return "";
   const facts = { reader: read.client, key: read.key, value: valuesOf(read), client: stale.client, newer: stale.value };
-  if (stale.reason === "inversion") return t(read.value === null ? "stale.inversion_empty" : "stale.inversion", facts);
-  return t(read.value === null ? "stale.missed_empty" : "stale.missed", facts);
+  const isEmpty = read.value === null && !read.siblings.length;
+  if (stale.reason === "inversion") return t(isEmpty ? "stale.inversion_empty" : "stale.inversion", facts);
+  return t(isEmpty ? "stale.missed_empty" : "stale.missed", facts);
 }
 
 const RESULTS = new Set(["read_ok", "read_empty", "read_siblings", "told_ok", "told_empty"]);
@@ -139,8 +140,8 @@ export function reason(state, request) {
 /** @param {OperationState} state @param {string | null} winner */
 function found({ value, version, siblings }, winner) {
   if (siblings.length > 1) return t("operation.got_siblings", {}, siblings.length);
-  if (value === null) return t("operation.got_nothing");
-  return t("operation.got", { value, counter: version?.counter ?? 0, winner: winner ?? "" });
+  if (version === null) return t("operation.got_nothing");
+  return t("operation.got", { value: value ?? "", counter: version.counter, winner: winner ?? "" });
 }
 
 /**

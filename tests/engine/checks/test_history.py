@@ -1,5 +1,7 @@
 """Read histories from a run's changes and from JSON lines."""
 
+import re
+
 import msgspec
 import pytest
 
@@ -177,7 +179,7 @@ def test_a_line_of_json() -> None:
             OP.replace(b'"end": 5', b'"end": null, "type": "ok"'),
             "ops[0].end is missing, but the operation ended with ok.",
         ),
-        (OP.replace(b'"value": 1', b'"value": null'), "ops[0].value is missing. Only a read can have no value."),
+        (OP.replace(b'"value": 1', b'"value": null'), "ops[0].value is missing. This operation needs a value."),
         (b'"\xff"', "This isn’t a history. "),
         (OP.replace(b"}", b', "type": "done"}'), "ops[0].type is done. It must be one of ok, fail, info."),
         (OP.replace(b": 1,", b": [1],"), "ops[0].value must be [old, new] for cas, "),
@@ -197,9 +199,10 @@ def test_every_reason_has_a_sentence_with_exactly_its_facts() -> None:
     known = {f"check.{code}": names for code, names in REASONS.items()}
     known |= {f"check.refused.{code}": names for code, names in REFUSED.items()}
     known |= {f"check.note.{code}": names for code, names in NOTES.items()}
-    assert {code.removesuffix(".one") for code in words} == set(known)
+    variant = re.compile(r"(\.\w+=[^.]*)?(\.one)?$")
+    assert {variant.sub("", code) for code in words} == set(known)
     for code, text in words.items():
-        assert facts(text) <= set(known[code.removesuffix(".one")]), code
+        assert facts(text) <= set(known[variant.sub("", code)]), code
 
 
 # JSON lines

@@ -184,7 +184,7 @@ function relationText({ write: [, write], read: [, read], relation }, winner, r)
     case "saw":
       return t(read.siblings.length > 1 ? "why.saw_siblings" : r === 1 ? "why.saw_alone" : "why.saw", facts);
     case "missed":
-      return read.value === null ? t("why.missed_nothing") : t("why.missed", facts);
+      return read.version === null ? t("why.missed_nothing", facts) : t("why.missed", facts);
     case "outranked":
       return t("why.outranked", facts);
     case "inversion":
