@@ -14,7 +14,7 @@ const CLOSED_MS = 1000;
 /** Refusals that mean that a room can never be joined. */
 const GONE = new Set(["unknown_room", "other_engine", "unknown_scenario", "is_recording", "invalid"]);
 /** Refusals that mean that an access token is no longer valid. */
-const SHUT = new Set(["invalid", "bad_key", "unknown_class", "revoked", "removed"]);
+const SHUT = new Set(["invalid", "bad_token", "unknown_class", "revoked", "removed"]);
 /** Refusals that mean that the class may have moved to another room. Its next update says where. */
 export const ELSEWHERE = new Set(["not_your_room", "unknown_room"]);
 
@@ -81,7 +81,14 @@ export class Connection {
     const { classroom } = this.where;
     if (classroom) {
       classroom.line = this;
-      for (const what of /** @type {const} */ (["class", "seat", "look", "roster", "agenda", "out"]))
+      for (const what of /** @type {const} */ ([
+        "class",
+        "own_view",
+        "teacher_view",
+        "roster",
+        "agenda",
+        "access_ended",
+      ]))
         this.socket.on(what, (/** @type {any} */ value) => classroom.take(what, value));
     }
     this.socket.on("error", (/** @type {Refusal} */ refusal) => this.listeners.onRefused(refusal));
@@ -118,9 +125,9 @@ export class Connection {
   /** Enter a class, and join the room that the class assigns. @param {Classroom} classroom */
   async enterClass(classroom) {
     const { room } = this;
-    const answer = await this.call("enter", { key: classroom.key }, SHUT);
+    const answer = await this.call("enter", { token: classroom.token }, SHUT);
     if (answer?.accepted) classroom.take("entered", answer);
-    if (SHUT.has(answer?.error?.code)) classroom.take("out", answer.error);
+    if (SHUT.has(answer?.error?.code)) classroom.take("access_ended", answer.error);
     // An update of the class may have led to another room before this answer.
     else if (answer && !answer.error && this.room && this.room === room)
       await this.join("join", { room: this.room }, ELSEWHERE);

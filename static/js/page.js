@@ -9,7 +9,7 @@ import { Actions } from "./actions.js";
 import { App } from "./app.js";
 import { Connection } from "./connection.js";
 import { byId, setText, toast } from "./lib/dom.js";
-import { useKey } from "./lib/http.js";
+import { useToken } from "./lib/http.js";
 import { showLink, startThemes } from "./lib/theme.js";
 import { Playhead } from "./model/playhead.js";
 import { Selection } from "./model/selection.js";
@@ -60,7 +60,7 @@ export function openPage(boot, where, onRoom) {
     },
   });
   const { classroom } = where;
-  useKey(classroom?.key ?? null);
+  useToken(classroom?.token ?? null);
   const app = new App({
     boot,
     connection,

@@ -490,8 +490,8 @@ export interface ClassView {
   readonly id: string;
   readonly title: string;
   readonly code: string;
-  readonly mode: "follow" | "hands_on" | "own_copy";
-  readonly hands: "clients" | "nodes";
+  readonly mode: "solo" | "together" | "watch";
+  readonly control: "clients" | "nodes";
   readonly groups: number;
   readonly stage: string;
   readonly origin: string | null;
@@ -501,7 +501,7 @@ export interface ClassView {
   readonly step: string | null;
   readonly locked: boolean;
   readonly waiting_room: boolean;
-  readonly frozen: boolean;
+  readonly paused: boolean;
   readonly ended: boolean;
   readonly members: number;
   readonly here: number;
@@ -510,7 +510,7 @@ export interface ClassView {
 }
 
 /**
- * The current question. For the other fields, see the command `ask`.
+ * The current question. For the other fields, see the command `ask_question`.
  *
  * - `slug` and `step`: The lesson that the question is from, if any. Its text is in the lesson, and `choices` has
  *   their IDs.
@@ -557,10 +557,10 @@ export interface PollTally {
 }
 
 /**
- * Event `seat`: what people in a class see about themselves. Staff and viewers have no `member`.
+ * Event `own_view`: what people in a class see about themselves. Staff and viewers have no `member`.
  *
- * - `mode`: The mode that applies to this student. It is `follow` if the teacher has brought them back.
- * - `room`: Where the student works. If it is null, ask for a place with `take_place`.
+ * - `mode`: The mode that applies to this student. It is `watch` if the teacher has brought them back.
+ * - `room`: Where the student works. If it is null, ask for a place with `request_place`.
  * - `answer`: The student's answer in the latest vote on the current question.
  * - `first_answer`: Their answer in its first vote.
  */
@@ -568,12 +568,12 @@ export interface OwnView {
   readonly role: "anonymous" | "assistant" | "owner" | "student" | "viewer";
   readonly member: string | null;
   readonly name: string;
-  readonly mode: "follow" | "hands_on" | "own_copy";
+  readonly mode: "solo" | "together" | "watch";
   readonly room: string | null;
   readonly group: number | null;
   readonly client: string | null;
   readonly hand: boolean;
-  readonly called_back: boolean;
+  readonly brought_back: boolean;
   readonly answer: number | string | null;
   readonly first_answer: number | string | null;
   readonly comment: Comment | null;
@@ -590,11 +590,11 @@ export interface Comment {
 }
 
 /**
- * Event `look`: where the teacher is looking, and in which room.
+ * Event `teacher_view`: where the teacher is looking, and in which room.
  */
 export interface TeacherView {
   readonly room: string;
-  readonly look: ShareView;
+  readonly view: ShareView;
 }
 
 /**
@@ -617,7 +617,7 @@ export interface Roster {
  * - `joined_ms`: When the student joined, in ms since 1970.
  * - `hand`: The lowest one has been up the longest.
  * - `room`: Where the student works.
- * - `finished` and `watched`: As the student reported them with `progress`.
+ * - `finished` and `watched`: As the student reported them with `report_progress`.
  */
 export interface RosterRow {
   readonly id: string;
@@ -629,7 +629,7 @@ export interface RosterRow {
   readonly group: number | null;
   readonly client: string | null;
   readonly copy: string | null;
-  readonly called_back: boolean;
+  readonly brought_back: boolean;
   readonly answered: boolean;
   readonly slug: string | null;
   readonly place: number;
@@ -664,7 +664,7 @@ export interface ActivityView {
 }
 
 /**
- * A student's group at a `step` of the activity. `names` has the student in each seat, or null if it is empty.
+ * A student's group at a `step` of the activity. `names` has the student at each position, or null.
  */
 export interface GroupView {
   readonly step: number;
@@ -816,7 +816,7 @@ export interface Versioned {
 }
 
 /**
- * What a student last reported about the class's lesson (`progress`). Another device continues from there.
+ * A student's latest `report_progress` in the class's lesson. Another device continues from there.
  */
 export interface LessonProgress {
   readonly place: number;
@@ -951,7 +951,7 @@ export interface Digest {
 }
 
 /**
- * The answer to `enter`. The class then sends the events `class`, `seat`, `look`, and, for staff, `roster`.
+ * The answer to `enter`. Then come the events `class`, `own_view`, `teacher_view`, and, for staff, `roster`.
  *
  * `now_ms` is the server's time in ms since 1970, so that timers do not depend on the clock of a phone.
  */
@@ -963,10 +963,10 @@ export interface Entered {
 }
 
 /**
- * The answer to `class`. If you requested an access token, it is in `key`.
+ * The answer to `class`. If you requested an access token, it is in `token`.
  */
 export interface Done {
-  readonly key: string | null;
+  readonly token: string | null;
   readonly accepted: boolean;
 }
 
@@ -1305,25 +1305,25 @@ export interface CompareCommand {
  * Rename the class.
  */
 export interface RenameClass {
-  readonly type: "title";
+  readonly type: "rename_class";
   readonly title: string;
 }
 
 /**
  * Choose what students do.
  *
- * - `mode`: `follow` (watch), `hands_on` (work together), or `own_copy` (work solo).
+ * - `mode`: `watch` (watch), `together` (work together), or `solo` (work solo).
  * - `groups`: The number of clusters to work on together. With 1, everyone uses the class cluster.
- * - `hands`: What students control when they work together: only their own `clients`, or also the `nodes`.
+ * - `control`: What students control when they work together: only their own `clients`, or also the `nodes`.
  * - `fresh`: Whether solo students get new copies. If not, they continue with the ones they have.
  *
  * New clusters are copies of the class cluster's current state.
  */
 export interface SetMode {
-  readonly type: "mode";
-  readonly mode: "follow" | "hands_on" | "own_copy";
+  readonly type: "set_mode";
+  readonly mode: "solo" | "together" | "watch";
   readonly groups?: number;
-  readonly hands?: "clients" | "nodes";
+  readonly control?: "clients" | "nodes";
   readonly fresh?: boolean;
 }
 
@@ -1331,7 +1331,7 @@ export interface SetMode {
  * Make a room of the class the class cluster.
  */
 export interface SetStage {
-  readonly type: "stage";
+  readonly type: "set_stage";
   readonly room: string;
 }
 
@@ -1345,7 +1345,7 @@ export interface SetStage {
  * - `view`: The visible part of the page.
  */
 export interface ShareView {
-  readonly type: "look";
+  readonly type: "share_view";
   readonly at_us?: number | null;
   readonly speed?: number;
   readonly kind?: "client" | "link" | "message" | "node" | "operation" | null;
@@ -1358,7 +1358,7 @@ export interface ShareView {
  * Choose what the projector shows: the join code, the class cluster, or the current note of the plan.
  */
 export interface SetBoard {
-  readonly type: "show";
+  readonly type: "set_board";
   readonly board: "code" | "note" | "stage";
 }
 
@@ -1366,14 +1366,14 @@ export interface SetBoard {
  * Ask all students a question.
  *
  * - `kind`: Students pick one of the `choices` or a `node` of the class cluster, or type a `number` or a `text`.
- * - `right` and `explanation`: The right answer, as in `answer`, and why. Students get them with `reveal`.
+ * - `right` and `explanation`: The right answer, as in `answer_question`, and why. `show_answer` reveals them.
  * - `second_vote`: Whether a discussion and a second vote are planned.
  * - `seconds`: The timer for each vote. A discussion gets twice as long.
  * - `predicts`: Whether the run shows the answer. Then all clusters wait, and running one closes the question.
- * - `action`: What `find_out` sends to the cluster.
+ * - `action`: What `run_prediction` sends to the cluster.
  */
 export interface AskQuestion {
-  readonly type: "ask";
+  readonly type: "ask_question";
   readonly question: string;
   readonly choices?: readonly string[];
   readonly kind?: "choice" | "node" | "number" | "text";
@@ -1397,35 +1397,35 @@ export interface HideAnswer {
  * End the first vote, and let students talk to their neighbors.
  */
 export interface StartDiscussion {
-  readonly type: "discuss";
+  readonly type: "start_discussion";
 }
 
 /**
  * Start the second vote. This is refused once the class has seen the results or the run.
  */
 export interface StartSecondVote {
-  readonly type: "vote_again";
+  readonly type: "start_second_vote";
 }
 
 /**
  * Stop accepting answers, and show everyone the results, but not the right answer.
  */
 export interface ShowVotes {
-  readonly type: "results";
+  readonly type: "show_votes";
 }
 
 /**
  * Stop accepting answers. If the question has paused the class cluster, it continues.
  */
 export interface CloseQuestion {
-  readonly type: "close";
+  readonly type: "close_question";
 }
 
 /**
  * Show everyone the results and the right answer. `right` replaces the prepared one, except in a lesson.
  */
 export interface ShowAnswer {
-  readonly type: "reveal";
+  readonly type: "show_answer";
   readonly right?: number | string | null;
 }
 
@@ -1433,14 +1433,14 @@ export interface ShowAnswer {
  * Hide the question.
  */
 export interface HideQuestion {
-  readonly type: "put_away";
+  readonly type: "hide_question";
 }
 
 /**
  * Take the class to a step of a lesson. Without a slug, leave the lesson.
  */
 export interface GoToStep {
-  readonly type: "lesson";
+  readonly type: "go_to_step";
   readonly slug?: string | null;
   readonly step?: string | null;
 }
@@ -1449,7 +1449,7 @@ export interface GoToStep {
  * Keep new students out, or let them in again.
  */
 export interface LockClass {
-  readonly type: "lock";
+  readonly type: "lock_class";
   readonly on: boolean;
 }
 
@@ -1457,7 +1457,7 @@ export interface LockClass {
  * Pause students, so that they cannot change anything, or let them resume.
  */
 export interface PauseStudents {
-  readonly type: "freeze";
+  readonly type: "pause_students";
   readonly on: boolean;
 }
 
@@ -1465,7 +1465,7 @@ export interface PauseStudents {
  * Remove a student. Their access token stops working, and the waiting room is turned on.
  */
 export interface RemoveMember {
-  readonly type: "remove";
+  readonly type: "remove_member";
   readonly member: string;
 }
 
@@ -1475,7 +1475,7 @@ export interface RemoveMember {
  * `first` also removes this student and everyone who joined later. Others notice nothing.
  */
 export interface ReplaceCode {
-  readonly type: "new_code";
+  readonly type: "replace_code";
   readonly first?: string | null;
 }
 
@@ -1483,7 +1483,7 @@ export interface ReplaceCode {
  * Rename a student.
  */
 export interface RenameMember {
-  readonly type: "rename";
+  readonly type: "rename_member";
   readonly member: string;
   readonly name: string;
 }
@@ -1491,8 +1491,8 @@ export interface RenameMember {
 /**
  * Bring a student who works solo back to the class cluster, or let them return to their copy.
  */
-export interface CallBackMember {
-  readonly type: "call_back";
+export interface BringBackMember {
+  readonly type: "bring_back_member";
   readonly member: string;
   readonly on?: boolean;
 }
@@ -1501,7 +1501,7 @@ export interface CallBackMember {
  * Send a message to one student, or to all of them.
  */
 export interface SendComment {
-  readonly type: "comment";
+  readonly type: "send_comment";
   readonly text: string;
   readonly member?: string | null;
 }
@@ -1534,14 +1534,14 @@ export interface Revoke {
  * End the class.
  */
 export interface EndClass {
-  readonly type: "end";
+  readonly type: "end_class";
 }
 
 /**
  * Get a place to work: a copy of the cluster, or a client in a shared one.
  */
 export interface RequestPlace {
-  readonly type: "take_place";
+  readonly type: "request_place";
 }
 
 /**
@@ -1553,7 +1553,7 @@ export interface RequestPlace {
  * `choice` is the position of a choice or node, counted from 0, or the answer as text.
  */
 export interface AnswerQuestion {
-  readonly type: "answer";
+  readonly type: "answer_question";
   readonly poll: string;
   readonly choice: number | string;
   readonly vote?: number;
@@ -1563,7 +1563,7 @@ export interface AnswerQuestion {
  * Raise or lower your hand.
  */
 export interface RaiseHand {
-  readonly type: "hand";
+  readonly type: "raise_hand";
   readonly up: boolean;
 }
 
@@ -1571,7 +1571,7 @@ export interface RaiseHand {
  * Change your name.
  */
 export interface ChangeName {
-  readonly type: "name";
+  readonly type: "change_name";
   readonly name: string;
 }
 
@@ -1586,7 +1586,7 @@ export interface ChangeName {
  * Neither can be taken back.
  */
 export interface ReportProgress {
-  readonly type: "progress";
+  readonly type: "report_progress";
   readonly slug: string;
   readonly place: number;
   readonly reached: number;
@@ -1602,7 +1602,7 @@ export interface ReportProgress {
  * - `design_it`: `bank`, `shop`, or `game`.
  */
 export interface StartActivity {
-  readonly type: "activity_start";
+  readonly type: "start_activity";
   readonly kind: "be_the_node" | "break_it" | "design_it";
   readonly variant?: "bank" | "game" | "majorities" | "quick" | "relaxed" | "shop" | "small_quorums" | null;
 }
@@ -1613,7 +1613,7 @@ export interface StartActivity {
  * With a `step`, nothing happens unless the activity is still there. So two teachers who press together advance once.
  */
 export interface AdvanceActivity {
-  readonly type: "activity_next";
+  readonly type: "advance_activity";
   readonly step?: number | null;
 }
 
@@ -1623,7 +1623,7 @@ export interface AdvanceActivity {
  * Group 0 is the reference run: the algorithm's answers, or a solution. Without a group, show the results again.
  */
 export interface ChooseReplay {
-  readonly type: "activity_replay";
+  readonly type: "choose_replay";
   readonly group?: number | null;
 }
 
@@ -1631,7 +1631,7 @@ export interface ChooseReplay {
  * End the activity, if there is one, and bring back the class cluster from before its replays.
  */
 export interface EndActivity {
-  readonly type: "activity_end";
+  readonly type: "end_activity";
 }
 
 /**
@@ -1640,7 +1640,7 @@ export interface EndActivity {
  * Both groups must be open. A group closes with its first move, or a minute after the start.
  */
 export interface JoinGroup {
-  readonly type: "activity_group";
+  readonly type: "join_group";
   readonly group: number;
 }
 
@@ -1648,7 +1648,7 @@ export interface JoinGroup {
  * Handle the message of this `step` in Be the node. Sending the same answer again changes nothing.
  */
 export interface AnswerMessage {
-  readonly type: "activity_answer";
+  readonly type: "answer_message";
   readonly step: number;
   readonly reply: "correct" | "hide_record" | "overwrite" | "silent" | "skip_write";
 }
@@ -1659,7 +1659,7 @@ export interface AnswerMessage {
  * `turn` is from your view of the group. If a teammate has moved since, the move is refused.
  */
 export interface Attack {
-  readonly type: "activity_attack";
+  readonly type: "attack";
   readonly turn: number;
   readonly move: "crash" | "cut_reader" | "cut_writer" | "read" | "start_over" | "write";
   readonly node?: string | null;
@@ -1669,7 +1669,7 @@ export interface Attack {
  * Change some of your group's settings in Design it.
  */
 export interface ChooseDesign {
-  readonly type: "activity_design";
+  readonly type: "choose_design";
   readonly w?: number | null;
   readonly r?: number | null;
   readonly read_repair?: "async" | "blocking" | "off" | null;
@@ -1678,8 +1678,8 @@ export interface ChooseDesign {
 /**
  * Close the question, send its `action` to the class cluster, and run it. Repeating this changes nothing.
  */
-export interface FindOut {
-  readonly type: "find_out";
+export interface RunPrediction {
+  readonly type: "run_prediction";
 }
 
 /**
@@ -1688,7 +1688,7 @@ export interface FindOut {
  * If the class is already there, nothing happens, unless `again` asks to start the item over.
  */
 export interface GoToItem {
-  readonly type: "item";
+  readonly type: "go_to_item";
   readonly place: number;
   readonly again?: boolean;
 }
@@ -1697,7 +1697,7 @@ export interface GoToItem {
  * Make new students wait until you admit them, or let them join directly.
  */
 export interface SetWaitingRoom {
-  readonly type: "waiting_room";
+  readonly type: "set_waiting_room";
   readonly on: boolean;
 }
 
@@ -1838,7 +1838,7 @@ export interface OpenLessonRequest {
  * Event `enter`: enter a class with an access token.
  */
 export interface EnterRequest {
-  readonly key: string;
+  readonly token: string;
 }
 
 /**
@@ -1900,7 +1900,7 @@ export type ClassCommand =
   RemoveMember |
   ReplaceCode |
   RenameMember |
-  CallBackMember |
+  BringBackMember |
   SendComment |
   LowerHand |
   Invite |
@@ -1919,7 +1919,7 @@ export type ClassCommand =
   AnswerMessage |
   Attack |
   ChooseDesign |
-  FindOut |
+  RunPrediction |
   GoToItem |
   SetWaitingRoom |
   Admit |

@@ -160,9 +160,9 @@ class Lecture:
         item = {"kind": "cluster", "title": "Prepared", "cluster": {"packed": packed(100_000, 1_000)}}
         plan = {"quorumscope_plan": 1, "title": "Plan", "items": [item, item]}
         told = json.loads(call(self.server, "POST", "classes", {"title": "Quorums", "plan": plan}).content)
-        one, crowd = Class(self.server, told["class_id"], told["code"], told["key"]), Crowd(self.server.address)
-        self.token = one.key
-        self.teacher = await crowd.member(one.key)
+        one, crowd = Class(self.server, told["class_id"], told["code"], told["token"]), Crowd(self.server.address)
+        self.token = one.token
+        self.teacher = await crowd.member(one.token)
         self.students: list[Line] = await gathered(STUDENTS, lambda n: crowd.member(one.join(f"Student {n}")))
 
     async def hold(self, seconds: float) -> None:
@@ -172,15 +172,15 @@ class Lecture:
         while time.monotonic() < until_s:
             await self._timed("next item", self._next_item())
             await self._timed("command", self.teacher.does("run"))
-            await self._timed("hand", self.students[0].asks("hand", up=True))
-            await self.students[0].asks("hand", up=False)
+            await self._timed("hand", self.students[0].asks("raise_hand", up=True))
+            await self.students[0].asks("raise_hand", up=False)
             await self._timed("history", request(self.server, f"r/{self.teacher.room}/history", token=self.token))
             await self._timed("embed", request(self.server, "figure", b'{"options":{"scenario":"sleeping-node"}}'))
             await self._watch_frames()
 
     async def _next_item(self) -> None:
         teacher = self.teacher
-        await teacher.asks("item", place=0, again=True)
+        await teacher.asks("go_to_item", place=0, again=True)
         await teacher.until(lambda: teacher.told("class")["stage"] != teacher.room)
         await teacher.goes("join", room=teacher.told("class")["stage"])
         await teacher.does("set_speed", speed=0.1)

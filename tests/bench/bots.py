@@ -96,8 +96,8 @@ class Attack:
                     path, name = f"classes/{self.one.id}/members", f"Bot {number} {self.tries.total()}"
                     answer = await browser.post(path, {"code": self.one.code, "name": name})
                     self.tries[answer.get("code", "joined")] += 1
-                    if line is None and "key" in answer:
-                        line = await self.crowd.member(answer["key"])
+                    if line is None and "token" in answer:
+                        line = await self.crowd.member(answer["token"])
                     continue
                 browser.close()
         finally:
@@ -117,7 +117,7 @@ class Student:
 
     @property
     def is_in(self) -> bool:
-        return self.line is not None and not self.line.told("out") and not self.line.is_closed
+        return self.line is not None and not self.line.told("access_ended") and not self.line.is_closed
 
     async def stay(self) -> None:
         while True:
@@ -127,8 +127,8 @@ class Student:
                     found = await browser.post("classes/find", {"code": self.codes[-1]})
                     path = f"classes/{found.get('class_id')}/members"
                     answer = await browser.post(path, {"code": self.codes[-1], "name": self.name})
-                    if "key" in answer:
-                        self.line = await self.attack.crowd.member(answer["key"])
+                    if "token" in answer:
+                        self.line = await self.attack.crowd.member(answer["token"])
                 browser.close()
             await asyncio.sleep(0.05 if self.is_in else RETRY_S)
 
@@ -153,7 +153,7 @@ async def attack(server: Server, students_count: int, bots_count: int, phase_s: 
     """Let half of the students join before the bots, and half at the same time."""
     one = new_class(server)
     attack, codes = Attack(server, one), [one.code]
-    teacher = await attack.crowd.member(one.key)
+    teacher = await attack.crowd.member(one.token)
     # With more clients, something always happens, so there's always a next frame.
     for _ in range(10):
         await teacher.does("add_client")
@@ -172,7 +172,7 @@ async def attack(server: Server, students_count: int, bots_count: int, phase_s: 
 
     first = teacher.told("roster")["rows"][len(early)]["id"]
     began_s = time.monotonic()
-    await teacher.asks("new_code", first=first)
+    await teacher.asks("replace_code", first=first)
     attack.tries.clear()
     await teacher.until(lambda: teacher.told("class")["code"] != one.code)
     codes.append(teacher.told("class")["code"])

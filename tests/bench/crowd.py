@@ -124,10 +124,10 @@ class Crowd:
             await line.is_connected.wait()
         return line
 
-    async def member(self, key: str) -> "Line":
+    async def member(self, token: str) -> "Line":
         """Join a class and wait for the class cluster's keyframe."""
         line = await self.line()
-        await line.come(key)
+        await line.come(token)
         return line
 
 
@@ -268,17 +268,17 @@ class Line(WSListener):
         await self.until(lambda: self.wholes > before)
         return answer
 
-    async def come(self, key: str) -> None:
+    async def come(self, token: str) -> None:
         """Join the class and enter its cluster."""
-        await self.must("enter", key=key)
+        await self.must("enter", token=token)
         await self.until(lambda: "class" in self._told)
         await self.goes("join", room=self.told("class")["stage"])
 
     async def go_home(self) -> None:
         """Return to the cluster where the class expects you, as the page does."""
-        await self.asks("take_place")
-        await self.until(lambda: bool(self.told("seat").get("room")))
-        await self.goes("join", room=self.told("seat")["room"])
+        await self.asks("request_place")
+        await self.until(lambda: bool(self.told("own_view").get("room")))
+        await self.goes("join", room=self.told("own_view")["room"])
 
     def told(self, event: str) -> dict[str, Any]:
         """Return the last message of an event, or {}."""

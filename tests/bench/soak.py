@@ -46,11 +46,11 @@ MODE_EVERY_S = 20.0
 SMALL_CLASS_EVERY_S = 15.0
 
 MODES: tuple[dict[str, object], ...] = (
-    {"mode": "follow"},
-    {"mode": "hands_on"},
-    {"mode": "own_copy"},
-    {"mode": "hands_on", "groups": 6, "hands": "nodes"},
-    {"mode": "own_copy", "fresh": False},
+    {"mode": "watch"},
+    {"mode": "together"},
+    {"mode": "solo"},
+    {"mode": "together", "groups": 6, "control": "nodes"},
+    {"mode": "solo", "fresh": False},
 )
 
 # Growth per hour that would still let a site run for weeks.
@@ -124,8 +124,8 @@ class Soak:
         async with asyncio.TaskGroup() as group:
             tasks = [group.create_task(self._again_and_again(self._teach))]
             for number in range(self.members):
-                key = await asyncio.to_thread(self.one.join, f"Student {number}")
-                tasks.append(group.create_task(self._again_and_again(partial(self._attend, key))))
+                token = await asyncio.to_thread(self.one.join, f"Student {number}")
+                tasks.append(group.create_task(self._again_and_again(partial(self._attend, token))))
             tasks += [group.create_task(self._again_and_again(self._play_alone)) for _ in range(self.alone)]
             tasks.append(group.create_task(self._again_and_again(self._small_class)))
             while (now_s := time.monotonic()) < began_s + 60 * minutes:
@@ -178,40 +178,40 @@ class Soak:
 
     async def _teach(self) -> None:
         async with self._visit() as line:
-            await line.come(self.one.key)
+            await line.come(self.one.token)
             for turn in range(len(MODES) * 3):
-                await self._ask(line, "class", command={"type": "mode", **MODES[turn % len(MODES)]})
+                await self._ask(line, "class", command={"type": "set_mode", **MODES[turn % len(MODES)]})
                 if turn % len(MODES) == 0:
                     # Show another cluster to the class.
                     await self._ask(line, "open", scenario="five-masters")
-                await self._ask(line, "class", command={"type": "put_away"})
+                await self._ask(line, "class", command={"type": "hide_question"})
                 choices = ["the old value", "the new value"]
                 await self._ask(
                     line,
                     "class",
-                    command={"type": "ask", "question": "Which one?", "choices": choices, "predicts": False},
+                    command={"type": "ask_question", "question": "Which one?", "choices": choices, "predicts": False},
                 )
                 ends_s = time.monotonic() + MODE_EVERY_S
                 while time.monotonic() < ends_s:
                     await self._operate(line, "A")
-                    await self._ask(line, "class", command={"type": "look", "key": "x"})
+                    await self._ask(line, "class", command={"type": "share_view", "key": "x"})
                     await asyncio.sleep(self.luck.uniform(*ACT_EVERY_S))
 
-    async def _attend(self, key: str) -> None:
+    async def _attend(self, token: str) -> None:
         async with self._visit() as line:
-            await line.come(key)
+            await line.come(token)
             ends_s = time.monotonic() + self.luck.uniform(*STAY_S)
             while time.monotonic() < ends_s:
                 await asyncio.sleep(self.luck.uniform(*ACT_EVERY_S))
-                seat = line.told("seat")
-                if seat["room"] is None:
-                    await self._ask(line, "class", command={"type": "take_place"})
-                elif seat["room"] != line.room:
-                    await self._ask(line, "join", room=seat["room"])
-                elif seat["mode"] != "follow":
-                    await self._operate(line, seat["client"] or "A")
-                if (poll := line.told("class")["poll"]) is not None and seat["answer"] is None:
-                    answer = {"type": "answer", "poll": poll["id"], "choice": self.luck.randrange(2)}
+                own = line.told("own_view")
+                if own["room"] is None:
+                    await self._ask(line, "class", command={"type": "request_place"})
+                elif own["room"] != line.room:
+                    await self._ask(line, "join", room=own["room"])
+                elif own["mode"] != "watch":
+                    await self._operate(line, own["client"] or "A")
+                if (poll := line.told("class")["poll"]) is not None and own["answer"] is None:
+                    answer = {"type": "answer_question", "poll": poll["id"], "choice": self.luck.randrange(2)}
                     await self._ask(line, "class", command=answer)
 
     async def _play_alone(self) -> None:
@@ -232,7 +232,7 @@ class Soak:
                 await line.come(await asyncio.to_thread(one.join, "Alone"))
                 await asyncio.sleep(self.luck.uniform(0, SMALL_CLASS_EVERY_S))
         finally:
-            answer = await asyncio.to_thread(call, self.server, "DELETE", f"classes/{one.id}", None, one.key)
+            answer = await asyncio.to_thread(call, self.server, "DELETE", f"classes/{one.id}", None, one.token)
             self.done["classes deleted"] += answer.status < 300
 
     async def _operate(self, line: Line, client: str) -> None:

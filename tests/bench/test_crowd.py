@@ -37,7 +37,7 @@ async def a_lesson(server: Server) -> None:
     assert min(under_way_ms) == 0
     assert all(late >= under_way for late, under_way in zip(late_ms, under_way_ms, strict=True))
     # The crowd reports that students can't change the class cluster.
-    with pytest.raises(NotAccepted, match="look_only"):
+    with pytest.raises(NotAccepted, match="watch_only"):
         await students[0].does("read", client="A", key="x")
     students[0].drop()
     again = await crowd.line()

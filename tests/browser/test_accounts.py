@@ -63,7 +63,7 @@ def sign_in(page: Page, site: Server, name: str) -> None:
     page.wait_for_url(lambda url: not url.partition("?")[0].endswith("/account"))
 
 
-def keys(page: Page) -> list[str]:
+def tokens(page: Page) -> list[str]:
     """The classes that this browser has tokens for."""
     return [one[0] for one in json.loads(page.evaluate("localStorage['quorumscope.classes'] ?? '[]'"))]
 
@@ -115,7 +115,7 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
     other.get_by_role("button", name="Sign out", exact=True).click()
     expect(other.locator("h1")).to_have_text("Sign in")
     # The next user of this computer finds nothing.
-    assert keys(other) == []
+    assert tokens(other) == []
     other.goto(f"{site.address}teach")
     expect(other.locator("#teach-note")).to_contain_text("No classes yet")
     expect(other.locator("#teach-start")).to_have_text("Sign in to start a class")
@@ -133,7 +133,7 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
     expect(other.locator("h1")).to_have_text("Sign in")
     page.goto(f"{site.address}teach")
     expect(page.locator("#teach-note")).to_contain_text("No classes yet")
-    assert keys(page) == []
+    assert tokens(page) == []
     sign_in(page, site, "Ada")
     expect(page.locator(f"[data-class='{class_id}'] h2")).to_have_text("Monday")
     # If you delete the account, this browser keeps the tokens.

@@ -33,7 +33,7 @@ def test_a_teacher_who_presses_too_often_ends_and_reveals_nothing(server: Server
         press(page, *KEYS)
         page.locator("#stage g.node").first.focus()
         press(page, "ArrowRight")
-        anna.does("answer", poll="q1", choice=0)
+        anna.does("answer_question", poll="q1", choice=0)
 
         # Stop the page's timers, so that the second press is a fast one even on a busy machine.
         offers(page, "Show results")
@@ -53,7 +53,7 @@ def test_a_teacher_who_presses_too_often_ends_and_reveals_nothing(server: Server
         page.locator("#agenda-items button").last.click()
         offers(page, "Show replay", "other")
         press(page, *KEYS[:3])
-        anna.does("activity_attack", turn=0, move="write")
+        anna.does("attack", turn=0, move="write")
         page.locator("#lecture-other").press("Space")
         expect(page.locator("#lecture-next")).to_be_focused()
         offers(page, "End class", "other")
@@ -68,4 +68,4 @@ def test_a_teacher_who_presses_too_often_ends_and_reveals_nothing(server: Server
             page.locator("[data-act=remove]").press(key)
             press(page, key)
             expect(page.locator("#class-prompt")).to_be_hidden()
-        anna.does("hand", up=True)
+        anna.does("raise_hand", up=True)

@@ -13,11 +13,11 @@ pytestmark = pytest.mark.browser
 
 def test_a_phone_shows_the_nodes_and_its_own_client_and_the_others_on_request(server: Server, open_page: Open) -> None:
     week = new_class(server)
-    with Person(server, week.key) as owner:
-        owner.join(owner.seen["stage"])
+    with Person(server, week.token) as owner:
+        owner.join(owner.view["stage"])
         for _ in range(10):
             owner.do("add_client")
-        owner.mode("hands_on")
+        owner.mode("together")
         page = open_page(
             f"{server.address}class/{week.id}#student={week.join('Anna')}",
             PHONE,
@@ -37,10 +37,10 @@ def test_a_phone_shows_the_nodes_and_its_own_client_and_the_others_on_request(se
 @pytest.mark.long
 def test_the_overview_of_150_students_and_the_waiting_room_are_accessible(server: Server, open_page: Open) -> None:
     week = new_class(server)
-    keys = [week.join(f"Student {number}") for number in range(150)]
-    teacher = open_page(f"{server.address}teach/{week.id}#owner={week.key}")
-    with Person(server, keys[7]) as student:
-        student.does("hand", up=True)
+    tokens = [week.join(f"Student {number}") for number in range(150)]
+    teacher = open_page(f"{server.address}teach/{week.id}#owner={week.token}")
+    with Person(server, tokens[7]) as student:
+        student.does("raise_hand", up=True)
         phone = open_page(
             f"{server.address}join/{week.code}", PHONE, "dark", lambda page: page.wait_for_selector("#join-name:focus")
         )

@@ -113,16 +113,16 @@ class Story:
 
     def switch(self, mode: str) -> None:
         self.press(self.teacher, f"#class-mode [data-mode={mode}]")
-        if mode != "follow":
+        if mode != "watch":
             self.press(self.teacher, "#plan-go")
             # The server's answer closes the plan, and the focus moves to the mode.
             expect(self.teacher.locator("#class-plan")).to_be_hidden()
         for page in self.pages:
-            page.wait_for_function("mode => quorumscope.classroom.seat.mode === mode", arg=mode)
+            page.wait_for_function("mode => quorumscope.classroom.ownView.mode === mode", arg=mode)
 
     def at_home(self, page: Page) -> None:
         page.wait_for_function(
-            "() => quorumscope.classroom.seat.room && quorumscope.run.room === quorumscope.classroom.seat.room"
+            "() => quorumscope.classroom.ownView.room && quorumscope.run.room === quorumscope.classroom.ownView.room"
         )
 
     def room(self, page: Page) -> str:
@@ -230,36 +230,36 @@ def test_a_class_takes_a_whole_lesson(
         # With the keyboard, other options are chosen on the way.
         page.wait_for_function(
             """wanted => {
-              const { seen, seat } = quorumscope.classroom;
-              return seen.poll.choices[seat.answer] === wanted;
+              const { classView, ownView } = quorumscope.classroom;
+              return classView.poll.choices[ownView.answer] === wanted;
             }""",
             arg=expected[name],
         )
     expect(teacher.locator("#poll-asking")).to_contain_text("3 of 3 answered")
-    assert teacher.evaluate("quorumscope.classroom.seen.poll.tally") is None
+    assert teacher.evaluate("quorumscope.classroom.classView.poll.tally") is None
     story.check(teacher, ben)
 
     # Reveal: the counts appear next to the run.
     lead.go_on()
     story.at("count")
-    assert anna.evaluate("quorumscope.classroom.seen.poll.phase") == "closed"
+    assert anna.evaluate("quorumscope.classroom.classView.poll.phase") == "closed"
     expect(anna.locator("[data-number=replies]")).to_have_text("3")
     expect(teacher.locator("#lecture-next")).to_contain_text("Show answer")
     story.press(teacher, "#lecture-next")
     right = LESSON.experiment.steps[STEPS.index("guess")].right
     for page in (teacher, *story.pages, story.board):
-        page.wait_for_function("() => quorumscope.classroom.seen.poll?.phase === 'revealed'", polling=50)
-        assert sorted(page.evaluate("quorumscope.classroom.seen.poll.tally.counts")) == [0, 1, 1, 1]
-    tally = teacher.evaluate("quorumscope.classroom.seen.poll.tally")
+        page.wait_for_function("() => quorumscope.classroom.classView.poll?.phase === 'revealed'", polling=50)
+        assert sorted(page.evaluate("quorumscope.classroom.classView.poll.tally.counts")) == [0, 1, 1, 1]
+    tally = teacher.evaluate("quorumscope.classroom.classView.poll.tally")
     assert tally["choices"][tally["right"]] == right
     expect(anna.locator("#poll-picture")).to_be_visible()
     story.check(teacher, chidi, story.board)
 
     # Work together: each student has a client in the shared cluster.
-    story.switch("hands_on")
+    story.switch("together")
     for page in story.pages:
         story.at_home(page)
-    clients = [page.evaluate("quorumscope.classroom.seat.client") for page in story.pages]
+    clients = [page.evaluate("quorumscope.classroom.ownView.client") for page in story.pages]
     assert len(set(clients)) == 3 and None not in clients
     assert story.room(anna) == story.room(teacher)
     for page in story.pages:
@@ -277,7 +277,7 @@ def test_a_class_takes_a_whole_lesson(
     story.check(anna)
 
     # Work solo: the teacher sees all copies.
-    story.switch("own_copy")
+    story.switch("solo")
     for page in story.pages:
         story.at_home(page)
     assert len({story.room(page) for page in (teacher, *story.pages)}) == 4
@@ -290,11 +290,11 @@ def test_a_class_takes_a_whole_lesson(
     assert anna.evaluate("quorumscope.run.timeline.at('node', 'n3', Infinity).status") == "up"
 
     # Gallery: open a copy, show it on the projector, and bring the student back.
-    story.press(teacher, "#show-wall")
-    tiles = teacher.locator("#wall-tiles > *")
+    story.press(teacher, "#show-gallery")
+    tiles = teacher.locator("#gallery-tiles > *")
     expect(tiles).to_have_count(3)
     story.check(teacher)
-    story.press(teacher, "#wall-tiles > :has-text('Ben') .tile-open")
+    story.press(teacher, "#gallery-tiles > :has-text('Ben') .tile-open")
     expect(teacher.locator("#visit-where")).to_contain_text("Ben")
     # The focus goes to the back button and stays there.
     expect(teacher.locator("#visit-back")).to_be_focused()
@@ -302,20 +302,20 @@ def test_a_class_takes_a_whole_lesson(
     story.press(teacher, "#visit-put-on")
     story.board.wait_for_function("room => quorumscope.run.room === room", arg=story.room(ben), polling=50)
     story.press(teacher, "#visit-call")
-    ben.wait_for_function("() => quorumscope.classroom.seat.called_back")
+    ben.wait_for_function("() => quorumscope.classroom.ownView.brought_back")
     expect(ben.locator("#attend")).to_contain_text("brought you back")
-    assert anna.evaluate("quorumscope.classroom.seat.mode") == "own_copy"
+    assert anna.evaluate("quorumscope.classroom.ownView.mode") == "solo"
     story.check(ben)
 
     # Everyone returns, the class ends, and the report has it all.
-    story.switch("follow")
+    story.switch("watch")
     for page in story.pages:
         story.at_home(page)
     story.press(teacher, "#more summary")
     story.press(teacher, "#class-end")
     story.press(teacher, "#prompt-go")
     for page in (teacher, *story.pages):
-        page.wait_for_function("() => quorumscope.classroom.seen.ended")
+        page.wait_for_function("() => quorumscope.classroom.classView.ended")
     story.press(teacher, "#class-over [data-report]")
     teacher.wait_for_url("**/report*")
     report = teacher.locator("#report")

@@ -121,7 +121,7 @@ def test_in_a_sandbox(server: Server, page: Page) -> None:
 def test_in_a_class(server: Server, page: Page, context: BrowserContext) -> None:
     """The class's title, questions, choices, messages, and names, on every page of a class."""
     week = new_class(server, SCRIPT)
-    with Person(server, week.key) as owner, Person(server, week.join("Zoë O'Neil")) as student:
+    with Person(server, week.token) as owner, Person(server, week.join("Zoë O'Neil")) as student:
         # None of these is a valid name.
         page.goto(f"{server.address}join/{week.code}")
         for name in (*(one[:24] for one in EVERY), *UNSEEN):
@@ -133,25 +133,25 @@ def test_in_a_class(server: Server, page: Page, context: BrowserContext) -> None
         page.click("#join-go")
         page.wait_for_url("**/class/*")
         for text in UNSEEN:
-            assert owner.refused("title", title=text) in ("hidden_text", "empty_text")
-            assert owner.refused("comment", text=text) in ("hidden_text", "empty_text")
-        owner.does("ask", question=IMAGE, choices=[SCRIPT, VECTOR, ADDRESS, TEMPLATE, DATA])
-        owner.until(lambda: owner.seen["poll"] is not None)
-        poll = owner.seen["poll"]["id"]
-        student.does("answer", poll=poll, choice=2)
-        owner.does("comment", text=f"{DATA} {IMAGE}")
+            assert owner.refused("rename_class", title=text) in ("hidden_text", "empty_text")
+            assert owner.refused("send_comment", text=text) in ("hidden_text", "empty_text")
+        owner.does("ask_question", question=IMAGE, choices=[SCRIPT, VECTOR, ADDRESS, TEMPLATE, DATA])
+        owner.until(lambda: owner.view["poll"] is not None)
+        poll = owner.view["poll"]["id"]
+        student.does("answer_question", poll=poll, choice=2)
+        owner.does("send_comment", text=f"{DATA} {IMAGE}")
         shows(page, SCRIPT, VECTOR, ADDRESS, TEMPLATE, IMAGE, DATA)
         teacher, board, report = (context.new_page() for _ in range(3))
         for each in (teacher, board, report):
             watch(each)
-        viewer = owner.does("invite", link="viewer")["key"]
+        viewer = owner.does("invite", link="viewer")["token"]
         board.goto(f"{server.address}class/{week.id}/board#viewer={viewer}")
-        teacher.goto(f"{server.address}teach/{week.id}#owner={week.key}")
+        teacher.goto(f"{server.address}teach/{week.id}#owner={week.token}")
         shows(teacher, SCRIPT, IMAGE, VECTOR)
         # The page saves its token, which the report needs, when it gets its role.
-        teacher.wait_for_function("quorumscope.classroom.seat")
-        owner.does("reveal", right=2)
-        owner.does("show", board="stage")
+        teacher.wait_for_function("quorumscope.classroom.ownView")
+        owner.does("show_answer", right=2)
+        owner.does("set_board", board="stage")
         shows(board, IMAGE, VECTOR)
         report.goto(f"{server.address}teach/{week.id}/report")
         shows(report, SCRIPT, IMAGE, VECTOR, "Zoë O'Neil")

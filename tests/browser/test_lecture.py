@@ -33,7 +33,7 @@ def test_a_whole_lecture(server: Server, open_page: Open) -> None:
     prepare(lecturer)
     with LectureHall(server, open_page, lecturer, "Mia", "Tom", "Ela", "Finn", "Gwen") as hall:
         hall.fill(30)
-        for control in ("#activity-choose", ".squares", "#class-freeze"):
+        for control in ("#activity-choose", ".squares", "#class-pause"):
             expect(lecturer.locator(control)).to_be_in_viewport(ratio=1)
         hall.step("join", "Start: How many copies")
         expect(hall.projector.locator("#board-note")).to_contain_text("How many copies are enough?")
@@ -144,7 +144,7 @@ def pause_replay(hall: LectureHall, name: str) -> None:
     """Pause once the replay's second operation has reached the nodes."""
     page = hall.lecturer
     page.wait_for_function(
-        """(({ joined, classroom, run }) => joined?.scenario === classroom.seen.activity.kind
+        """(({ joined, classroom, run }) => joined?.scenario === classroom.classView.activity.kind
           && run.room === joined.room && run.timeline.at("operation", "op2", Infinity)?.answers.length)(quorumscope)"""
     )
     page.locator(".time").get_by_role("button", name="Pause").click()
@@ -171,7 +171,7 @@ def be_the_node(hall: LectureHall) -> None:
             own = student.own["activity"]
             if own["play"]["choices"]:
                 lies = (own["group"], step) == (6, 5)
-                student.does("activity_answer", step=step, reply="skip_write" if lies else "correct")
+                student.does("answer_message", step=step, reply="skip_write" if lies else "correct")
         hall.step(f"node-answered-{step}", "Send next message" if step < 6 else "Show results")
     expect(hall.projector.locator("#activity")).to_contain_text("Ben got a stale read in 1 group.")
     hall.step("node-results", "Show replay")
@@ -206,7 +206,7 @@ def design_it(hall: LectureHall) -> None:
     hall.lecturer.get_by_role("button", name="A bank").click()
     expect(game).to_contain_text("Write quorum")
     for number, student in enumerate(hall.sockets[:10]):
-        student.does("activity_design", w=1 + number % 5, r=2 + number // 5, read_repair="async")
+        student.does("choose_design", w=1 + number % 5, r=2 + number // 5, read_repair="async")
     hall.step("design-play", "Show results")
     expect(game).to_contain_text("Your customer")
     hall.step("design-results", "Show replay")

@@ -39,15 +39,15 @@ class Drill:
 
     def _class_begins(self) -> None:
         made = self.site.ask("POST", "classes", {"title": "Quorums"})
-        class_id, code, owner = made["class_id"], made["code"], made["key"]
+        class_id, code, owner = made["class_id"], made["code"], made["token"]
         found = self.site.ask("POST", "classes/find", {"code": code})
         assert found == {"class_id": class_id}
-        member = self.site.ask("POST", f"classes/{class_id}/members", {"code": code, "name": "Anna"})["key"]
+        member = self.site.ask("POST", f"classes/{class_id}/members", {"code": code, "name": "Anna"})["token"]
         listed = self.site.ask("GET", f"classes/{class_id}/rooms", Authorization=f"Bearer {owner}")
         (stage,) = (room["id"] for room in listed)
         assert stage[0] == class_id[0]
-        self.come(stage, key=owner, class_id=class_id, commands=writes("teacher"))
-        self.come(stage, key=member, class_id=class_id)
+        self.come(stage, token=owner, class_id=class_id, commands=writes("teacher"))
+        self.come(stage, token=member, class_id=class_id)
 
     def come(self, room: str, **how: Any) -> Visitor:
         visitor = Visitor(self.site, room, acts_every_s=ACTS_EVERY_S, **how)
@@ -102,7 +102,7 @@ class Drill:
             for room in {visitor.room for visitor in self.visitors if visitor.room.startswith(sign)}:
                 there = [visitor for visitor in self.visitors if visitor.room == room]
                 before = store.owner_of(room), [visitor.lines for visitor in there]
-                looking = Visitor(self.site, room, key=there[0].key, class_id=there[0].class_id)
+                looking = Visitor(self.site, room, token=there[0].token, class_id=there[0].class_id)
                 looking.start()
                 self.visitors.append(looking)
                 self.until(

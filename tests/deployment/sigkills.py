@@ -50,16 +50,16 @@ def run(folder: Path, kills: int, seed: int) -> None:
     with Server(folder) as server:
         one = new_class(server)
         site = Plain(server)
-        rooms = json.loads(call(server, "GET", f"classes/{one.id}/rooms", key=one.key).content)
+        rooms = json.loads(call(server, "GET", f"classes/{one.id}/rooms", token=one.token).content)
         (stage,) = (room["id"] for room in rooms)
-        teacher = Visitor(site, stage, key=one.key, class_id=one.id, commands=writes("teacher"), acts_every_s=0.25)
+        teacher = Visitor(site, stage, token=one.token, class_id=one.id, commands=writes("teacher"), acts_every_s=0.25)
         # Each student also changes their own sandbox outside the class. Others watch the class cluster.
         visitors = [teacher]
         for number in range(STUDENTS):
             sandbox = new_room(site, "", seed=number)
             visitors.append(Visitor(site, sandbox, commands=writes(f"s{number}"), acts_every_s=0.25))
-        keys = [one.join(f"Student {number}") for number in range(WATCHERS)]
-        visitors += [Visitor(site, stage, key=key, class_id=one.id) for key in keys]
+        tokens = [one.join(f"Student {number}") for number in range(WATCHERS)]
+        visitors += [Visitor(site, stage, token=token, class_id=one.id) for token in tokens]
         for visitor in visitors:
             visitor.start()
         until_heard(visitors, 0.0)

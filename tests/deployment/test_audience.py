@@ -52,12 +52,12 @@ class Reached:
 class Person:
     """A connection in a class, with the latest messages and all frames. Frames must have no gaps."""
 
-    def __init__(self, server: Server, at: str, key: str) -> None:
+    def __init__(self, server: Server, at: str, token: str) -> None:
         self.told: dict[str, Any] = {}
         self.frames: list[dict[str, Any]] = []
         self.gaps = 0
         self.line = Line(Reached(server), at, self.hear)
-        self.entered = self.line.ask("enter", {"key": key})
+        self.entered = self.line.ask("enter", {"token": token})
 
     def hear(self, event: str, value: dict[str, Any]) -> None:
         self.told[event] = value
@@ -99,7 +99,7 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     made = new_class(site.a)
     class_id = made.id
     assert class_id[0] == "a"
-    teacher = Person(site.a, class_id, made.key)
+    teacher = Person(site.a, class_id, made.token)
     stage = teacher.told["class"]["stage"]
 
     def command(asked: dict[str, Any]) -> dict[str, Any]:
@@ -109,8 +109,8 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
         return teacher.line.ask("class", {"command": asked})
 
     assert teacher.line.ask("join", {"room": stage})["accepted"]
-    key = in_class({"type": "invite", "link": "viewer"})["key"]
-    viewers = [Person(site.b, "", key) for _ in range(3)]
+    token = in_class({"type": "invite", "link": "viewer"})["token"]
+    viewers = [Person(site.b, "", token) for _ in range(3)]
     people = [teacher, *viewers]
 
     def all_stand_with_the_teacher() -> bool:
@@ -119,7 +119,7 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     # They see the current state: the class, their role, and the class cluster.
     assert {one.entered["role"] for one in viewers} == {"viewer"}
     until(people, lambda: all(one.frames for one in viewers))
-    assert all(one.frames[0]["is_keyframe"] and one.told["seat"]["role"] == "viewer" for one in viewers)
+    assert all(one.frames[0]["is_keyframe"] and one.told["own_view"]["role"] == "viewer" for one in viewers)
     joined = [one.line.ask("join", {"room": stage}) for one in viewers]
     assert {(one["room"], one["scenario"]) for one in joined} == {(stage, "five-masters")}
     owners = site.owners()
@@ -128,13 +128,13 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     # Everyone gets all changes of the cluster and the class, without gaps.
     for value in ("x", "y", "z"):
         assert command({"type": "write", "client": "A", "key": "k", "value": value})["accepted"]
-    assert in_class({"type": "look", "key": "k"})["accepted"]
-    assert in_class({"type": "lock", "on": True})["accepted"]
-    until(people, lambda: all(one.told["class"]["locked"] and "look" in one.told for one in people))
+    assert in_class({"type": "share_view", "key": "k"})["accepted"]
+    assert in_class({"type": "lock_class", "on": True})["accepted"]
+    until(people, lambda: all(one.told["class"]["locked"] and "teacher_view" in one.told for one in people))
     until(people, all_stand_with_the_teacher)
     assert sum(one.gaps for one in viewers) == 0
     refused = viewers[0].line.ask("command", {"command": {"type": "write", "client": "A", "key": "k", "value": "w"}})
-    assert refused["error"]["code"] == "viewers_look"
+    assert refused["error"]["code"] == "viewers_cannot_act"
     assert viewers[0].line.ask("peek", {"room": stage})["error"]["code"] == "elsewhere"
 
     other = teacher.line.ask("open", {"seed": 1})["room"]
@@ -148,7 +148,7 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     # After a short failure of Redis, they get a keyframe with what they missed.
     before = [len(one.frames) for one in viewers]
     site.redis.restart()
-    assert in_class({"type": "lock", "on": False})["accepted"]
+    assert in_class({"type": "lock_class", "on": False})["accepted"]
     until(people, lambda: all(not one.told["class"]["locked"] for one in viewers))
     until(people, lambda: all(len(one.frames) > n for one, n in zip(viewers, before, strict=True)))
     until(people, all_stand_with_the_teacher)
@@ -159,12 +159,12 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     assert {owner for _, owner in site.owners()} == {mine}
 
     assert in_class({"type": "revoke", "link": "viewer"})["accepted"]
-    until(people, lambda: all("out" in one.told for one in viewers))
-    assert {one.told["out"]["code"] for one in viewers} == {"revoked"}
+    until(people, lambda: all("access_ended" in one.told for one in viewers))
+    assert {one.told["access_ended"]["code"] for one in viewers} == {"revoked"}
     ended = [len(one.frames) for one in viewers]
     assert command({"type": "write", "client": "A", "key": "k", "value": "y"})["accepted"]
     until(people, lambda: teacher.frames[-1]["seq"] == 2)
-    assert viewers[0].line.ask("enter", {"key": key})["error"]["code"] == "revoked"
+    assert viewers[0].line.ask("enter", {"token": token})["error"]["code"] == "revoked"
     assert [len(one.frames) for one in viewers] == ended
     for one in people:
         one.line.close()
@@ -173,15 +173,15 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
 @pytest.mark.long
 def test_if_the_worker_of_the_class_is_down_its_viewers_move(site: RelayedSite) -> None:
     made = new_class(site.a)
-    teacher = Person(site.a, made.id, made.key)
-    key = teacher.line.ask("class", {"command": {"type": "invite", "link": "viewer"}})["key"]
-    viewer = Person(site.b, "", key)
+    teacher = Person(site.a, made.id, made.token)
+    token = teacher.line.ask("class", {"command": {"type": "invite", "link": "viewer"}})["token"]
+    viewer = Person(site.b, "", token)
     until([viewer], lambda: viewer.frames)
     site.a.kill()
     until([viewer], lambda: "again" in viewer.told)
     # The proxy uses this to route. If worker a doesn't answer, b takes over its classes.
     assert viewer.told["again"]["at"] == made.id
-    back = Person(site.b, made.id, key)
+    back = Person(site.b, made.id, token)
     assert back.entered["role"] == "viewer"
     assert back.line.ask("join", {"room": back.told["class"]["stage"]})["accepted"]
     assert back.frames[0]["is_keyframe"]

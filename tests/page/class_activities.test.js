@@ -6,14 +6,16 @@ import { openPage, until } from "../support/page/page.js";
 
 const week = await newClass();
 const teacher = await week.teacher();
-const { key } = await does(teacher, "invite", { link: "viewer" });
-const board = await openPage(`class/${week.id}/board#viewer=${key}`, { isReady: (page) => page.app?.classroom.seat });
+const { token } = await does(teacher, "invite", { link: "viewer" });
+const board = await openPage(`class/${week.id}/board#viewer=${token}`, {
+  isReady: (page) => page.app?.classroom.ownView,
+});
 const mia = await week.student("Mia");
 const others = [await week.member("Tom"), await week.member("Lea")];
 
 /** @param {string} title */
 async function start(title) {
-  await does(teacher, "activity_end");
+  await does(teacher, "end_activity");
   await teacher.press("#activity-shortcuts button", title);
   await until(() => teacher.all("#activity-shortcuts button").length === 0);
   await board.says("#activity", title);
@@ -25,22 +27,22 @@ const tap = (/** @type {string} */ label) => mia.press("#activity button", label
 test("a node that lies meets the consequence one message later", async () => {
   await start("Be the node");
   await mia.says("#activity", "You are n1");
-  assert.deepEqual(mia.texts(".node-seats span"), ["You", "Tom", "Lea", "Algorithm", "Algorithm"]);
+  assert.deepEqual(mia.texts(".node-team span"), ["You", "Tom", "Lea", "Algorithm", "Algorithm"]);
   await next("Send first message");
   await teacher.says("#lecture-next[aria-disabled=true]", "Students are answering");
   await tap("Say OK, but keep apple");
   await mia.says(".node-inbox", "She thinks you have pear, but you still have apple.");
   assert.match(mia.text(".node-tally"), /needs 2 more/);
-  for (const other of others) await other.does("activity_answer", { step: 1, reply: "silent" });
+  for (const other of others) await other.does("answer_message", { step: 1, reply: "silent" });
   await board.says("#activity", "OK: 1 group");
-  await does(teacher, "activity_next");
-  for (const other of others) await other.does("activity_answer", { step: 2, reply: "correct" });
+  await does(teacher, "advance_activity");
+  for (const other of others) await other.does("answer_message", { step: 2, reply: "correct" });
   await tap("Say apple, v1");
   await mia.says(
     ".node-inbox",
     "Ben reads apple. That’s stale. He heard from Tom, Lea, and you, and no one said pear.",
   );
-  for (let step = 2; step < 7; step++) await does(teacher, "activity_next");
+  for (let step = 2; step < 7; step++) await does(teacher, "advance_activity");
   await mia.says(".node-inbox", "agreed on 1 of 2 answers");
   await board.says("#activity", "Ben got a stale read in 1 group.");
   await teacher.press(".activity-tiles button");
@@ -70,9 +72,9 @@ test("the winner of Break it is replayed", async () => {
 test("a group shares its design, and sees which need it missed", async () => {
   await start("Design it");
   await mia.press(".design-setting:first-of-type button", "1");
-  await others[0]?.does("activity_design", { r: 2 });
+  await others[0]?.does("choose_design", { r: 2 });
   await until(() => mia.texts("#activity [aria-pressed=true]").join() === "1,2,Off");
-  await does(teacher, "comment", { text: "One more minute" });
+  await does(teacher, "send_comment", { text: "One more minute" });
   await mia.says("#activity", "One more minute");
   await next("Show results");
   await mia.says("#activity", "Your customer isn’t happy.");
@@ -101,18 +103,18 @@ test("the report has each group's results", async () => {
 test("the dialog starts another variant", async () => {
   await teacher.press("#activity-choose");
   await teacher.press("#activity-start [name=design_it] button:last-of-type");
-  await until(() => board.app.classroom.seen.activity?.variant === "game");
+  await until(() => board.app.classroom.classView.activity?.variant === "game");
 });
 
 test("a class that is in a lesson sees the replay, then gets its cluster back (long)", async () => {
-  await does(teacher, "activity_end");
-  void teacher.app.classroom.do({ type: "lesson", slug: "tune-w-r-n" });
+  await does(teacher, "end_activity");
+  void teacher.app.classroom.do({ type: "go_to_step", slug: "tune-w-r-n" });
   await until(() =>
     [teacher, mia].every(
       (page) => page.app?.boot.lesson && isInClass(page) && page.app.joined?.scenario.includes("tune-w-r-n"),
     ),
   );
-  const { stage } = teacher.app.classroom.seen;
+  const { stage } = teacher.app.classroom.classView;
   await start("Break it");
   await teacher.press("#lecture-other[aria-disabled=false]", "Show replay");
   await until(() =>

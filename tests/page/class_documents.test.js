@@ -11,23 +11,23 @@ test("a report shows the answers, members, and events, and can be replayed witho
   const teacher = await week.teacher();
   const robin = await week.member("Robin");
   await week.join("Kimberly");
-  await does(teacher, "ask", { question: "What will Robin read?", choices: ["apple", "nothing"] });
-  await robin.does("answer", { poll: "q1", choice: 0 });
-  await does(teacher, "reveal", { right: 0 });
-  await does(teacher, "mode", { mode: "hands_on" });
-  await robin.does("take_place");
-  const { client, room } = await until(() => robin.seat.client && robin.seat);
+  await does(teacher, "ask_question", { question: "What will Robin read?", choices: ["apple", "nothing"] });
+  await robin.does("answer_question", { poll: "q1", choice: 0 });
+  await does(teacher, "show_answer", { right: 0 });
+  await does(teacher, "set_mode", { mode: "together" });
+  await robin.does("request_place");
+  const { client, room } = await until(() => robin.ownView.client && robin.ownView);
   await robin.ask("join", { room });
   await robin.ask("command", { command: { type: "write", client, key: "x", value: "apple" } });
-  await does(teacher, "mode", { mode: "follow" });
-  const stage = teacher.app.classroom.seen.stage;
-  void teacher.app.classroom.do({ type: "lesson", slug: "one-leader" });
+  await does(teacher, "set_mode", { mode: "watch" });
+  const stage = teacher.app.classroom.classView.stage;
+  void teacher.app.classroom.do({ type: "go_to_step", slug: "one-leader" });
   // The lesson brings its own cluster.
   await until(
     () =>
       teacher.window.location.pathname.endsWith("/lesson/one-leader") &&
       isInClass(teacher) &&
-      teacher.app.classroom.seen.stage !== stage,
+      teacher.app.classroom.classView.stage !== stage,
   );
 
   await teacher.goto(`teach/${week.id}/report`, (page) => page.all("#report").length);
@@ -91,20 +91,20 @@ test("the list shows a teacher's classes and rooms, and deletes them permanently
   await page.press("#class-entry summary");
   await page.press("#class-start");
   await until(() => page.window.location.href.startsWith(`${SERVER}teach/`) && isInClass(page));
-  const { id, seen } = page.app.classroom;
+  const { id, classView } = page.app.classroom;
   const week = await newClass("To be deleted");
-  Object.assign(week, { id, code: seen.code });
+  Object.assign(week, { id, code: classView.code });
   const student = await week.student("Zerberine");
   // A class with another owner. This browser's token no longer works.
   const classes = JSON.parse(page.localStorage.getItem("quorumscope.classes") ?? "[]");
   page.localStorage.setItem(
     "quorumscope.classes",
-    JSON.stringify([...classes, ["gone", { title: "Gone", keys: { owner: "nonsense" } }]]),
+    JSON.stringify([...classes, ["gone", { title: "Gone", tokens: { owner: "nonsense" } }]]),
   );
 
   const list = await openPage("teach", { profile: page, isReady: isLoaded });
   const [mine, gone] = list.all(".class-card");
-  assert.match(textOf(mine), new RegExp(`Code ${seen.code}`));
+  assert.match(textOf(mine), new RegExp(`Code ${classView.code}`));
   assert.match(textOf(mine), /1 student, 1 here now/);
   assert.match(textOf(gone), /Gone ?No longer available/);
   mine.querySelector(".class-rooms").open = true;
@@ -128,7 +128,7 @@ test("the list shows a teacher's classes and rooms, and deletes them permanently
   assert.doesNotMatch(report.text("#report"), /Kimberly/);
   await until(() => [page, student].every((one) => isInClass(one)));
 
-  const title = seen.title;
+  const title = classView.title;
   await list.press(".class-card button", "Delete");
   assert.match(list.text("#delete-title"), new RegExp(title));
   assert.match(list.text("#delete-list"), /1 student/);
@@ -136,5 +136,5 @@ test("the list shows a teacher's classes and rooms, and deletes them permanently
   await list.says("#teach-note", `Deleted “${title}”.`);
   assert.deepEqual(list.all(".class-card"), []);
   assert.equal(list.localStorage.getItem("quorumscope.classes"), null);
-  await until(() => [page, student].every(({ app }) => app.classroom.out?.code === "unknown_class"));
+  await until(() => [page, student].every(({ app }) => app.classroom.accessError?.code === "unknown_class"));
 });

@@ -29,16 +29,16 @@ connection.call = (/** @type {string} */ event, /** @type {any} */ request, /** 
 
 test("the teacher opens a copy, shows it to the class, and brings a student back", async () => {
   const [anna, ben] = [await week.student("Anna"), await week.student("Ben")];
-  assert.deepEqual(teacher.all("#wall-choice"), []);
-  await does(teacher, "mode", { mode: "own_copy" });
-  await teacher.says("#show-wall", "All copies · 2");
-  await until(() => ![stage, ""].includes(anna.app.run.room) && anna.app.run.room === anna.app.classroom.seat.room);
+  assert.deepEqual(teacher.all("#gallery-choice"), []);
+  await does(teacher, "set_mode", { mode: "solo" });
+  await teacher.says("#show-gallery", "All copies · 2");
+  await until(() => ![stage, ""].includes(anna.app.run.room) && anna.app.run.room === anna.app.classroom.ownView.room);
   const copy = anna.app.run.room;
   assert.deepEqual(requested, []);
 
   // Raised hands come first.
-  await does(ben, "hand", { up: true });
-  await teacher.press("#show-wall");
+  await does(ben, "raise_hand", { up: true });
+  await teacher.press("#show-gallery");
   await until(() => teacher.texts(".tile-name").join() === "Ben,Anna");
   await anna.command({ type: "set_speed", speed: 0.0003 });
   await anna.app.actions.write("A", "x", "apple");
@@ -62,27 +62,27 @@ test("the teacher opens a copy, shows it to the class, and brings a student back
   await teacher.press("#visit-word");
   await teacher.fill("#prompt-field", "Look at n1");
   await teacher.press("#prompt-go");
-  await until(() => anna.app.classroom.seat.comment?.text === "Look at n1");
+  await until(() => anna.app.classroom.ownView.comment?.text === "Look at n1");
   await teacher.says("#visit-where", "The class sees Anna’s copy");
   await teacher.press("#visit-take-off");
   await isIn(ben, stage);
 
   // Escape leads back to the tile, or to the class cluster.
   await until(() => teacher.app.run.room === stage);
-  await teacher.press("#show-wall");
+  await teacher.press("#show-gallery");
   await teacher.press(`${tile("Anna")} .tile-open`);
   await until(() => teacher.document.activeElement.id === "visit-back");
   teacher.key("Escape");
   await until(() => teacher.document.activeElement === teacher.one(`${tile("Anna")} .tile-open`));
   await isIn(teacher, stage);
   await teacher.press("#class-people");
-  await teacher.press(`[data-member="${ben.app.classroom.seat.member}"] .member-name`);
-  await teacher.press(`[data-member="${ben.app.classroom.seat.member}"] [data-act=open]`);
+  await teacher.press(`[data-member="${ben.app.classroom.ownView.member}"] .member-name`);
+  await teacher.press(`[data-member="${ben.app.classroom.ownView.member}"] [data-act=open]`);
   await teacher.says("#visit-where", "You’re looking at Ben’s copy");
   await teacher.press("#visit-call");
-  await until(() => ben.app.classroom.seat.mode === "own_copy");
-  await does(teacher, "mode", { mode: "follow" });
-  await until(() => !teacher.all("#wall-choice").length);
+  await until(() => ben.app.classroom.ownView.mode === "solo");
+  await does(teacher, "set_mode", { mode: "watch" });
+  await until(() => !teacher.all("#gallery-choice").length);
 });
 
 /** How many positions a message has within some frames. @param {string} tile */
@@ -98,9 +98,9 @@ async function positions(tile) {
 test("pictures are requested in turns, and groups have one tile each", async () => {
   const students = [];
   for (const name of ["Chidi", "Dana", "Ela", "Finn"]) students.push(await week.member(name));
-  await does(teacher, "mode", { mode: "own_copy" });
-  for (const student of students) await student.does("take_place");
-  await teacher.press("#show-wall");
+  await does(teacher, "set_mode", { mode: "solo" });
+  for (const student of students) await student.does("request_place");
+  await teacher.press("#show-gallery");
   await until(() => teacher.all(".tile").length === 6 && teacher.all(".tile svg").length === 6);
   // The page requests each room once before it requests one again.
   requested.length = 0;
@@ -125,8 +125,8 @@ test("pictures are requested in turns, and groups have one tile each", async () 
   const ahead_ms = now_ms - clock();
   playhead.clock = () => clock() + ahead_ms;
 
-  await does(teacher, "mode", { mode: "hands_on", groups: 2 });
-  for (const student of students) await student.does("take_place");
+  await does(teacher, "set_mode", { mode: "together", groups: 2 });
+  for (const student of students) await student.does("request_place");
   // A group with a raised hand comes first.
   await until(() => teacher.texts(".tile-name").sort().join() === "Group 1,Group 2");
   await until(

@@ -9,7 +9,7 @@ import { openPage, until } from "../support/page/page.js";
 const week = await newClass();
 const teacher = await week.teacher();
 const anna = await week.student("Anna");
-const isAnna = (/** @type {Page} */ page) => until(() => isInClass(page) && page.app.classroom.seat.member === "m1");
+const isAnna = (/** @type {Page} */ page) => until(() => isInClass(page) && page.app.classroom.ownView.member === "m1");
 
 /** Ask to join in a browser without data. @param {string} name */
 async function scan(name) {
@@ -24,7 +24,7 @@ async function scan(name) {
 test("scanning the code again leads back into the class", async () => {
   await anna.goto(`join/${week.code}`, isInClass);
   await isAnna(anna);
-  assert.equal(anna.app.classroom.seen.members, 1);
+  assert.equal(anna.app.classroom.classView.members, 1);
 });
 
 test("a student continues on another device, after confirming its number", async () => {
@@ -44,7 +44,7 @@ test("a student continues on another device, after confirming its number", async
 
 test("a removed student can't come back under a new name, but the teacher can let in a latecomer", async () => {
   await week.join("Ben");
-  await does(teacher, "remove", { member: "m2" });
+  await does(teacher, "remove_member", { member: "m2" });
   const [ben, cleo] = [await scan("Not Ben"), await scan("Cleo")];
   await teacher.press("#overview [aria-label='Decline: Not Ben']");
   await teacher.press("#overview [aria-label='Let in: Cleo']");
@@ -53,7 +53,7 @@ test("a removed student can't come back under a new name, but the teacher can le
   await teacher.says("#overview-sum", "2 of 2 here");
   await teacher.press("#class-people");
   await teacher.press("#waiting-room");
-  await until(() => !teacher.app.classroom.seen.waiting_room);
+  await until(() => !teacher.app.classroom.classView.waiting_room);
   await teacher.press("#members-dialog [data-close]");
 });
 

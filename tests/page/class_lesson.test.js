@@ -44,7 +44,7 @@ test("the class takes a lesson together", async () => {
   await isAt(anna, "guess");
   await anna.says("#lesson-with", "Choose an answer.");
   // Not even the page's source has the right answer.
-  assert.equal(anna.app.boot.lesson.steps.find((/** @type {any} */ { id }) => id === "guess").right, null);
+  assert.equal(anna.app.boot.lesson.steps.find((/** @type {any} */ { id }) => id === "guess").right, undefined);
   const feedback = anna.document.querySelector('[data-feedback="guess:old"]');
   assert.equal(feedback.textContent, "");
   await anna.press("[data-step=guess] input[value=new]");
@@ -59,7 +59,7 @@ test("the class takes a lesson together", async () => {
   assert.deepEqual(teacher.texts("#progress-rows .progress-words"), ["Answered", "Not answered yet"]);
   await teacher.press("#progress-board [data-close]");
   assert.equal(judged(anna, "old"), "");
-  await does(teacher, "reveal");
+  await does(teacher, "show_answer");
   await until(() => judged(anna, "old") === "right" && judged(anna, "new") === "");
   await anna.says("#lesson-with", "Answers are closed. This was your prediction.");
 
@@ -92,9 +92,9 @@ test("the class takes a lesson together", async () => {
 
 test("students take a lesson at their own pace", async () => {
   // When the lesson starts, they have copies of another cluster.
-  await does(teacher, "mode", { mode: "own_copy" });
+  await does(teacher, "set_mode", { mode: "solo" });
   for (const page of [anna, ben])
-    await until(() => page.app.classroom.seat.room !== teacher.app.classroom.seen.stage && isInClass(page));
+    await until(() => page.app.classroom.ownView.room !== teacher.app.classroom.classView.stage && isInClass(page));
   await teacher.press("#class-take-lesson");
   await teacher.press(`#take-lesson-list [data-slug=${LESSON}]`);
   for (const page of [teacher, anna, ben]) await arrives(page);
@@ -115,7 +115,7 @@ test("students take a lesson at their own pace", async () => {
   assert.ok(ben.one("#lesson-next").disabled);
   await ben.press("[data-step=guess] input[value=new]");
   await isAt(teacher, "claim");
-  assert.notEqual(teacher.app.classroom.seen.poll?.phase, "open");
+  assert.notEqual(teacher.app.classroom.classView.poll?.phase, "open");
 
   await teacher.press("#class-progress");
   await teacher.says("#progress-said", "No one has finished yet. 2 are at steps 1 to 4.");
@@ -129,9 +129,9 @@ test("students take a lesson at their own pace", async () => {
   // On another device, he's at the same step, and has used the same actions. That's also true after a reload.
   await until(
     () =>
-      ben.app.classroom.seat.progress.place === 9 && ben.app.run.timeline.at("node", "n2", Infinity).status === "up",
+      ben.app.classroom.ownView.progress.place === 9 && ben.app.run.timeline.at("node", "n2", Infinity).status === "up",
   );
-  const laptop = await week.open(`class/${week.id}/lesson/${LESSON}#student=${ben.app.classroom.key}`);
+  const laptop = await week.open(`class/${week.id}/lesson/${LESSON}#student=${ben.app.classroom.token}`);
   await laptop.says(".slots", "Restart n2");
   laptop.close();
   await ben.goto(`class/${week.id}/lesson/${LESSON}`, isInClass);
@@ -142,17 +142,17 @@ test("students take a lesson at their own pace", async () => {
   assert.deepEqual(rows(), ["Ben,Anna", "Finished,Step 1 of 10"]);
 
   // A student who is brought back keeps their place in the lesson.
-  const { member } = ben.app.classroom.seat;
-  await does(teacher, "call_back", { member, on: true });
+  const { member } = ben.app.classroom.ownView;
+  await does(teacher, "bring_back_member", { member, on: true });
   await isAt(ben, "claim");
-  await does(teacher, "call_back", { member, on: false });
+  await does(teacher, "bring_back_member", { member, on: false });
   await isAt(ben, "puzzle");
   await ben.says(".solved", "Solved!");
 });
 
 test("watching the teacher's solution doesn't finish the lesson", async () => {
-  await does(teacher, "mode", { mode: "follow" });
-  const story = teacher.app.classroom.seen.stage;
+  await does(teacher, "set_mode", { mode: "watch" });
+  const story = teacher.app.classroom.classView.stage;
   await until(() => anna.app.joined.room === story);
   teacher.one("[data-dot=puzzle]").click();
   await isAt(anna, "puzzle");
@@ -165,7 +165,7 @@ test("watching the teacher's solution doesn't finish the lesson", async () => {
   await anna.says(".solved", "The solution");
   assert.deepEqual(anna.texts(".slot"), []);
   // The server answers in order, so it has any report of hers now.
-  await does(anna, "hand", { up: true });
+  await does(anna, "raise_hand", { up: true });
   await until(() => teacher.app.classroom.rows.some(({ hand }) => hand != null));
   assert.equal(
     teacher.app.classroom.rows
@@ -177,8 +177,8 @@ test("watching the teacher's solution doesn't finish the lesson", async () => {
   await teacher.says("#progress-rows", "Watched the solution");
 
   // Nor does a copy of the solved cluster, also after a reload.
-  await does(teacher, "mode", { mode: "own_copy" });
-  await until(() => anna.app.classroom.seat.mode === "own_copy" && anna.app.classroom.seat.room);
+  await does(teacher, "set_mode", { mode: "solo" });
+  await until(() => anna.app.classroom.ownView.mode === "solo" && anna.app.classroom.ownView.room);
   await anna.goto(`class/${week.id}/lesson/${LESSON}`, isInClass);
   await anna.says(".solved", "The solution");
   assert.deepEqual(await results(anna), ["Finished", "Watched the solution"]);
@@ -190,11 +190,11 @@ test("watching the teacher's solution doesn't finish the lesson", async () => {
  * @param {Page} student
  */
 async function results(student) {
-  const up = !student.app.classroom.seat.hand;
-  await does(student, "hand", { up });
+  const up = !student.app.classroom.ownView.hand;
+  await does(student, "raise_hand", { up });
   await until(() =>
     teacher.app.classroom.rows.some(
-      ({ id, hand }) => id === student.app.classroom.seat.member && (hand !== null) === up,
+      ({ id, hand }) => id === student.app.classroom.ownView.member && (hand !== null) === up,
     ),
   );
   return teacher.texts("#progress-rows .progress-words");
@@ -202,10 +202,10 @@ async function results(student) {
 
 test("“Show me” doesn't finish the lesson, and the report says who solved the puzzle afterward (long)", async () => {
   const lab = await newClass();
-  const staff = new Member(lab.key);
-  await until(() => staff.seat);
-  await staff.does("lesson", { slug: LESSON, step: "puzzle" });
-  await staff.does("mode", { mode: "own_copy" });
+  const staff = new Member(lab.token);
+  await until(() => staff.ownView);
+  await staff.does("go_to_step", { slug: LESSON, step: "puzzle" });
+  await staff.does("set_mode", { mode: "solo" });
   staff.close();
   const path = `class/${lab.id}/lesson/${LESSON}`;
   const cleo = await lab.open(`${path}#student=${await lab.join("Cleo")}`);
@@ -215,8 +215,8 @@ test("“Show me” doesn't finish the lesson, and the report says who solved th
   await cleo.goto(path, isInClass);
   await cleo.says(".solved", "The solution");
   assert.equal(cleo.text("#lesson-with"), "");
-  await until(() => cleo.app.classroom.seat.progress.watched);
-  const report = await lab.open(`teach/${lab.id}/lesson/${LESSON}#owner=${lab.key}`);
+  await until(() => cleo.app.classroom.ownView.progress.watched);
+  const report = await lab.open(`teach/${lab.id}/lesson/${LESSON}#owner=${lab.token}`);
   await report.goto(`teach/${lab.id}/report`, (page) => page.all("#report-members td").length);
   await report.says("#report-members", "Watched the solution");
 
@@ -225,7 +225,7 @@ test("“Show me” doesn't finish the lesson, and the report says who solved th
   await until(() => cleo.app.run.timeline.at("node", "n2", Infinity).status === "up");
   await cleo.press(".options [aria-label='Write “pear” as A']");
   await cleo.says(".solved", "Solved!");
-  await until(() => cleo.app.classroom.seat.progress.finished);
+  await until(() => cleo.app.classroom.ownView.progress.finished);
   await report.goto(`teach/${lab.id}/report`, (page) => page.all("#report-members td").length);
   await report.says("#report-members", "Finished after watching the solution");
 });
@@ -264,15 +264,17 @@ test("the progress summary is accurate", () => {
 for (const groups of [1, 2]) {
   test(`students who work together in ${groups > 1 ? "groups" : "one cluster"} get past a stop, and can act in the puzzle (long)`, async () => {
     const lab = await newClass();
-    const staff = new Member(lab.key);
-    await until(() => staff.seat);
-    await staff.does("lesson", { slug: "who-fans-out" });
+    const staff = new Member(lab.token);
+    await until(() => staff.ownView);
+    await staff.does("go_to_step", { slug: "who-fans-out" });
     staff.close();
-    const owner = await lab.open(`teach/${lab.id}/lesson/who-fans-out#owner=${lab.key}`);
+    const owner = await lab.open(`teach/${lab.id}/lesson/who-fans-out#owner=${lab.token}`);
     await until(() => isInClass(owner) && owner.app.joined.scenario === "lesson-who-fans-out");
     const cleo = await lab.open(`class/${lab.id}/lesson/who-fans-out#student=${await lab.join("Cleo")}`);
-    await does(owner, "mode", { mode: "hands_on", hands: "nodes", groups });
-    await until(() => cleo.app.classroom.seat.mode === "hands_on" && cleo.app.classroom.seat.room && isInClass(cleo));
+    await does(owner, "set_mode", { mode: "together", control: "nodes", groups });
+    await until(
+      () => cleo.app.classroom.ownView.mode === "together" && cleo.app.classroom.ownView.room && isInClass(cleo),
+    );
     for (let i = 0; i < 6; i++)
       assert((await cleo.app.actions.send({ type: i % 2 ? "restart" : "crash", node: "n3" })).accepted);
     for (const step of ["fuse", "puzzle"]) {

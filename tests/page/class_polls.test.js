@@ -99,7 +99,7 @@ test("the class predicts a read, and the run settles it", async () => {
   // Only the teacher has the counts before the results, and the right answer is another step.
   await teacher.says(".poll-number", "1 · 50%");
   for (const page of [anna, ben])
-    assert.deepEqual([page.app.classroom.seen.poll.tally, page.app.classroom.roster], [null, null]);
+    assert.deepEqual([page.app.classroom.classView.poll.tally, page.app.classroom.roster], [null, null]);
   await next("Show results");
   await anna.gone("#poll-choices input");
   await next("Run it");
@@ -155,7 +155,7 @@ test("students vote twice on a number, and learn if an answer came too late", as
     await page.press(".poll-typed button");
     await page.says("#poll-note", note);
   };
-  await does(teacher, "ask", { question: "How many?", kind: "number", right: "3", second_vote: true });
+  await does(teacher, "ask_question", { question: "How many?", kind: "number", right: "3", second_vote: true });
   await type(anna, "two", "Enter a number");
   await type(anna, "2", "Your answer is in");
   await type(ben, "3", "Your answer is in");
@@ -173,7 +173,7 @@ test("students vote twice on a number, and learn if an answer came too late", as
   await ben.says("#poll-note", "it doesn’t count");
   assert.deepEqual(ben.texts(".poll-number"), ["50% → 0%", "50% → 100%"]);
 
-  await does(teacher, "ask", { question: "Quick?", choices: ["Yes", "No"], seconds: 1 });
+  await does(teacher, "ask_question", { question: "Quick?", choices: ["Yes", "No"], seconds: 1 });
   await anna.says("#poll-timer", "Time’s up");
   assert.deepEqual(
     anna.all("#poll-choices input").map(({ disabled }) => disabled),
@@ -190,7 +190,7 @@ test("a page that opened after the question suggests no answer", async () => {
   await until(() => !playhead.pace.running && playhead.present() === playhead.limit_us);
   await teacher.press("#poll-ask");
   await teacher.press("#poll-quick button", "Will the next write of x be OK?");
-  await until(() => teacher.app.classroom.seen.poll.phase === "open");
+  await until(() => teacher.app.classroom.classView.poll.phase === "open");
   await teacher.command({ type: "run" });
   await actions.write("A", "x", "pear");
   await teacher.says("#poll-advice", "The write of x: OK");
@@ -201,7 +201,7 @@ test("a page that opened after the question suggests no answer", async () => {
 });
 
 test("a lesson asks its own question (long)", async () => {
-  void teacher.app.classroom.do({ type: "lesson", slug: "read-by-majority", step: "guess" });
+  void teacher.app.classroom.do({ type: "go_to_step", slug: "read-by-majority", step: "guess" });
   for (const page of [teacher, anna])
     await until(() => page.window.location.pathname.endsWith("/lesson/read-by-majority") && isInClass(page));
   await teacher.says("#poll-count", /^None of \d answered yet$/);

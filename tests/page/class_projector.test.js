@@ -6,8 +6,8 @@ import { openPage, SERVER, until } from "../support/page/page.js";
 
 const week = await newClass();
 const teacher = await week.teacher();
-const { key } = await does(teacher, "invite", { link: "viewer" });
-const board = await openPage(`class/${week.id}/board#viewer=${key}`, {
+const { token } = await does(teacher, "invite", { link: "viewer" });
+const board = await openPage(`class/${week.id}/board#viewer=${token}`, {
   isReady: (page) => page.all("#code-letters").length,
 });
 
@@ -34,11 +34,11 @@ test("the join page shows errors next to their field", async () => {
   await home.fill("#join-name", "<b>Anna</b>");
   await home.press("#join-go");
   await until(() => home.text("#join-name-problem"));
-  await does(teacher, "lock", { on: true });
+  await does(teacher, "lock_class", { on: true });
   await home.fill("#join-name", "Anna");
   await home.press("#join-go");
   await home.says("#join-problem", "locked");
-  await does(teacher, "lock", { on: false });
+  await does(teacher, "lock_class", { on: false });
   // A double click still adds only one member.
   home.one("#join-go").click();
   home.one("#join-go").click();
@@ -49,7 +49,7 @@ test("the join page shows errors next to their field", async () => {
 });
 
 test("the projector follows the teacher in every mode, and after a lost connection", async () => {
-  await does(teacher, "show", { board: "stage" });
+  await does(teacher, "set_board", { board: "stage" });
   await teacher.app.actions.write("A", "x", "apple");
   await until(() => board.scene?.records.some((/** @type {any} */ { value }) => value === "apple"));
   assert.equal(board.text("#board-corner-code"), week.code);
@@ -59,19 +59,19 @@ test("the projector follows the teacher in every mode, and after a lost connecti
   await board.says("#board-past", "In the past, at 1");
   await until(() => board.all("g.node.selected").some(({ dataset }) => dataset.node === "n1"));
   await until(() => board.all("#frame-spacetime").length);
-  await does(teacher, "mode", { mode: "hands_on", groups: 2 });
+  await does(teacher, "set_mode", { mode: "together", groups: 2 });
   await board.says("#board-mode", "Working in 2 groups");
   teacher.app.playhead.goLive();
   await until(() => !board.all("#board-past").length);
   const { room } = await teacher.app.connection.join("open", { scenario: "just-misses" });
-  await until(() => teacher.app.classroom.seen.stage === room && board.app.run.room === room);
+  await until(() => teacher.app.classroom.classView.stage === room && board.app.run.room === room);
 
   board.app.connection.socket.disconnect();
-  await does(teacher, "mode", { mode: "own_copy" });
-  await does(teacher, "freeze", { on: true });
+  await does(teacher, "set_mode", { mode: "solo" });
+  await does(teacher, "pause_students", { on: true });
   board.app.connection.socket.connect();
   await board.says("#board-mode", "Eyes on the teacher, please");
-  await does(teacher, "freeze", { on: false });
+  await does(teacher, "pause_students", { on: false });
   await board.says("#board-mode", "Everyone has their own copy");
 });
 
@@ -82,17 +82,17 @@ test("the projector says what the class is looking at, and why", async () => {
 
 test("a question appears next to the cluster, also a lesson's", async () => {
   const hostile = "<img src=x onerror=alert(1)>";
-  await does(teacher, "ask", { question: hostile, choices: ["apple", "pear"] });
+  await does(teacher, "ask_question", { question: hostile, choices: ["apple", "pear"] });
   await board.says("#board-poll", hostile);
   assert.doesNotMatch(board.text("#board-stage"), /w \+ r = n/, "that would give the answer away");
   const ben = await week.member("Ben");
-  await ben.does("answer", { poll: await until(() => teacher.app.classroom.seen.poll.id), choice: 0 });
+  await ben.does("answer_question", { poll: await until(() => teacher.app.classroom.classView.poll.id), choice: 0 });
   await board.says("#board-poll", "One answer");
   assert.deepEqual(board.all(".poll-number"), []);
-  await does(teacher, "reveal", { right: 0 });
+  await does(teacher, "show_answer", { right: 0 });
   await board.says(".poll-number", "100");
-  await does(teacher, "mode", { mode: "follow" });
-  void teacher.app.classroom.do({ type: "lesson", slug: "one-random-node", step: "guess" });
+  await does(teacher, "set_mode", { mode: "watch" });
+  void teacher.app.classroom.do({ type: "go_to_step", slug: "one-random-node", step: "guess" });
   await board.says("#board-lesson", "One random node");
   await board.says("#board-poll", "Ben asks one random node. How often is it wrong?");
   await board.says("#board-poll", "About 10. It takes bad timing.");

@@ -16,14 +16,14 @@ const holds = (/** @type {Page} */ page, /** @type {string} */ value) =>
 const pastOf = (/** @type {Page} */ { app }) => app.playhead.past && Math.floor(app.playhead.past.at_us);
 const follows = (/** @type {Page} */ page) =>
   until(() => page.app.run.room === teacher.app.run.room && pastOf(page) === pastOf(teacher));
-const memberOf = (/** @type {Page} */ { app }) => app.classroom.seat.member;
+const memberOf = (/** @type {Page} */ { app }) => app.classroom.ownView.member;
 
 test("students see what the teacher sees, until they explore on their own", async () => {
   assert.equal(anna.text("#attend-title"), "You’re watching your teacher");
   await teacher.app.actions.write("A", "x", "apple");
   await holds(anna, "apple");
   await holds(teacher, "apple");
-  assert.equal((await anna.app.actions.write("A", "x", "pear")).error.code, "look_only");
+  assert.equal((await anna.app.actions.write("A", "x", "pear")).error.code, "watch_only");
   await teacher.press("#back");
   teacher.app.selection.select("node", "n2");
   teacher.one("#views input[value=both]").click();
@@ -55,16 +55,16 @@ test("a student can raise their hand, change their name, and dismiss a message",
   await anna.fill("#me-field", "Anna B");
   await anna.press("#me-form button");
   await anna.says("#me-name", "Anna B");
-  await does(teacher, "comment", { text: "<b>Look at n3</b>", member: memberOf(anna) });
+  await does(teacher, "send_comment", { text: "<b>Look at n3</b>", member: memberOf(anna) });
   await anna.says("#attend-text", "<b>Look at n3</b>");
-  await anna.press("#attend-seen");
+  await anna.press("#attend-dismiss");
   assert.deepEqual(anna.all("#attend-word"), []);
   await anna.goto(`class/${week.id}`, isInClass);
   assert.deepEqual(anna.all("#attend-word"), []);
 });
 
 test("students who work together have one client each, and wait while the class is paused", async () => {
-  await does(teacher, "mode", { mode: "hands_on", groups: 2, hands: "clients" });
+  await does(teacher, "set_mode", { mode: "together", groups: 2, control: "clients" });
   for (const page of [anna, ben]) {
     await page.says("#attend-title", /^You’re client \w in group \d$/);
     await until(() => isInClass(page) && page.all("#clients > *").length === 1);
@@ -75,12 +75,12 @@ test("students who work together have one client each, and wait while the class 
   await anna.press("#clients [data-do=write]");
   await holds(anna, "pear");
   assert.equal((await anna.app.actions.crash("n1")).error.code, "clients_only");
-  await does(teacher, "freeze", { on: true });
+  await does(teacher, "pause_students", { on: true });
   await anna.says("#attend-title", "Eyes on the teacher, please");
   await until(() => anna.one("#clients [data-do=write]").disabled);
-  await does(teacher, "freeze", { on: false });
+  await does(teacher, "pause_students", { on: false });
   await until(() => !anna.one("#clients [data-do=write]").disabled);
-  await does(teacher, "mode", { mode: "hands_on", groups: 1, hands: "nodes" });
+  await does(teacher, "set_mode", { mode: "together", groups: 1, control: "nodes" });
   await anna.says("#attend-title", /^You’re client \w$/);
   await until(() => isInClass(anna) && isInClass(ben));
   // In one cluster, they get different suggested values.
@@ -90,16 +90,16 @@ test("students who work together have one client each, and wait while the class 
 });
 
 test("after a lost connection, students see the current state and count once", async () => {
-  await does(teacher, "ask", { question: "What does B read?", choices: ["apple", "pear"] });
+  await does(teacher, "ask_question", { question: "What does B read?", choices: ["apple", "pear"] });
   await anna.press("#poll-choices input[value='0']");
-  await until(() => anna.app.classroom.seat.answer === 0);
+  await until(() => anna.app.classroom.ownView.answer === 0);
   anna.app.connection.socket.disconnect();
   await anna.press("#poll-choices input[value='1']");
   await until(() => teacher.app.classroom.rows.some((/** @type {any} */ { name, here }) => name === "Anna B" && !here));
-  await does(teacher, "mode", { mode: "own_copy" });
+  await does(teacher, "set_mode", { mode: "solo" });
   anna.app.connection.socket.connect();
   await until(
-    () => anna.app.classroom.seat.answer === 1 && anna.app.classroom.seat.mode === "own_copy" && isInClass(anna),
+    () => anna.app.classroom.ownView.answer === 1 && anna.app.classroom.ownView.mode === "solo" && isInClass(anna),
   );
 
   // A second tab is the same member in the same copy.
@@ -112,10 +112,10 @@ test("after a lost connection, students see the current state and count once", a
       "Anna B true,Ben true",
   );
   const copy = anna.app.run.room;
-  await does(teacher, "call_back", { member: memberOf(anna), on: true });
+  await does(teacher, "bring_back_member", { member: memberOf(anna), on: true });
   await anna.says("#attend-title", "Your teacher brought you back");
   for (const page of [anna, tab]) await follows(page);
-  await does(teacher, "call_back", { member: memberOf(anna), on: false });
+  await does(teacher, "bring_back_member", { member: memberOf(anna), on: false });
   await until(() => anna.app.run.room === copy);
 });
 
@@ -140,14 +140,14 @@ test("students without access learn why", async () => {
   connection.call = async () => ({ error: { code: "not_stored", sentence: "" } });
   await connection.enter();
   connection.call = ask;
-  assert.equal(ben.app.classroom.out, null);
+  assert.equal(ben.app.classroom.accessError, null);
   const clara = await week.student("Clara");
-  await does(teacher, "remove", { member: memberOf(clara) });
+  await does(teacher, "remove_member", { member: memberOf(clara) });
   // She only has to enter the code again.
   await until(() => clara.window.location.href === `${SERVER}join` && clara.document.activeElement?.id === "join-code");
   assert.match(clara.text("#join-removed"), /removed you from this class.*enter the current code/);
   assert.equal(clara.one("#join-name").value, "Clara");
-  await does(teacher, "end");
+  await does(teacher, "end_class");
   await ben.says("#attend-title", "This class is over");
   assert.deepEqual(ben.all("#hand"), []);
 });

@@ -21,7 +21,7 @@ const row = (name) =>
 test("the header names the class and counts who is here", async () => {
   await page.reads("#class-code", week.code);
   await page.says("#class-here", "1 here");
-  assert.ok(!page.window.location.href.includes(week.key));
+  assert.ok(!page.window.location.href.includes(week.token));
   await page.press("#class-title");
   await answerPrompt("\u202e");
   await page.says("#prompt-problem", "can’t be shown");
@@ -35,17 +35,17 @@ test("a mode has options, and starts for all students together", async () => {
   const isIn = (/** @type {string} */ mode) =>
     until(() => page.one(`#class-mode [data-mode=${mode}]`).getAttribute("aria-pressed") === "true");
   const ben = await week.member("Ben");
-  await page.press("#class-mode [data-mode=hands_on]");
+  await page.press("#class-mode [data-mode=together]");
   await page.press("#plan-no");
-  assert.equal(page.document.activeElement.dataset.mode, "hands_on");
+  assert.equal(page.document.activeElement.dataset.mode, "together");
   assert.deepEqual(page.all("#class-plan"), []);
-  await page.press("#class-mode [data-mode=hands_on]");
+  await page.press("#class-mode [data-mode=together]");
   await page.fill("#plan-groups", "2");
-  await page.fill("#plan-touch", "nodes");
+  await page.fill("#plan-control", "nodes");
   await page.press("#plan-go");
-  await isIn("hands_on");
+  await isIn("together");
   await page.says("#class-does", /2 groups/);
-  for (const each of [anna, ben]) await each.does("take_place");
+  for (const each of [anna, ben]) await each.does("request_place");
   await until(
     () =>
       page.app.classroom.rows
@@ -54,40 +54,40 @@ test("a mode has options, and starts for all students together", async () => {
         .join() === "1,2",
   );
 
-  await page.press("#class-freeze");
-  await page.press("#class-thaw");
-  await until(() => page.one("#class-freeze").getAttribute("aria-pressed") === "false");
+  await page.press("#class-pause");
+  await page.press("#class-resume");
+  await until(() => page.one("#class-pause").getAttribute("aria-pressed") === "false");
   await page.press("#class-lock");
   await until(() => page.one("#class-lock").getAttribute("aria-pressed") === "true");
   await page.press("#class-lock");
 
   // The first copies are always new. Later, the teacher can keep or replace them.
-  await page.press("#class-mode [data-mode=own_copy]");
+  await page.press("#class-mode [data-mode=solo]");
   assert.deepEqual(page.all("#plan-copies"), []);
   await page.press("#plan-go");
-  await isIn("own_copy");
-  await anna.does("take_place");
+  await isIn("solo");
+  await anna.does("request_place");
   const copy = await until(() => page.app.classroom.rows[0].copy);
-  await page.press("#class-mode [data-mode=follow]");
-  await isIn("follow");
-  await page.press("#class-mode [data-mode=own_copy]");
+  await page.press("#class-mode [data-mode=watch]");
+  await isIn("watch");
+  await page.press("#class-mode [data-mode=solo]");
   page.one("#plan-copies");
   await page.press("#plan-go");
-  await isIn("own_copy");
+  await isIn("solo");
   // The mode belongs to the class, not to the page.
   const assistant = await week.teacher();
-  assert.equal(assistant.one("#class-mode [aria-pressed=true]").dataset.mode, "own_copy");
+  assert.equal(assistant.one("#class-mode [aria-pressed=true]").dataset.mode, "solo");
   await until(() => assistant.app.classroom.rows[0]?.copy === copy);
-  await page.press("#class-mode [data-mode=follow]");
-  await isIn("follow");
+  await page.press("#class-mode [data-mode=watch]");
+  await isIn("watch");
 });
 
 test("members can be found, messaged, renamed, and removed", async () => {
   const chiara = await week.member("Chiara");
-  await chiara.does("hand", { up: true });
+  await chiara.does("raise_hand", { up: true });
   await page.says("#class-hands-count", "1");
   await page.says("#class-said", "Chiara raised their hand.");
-  await anna.does("hand", { up: true });
+  await anna.does("raise_hand", { up: true });
   await page.says("#class-hands-count", "2");
   await page.press("#class-people");
   const names = () => page.texts("#members-list .member-name");
@@ -103,13 +103,13 @@ test("members can be found, messaged, renamed, and removed", async () => {
   // A row that moves keeps the focus.
   const focused = page.one(`${row("Chiara")} .member-name`);
   focused.focus();
-  await anna.does("hand", { up: false });
+  await anna.does("raise_hand", { up: false });
   for (const up of [true, false]) {
-    await chiara.does("hand", { up });
+    await chiara.does("raise_hand", { up });
     await until(() => names().join() === (up ? "Chiara,Anna,Ben" : "Anna,Ben,Chiara"));
     assert.ok(page.document.activeElement === focused, "the row lost the focus");
   }
-  await anna.does("hand", { up: true });
+  await anna.does("raise_hand", { up: true });
 
   // A student who lost the connection is still a member.
   chiara.close();
@@ -132,11 +132,11 @@ test("members can be found, messaged, renamed, and removed", async () => {
   await page.press(`${row("Anne")} [data-act=say]`);
   await page.reads("#prompt-title", "Message Anne");
   await answerPrompt("Look at n3.");
-  await until(() => anna.seat.comment?.text === "Look at n3.");
+  await until(() => anna.ownView.comment?.text === "Look at n3.");
   await page.press(`${row("Anne")} [data-act=remove]`);
   await page.press("#prompt-go");
   await until(() => names().join() === "Ben,Chiara");
-  await assert.rejects(anna.does("hand", { up: true }));
+  await assert.rejects(anna.does("raise_hand", { up: true }));
 });
 
 test("in a large class, only the rows of changed members are redrawn", () => {
@@ -161,7 +161,7 @@ test("in a large class, only the rows of changed members are redrawn", () => {
 });
 
 test("a new code can also remove everyone who joined at the same time", async () => {
-  await page.app.classroom.do({ type: "waiting_room", on: false });
+  await page.app.classroom.do({ type: "set_waiting_room", on: false });
   const bot = await week.member("Bot");
   const { classroom } = page.app;
   const last = await until(() => classroom.rows.find((/** @type {any} */ { name }) => name === "Bot"));
@@ -185,7 +185,7 @@ test("a new code can also remove everyone who joined at the same time", async ()
       page.text("#class-code") !== week.code &&
       classroom.rows.map((/** @type {any} */ { name }) => name).join() === "Ben,Chiara",
   );
-  await assert.rejects(bot.does("hand", { up: true }));
+  await assert.rejects(bot.does("raise_hand", { up: true }));
   week.code = page.text("#class-code");
   // Without an attack, no one is removed unless the teacher says so.
   page.document.querySelector("[data-new-code]").click();
@@ -200,11 +200,11 @@ test("assistants join with a link that the owner can replace", async () => {
   assert.equal(page.one("#invite-qr").src, `${SERVER}join/${week.code}/qr.svg`);
   const field = page.document.getElementById("invite-assistant");
   await until(() => page.document.getElementById("invite-owner").value);
-  assert.ok(page.document.getElementById("invite-owner").value.endsWith(week.key));
+  assert.ok(page.document.getElementById("invite-owner").value.endsWith(week.token));
 
   const link = field.value;
   const assistant = await openPage(link);
-  await until(() => assistant.app.classroom.seat?.role === "assistant");
+  await until(() => assistant.app.classroom.ownView?.role === "assistant");
   // Assistants can teach, but can't admit people or end the class.
   assert.deepEqual(assistant.all("#projector, #class-end"), []);
   await assistant.press("#class-code");
@@ -213,14 +213,14 @@ test("assistants join with a link that the owner can replace", async () => {
   await page.says("#invite-locked", "locked");
 
   // An invalid link, or someone else's, doesn't replace the assistant's token.
-  const key = assistant.app.classroom.key;
-  for (const other of [(await newClass()).key, "%"]) {
+  const key = assistant.app.classroom.token;
+  for (const other of [(await newClass()).token, "%"]) {
     await openPage(`teach/${week.id}#assistant=${other}`, {
       profile: assistant,
-      isReady: ({ app }) => app?.classroom?.seat,
+      isReady: ({ app }) => app?.classroom?.ownView,
     });
     const again = await openPage(`teach/${week.id}`, { profile: assistant });
-    assert.equal(again.app.classroom.key, key);
+    assert.equal(again.app.classroom.token, key);
   }
   page.document.querySelector("[data-replace=assistant]").click();
   await page.press("#prompt-go");
@@ -235,5 +235,5 @@ test("after the end, the class can only be looked at", async () => {
   await page.press("#prompt-go");
   await until(() => page.all("#class-over").length);
   assert.equal(page.one("#class-over [data-report]").href, `${SERVER}teach/${week.id}/report`);
-  assert.deepEqual(page.all("#class-code, #projector, #class-mode, #class-freeze"), []);
+  assert.deepEqual(page.all("#class-code, #projector, #class-mode, #class-pause"), []);
 });

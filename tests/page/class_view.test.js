@@ -7,13 +7,13 @@ import { Page, until } from "../support/page/page.js";
 const week = await newClass();
 const page = await week.teacher();
 const { app } = page;
-await until(() => app.classroom.look);
+await until(() => app.classroom.teacherView);
 
 /** What the page has reported. @type {any[]} */
 const reported = [];
 const send = app.classroom.do.bind(app.classroom);
 app.classroom.do = (/** @type {any} */ command) => {
-  if (command.type === "look") reported.push({ ...command, room: app.classroom.seen.stage });
+  if (command.type === "share_view") reported.push({ ...command, room: app.classroom.classView.stage });
   return send(command);
 };
 
@@ -61,10 +61,10 @@ test("however fast the teacher looks around, the class gets ten updates per seco
 });
 
 test("the class follows into another scenario, and after a lost connection", async () => {
-  const before = app.classroom.seen.stage;
+  const before = app.classroom.classView.stage;
   await page.press("#scenario");
   page.all("[data-scenario]:not([aria-current=true])")[0].click();
-  await until(() => app.classroom.seen.stage !== before && app.classroom.seen.stage === app.run.room);
+  await until(() => app.classroom.classView.stage !== before && app.classroom.classView.stage === app.run.room);
   await until(() => reported.at(-1).room === app.run.room && reported.at(-1).id === null);
   app.selection.select("node", "n2");
   await until(() => reported.at(-1).id === "n2");
@@ -74,8 +74,8 @@ test("the class follows into another scenario, and after a lost connection", asy
 });
 
 test("outside the class cluster, the teacher's view stays private", async () => {
-  await does(page, "mode", { mode: "own_copy" });
-  await (await week.member("Anna")).does("take_place");
+  await does(page, "set_mode", { mode: "solo" });
+  await (await week.member("Anna")).does("request_place");
   const copy = await until(() => app.classroom.rows[0]?.copy);
   await app.connection.go(copy);
   await until(() => app.run.room === copy);
@@ -83,10 +83,10 @@ test("outside the class cluster, the teacher's view stays private", async () => 
   app.selection.select("node", "n3");
   await draw(10);
   assert.deepEqual(reported, []);
-  await app.connection.go(app.classroom.seen.stage);
+  await app.connection.go(app.classroom.classView.stage);
   await until(() => reported.at(-1)?.room === app.run.room);
-  await does(page, "end");
-  await until(() => app.classroom.seen.ended);
+  await does(page, "end_class");
+  await until(() => app.classroom.classView.ended);
   reported.length = 0;
   app.selection.select("node", "n1");
   await draw(10);
@@ -97,14 +97,14 @@ test("an assistant who joins doesn't change what the class sees", async () => {
   const other = await newClass();
   const owner = await other.teacher();
   owner.app.playhead.seek(0);
-  await until(() => owner.app.classroom.look?.look.at_us === 0);
-  const { key } = await does(owner, "invite", { link: "assistant" });
-  const assistant = await other.open(`teach/${other.id}#assistant=${key}`);
-  await until(() => assistant.app.classroom.look);
+  await until(() => owner.app.classroom.teacherView?.view.at_us === 0);
+  const { token } = await does(owner, "invite", { link: "assistant" });
+  const assistant = await other.open(`teach/${other.id}#assistant=${token}`);
+  await until(() => assistant.app.classroom.teacherView);
   for (let i = 0; i < 5; i++) await new Promise((done) => assistant.window.requestAnimationFrame(done));
-  assert.equal(owner.app.classroom.look.look.at_us, 0);
+  assert.equal(owner.app.classroom.teacherView.view.at_us, 0);
   assistant.app.selection.select("node", "n2");
-  await until(() => owner.app.classroom.look.look.id === "n2");
+  await until(() => owner.app.classroom.teacherView.view.id === "n2");
 });
 
 test("a page enters its room only once", async () => {
@@ -121,13 +121,13 @@ test("a page enters its room only once", async () => {
   };
   const other = await newClass();
   const owner = await other.teacher();
-  await does(owner, "show", { board: "stage" });
-  const { key } = await does(owner, "invite", { link: "viewer" });
+  await does(owner, "set_board", { board: "stage" });
+  const { token } = await does(owner, "invite", { link: "viewer" });
   const student = await other.join("Anna");
   for (const path of [
-    `teach/${other.id}#owner=${other.key}`,
+    `teach/${other.id}#owner=${other.token}`,
     `class/${other.id}#student=${student}`,
-    `class/${other.id}/board#viewer=${key}`,
+    `class/${other.id}/board#viewer=${token}`,
   ]) {
     sent = [];
     const opened = await other.open(path);

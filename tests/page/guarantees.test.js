@@ -66,11 +66,11 @@ test("a lesson withholds the card during its puzzle", async () => {
 test("a class withholds the card until the answers are revealed", async () => {
   const week = await newClass();
   const { classroom } = (await week.teacher()).app;
-  await classroom.do({ type: "mode", mode: "own_copy" });
+  await classroom.do({ type: "set_mode", mode: "solo" });
   const anna = await week.student("Anna");
   await anna.says(FRESH, "Reads see");
-  await classroom.do({ type: "ask", question: "Can a read be stale?", choices: ["Yes", "No"] });
+  await classroom.do({ type: "ask_question", question: "Can a read be stale?", choices: ["Yes", "No"] });
   await anna.says("#guarantees", "hidden for now");
-  await classroom.do({ type: "reveal" });
+  await classroom.do({ type: "show_answer" });
   await anna.says(FRESH, "Reads see");
 });

@@ -34,9 +34,9 @@ class Person:
         hidden = {"form_token": self.form_token} | fields
         return self._seen(self.client.post(path, data=hidden, environ_base={"REMOTE_ADDR": self.address}))
 
-    def ask(self, path: str, method: str = "GET", key: str | None = None, **body: Any) -> TestResponse:
+    def ask(self, path: str, method: str = "GET", token: str | None = None, **body: Any) -> TestResponse:
         """Send a request like the page's scripts do."""
-        headers = {"Accept": "application/json"} | ({} if key is None else {"Authorization": f"Bearer {key}"})
+        headers = {"Accept": "application/json"} | ({} if token is None else {"Authorization": f"Bearer {token}"})
         return self.client.open(path, method=method, json=body or None, headers=headers)
 
     def _seen(self, answer: TestResponse) -> TestResponse:
@@ -78,7 +78,7 @@ class Person:
         """The account's classes: IDs and owner tokens."""
         answer = self.ask("/account/classes")
         assert answer.status_code == 200, answer.text
-        return {one["id"]: one["key"] for one in answer.json["classes"]}
+        return {one["id"]: one["token"] for one in answer.json["classes"]}
 
     def enter(self, name: str, account_id: str | None = None) -> "Person":
         """Create an account and its session directly, without the cost of a password."""

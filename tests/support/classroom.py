@@ -21,27 +21,27 @@ class Class(Struct):
     server: Server
     id: str
     code: str
-    key: str
+    token: str
 
     def join(self, name: str) -> str:
         """Add a member and return their access token."""
         answer = call(self.server, "POST", f"classes/{self.id}/members", {"code": self.code, "name": name})
         assert answer.status == 200, answer.text
-        return str(json.loads(answer.content)["key"])
+        return str(json.loads(answer.content)["token"])
 
 
 def new_class(server: Server, title: str = "Quorums") -> Class:
     answer = call(server, "POST", "classes", {"title": title})
     assert answer.status == 200, answer.text
     told = json.loads(answer.content)
-    return Class(server, told["class_id"], told["code"], told["key"])
+    return Class(server, told["class_id"], told["code"], told["token"])
 
 
-def call(server: Server, method: str, path: str, body: Any = None, key: str | None = None) -> Answer:
+def call(server: Server, method: str, path: str, body: Any = None, token: str | None = None) -> Answer:
     """Send a request with this access token. Don't follow redirects."""
     site = urlsplit(server.address)
     connection = http.client.HTTPConnection(site.netloc, timeout=ANSWER_WITHIN_S)
-    headers = {} if key is None else {"Authorization": f"Bearer {key}"}
+    headers = {} if token is None else {"Authorization": f"Bearer {token}"}
     sent = None
     if body is not None:
         headers["Content-Type"] = "application/json"
@@ -53,32 +53,32 @@ def call(server: Server, method: str, path: str, body: Any = None, key: str | No
 
 
 class Person(Client):
-    """A connection in a class. ``seen``, ``own``, ``rows``, and ``looks`` have the latest messages."""
+    """A connection in a class. Its attributes have the latest messages."""
 
-    def __init__(self, server: Server, key: str | None = None) -> None:
-        self.seen: dict[str, Any] = {}
+    def __init__(self, server: Server, token: str | None = None) -> None:
+        self.view: dict[str, Any] = {}
         self.own: dict[str, Any] = {}
         self.rows: list[dict[str, Any]] = []
-        self.looks: list[dict[str, Any]] = []
-        self.outs: list[dict[str, Any]] = []
+        self.teacher_views: list[dict[str, Any]] = []
+        self.access_errors: list[dict[str, Any]] = []
         super().__init__(server)
-        self._socket.on("class", lambda seen: self._hear("seen", seen))
-        self._socket.on("seat", lambda own: self._hear("own", own))
+        self._socket.on("class", lambda view: self._hear("view", view))
+        self._socket.on("own_view", lambda own: self._hear("own", own))
         self._socket.on("roster", lambda told: self._hear("rows", told["rows"]))
-        self._socket.on("look", lambda look: self._hear("looks", [*self.looks, look]))
-        self._socket.on("out", lambda out: self._hear("outs", [*self.outs, out]))
-        if key is not None:
-            answer = self.sit(key)
+        self._socket.on("teacher_view", lambda shared: self._hear("teacher_views", [*self.teacher_views, shared]))
+        self._socket.on("access_ended", lambda error: self._hear("access_errors", [*self.access_errors, error]))
+        if token is not None:
+            answer = self.enter_class(token)
             assert answer["accepted"], answer
-            self.until(lambda: bool(self.seen and self.own))
+            self.until(lambda: bool(self.view and self.own))
 
     def _hear(self, what: str, value: Any) -> None:
         with self._news:
             setattr(self, what, value)
             self._news.notify_all()
 
-    def sit(self, key: str) -> dict[str, Any]:
-        return self.ask("enter", {"key": key})
+    def enter_class(self, token: str) -> dict[str, Any]:
+        return self.ask("enter", {"token": token})
 
     def asks(self, kind: str, /, **fields: Any) -> dict[str, Any]:
         """Send a command to the class and return the answer."""
@@ -96,7 +96,7 @@ class Person(Client):
 
     def takes_place(self) -> str:
         """Join the assigned room and return it."""
-        self.does("take_place")
+        self.does("request_place")
         self.until(lambda: self.own["room"] is not None)
         room = str(self.own["room"])
         self.join(room)
@@ -104,8 +104,8 @@ class Person(Client):
 
     def mode(self, mode: str, **fields: Any) -> None:
         """Change the mode, and wait until the class hears about it."""
-        self.does("mode", mode=mode, **fields)
-        self.until(lambda: self.seen["mode"] == mode)
+        self.does("set_mode", mode=mode, **fields)
+        self.until(lambda: self.view["mode"] == mode)
 
 
 def code_of(answer: dict[str, Any]) -> str:
@@ -119,8 +119,8 @@ def person(server: Server) -> Iterator[Callable[..., Person]]:
     """Connect people, and disconnect them at the end."""
     made: list[Person] = []
 
-    def make(key: str | None = None) -> Person:
-        made.append(Person(server, key))
+    def make(token: str | None = None) -> Person:
+        made.append(Person(server, token))
         return made[-1]
 
     yield make
@@ -139,4 +139,4 @@ def plan_of(*items: dict[str, Any]) -> dict[str, Any]:
 def start(server: Server, **fields: Any) -> Class:
     made = post(server, "classes", {"title": "Week 3", **fields})
     assert "error" not in made, made
-    return Class(server, made["class_id"], made["code"], made["key"])
+    return Class(server, made["class_id"], made["code"], made["token"])

@@ -44,19 +44,19 @@ class School:
             lambda: self.site.wall_s,
             lambda: 1_700_000_000_000 + round(1000 * self.site.wall_s),
         )
-        classes.send_out = lambda sid, seat, refused: self._send_out(classes, sid, seat, refused)
+        classes.send_out = lambda sid, access, refused: self._send_out(classes, sid, access, refused)
         self.classes = classes
         return classes
 
-    def _send_out(self, classes: Classes, sid: str, seat: Access, refused: Refused) -> None:
+    def _send_out(self, classes: Classes, sid: str, access: Access, refused: Refused) -> None:
         self.out.append((sid, refused.code))
-        classes.depart(seat, sid)
+        classes.depart(access, sid)
 
     def open(self) -> tuple[str, Access, str]:
         """Create a class. Return its ID, its owner's access, and its code."""
-        row, key = self.classes.create("Quorums", "five-masters")
+        row, token = self.classes.create("Quorums", "five-masters")
         assert row.code is not None
-        return row.id, self.classes.access(key), row.code
+        return row.id, self.classes.access(token), row.code
 
     def log(self, class_id: str) -> list[ClassEntry]:
         return SqlClassStore(self.site.store).class_entries(class_id)
@@ -74,7 +74,7 @@ def everything(state: ClassState) -> dict[str, Any]:
         "answers": {
             poll.id: (poll.phase, poll.right, poll.answers, poll.tally().counts) for poll in state.polls.values()
         },
-        "rest": (state.seq, state.switched, state.generations, state.group_rooms, state.origin, state.comments),
+        "rest": (state.seq, state.assignment_seq, state.generations, state.group_rooms, state.origin, state.comments),
     }
 
 
@@ -126,7 +126,7 @@ class Hall(School):
         return self._sees(self.owner, "class").activity
 
     def own(self, student: int) -> Any:
-        return self._sees(self.students[student], "seat").activity
+        return self._sees(self.students[student], "own_view").activity
 
     def check_replay(self, group: int) -> list[str]:
         """Check that the class cluster repeats a group's run exactly. Return the reasons of its stale reads."""

@@ -27,7 +27,7 @@ def entry(seq: int, command: str = "gossip", actor: str = "t") -> Entry:
 
 
 def told(seq: int, wall_ms: int = 5) -> ClassEntry:
-    return ClassEntry(seq, wall_ms, "owner", "stage", 0, '{"type":"hand"}')
+    return ClassEntry(seq, wall_ms, "owner", "stage", 0, '{"type":"hand_changed"}')
 
 
 SAMPLES = ROOT / "tests" / "webapp" / "store" / "samples"

@@ -18,10 +18,10 @@ def allow(state: ClassState, rooms: Rooms, access: Access, action: str, room: st
     member = state.members[access.member] if access.member is not None else None
     now = Situation(
         mode=state.mode_of(member) if member else state.mode,
-        hands=state.hands,
+        control=state.control,
         where=_where(state, rooms, member, room),
         is_mine=client is not None and member is not None and client == member.client,
-        frozen=state.frozen,
+        paused=state.paused,
         ended=state.ended,
         is_predicting=state.is_predicting,
     )
@@ -37,7 +37,7 @@ def _where(state: ClassState, rooms: Rooms, member: Member | None, room: str | N
     if room == state.stage:
         return "stage"
     # Branches of a student's own copy belong to the student, too.
-    copy = member.copy if member is not None and state.mode_of(member) == "own_copy" else None
+    copy = member.copy if member is not None and state.mode_of(member) == "solo" else None
     return "own" if copy is not None and are_branches(rooms, room, copy) else "other"
 
 

@@ -53,16 +53,16 @@ class Assignment:
         run = self._rooms.current_run(stage)
         at_us, seq = run.now_us, run.seq
         groups: tuple[str, ...] = ()
-        if command.mode == "hands_on" and command.groups > 1:
+        if command.mode == "together" and command.groups > 1:
             groups = tuple(self._copy(stage, at_us, seq, class_id) for _ in range(command.groups))
-        event = ModeChanged(command.mode, stage, at_us, command.hands, groups, command.fresh, seq)
+        event = ModeChanged(command.mode, stage, at_us, command.control, groups, command.fresh, seq)
         with self._rooms.lock:
             state = self._state_of(class_id)
             check(access, state)
             if state.ended:
                 raise Refused("class_ended")
             # Students who work solo also answer the lesson's questions alone.
-            is_alone = command.mode == "own_copy" and state.poll is not None and state.poll.asked.slug is not None
+            is_alone = command.mode == "solo" and state.poll is not None and state.poll.asked.slug is not None
             closing = poll_handlers.closing(state) if is_alone else []
             self._record(class_id, actor(access), [*closing, event])
 
@@ -75,8 +75,8 @@ class Assignment:
             member = state.members[member_id]
             if state.room_of(member) is not None:
                 return
-            switched, origin = state.switched, state.origin
-            if state.mode == "own_copy" and origin is not None:
+            assignment_seq, origin = state.assignment_seq, state.origin
+            if state.mode == "solo" and origin is not None:
                 placed = MemberPlaced(member_id, self._copy(origin.room, origin.at_us, origin.seq, class_id))
             else:
                 placed = self._place_at_client(state, member)
@@ -84,7 +84,7 @@ class Assignment:
                 state = self._state_of(class_id)
                 check(access, state)
                 # The mode may have changed in the meantime. Then this place is no longer needed.
-                if state.switched == switched and state.room_of(state.members[member_id]) is None:
+                if state.assignment_seq == assignment_seq and state.room_of(state.members[member_id]) is None:
                     self._record(class_id, member_id, [placed])
 
     def forget_copies(self) -> None:

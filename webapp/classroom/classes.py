@@ -129,7 +129,7 @@ class Classes:
             return admission.by_code(store, code)
 
     def access(self, token: str) -> Access:
-        """Return the access that a token gives. Raises Refused: bad_key, unknown_class, revoked, or removed."""
+        """Return the access that a token gives. Raises Refused: bad_token, unknown_class, revoked, or removed."""
         access = self.tokens.read(token)
         check(access, self.state(access.class_id))
         return access
@@ -295,8 +295,8 @@ class Classes:
                 self._assignment.change_mode(access, command)
             case commands.AskQuestion():
                 self.lecture.ask(access, command)
-            case commands.FindOut():
-                self.lecture.find_out(access)
+            case commands.RunPrediction():
+                self.lecture.run_prediction(access)
             case commands.GoToItem(place, again):
                 self.lecture.go_to_item(access, place, again)
             case commands.SetStage(room):
@@ -311,10 +311,10 @@ class Classes:
         return None
 
     def _set_stage(self, access: Access, room: str) -> None:
-        """Make a room the class cluster. Raises Refused: not_of_the_class or is_recording."""
+        """Make a room the class cluster. Raises Refused: other_class or is_recording."""
         row = self._rooms.row(room)
         if row.class_id != access.class_id:
-            raise Refused("not_of_the_class", "room")
+            raise Refused("other_class", "room")
         if row.is_recording:
             raise Refused("is_recording", "room")
         with self._rooms.lock:
@@ -343,7 +343,7 @@ class Classes:
                     self._set_stage(access, room)
             elif access.member is not None:
                 member = state.members[access.member]
-                if state.mode_of(member) == "own_copy" and room not in (member.copy, state.stage):
+                if state.mode_of(member) == "solo" and room not in (member.copy, state.stage):
                     self.record(access.class_id, member.id, [events.MemberPlaced(member.id, room)])
 
     def record(self, class_id: str, who: str, new: Sequence[Event]) -> None:

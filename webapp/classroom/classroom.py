@@ -107,7 +107,7 @@ class Classroom:
     def share_view(self, view: ShareView) -> None:
         """Show everyone where the teacher is looking."""
         self._teacher_view = TeacherView(self.state.stage, view)
-        self._emit("look", self._teacher_view, everyone(self.row.id))
+        self._emit("teacher_view", self._teacher_view, everyone(self.row.id))
 
     def present(self, access: Access, sid: str) -> None:
         """Send a connection everything that it can see of the class."""
@@ -124,10 +124,10 @@ class Classroom:
             self._sent = None
         events: list[tuple[str, Struct]] = [
             ("class", view),
-            ("seat", own_view(self.state, access.role, access.member)),
+            ("own_view", own_view(self.state, access.role, access.member)),
         ]
         if self._teacher_view is not None:
-            events.append(("look", self._teacher_view))
+            events.append(("teacher_view", self._teacher_view))
         if is_staff(access) and self.state.plan:
             events.append(("agenda", agenda(self.state.plan)))
         if is_staff(access):
@@ -175,7 +175,7 @@ class Classroom:
             own = own_view(self.state, access.role, access.member)
             if self._sent_own.get(sid) != own:
                 self._sent_own[sid] = own
-                self._emit("seat", own, sid)
+                self._emit("own_view", own, sid)
                 moved.append(sid)
         if view.stage != self._stage:
             self._stage = view.stage

@@ -7,7 +7,8 @@ from msgspec import Meta, Struct
 from engine.commands import Read, Write
 from engine.units import Us
 from webapp.classroom.activities.commands import ActivityCommand, ChooseReplay, StartActivity
-from webapp.classroom.events import Board, Hands, LinkRole, Mode, QuestionKind
+from webapp.classroom.events import Board, Control, LinkRole, Mode, QuestionKind
+from webapp.classroom.tags import snake_case
 from webapp.rooms.commands import RoomId
 
 TITLE_MAX = 60
@@ -33,25 +34,25 @@ Place: TypeAlias = Annotated[int, Meta(ge=0, le=100)]
 Choice: TypeAlias = Annotated[int, Meta(ge=0, le=2**53 - 1)] | Annotated[str, Meta(max_length=4 * CHOICE_MAX)]
 
 
-class _Command(Struct, frozen=True, tag_field="type", forbid_unknown_fields=True, omit_defaults=True):
+class _Command(Struct, frozen=True, tag_field="type", tag=snake_case, forbid_unknown_fields=True, omit_defaults=True):
     pass
 
 
 # For teachers
 
 
-class RenameClass(_Command, frozen=True, tag="title"):
+class RenameClass(_Command, frozen=True):
     """Rename the class."""
 
     title: Annotated[str, Meta(max_length=4 * TITLE_MAX)]
 
 
-class SetMode(_Command, frozen=True, tag="mode"):
+class SetMode(_Command, frozen=True):
     """Choose what students do.
 
-    - `mode`: `follow` (watch), `hands_on` (work together), or `own_copy` (work solo).
+    - `mode`: `watch` (watch), `together` (work together), or `solo` (work solo).
     - `groups`: The number of clusters to work on together. With 1, everyone uses the class cluster.
-    - `hands`: What students control when they work together: only their own `clients`, or also the `nodes`.
+    - `control`: What students control when they work together: only their own `clients`, or also the `nodes`.
     - `fresh`: Whether solo students get new copies. If not, they continue with the ones they have.
 
     New clusters are copies of the class cluster's current state.
@@ -59,17 +60,17 @@ class SetMode(_Command, frozen=True, tag="mode"):
 
     mode: Mode
     groups: Annotated[int, Meta(ge=1, le=GROUPS_MAX)] = 1
-    hands: Hands = "clients"
+    control: Control = "clients"
     fresh: bool = True
 
 
-class SetStage(_Command, frozen=True, tag="stage"):
+class SetStage(_Command, frozen=True):
     """Make a room of the class the class cluster."""
 
     room: RoomId
 
 
-class ShareView(_Command, frozen=True, tag="look"):
+class ShareView(_Command, frozen=True):
     """Share where you are looking, so that students can follow. Latecomers get the latest position.
 
     - `at_us`: The moment in the past, or null for live.
@@ -87,7 +88,7 @@ class ShareView(_Command, frozen=True, tag="look"):
     view: Literal["stage", "spacetime", "both"] = "stage"
 
 
-class SetBoard(_Command, frozen=True, tag="show"):
+class SetBoard(_Command, frozen=True):
     """Choose what the projector shows: the join code, the class cluster, or the current note of the plan."""
 
     board: Board
@@ -96,15 +97,15 @@ class SetBoard(_Command, frozen=True, tag="show"):
 Choices: TypeAlias = tuple[Annotated[str, Meta(max_length=4 * CHOICE_MAX)], ...]
 
 
-class AskQuestion(_Command, frozen=True, tag="ask"):
+class AskQuestion(_Command, frozen=True):
     """Ask all students a question.
 
     - `kind`: Students pick one of the `choices` or a `node` of the class cluster, or type a `number` or a `text`.
-    - `right` and `explanation`: The right answer, as in `answer`, and why. Students get them with `reveal`.
+    - `right` and `explanation`: The right answer, as in `answer_question`, and why. `show_answer` reveals them.
     - `second_vote`: Whether a discussion and a second vote are planned.
     - `seconds`: The timer for each vote. A discussion gets twice as long.
     - `predicts`: Whether the run shows the answer. Then all clusters wait, and running one closes the question.
-    - `action`: What `find_out` sends to the cluster.
+    - `action`: What `run_prediction` sends to the cluster.
     """
 
     question: Annotated[str, Meta(max_length=4 * QUESTION_MAX)]
@@ -118,33 +119,33 @@ class AskQuestion(_Command, frozen=True, tag="ask"):
     action: Read | Write | None = None
 
 
-class StartDiscussion(_Command, frozen=True, tag="discuss"):
+class StartDiscussion(_Command, frozen=True):
     """End the first vote, and let students talk to their neighbors."""
 
 
-class StartSecondVote(_Command, frozen=True, tag="vote_again"):
+class StartSecondVote(_Command, frozen=True):
     """Start the second vote. This is refused once the class has seen the results or the run."""
 
 
-class ShowVotes(_Command, frozen=True, tag="results"):
+class ShowVotes(_Command, frozen=True):
     """Stop accepting answers, and show everyone the results, but not the right answer."""
 
 
-class CloseQuestion(_Command, frozen=True, tag="close"):
+class CloseQuestion(_Command, frozen=True):
     """Stop accepting answers. If the question has paused the class cluster, it continues."""
 
 
-class FindOut(_Command, frozen=True, tag="find_out"):
+class RunPrediction(_Command, frozen=True):
     """Close the question, send its `action` to the class cluster, and run it. Repeating this changes nothing."""
 
 
-class ShowAnswer(_Command, frozen=True, tag="reveal"):
+class ShowAnswer(_Command, frozen=True):
     """Show everyone the results and the right answer. `right` replaces the prepared one, except in a lesson."""
 
     right: Choice | None = None
 
 
-class HideAnswer(_Command, frozen=True, tag="hide_answer"):
+class HideAnswer(_Command, frozen=True):
     """Keep a typed answer out of the results, and whatever else its authors type. Null shows all answers again."""
 
     choice: Choice | None = None
@@ -153,11 +154,11 @@ class HideAnswer(_Command, frozen=True, tag="hide_answer"):
 PollCommand: TypeAlias = HideAnswer | StartDiscussion | StartSecondVote | ShowVotes | CloseQuestion | ShowAnswer
 
 
-class HideQuestion(_Command, frozen=True, tag="put_away"):
+class HideQuestion(_Command, frozen=True):
     """Hide the question."""
 
 
-class GoToItem(_Command, frozen=True, tag="item"):
+class GoToItem(_Command, frozen=True):
     """Take the class to an item of its plan, counted from 0. Students go back to watching.
 
     If the class is already there, nothing happens, unless ``again`` asks to start the item over.
@@ -167,45 +168,45 @@ class GoToItem(_Command, frozen=True, tag="item"):
     again: bool = False
 
 
-class GoToStep(_Command, frozen=True, tag="lesson"):
+class GoToStep(_Command, frozen=True):
     """Take the class to a step of a lesson. Without a slug, leave the lesson."""
 
     slug: Slug | None = None
     step: Annotated[str, Meta(min_length=1, max_length=40)] | None = None
 
 
-class LockClass(_Command, frozen=True, tag="lock"):
+class LockClass(_Command, frozen=True):
     """Keep new students out, or let them in again."""
 
     on: bool
 
 
-class SetWaitingRoom(_Command, frozen=True, tag="waiting_room"):
+class SetWaitingRoom(_Command, frozen=True):
     """Make new students wait until you admit them, or let them join directly."""
 
     on: bool
 
 
-class Admit(_Command, frozen=True, tag="admit"):
+class Admit(_Command, frozen=True):
     """Let in the people in the waiting room who have these `numbers`. If `admit` is false, decline their requests."""
 
     numbers: Annotated[tuple[RequestNumber, ...], Meta(max_length=WAITING_MAX)]
     admit: bool = True
 
 
-class PauseStudents(_Command, frozen=True, tag="freeze"):
+class PauseStudents(_Command, frozen=True):
     """Pause students, so that they cannot change anything, or let them resume."""
 
     on: bool
 
 
-class RemoveMember(_Command, frozen=True, tag="remove"):
+class RemoveMember(_Command, frozen=True):
     """Remove a student. Their access token stops working, and the waiting room is turned on."""
 
     member: MemberId
 
 
-class ReplaceCode(_Command, frozen=True, tag="new_code"):
+class ReplaceCode(_Command, frozen=True):
     """Give the class a new join code. The old one stops working.
 
     `first` also removes this student and everyone who joined later. Others notice nothing.
@@ -214,57 +215,57 @@ class ReplaceCode(_Command, frozen=True, tag="new_code"):
     first: MemberId | None = None
 
 
-class RenameMember(_Command, frozen=True, tag="rename"):
+class RenameMember(_Command, frozen=True):
     """Rename a student."""
 
     member: MemberId
     name: Annotated[str, Meta(max_length=4 * NAME_MAX)]
 
 
-class CallBackMember(_Command, frozen=True, tag="call_back"):
+class BringBackMember(_Command, frozen=True):
     """Bring a student who works solo back to the class cluster, or let them return to their copy."""
 
     member: MemberId
     on: bool = True
 
 
-class SendComment(_Command, frozen=True, tag="comment"):
+class SendComment(_Command, frozen=True):
     """Send a message to one student, or to all of them."""
 
     text: Annotated[str, Meta(max_length=4 * COMMENT_MAX)]
     member: MemberId | None = None
 
 
-class LowerHand(_Command, frozen=True, tag="lower_hand"):
+class LowerHand(_Command, frozen=True):
     """Lower a student's hand."""
 
     member: MemberId
 
 
-class Invite(_Command, frozen=True, tag="invite"):
+class Invite(_Command, frozen=True):
     """Get an access token to share in a link. It is in the answer."""
 
     link: LinkRole
 
 
-class Revoke(_Command, frozen=True, tag="revoke"):
+class Revoke(_Command, frozen=True):
     """Revoke all access links of this kind. The answer has the new token."""
 
     link: LinkRole
 
 
-class EndClass(_Command, frozen=True, tag="end"):
+class EndClass(_Command, frozen=True):
     """End the class."""
 
 
 # For students
 
 
-class RequestPlace(_Command, frozen=True, tag="take_place"):
+class RequestPlace(_Command, frozen=True):
     """Get a place to work: a copy of the cluster, or a client in a shared one."""
 
 
-class AnswerQuestion(_Command, frozen=True, tag="answer"):
+class AnswerQuestion(_Command, frozen=True):
     """Answer the question. Your latest answer in each `vote` counts.
 
     Once a vote or its timer has ended, answers cannot change. A missing one is accepted until the class sees the
@@ -278,25 +279,25 @@ class AnswerQuestion(_Command, frozen=True, tag="answer"):
     vote: Annotated[int, Meta(ge=1, le=2)] = 1
 
 
-class RaiseHand(_Command, frozen=True, tag="hand"):
+class RaiseHand(_Command, frozen=True):
     """Raise or lower your hand."""
 
     up: bool
 
 
-class ChangeName(_Command, frozen=True, tag="name"):
+class ChangeName(_Command, frozen=True):
     """Change your name."""
 
     name: Annotated[str, Meta(max_length=4 * NAME_MAX)]
 
 
-class ConfirmDevice(_Command, frozen=True, tag="confirm_device"):
+class ConfirmDevice(_Command, frozen=True):
     """Let in your other device, which is waiting under your name and shows this `number`."""
 
     number: RequestNumber
 
 
-class ReportProgress(_Command, frozen=True, tag="progress"):
+class ReportProgress(_Command, frozen=True):
     """Report your progress in a lesson that the class has begun. The server does not verify it.
 
     - `place`: The current step, counted from 0.
@@ -316,9 +317,9 @@ class ReportProgress(_Command, frozen=True, tag="progress"):
 
 ClassCommand: TypeAlias = (
     RenameClass | SetMode | SetStage | ShareView | SetBoard | AskQuestion | PollCommand | HideQuestion
-    | GoToStep | LockClass | PauseStudents | RemoveMember | ReplaceCode | RenameMember | CallBackMember | SendComment
+    | GoToStep | LockClass | PauseStudents | RemoveMember | ReplaceCode | RenameMember | BringBackMember | SendComment
     | LowerHand | Invite | Revoke | EndClass | RequestPlace | AnswerQuestion | RaiseHand | ChangeName | ReportProgress
-    | ActivityCommand | FindOut | GoToItem
+    | ActivityCommand | RunPrediction | GoToItem
     | SetWaitingRoom | Admit | ConfirmDevice
 )  # fmt: skip
 
@@ -328,7 +329,7 @@ CLASS_COMMANDS: tuple[type[_Command], ...] = get_args(ClassCommand)
 def rooms_needed(command: ClassCommand) -> int:
     """Return how many new rooms a command counts as, for the site's limits."""
     match command:
-        case SetMode(mode, groups) if mode != "follow":
+        case SetMode(mode, groups) if mode != "watch":
             return groups
         case GoToItem() | StartActivity() | ChooseReplay(int()):
             return 1

@@ -44,7 +44,7 @@ def _decide_for_staff(state: ClassState, command: ClassCommand, experiments: Exp
         case commands.LockClass(on):
             return [] if on == state.locked else [events.ClassLocked(on)]
         case commands.PauseStudents(on):
-            return [] if on == state.frozen else [events.StudentsPaused(on)]
+            return [] if on == state.paused else [events.StudentsPaused(on)]
         case commands.EndClass():
             return [] if state.ended else [*closing(state), events.ClassEnded()]
         case commands.GoToStep(slug, step_id):
@@ -66,11 +66,11 @@ def _decide_for_staff(state: ClassState, command: ClassCommand, experiments: Exp
             return [events.CodeReplaced(first)]
         case commands.RenameMember(member_id, typed):
             return _rename(state, _member(state, member_id), typed)
-        case commands.CallBackMember(member_id, on):
+        case commands.BringBackMember(member_id, on):
             member = _member(state, member_id)
-            if state.mode != "own_copy":
-                raise Refused("nobody_alone")
-            return [] if member.called_back == on else [events.MemberCalledBack(member.id, on)]
+            if state.mode != "solo":
+                raise Refused("not_solo")
+            return [] if member.brought_back == on else [events.MemberBroughtBack(member.id, on)]
         case commands.SendComment(text, to):
             return [events.CommentSent(line(text, "text", COMMENT_MAX), to and _member(state, to).id)]
         case commands.LowerHand(member_id):
@@ -117,7 +117,7 @@ def _go_to_step(state: ClassState, slug: str | None, step_id: str | None, experi
     step = experiment.steps[0 if step_id is None else experiment.place(step_id)]
     moving: list[Event] = [] if (slug, step.id) == (state.slug, state.step) else [events.StepChanged(slug, step.id)]
     was_asked = any((one.asked.slug, one.asked.step) == (slug, step.id) for one in state.item_polls)
-    if step.kind == "predict" and state.mode != "own_copy" and not was_asked:
+    if step.kind == "predict" and state.mode != "solo" and not was_asked:
         poll = f"{slug}/{step.id}"
         if poll in state.polls:
             poll = f"q{len(state.polls) + 1}"

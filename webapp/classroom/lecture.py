@@ -65,8 +65,8 @@ class Lecture:
             for ending in (HideQuestion(), EndActivity(), GoToStep()):
                 do(ending)
             started: list[events.Event] = [events.StageChanged(room)] if room else []
-            if state.mode != "follow":
-                started.append(events.ModeChanged("follow", room or state.stage, 0))
+            if state.mode != "watch":
+                started.append(events.ModeChanged("watch", room or state.stage, 0))
             self._record(class_id, who, [*started, events.ItemStarted(place)])
             do(SetBoard("note" if isinstance(item, plan.NoteItem) else "stage"))
             if isinstance(start, GoToStep | StartActivity):
@@ -101,7 +101,7 @@ class Lecture:
             asked = poll_handlers.question(f"q{len(state.polls) + 1}", command, nodes)
             self._record(access.class_id, actor(access), poll_handlers.asking(state, asked))
 
-    def find_out(self, access: Access) -> None:
+    def run_prediction(self, access: Access) -> None:
         """Close the question, and let the class cluster answer it. Raises Refused."""
         with self._teaching(access) as state:
             poll, room = state.poll, state.stage

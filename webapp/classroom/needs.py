@@ -60,7 +60,7 @@ class Needs:
                 self._joined_ms[member] = self._advanced_ms[member] = wall_ms
             case AttackMade(group) | GroupJoined(group=group):
                 self._moved_ms[group] = wall_ms
-            case events.MemberCalledBack(member):
+            case events.MemberBroughtBack(member):
                 self._advanced_ms[member] = wall_ms
             case events.ProgressReported(member, slug, reached=reached) if self._reached.get(member) != (slug, reached):
                 self._reached[member], self._advanced_ms[member] = (slug, reached), wall_ms
@@ -71,14 +71,14 @@ class Needs:
         """Return at most one need per student, the most urgent first. ``here`` has the students who are connected."""
         if state.ended:
             return []
-        solo = [one for one in state.students if one.id in here and state.mode_of(one) == "own_copy"]
+        solo = [one for one in state.students if one.id in here and state.mode_of(one) == "solo"]
         progress = {one.id: one.lessons[state.slug] for one in solo if state.slug and state.slug in one.lessons}
         median = median_low([one.reached for one in progress.values()] or [0])
         activity = state.activity
         shown = [poll for poll in state.polls.values() if poll.is_shown][-WRONG_IN_A_ROW:]
 
         def stuck(member: Member, since_ms: int, cause: Cause | None = None) -> StudentNeed | None:
-            minutes = 0 if state.frozen else (now_ms - max(since_ms, self._resumed_ms)) // MINUTE_MS
+            minutes = 0 if state.paused else (now_ms - max(since_ms, self._resumed_ms)) // MINUTE_MS
             return StudentNeed(member.id, "stuck", minutes, cause) if minutes >= STUCK_AFTER_MINUTES else None
 
         def need_of(member: Member) -> StudentNeed | None:
@@ -87,10 +87,10 @@ class Needs:
             if member.id not in here:
                 return StudentNeed(member.id, "offline")
             if activity is not None:
-                seat = activity.seats.get(member.id)
-                if seat is None or activity.phase != "play" or activity.status(seat.group) != "pending":
+                player = activity.players.get(member.id)
+                if player is None or activity.phase != "play" or activity.status(player.group) != "pending":
                     return None
-                return stuck(member, self._moved_ms.get(seat.group, 0), "activity")
+                return stuck(member, self._moved_ms.get(player.group, 0), "activity")
             if (own := progress.get(member.id)) is None:
                 return _need_in_questions(member.id, shown, state.poll, self._joined_ms[member.id])
             if own.finished:

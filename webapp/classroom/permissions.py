@@ -10,7 +10,7 @@ from typing import Literal, TypeAlias
 from msgspec import Struct
 
 from engine.operations import OPERATION_TYPES
-from webapp.classroom.events import Hands, Mode
+from webapp.classroom.events import Control, Mode
 from webapp.classroom.projections import Role
 
 Where: TypeAlias = Literal["stage", "own", "other"]
@@ -25,11 +25,11 @@ class Situation(Struct, frozen=True):
         is_mine: Whether the operation is for this person's own client.
     """
 
-    mode: Mode = "follow"
-    hands: Hands = "clients"
+    mode: Mode = "watch"
+    control: Control = "clients"
     where: Where = "stage"
     is_mine: bool = False
-    frozen: bool = False
+    paused: bool = False
     ended: bool = False
     is_predicting: bool = False
 
@@ -39,21 +39,21 @@ YES = ""
 
 def _operate(now: Situation) -> str:
     """Check an operation of a client."""
-    if now.mode == "hands_on":
+    if now.mode == "together":
         return _paused(now) or _in_own_room(now) or (YES if now.is_mine else "not_your_client")
     return _break(now)
 
 
 def _break(now: Situation) -> str:
     """Check a fault: what affects nodes and the network."""
-    if now.mode == "hands_on" and now.hands == "clients":
+    if now.mode == "together" and now.control == "clients":
         return _paused(now) or "clients_only"
-    return _paused(now) or ("look_only" if now.mode == "follow" else _in_own_room(now))
+    return _paused(now) or ("watch_only" if now.mode == "watch" else _in_own_room(now))
 
 
 def _arrange(now: Situation) -> str:
     """Check an action that changes the cluster for everyone in it, or creates another one."""
-    return _paused(now) or (_in_own_room(now) if now.mode == "own_copy" else "teachers_only")
+    return _paused(now) or (_in_own_room(now) if now.mode == "solo" else "teachers_only")
 
 
 def _in_own_room(now: Situation) -> str:
@@ -61,8 +61,8 @@ def _in_own_room(now: Situation) -> str:
 
 
 def _paused(now: Situation) -> str:
-    is_held = now.is_predicting and now.mode != "follow"
-    return _until_the_end(now) or ("class_frozen" if now.frozen else "predict_first" if is_held else YES)
+    is_held = now.is_predicting and now.mode != "watch"
+    return _until_the_end(now) or ("students_paused" if now.paused else "predict_first" if is_held else YES)
 
 
 def _enter(now: Situation) -> str:
@@ -84,7 +84,7 @@ def _until_the_end(now: Situation) -> str:
 
 def _alone(now: Situation) -> str:
     """Check the creation of a new room."""
-    return _paused(now) or (YES if now.mode == "own_copy" else "look_only")
+    return _paused(now) or (YES if now.mode == "solo" else "watch_only")
 
 
 Rule: TypeAlias = str | Callable[[Situation], str]
@@ -100,19 +100,19 @@ def _each(kind: str, names: str, rules: Rules) -> dict[str, Rules]:
     return {f"{kind}.{name}": rules for name in names.split()}
 
 
-_OWNER = _rules(YES, "owner_only", "teachers_only", "viewers_look")
-_STAFF = _rules(YES, YES, "teachers_only", "viewers_look")
-_TEACHING = _rules(_until_the_end, _until_the_end, "teachers_only", "viewers_look")
-_MEMBER = _rules("students_only", "students_only", _until_the_end, "viewers_look")
-_PLAYING = _rules("students_only", "students_only", _paused, "viewers_look")
+_OWNER = _rules(YES, "owner_only", "teachers_only", "viewers_cannot_act")
+_STAFF = _rules(YES, YES, "teachers_only", "viewers_cannot_act")
+_TEACHING = _rules(_until_the_end, _until_the_end, "teachers_only", "viewers_cannot_act")
+_MEMBER = _rules("students_only", "students_only", _until_the_end, "viewers_cannot_act")
+_PLAYING = _rules("students_only", "students_only", _paused, "viewers_cannot_act")
 
 # Actions in a room
-_OPERATIONS = _rules(YES, YES, _operate, "viewers_look")
-_FAULTS = _rules(YES, YES, _break, "viewers_look")
-_ARRANGING = _rules(YES, YES, _arrange, "viewers_look")
+_OPERATIONS = _rules(YES, YES, _operate, "viewers_cannot_act")
+_FAULTS = _rules(YES, YES, _break, "viewers_cannot_act")
+_ARRANGING = _rules(YES, YES, _arrange, "viewers_cannot_act")
 _PERMISSIONS = {"operate": _OPERATIONS, "break": _FAULTS, "arrange": _ARRANGING}
 _LOOKING = _rules(YES, YES, _enter, _on_stage)
-_MAKING = _rules(YES, YES, _alone, "viewers_look")
+_MAKING = _rules(YES, YES, _alone, "viewers_cannot_act")
 
 TABLE: dict[str, Rules] = {
     # Rooms
@@ -122,7 +122,7 @@ TABLE: dict[str, Rules] = {
     "resync": _LOOKING,
     "branches": _LOOKING,
     "digest": _LOOKING,
-    "share": _rules(YES, YES, _take_away, "viewers_look"),
+    "share": _rules(YES, YES, _take_away, "viewers_cannot_act"),
     "download": _rules(YES, YES, _take_away, lambda now: _on_stage(now) or _take_away(now)),
     "open": _MAKING,
     "lesson": _MAKING,
@@ -136,13 +136,16 @@ TABLE: dict[str, Rules] = {
     **_each("command", "add_client add_node remove_node workload configure compare", _ARRANGING),
     **_each("command", "run pause step set_speed", _ARRANGING),
     # The class
-    **_each("class", "title mode stage look show lesson lock new_code freeze", _TEACHING),
-    **_each("class", "item ask discuss vote_again hide_answer results find_out close reveal put_away", _TEACHING),
-    **_each("class", "remove rename call_back comment lower_hand waiting_room admit", _TEACHING),
-    **_each("class", "invite revoke end", _OWNER),
-    **_each("class", "take_place answer hand name progress confirm_device", _MEMBER),
-    **_each("class", "activity_start activity_next activity_replay activity_end", _TEACHING),
-    **_each("class", "activity_group activity_answer activity_attack activity_design", _PLAYING),
+    **_each("class", "rename_class set_mode set_stage share_view set_board go_to_step lock_class", _TEACHING),
+    **_each("class", "replace_code pause_students", _TEACHING),
+    **_each("class", "go_to_item ask_question start_discussion start_second_vote hide_answer show_votes", _TEACHING),
+    **_each("class", "run_prediction close_question show_answer hide_question", _TEACHING),
+    **_each("class", "remove_member rename_member bring_back_member send_comment lower_hand", _TEACHING),
+    **_each("class", "set_waiting_room admit", _TEACHING),
+    **_each("class", "invite revoke end_class", _OWNER),
+    **_each("class", "request_place answer_question raise_hand change_name report_progress confirm_device", _MEMBER),
+    **_each("class", "start_activity advance_activity choose_replay end_activity", _TEACHING),
+    **_each("class", "join_group answer_message attack choose_design", _PLAYING),
     # Records of the class
     "report": _STAFF,
     "replay": _STAFF,

@@ -51,7 +51,7 @@ class PollSummary(Struct, frozen=True):
 
 
 class PollView(Struct, frozen=True):
-    """The current question. For the other fields, see the command `ask`.
+    """The current question. For the other fields, see the command `ask_question`.
 
     - `slug` and `step`: The lesson that the question is from, if any. Its text is in the lesson, and `choices` has
       their IDs.

@@ -7,7 +7,7 @@ from msgspec import Struct
 
 from webapp.classroom.activities.views import ActivityView, GroupView
 from webapp.classroom.commands import ShareView
-from webapp.classroom.events import Board, Hands, Mode, Response
+from webapp.classroom.events import Board, Control, Mode, Response
 from webapp.classroom.needs import StudentNeed
 from webapp.classroom.plan import ItemView
 from webapp.classroom.polls import PollTally, PollView
@@ -29,7 +29,7 @@ class ClassView(Struct, frozen=True):
     title: str
     code: str
     mode: Mode
-    hands: Hands
+    control: Control
     groups: int
     stage: str
     origin: str | None
@@ -39,7 +39,7 @@ class ClassView(Struct, frozen=True):
     step: str | None
     locked: bool
     waiting_room: bool
-    frozen: bool
+    paused: bool
     ended: bool
     members: int
     here: int
@@ -48,7 +48,7 @@ class ClassView(Struct, frozen=True):
 
 
 class LessonProgress(Struct, frozen=True):
-    """What a student last reported about the class's lesson (`progress`). Another device continues from there."""
+    """A student's latest `report_progress` in the class's lesson. Another device continues from there."""
 
     place: int
     reached: int
@@ -57,10 +57,10 @@ class LessonProgress(Struct, frozen=True):
 
 
 class OwnView(Struct, frozen=True):
-    """Event `seat`: what people in a class see about themselves. Staff and viewers have no `member`.
+    """Event `own_view`: what people in a class see about themselves. Staff and viewers have no `member`.
 
-    - `mode`: The mode that applies to this student. It is `follow` if the teacher has brought them back.
-    - `room`: Where the student works. If it is null, ask for a place with `take_place`.
+    - `mode`: The mode that applies to this student. It is `watch` if the teacher has brought them back.
+    - `room`: Where the student works. If it is null, ask for a place with `request_place`.
     - `answer`: The student's answer in the latest vote on the current question.
     - `first_answer`: Their answer in its first vote.
     """
@@ -73,7 +73,7 @@ class OwnView(Struct, frozen=True):
     group: int | None
     client: str | None
     hand: bool
-    called_back: bool
+    brought_back: bool
     answer: Response | None
     first_answer: Response | None
     comment: Comment | None
@@ -87,7 +87,7 @@ class RosterRow(Struct, frozen=True):
     - `joined_ms`: When the student joined, in ms since 1970.
     - `hand`: The lowest one has been up the longest.
     - `room`: Where the student works.
-    - `finished` and `watched`: As the student reported them with `progress`.
+    - `finished` and `watched`: As the student reported them with `report_progress`.
     """
 
     id: str
@@ -99,7 +99,7 @@ class RosterRow(Struct, frozen=True):
     group: int | None
     client: str | None
     copy: str | None
-    called_back: bool
+    brought_back: bool
     answered: bool
     slug: str | None
     place: int
@@ -124,10 +124,10 @@ class Roster(Struct, frozen=True):
 
 
 class TeacherView(Struct, frozen=True):
-    """Event `look`: where the teacher is looking, and in which room."""
+    """Event `teacher_view`: where the teacher is looking, and in which room."""
 
     room: str
-    look: ShareView
+    view: ShareView
 
 
 def class_view(state: ClassState, class_id: str, code: str, here: int, seconds_left: int | None = None) -> ClassView:
@@ -137,7 +137,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, seconds_l
         # Another class can have the code of a class that has ended.
         code="" if state.ended else code,
         mode=state.mode,
-        hands=state.hands,
+        control=state.control,
         groups=len(state.group_rooms) or 1,
         stage=state.stage,
         origin=state.origin.room if state.origin else None,
@@ -147,7 +147,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, seconds_l
         step=state.step,
         locked=state.locked,
         waiting_room=state.waiting_room,
-        frozen=state.frozen,
+        paused=state.paused,
         ended=state.ended,
         members=len(state.students),
         here=here,
@@ -171,7 +171,7 @@ def own_view(state: ClassState, role: Role, member_id: str | None) -> OwnView:
         client=member.client,
         hand=member.hand is not None,
         progress=LessonProgress(lesson.place, lesson.reached, lesson.finished, lesson.watched) if lesson else None,
-        called_back=member.called_back,
+        brought_back=member.brought_back,
         answer=state.poll.votes[-1].get(member_id) if state.poll else None,
         first_answer=state.poll.votes[0].get(member_id) if state.poll else None,
         comment=member.comment,
@@ -196,7 +196,7 @@ def _row(state: ClassState, member: Member, joined_ms: int, here: bool) -> Roste
         group=member.group,
         client=member.client,
         copy=member.copy,
-        called_back=member.called_back,
+        brought_back=member.brought_back,
         answered=state.poll is not None and member.id in state.poll.votes[-1],
         slug=lesson.slug if lesson else None,
         place=lesson.place if lesson else 0,

@@ -247,7 +247,7 @@ class Receiver:
     def refuse(self, refusal: RelayRefusal) -> None:
         if (audience := self._audiences.get(refusal.access)) is not None:
             for sid in list(audience.viewers):
-                self.send_out(sid, refusal.access, Refused(refusal.code, "key"))
+                self.send_out(sid, refusal.access, Refused(refusal.code, "token"))
 
     def tick(self) -> None:
         """Request updates. If a class's worker is silent, send the viewers there."""

@@ -9,7 +9,7 @@ from msgspec import Struct, structs
 from engine.commands import OperationCommand
 from engine.units import Us
 from webapp.classroom import events
-from webapp.classroom.events import Event, Hands, Mode
+from webapp.classroom.events import Control, Event, Mode
 from webapp.classroom.polls import Poll, PollSummary
 from webapp.classroom.report import ClassLog
 from webapp.classroom.state import ClassState, fold
@@ -28,7 +28,7 @@ class KeyMoment(Struct, frozen=True, omit_defaults=True):
         room: The class cluster at that moment.
         at_us: The virtual time in the room.
         after_ms: The time since the class started.
-        mode: The new student mode, with its ``hands`` and the number of ``groups``.
+        mode: The new student mode, with its ``control`` and the number of ``groups``.
         slug: The lesson that the class moved to, and its ``step``. None if the class left the lesson.
         poll: The new question.
     """
@@ -38,7 +38,7 @@ class KeyMoment(Struct, frozen=True, omit_defaults=True):
     at_us: Us
     after_ms: int
     mode: Mode | None = None
-    hands: Hands | None = None
+    control: Control | None = None
     groups: int | None = None
     slug: str | None = None
     step: str | None = None
@@ -68,8 +68,8 @@ def _details(event: Event, state: ClassState, names: "NameFilter") -> dict[str, 
     match event:
         case events.ClassOpened():
             return {"kind": "began"}
-        case events.ModeChanged(mode=mode, hands=hands, rooms=rooms):
-            return {"kind": "mode", "mode": mode, "hands": hands, "groups": max(1, len(rooms))}
+        case events.ModeChanged(mode=mode, control=control, rooms=rooms):
+            return {"kind": "mode", "mode": mode, "control": control, "groups": max(1, len(rooms))}
         case events.StageChanged():
             return {"kind": "stage"}
         case events.StepChanged(slug, step):

@@ -32,7 +32,7 @@ Understanding: TypeAlias = Literal["understood", "learned", "not_understood"]
 # private.
 _ON_TIMELINE = (
     events.ClassOpened, events.ClassRenamed, events.MemberJoined, events.MemberRenamed, events.MemberRemoved,
-    events.ModeChanged, events.MemberCalledBack, events.ItemStarted, events.StepChanged, events.QuestionAsked,
+    events.ModeChanged, events.MemberBroughtBack, events.ItemStarted, events.StepChanged, events.QuestionAsked,
     events.QuestionClosed, events.AnswerShown, events.ClassLocked, events.StudentsPaused, events.CodeReplaced,
     events.ClassEnded, ActivityStarted,
 )  # fmt: skip
@@ -131,7 +131,7 @@ class ReportedMember(Struct, frozen=True):
     answered: int
     judged: int
     right: int
-    studies: list[ReportedLesson]
+    lesson_progress: list[ReportedLesson]
     commands: dict[str, int]
 
 
@@ -276,7 +276,7 @@ def _member(
         answered=len(answered),
         judged=sum(answer.right is not None for answer in answered),
         right=sum(answer.right is True for answer in answered),
-        studies=[
+        lesson_progress=[
             # Steps count from 0 in the code, but from 1 for people.
             ReportedLesson(one.slug, texts(one.slug, None).title, one.reached + 1, one.steps, one.finished, one.watched)
             for one in member.lessons.values()
@@ -289,13 +289,13 @@ def _member(
 Use: TypeAlias = Literal["stage", "was_stage", "group", "copy", "other"]
 
 
-class ClassRoom(Struct, frozen=True):
+class ReportedRoom(Struct, frozen=True):
     """A room of a class.
 
     Attributes:
         group: The group's number, from 1.
         member: The name of the student whose copy it is.
-        made_at: When it was created, in UTC.
+        created_at: When it was created, in UTC.
     """
 
     id: str
@@ -303,11 +303,11 @@ class ClassRoom(Struct, frozen=True):
     name: str | None
     group: int | None
     member: str | None
-    made_at: str
+    created_at: str
     commands: int
 
 
-def list_rooms(log: ClassLog, rooms: Iterable[tuple[RoomRow, str, int]]) -> list[ClassRoom]:
+def list_rooms(log: ClassLog, rooms: Iterable[tuple[RoomRow, str, int]]) -> list[ReportedRoom]:
     """Return the class's rooms in the order in which they were created, without recordings."""
     state = fold(event for _, event in log)
     stages: list[str] = []
@@ -330,9 +330,9 @@ def list_rooms(log: ClassLog, rooms: Iterable[tuple[RoomRow, str, int]]) -> list
         state.stage: "stage",
     }
     return [
-        ClassRoom(
-            row.id, uses.get(row.id, "other"), row.name, groups.get(row.id), copies.get(row.id), made_at, commands
+        ReportedRoom(
+            row.id, uses.get(row.id, "other"), row.name, groups.get(row.id), copies.get(row.id), created_at, commands
         )
-        for row, made_at, commands in rooms
+        for row, created_at, commands in rooms
         if not row.is_recording
     ]

@@ -49,11 +49,16 @@ def _columns(report: Report, decimal: DecimalMark) -> Iterator[_Column]:
         by_member = {answer.member: answer for answer in question.answers}
         answers = [by_member.get(member.id) for member in members]
         yield from _question_columns(f"Q{number}", question, answers, decimal)
-    titles = {study.lesson: study.title for member in members for study in member.studies}
+    titles = {progress.lesson: progress.title for member in members for progress in member.lesson_progress}
     for lesson, title in sorted(titles.items()):
-        studies = [next((one for one in member.studies if one.lesson == lesson), None) for member in members]
+        lesson_progress = [
+            next((one for one in member.lesson_progress if one.lesson == lesson), None) for member in members
+        ]
         for field, heading in _PROGRESS.items():
-            yield safe(f"{title}: {heading}"), [int(getattr(study, field)) if study else None for study in studies]
+            yield (
+                safe(f"{title}: {heading}"),
+                [int(getattr(progress, field)) if progress else None for progress in lesson_progress],
+            )
     for number, activity in enumerate(report.activities, start=1):
         places = {member: place for place, group in enumerate(activity.groups, start=1) for member in group.members}
         groups = [places.get(member.id) for member in members]

@@ -111,7 +111,7 @@ class ClassSockets:
     def _holder(self, viewer: Viewer, event: str, args: tuple[Any, ...]) -> str:
         """Return whose access token a request is for, or "" if there's none."""
         if event == "enter" and args and isinstance(args[0], dict):
-            return self._classes.tokens.holder(args[0].get("key"))
+            return self._classes.tokens.holder(args[0].get("token"))
         return access.holder if (access := self._access.get(viewer.sid)) else ""
 
     # Enter, act, and leave
@@ -119,11 +119,11 @@ class ClassSockets:
     def _enter(self, viewer: Viewer, request: Enter) -> Entered:
         # Hold the lock, so that access can't be revoked between the check and entering.
         with self._rooms.lock:
-            access = self._classes.tokens.read(request.key)
+            access = self._classes.tokens.read(request.token)
             relay = self.relay if self.relay and self.relay.receiver.should_relay(viewer, access) else None
             if relay is None:
                 viewer.check_shard(access.class_id)
-                self._classes.access(request.key)
+                self._classes.access(request.token)
             if viewer.sid not in self._viewers:
                 raise Refused("not_in_a_room")
             self._leave(viewer)
@@ -176,7 +176,7 @@ class ClassSockets:
         """Remove a viewer from the class, and tell them why."""
         for viewer in self._connected([sid]):
             self._leave(viewer)
-            self._site.socketio.emit("out", rejected(refused, viewer.language).error, to=sid)
+            self._site.socketio.emit("access_ended", rejected(refused, viewer.language).error, to=sid)
 
     def _on_lost(self, sids: Iterable[str]) -> None:
         """Ask viewers to reconnect, because another process has their class now."""

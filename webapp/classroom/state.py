@@ -9,7 +9,7 @@ from webapp.classroom import events
 from webapp.classroom.activities.activity import Activity
 from webapp.classroom.activities.events import ActivityEvent
 from webapp.classroom.activities.kinds import activity_after
-from webapp.classroom.events import Board, Event, Hands, LinkRole, Mode, ModeChanged, ProgressReported
+from webapp.classroom.events import Board, Control, Event, LinkRole, Mode, ModeChanged, ProgressReported
 from webapp.classroom.plan import ItemView, PlanItem, QuestionItem
 from webapp.classroom.polls import Poll
 from webapp.i18n.text_validation import likeness
@@ -39,7 +39,7 @@ class Member(Struct):
     group: int | None = None
     client: str | None = None
     copy: str | None = None
-    called_back: bool = False
+    brought_back: bool = False
     removed: bool = False
     lessons: dict[str, ProgressReported] = {}
     lesson: ProgressReported | None = None
@@ -52,11 +52,11 @@ class ClassState:
     def __init__(self) -> None:
         self.seq = 0
         # The number of the event that started the current assignment of places. The next such event invalidates them.
-        self.switched = 0
+        self.assignment_seq = 0
         self.title = ""
         self.stage = ""
-        self.mode: Mode = "follow"
-        self.hands: Hands = "clients"
+        self.mode: Mode = "watch"
+        self.control: Control = "clients"
         self.group_rooms: tuple[str, ...] = ()
         # Copies and groups start from the state that the class cluster had then.
         self.origin: ModeChanged | None = None
@@ -66,7 +66,7 @@ class ClassState:
         self.lessons_begun: set[str] = set()
         self.locked = False
         self.waiting_room = False
-        self.frozen = False
+        self.paused = False
         self.ended = False
         self.members: dict[str, Member] = {}
         self.plan: tuple[PlanItem, ...] = ()
@@ -96,16 +96,16 @@ class ClassState:
 
     def mode_of(self, member: Member) -> Mode:
         """Return the mode that applies to a student."""
-        return "follow" if member.called_back and self.mode == "own_copy" else self.mode
+        return "watch" if member.brought_back and self.mode == "solo" else self.mode
 
     def room_of(self, member: Member) -> str | None:
         """Return the room where a student works, or None if they still need a place."""
         match self.mode_of(member):
-            case "follow":
+            case "watch":
                 return self.stage
-            case "hands_on":
+            case "together":
                 return member.room
-            case "own_copy":
+            case "solo":
                 return member.copy
 
     def named(self, name: str) -> Member | None:
@@ -126,7 +126,7 @@ class ClassState:
                 self._change_mode(event)
             case events.StageChanged(room):
                 self.stage = room
-                if self.mode == "hands_on" and not self.group_rooms:
+                if self.mode == "together" and not self.group_rooms:
                     # Students work in the class cluster itself.
                     self._clear_places()
             case events.GroupsMoved(rooms):
@@ -144,15 +144,15 @@ class ClassState:
             case events.WaitingRoomChanged(on):
                 self.waiting_room = on
             case events.StudentsPaused(on):
-                self.frozen = on
+                self.paused = on
             case events.LinksRevoked(link):
                 self.generations[link] += 1
             case events.ClassEnded():
-                self.ended, self.locked, self.mode = True, True, "follow"
+                self.ended, self.locked, self.mode = True, True, "watch"
                 self.activity = None
                 for member in self.members.values():
                     member.hand = None
-                    member.called_back = False
+                    member.brought_back = False
             case _ if isinstance(event, ActivityEvent):
                 self.activity = activity_after(self.activity, event, self.members)
 
@@ -168,12 +168,12 @@ class ClassState:
                     self._remove(dropwhile(lambda member: member.id != first, self.members.values()))
             case events.MemberPlaced(member_id, room, group, client):
                 member = self.members[member_id]
-                if self.mode == "own_copy":
+                if self.mode == "solo":
                     member.copy = room
                 else:
                     member.room, member.group, member.client = room, group, client
-            case events.MemberCalledBack(member_id, on):
-                self.members[member_id].called_back = on
+            case events.MemberBroughtBack(member_id, on):
+                self.members[member_id].brought_back = on
             case events.HandChanged(member_id, up):
                 member = self.members[member_id]
                 # Raising a raised hand doesn't lose the place in line.
@@ -220,19 +220,19 @@ class ClassState:
 
     def _clear_places(self) -> None:
         """Make students ask for a place in their new cluster. They'll get the same group and, if it's free, client."""
-        self.switched = self.seq
+        self.assignment_seq = self.seq
         for member in self.members.values():
             member.room = None
 
     def _change_mode(self, event: ModeChanged) -> None:
-        self.mode, self.hands, self.group_rooms = event.mode, event.hands, event.rooms
+        self.mode, self.control, self.group_rooms = event.mode, event.control, event.rooms
         self.origin = event
-        self.switched = self.seq
+        self.assignment_seq = self.seq
         self.board = "stage"
         for member in self.members.values():
             member.room = member.group = member.client = None
-            member.called_back = False
-            if event.mode == "own_copy" and event.fresh:
+            member.brought_back = False
+            if event.mode == "solo" and event.fresh:
                 member.copy = None
 
 

@@ -42,7 +42,7 @@ class Tokens:
         return str(self._serializer.dumps([access.class_id, *kind]))
 
     def read(self, token: str) -> Access:
-        """Return the access that a token stands for, even if it's been revoked. Raises Refused("bad_key")."""
+        """Return the access that a token stands for, even if it's been revoked. Raises Refused("bad_token")."""
         try:
             match self._serializer.loads(token):
                 case [str(class_id), "m", str(member)]:
@@ -51,7 +51,7 @@ class Tokens:
                     return Access(class_id, _LINKS[letter], None, generation)
         except (BadData, UnicodeError):
             pass
-        raise Refused("bad_key", "key")
+        raise Refused("bad_token", "token")
 
     def holder(self, token: object) -> str:
         """Return who has a token, even if it's been revoked, or "" if it's invalid."""
@@ -67,9 +67,9 @@ def check(access: Access, state: ClassState) -> None:
     if access.member is not None:
         member = state.members.get(access.member)
         if member is None or member.removed:
-            raise Refused("removed", "key")
+            raise Refused("removed", "token")
     elif access.generation != state.generations[access.role]:  # type: ignore[index]
-        raise Refused("revoked", "key")
+        raise Refused("revoked", "token")
 
 
 def is_staff(access: Access) -> bool:

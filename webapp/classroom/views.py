@@ -289,7 +289,7 @@ def create() -> Response:
     if asked.scenario not in SCENARIOS:
         raise Refused("unknown_scenario", "scenario")
     row, token = start_class(asked.title, asked.scenario, asked.room, asked.plan and checked_plan(asked.plan))
-    told = {"class_id": row.id, "code": row.code, "key": token}
+    told = {"class_id": row.id, "code": row.code, "token": token}
     account = signed_in()
     return responses.json(told if account is None else told | {"account": account.id})
 
@@ -312,7 +312,7 @@ def become_a_member(class_id: str) -> Response:
         if site()[Classes].by_code(asked.code) != class_id:
             raise Refused("unknown_code", "code")
         class_id, token = site()[Classes].join(asked.code, asked.name, asked.returning, asked.ticket)
-    return responses.json({"class_id": class_id, "key": token})
+    return responses.json({"class_id": class_id, "token": token})
 
 
 def checked_plan(plan: ClassPlan) -> ClassPlan:
@@ -394,7 +394,7 @@ Token: TypeAlias = Annotated[str, Meta(max_length=TOKEN_MAX)]
 class StoredTokens(Struct, frozen=True, forbid_unknown_fields=True):
     """The access tokens that a browser has stored."""
 
-    keys: Annotated[list[Token], Meta(max_length=TOKENS_MAX)]
+    tokens: Annotated[list[Token], Meta(max_length=TOKENS_MAX)]
 
 
 class CsvArguments(Struct, frozen=True, forbid_unknown_fields=True):
@@ -452,7 +452,7 @@ def _texts_of(moment: KeyMoment) -> dict[str, Any]:
 @costs(Cost.LONG)
 def summaries() -> Response:
     """Return the class for each of a browser's access tokens, in the same order."""
-    return responses.json([_summary(token) for token in body(StoredTokens).keys])
+    return responses.json([_summary(token) for token in body(StoredTokens).tokens])
 
 
 def _summary(token: str) -> dict[str, Any]:
@@ -555,9 +555,9 @@ def export(class_id: str) -> Response:
 
 def _exported(head: dict[str, Any], logs: Rooms, rows: list[tuple[RoomRow, str, int]]) -> Iterator[bytes]:
     yield msgspec.json.encode(head)[:-1] + b',"rooms":['
-    for place, (row, made_at, _) in enumerate(rows):
+    for place, (row, created_at, _) in enumerate(rows):
         log = [log_line(entry, "command") for entry in logs.log(row.id)[1]]
-        exported = structs.asdict(row) | {"created_at": made_at, "log": log}
+        exported = structs.asdict(row) | {"created_at": created_at, "log": log}
         yield (b",\n" if place else b"\n") + msgspec.json.encode(exported)
         logs.yield_control()
     yield b"]}\n"
@@ -627,7 +627,7 @@ def _allowed(class_id: str, action: str) -> Classes:
     """Return the classes if the request's access token allows this for the class. Raises Refused."""
     allowed = _access(bearer_token())
     if allowed.class_id != class_id:
-        raise Refused("bad_key", "key")
+        raise Refused("bad_token", "token")
     site()[Classes].allow(allowed, action)
     return site()[Classes]
 
@@ -646,7 +646,7 @@ def of_account() -> Response:
         abort(404)
     row, tokens = must_be_signed_in(), site()[Classes].tokens
     classes = [
-        {"id": class_id, "key": tokens.sign(Access(class_id, "owner", None, generation))}
+        {"id": class_id, "token": tokens.sign(Access(class_id, "owner", None, generation))}
         for class_id, generation in accounts().classes_of(row)
     ]
     return responses.json({"account": {"id": row.id, "name": row.name}, "classes": classes})
@@ -659,7 +659,7 @@ def take_in(class_id: str) -> Response:
         abort(404)
     row, shown = must_be_signed_in(), _access(bearer_token())
     if shown.class_id != class_id:
-        raise Refused("bad_key", "key")
+        raise Refused("bad_token", "token")
     if shown.role != "owner":
         raise Refused("owner_only")
     accounts().hold(row, class_id)
@@ -679,10 +679,10 @@ def start_class(title: str, scenario: str, source: str | None, plan: ClassPlan |
     if Accounts not in site():
         return classes.create(title, scenario, worker, source, plan)
     row = must_be_signed_in()
-    made, key = classes.create(title, scenario, worker, source, plan)
+    made, token = classes.create(title, scenario, worker, source, plan)
     try:
         accounts().hold(row, made.id)
     except Refused:
         classes.delete(made.id)
         raise
-    return made, key
+    return made, token

@@ -188,7 +188,7 @@ def docs() -> str:
         *(_section(struct, f"`{_fields(struct)[0][1].strip(chr(34))}`", optional=True) for struct in CLASS_COMMANDS),
         "## A class\n",
         "The server sends these as events, each with its full state. If you lose access to a class, you get the event"
-        " `out` with an Error.\n",
+        " `access_ended` with an Error.\n",
         *(_section(struct, struct.__name__) for struct in _CLASS),
         "## Frames\n",
         _section(Frame, "`frame`"),

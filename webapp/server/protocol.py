@@ -51,9 +51,9 @@ class Again(Struct, frozen=True):
 
 
 class Done(Struct, frozen=True):
-    """The answer to `class`. If you requested an access token, it is in `key`."""
+    """The answer to `class`. If you requested an access token, it is in `token`."""
 
-    key: str | None = None
+    token: str | None = None
     accepted: bool = True
 
 

@@ -42,7 +42,7 @@ class ClassTaken(Exception):
 _ACCOUNT = select(*(accounts.c[field] for field in AccountRow.__struct_fields__))
 
 # The beginning of these events in the log of a class (webapp/classroom/events.py).
-_OWNERS_LINK_REPLACED = '{"type":"revoked","link":"owner"%'
+_OWNERS_LINK_REPLACED = '{"type":"links_revoked","link":"owner"%'
 
 
 class AccountStore:

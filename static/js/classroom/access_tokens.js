@@ -6,11 +6,11 @@
  * can't use them.
  *
  * @typedef {"owner" | "assistant" | "student" | "viewer"} Role
- * @typedef {{ title: string, keys: Partial<Record<Role, string>> }} KnownClass
- * @typedef {{ role: Role, key: string }} Held
+ * @typedef {{ title: string, tokens: Partial<Record<Role, string>> }} KnownClass
+ * @typedef {{ role: Role, token: string }} Held
  *
  * @typedef {{ id: string, name: string }} Account
- * @typedef {{ account: Account, classes: { id: string, key: string }[] }} AccountTokens
+ * @typedef {{ account: Account, classes: { id: string, token: string }[] }} AccountTokens
  */
 import { fetchAnswer, send, withCurrentLanguage } from "../lib/http.js";
 import { AFTER_SIGN_IN, readStored, writeStored } from "../lib/storage.js";
@@ -27,7 +27,7 @@ export function knownClasses() {
     return new Map(
       stored.filter(
         (/** @type {any} */ entry) =>
-          typeof entry?.[0] === "string" && typeof entry[1]?.keys === "object" && entry[1].keys,
+          typeof entry?.[0] === "string" && typeof entry[1]?.tokens === "object" && entry[1].tokens,
       ),
     );
   } catch {
@@ -36,27 +36,27 @@ export function knownClasses() {
 }
 
 /** @param {string} id @param {readonly Role[]} roles return the first one that exists @returns {Held | null} */
-export function keyTo(id, roles) {
-  const keys = knownClasses().get(id)?.keys ?? {};
-  const held = roles.map((role) => ({ role, key: keys[role] })).find(({ key }) => typeof key === "string");
+export function tokenFor(id, roles) {
+  const tokens = knownClasses().get(id)?.tokens ?? {};
+  const held = roles.map((role) => ({ role, token: tokens[role] })).find(({ token }) => typeof token === "string");
   return /** @type {Held | undefined} */ (held) ?? null;
 }
 
-/** @param {string} id @param {Role} role @param {string} key @param {string} [title] */
-export function keepKey(id, role, key, title) {
+/** @param {string} id @param {Role} role @param {string} token @param {string} [title] */
+export function storeToken(id, role, token, title) {
   const all = knownClasses();
-  const known = all.get(id) ?? { title: "", keys: {} };
+  const known = all.get(id) ?? { title: "", tokens: {} };
   all.delete(id);
-  write(new Map([[id, { title: title ?? known.title, keys: { ...known.keys, [role]: key } }], ...all]));
+  write(new Map([[id, { title: title ?? known.title, tokens: { ...known.tokens, [role]: token } }], ...all]));
 }
 
-/** @param {string} id @param {string} [key] default: all access tokens of the class */
-export function forgetKey(id, key) {
+/** @param {string} id @param {string} [token] default: all access tokens of the class */
+export function forgetToken(id, token) {
   const all = knownClasses();
   const known = all.get(id);
   if (!known) return;
-  for (const role of ROLES) if (known.keys[role] === key) delete known.keys[role];
-  if (key === undefined || !Object.keys(known.keys).length) all.delete(id);
+  for (const role of ROLES) if (known.tokens[role] === token) delete known.tokens[role];
+  if (token === undefined || !Object.keys(known.tokens).length) all.delete(id);
   write(all);
 }
 
@@ -65,10 +65,10 @@ export function forgetKey(id, key) {
  * @param {readonly Role[]} roles
  * @returns {Held | null}
  */
-export function keyInAddress(roles) {
-  const [[named = "", key = ""] = []] = new URLSearchParams(location.hash.slice(1));
+export function tokenInAddress(roles) {
+  const [[named = "", token = ""] = []] = new URLSearchParams(location.hash.slice(1));
   const role = roles.find((one) => one === named);
-  return role && key ? { role, key } : null;
+  return role && token ? { role, token } : null;
 }
 
 /** @param {Map<string, KnownClass>} all */
@@ -89,8 +89,8 @@ export async function createClass(wanted) {
     return null;
   }
   if ("error" in answer) return answer.error ?? {};
-  const { class_id, key, account } = answer;
-  keepKey(class_id, "owner", key, wanted.title);
+  const { class_id, token, account } = answer;
+  storeToken(class_id, "owner", token, wanted.title);
   if (account) {
     const before = fromAccount();
     writeStored(
@@ -156,7 +156,7 @@ export async function keepAccountTokens() {
   keepTokens(answer);
   writeStored(FROM_ACCOUNT, null);
   return answer.classes.every(
-    (/** @type {{ id: string, key: string }} */ { id, key }) => keyTo(id, ["owner"])?.key === key,
+    (/** @type {{ id: string, token: string }} */ { id, token }) => tokenFor(id, ["owner"])?.token === token,
   );
 }
 
@@ -172,7 +172,8 @@ function keepTokens({ account, classes }) {
   // Remove classes of the previous account, and deleted ones.
   for (const id of before.classes) if (before.account !== account.id || !ids.includes(id)) forgetOwner(id);
   // The class stored last is the first in the list.
-  for (const { id, key } of [...classes].reverse()) if (keyTo(id, ["owner"])?.key !== key) keepKey(id, "owner", key);
+  for (const { id, token } of [...classes].reverse())
+    if (tokenFor(id, ["owner"])?.token !== token) storeToken(id, "owner", token);
   writeStored(FROM_ACCOUNT, JSON.stringify({ account: account.id, classes: ids }));
 }
 
@@ -183,8 +184,8 @@ function forgetTokens() {
 
 /** @param {string} id */
 function forgetOwner(id) {
-  const key = knownClasses().get(id)?.keys.owner;
-  if (key) forgetKey(id, key);
+  const token = knownClasses().get(id)?.tokens.owner;
+  if (token) forgetToken(id, token);
 }
 
 /** @returns {{ account: string, classes: string[] }} */

@@ -21,5 +21,5 @@ if (opened) {
   startScreen();
 } else {
   startThemes();
-  showOut(t("board.no_key"));
+  showOut(t("board.no_token"));
 }

@@ -11,7 +11,7 @@ import { closePops } from "../lib/dialogs.js";
 import { byId, options, setText, toast } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { t } from "../lib/words.js";
-import { forgetKey, keyTo } from "./access_tokens.js";
+import { forgetToken, tokenFor } from "./access_tokens.js";
 import { askForNewCode } from "./new_code.js";
 
 /** @param {App} app @param {Classroom} classroom @param {Prompt} prompt */
@@ -22,7 +22,7 @@ export function startControls(app, classroom, prompt) {
   const newCode = /** @type {NodeListOf<HTMLButtonElement>} */ (document.querySelectorAll("[data-new-code]"));
   for (const button of newCode) button.addEventListener("click", () => askForNewCode(classroom, prompt));
   classroom.on(["class"], () => {
-    for (const button of newCode) button.hidden = classroom.seen?.ended === true;
+    for (const button of newCode) button.hidden = classroom.classView?.ended === true;
   });
   const end = byId("class-end", HTMLButtonElement);
   end.addEventListener("click", () => {
@@ -31,27 +31,27 @@ export function startControls(app, classroom, prompt) {
       title: t("classroom.end_title"),
       hint: t("classroom.end_hint"),
       go: t("classroom.end_go"),
-      command: () => ({ type: "end" }),
+      command: () => ({ type: "end_class" }),
     });
   });
   classroom.on(
-    ["class", "seat"],
-    () => (end.hidden = classroom.seat?.role !== "owner" || classroom.seen?.ended !== false),
+    ["class", "own_view"],
+    () => (end.hidden = classroom.ownView?.role !== "owner" || classroom.classView?.ended !== false),
   );
   byId("class-out", HTMLDialogElement).addEventListener("cancel", (event) => event.preventDefault());
-  classroom.on(["out"], () => leave(classroom));
+  classroom.on(["access_ended"], () => leave(classroom));
 }
 
 /** The access token is no longer valid. @param {Classroom} classroom */
-function leave({ id, key, out }) {
-  forgetKey(id, key);
+function leave({ id, token, accessError }) {
+  forgetToken(id, token);
   // This browser has another access token, which may still work.
-  if (keyTo(id, ["owner", "assistant"])) {
+  if (tokenFor(id, ["owner", "assistant"])) {
     location.reload();
     return;
   }
   for (const open of document.querySelectorAll("dialog")) open.close();
-  setText(byId("out-why", HTMLElement), out?.sentence ?? "");
+  setText(byId("out-why", HTMLElement), accessError?.sentence ?? "");
   byId("class-out", HTMLDialogElement).showModal();
 }
 
@@ -66,9 +66,9 @@ function startHeader(app, classroom, prompt) {
     prompt.ask({
       title: t("classroom.rename"),
       hint: "",
-      field: { label: t("classroom.name"), value: classroom.seen?.title ?? "", max: app.boot.limits?.title ?? 0 },
+      field: { label: t("classroom.name"), value: classroom.classView?.title ?? "", max: app.boot.limits?.title ?? 0 },
       go: t("classroom.save"),
-      command: (typed) => ({ type: "title", title: typed }),
+      command: (typed) => ({ type: "rename_class", title: typed }),
     });
   };
   for (const button of [title, openRename]) button.addEventListener("click", rename);
@@ -76,16 +76,16 @@ function startHeader(app, classroom, prompt) {
     link.href = withCurrentLanguage(`teach/${classroom.id}/report`);
 
   classroom.on(["class", "roster"], () => {
-    const { seen, rows } = classroom;
-    if (!seen) return;
-    const { here, ended } = seen;
-    setText(title, seen.title);
+    const { classView, rows } = classroom;
+    if (!classView) return;
+    const { here, ended } = classView;
+    setText(title, classView.title);
     title.disabled = openRename.hidden = ended;
-    document.title = `${seen.title} · ${t("app.name")}`;
+    document.title = `${classView.title} · ${t("app.name")}`;
     const code = byId("class-code", HTMLButtonElement);
-    setText(code, seen.code);
-    code.setAttribute("aria-label", `${seen.code}: ${t("classroom.invite")}`);
-    code.hidden = seen.code === "";
+    setText(code, classView.code);
+    code.setAttribute("aria-label", `${classView.code}: ${t("classroom.invite")}`);
+    code.hidden = classView.code === "";
     const hands = rows.filter(({ hand }) => hand !== null).length;
     setText(byId("class-here", HTMLElement), t("classroom.here", {}, here));
     setText(byId("class-hands-count", HTMLElement), String(hands));
@@ -114,10 +114,10 @@ class ModeCard {
     this.boards = /** @type {HTMLButtonElement[]} */ ([...byId("class-shows", HTMLElement).querySelectorAll("button")]);
     this.form = byId("class-plan", HTMLFormElement);
     this.groups = byId("plan-groups", HTMLSelectElement);
-    this.hands = byId("plan-touch", HTMLSelectElement);
-    this.freeze = byId("class-freeze", HTMLButtonElement);
+    this.control = byId("plan-control", HTMLSelectElement);
+    this.pause = byId("class-pause", HTMLButtonElement);
     this.lock = byId("class-lock", HTMLButtonElement);
-    /** The mode that the teacher is setting up. @type {"hands_on" | "own_copy" | null} */
+    /** The mode that the teacher is setting up. @type {"together" | "solo" | null} */
     this.plan = null;
     this.isStarting = false;
     options(
@@ -132,32 +132,38 @@ class ModeCard {
     for (const button of this.boards)
       button.addEventListener(
         "click",
-        () => void classroom.do({ type: "show", board: /** @type {ClassView["board"]} */ (button.dataset.board) }),
+        () => void classroom.do({ type: "set_board", board: /** @type {ClassView["board"]} */ (button.dataset.board) }),
       );
     this.form.addEventListener("submit", (event) => {
       event.preventDefault();
       void this.start();
     });
     byId("plan-no", HTMLButtonElement).addEventListener("click", () => this.cancel());
-    this.freeze.addEventListener("click", () => void classroom.do({ type: "freeze", on: !classroom.seen?.frozen }));
-    byId("class-thaw", HTMLButtonElement).addEventListener(
+    this.pause.addEventListener(
       "click",
-      () => void classroom.do({ type: "freeze", on: false }),
+      () => void classroom.do({ type: "pause_students", on: !classroom.classView?.paused }),
     );
-    this.lock.addEventListener("click", () => void classroom.do({ type: "lock", on: !classroom.seen?.locked }));
+    byId("class-resume", HTMLButtonElement).addEventListener(
+      "click",
+      () => void classroom.do({ type: "pause_students", on: false }),
+    );
+    this.lock.addEventListener(
+      "click",
+      () => void classroom.do({ type: "lock_class", on: !classroom.classView?.locked }),
+    );
     classroom.on(["class"], () => this.show());
     classroom.on(["roster"], () => this.plan && this.show());
   }
 
   /** Choose a mode. *Watch* has no options, so it starts immediately. @param {ClassView["mode"]} mode */
   choose(mode) {
-    const { seen } = this.classroom;
-    if (!seen) return;
-    this.plan = mode === "follow" || this.plan === mode ? null : mode;
-    if (mode === "follow" && seen.mode !== "follow") void this.classroom.do({ type: "mode", mode });
-    if (this.plan === "hands_on") {
-      this.groups.value = String(seen.mode === "hands_on" ? seen.groups : 1);
-      this.hands.value = seen.hands;
+    const { classView } = this.classroom;
+    if (!classView) return;
+    this.plan = mode === "watch" || this.plan === mode ? null : mode;
+    if (mode === "watch" && classView.mode !== "watch") void this.classroom.do({ type: "set_mode", mode });
+    if (this.plan === "together") {
+      this.groups.value = String(classView.mode === "together" ? classView.groups : 1);
+      this.control.value = classView.control;
     }
     this.show();
   }
@@ -173,12 +179,12 @@ class ModeCard {
     const mode = this.plan;
     if (!mode || this.isStarting) return;
     const isNew = new FormData(this.form).get("plan-fresh") === "new";
-    const hands = this.hands.value === "nodes" ? "nodes" : "clients";
+    const control = this.control.value === "nodes" ? "nodes" : "clients";
     this.isStarting = true;
     const answer = await this.classroom.do(
-      mode === "hands_on"
-        ? { type: "mode", mode, groups: Number(this.groups.value), hands }
-        : { type: "mode", mode, fresh: isNew || !this.hasCopies },
+      mode === "together"
+        ? { type: "set_mode", mode, groups: Number(this.groups.value), control }
+        : { type: "set_mode", mode, fresh: isNew || !this.hasCopies },
     );
     this.isStarting = false;
     if (!answer) toast(t("classroom.no_answer"));
@@ -187,30 +193,34 @@ class ModeCard {
 
   /** Whether students can continue in their earlier copies. */
   get hasCopies() {
-    return this.classroom.seen?.mode !== "own_copy" && this.classroom.rows.some(({ copy }) => copy !== null);
+    return this.classroom.classView?.mode !== "solo" && this.classroom.rows.some(({ copy }) => copy !== null);
   }
 
   show() {
-    const { seen } = this.classroom;
-    if (!seen) return;
+    const { classView } = this.classroom;
+    if (!classView) return;
     const { plan } = this;
-    const { mode, groups, hands, frozen, ended } = seen;
+    const { mode, groups, control, paused, ended } = classView;
     const card = byId("class-card", HTMLElement);
     card.dataset.mode = mode;
-    card.classList.toggle("frozen", frozen && !ended);
+    card.classList.toggle("paused", paused && !ended);
     byId("class-over", HTMLElement).hidden = !ended;
     byId("class-modes", HTMLElement).hidden = ended;
-    byId("class-frozen", HTMLElement).hidden = !frozen || ended;
+    byId("class-paused", HTMLElement).hidden = !paused || ended;
     for (const button of this.modes) {
       press(button, button.dataset.mode === mode);
-      if (button.dataset.mode !== "follow") button.setAttribute("aria-expanded", String(button.dataset.mode === plan));
+      if (button.dataset.mode !== "watch") button.setAttribute("aria-expanded", String(button.dataset.mode === plan));
     }
-    for (const button of this.boards) press(button, button.dataset.board === seen.board);
-    press(this.freeze, frozen);
-    press(this.lock, seen.locked);
+    for (const button of this.boards) press(button, button.dataset.board === classView.board);
+    press(this.pause, paused);
+    press(this.lock, classView.locked);
     // A question or a replay takes the activity's place.
-    const isPlaying = seen.activity?.replay === null && !seen.poll;
-    const does = isPlaying ? "activity" : mode === "hands_on" ? `${groups > 1 ? "groups" : "hands"}_${hands}` : mode;
+    const isPlaying = classView.activity?.replay === null && !classView.poll;
+    const does = isPlaying
+      ? "activity"
+      : mode === "together"
+        ? `${groups > 1 ? "groups" : "together"}_${control}`
+        : mode;
     setText(byId("class-does", HTMLElement), t(`classroom.does.${does}`, { groups }));
     for (const button of this.boards)
       setText(
@@ -221,8 +231,8 @@ class ModeCard {
     if (plan === null) return;
     setText(byId("class-plan-title", HTMLElement), t(`classroom.plan.${plan}`));
     setText(byId("class-plan-does", HTMLElement), t(`classroom.plan_does.${plan}`));
-    byId("plan-hands", HTMLElement).hidden = plan !== "hands_on";
-    byId("plan-copies", HTMLElement).hidden = plan !== "own_copy" || !this.hasCopies;
+    byId("plan-together", HTMLElement).hidden = plan !== "together";
+    byId("plan-copies", HTMLElement).hidden = plan !== "solo" || !this.hasCopies;
     setText(byId("plan-go", HTMLElement), t(mode === plan ? "classroom.plan_again" : "classroom.plan_go"));
   }
 }

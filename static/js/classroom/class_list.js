@@ -19,16 +19,16 @@
  * @property {number} rooms how many clusters it has
  * @property {number} runs how many recordings were shared
  *
- * @typedef {object} ClassRoom a room of a class (webapp/classroom/report.py)
+ * @typedef {object} ReportedRoom a room of a class (webapp/classroom/report.py)
  * @property {string} id
  * @property {"stage" | "was_stage" | "group" | "copy" | "other"} use
  * @property {string | null} name
  * @property {number | null} group
  * @property {string | null} member
- * @property {string} made_at
+ * @property {string} created_at
  * @property {number} commands
  *
- * @typedef {{ id: string, title: string, key: string }} Known a class that this browser has an access token for
+ * @typedef {{ id: string, title: string, token: string }} Known a class that this browser has an access token for
  */
 import { html, nothing, render, repeat } from "lit";
 import { startDialog } from "../lib/dialogs.js";
@@ -36,11 +36,11 @@ import { byId, setText } from "../lib/dom.js";
 import { send, withCurrentLanguage } from "../lib/http.js";
 import { forgetRoom, recentRooms } from "../lib/storage.js";
 import { t } from "../lib/words.js";
-import { forgetKey, keyTo, knownClasses } from "./access_tokens.js";
+import { forgetToken, knownClasses, tokenFor } from "./access_tokens.js";
 import { ask, day, fileName, moment, saveFile } from "./documents.js";
 
 /** How many access tokens fit in one request. */
-const KEYS_MAX = 100;
+const TOKENS_MAX = 100;
 
 export class ClassList {
   /** @param {AccountClasses} account */
@@ -55,11 +55,11 @@ export class ClassList {
       "click",
       (event) => void this.delete(/** @type {HTMLButtonElement} */ (event.target)),
     );
-    /** The class in the deletion dialog. @type {{ listed: Listed, key: string } | null} */
+    /** The class in the deletion dialog. @type {{ listed: Listed, token: string } | null} */
     this.deleting = null;
     /**
      * The rooms of each class whose list was opened; a string: why there are none.
-     * @type {Map<string, ClassRoom[] | string>}
+     * @type {Map<string, ReportedRoom[] | string>}
      */
     this.rooms = new Map();
     /** The result of the latest action. */
@@ -72,15 +72,17 @@ export class ClassList {
   async load() {
     const number = ++this.requests;
     const known = [...knownClasses()].flatMap(([id, { title }]) => {
-      const held = keyTo(id, ["owner", "assistant"]);
-      return held ? [{ id, title, key: held.key }] : [];
+      const held = tokenFor(id, ["owner", "assistant"]);
+      return held ? [{ id, title, token: held.token }] : [];
     });
     this.again.hidden = true;
     if (known.length && !this.list.children.length) setText(this.note, t("teach.loading"));
     /** @type {(Listed | { error: Refusal })[]} */
     const listed = [];
-    for (let from = 0; from < known.length; from += KEYS_MAX) {
-      const answer = await send("classes/mine", { keys: known.slice(from, from + KEYS_MAX).map(({ key }) => key) });
+    for (let from = 0; from < known.length; from += TOKENS_MAX) {
+      const answer = await send("classes/mine", {
+        tokens: known.slice(from, from + TOKENS_MAX).map(({ token }) => token),
+      });
       if (number !== this.requests) return;
       if (!Array.isArray(answer)) {
         render(nothing, this.list);
@@ -93,7 +95,7 @@ export class ClassList {
     this.draw = () => {
       const card = (/** @type {Known} */ mine, /** @type {number} */ i) => {
         const one = /** @type {Listed | { error: Refusal }} */ (listed[i]);
-        return "error" in one ? this.lostCard(mine, one.error) : this.card(one, mine.key);
+        return "error" in one ? this.lostCard(mine, one.error) : this.card(one, mine.token);
       };
       render(
         repeat(known, ({ id }) => id, card),
@@ -104,8 +106,8 @@ export class ClassList {
     setText(this.note, known.length ? this.news : `${this.news} ${t("teach.none")}`.trim());
   }
 
-  /** @param {Listed} listed @param {string} key */
-  card(listed, key) {
+  /** @param {Listed} listed @param {string} token */
+  card(listed, token) {
     const { id, title, role, ended } = listed;
     const isOwner = role === "owner";
     const inAccount = this.account.holds(id);
@@ -116,18 +118,18 @@ export class ClassList {
       <p class="row">
         <a class="button" href=${withCurrentLanguage(`teach/${id}`)} aria-label=${t("teach.open_of", { title })}>${t("teach.open")}</a>
         <a class="button" href=${withCurrentLanguage(`teach/${id}/report`)} aria-label=${t("teach.report_of", { title })}>${t("teach.report")}</a>
-        ${addable ? button("account.take_in", t("account.take_in_of", { title }), () => this.addToAccount(listed, key)) : nothing}
-        ${isOwner ? button("teach.export", t("teach.export_of", { title }), ({ currentTarget }) => saveFile(currentTarget, `classes/${id}/export`, key, fileName(title, "class.json"))) : nothing}
-        ${isOwner ? button("teach.delete", t("teach.delete_of", { title }), () => this.askToDelete(listed, key)) : nothing}
+        ${addable ? button("account.take_in", t("account.take_in_of", { title }), () => this.addToAccount(listed, token)) : nothing}
+        ${isOwner ? button("teach.export", t("teach.export_of", { title }), ({ currentTarget }) => saveFile(currentTarget, `classes/${id}/export`, token, fileName(title, "class.json"))) : nothing}
+        ${isOwner ? button("teach.delete", t("teach.delete_of", { title }), () => this.askToDelete(listed, token)) : nothing}
       </p>
-      ${this.roomList(listed, key)}
+      ${this.roomList(listed, token)}
     </li>`;
   }
 
   /** A class that this access token no longer opens. @param {Known} known @param {Refusal} error */
-  lostCard({ id, title, key }, error) {
+  lostCard({ id, title, token }, error) {
     const forget = () => {
-      forgetKey(id, key);
+      forgetToken(id, token);
       void this.load();
     };
     return html`<li class="class-card" data-class=${id}>
@@ -137,14 +139,14 @@ export class ClassList {
     </li>`;
   }
 
-  /** The rooms of a class, loaded when the user opens the list. @param {Listed} listed @param {string} key */
-  roomList({ id, rooms }, key) {
+  /** The rooms of a class, loaded when the user opens the list. @param {Listed} listed @param {string} token */
+  roomList({ id, rooms }, token) {
     const loaded = this.rooms.get(id) ?? "";
     const load = async () => {
       if (Array.isArray(this.rooms.get(id))) return;
       this.rooms.set(id, t("teach.rooms_loading"));
       this.draw();
-      const answer = await ask(`classes/${id}/rooms`, key);
+      const answer = await ask(`classes/${id}/rooms`, token);
       this.rooms.set(id, Array.isArray(answer) ? answer : (answer.error?.sentence ?? t("teach.no_answer")));
       this.draw();
     };
@@ -155,9 +157,9 @@ export class ClassList {
     </details>`;
   }
 
-  /** @param {Listed} listed @param {string} key */
-  async addToAccount({ id, title }, key) {
-    const answer = await ask(`classes/${id}/account`, key, "POST");
+  /** @param {Listed} listed @param {string} token */
+  async addToAccount({ id, title }, token) {
+    const answer = await ask(`classes/${id}/account`, token, "POST");
     this.news = "error" in answer ? (answer.error?.sentence ?? t("teach.no_answer")) : t("account.taken_in", { title });
     await this.account.load();
     await this.load();
@@ -165,10 +167,10 @@ export class ClassList {
     /** @type {HTMLElement | null} */ (this.list.querySelector(`[data-class="${CSS.escape(id)}"] a`))?.focus();
   }
 
-  /** Say what will be lost. @param {Listed} listed @param {string} key */
-  askToDelete(listed, key) {
+  /** Say what will be lost. @param {Listed} listed @param {string} token */
+  askToDelete(listed, token) {
     const { title, members, rooms, runs } = listed;
-    this.deleting = { listed, key };
+    this.deleting = { listed, token };
     setText(byId("delete-title", HTMLElement), t("teach.delete_title", { title }));
     const lost = [
       t("teach.delete_members", {}, members),
@@ -186,16 +188,16 @@ export class ClassList {
   /** @param {HTMLButtonElement} button */
   async delete(button) {
     if (!this.deleting || button.disabled) return;
-    const { listed, key } = this.deleting;
+    const { listed, token } = this.deleting;
     button.disabled = true;
-    const answer = await ask(`classes/${listed.id}`, key, "DELETE");
+    const answer = await ask(`classes/${listed.id}`, token, "DELETE");
     button.disabled = false;
     // The class may already be deleted.
     if ("error" in answer && answer.error?.code !== "unknown_class") {
       setText(byId("delete-problem", HTMLElement), answer.error?.sentence ?? t("teach.no_answer"));
       return;
     }
-    forgetKey(listed.id);
+    forgetToken(listed.id);
     this.deletion.close();
     this.news = t("teach.deleted", { title: listed.title });
     void this.load();
@@ -231,13 +233,13 @@ function button(code, label, act) {
   return html`<button class="button quiet" type="button" aria-label=${label} @click=${act}>${t(code)}</button>`;
 }
 
-/** @param {ClassRoom} room */
-function roomRow({ use, name, group, member, made_at, commands }) {
+/** @param {ReportedRoom} room */
+function roomRow({ use, name, group, member, created_at, commands }) {
   const what = t(`teach.use.${use}`, { group: group ?? 0, member: member ?? "" });
   return html`<li class="room-row">
     <span class="room-what">${name === null ? what : `${what}: ${name}`}</span>
     <span class="soft">${t("teach.commands", {}, commands)}</span>
-    <span class="soft">${moment(Date.parse(`${made_at.replace(" ", "T")}Z`))}</span>
+    <span class="soft">${moment(Date.parse(`${created_at.replace(" ", "T")}Z`))}</span>
   </li>`;
 }
 

@@ -6,11 +6,11 @@
  * @import { AgendaItem, ClassCommand, ClassView, Error as Refusal, OwnView, Roster, TeacherView } from "../protocol.js"
  * @import { Held, Role } from "./access_tokens.js"
  *
- * @typedef {"class" | "seat" | "look" | "roster" | "agenda" | "entered" | "out"} News
+ * @typedef {"class" | "own_view" | "teacher_view" | "roster" | "agenda" | "entered" | "access_ended"} News
  */
 import { withCurrentLanguage } from "../lib/http.js";
 import { openPage } from "../page.js";
-import { keepKey, keyInAddress, keyTo, knownClasses } from "./access_tokens.js";
+import { knownClasses, storeToken, tokenFor, tokenInAddress } from "./access_tokens.js";
 
 /**
  * @param {Boot} boot
@@ -19,12 +19,12 @@ import { keepKey, keyInAddress, keyTo, knownClasses } from "./access_tokens.js";
  */
 export function openClass(boot, roles) {
   // The address of an open page got another access token.
-  addEventListener("hashchange", () => keyInAddress(roles) && location.reload());
+  addEventListener("hashchange", () => tokenInAddress(roles) && location.reload());
   const id = boot.class_id ?? "";
-  const brought = keyInAddress(roles);
-  const held = brought ?? keyTo(id, roles);
+  const brought = tokenInAddress(roles);
+  const held = brought ?? tokenFor(id, roles);
   if (held === null) return null;
-  const classroom = new Classroom(id, held.key, boot.audience === true && held.role === "viewer");
+  const classroom = new Classroom(id, held.token, boot.audience === true && held.role === "viewer");
   rememberClass(classroom, held, brought !== null);
   const app = openPage(boot, { ...boot, room: null, classroom }, () => {});
   classroom.clock = app.playhead.clock;
@@ -38,16 +38,17 @@ export function openClass(boot, roles) {
  * @param {Held} held
  * @param {boolean} isNew
  */
-function rememberClass(classroom, { role, key }, isNew) {
+function rememberClass(classroom, { role, token }, isNew) {
   const { id } = classroom;
-  classroom.on(["class", "seat", "out"], (what) => {
-    const { seen, seat } = classroom;
-    if (what !== "out" && !(seen && seat)) return;
+  classroom.on(["class", "own_view", "access_ended"], (what) => {
+    const { classView, ownView } = classroom;
+    if (what !== "access_ended" && !(classView && ownView)) return;
     if (isNew) history.replaceState(null, "", location.pathname + location.search);
     const known = knownClasses().get(id);
     // Don't store a token again that the user has removed since.
-    const isNews = isNew || (known?.keys[role] === key && known.title !== seen?.title);
-    if (what !== "out" && isNews && seen?.id === id && seat?.role === role) keepKey(id, role, key, seen.title);
+    const isNews = isNew || (known?.tokens[role] === token && known.title !== classView?.title);
+    if (what !== "access_ended" && isNews && classView?.id === id && ownView?.role === role)
+      storeToken(id, role, token, classView.title);
     isNew = false;
   });
 }
@@ -61,18 +62,18 @@ function rememberClass(classroom, { role, key }, isNew) {
  */
 export function turnToLessons(kind, app, classroom) {
   let isTurning = false;
-  classroom.on(["class", "seat"], () => {
-    const { id, seen, seat } = classroom;
+  classroom.on(["class", "own_view"], () => {
+    const { id, classView, ownView } = classroom;
     // The access token from the address is stored once the server has confirmed it.
-    if (isTurning || !seat || !isInOtherLesson(app, classroom)) return;
+    if (isTurning || !ownView || !isInOtherLesson(app, classroom)) return;
     isTurning = true;
-    location.replace(withCurrentLanguage(seen?.slug ? `${kind}/${id}/lesson/${seen.slug}` : `${kind}/${id}`));
+    location.replace(withCurrentLanguage(classView?.slug ? `${kind}/${id}/lesson/${classView.slug}` : `${kind}/${id}`));
   });
 }
 
 /** Return true if the class is in another lesson than this page. @param {App} app @param {Classroom} classroom */
-export function isInOtherLesson({ boot }, { seen }) {
-  return seen !== null && seen.slug !== (boot.lesson?.slug ?? null);
+export function isInOtherLesson({ boot }, { classView }) {
+  return classView !== null && classView.slug !== (boot.lesson?.slug ?? null);
 }
 
 /** Errors in typed text. They appear only next to their field. */
@@ -92,21 +93,21 @@ export const TYPED = new Set([
 export class Classroom {
   /**
    * @param {string} id
-   * @param {string} key the access token
+   * @param {string} token the access token
    * @param {boolean} isAudience whether any worker of the site can serve it
    */
-  constructor(id, key, isAudience) {
+  constructor(id, token, isAudience) {
     this.id = id;
-    this.key = key;
+    this.token = token;
     this.isAudience = isAudience;
     /** @type {Connection | null} */
     this.line = null;
     /** @type {ClassView | null} */
-    this.seen = null;
+    this.classView = null;
     /** @type {OwnView | null} */
-    this.seat = null;
+    this.ownView = null;
     /** @type {TeacherView | null} */
-    this.look = null;
+    this.teacherView = null;
     /** The members. Only the teacher and assistants get them. @type {Roster["rows"]} */
     this.rows = [];
     /** @type {Roster | null} */
@@ -118,20 +119,20 @@ export class Classroom {
     /** How far the server's clock is ahead of it. @type {number | null} */
     this.offset_ms = null;
     /** Why the page was removed from the class; null: it wasn't. @type {Refusal | null} */
-    this.out = null;
+    this.accessError = null;
     /** @type {{ kinds: News[], listener: (what: News) => void }[]} */
     this.listeners = [];
   }
 
   /** @param {News} what @param {any} value */
   take(what, value) {
-    if (what === "class") this.seen = value;
-    else if (what === "seat") this.seat = value;
-    else if (what === "look") this.look = value;
+    if (what === "class") this.classView = value;
+    else if (what === "own_view") this.ownView = value;
+    else if (what === "teacher_view") this.teacherView = value;
     else if (what === "roster") [this.roster, this.rows] = [value, value.rows];
     else if (what === "agenda") this.agenda = value.items;
     else if (what === "entered") this.offset_ms = value.now_ms - this.clock();
-    else this.out = value;
+    else this.accessError = value;
     for (const { kinds, listener } of this.listeners) if (kinds.includes(what)) listener(what);
   }
 

@@ -7,22 +7,22 @@ import { t } from "../lib/words.js";
 
 const REVOKE_AFTER_MS = 1000;
 
-/** Send a request with an access token. @param {string} path @param {string} key @param {string} [method] */
-export function ask(path, key, method) {
-  return fetchAnswer(path, withKey(key, method));
+/** Send a request with an access token. @param {string} path @param {string} token @param {string} [method] */
+export function ask(path, token, method) {
+  return fetchAnswer(path, withToken(token, method));
 }
 
 /**
  * Save a document as a file.
  * @param {HTMLButtonElement} button the button that was clicked
  * @param {string} path
- * @param {string} key
+ * @param {string} token
  * @param {string} name
  */
-export async function saveFile(button, path, key, name) {
+export async function saveFile(button, path, token, name) {
   button.disabled = true;
   try {
-    const answer = await fetchFrom(path, withKey(key));
+    const answer = await fetchFrom(path, withToken(token));
     if (answer.ok) {
       const link = Object.assign(document.createElement("a"), {
         href: URL.createObjectURL(await answer.blob()),
@@ -62,7 +62,7 @@ export function after(ms) {
   return hours ? `${hours}:${tail}` : tail;
 }
 
-/** @param {string} key @param {string} [method] @returns {RequestInit} */
-function withKey(key, method = "GET") {
-  return { method, headers: { Authorization: `Bearer ${key}`, Accept: "application/json" } };
+/** @param {string} token @param {string} [method] @returns {RequestInit} */
+function withToken(token, method = "GET") {
+  return { method, headers: { Authorization: `Bearer ${token}`, Accept: "application/json" } };
 }

@@ -37,9 +37,9 @@ export class Gallery {
     this.classroom = classroom;
     this.visiting = visiting;
     this.stageButton = byId("show-stage", HTMLButtonElement);
-    this.galleryButton = byId("show-wall", HTMLButtonElement);
-    this.box = byId("wall", HTMLElement);
-    this.list = byId("wall-tiles", HTMLElement);
+    this.galleryButton = byId("show-gallery", HTMLButtonElement);
+    this.box = byId("gallery", HTMLElement);
+    this.list = byId("gallery-tiles", HTMLElement);
     /** @type {Map<string, Tile>} */
     this.tiles = new Map();
     this.isOpen = false;
@@ -73,7 +73,7 @@ export class Gallery {
     if (on === this.isOpen) return;
     this.isOpen = on;
     this.box.hidden = !on;
-    this.box.parentElement?.toggleAttribute("data-wall", on);
+    this.box.parentElement?.toggleAttribute("data-gallery", on);
     // All pictures may be outdated.
     for (const tile of this.tiles.values()) tile.requested_ms = -Infinity;
     this.show();
@@ -81,17 +81,17 @@ export class Gallery {
   }
 
   show() {
-    const { seen, rows } = this.classroom;
-    const isOffered = seen !== null && hasGallery(seen);
-    byId("wall-choice", HTMLElement).hidden = !isOffered;
+    const { classView, rows } = this.classroom;
+    const isOffered = classView !== null && hasGallery(classView);
+    byId("gallery-choice", HTMLElement).hidden = !isOffered;
     if (!isOffered) return this.open(false);
-    const clusters = studentClusters(seen, rows);
-    const kind = seen.mode === "own_copy" ? "copies" : "groups";
-    setText(this.galleryButton, t(`wall.all.${kind}`, {}, clusters.length));
+    const clusters = studentClusters(classView, rows);
+    const kind = classView.mode === "solo" ? "copies" : "groups";
+    setText(this.galleryButton, t(`gallery.all.${kind}`, {}, clusters.length));
     this.draw();
     if (!this.isOpen) return;
-    const none = byId("wall-none", HTMLElement);
-    setText(none, t(`wall.none.${kind}`));
+    const none = byId("gallery-none", HTMLElement);
+    setText(none, t(`gallery.none.${kind}`));
     none.hidden = clusters.length > 0;
     const before = this.tiles;
     this.tiles = new Map(
@@ -115,11 +115,11 @@ export class Gallery {
 
   /** @param {Tile} tile */
   tile({ cluster, picture }) {
-    const { id, room, group, hand, rows, isHere, isOnStage, study } = cluster;
+    const { id, room, group, hand, rows, isHere, isOnStage, lessonProgress } = cluster;
     const [row] = rows;
     const found = picture?.view?.scene.verdict;
     // In a lesson, a check mark would look like a solved task.
-    const verdict = study && found?.word === "ok" ? null : found;
+    const verdict = lessonProgress && found?.word === "ok" ? null : found;
     const classes = [
       "tile",
       ...(isHere ? [] : ["away"]),
@@ -130,26 +130,26 @@ export class Gallery {
       <button class="tile-open" type="button" @click=${() => this.visiting.visit(room, true)}>
         <div class="tile-picture">${picture?.box ?? nothing}</div>
         <span class="tile-head">
-          <span class="tile-name">${group === null ? row?.name : t("wall.group", { number: group })}</span>
-          <span class="tile-hand" ?hidden=${hand === null}><span class="unseen">${t("wall.hand")}</span></span>
+          <span class="tile-name">${group === null ? row?.name : t("gallery.group", { number: group })}</span>
+          <span class="tile-hand" ?hidden=${hand === null}><span class="unseen">${t("gallery.hand")}</span></span>
           ${verdict && picture?.view ? html`<span class="tile-verdict" data-word=${verdict.word}><span aria-hidden="true">${WORDS[verdict.word].sign}</span><span>${titleOf(verdict.word, picture.view)}</span></span>` : nothing}
         </span>
         <span class="tile-state">${states(cluster).join(" · ")}</span>
       </button>
-      ${row && group === null ? this.callButton(row) : nothing}
+      ${row && group === null ? this.bringBackButton(row) : nothing}
     </li>`;
   }
 
   /** @param {RosterRow} row */
-  callButton({ id, name, called_back }) {
-    const label = t(called_back ? "wall.let_go_of" : "wall.call_back_of", { name });
-    const call = () => this.classroom.do({ type: "call_back", member: id, on: !called_back });
-    return html`<button class="tile-call" type="button" aria-label=${label} @click=${call}>${t(called_back ? "wall.let_go" : "wall.call_back")}</button>`;
+  bringBackButton({ id, name, brought_back }) {
+    const label = t(brought_back ? "gallery.release_of" : "gallery.bring_back_of", { name });
+    const call = () => this.classroom.do({ type: "bring_back_member", member: id, on: !brought_back });
+    return html`<button class="tile-call" type="button" aria-label=${label} @click=${call}>${t(brought_back ? "gallery.release" : "gallery.bring_back")}</button>`;
   }
 
   /** Return to the gallery, at the tile that was opened. @param {string} room */
   returnTo(room) {
-    if (!hasGallery(this.classroom.seen)) return;
+    if (!hasGallery(this.classroom.classView)) return;
     this.open(true);
     const tile = [...this.tiles.values()].find(({ cluster }) => cluster.room === room);
     const button = tile && this.list.querySelector(`[data-tile="${CSS.escape(tile.cluster.id)}"] button`);
@@ -217,15 +217,20 @@ class Tile {
 }
 
 /** @param {StudentCluster} cluster */
-function states({ group, rows, isOnStage, study }) {
+function states({ group, rows, isOnStage, lessonProgress }) {
   const [row] = rows;
-  const onStage = isOnStage ? [t("wall.on_stage")] : [];
+  const onStage = isOnStage ? [t("gallery.on_stage")] : [];
   if (group !== null) return [...onStage, rows.map(({ name }) => name).join(", ")];
   if (!row) return onStage;
-  const away = row.here ? [] : [t("wall.away")];
-  const follows = row.called_back ? [t("wall.follows")] : [];
+  const away = row.here ? [] : [t("gallery.offline")];
+  const follows = row.brought_back ? [t("gallery.brought_back")] : [];
   const progress =
-    study === null ? [] : [lessonResult(study) || t("wall.step", { step: study.place + 1, steps: study.steps })];
+    lessonProgress === null
+      ? []
+      : [
+          lessonResult(lessonProgress) ||
+            t("gallery.step", { step: lessonProgress.place + 1, steps: lessonProgress.steps }),
+        ];
   return [...onStage, ...away, ...follows, ...progress];
 }
 

@@ -32,31 +32,31 @@ export class Invitations {
 
   async open() {
     this.show();
-    const isOwner = this.classroom.seat?.role === "owner";
+    const isOwner = this.classroom.ownView?.role === "owner";
     byId("invite-staff", HTMLElement).hidden = !isOwner;
     if (!isOwner) return;
     for (const link of LINKS) {
       const answer = await this.classroom.do({ type: "invite", link });
-      if (answer?.key) this.take(link, answer.key);
+      if (answer?.token) this.take(link, answer.token);
     }
   }
 
   show() {
-    const { seen } = this.classroom;
-    if (!seen) return;
-    if (seen.ended) this.dialog.close();
-    setText(byId("invite-code", HTMLElement), seen.code);
-    byId("invite-locked", HTMLElement).hidden = !seen.locked;
+    const { classView } = this.classroom;
+    if (!classView) return;
+    if (classView.ended) this.dialog.close();
+    setText(byId("invite-code", HTMLElement), classView.code);
+    byId("invite-locked", HTMLElement).hidden = !classView.locked;
     const picture = byId("invite-qr", HTMLImageElement);
-    const source = urlOf(`join/${seen.code}/qr.svg`);
-    if (seen.code && picture.getAttribute("src") !== source) picture.src = source;
-    byId("invite-link", HTMLInputElement).value = urlOf(`join/${seen.code}`);
+    const source = urlOf(`join/${classView.code}/qr.svg`);
+    if (classView.code && picture.getAttribute("src") !== source) picture.src = source;
+    byId("invite-link", HTMLInputElement).value = urlOf(`join/${classView.code}`);
   }
 
-  /** @param {"assistant" | "viewer" | "owner"} link @param {string} key */
-  take(link, key) {
-    byId(`invite-${link}`, HTMLInputElement).value = urlOf(accessPath(this.classroom.id, link, key));
-    if (link === "viewer") this.projector.use(key);
+  /** @param {"assistant" | "viewer" | "owner"} link @param {string} token */
+  take(link, token) {
+    byId(`invite-${link}`, HTMLInputElement).value = urlOf(accessPath(this.classroom.id, link, token));
+    if (link === "viewer") this.projector.use(token);
   }
 
   /** @param {"assistant" | "viewer"} link */
@@ -66,7 +66,7 @@ export class Invitations {
       hint: t("invite.replace_hint"),
       go: t("invite.replace_go"),
       command: () => ({ type: "revoke", link }),
-      onDone: ({ key }) => key && this.take(link, key),
+      onDone: ({ token }) => token && this.take(link, token),
     });
   }
 }
@@ -84,30 +84,30 @@ export class Projector {
   /** @param {Classroom} classroom */
   constructor(classroom) {
     this.button = byId("projector", HTMLButtonElement);
-    this.key = "";
+    this.token = "";
     let isRequesting = false;
-    /** @type {{ window: Window | null, key: string }} */
-    let opened = { window: null, key: "" };
+    /** @type {{ window: Window | null, token: string }} */
+    let opened = { window: null, token: "" };
     this.button.addEventListener("click", () => {
-      const { key } = this;
-      if (opened.window && !opened.window.closed && opened.key === key) return opened.window.focus();
-      opened = { window: window.open(withCurrentLanguage(accessPath(classroom.id, "viewer", key)), "_blank"), key };
+      const { token } = this;
+      if (opened.window && !opened.window.closed && opened.token === token) return opened.window.focus();
+      opened = { window: window.open(withCurrentLanguage(accessPath(classroom.id, "viewer", token)), "_blank"), token };
       if (!opened.window) toast(t("classroom.window_blocked"));
     });
-    classroom.on(["seat", "class"], async () => {
-      const isOffered = classroom.seat?.role === "owner" && classroom.seen?.ended === false;
+    classroom.on(["own_view", "class"], async () => {
+      const isOffered = classroom.ownView?.role === "owner" && classroom.classView?.ended === false;
       this.button.hidden = !isOffered;
-      if (!isOffered || this.key || isRequesting) return;
+      if (!isOffered || this.token || isRequesting) return;
       isRequesting = true;
       const answer = await classroom.do({ type: "invite", link: "viewer" });
       isRequesting = false;
-      if (answer?.key) this.use(answer.key);
+      if (answer?.token) this.use(answer.token);
     });
   }
 
-  /** @param {string} key */
-  use(key) {
-    this.key = key;
+  /** @param {string} token */
+  use(token) {
+    this.token = token;
     this.button.disabled = false;
   }
 }
@@ -116,8 +116,8 @@ export class Projector {
  * Return the path of an access link.
  * @param {string} id
  * @param {"owner" | "assistant" | "viewer"} link
- * @param {string} key
+ * @param {string} token
  */
-function accessPath(id, link, key) {
-  return `${link === "viewer" ? `class/${id}/board` : `teach/${id}`}#${link}=${encodeURIComponent(key)}`;
+function accessPath(id, link, token) {
+  return `${link === "viewer" ? `class/${id}/board` : `teach/${id}`}#${link}=${encodeURIComponent(token)}`;
 }

@@ -5,7 +5,7 @@ import { send, withCurrentLanguage } from "../lib/http.js";
 import { JOINED_AS, REMOVED, readStored, writeStored } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
-import { keepKey, keyTo, knownClasses } from "./access_tokens.js";
+import { knownClasses, storeToken, tokenFor } from "./access_tokens.js";
 
 /** How many of the classes that this browser is already in to list, the newest first. */
 const KNOWN_SHOWN = 3;
@@ -53,11 +53,11 @@ void resume();
 async function resume() {
   /** @type {[string, JoinRequest] | null} */
   const waiting = JSON.parse(readStored(WAITING, true) ?? "null");
-  const hasJoined = [...knownClasses().values()].some(({ keys }) => keys.student);
+  const hasJoined = [...knownClasses().values()].some(({ tokens }) => tokens.student);
   const found =
     code.value && (waiting || hasJoined) ? (await send("classes/find", { code: code.value })).class_id : waiting?.[0];
   if (!found || isAsking) return;
-  if (keyTo(found, ["student"])) enter(found);
+  if (tokenFor(found, ["student"])) enter(found);
   else if (waiting && waiting[0] === found) {
     isAsking = true;
     ({ code: code.value, name: name.value } = waiting[1]);
@@ -77,7 +77,7 @@ async function join(returning) {
   setText(byId("join-problem", HTMLElement), "");
   const found = await send("classes/find", { code: code.value });
   if ("error" in found) refuse(found.error);
-  else if (keyTo(found.class_id, ["student"])) enter(found.class_id);
+  else if (tokenFor(found.class_id, ["student"])) enter(found.class_id);
   else await ask(found.class_id, { code: code.value, name: name.value, returning });
 }
 
@@ -87,9 +87,9 @@ async function join(returning) {
  * @param {JoinRequest} request
  */
 async function ask(id, request) {
-  const { key, error, number, ticket = request.ticket } = await send(`classes/${id}/members`, request);
-  if (key) {
-    keepKey(id, "student", key);
+  const { token, error, number, ticket = request.ticket } = await send(`classes/${id}/members`, request);
+  if (token) {
+    storeToken(id, "student", token);
     writeStored(JOINED_AS, request.name, true);
     enter(id);
   } else if (error || !ticket) refuse(error);
@@ -161,7 +161,7 @@ function showRemoval() {
 }
 
 function offerKnown() {
-  const known = [...knownClasses()].filter(([, { keys }]) => keys.student).slice(0, KNOWN_SHOWN);
+  const known = [...knownClasses()].filter(([, { tokens }]) => tokens.student).slice(0, KNOWN_SHOWN);
   byId("join-known", HTMLElement).hidden = !known.length;
   const item = (/** @type {[string, { title: string }]} */ [id, { title }]) =>
     html`<li><a href=${withCurrentLanguage(`class/${id}`)}>${t("join.back_to", { title: title || id })}</a></li>`;

@@ -55,7 +55,9 @@ export class Lecture {
     byId("agenda-again", HTMLElement).addEventListener(
       "click",
       ({ detail }) =>
-        void (detail > 1 || classroom.do({ type: "item", place: classroom.seen?.item?.place ?? 0, again: true })),
+        void (
+          detail > 1 || classroom.do({ type: "go_to_item", place: classroom.classView?.item?.place ?? 0, again: true })
+        ),
     );
     addEventListener(
       "pointerdown",
@@ -83,7 +85,7 @@ export class Lecture {
   /** Handle a key, and return true if it's one of this page's shortcuts. @param {KeyboardEvent} event */
   shortcut({ key, target, repeat }) {
     const name = KEYS[key];
-    const poll = this.classroom.seen?.poll;
+    const poll = this.classroom.classView?.poll;
     // In the picture, the arrow steps through the run. That would end a vote.
     const isInPicture =
       key === "ArrowRight" &&
@@ -122,19 +124,23 @@ export class Lecture {
   }
 
   get moves() {
-    const { seen } = this.classroom;
-    if (!seen || seen.ended) return {};
+    const { classView } = this.classroom;
+    if (!classView || classView.ended) return {};
     if (isInOtherLesson(this.app, this.classroom)) return { next: { label: t("lecture.loading"), go: null } };
-    const [next, other] = this.forward(seen);
+    const [next, other] = this.forward(classView);
     // One slip of a finger must not end a vote or an activity.
-    const isBusy = seen.activity || (seen.poll && !seen.poll.tally);
-    return { next, other, back: isBusy ? undefined : (this.lesson?.back ?? this.toItem((seen.item?.place ?? 0) - 1)) };
+    const isBusy = classView.activity || (classView.poll && !classView.poll.tally);
+    return {
+      next,
+      other,
+      back: isBusy ? undefined : (this.lesson?.back ?? this.toItem((classView.item?.place ?? 0) - 1)),
+    };
   }
 
   /**
    * Return what comes next, and an alternative. Until students have had their turn, the large button waits, and only
    * the small one continues.
-   * @param {ClassView} seen
+   * @param {ClassView} classView
    * @returns {(Move | undefined)[]}
    */
   forward({ poll, activity, item, stage, here }) {
@@ -148,7 +154,7 @@ export class Lecture {
       if (step && poll.phase === "results") return [{ ...step, label: t("polls.next.run") }, moves[1]];
       if (step && poll.phase === "closed" && !lesson?.hasProved(poll.step)) return [step, moves.at(-1)];
       if (moves.length) return moves;
-      if (!step && kind !== "question") return [this.command(t("polls.put_away"), { type: "put_away" })];
+      if (!step && kind !== "question") return [this.command(t("polls.hide_question"), { type: "hide_question" })];
     }
     const { playhead } = app;
     const watch =
@@ -157,7 +163,7 @@ export class Lecture {
         : undefined;
     if (activity && (activity.next !== "end" || kind !== "activity")) {
       const advance = this.command(t(`activity.next.${activity.phase === "intro" ? "first" : activity.next}`), {
-        type: "activity_next",
+        type: "advance_activity",
         step: activity.step,
       });
       return activity.is_waiting
@@ -168,7 +174,7 @@ export class Lecture {
     }
     if (lesson?.next) return [lesson.next];
     const end =
-      item && classroom.seat?.role === "owner"
+      item && classroom.ownView?.role === "owner"
         ? { label: t("classroom.end"), go: () => byId("class-end", HTMLElement).click() }
         : undefined;
     const onward = this.toItem((item?.place ?? -1) + 1) ?? end;
@@ -185,7 +191,8 @@ export class Lecture {
   toItem(place) {
     const item = this.classroom.agenda[place];
     return (
-      item && this.command(t(place ? "lecture.next" : "lecture.start", { title: item.title }), { type: "item", place })
+      item &&
+      this.command(t(place ? "lecture.next" : "lecture.start", { title: item.title }), { type: "go_to_item", place })
     );
   }
 
@@ -196,7 +203,7 @@ export class Lecture {
 
   draw() {
     this.poll.draw();
-    markPicture(this.classroom.seen?.poll);
+    markPicture(this.classroom.classView?.poll);
   }
 
   move() {
@@ -214,10 +221,10 @@ export class Lecture {
   }
 
   show() {
-    const { seen, agenda } = this.classroom;
-    const current = seen?.item?.place ?? -1;
-    byId("lecture-bar", HTMLElement).hidden = seen?.ended === true;
-    byId("agenda", HTMLElement).hidden = !agenda.length || seen?.ended === true;
+    const { classView, agenda } = this.classroom;
+    const current = classView?.item?.place ?? -1;
+    byId("lecture-bar", HTMLElement).hidden = classView?.ended === true;
+    byId("agenda", HTMLElement).hidden = !agenda.length || classView?.ended === true;
     byId("agenda-again", HTMLElement).hidden = current < 0;
     const row = (/** @type {AgendaItem} */ { kind, title, minutes }, /** @type {number} */ place) => html`<li>
       <button type="button" title=${title} aria-current=${place === current ? "step" : nothing} @click=${this.toItem(place)?.go}>
@@ -231,16 +238,16 @@ export class Lecture {
       list.scrollTop = list.querySelectorAll("li")[current - 1]?.offsetTop ?? 0;
     }
     const notes = agenda[current]?.notes ?? (agenda.length ? t("lecture.welcome") : "");
-    byId("lecture-notes", HTMLElement).hidden = !notes || seen?.ended === true;
+    byId("lecture-notes", HTMLElement).hidden = !notes || classView?.ended === true;
     setText(byId("lecture-notes-text", HTMLElement), notes);
-    markPicture(seen?.poll);
+    markPicture(classView?.poll);
     this.showTime();
     this.move();
   }
 
   /** Show the time of day, and how far the class is from its plan. */
   showTime() {
-    const { seen, agenda } = this.classroom;
+    const { classView, agenda } = this.classroom;
     const now_ms = this.classroom.now_ms();
     this.minute = Math.floor(now_ms / MINUTE_MS);
     if (!now_ms) return;
@@ -248,8 +255,8 @@ export class Lecture {
       byId("lecture-clock", HTMLElement),
       new Date(now_ms).toLocaleTimeString(document.documentElement.lang, { timeStyle: "short" }),
     );
-    if (!seen?.item || !agenda.some(({ minutes }) => minutes)) return;
-    const { place, began_ms, since_ms } = seen.item;
+    if (!classView?.item || !agenda.some(({ minutes }) => minutes)) return;
+    const { place, began_ms, since_ms } = classView.item;
     const due_ms = (/** @type {number} */ items) =>
       agenda.slice(0, items).reduce((sum, { minutes }) => sum + minutes * MINUTE_MS, began_ms);
     const late = Math.trunc(Math.max(since_ms - due_ms(place), now_ms - due_ms(place + 1)) / MINUTE_MS);

@@ -51,25 +51,25 @@ class AttendedLesson {
     /** The progress that the server knows. */
     this.reported = "";
     this.isReporting = false;
-    classroom.on(["class", "seat"], () => this.hear());
-    classroom.on(["out"], () => classroom.seat && writeStored(this.name(classroom.seat), null));
+    classroom.on(["class", "own_view"], () => this.hear());
+    classroom.on(["access_ended"], () => classroom.ownView && writeStored(this.name(classroom.ownView), null));
   }
 
   hear() {
-    const { seen, seat } = this.classroom;
+    const { classView, ownView } = this.classroom;
     // Another lesson needs another page.
-    if (!seen || !seat || seen.slug !== this.lesson.slug) return;
-    this.course ??= new AttendedCourse(this.lesson, this.loadProgress(seat), this.own);
+    if (!classView || !ownView || classView.slug !== this.lesson.slug) return;
+    this.course ??= new AttendedCourse(this.lesson, this.loadProgress(ownView), this.own);
     const { course } = this;
     const before = course.place;
     const at = Math.max(
       0,
-      course.steps.findIndex(({ id }) => id === seen.step),
+      course.steps.findIndex(({ id }) => id === classView.step),
     );
-    if (seat.mode !== "own_copy") {
+    if (ownView.mode !== "solo") {
       this.isAlone = false;
       course.goTogether(at);
-    } else if (seat.room === null) {
+    } else if (ownView.room === null) {
       this.isAlone = false;
       this.isNew = true;
     } else if (!this.isAlone) {
@@ -83,11 +83,11 @@ class AttendedLesson {
     void this.report();
   }
 
-  /** Return this browser's progress, with what the student has done on other devices since. @param {OwnView} seat */
-  loadProgress(seat) {
-    const progress = Progress.load(this.name(seat));
+  /** Return this browser's progress, with what the student has done on other devices since. @param {OwnView} ownView */
+  loadProgress(ownView) {
+    const progress = Progress.load(this.name(ownView));
     const { slug, steps } = this.lesson;
-    const { place = -1, reached = 0, finished = false, watched = false } = seat.progress ?? {};
+    const { place = -1, reached = 0, finished = false, watched = false } = ownView.progress ?? {};
     const step = steps[place]?.id;
     if (step && reached >= progress.lesson(slug).reached)
       progress.change(slug, (known) => ({
@@ -99,7 +99,7 @@ class AttendedLesson {
     return progress;
   }
 
-  /** Return the storage key for progress. Two students may share a browser. @param {OwnView} seat */
+  /** Return the storage key for progress. Two students may share a browser. @param {OwnView} ownView */
   name({ member }) {
     return `quorumscope.class-progress.${this.classroom.id}.${member}`;
   }
@@ -108,7 +108,7 @@ class AttendedLesson {
   start(course) {
     const { app, classroom } = this;
     const controls = new Controls(app, course, () =>
-      classroom.seen && classroom.seat ? controlsFor(classroom.seen, classroom.seat) : null,
+      classroom.classView && classroom.ownView ? controlsFor(classroom.classView, classroom.ownView) : null,
     );
     this.card = new AttendingCard(app, course);
     startTerms(byId("prose", HTMLElement));
@@ -125,10 +125,10 @@ class AttendedLesson {
   settle() {
     const { course, app } = this;
     const { joined } = app;
-    const { seen, seat } = this.classroom;
-    if (!course || !seen || !joined || joined.room !== seat?.room || joined.room === course.room) return;
+    const { classView, ownView } = this.classroom;
+    if (!course || !classView || !joined || joined.room !== ownView?.room || joined.room === course.room) return;
     if (!this.isAlone || joined.scenario === `lesson-${course.slug}`) course.enter(joined.room);
-    else if (!seen.frozen && !seen.ended && joined !== this.requested_in) {
+    else if (!classView.paused && !classView.ended && joined !== this.requested_in) {
       this.requested_in = joined;
       app.leave();
       void app.connection.begin({ slug: course.slug, step: course.step.id, show: false });
@@ -138,10 +138,10 @@ class AttendedLesson {
   /** Report the student's progress to the teacher, including their answer to the last question. */
   async report() {
     const { course } = this;
-    if (!course || this.isReporting || this.classroom.seen?.ended) return;
+    if (!course || this.isReporting || this.classroom.classView?.ended) return;
     this.isReporting = true;
     for (let progress = this.progress(course); progress !== this.reported; progress = this.progress(course)) {
-      const answer = await this.classroom.do({ type: "progress", ...JSON.parse(progress) });
+      const answer = await this.classroom.do({ type: "report_progress", ...JSON.parse(progress) });
       // Without an answer, try again after reconnecting. Don't repeat refused reports.
       if (!answer) break;
       this.reported = progress;
@@ -157,7 +157,7 @@ class AttendedLesson {
     if (finished)
       return JSON.stringify({ slug, place: steps.length - 1, reached: steps.length - 1, finished, watched });
     // Following the class isn't progress, but students who have worked solo may have seen the solution since.
-    const solo = this.classroom.seat?.progress;
+    const solo = this.classroom.ownView?.progress;
     return solo && watched ? JSON.stringify({ slug, ...solo, watched }) : this.reported;
   }
 }
@@ -180,7 +180,7 @@ class AttendedCourse extends Course {
 
   /** @override */
   get isWatching() {
-    return this.classroom.seat?.mode === "follow";
+    return this.classroom.ownView?.mode === "watch";
   }
 
   /** Whether the student is looking at an earlier step than the class. */
@@ -208,7 +208,7 @@ class AttendedCourse extends Course {
 
   /** Return the class's question about a step. @param {string} step @returns {PollView | null} */
   poll(step) {
-    const poll = this.classroom.seen?.poll;
+    const poll = this.classroom.classView?.poll;
     return this.together !== null && poll?.slug === this.slug && poll.step === step ? poll : null;
   }
 
@@ -245,9 +245,9 @@ class AttendedCourse extends Course {
 
   /** Store the answer to the class's question, because later steps refer to it after the question has closed. */
   storeAnswer() {
-    const { seen, seat } = this.classroom;
-    const poll = seen?.poll;
-    const choice = seat?.answer == null ? undefined : poll?.choices[Number(seat.answer)];
+    const { classView, ownView } = this.classroom;
+    const poll = classView?.poll;
+    const choice = ownView?.answer == null ? undefined : poll?.choices[Number(ownView.answer)];
     const step = poll?.step;
     if (choice === undefined || !step || poll.slug !== this.slug || this.known.answers[step] === choice) return;
     this.progress.change(this.slug, ({ answers }) => ({ answers: { ...answers, [step]: choice } }));
@@ -318,8 +318,8 @@ class AttendingCard extends ClassCard {
 
   /** @override */
   get mayBegin() {
-    const { seen } = this.classroom;
-    return !this.isTogether && !seen?.frozen && !seen?.ended;
+    const { classView } = this.classroom;
+    return !this.isTogether && !classView?.paused && !classView?.ended;
   }
 
   /** @override */

@@ -48,7 +48,7 @@ export class TaughtLesson {
     if (!card || course.place === course.steps.length - 1) return undefined;
     const { coach } = card;
     // If students do the tasks, the teacher only moves on.
-    if (this.classroom.seen?.mode === "follow" && card.mayBegin) {
+    if (this.classroom.classView?.mode === "watch" && card.mayBegin) {
       if (card.isWaiting) return { label: t("lesson.watch"), go: null };
       if (!coach.button.hidden)
         return {
@@ -65,23 +65,23 @@ export class TaughtLesson {
     if (!card?.mayBegin || course.step.kind !== "puzzle" || course.isDone) return undefined;
     const { coach } = card;
     if (coach.beginning || coach.isShowing) return { label: t("lesson.watch"), go: null };
-    if (classroom.seen?.mode === "follow")
+    if (classroom.classView?.mode === "watch")
       return {
         label: t("lecture.try_puzzle"),
-        go: () => classroom.do({ type: "mode", mode: "own_copy", fresh: true }),
+        go: () => classroom.do({ type: "set_mode", mode: "solo", fresh: true }),
       };
     return {
       label: t("lecture.solve_puzzle"),
-      go: () => classroom.do({ type: "mode", mode: "follow" }).then(() => coach.begin(true)),
+      go: () => classroom.do({ type: "set_mode", mode: "watch" }).then(() => coach.begin(true)),
     };
   }
 
   /** Whether students are working on the puzzle, and none of them has solved it. */
   get isUnsolved() {
-    const { seen, rows } = this.classroom;
+    const { classView, rows } = this.classroom;
     return (
-      Boolean(seen?.here) &&
-      seen?.mode !== "follow" &&
+      Boolean(classView?.here) &&
+      classView?.mode !== "watch" &&
       !rows.some(({ slug, finished }) => finished && slug === this.course.slug)
     );
   }
@@ -102,11 +102,11 @@ export class TaughtLesson {
   /** The server says where the class is, also for assistants. */
   hear() {
     const { course, app } = this;
-    const { seen } = this.classroom;
-    if (seen?.slug !== course.slug) return;
+    const { classView } = this.classroom;
+    if (classView?.slug !== course.slug) return;
     const place = Math.max(
       0,
-      course.steps.findIndex(({ id }) => id === seen.step),
+      course.steps.findIndex(({ id }) => id === classView.step),
     );
     const isNews = place !== course.place;
     if (isNews) course.goTo(place);
@@ -127,12 +127,18 @@ export class TaughtLesson {
   move() {
     const { app, classroom, course } = this;
     const { joined } = app;
-    if (this.hasLooked || !this.card || !joined || joined.room !== classroom.seen?.stage || classroom.seen.activity)
+    if (
+      this.hasLooked ||
+      !this.card ||
+      !joined ||
+      joined.room !== classroom.classView?.stage ||
+      classroom.classView.activity
+    )
       return;
     this.hasLooked = true;
     // The class needs the lesson's cluster, however it got to the lesson.
     const isOther = joined.scenario !== `lesson-${course.slug}`;
-    if (isOther && classroom.seat?.role === "owner" && !classroom.seen.ended)
+    if (isOther && classroom.ownView?.role === "owner" && !classroom.classView.ended)
       void beginOnStage(app, classroom, course.slug, course.step.id);
   }
 }
@@ -162,7 +168,7 @@ class TeachingCard extends ClassCard {
     const step = course.steps[place];
     const from = course.place;
     if (!step || place === from) return;
-    const answer = await classroom.do({ type: "lesson", slug: course.slug, step: step.id });
+    const answer = await classroom.do({ type: "go_to_step", slug: course.slug, step: step.id });
     // The update of the class may arrive before this answer.
     if (answer?.accepted) this.enter(place, from);
   }
@@ -174,8 +180,8 @@ class TeachingCard extends ClassCard {
 
   /** @override The class sees only the class cluster's room. */
   get mayBegin() {
-    const { seen } = this.classroom;
-    return !!seen && !seen.ended && this.app.connection.room === seen.stage;
+    const { classView } = this.classroom;
+    return !!classView && !classView.ended && this.app.connection.room === classView.stage;
   }
 
   /** @override */
@@ -192,14 +198,15 @@ class TeachingCard extends ClassCard {
   show() {
     super.show();
     const { step, steps, place } = this.course;
-    const { seen } = this.classroom;
+    const { classView } = this.classroom;
     this.follow();
-    this.back.disabled = seen?.ended === true;
-    this.next.disabled = seen?.ended === true;
+    this.back.disabled = classView?.ended === true;
+    this.next.disabled = classView?.ended === true;
     this.on.hidden = true;
     if (!this.mayBegin) this.help.row.hidden = true;
-    const isAsked = seen?.poll?.slug === this.course.slug && seen.poll.step === step.id && seen.poll.phase === "open";
-    const isAlone = seen?.mode === "own_copy";
+    const isAsked =
+      classView?.poll?.slug === this.course.slug && classView.poll.step === step.id && classView.poll.phase === "open";
+    const isAlone = classView?.mode === "solo";
     this.noteWith(
       step.kind === "predict" && isAlone ? t("class_lesson.each_alone") : isAsked ? t("class_lesson.asked") : "",
     );
@@ -223,14 +230,14 @@ class LessonChoice {
   draw() {
     const { classroom } = this;
     const lessons = this.app.boot.lessons ?? [];
-    const slug = classroom.seen?.slug;
+    const slug = classroom.classView?.slug;
     const lesson = lessons.find((one) => one.slug === slug);
     const card = html`
       <p class="class-lesson-name" ?hidden=${!lesson}><span class="lesson-number">${lesson?.number}</span> <span class="class-lesson-title">${lesson?.title}</span></p>
       <div class="row">
         <button class="button small" id="class-progress" type="button" aria-haspopup="dialog" ?hidden=${!lesson}>${t("class_lesson.progress")}</button>
         <button class=${lesson ? "button small quiet" : "button small"} id="class-take-lesson" type="button" aria-haspopup="dialog">${t(lesson ? "class_lesson.take_another" : "class_lesson.take")}</button>
-        <button class="button small quiet" id="class-leave-lesson" type="button" ?hidden=${!lesson} @click=${() => classroom.do({ type: "lesson" })}>${t("class_lesson.leave")}</button>
+        <button class="button small quiet" id="class-leave-lesson" type="button" ?hidden=${!lesson} @click=${() => classroom.do({ type: "go_to_step" })}>${t("class_lesson.leave")}</button>
       </div>`;
     render(card, byId("class-lesson", HTMLElement));
     const item = (/** @type {LessonSummary} */ { slug: its, number, title, claim, minutes, steps, first }) => html`<li>
@@ -251,9 +258,9 @@ class LessonChoice {
     const { app, classroom } = this;
     if (this.isStarting) return;
     this.dialog.close();
-    if (classroom.seen?.slug === slug) return;
+    if (classroom.classView?.slug === slug) return;
     this.isStarting = true;
-    if (await beginOnStage(app, classroom, slug, first)) await classroom.do({ type: "lesson", slug });
+    if (await beginOnStage(app, classroom, slug, first)) await classroom.do({ type: "go_to_step", slug });
     this.isStarting = false;
   }
 }
@@ -270,6 +277,6 @@ async function beginOnStage(app, classroom, slug, step) {
   app.leave();
   const joined = await app.connection.begin({ slug, step, show: false });
   if (!joined || !("room" in joined)) return false;
-  const staged = await classroom.do({ type: "stage", room: joined.room });
+  const staged = await classroom.do({ type: "set_stage", room: joined.room });
   return staged?.accepted === true;
 }

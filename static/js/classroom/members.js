@@ -37,10 +37,10 @@ export class Members {
     classroom.on(["roster", "class"], () => this.dialog.open && this.draw());
     const waitingRoom = byId("waiting-room", HTMLInputElement);
     waitingRoom.addEventListener("change", async () => {
-      const answer = await classroom.do({ type: "waiting_room", on: waitingRoom.checked });
+      const answer = await classroom.do({ type: "set_waiting_room", on: waitingRoom.checked });
       if (!answer?.accepted) showSetting();
     });
-    const showSetting = () => (waitingRoom.checked = classroom.seen?.waiting_room === true);
+    const showSetting = () => (waitingRoom.checked = classroom.classView?.waiting_room === true);
     classroom.on(["class"], showSetting);
     new Overview(classroom, (member) => this.openAt(member));
   }
@@ -55,8 +55,8 @@ export class Members {
   }
 
   draw() {
-    const { rows, seen } = this.classroom;
-    if (!seen) return;
+    const { rows, classView } = this.classroom;
+    if (!classView) return;
     const wanted = this.find.value.trim().toLowerCase();
     const all = inOrder(rows);
     const found = all.filter(({ name }) => name.toLowerCase().includes(wanted));
@@ -73,7 +73,7 @@ export class Members {
       repeat(
         found,
         ({ id }) => id,
-        (row) => this.row(row, seen, row === first),
+        (row) => this.row(row, classView, row === first),
       ),
       this.list,
     );
@@ -88,10 +88,10 @@ export class Members {
     )?.focus();
   }
 
-  /** @param {Row} row @param {ClassView} seen @param {boolean} isFirst whether this hand has been raised the longest */
-  row(row, seen, isFirst) {
+  /** @param {Row} row @param {ClassView} classView @param {boolean} isFirst whether this hand has been raised the longest */
+  row(row, classView, isFirst) {
     const { id, name } = row;
-    const isOpen = id === this.open && !seen.ended;
+    const isOpen = id === this.open && !classView.ended;
     const hand = t(isFirst ? "members.hand_first" : "members.hand");
     const toggle = () => {
       this.open = this.open === id ? "" : id;
@@ -105,20 +105,20 @@ export class Members {
     return html`<li class=${row.here ? "member" : "member away"} data-member=${id}>
       <div class="member-head">
         <span class="member-dot" aria-hidden="true"></span>
-        <button class="member-name" type="button" ?disabled=${seen.ended} aria-expanded=${isOpen} aria-label=${t("members.more", { name })} @click=${toggle}>${name}</button>
-        <span class="member-where soft">${whereabouts(row, seen).join(" · ")}</span>
-        <button class="button small member-hand" type="button" ?hidden=${row.hand === null || seen.ended} title=${t("members.lower")}
+        <button class="member-name" type="button" ?disabled=${classView.ended} aria-expanded=${isOpen} aria-label=${t("members.more", { name })} @click=${toggle}>${name}</button>
+        <span class="member-where soft">${whereabouts(row, classView).join(" · ")}</span>
+        <button class="button small member-hand" type="button" ?hidden=${row.hand === null || classView.ended} title=${t("members.lower")}
           aria-label="${hand}, ${name}: ${t("members.lower")}" @click=${lower}>${hand}</button>
       </div>
-      <div class="row member-acts" ?hidden=${!isOpen}>${isOpen ? repeat(this.actions(row, seen), ([act]) => act, button) : nothing}</div>
+      <div class="row member-acts" ?hidden=${!isOpen}>${isOpen ? repeat(this.actions(row, classView), ([act]) => act, button) : nothing}</div>
     </li>`;
   }
 
-  /** @param {Row} row @param {ClassView} seen @returns {Action[]} */
+  /** @param {Row} row @param {ClassView} classView @returns {Action[]} */
   actions(row, { mode, groups }) {
-    const { id, name, called_back } = row;
+    const { id, name, brought_back } = row;
     const { prompt, classroom } = this;
-    const hasCopy = mode === "own_copy" && row.copy !== null;
+    const hasCopy = mode === "solo" && row.copy !== null;
     const visit = () => {
       this.dialog.close();
       this.visit(id);
@@ -129,24 +129,24 @@ export class Members {
         hint: "",
         field: { label: t("members.new_name"), value: name, max: this.app.boot.limits?.name ?? 0 },
         go: t("classroom.save"),
-        command: (text) => ({ type: "rename", member: id, name: text }),
+        command: (text) => ({ type: "rename_member", member: id, name: text }),
       });
     const remove = () =>
       prompt.ask({
         title: t("members.remove_title", { name }),
         hint: t("members.remove_hint"),
         go: t("members.remove_go"),
-        command: () => ({ type: "remove", member: id }),
+        command: () => ({ type: "remove_member", member: id }),
       });
     /** @type {[isOffered: boolean, ...Action][]} */
     const all = [
       [true, "say", t("members.say"), () => prompt.write({ name, members: [id] })],
-      [hasCopy || (mode === "hands_on" && groups > 1 && row.room !== null), "open", t("members.open"), visit],
+      [hasCopy || (mode === "together" && groups > 1 && row.room !== null), "open", t("members.open"), visit],
       [
         hasCopy,
-        "call_back",
-        t(called_back ? "members.let_go" : "members.call_back"),
-        () => void classroom.do({ type: "call_back", member: id, on: !called_back }),
+        "bring_back",
+        t(brought_back ? "members.let_go" : "members.bring_back"),
+        () => void classroom.do({ type: "bring_back_member", member: id, on: !brought_back }),
       ],
       [true, "rename", t("members.rename"), rename],
       [true, "remove", t("members.remove"), remove],
@@ -168,13 +168,13 @@ function inOrder(rows) {
   return [...rows].sort((a, b) => (a.hand ?? Infinity) - (b.hand ?? Infinity) || names.compare(a.name, b.name));
 }
 
-/** Say briefly where a member is. @param {Row} row @param {ClassView} seen */
+/** Say briefly where a member is. @param {Row} row @param {ClassView} classView */
 function whereabouts(row, { mode, slug, poll }) {
   const { client, group } = row;
   const texts = row.here ? [] : [t("members.away")];
-  if (mode === "own_copy" && row.called_back) texts.push(t("members.back"));
-  else if (mode === "own_copy" && row.copy) texts.push(t("members.copy"));
-  else if (mode === "hands_on" && client)
+  if (mode === "solo" && row.brought_back) texts.push(t("members.back"));
+  else if (mode === "solo" && row.copy) texts.push(t("members.copy"));
+  else if (mode === "together" && client)
     texts.push(group === null ? t("members.client", { client }) : t("members.group", { group, client }));
   if (slug !== null && row.slug === slug)
     texts.push(lessonResult(row) || t("members.step", { place: row.place + 1, steps: row.steps }));

@@ -35,7 +35,7 @@ export function askForNewCode(classroom, prompt) {
       },
     }),
     go: t("new_code.go"),
-    command: (_, first) => ({ type: "new_code", first: first || null }),
+    command: (_, first) => ({ type: "replace_code", first: first || null }),
   });
 }
 

@@ -24,16 +24,16 @@ export class Overview {
   }
 
   draw() {
-    const { seen, rows, roster } = this.classroom;
+    const { classView, rows, roster } = this.classroom;
     const { needs = [], waiting = [] } = roster ?? {};
-    this.box.hidden = !seen || seen.ended || rows.length + waiting.length === 0;
-    const counted = seen?.poll
+    this.box.hidden = !classView || classView.ended || rows.length + waiting.length === 0;
+    const counted = classView?.poll
       ? "answered"
-      : seen?.mode === "own_copy" && seen.slug && !seen.activity
+      : classView?.mode === "solo" && classView.slug && !classView.activity
         ? "finished"
         : "here";
     const isFilled = (/** @type {RosterRow} */ row) =>
-      row[counted] && (counted !== "finished" || row.slug === seen?.slug);
+      row[counted] && (counted !== "finished" || row.slug === classView?.slug);
     setText(
       byId("overview-sum", HTMLElement),
       t(`overview.${counted}`, { some: rows.filter(isFilled).length, of: rows.length }),

@@ -34,7 +34,7 @@ export class OwnAnswer {
     this.retry = undefined;
     /** @type {(() => void)[]} */
     this.listeners = [];
-    classroom.on(["seat"], () => {
+    classroom.on(["own_view"], () => {
       this.confirmed = null;
       if (!this.name) this.load();
       void this.send();
@@ -42,7 +42,7 @@ export class OwnAnswer {
   }
 
   load() {
-    this.name = `quorumscope.answers.${this.classroom.id}.${this.classroom.seat?.member}`;
+    this.name = `quorumscope.answers.${this.classroom.id}.${this.classroom.ownView?.member}`;
     try {
       this.unsent = JSON.parse(readStored(this.name) ?? "[]").filter(Boolean);
     } catch {
@@ -53,30 +53,32 @@ export class OwnAnswer {
   /** The answer in the current vote: the one being sent, or the one that the server has. */
   get choice() {
     return (
-      [...this.unsent, this.confirmed].find((one) => this.isCurrent(one))?.choice ?? this.classroom.seat?.answer ?? null
+      [...this.unsent, this.confirmed].find((one) => this.isCurrent(one))?.choice ??
+      this.classroom.ownView?.answer ??
+      null
     );
   }
 
   /** The answer that counts. After a second vote without one, that's the first. */
   get final() {
-    const { seen, seat } = this.classroom;
-    return this.choice ?? (seen?.poll?.phase === "open" ? null : (seat?.first_answer ?? null));
+    const { classView, ownView } = this.classroom;
+    return this.choice ?? (classView?.poll?.phase === "open" ? null : (ownView?.first_answer ?? null));
   }
 
   /** @param {AnswerQuestion | null} answer */
   isCurrent(answer) {
-    const poll = this.classroom.seen?.poll;
+    const poll = this.classroom.classView?.poll;
     return answer !== null && answer.poll === poll?.id && answer.vote === poll.vote;
   }
 
   /** @param {number | string} choice an answer to the open question */
   choose(choice) {
-    const poll = this.classroom.seen?.poll;
+    const poll = this.classroom.classView?.poll;
     if (!poll || !isOpen(this.classroom)) return this.tell();
     this.refused = null;
     this.store([
       ...this.unsent.filter((one) => !this.isCurrent(one)),
-      { type: "answer", poll: poll.id, vote: poll.vote, choice },
+      { type: "answer_question", poll: poll.id, vote: poll.vote, choice },
     ]);
   }
 
@@ -94,7 +96,7 @@ export class OwnAnswer {
 
   async send() {
     const [command] = this.unsent;
-    if (this.isSending || !command || this.classroom.out) return;
+    if (this.isSending || !command || this.classroom.accessError) return;
     clearTimeout(this.retry);
     this.isSending = true;
     const answer = await this.classroom.line?.call("class", { command }, EXPECTED);
@@ -106,7 +108,7 @@ export class OwnAnswer {
       return this.tell();
     }
     // If only the confirmation was lost, the answer has counted.
-    const { answer: latest, first_answer } = this.classroom.seat ?? {};
+    const { answer: latest, first_answer } = this.classroom.ownView ?? {};
     const isKnown = command.choice === (command.vote === 1 ? first_answer : latest);
     if (!error) this.confirmed = command;
     else if (!isKnown)

@@ -34,7 +34,7 @@ export function newItem(kind, { scenarios: [scenario], lessons: [lesson], activi
     note: { title: t("plan.kind.note"), minutes: 2 },
     cluster: { title: scenario?.title ?? "", cluster: { scenario: scenario?.name ?? "" } },
     lesson: { title: lesson?.title ?? "", slug: lesson?.slug ?? "", minutes: 15 },
-    question: { ask: { type: "ask", question: "" } },
+    question: { ask: { type: "ask_question", question: "" } },
     activity: { title: t(`activity.${activity}`), activity, minutes: 10 },
   };
   return { kind, minutes: 5, ...fields[kind] };

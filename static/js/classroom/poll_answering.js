@@ -24,7 +24,7 @@ export class PollAnswering {
     /** The question and step that were announced last. */
     this.announced = "";
     answer.listeners.push(() => this.show());
-    classroom.on(["class", "seat"], () => this.show());
+    classroom.on(["class", "own_view"], () => this.show());
     startTimer(classroom, () => answer.tell());
     for (const type of ["click", "keydown"])
       byId("stage", HTMLElement).addEventListener(type, (event) => this.pickNode(event), true);
@@ -32,7 +32,7 @@ export class PollAnswering {
 
   /** While the question asks for a node, a tap on one answers it, and doesn't select it. @param {Event} event */
   pickNode(event) {
-    const poll = this.classroom.seen?.poll;
+    const poll = this.classroom.classView?.poll;
     if (
       poll?.kind !== "node" ||
       !isOpen(this.classroom) ||
@@ -50,12 +50,12 @@ export class PollAnswering {
 
   /** Return true if the student answers in the lesson's prose. @param {PollView} poll */
   isInProse({ slug, step }) {
-    const { seen, seat } = this.classroom;
-    return slug !== null && slug === this.app.boot.lesson?.slug && step === seen?.step && seat?.mode !== "own_copy";
+    const { classView, ownView } = this.classroom;
+    return slug !== null && slug === this.app.boot.lesson?.slug && step === classView?.step && ownView?.mode !== "solo";
   }
 
   draw() {
-    const poll = this.classroom.seen?.poll;
+    const poll = this.classroom.classView?.poll;
     markPicture(poll, this.answer.final);
     const facts = byId("poll-facts", HTMLElement);
     facts.hidden = !poll?.predicts || poll.tally !== null;
@@ -63,21 +63,22 @@ export class PollAnswering {
   }
 
   show() {
-    const { seen, seat } = this.classroom;
-    const poll = seen?.poll ?? null;
+    const { classView, ownView } = this.classroom;
+    const poll = classView?.poll ?? null;
     this.draw();
     // The page has no text for questions of a lesson that the class has left.
-    this.card.hidden = poll === null || seat?.member == null || ![null, this.app.boot.lesson?.slug].includes(poll.slug);
-    document.body.classList.toggle("votes", !this.card.hidden && seat?.mode === "follow");
-    if (!poll || !seat) return;
+    this.card.hidden =
+      poll === null || ownView?.member == null || ![null, this.app.boot.lesson?.slug].includes(poll.slug);
+    document.body.classList.toggle("votes", !this.card.hidden && ownView?.mode === "watch");
+    if (!poll || !ownView) return;
     const texts = pollTexts(poll, document.getElementById("prose"));
     const textOf = (/** @type {number | string | null} */ given) =>
       (typeof given === "number" ? texts.choices[given] : given) ?? "";
     const own = textOf(this.answer.final);
-    const first = poll.vote > 1 ? textOf(seat.first_answer) : "";
+    const first = poll.vote > 1 ? textOf(ownView.first_answer) : "";
     const isInProse = this.isInProse(poll);
     const talk = html`<div class="poll-talk"><strong>${t("polls.talk")}</strong> ${own ? t("polls.talk.own", { answer: own }) : t("polls.talk.all")}</div>`;
-    const caption = poll.phase === "open" && seen?.item?.room === seen?.stage && seen?.item?.caption;
+    const caption = poll.phase === "open" && classView?.item?.room === classView?.stage && classView?.item?.caption;
     const body = html`
       ${caption ? html`<p class="soft">${caption}</p>` : nothing}
       ${poll.phase === "discuss" ? talk : nothing}
@@ -85,7 +86,7 @@ export class PollAnswering {
       ${first && !poll.tally && (isInProse || isTyped(poll)) ? html`<p class="soft">${t("polls.first_was", { answer: first })}</p>` : nothing}`;
     render(body, byId("poll-picture", HTMLElement));
     setText(byId("poll-answering-title", HTMLElement), headingOf(poll));
-    setText(byId("poll-count", HTMLElement), answered(poll, seen?.here ?? 0));
+    setText(byId("poll-count", HTMLElement), answered(poll, classView?.here ?? 0));
     // The prose has its own note.
     const isElsewhere = isInProse && poll.phase === "open" && !this.answer.hasFailed;
     setText(
@@ -130,7 +131,7 @@ export class PollAnswering {
     const { unsent, hasFailed, refused } = this.answer;
     if (unsent.length) return t(hasFailed ? "polls.note.waiting" : "polls.note.sending");
     if (refused?.poll === id && phase !== "revealed") return refused.sentence;
-    if (isOpen(this.classroom) && !own && vote > 1 && this.classroom.seat?.first_answer != null)
+    if (isOpen(this.classroom) && !own && vote > 1 && this.classroom.ownView?.first_answer != null)
       return t("polls.note.again");
     if (isOpen(this.classroom))
       return t(own ? "polls.note.sent" : kind === "node" ? "polls.note.node" : "polls.note.choose");

@@ -40,7 +40,7 @@ export class PollCard {
     this.isPending = false;
     byId("poll-put-away", HTMLElement).addEventListener("click", () => {
       byId("poll-ask", HTMLElement).focus();
-      void classroom.do({ type: "put_away" });
+      void classroom.do({ type: "hide_question" });
     });
     startTimer(classroom);
     classroom.on(["class"], () => this.notice());
@@ -48,7 +48,7 @@ export class PollCard {
   }
 
   get poll() {
-    return this.classroom.seen?.poll ?? null;
+    return this.classroom.classView?.poll ?? null;
   }
 
   /** The right answer, if the teacher or the run has overruled the prepared one. */
@@ -71,7 +71,7 @@ export class PollCard {
     const { app, poll, isPending: wasPending } = this;
     const isRunning = poll?.phase === "closed" && poll.action !== null;
     this.isPending = isRunning && app.run.timeline.operationsBy(Infinity, 1)[0]?.[1].outcome === "pending";
-    const isPrepared = this.classroom.seen?.item?.room === app.run.room && !app.boot.lesson;
+    const isPrepared = this.classroom.classView?.item?.room === app.run.room && !app.boot.lesson;
     if (isRunning && wasPending && !this.isPending && isPrepared)
       void app.connection.call("command", { command: { type: "pause" } }, new Set(["already_paused"]));
   }
@@ -96,19 +96,19 @@ export class PollCard {
       label: t(`polls.next.${code}`),
       go: () => this.classroom.do(command),
     });
-    const results = move("results", { type: "results" });
-    const review = hasReview(poll) ? move("review", { type: "close" }) : null;
-    const skip = review ?? move("skip", { type: "results" });
-    const reveal = move("reveal", { type: "reveal", right: this.overruled || null });
+    const results = move("results", { type: "show_votes" });
+    const review = hasReview(poll) ? move("review", { type: "close_question" }) : null;
+    const skip = review ?? move("skip", { type: "show_votes" });
+    const reveal = move("reveal", { type: "show_answer", right: this.overruled || null });
     const hasAnswer = poll.predicts || this.overruled || this.classroom.roster?.tally?.right != null;
     return {
       vote: poll.second_vote
-        ? [move("end", { type: "discuss" }), skip]
-        : [review ?? results, move("discuss", { type: "discuss" })],
-      discuss: [move("again", { type: "vote_again" }), skip],
-      again: [review ?? move("compare", { type: "results" })],
+        ? [move("end", { type: "start_discussion" }), skip]
+        : [review ?? results, move("discuss", { type: "start_discussion" })],
+      discuss: [move("again", { type: "start_second_vote" }), skip],
+      again: [review ?? move("compare", { type: "show_votes" })],
       review: [results],
-      results: poll.predicts ? [move("run", { type: "find_out" }), reveal] : hasAnswer ? [reveal] : [],
+      results: poll.predicts ? [move("run", { type: "run_prediction" }), reveal] : hasAnswer ? [reveal] : [],
       run: this.isPending
         ? [{ label: t("lesson.watch"), go: null }, reveal]
         : poll.tally
@@ -120,7 +120,7 @@ export class PollCard {
 
   show() {
     const { poll, classroom } = this;
-    this.card.hidden = poll === null || classroom.seen?.ended === true;
+    this.card.hidden = poll === null || classroom.classView?.ended === true;
     if (!poll) return;
     const tally = classroom.roster?.tally ?? poll.tally;
     const step = stepOf(poll);
@@ -156,7 +156,7 @@ export class PollCard {
     setText(byId("poll-count", HTMLElement), this.count(poll));
     const { sentence = "", choice } = this.proposed ?? {};
     // The first few answers say little about the class.
-    const isEarly = poll.phase === "open" && 2 * poll.answers < (classroom.seen?.here ?? 0);
+    const isEarly = poll.phase === "open" && 2 * poll.answers < (classroom.classView?.here ?? 0);
     const remark =
       choice === null
         ? t("polls.settled_none", { sentence })
@@ -190,7 +190,7 @@ export class PollCard {
       ...(right ? [] : [option("", t("polls.nobody_knows"))]),
       ...poll.choices.map((one) => option(one)),
     ];
-    return html`<div @change=${() => poll.phase === "revealed" && this.classroom.do({ type: "reveal", right: this.marked || null })}>
+    return html`<div @change=${() => poll.phase === "revealed" && this.classroom.do({ type: "show_answer", right: this.marked || null })}>
       ${isTyped(poll) ? textField("right", t("polls.which"), right, this.app.boot.limits?.answer, mark) : selectField("right", t("polls.which"), options, right, mark)}
     </div>`;
   }

@@ -22,7 +22,7 @@ export class PollDialog {
     this.form = byId("poll-form", HTMLFormElement);
     this.problem = byId("poll-problem", HTMLElement);
     /** @type {AskQuestion} */
-    this.draft = { type: "ask", question: "" };
+    this.draft = { type: "ask_question", question: "" };
     this.asked = 0;
     this.isAsking = false;
     this.dialog = startDialog("poll-dialog", "poll-ask", () => {
@@ -76,7 +76,7 @@ export class PollDialog {
   /** The timer and the second vote carry over to the next question. @returns {AskQuestion} */
   get blank() {
     const { seconds = null, second_vote = false } = this.draft;
-    return { type: "ask", question: "", seconds, second_vote };
+    return { type: "ask_question", question: "", seconds, second_vote };
   }
 
   /** @param {string} name */

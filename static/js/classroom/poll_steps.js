@@ -31,7 +31,7 @@ export function headingOf(poll) {
 
 /** Whether students can choose an answer now. @param {Classroom} classroom */
 export function isOpen(classroom) {
-  const poll = classroom.seen?.poll;
+  const poll = classroom.classView?.poll;
   return poll?.phase === "open" && classroom.now_ms() < (poll.ends_ms ?? Infinity);
 }
 
@@ -42,7 +42,7 @@ export function startTimer(classroom, onEnd) {
   let next;
   const tick = () => {
     clearTimeout(next);
-    const ends_ms = classroom.seen?.poll?.ends_ms;
+    const ends_ms = classroom.classView?.poll?.ends_ms;
     timer.hidden = !ends_ms || classroom.now_ms() === 0;
     if (!ends_ms || timer.hidden) return;
     const left_ms = ends_ms - classroom.now_ms();

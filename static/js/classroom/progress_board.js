@@ -83,7 +83,7 @@ function countOf(steps, step) {
   return steps.filter((one) => one === step).length;
 }
 
-/** Return the class's question about its current step, if there is one. @param {ClassView} seen */
+/** Return the class's question about its current step, if there is one. @param {ClassView} classView */
 function pollOf({ poll, slug, step }) {
   return poll && poll.slug === slug && poll.step === step ? poll : null;
 }
@@ -98,13 +98,13 @@ export class ProgressBoard {
   }
 
   draw() {
-    const { seen, rows } = this.classroom;
-    if (!seen || !this.steps.length) return;
-    const isAlone = seen.mode === "own_copy";
-    const all = isAlone ? standings(rows, seen.slug) : rows.map((row) => standing(row, seen.slug));
-    setText(byId("progress-said", HTMLElement), isAlone ? summary(all) : this.together(seen, all));
+    const { classView, rows } = this.classroom;
+    if (!classView || !this.steps.length) return;
+    const isAlone = classView.mode === "solo";
+    const all = isAlone ? standings(rows, classView.slug) : rows.map((row) => standing(row, classView.slug));
+    setText(byId("progress-said", HTMLElement), isAlone ? summary(all) : this.together(classView, all));
     byId("progress-key", HTMLElement).hidden = !isAlone || !all.length;
-    const poll = pollOf(seen);
+    const poll = pollOf(classView);
     render(
       repeat(
         all,
@@ -115,14 +115,14 @@ export class ProgressBoard {
     );
   }
 
-  /** @param {ClassView} seen @param {Standing[]} all */
-  together(seen, all) {
+  /** @param {ClassView} classView @param {Standing[]} all */
+  together(classView, all) {
     if (!all.length) return t("class_lesson.nobody");
     const here = t("class_lesson.together", {
-      step: this.steps.findIndex(({ id }) => id === seen.step) + 1,
+      step: this.steps.findIndex(({ id }) => id === classView.step) + 1,
       of: this.steps.length,
     });
-    if (!pollOf(seen)) return here;
+    if (!pollOf(classView)) return here;
     return `${here} ${t("class_lesson.answered_of", { of: all.length }, all.filter(({ row }) => row.answered).length)}`;
   }
 
@@ -137,7 +137,7 @@ export class ProgressBoard {
       state === "none"
         ? t("class_lesson.state.none")
         : lessonResult(row) || t("class_lesson.step_of", { step: place + 1, steps });
-    return memberRow(row, state, marks, row.called_back ? t("class_lesson.called_back") : text);
+    return memberRow(row, state, marks, row.brought_back ? t("class_lesson.brought_back") : text);
   }
 }
 

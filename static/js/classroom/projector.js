@@ -15,7 +15,7 @@ import { milliseconds, t } from "../lib/words.js";
 import { lineText } from "../model/descriptions.js";
 import { headline, importantLines } from "../rooms/analysis/narration.js";
 import { titleOf, WORDS } from "../rooms/analysis/verdict.js";
-import { forgetKey } from "./access_tokens.js";
+import { forgetToken } from "./access_tokens.js";
 import { BoardText } from "./projector_text.js";
 import { Following } from "./shared_view.js";
 
@@ -24,33 +24,33 @@ export function startBoard(app, classroom) {
   const code = new BoardCode();
   const stage = new BoardStage(app, classroom);
   classroom.on(["class"], show);
-  classroom.on(["out"], leave);
+  classroom.on(["access_ended"], leave);
   return [stage, new BoardText(app, classroom)];
 
   function show() {
-    const { seen } = classroom;
-    if (!seen || classroom.out) return;
+    const { classView } = classroom;
+    if (!classView || classroom.accessError) return;
     byId("board-main", HTMLElement).hidden = false;
-    setText(byId("class-title", HTMLElement), seen.title);
-    code.show(seen);
-    stage.section.hidden = seen.board !== "stage";
-    showMode(seen);
+    setText(byId("class-title", HTMLElement), classView.title);
+    code.show(classView);
+    stage.section.hidden = classView.board !== "stage";
+    showMode(classView);
   }
 
   function leave() {
-    forgetKey(classroom.id, classroom.key);
-    showOut(classroom.out?.sentence ?? "", classroom.out?.code !== "unknown_class");
+    forgetToken(classroom.id, classroom.token);
+    showOut(classroom.accessError?.sentence ?? "", classroom.accessError?.code !== "unknown_class");
   }
 }
 
-/** Say what the students are doing. @param {ClassView} seen */
-function showMode({ ended, frozen, mode, groups }) {
+/** Say what the students are doing. @param {ClassView} classView */
+function showMode({ ended, paused, mode, groups }) {
   const text = byId("board-mode", HTMLElement);
-  text.classList.toggle("frozen", frozen && !ended);
+  text.classList.toggle("paused", paused && !ended);
   if (ended) setText(text, t("board.ended"));
-  else if (frozen) setText(text, t("board.frozen"));
-  else if (mode === "own_copy") setText(text, t("board.mode.own_copy"));
-  else if (mode === "hands_on")
+  else if (paused) setText(text, t("board.paused"));
+  else if (mode === "solo") setText(text, t("board.mode.solo"));
+  else if (mode === "together")
     setText(text, groups > 1 ? t("board.mode.groups", {}, groups) : t("board.mode.together"));
   else setText(text, "");
 }
@@ -67,7 +67,7 @@ class BoardCode {
     for (const id of ["code-address", "board-corner-address"]) setText(byId(id, HTMLElement), address);
   }
 
-  /** @param {ClassView} seen */
+  /** @param {ClassView} classView */
   show({ board, code, here, locked, ended }) {
     const isLarge = board === "code";
     const isOpen = !locked && !ended;
@@ -138,7 +138,7 @@ const LARGEST = 4;
 class AlwaysFollowing extends Following {
   /** @override */
   get isOn() {
-    return !this.classroom.out;
+    return !this.classroom.accessError;
   }
 
   /** @override */
@@ -170,14 +170,14 @@ class BoardStage {
   /** Go to the class cluster's room. */
   async go() {
     const { app, classroom } = this;
-    const stage = classroom.seen?.stage;
-    if (!stage || this.isGoing || classroom.out || stage === app.connection.room) return;
+    const stage = classroom.classView?.stage;
+    if (!stage || this.isGoing || classroom.accessError || stage === app.connection.room) return;
     this.isGoing = true;
     app.leave();
     const answer = await app.connection.join("join", { room: stage }, ELSEWHERE);
     this.isGoing = false;
     // The class may have moved on while this request was in progress.
-    if (answer && classroom.seen?.stage !== stage) void this.go();
+    if (answer && classroom.classView?.stage !== stage) void this.go();
   }
 
   /** @param {View} view */
@@ -186,7 +186,7 @@ class BoardStage {
     const latest = headline(timeline, importantLines(view, this.app));
     setText(byId("caption", HTMLElement), latest ? lineText(timeline, latest) : "");
     // A lesson tells its own results, and a verdict on its whole run would seem to contradict them.
-    this.verdict.hidden = !scene.verdict || Boolean(this.classroom.seen?.slug);
+    this.verdict.hidden = !scene.verdict || Boolean(this.classroom.classView?.slug);
     if (scene.verdict) this.judge(scene.verdict.word, view);
     if (!this.frames.spacetime.hidden) this.diagram?.draw(view);
   }

@@ -34,30 +34,31 @@ export class BoardText {
   }
 
   show() {
-    const { seen } = this.classroom;
-    if (!seen) return;
-    byId("board-note", HTMLElement).hidden = seen.board !== "note";
-    setText(byId("board-note-title", HTMLElement), seen.item?.title || seen.title);
-    setText(byId("board-note-text", HTMLElement), seen.item?.caption ?? "");
+    const { classView } = this.classroom;
+    if (!classView) return;
+    byId("board-note", HTMLElement).hidden = classView.board !== "note";
+    setText(byId("board-note-title", HTMLElement), classView.item?.title || classView.title);
+    setText(byId("board-note-text", HTMLElement), classView.item?.caption ?? "");
     this.draw();
-    if (seen.poll) this.ask(seen.poll, seen.here);
+    if (classView.poll) this.ask(classView.poll, classView.here);
   }
 
   draw() {
     const { app } = this;
-    const { seen } = this.classroom;
-    if (!seen) return;
-    const { poll } = seen;
-    const lesson = app.boot.lessons?.find(({ slug }) => slug === seen.slug);
-    const found = this.prose(seen.slug)?.querySelector(`[data-step="${CSS.escape(seen.step ?? "")}"]`) ?? null;
+    const { classView } = this.classroom;
+    if (!classView) return;
+    const { poll } = classView;
+    const lesson = app.boot.lessons?.find(({ slug }) => slug === classView.slug);
+    const found =
+      this.prose(classView.slug)?.querySelector(`[data-step="${CSS.escape(classView.step ?? "")}"]`) ?? null;
     // A step must not tell a result before the run does.
     const section =
       app.run.timeline.at("goal", found?.getAttribute("data-awaits") ?? "", Infinity)?.done_us === null ? null : found;
     setText(byId("board-lesson", HTMLElement), lesson?.title ?? "");
     // The steps that answer a lesson's question take its place.
     this.question.hidden =
-      !poll || (poll.slug !== null && poll.phase === "closed" && poll.step !== seen.step && section !== null);
-    this.step.hidden = !section || !this.question.hidden || seen.board !== "stage" || seen.activity !== null;
+      !poll || (poll.slug !== null && poll.phase === "closed" && poll.step !== classView.step && section !== null);
+    this.step.hidden = !section || !this.question.hidden || classView.board !== "stage" || classView.activity !== null;
     if (section && section !== this.section) {
       this.section = section;
       this.step.replaceChildren(...section.cloneNode(true).childNodes);
@@ -77,20 +78,20 @@ export class BoardText {
       fit(this.step);
     }
     const story =
-      poll?.slug && poll.step === seen.step
+      poll?.slug && poll.step === classView.step
         ? [...(section?.querySelectorAll("p:not([hidden])") ?? [])].map(textOf).join(" ")
         : "";
     const right = poll && pollTexts(poll, this.prose(poll.slug)).choices[poll.tally?.right ?? -1];
     const context = byId("board-context", HTMLElement);
     context.toggleAttribute("data-answer", Boolean(right));
-    setText(context, right ? poll.explanation || right : story || this.about(seen, lesson?.claim));
+    setText(context, right ? poll.explanation || right : story || this.about(classView, lesson?.claim));
     setText(byId("board-facts", HTMLElement), clusterFacts(app));
     markPicture(poll);
   }
 
   /**
    * Say why the class is looking at this cluster.
-   * @param {ClassView} seen
+   * @param {ClassView} classView
    * @param {string} [lesson] what its lesson is about
    */
   about({ item, stage, poll, activity }, lesson) {

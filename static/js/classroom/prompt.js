@@ -76,9 +76,9 @@ export class Prompt {
       go: t("classroom.send"),
       command: (typed) => {
         text = typed;
-        return { type: "comment", text, member: first };
+        return { type: "send_comment", text, member: first };
       },
-      onDone: () => others.forEach((member) => void this.classroom.do({ type: "comment", text, member })),
+      onDone: () => others.forEach((member) => void this.classroom.do({ type: "send_comment", text, member })),
     });
   }
 

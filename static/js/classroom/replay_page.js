@@ -9,7 +9,7 @@
  * @property {string} room the run of the class cluster
  * @property {number} at_us
  * @property {number} after_ms since the start of the class
- * @property {"follow" | "hands_on" | "own_copy"} [mode]
+ * @property {"watch" | "together" | "solo"} [mode]
  * @property {number} [groups]
  * @property {string} [title] the lesson's
  * @property {string} [heading] the step's
@@ -98,7 +98,7 @@ class Moments {
 /** @param {Moment} moment */
 function label({ kind, mode, groups = 1, title }) {
   if (kind === "mode")
-    return mode === "hands_on" && groups > 1 ? t("replay.groups", { count: groups }) : t(`replay.mode.${mode}`);
+    return mode === "together" && groups > 1 ? t("replay.groups", { count: groups }) : t(`replay.mode.${mode}`);
   if (kind === "lesson") return title ? t("replay.lesson", { title }) : t("replay.lesson_left");
   return t(`replay.${kind}`);
 }

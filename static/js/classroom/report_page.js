@@ -27,7 +27,7 @@
  * @property {number} judged
  * @property {number} right
  * @property {{ lesson: string, title: string, reached: number, steps: number, finished: boolean, watched: boolean }[]}
- *   studies
+ *   lesson_progress
  * @property {Record<string, number>} commands
  *
  * @typedef {object} Activity (webapp/classroom/activities/report.py)
@@ -59,7 +59,7 @@ import { withCurrentLanguage } from "../lib/http.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { isolated, t } from "../lib/words.js";
-import { keyTo } from "./access_tokens.js";
+import { tokenFor } from "./access_tokens.js";
 import { after, ask, fileName, moment, saveFile } from "./documents.js";
 import { lessonResult } from "./lesson_result.js";
 import { pollResults } from "./poll_results.js";
@@ -71,9 +71,9 @@ const NAMES_MAX = 12;
 const boot = startReadingPage();
 
 const id = boot.class_id;
-const key = keyTo(id, ["owner", "assistant"])?.key ?? "";
+const token = tokenFor(id, ["owner", "assistant"])?.token ?? "";
 /** Only the owner can export and delete the data of a student. */
-const isOwner = Boolean(keyTo(id, ["owner"]));
+const isOwner = Boolean(tokenFor(id, ["owner"]));
 const lessons = new Map(boot.lessons.map((lesson) => [lesson.slug, lesson]));
 const again = byId("report-again", HTMLButtonElement);
 let title = "";
@@ -87,7 +87,7 @@ async function load() {
   again.hidden = true;
   setText(note, t("report.loading"));
   /** @type {Report & { error?: { sentence: string } | null }} */
-  const report = await ask(`classes/${id}/report.json`, key);
+  const report = await ask(`classes/${id}/report.json`, token);
   again.hidden = !("error" in report);
   setText(note, "error" in report ? (report.error?.sentence ?? t("teach.no_answer")) : "");
   if ("error" in report) return;
@@ -220,14 +220,16 @@ function activityResults({ kind, variant, groups, winner }, members) {
   const rows = groups.map(({ members: team, moves, status, design }, place) => [
     t(place + 1 === winner ? "report.winner" : "activity.group", { group: place + 1 }),
     html`${t(`activity.status.${kind}.${status}`)} ${design ? html`<p class="soft">${t("report.design", { ...design, read_repair: t(`activity.design.${design.read_repair}`) })}</p>` : nothing}`,
-    team.map((member, seat) => t("report.player", { name: names.get(member) ?? "" }, moves[seat])).join(", "),
+    team.map((member, position) => t("report.player", { name: names.get(member) ?? "" }, moves[position])).join(", "),
   ]);
   return html`<article class="report-question"><h3 class="poll-question">${title}</h3>${table(title, [t("report.group"), t("report.result"), t("report.members")], rows)}</article>`;
 }
 
 /** @param {Member[]} members */
 function memberTable(members) {
-  const taken = new Map(members.flatMap(({ studies }) => studies.map(({ lesson, title }) => [lesson, title])));
+  const taken = new Map(
+    members.flatMap(({ lesson_progress }) => lesson_progress.map(({ lesson, title }) => [lesson, title])),
+  );
   const heads = [
     t("report.name"),
     t("report.answers"),
@@ -238,17 +240,17 @@ function memberTable(members) {
     ...taken.values(),
     ...(isOwner ? [t("report.data")] : []),
   ];
-  const rows = members.map(({ id: member, name, removed, right, judged, answered, commands, studies }) => {
+  const rows = members.map(({ id: member, name, removed, right, judged, answered, commands, lesson_progress }) => {
     const { read = 0, write = 0 } = commands;
     const others = Object.values(commands).reduce((sum, count) => sum + count, 0) - read - write;
     const progress = [...taken.keys()].map((lesson) => {
-      const study = studies.find((one) => one.lesson === lesson);
-      if (!study) return "–";
+      const lessonProgress = lesson_progress.find((one) => one.lesson === lesson);
+      if (!lessonProgress) return "–";
       return (
-        lessonResult(study) ||
-        t(study.reached < study.steps ? "report.progress_of" : "report.progress_last", {
-          reached: study.reached,
-          steps: study.steps,
+        lessonResult(lessonProgress) ||
+        t(lessonProgress.reached < lessonProgress.steps ? "report.progress_of" : "report.progress_last", {
+          reached: lessonProgress.reached,
+          steps: lessonProgress.steps,
         })
       );
     });
@@ -272,7 +274,7 @@ function memberTable(members) {
 /** @param {string} member @param {string} name */
 function dataOf(member, name) {
   const save = (/** @type {{ currentTarget: HTMLButtonElement }} */ { currentTarget }) =>
-    saveFile(currentTarget, `classes/${id}/members/${member}`, key, fileName(name, "student.json"));
+    saveFile(currentTarget, `classes/${id}/members/${member}`, token, fileName(name, "student.json"));
   const forget = () => {
     forgetting = member;
     setText(byId("forget-title", HTMLElement), t("report.forget_title", { name }));
@@ -304,23 +306,23 @@ function eventsOf({ timeline, questions, plan }) {
   /** @type {{ at_ms: number, text: string, joined?: string[] }[]} */
   const events = [];
   for (const { at_ms, event } of timeline) {
-    if (event.type === "item")
+    if (event.type === "item_started")
       events.push({
         at_ms,
-        text: t("report.event.item", { number: event.place + 1, title: plan[event.place] ?? "" }),
+        text: t("report.event.item_started", { number: event.place + 1, title: plan[event.place] ?? "" }),
       });
-    else if (event.type !== "joined")
+    else if (event.type !== "member_joined")
       events.push({ at_ms, text: sentence(event, names.get(event.member) ?? "", asked) });
     else {
       if (!events.at(-1)?.joined) events.push({ at_ms, text: "", joined: [] });
       events.at(-1)?.joined?.push(event.name);
     }
-    if (event.type === "joined" || event.type === "renamed") names.set(event.member, event.name);
+    if (event.type === "member_joined" || event.type === "member_renamed") names.set(event.member, event.name);
   }
   return events.map(({ at_ms, text, joined }) => {
     if (!joined) return { at_ms, text };
     const listed = joined.slice(0, NAMES_MAX).join(", ") + (joined.length > NAMES_MAX ? ", …" : "");
-    return { at_ms, text: t("report.event.joined", { names: listed }, joined.length) };
+    return { at_ms, text: t("report.event.member_joined", { names: listed }, joined.length) };
   });
 }
 
@@ -329,29 +331,29 @@ function sentence(event, name, questions) {
   const { type, on, slug, step } = event;
   const lesson = lessons.get(slug);
   switch (type) {
-    case "titled":
-      return t("report.event.titled", { title: event.title });
-    case "renamed":
-      return t("report.event.renamed", { before: name, name: event.name });
-    case "removed":
-      return t("report.event.removed", { name });
-    case "switched":
+    case "class_renamed":
+      return t("report.event.class_renamed", { title: event.title });
+    case "member_renamed":
+      return t("report.event.member_renamed", { before: name, name: event.name });
+    case "member_removed":
+      return t("report.event.member_removed", { name });
+    case "mode_changed":
       return event.rooms
         ? t("report.event.groups", { count: event.rooms.length })
-        : t(`report.event.switched.${event.mode}`);
-    case "called_back":
-      return t(`report.event.called_back.${on ? "on" : "off"}`, { name });
-    case "studied":
+        : t(`report.event.mode_changed.${event.mode}`);
+    case "member_brought_back":
+      return t(`report.event.member_brought_back.${on ? "on" : "off"}`, { name });
+    case "step_changed":
       // The lesson may no longer exist.
       return slug
-        ? t("report.event.studied", { title: lesson?.title ?? slug, heading: lesson?.steps[step] ?? step })
-        : t("report.event.studied_no_more");
-    case "asked":
-      return t("report.event.asked", { question: questions.get(event.poll) ?? "" });
+        ? t("report.event.step_changed", { title: lesson?.title ?? slug, heading: lesson?.steps[step] ?? step })
+        : t("report.event.lesson_left");
+    case "question_asked":
+      return t("report.event.question_asked", { question: questions.get(event.poll) ?? "" });
     case "activity_started":
       return t("report.event.activity", { title: t(`activity.${event.kind}`) });
-    case "locked":
-    case "frozen":
+    case "class_locked":
+    case "students_paused":
       return t(`report.event.${type}.${on ? "on" : "off"}`);
     default:
       return t(`report.event.${type}`);
@@ -367,14 +369,14 @@ for (const [kind, query] of [
   const button = byId(`report-${kind}`, HTMLButtonElement);
   button.addEventListener(
     "click",
-    () => void saveFile(button, `classes/${id}/report.${kind}${query}`, key, fileName(title, `report.${kind}`)),
+    () => void saveFile(button, `classes/${id}/report.${kind}${query}`, token, fileName(title, `report.${kind}`)),
   );
 }
 
 const replay = byId("report-replay", HTMLButtonElement);
 replay.addEventListener("click", async () => {
   replay.disabled = true;
-  const answer = await ask(`classes/${id}/replay`, key, "POST");
+  const answer = await ask(`classes/${id}/replay`, token, "POST");
   replay.disabled = false;
   if ("error" in answer) {
     toast(answer.error?.sentence ?? t("teach.no_answer"));
@@ -394,7 +396,7 @@ byId("report-shared", HTMLElement).addEventListener("click", (event) => {
 const forgetYes = byId("forget-yes", HTMLButtonElement);
 forgetYes.addEventListener("click", async () => {
   forgetYes.disabled = true;
-  const answer = await ask(`classes/${id}/members/${forgetting}`, key, "DELETE");
+  const answer = await ask(`classes/${id}/members/${forgetting}`, token, "DELETE");
   forgetYes.disabled = false;
   if ("error" in answer) {
     setText(byId("forget-problem", HTMLElement), answer.error?.sentence ?? t("teach.no_answer"));
@@ -405,5 +407,5 @@ forgetYes.addEventListener("click", async () => {
 });
 again.addEventListener("click", () => void load());
 
-if (key) void load();
+if (token) void load();
 else location.replace(withCurrentLanguage("teach"));

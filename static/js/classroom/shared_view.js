@@ -33,7 +33,7 @@ export class TeacherView {
 
   /** Follow the class cluster to another room, unless the teacher is looking at a different one. */
   follow() {
-    const stage = this.classroom.seen?.stage ?? "";
+    const stage = this.classroom.classView?.stage ?? "";
     const before = this.stage;
     this.stage = stage;
     const { connection } = this.app;
@@ -54,14 +54,15 @@ export class TeacherView {
   move() {
     const { app, classroom } = this;
     const since_ms = app.playhead.wall_ms() - this.reported_ms;
-    if (!this.isOnStage || since_ms < REPORT_EVERY_MS || classroom.out || classroom.seen?.ended !== false) return;
-    const look = this.look();
-    const report = JSON.stringify(look);
-    const isDue = Boolean(look.speed) && since_ms >= PLAYING_EVERY_MS;
+    if (!this.isOnStage || since_ms < REPORT_EVERY_MS || classroom.accessError || classroom.classView?.ended !== false)
+      return;
+    const shared = this.currentView();
+    const report = JSON.stringify(shared);
+    const isDue = Boolean(shared.speed) && since_ms >= PLAYING_EVERY_MS;
     // An assistant who joins doesn't change what the students see.
     if (
-      classroom.seat?.role === "assistant" &&
-      classroom.look?.room === this.stage &&
+      classroom.ownView?.role === "assistant" &&
+      classroom.teacherView?.room === this.stage &&
       app.joined !== this.reported_in
     ) {
       this.reported = report;
@@ -71,11 +72,11 @@ export class TeacherView {
     this.reported = report;
     this.reported_in = app.joined;
     this.reported_ms = app.playhead.wall_ms();
-    void classroom.do(look.speed ? { ...look, at_us: Math.max(0, Math.floor(app.playhead.now())) } : look);
+    void classroom.do(shared.speed ? { ...shared, at_us: Math.max(0, Math.floor(app.playhead.now())) } : shared);
   }
 
   /** @returns {ShareView} */
-  look() {
+  currentView() {
     const { playhead, selection, key } = this.app;
     const { past } = playhead;
     const thing = selection.thing;
@@ -83,7 +84,7 @@ export class TeacherView {
       /** @type {HTMLElement | null} */ (document.querySelector(".world"))?.dataset.view ?? "stage"
     );
     return {
-      type: "look",
+      type: "share_view",
       at_us: past && Math.max(0, Math.floor(past.at_us)),
       speed: past?.playing ? past.speed : 0,
       kind: thing?.kind ?? null,
@@ -113,7 +114,7 @@ export class Following {
     this.onChange = onChange;
     this.isExploring = false;
     /** What the page followed last: the teacher's view, in a room and a mode. @type {Shared | null} */
-    this.seen = null;
+    this.followed = null;
     this.where = "";
     /** The moment that following has set. If the page shows another one, the student chose it. */
     this.past = app.playhead.past;
@@ -128,7 +129,7 @@ export class Following {
 
   /** Whether to follow a teacher. */
   get isOn() {
-    return this.classroom.seat?.mode === "follow" && !this.classroom.out;
+    return this.classroom.ownView?.mode === "watch" && !this.classroom.accessError;
   }
 
   /**
@@ -140,8 +141,8 @@ export class Following {
   }
 
   whereabouts() {
-    const { seen, seat } = this.classroom;
-    return `${seat?.mode} ${seen?.mode} ${seen?.stage} ${this.app.run.room}`;
+    const { classView, ownView } = this.classroom;
+    return `${ownView?.mode} ${classView?.mode} ${classView?.stage} ${this.app.run.room}`;
   }
 
   /** Return to the teacher's view. */
@@ -162,12 +163,12 @@ export class Following {
     if (where !== this.where) this.arrive(where);
     if (!this.isOn) return;
     if (this.hasGoneElsewhere()) this.explore(true);
-    if (!this.isExploring && this.classroom.look !== this.seen) this.follow(false);
+    if (!this.isExploring && this.classroom.teacherView !== this.followed) this.follow(false);
   }
 
   /** Start in another room or mode, at the teacher's moment or live. @param {string} where */
   arrive(where) {
-    const wasOn = this.where.startsWith("follow");
+    const wasOn = this.where.startsWith("watch");
     this.where = where;
     this.explore(false);
     if (this.isOn) this.follow(true);
@@ -196,23 +197,26 @@ export class Following {
   /** @param {boolean} isFresh whatever the page shows now */
   follow(isFresh) {
     const { app, classroom } = this;
-    const { look: seen } = classroom;
-    const before = isFresh ? null : (this.seen?.look ?? null);
-    this.seen = seen;
+    const { teacherView } = classroom;
+    const before = isFresh ? null : (this.followed?.view ?? null);
+    this.followed = teacherView;
     // The teacher may not have looked at this room yet.
-    const look = seen && seen.room === app.run.room ? seen.look : { type: /** @type {const} */ ("look") };
+    const shared =
+      teacherView && teacherView.room === app.run.room
+        ? teacherView.view
+        : { type: /** @type {const} */ ("share_view") };
     this.isApplying = true;
-    this.goTo(look);
-    if (look.kind !== before?.kind || look.id !== before?.id || isFresh) this.select(look);
-    app.key = look.key ?? "x";
-    const view = look.view ?? "stage";
-    if (seen && (isFresh || view !== (before?.view ?? "stage")))
+    this.goTo(shared);
+    if (shared.kind !== before?.kind || shared.id !== before?.id || isFresh) this.select(shared);
+    app.key = shared.key ?? "x";
+    const view = shared.view ?? "stage";
+    if (teacherView && (isFresh || view !== (before?.view ?? "stage")))
       document.dispatchEvent(new CustomEvent("view", { detail: view }));
     this.isApplying = false;
     app.redraw();
   }
 
-  /** @param {ShareView} look */
+  /** @param {ShareView} shared */
   goTo({ at_us = null, speed = 0 }) {
     const { playhead } = this.app;
     if (at_us === null) playhead.goLive();
@@ -230,7 +234,7 @@ export class Following {
     return past?.playing === true && past.speed === speed && Math.abs(playhead.now() - at_us) < OFF_MS * 1000 * speed;
   }
 
-  /** Select without scrolling, because the student didn't ask for it. @param {ShareView} look */
+  /** Select without scrolling, because the student didn't ask for it. @param {ShareView} shared */
   select({ kind = null, id = null }) {
     const { selection } = this.app;
     if (kind === null || id === null) selection.clear();

@@ -15,24 +15,24 @@
  * @property {number | null} hand as in a row; for a group, the hand that has been raised the longest
  * @property {boolean} isHere whether at least one of them is connected and works there
  * @property {boolean} isOnStage
- * @property {RosterRow | null} study the member, with their place in the class's lesson
+ * @property {RosterRow | null} lessonProgress the member, with their place in the class's lesson
  */
 import { byId, setText, toast } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 
-/** Return true if students have their own clusters at the moment. @param {ClassView | null} seen */
-export function hasGallery(seen) {
-  return seen !== null && (seen.mode === "own_copy" || (seen.mode === "hands_on" && seen.groups > 1));
+/** Return true if students have their own clusters at the moment. @param {ClassView | null} classView */
+export function hasGallery(classView) {
+  return classView !== null && (classView.mode === "solo" || (classView.mode === "together" && classView.groups > 1));
 }
 
 /**
  * Sort raised hands first, the longest waiting at the top, then by name.
- * @param {ClassView} seen
+ * @param {ClassView} classView
  * @param {RosterRow[]} rows
  * @returns {StudentCluster[]}
  */
-export function studentClusters(seen, rows) {
-  const clusters = seen.mode === "own_copy" ? copies(seen, rows) : groups(seen, rows);
+export function studentClusters(classView, rows) {
+  const clusters = classView.mode === "solo" ? copies(classView, rows) : groups(classView, rows);
   const names = new Intl.Collator(document.documentElement.lang, { numeric: true });
   const name = (/** @type {StudentCluster} */ { rows: [row] }) => row?.name ?? "";
   return clusters.sort(
@@ -41,8 +41,8 @@ export function studentClusters(seen, rows) {
   );
 }
 
-/** @param {ClassView} seen @param {RosterRow[]} rows @returns {StudentCluster[]} */
-function copies(seen, rows) {
+/** @param {ClassView} classView @param {RosterRow[]} rows @returns {StudentCluster[]} */
+function copies(classView, rows) {
   return rows.flatMap((row) => {
     if (row.copy === null) return [];
     const { id, copy: room, hand } = row;
@@ -53,16 +53,16 @@ function copies(seen, rows) {
         group: null,
         rows: [row],
         hand,
-        isHere: row.here && !row.called_back,
-        isOnStage: room === seen.stage,
-        study: row.slug !== null && row.slug === seen.slug ? row : null,
+        isHere: row.here && !row.brought_back,
+        isOnStage: room === classView.stage,
+        lessonProgress: row.slug !== null && row.slug === classView.slug ? row : null,
       },
     ];
   });
 }
 
-/** @param {ClassView} seen @param {RosterRow[]} rows @returns {StudentCluster[]} */
-function groups(seen, rows) {
+/** @param {ClassView} classView @param {RosterRow[]} rows @returns {StudentCluster[]} */
+function groups(classView, rows) {
   /** @type {Map<number, RosterRow[]>} */
   const found = new Map();
   for (const row of rows)
@@ -78,8 +78,8 @@ function groups(seen, rows) {
       rows: members,
       hand,
       isHere: members.some(({ here }) => here),
-      isOnStage: room === seen.stage,
-      study: null,
+      isOnStage: room === classView.stage,
+      lessonProgress: null,
     };
   });
 }
@@ -93,8 +93,8 @@ export class Visiting {
     this.view = view;
     this.bar = byId("visit", HTMLElement);
     this.where = byId("visit-where", HTMLElement);
-    this.putOn = byId("visit-put-on", HTMLButtonElement);
-    this.takeOff = byId("visit-take-off", HTMLButtonElement);
+    this.showButton = byId("visit-put-on", HTMLButtonElement);
+    this.stopShowingButton = byId("visit-take-off", HTMLButtonElement);
     this.message = byId("visit-word", HTMLButtonElement);
     this.call = byId("visit-call", HTMLButtonElement);
     this.back = byId("visit-back", HTMLButtonElement);
@@ -104,16 +104,16 @@ export class Visiting {
     /** @type {(room: string) => void} */
     this.onBack = () => undefined;
     this.onGo = () => {};
-    this.putOn.addEventListener("click", () => void classroom.do({ type: "stage", room: this.room }));
-    this.takeOff.addEventListener(
+    this.showButton.addEventListener("click", () => void classroom.do({ type: "set_stage", room: this.room }));
+    this.stopShowingButton.addEventListener(
       "click",
-      () => void classroom.do({ type: "stage", room: classroom.seen?.origin ?? "" }),
+      () => void classroom.do({ type: "set_stage", room: classroom.classView?.origin ?? "" }),
     );
     this.message.addEventListener("click", () => {
       const { owners } = this;
       if (owners) prompt.write({ name: nameOf(owners), members: owners.rows.map(({ id }) => id) });
     });
-    this.call.addEventListener("click", () => this.callBack());
+    this.call.addEventListener("click", () => this.bringBack());
     this.back.addEventListener("click", () => void this.goBack(false));
     this.bar.addEventListener("keydown", (event) => {
       if (event.key !== "Escape" || this.isOnStage) return;
@@ -129,13 +129,16 @@ export class Visiting {
   }
 
   get isOnStage() {
-    return this.room === this.classroom.seen?.stage;
+    return this.room === this.classroom.classView?.stage;
   }
 
   /** The students whose room is on screen; null: it's no student's room. @returns {StudentCluster | null} */
   get owners() {
-    const { seen, rows } = this.classroom;
-    return seen && ([...copies(seen, rows), ...groups(seen, rows)].find(({ room }) => room === this.room) ?? null);
+    const { classView, rows } = this.classroom;
+    return (
+      classView &&
+      ([...copies(classView, rows), ...groups(classView, rows)].find(({ room }) => room === this.room) ?? null)
+    );
   }
 
   draw() {
@@ -146,26 +149,26 @@ export class Visiting {
     // The button that was clicked may be hidden now.
     if (focused?.closest("[hidden]"))
       /** @type {HTMLElement | null} */ (
-        document.querySelector(this.bar.hidden ? "#wall-choice [aria-pressed=true]" : "#visit button:not([hidden])")
+        document.querySelector(this.bar.hidden ? "#gallery-choice [aria-pressed=true]" : "#visit button:not([hidden])")
       )?.focus();
   }
 
   show() {
-    const { seen } = this.classroom;
+    const { classView } = this.classroom;
     const { owners, isOnStage } = this;
-    const isReturning = !isOnStage && this.app.connection.room === seen?.stage;
+    const isReturning = !isOnStage && this.app.connection.room === classView?.stage;
     // For the class cluster, show the bar only if it's a student's.
     this.bar.hidden =
-      !seen || this.room === "" || isReturning || (isOnStage && (!owners || seen.origin === seen.stage));
-    if (this.bar.hidden || !seen) return;
+      !classView || this.room === "" || isReturning || (isOnStage && (!owners || classView.origin === classView.stage));
+    if (this.bar.hidden || !classView) return;
     setText(this.where, sentence(owners, isOnStage));
     const [row] = owners?.rows ?? [];
-    const isOver = seen.ended;
-    this.putOn.hidden = isOnStage || isOver;
-    this.takeOff.hidden = !isOnStage || isOver || seen.origin === null;
+    const isOver = classView.ended;
+    this.showButton.hidden = isOnStage || isOver;
+    this.stopShowingButton.hidden = !isOnStage || isOver || classView.origin === null;
     this.message.hidden = !owners || isOver;
-    this.call.hidden = !row || owners?.group !== null || seen.mode !== "own_copy";
-    if (row) setText(this.call, t(row.called_back ? "wall.let_go" : "wall.call_back"));
+    this.call.hidden = !row || owners?.group !== null || classView.mode !== "solo";
+    if (row) setText(this.call, t(row.brought_back ? "gallery.release" : "gallery.bring_back"));
     this.back.hidden = isOnStage;
   }
 
@@ -212,15 +215,15 @@ export class Visiting {
     await this.leave();
   }
 
-  callBack() {
+  bringBack() {
     const [row] = this.owners?.rows ?? [];
-    if (row) void this.classroom.do({ type: "call_back", member: row.id, on: !row.called_back });
+    if (row) void this.classroom.do({ type: "bring_back_member", member: row.id, on: !row.brought_back });
   }
 }
 
 /** @param {StudentCluster} owners */
 function nameOf({ group, rows }) {
-  return group === null ? (rows[0]?.name ?? "") : t("wall.group", { number: group });
+  return group === null ? (rows[0]?.name ?? "") : t("gallery.group", { number: group });
 }
 
 /** @param {StudentCluster | null} owners @param {boolean} isOnStage */

@@ -36,7 +36,7 @@ export class AssignedRoom {
     this.retry_ms = RETRY_MS;
     this.timer = 0;
     turnToLessons("class", app, classroom);
-    classroom.on(["seat"], () => void this.go());
+    classroom.on(["own_view"], () => void this.go());
   }
 
   async go() {
@@ -50,37 +50,37 @@ export class AssignedRoom {
   /** @returns {Promise<boolean>} whether there may be more to do */
   async step() {
     const { app, classroom } = this;
-    const { seat } = classroom;
-    if (!seat || classroom.out || isInOtherLesson(app, classroom)) return false;
+    const { ownView } = classroom;
+    if (!ownView || classroom.accessError || isInOtherLesson(app, classroom)) return false;
     // Wait for a new branch first.
     if (app.actions.forking) {
       await app.actions.forking;
       return true;
     }
-    if (seat.room === null) {
-      const answer = await classroom.line?.call("class", { command: { type: "take_place" } }, ELSEWHERE);
-      this.retryUnless(Boolean(answer && !answer.error), seat, answer?.error?.retry_s);
-    } else if (seat.room !== app.connection.room) {
+    if (ownView.room === null) {
+      const answer = await classroom.line?.call("class", { command: { type: "request_place" } }, ELSEWHERE);
+      this.retryUnless(Boolean(answer && !answer.error), ownView, answer?.error?.retry_s);
+    } else if (ownView.room !== app.connection.room) {
       const { connection } = app;
       const { room } = connection;
       app.leave();
-      connection.room = seat.room;
-      const answer = await connection.join("join", { room: seat.room }, ELSEWHERE);
+      connection.room = ownView.room;
+      const answer = await connection.join("join", { room: ownView.room }, ELSEWHERE);
       const isThere = Boolean(answer && !answer.error);
       if (!isThere) connection.room = room;
-      this.retryUnless(isThere, seat, answer?.error?.retry_s);
+      this.retryUnless(isThere, ownView, answer?.error?.retry_s);
     }
-    return classroom.seat !== seat;
+    return classroom.ownView !== ownView;
   }
 
   /**
    * @param {boolean} isDone
-   * @param {OwnView} seat if the class has changed since, the next step handles that
+   * @param {OwnView} ownView if the class has changed since, the next step handles that
    * @param {number | null} [retry_s] the earliest time for a retry, if the server sets one
    */
-  retryUnless(isDone, seat, retry_s) {
+  retryUnless(isDone, ownView, retry_s) {
     if (isDone) this.retry_ms = RETRY_MS;
-    if (isDone || this.classroom.seat !== seat) return;
+    if (isDone || this.classroom.ownView !== ownView) return;
     this.timer = setTimeout(() => void this.go(), Math.max(this.retry_ms, 1000 * (retry_s ?? 0)));
     this.retry_ms = Math.min(2 * this.retry_ms, RETRY_MAX_MS);
   }
@@ -89,12 +89,12 @@ export class AssignedRoom {
 /**
  * Return the controls that a student may use now (`data-control`); null: all. A lesson also hides the controls that its
  * steps haven't introduced yet. Pure.
- * @param {ClassView | null} seen
- * @param {OwnView | null} seat
+ * @param {ClassView | null} classView
+ * @param {OwnView | null} ownView
  * @returns {Set<string> | null}
  */
-export function controlsFor(seen, seat) {
-  const permissions = powersFor(seen, seat);
+export function controlsFor(classView, ownView) {
+  const permissions = powersFor(classView, ownView);
   if (permissions.has("arrange")) return null;
   return new Set([
     ...TO_LOOK,
@@ -105,15 +105,15 @@ export function controlsFor(seen, seat) {
 
 /**
  * Return what a student may do to the cluster now. Without a copy or client, that's nothing yet. Pure.
- * @param {ClassView | null} seen
- * @param {OwnView | null} seat
+ * @param {ClassView | null} classView
+ * @param {OwnView | null} ownView
  * @returns {Set<Permission>}
  */
-function powersFor(seen, seat) {
-  if (!seen || !seat || seat.room === null || seen.ended || seat.mode === "follow") return new Set();
-  if (seat.mode === "own_copy") return new Set(["operate", "break", "arrange"]);
-  if (seat.client === null) return new Set();
-  return new Set(seen.hands === "nodes" ? ["operate", "break"] : ["operate"]);
+function powersFor(classView, ownView) {
+  if (!classView || !ownView || ownView.room === null || classView.ended || ownView.mode === "watch") return new Set();
+  if (ownView.mode === "solo") return new Set(["operate", "break", "arrange"]);
+  if (ownView.client === null) return new Set();
+  return new Set(classView.control === "nodes" ? ["operate", "break"] : ["operate"]);
 }
 
 /** @implements {Part} */
@@ -124,22 +124,22 @@ export class Permissions {
     this.classroom = classroom;
     this.elements = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("[data-control]")]);
     this.applied = "";
-    classroom.on(["class", "seat"], () => this.show());
+    classroom.on(["class", "own_view"], () => this.show());
     this.show();
   }
 
   show() {
     const { app, classroom } = this;
-    const { seen, seat } = classroom;
-    const permissions = powersFor(seen, seat);
-    const isHeld = seen?.frozen === true && !seen.ended && permissions.size > 0;
-    const own = seat?.mode === "hands_on" ? seat.client : null;
+    const { classView, ownView } = classroom;
+    const permissions = powersFor(classView, ownView);
+    const isHeld = classView?.paused === true && !classView.ended && permissions.size > 0;
+    const own = ownView?.mode === "together" ? ownView.client : null;
     const applied = JSON.stringify([...permissions, isHeld, own]);
     if (applied === this.applied) return;
     this.applied = applied;
     app.permissions = permissions;
     app.own = own;
-    app.held = isHeld ? t("refused.class_frozen") : null;
+    app.held = isHeld ? t("refused.students_paused") : null;
     app.actions.forks = permissions.has("arrange");
     const named = [...permissions].join(" ");
     const isOther = document.body.dataset.permissions !== named;
@@ -147,7 +147,7 @@ export class Permissions {
     hold(isHeld);
     app.redraw();
     if (app.boot.lesson) return;
-    this.showControls(controlsFor(seen, seat));
+    this.showControls(controlsFor(classView, ownView));
     // Open the actions first or, if there aren't any, the story.
     if (isOther) byId(permissions.has("operate") ? "tab-act" : "tab-story", HTMLElement).click();
   }

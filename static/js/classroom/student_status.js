@@ -11,7 +11,7 @@ import { byId, setText, toast } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { JOINED_AS, REMOVED, readStored, writeStored } from "../lib/storage.js";
 import { t } from "../lib/words.js";
-import { forgetKey, keyTo } from "./access_tokens.js";
+import { forgetToken, tokenFor } from "./access_tokens.js";
 import { TYPED } from "./classroom.js";
 import { Following } from "./shared_view.js";
 import { Permissions } from "./student_room.js";
@@ -22,18 +22,18 @@ export function startAttending(app, classroom) {
   const card = new StatusCard(classroom, following);
   startOwnName(app, classroom);
   startDeviceForm(classroom);
-  classroom.on(["class", "seat"], () => card.show());
-  classroom.on(["out"], () => {
-    forgetKey(classroom.id, classroom.key);
-    if (classroom.out?.code === "removed") {
+  classroom.on(["class", "own_view"], () => card.show());
+  classroom.on(["access_ended"], () => {
+    forgetToken(classroom.id, classroom.token);
+    if (classroom.accessError?.code === "removed") {
       // They may have been removed by accident, so let them join again.
-      if (classroom.seat) writeStored(JOINED_AS, classroom.seat.name, true);
-      writeStored(REMOVED, classroom.out.sentence, true);
+      if (classroom.ownView) writeStored(JOINED_AS, classroom.ownView.name, true);
+      writeStored(REMOVED, classroom.accessError.sentence, true);
       location.replace(withCurrentLanguage("join"));
       return;
     }
     for (const dialog of document.querySelectorAll("dialog")) dialog.close();
-    showOut(t("student.out"), classroom.out?.sentence ?? "", "join", t("student.join"));
+    showOut(t("student.no_access"), classroom.accessError?.sentence ?? "", "join", t("student.join"));
     byId("out-title", HTMLElement).focus();
   });
   return [following, new Permissions(app, classroom)];
@@ -46,7 +46,7 @@ class StatusCard {
     this.following = following;
     this.title = byId("attend-title", HTMLElement);
     this.back = byId("attend-back", HTMLButtonElement);
-    this.dismiss = byId("attend-seen", HTMLButtonElement);
+    this.dismiss = byId("attend-dismiss", HTMLButtonElement);
     /** Where the tab stores which message was dismissed. */
     this.storage = `quorumscope.word.${classroom.id}`;
     this.dismissed = Number(readStored(this.storage, true) ?? -1);
@@ -55,7 +55,7 @@ class StatusCard {
       this.title.focus();
     });
     this.dismiss.addEventListener("click", () => {
-      this.dismissed = classroom.seat?.comment?.number ?? this.dismissed;
+      this.dismissed = classroom.ownView?.comment?.number ?? this.dismissed;
       writeStored(this.storage, String(this.dismissed), true);
       this.show();
       this.title.focus();
@@ -63,17 +63,17 @@ class StatusCard {
   }
 
   show() {
-    const { seen, seat } = this.classroom;
-    if (!seen || !seat) return;
+    const { classView, ownView } = this.classroom;
+    if (!classView || !ownView) return;
     const { isExploring } = this.following;
-    const [state, title, hint] = stateOf(seen, seat, isExploring);
+    const [state, title, hint] = stateOf(classView, ownView, isExploring);
     const box = byId("attend", HTMLElement);
     box.hidden = false;
     box.dataset.state = state;
     setText(this.title, title);
     setText(byId("attend-hint", HTMLElement), hint);
     this.back.hidden = !isExploring;
-    const { comment } = seat;
+    const { comment } = ownView;
     const isNew = comment !== null && comment.number > this.dismissed;
     setText(byId("attend-text", HTMLElement), isNew ? comment.text : "");
     byId("attend-word", HTMLElement).hidden = this.dismiss.hidden = !isNew;
@@ -82,29 +82,37 @@ class StatusCard {
 
 /**
  * Return the most important status: its name, a title, and a sentence.
- * @param {ClassView} seen
- * @param {OwnView} seat
+ * @param {ClassView} classView
+ * @param {OwnView} ownView
  * @param {boolean} isExploring
  * @returns {[string, string, string]}
  */
-function stateOf(seen, seat, isExploring) {
-  const { client, group } = seat;
-  if (seen.ended) return ["ended", t("student.ended"), t("student.ended_hint")];
-  if (seen.frozen) return ["frozen", t("student.frozen"), t("student.frozen_hint")];
-  if (seat.mode === "own_copy") {
-    if (seat.room === null) return ["waits", t("student.copy_wait"), t("student.copy_wait_hint")];
-    return ["copy", t("student.copy"), t(seat.room === seen.stage ? "student.copy_staged" : "student.copy_hint")];
+function stateOf(classView, ownView, isExploring) {
+  const { client, group } = ownView;
+  if (classView.ended) return ["ended", t("student.ended"), t("student.ended_hint")];
+  if (classView.paused) return ["paused", t("student.paused"), t("student.paused_hint")];
+  if (ownView.mode === "solo") {
+    if (ownView.room === null) return ["waits", t("student.copy_wait"), t("student.copy_wait_hint")];
+    return [
+      "copy",
+      t("student.copy"),
+      t(ownView.room === classView.stage ? "student.copy_staged" : "student.copy_hint"),
+    ];
   }
-  if (seat.mode === "hands_on") {
+  if (ownView.mode === "together") {
     if (client === null) return ["waits", t("student.client_wait"), t("student.client_wait_hint")];
     const title = group === null ? t("student.client", { client }) : t("student.client_in", { client, group });
-    return ["client", title, t(seen.hands === "nodes" ? "student.client_breaks" : "student.client_hint", { client })];
+    return [
+      "client",
+      title,
+      t(classView.control === "nodes" ? "student.client_breaks" : "student.client_hint", { client }),
+    ];
   }
   if (isExploring) return ["wanders", t("student.wander"), t("student.wander_hint")];
-  if (seen.board === "note" && seen.item) return ["note", seen.item.title, seen.item.caption];
-  return seat.called_back
+  if (classView.board === "note" && classView.item) return ["note", classView.item.title, classView.item.caption];
+  return ownView.brought_back
     ? ["called", t("student.called"), t("student.called_hint")]
-    : ["follows", t("student.follow"), t("student.follow_hint")];
+    : ["follows", t("student.watch"), t("student.watch_hint")];
 }
 
 /** The student's name and raised hand, in the header. @param {App} app @param {Classroom} classroom */
@@ -118,35 +126,35 @@ function startOwnName(app, classroom) {
     field.setAttribute("aria-invalid", String(sentence !== ""));
   };
   const dialog = startDialog("me-dialog", "me", () => {
-    field.value = classroom.seat?.name ?? "";
+    field.value = classroom.ownView?.name ?? "";
     showProblem("");
     field.select();
   });
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
-    const answer = await classroom.line?.call("class", { command: { type: "name", name: field.value } }, TYPED);
+    const answer = await classroom.line?.call("class", { command: { type: "change_name", name: field.value } }, TYPED);
     if (answer && !answer.error) dialog.close();
     else showProblem(answer?.error.sentence ?? t("classroom.no_answer"));
   });
   byId("me-leave", HTMLButtonElement).addEventListener("click", () => {
-    const { id, key, seen } = classroom;
+    const { id, token, classView } = classroom;
     // The next user of this computer may be someone else.
-    forgetKey(id, key);
-    location.href = withCurrentLanguage(seen && !seen.ended ? `join/${seen.code}` : "join");
+    forgetToken(id, token);
+    location.href = withCurrentLanguage(classView && !classView.ended ? `join/${classView.code}` : "join");
   });
   hand.addEventListener("click", async () => {
-    const answer = await classroom.do({ type: "hand", up: classroom.seat?.hand !== true });
+    const answer = await classroom.do({ type: "raise_hand", up: classroom.ownView?.hand !== true });
     if (answer === null) toast(t("classroom.no_answer"));
   });
-  classroom.on(["class", "seat"], () => {
-    const { seen, seat } = classroom;
-    if (!seen || !seat) return;
-    setText(byId("class-title", HTMLElement), seen.title);
-    setText(byId("me-name", HTMLElement), seat.name);
-    setText(byId("me-not", HTMLElement), t("student.not_you", { name: seat.name }));
-    hand.setAttribute("aria-pressed", String(seat.hand));
+  classroom.on(["class", "own_view"], () => {
+    const { classView, ownView } = classroom;
+    if (!classView || !ownView) return;
+    setText(byId("class-title", HTMLElement), classView.title);
+    setText(byId("me-name", HTMLElement), ownView.name);
+    setText(byId("me-not", HTMLElement), t("student.not_you", { name: ownView.name }));
+    hand.setAttribute("aria-pressed", String(ownView.hand));
     byId("me", HTMLElement).hidden = false;
-    hand.hidden = form.hidden = seen.ended;
+    hand.hidden = form.hidden = classView.ended;
   });
 }
 
@@ -163,12 +171,12 @@ function startDeviceForm(classroom) {
     byId("me-dialog", HTMLDialogElement).close();
     toast(t("student.device_added"));
   });
-  classroom.on(["class"], () => (form.hidden = classroom.seen?.ended === true));
+  classroom.on(["class"], () => (form.hidden = classroom.classView?.ended === true));
 }
 
 /** This browser has no access token for the class, or only a teacher's. @param {string} id */
 export function showNoAccess(id) {
-  const isStaff = keyTo(id, ["owner", "assistant"]) !== null;
+  const isStaff = tokenFor(id, ["owner", "assistant"]) !== null;
   if (isStaff) showOut(t("student.staff"), t("student.staff_hint"), `teach/${id}`, t("student.teach"));
   else showOut(t("student.none"), t("student.none_hint"), "join", t("student.join"));
 }

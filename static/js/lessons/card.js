@@ -77,7 +77,9 @@ export class Card {
 
   /** Whether to hide the step until its result is there. A group's cluster may never get there. */
   get isWaiting() {
-    return this.course.isWaiting && (this.mayBegin || this.app.connection.room === this.app.classroom?.seen?.stage);
+    return (
+      this.course.isWaiting && (this.mayBegin || this.app.connection.room === this.app.classroom?.classView?.stage)
+    );
   }
 
   /** Show the start of the step. @param {boolean} withFocus */

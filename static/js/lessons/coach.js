@@ -181,7 +181,7 @@ export class Coach {
   move() {
     const { app, course, timeline } = this;
     const { step, place } = course;
-    const mode = app.classroom?.seen?.mode;
+    const mode = app.classroom?.classView?.mode;
     const { running } = app.playhead.pace;
     const now = [
       timeline,
@@ -211,7 +211,7 @@ export class Coach {
       // If time has stopped too late, the result may never come.
       if (this.isOver && this.leads()) return void this.begin(false, true);
       this.pace("run");
-    } else if (step.stopped && this.task && mode === "hands_on") {
+    } else if (step.stopped && this.task && mode === "together") {
       // Students who work together can't start the clock.
       this.pace("run");
     }

@@ -72,7 +72,7 @@ export class Puzzle {
     /** @type {Puzzle["solution"]} */
     const solution = { room, isOwn: null };
     this.solution = solution;
-    const member = app.classroom?.seat?.member;
+    const member = app.classroom?.ownView?.member;
     let isOwn = !isShowing && !course.isWatching;
     if (isOwn && member) {
       const used = await this.usedIn(room);
@@ -148,7 +148,7 @@ export class Puzzle {
   /** @param {boolean} mayAct */
   celebration(mayAct) {
     if (!this.solution.isOwn) {
-      const isNext = mayAct && !this.course.known.finished && this.app.classroom?.seat?.member !== null;
+      const isNext = mayAct && !this.course.known.finished && this.app.classroom?.ownView?.member !== null;
       return html`<p class="solved"><strong>${this.title}</strong> ${isNext ? html`<span class="soft">${t("puzzle.your_turn")}</span>` : nothing}</p>`;
     }
     const finished = [...this.course.progress.lessons.values()].filter((lesson) => lesson.finished).length;

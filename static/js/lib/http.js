@@ -5,11 +5,11 @@
 import { urlOf } from "./urls.js";
 
 /** @type {string | null} */
-let key = null;
+let token = null;
 
-/** Use this access token for all requests from now on. @param {string | null} token */
-export function useKey(token) {
-  key = token;
+/** Use this access token for all requests from now on. @param {string | null} accessToken */
+export function useToken(accessToken) {
+  token = accessToken;
 }
 
 /** If set, it answers instead of the server. @type {import("../local/engine.js").LocalEngine | null} */
@@ -25,7 +25,7 @@ export function fetchFrom(path, request) {
   if (engine) return engine.fetch(path, request);
   return fetch(
     withLanguage(path, document.documentElement.lang),
-    key === null ? request : { ...request, headers: { ...request?.headers, Authorization: `Bearer ${key}` } },
+    token === null ? request : { ...request, headers: { ...request?.headers, Authorization: `Bearer ${token}` } },
   );
 }
 

@@ -44,13 +44,13 @@ def class_page(server: Server, open_page: Open, scene: Scene, viewport: dict, sc
     """Open a page of a class after ``scene`` has happened."""
     with ExitStack() as stack:
         week = new_class(server, "Databases, week 3")
-        owner = stack.enter_context(Person(server, week.key))
-        owner.join(owner.seen["stage"])
+        owner = stack.enter_context(Person(server, week.token))
+        owner.join(owner.view["stage"])
         owner.enter("unpack", packed=runs.link(server, *RUN, until_ms=46.2).partition("#")[2])
         students = [stack.enter_context(Person(server, week.join(name))) for name in NAMES]
 
-        def open_as(path: str, key: str) -> Page:
-            return open_page(f"{server.address}{path}#{key}", viewport, scheme, _ready)
+        def open_as(path: str, token: str) -> Page:
+            return open_page(f"{server.address}{path}#{token}", viewport, scheme, _ready)
 
         page = scene(week, owner, students, open_as)
         page.evaluate(
@@ -60,7 +60,7 @@ def class_page(server: Server, open_page: Open, scene: Scene, viewport: dict, sc
 
 
 def _ready(page: Page) -> None:
-    page.wait_for_function("() => window.quorumscope?.classroom?.seat")
+    page.wait_for_function("() => window.quorumscope?.classroom?.ownView")
     expect(page.locator("#link")).not_to_have_attribute("data-state", "connecting")
 
 
@@ -71,36 +71,38 @@ def _on_stage(page: Page) -> Page:
 
 
 def _ask(owner: Person, students: list[Person], answers: int = len(ANSWERS)) -> None:
-    owner.does("ask", question=QUESTION, choices=list(CHOICES))
-    owner.until(lambda: owner.seen["poll"] is not None)
+    owner.does("ask_question", question=QUESTION, choices=list(CHOICES))
+    owner.until(lambda: owner.view["poll"] is not None)
     for student, choice in list(zip(students, ANSWERS, strict=True))[:answers]:
-        student.does("answer", poll=owner.seen["poll"]["id"], choice=choice)
-    owner.until(lambda: owner.seen["poll"]["answers"] == answers)
+        student.does("answer_question", poll=owner.view["poll"]["id"], choice=choice)
+    owner.until(lambda: owner.view["poll"]["answers"] == answers)
 
 
 def teacher(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
     """A question is open, and two hands are up."""
-    owner.does("show", board="stage")
+    owner.does("set_board", board="stage")
     _ask(owner, students, 4)
     for student in students[4:]:
-        student.does("hand", up=True)
-    page = _on_stage(open_as(f"teach/{week.id}", f"owner={week.key}"))
+        student.does("raise_hand", up=True)
+    page = _on_stage(open_as(f"teach/{week.id}", f"owner={week.token}"))
     expect(page.locator("#class-hands-count")).to_have_text("2")
     return page
 
 
 def student(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
     """Students work together. One has a message from the teacher and has answered a question."""
-    owner.mode("hands_on")
+    owner.mode("together")
     for other in students[:1]:
         other.takes_place()
-    key = week.join("Gwen")
-    page = _on_stage(open_as(f"class/{week.id}", f"student={key}"))
-    page.wait_for_function("() => quorumscope.classroom.seat.client === 'B'")
-    owner.does("comment", text="Read as B, and look at n4.", member=page.evaluate("quorumscope.classroom.seat.member"))
+    token = week.join("Gwen")
+    page = _on_stage(open_as(f"class/{week.id}", f"student={token}"))
+    page.wait_for_function("() => quorumscope.classroom.ownView.client === 'B'")
+    owner.does(
+        "send_comment", text="Read as B, and look at n4.", member=page.evaluate("quorumscope.classroom.ownView.member")
+    )
     _ask(owner, students, 3)
     page.locator("#poll-choices label").nth(1).click()
-    page.wait_for_function("() => quorumscope.classroom.seat.answer === 1")
+    page.wait_for_function("() => quorumscope.classroom.ownView.answer === 1")
     expect(page.locator("#attend-word")).to_be_visible()
     page.evaluate("() => { scrollTo(0, 0); document.getElementById('panel').scrollTop = 0; }")
     return page
@@ -108,17 +110,17 @@ def student(week: Class, owner: Person, students: list[Person], open_as: Callabl
 
 def wall(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
     """Each student has changed their own copy."""
-    owner.mode("own_copy")
+    owner.mode("solo")
     for place, alone in enumerate(students):
         alone.takes_place()
         if place % 2:
             alone.do("crash", node="n2")
         if place % 3 == 0:
             alone.do("write", client="A", key="x", value="plum")
-    students[2].does("hand", up=True)
-    page = _on_stage(open_as(f"teach/{week.id}", f"owner={week.key}"))
-    page.click("#show-wall")
-    expect(page.locator("#wall-tiles .tile")).to_have_count(len(students))
+    students[2].does("raise_hand", up=True)
+    page = _on_stage(open_as(f"teach/{week.id}", f"owner={week.token}"))
+    page.click("#show-gallery")
+    expect(page.locator("#gallery-tiles .tile")).to_have_count(len(students))
     page.wait_for_function(
         """() => {
           const tiles = [...quorumscope.parts.find(({ tiles }) => tiles).tiles.values()];
@@ -131,8 +133,8 @@ def wall(week: Class, owner: Person, students: list[Person], open_as: Callable[[
 
 def code(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
     """The projector before the class starts."""
-    key = owner.does("invite", link="viewer")["key"]
-    page = open_as(f"class/{week.id}/board", f"viewer={key}")
+    token = owner.does("invite", link="viewer")["token"]
+    page = open_as(f"class/{week.id}/board", f"viewer={token}")
     expect(page.locator("#code-letters")).to_be_visible()
     expect(page.locator("#code-count")).to_contain_text(str(len(students)))
     return page
@@ -140,11 +142,11 @@ def code(week: Class, owner: Person, students: list[Person], open_as: Callable[[
 
 def projector(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
     """The run that settles a question, next to the answers."""
-    owner.does("show", board="stage")
+    owner.does("set_board", board="stage")
     _ask(owner, students)
-    owner.does("reveal", right=1)
-    key = owner.does("invite", link="viewer")["key"]
-    page = _on_stage(open_as(f"class/{week.id}/board", f"viewer={key}"))
+    owner.does("show_answer", right=1)
+    token = owner.does("invite", link="viewer")["token"]
+    page = _on_stage(open_as(f"class/{week.id}/board", f"viewer={token}"))
     expect(page.locator("#board-poll-picture")).to_contain_text("67")
     return page
 
@@ -152,10 +154,10 @@ def projector(week: Class, owner: Person, students: list[Person], open_as: Calla
 def second_vote(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
     """The projector compares two votes, before the run."""
     _ask(owner, students)
-    owner.does("vote_again")
-    students[2].does("answer", poll=owner.seen["poll"]["id"], choice=1, vote=2)
-    owner.does("results")
-    page = _on_stage(open_as(f"class/{week.id}/board", f"viewer={owner.does('invite', link='viewer')['key']}"))
+    owner.does("start_second_vote")
+    students[2].does("answer_question", poll=owner.view["poll"]["id"], choice=1, vote=2)
+    owner.does("show_votes")
+    page = _on_stage(open_as(f"class/{week.id}/board", f"viewer={owner.does('invite', link='viewer')['token']}"))
     expect(page.locator("#board-poll-picture")).to_contain_text("83")
     return page
 
@@ -163,7 +165,7 @@ def second_vote(week: Class, owner: Person, students: list[Person], open_as: Cal
 def be_the_node(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
     """A student has to answer the first write."""
     page = _on_stage(open_as(f"class/{week.id}", f"student={week.join('Gwen')}"))
-    owner.does("activity_start", kind="be_the_node", variant="relaxed")
-    owner.does("activity_next")
+    owner.does("start_activity", kind="be_the_node", variant="relaxed")
+    owner.does("advance_activity")
     expect(page.locator(".node-replies button")).to_have_count(3)
     return page

@@ -23,9 +23,9 @@ _FITS = """() => document.documentElement.scrollWidth <= innerWidth
     (one) => one.scrollHeight <= one.clientHeight && one.getBoundingClientRect().bottom <= innerHeight + 1)"""
 _IS_WITH_CLASS = """(stage) => {
   const { classroom, run, joined, boot } = window.quorumscope ?? {};
-  const { seen, seat } = classroom ?? {};
-  const hasLesson = seat?.role === "viewer" || (boot?.lesson?.slug ?? null) === seen?.slug;
-  return seen?.stage === stage && hasLesson && [run.room, joined?.room].every((room) => room === seat?.room);
+  const { classView, ownView } = classroom ?? {};
+  const hasLesson = ownView?.role === "viewer" || (boot?.lesson?.slug ?? null) === classView?.slug;
+  return classView?.stage === stage && hasLesson && [run.room, joined?.room].every((room) => room === ownView?.room);
 }"""
 
 
@@ -41,7 +41,7 @@ class LectureHall(ExitStack):
         self.projector = opened.value
         self.projector.set_viewport_size(PROJECTOR)
         watch(self.projector)
-        self._class = Class(server, self.seen["id"], self.seen["code"], "")
+        self._class = Class(server, self.view["id"], self.view["code"], "")
         self._steps = count(1)
         self.sockets: list[Person] = []
         self.phones: list[Page] = []
@@ -53,16 +53,16 @@ class LectureHall(ExitStack):
             self.phones.append(phone)
 
     @property
-    def seen(self) -> dict:
+    def view(self) -> dict:
         """The class, as the lecturer's page knows it."""
-        self.lecturer.wait_for_function("window.quorumscope?.classroom?.seen")
-        return self.lecturer.evaluate("quorumscope.classroom.seen")
+        self.lecturer.wait_for_function("window.quorumscope?.classroom?.classView")
+        return self.lecturer.evaluate("quorumscope.classroom.classView")
 
     def fill(self, students: int) -> None:
         """Add students without a page until the class has this size."""
         for number in range(len(self.phones) + len(self.sockets), students):
-            key = self._class.join(f"Student {number + 1}")
-            self.sockets.append(self.enter_context(Person(self._class.server, key)))
+            token = self._class.join(f"Student {number + 1}")
+            self.sockets.append(self.enter_context(Person(self._class.server, token)))
         expect(self.lecturer.locator("#class-here")).to_have_text(f"{students} here")
 
     def offers(self, label: str) -> None:
@@ -82,8 +82,8 @@ class LectureHall(ExitStack):
 
     def vote(self, on_phones: int | str, others: list) -> None:
         """Let everyone answer, with a choice's position or with a text. ``others`` repeats as often as necessary."""
-        self.lecturer.wait_for_function("window.quorumscope?.classroom?.seen?.poll?.phase === 'open'")
-        poll = self.seen["poll"]
+        self.lecturer.wait_for_function("window.quorumscope?.classroom?.classView?.poll?.phase === 'open'")
+        poll = self.view["poll"]
         for phone in self.phones:
             self._wait_for(phone)
             if isinstance(on_phones, str):
@@ -92,12 +92,12 @@ class LectureHall(ExitStack):
             else:
                 phone.locator(".choice input:visible").nth(on_phones).check()
         for place, student in enumerate(self.sockets):
-            student.does("answer", poll=poll["id"], vote=poll["vote"], choice=others[place % len(others)])
+            student.does("answer_question", poll=poll["id"], vote=poll["vote"], choice=others[place % len(others)])
         everyone = len(self.phones) + len(self.sockets)
         expect(self.lecturer.locator("#poll-count")).to_have_text(f"{everyone} of {everyone} answered")
 
     def _wait_for(self, page: Page) -> None:
-        page.wait_for_function(_IS_WITH_CLASS, arg=self.seen["stage"])
+        page.wait_for_function(_IS_WITH_CLASS, arg=self.view["stage"])
 
     def check(self, name: str) -> None:
         """Check the three kinds of screens. Steps take turns in ending with light or dark mode."""

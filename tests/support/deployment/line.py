@@ -87,11 +87,11 @@ class Line:
             self._socket.shutdown()
 
 
-def new_room(site: Reached, at: str, seed: int, key: str | None = None) -> str:
+def new_room(site: Reached, at: str, seed: int, token: str | None = None) -> str:
     """Create a room on the worker that ``at`` is routed to, and return its ID."""
     line = Line(site, at)
     try:
-        for event, asked in ([("enter", {"key": key})] if key else []) + [("open", {"seed": seed})]:
+        for event, asked in ([("enter", {"token": token})] if token else []) + [("open", {"seed": seed})]:
             answer = line.ask(event, asked)
             assert answer["accepted"], answer
         return str(answer["room"])

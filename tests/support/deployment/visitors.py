@@ -52,13 +52,13 @@ class Visitor(threading.Thread):
         site: Reached,
         room: str,
         *,
-        key: str | None = None,
+        token: str | None = None,
         class_id: str | None = None,
         commands: Iterator[dict[str, Any]] | None = None,
         acts_every_s: float = 0.15,
     ) -> None:
         super().__init__(daemon=True)
-        self.site, self.room, self.key, self.class_id = site, room, key, class_id
+        self.site, self.room, self.token, self.class_id = site, room, token, class_id
         self.promises: list[Promise] = []
         self.doubtful: list[dict[str, Any]] = []
         self.refusals: Counter[str] = Counter()
@@ -72,7 +72,7 @@ class Visitor(threading.Thread):
         self._last: dict[str, Any] | None = None
         self._every_s = acts_every_s
         self._next_s = 0.0
-        self._luck = random.Random(f"{room} {key} {commands is None}")
+        self._luck = random.Random(f"{room} {token} {commands is None}")
         self._leave = threading.Event()
         self._line: Line | None = None
         self._frame: tuple[str, int] = ("", 0)
@@ -117,8 +117,8 @@ class Visitor(threading.Thread):
     def _come(self, at: str) -> None:
         self._line = Line(self.site, at, self._hear)
         self.lines += 1
-        if self.key is not None:
-            self._must("enter", {"key": self.key})
+        if self.token is not None:
+            self._must("enter", {"token": self.token})
         self._must("join", {"room": self.room})
 
     def _must(self, event: str, asked: dict[str, Any]) -> None:
@@ -159,7 +159,7 @@ class Visitor(threading.Thread):
         if event == "how_far":
             assert self._line is not None
             self._line.say("seen", {"epoch": self._frame[0], "number": self._frame[1]})
-        elif event == "out":
+        elif event == "access_ended":
             self.faults.append(f"put out: {told[0]['code']}")
         elif event == "frame" and told[0]["room"] == self.room:
             self._take(told[0])

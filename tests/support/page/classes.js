@@ -7,8 +7,8 @@ import { closeLater, openPage, SERVER, showsRoom, until } from "./page.js";
 
 /** @param {string} [title] */
 export async function newClass(title = "Quorums") {
-  const { class_id, code, key } = await post("classes", { title });
-  return new Class(class_id, code, key);
+  const { class_id, code, token } = await post("classes", { title });
+  return new Class(class_id, code, token);
 }
 
 /** @param {string} path @param {object} body @returns {Promise<any>} */
@@ -20,11 +20,11 @@ export async function post(path, body) {
 }
 
 export class Class {
-  /** @param {string} id @param {string} code @param {string} key the owner's access token */
-  constructor(id, code, key) {
+  /** @param {string} id @param {string} code @param {string} token the owner's access token */
+  constructor(id, code, token) {
     this.id = id;
     this.code = code;
-    this.key = key;
+    this.token = token;
   }
 
   /** Open a page of the class and wait until it shows the assigned room. @param {string} path */
@@ -33,7 +33,7 @@ export class Class {
   }
 
   teacher() {
-    return this.open(`teach/${this.id}#owner=${this.key}`);
+    return this.open(`teach/${this.id}#owner=${this.token}`);
   }
 
   /** Add a student and open their page. @param {string} name */
@@ -43,27 +43,27 @@ export class Class {
 
   /** Add a student and return their access token. @param {string} name @returns {Promise<string>} */
   async join(name) {
-    return (await post(`classes/${this.id}/members`, { code: this.code, name })).key;
+    return (await post(`classes/${this.id}/members`, { code: this.code, name })).token;
   }
 
   /** Add a student who has a connection but no page. @param {string} name */
   async member(name) {
     const member = new Member(await this.join(name));
     closeLater(member);
-    await until(() => member.seat);
+    await until(() => member.ownView);
     return member;
   }
 }
 
 export class Member {
-  /** @param {string} key */
-  constructor(key) {
+  /** @param {string} token */
+  constructor(token) {
     /** @type {any} */
-    this.seat = null;
+    this.ownView = null;
     const { origin, pathname } = new URL("socket.io/", SERVER);
     this.socket = io(origin, { path: pathname, transports: ["websocket"], forceNew: true });
-    this.socket.on("seat", (seat) => (this.seat = seat));
-    this.socket.on("connect", () => this.socket.emit("enter", { key }, () => {}));
+    this.socket.on("own_view", (ownView) => (this.ownView = ownView));
+    this.socket.on("connect", () => this.socket.emit("enter", { token }, () => {}));
   }
 
   /** Send a command to the class. @param {string} type @param {object} [fields] */
@@ -86,7 +86,9 @@ export class Member {
 /** Whether the page shows the room that the class has assigned. @param {Page} page */
 export function isInClass(page) {
   const { classroom, run } = page.app ?? {};
-  return showsRoom(page) && classroom.seat && classroom.seen && run.room === (classroom.seat.room ?? run.room);
+  return (
+    showsRoom(page) && classroom.ownView && classroom.classView && run.room === (classroom.ownView.room ?? run.room)
+  );
 }
 
 /** Send a command to the class as this page's user. @param {Page} page @param {string} type @param {object} [fields] */

@@ -8,8 +8,8 @@ from webapp.classroom.commands import Revoke
 from webapp.classroom.tokens import Access
 
 
-def owner_sees(person: Person, key: str) -> dict:
-    told = person.ask("/classes/mine", "POST", keys=[key]).json
+def owner_sees(person: Person, token: str) -> dict:
+    told = person.ask("/classes/mine", "POST", tokens=[token]).json
     assert len(told) == 1
     return told[0]
 
@@ -21,7 +21,7 @@ def test_only_signed_in_teachers_can_start_a_class(site: Flask) -> None:
     assert answer.json["error"]["code"] == "sign_in_first"
     assert site.extensions["site"][Classes].store.all_classes() == []
     assert stranger.ask("/account/classes").json["error"]["code"] == "sign_in_first"
-    assert stranger.enter("Starter").start_class()["key"]
+    assert stranger.enter("Starter").start_class()["token"]
 
 
 def test_students_need_no_account(site: Flask) -> None:
@@ -29,7 +29,7 @@ def test_students_need_no_account(site: Flask) -> None:
     student = Person(site)
     answer = student.ask(f"/classes/{made['class_id']}/members", "POST", code=made["code"], name="Mia")
     assert answer.status_code == 200
-    assert answer.json["key"]
+    assert answer.json["token"]
     assert student.client.get_cookie("quorumscope_session") is None
 
 
@@ -54,7 +54,7 @@ def test_you_cannot_get_classes_of_another_account(site: Flask) -> None:
     made = mine.start_class()
     assert other.classes() == {}
     # Knowing the owner's token isn't enough. Otherwise, revoking it later wouldn't help.
-    answer = other.ask(f"/classes/{made['class_id']}/account", "POST", made["key"])
+    answer = other.ask(f"/classes/{made['class_id']}/account", "POST", made["token"])
     assert answer.status_code == 409
     assert answer.json["error"]["code"] == "held_already"
     assert other.classes() == {}
@@ -66,7 +66,7 @@ def test_the_account_has_the_current_token_after_the_link_is_replaced(site: Flas
     made, known = mine.start_class(), site.extensions["site"][Classes]
     for _ in range(2):
         known.do(known.access(mine.classes()[made["class_id"]]), Revoke("owner"))
-        assert owner_sees(mine, made["key"])["error"]["code"] == "revoked"
+        assert owner_sees(mine, made["token"])["error"]["code"] == "revoked"
         assert owner_sees(mine, mine.classes()[made["class_id"]])["role"] == "owner"
     known.do(known.access(mine.classes()[made["class_id"]]), Revoke("assistant"))
     assert owner_sees(mine, mine.classes()[made["class_id"]])["role"] == "owner"
@@ -78,14 +78,14 @@ def test_a_class_from_this_browser_can_be_added_to_the_account(make_site: MakeSi
     path, known = f"/classes/{before['class_id']}/account", site.extensions["site"][Classes]
     assistant = known.tokens.sign(Access(before["class_id"], "assistant"))
     stranger, mine = Person(site), Person(site).enter("Adopter")
-    assert stranger.ask(path, "POST", before["key"]).json["error"]["code"] == "sign_in_first"
+    assert stranger.ask(path, "POST", before["token"]).json["error"]["code"] == "sign_in_first"
     assert mine.ask(path, "POST").json["error"]["code"] == "not_in_class"
-    assert mine.ask(path, "POST", "forged").json["error"]["code"] == "bad_key"
+    assert mine.ask(path, "POST", "forged").json["error"]["code"] == "bad_token"
     assert mine.ask(path, "POST", assistant).json["error"]["code"] == "owner_only"
-    assert mine.ask("/classes/another/account", "POST", before["key"]).json["error"]["code"] == "bad_key"
+    assert mine.ask("/classes/another/account", "POST", before["token"]).json["error"]["code"] == "bad_token"
     assert mine.classes() == {}
     for _ in range(2):
-        assert mine.ask(path, "POST", before["key"]).status_code == 200
+        assert mine.ask(path, "POST", before["token"]).status_code == 200
     assert set(mine.classes()) == {before["class_id"]}
 
 
@@ -110,8 +110,8 @@ def test_deleting_the_account_keeps_the_classes_for_everyone_with_a_token(site: 
     assert mine.post("/account/delete", password="correct horse battery").location == "/account"
     assert mine.name is None
     assert Person(site).sign_in("Leaving").status_code == 403
-    assert owner_sees(mine, made["key"])["role"] == "owner"
+    assert owner_sees(mine, made["token"])["role"] == "owner"
     # The class has no owner now, and the name is free.
     heir = Person(site).enter("Leaving")
     assert heir.classes() == {}
-    assert heir.ask(f"/classes/{made['class_id']}/account", "POST", made["key"]).status_code == 200
+    assert heir.ask(f"/classes/{made['class_id']}/account", "POST", made["token"]).status_code == 200

@@ -109,8 +109,11 @@ def test_a_class_has_one_account_until_it_is_deleted(store: AccountStore, databa
     for class_id, events in (("x", ["owner", "assistant", "owner"]), ("y", [])):
         classes.create_class(ClassRow(class_id, class_id * 6))
         classes.claim(class_id)
-        told = [f'{{"type":"revoked","link":"{link}"}}' for link in events]
-        said = ['{"type":"opened","title":"{\\"type\\":\\"revoked\\",\\"link\\":\\"owner\\"}","room":"r"}', *told]
+        told = [f'{{"type":"links_revoked","link":"{link}"}}' for link in events]
+        said = [
+            '{"type":"class_opened","title":"{\\"type\\":\\"links_revoked\\",\\"link\\":\\"owner\\"}","room":"r"}',
+            *told,
+        ]
         classes.append_to_class(class_id, [ClassEntry(n, n, "owner", "r", 0, one) for n, one in enumerate(said, 1)])
     store.add_account(ADA, "ada")
     store.add_account(GRACE, "grace")

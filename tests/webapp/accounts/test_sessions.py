@@ -32,7 +32,7 @@ def test_without_accounts_there_are_no_cookies_links_or_pages(make_site: MakeSit
     started = visitor.ask("/classes", "POST", title="Monday")
     assert started.status_code == 200
     assert not started.headers.getlist("Set-Cookie")
-    assert visitor.ask(f"/classes/{started.json['class_id']}/account", "POST", started.json["key"]).status_code == 404
+    assert visitor.ask(f"/classes/{started.json['class_id']}/account", "POST", started.json["token"]).status_code == 404
 
 
 def test_visitors_who_do_not_sign_in_get_no_cookie(site: Flask) -> None:

@@ -26,29 +26,29 @@ SETTINGS = UNLIMITED
 def rooms(server: Server, person: Make) -> dict[str, str]:
     """The class cluster, Anna's copy, a branch of it, and access tokens. Each room has a secret write."""
     one = new_class(server)
-    owner = person(one.key)
-    owner.join(owner.seen["stage"])
+    owner = person(one.token)
+    owner.join(owner.view["stage"])
     owner.do("write", client="A", key="x", value="secret")
     anna, ben = one.join("Anna"), one.join("Ben")
     student = person(anna)
-    owner.mode("own_copy")
+    owner.mode("solo")
     copy = student.takes_place()
     branch = student.enter("fork", at_us=0)["room"]
     return {
         "class": one.id,
-        "stage": owner.seen["stage"],
+        "stage": owner.view["stage"],
         "copy": copy,
         "branch": branch,
-        "owner": one.key,
+        "owner": one.token,
         "anna": anna,
         "ben": ben,
-        "viewer": owner.does("invite", link="viewer")["key"],
+        "viewer": owner.does("invite", link="viewer")["token"],
     }
 
 
-def reads(server: Server, path: str, key: str | None) -> str:
+def reads(server: Server, path: str, token: str | None) -> str:
     """Return the error code, or "" if the token allows reading this path."""
-    answer = call(server, "GET", path, key=key)
+    answer = call(server, "GET", path, token=token)
     if answer.status == 200:
         return ""
     assert answer.status in (401, 403), (path, answer.status)
@@ -62,9 +62,9 @@ def test_reading_a_room_over_http_needs_the_right_token(server: Server, rooms: d
     for place in ("stage", "copy", "branch"):
         for path in TELLING:
             asked = path.format(room=rooms[place])
-            for nobody in (None, other, stranger.key):
+            for nobody in (None, other, stranger.token):
                 assert reads(server, asked, nobody) == "not_in_class", (asked, nobody)
-            assert reads(server, asked, "garbage") == "bad_key"
+            assert reads(server, asked, "garbage") == "bad_token"
         # All paths use the same check, so test the rest with the cheapest one.
         asked = f"r/{rooms[place]}/log.jsonl"
         assert reads(server, asked, rooms["owner"]) == ""
@@ -91,7 +91,7 @@ def test_pages_contain_nothing_from_a_room(server: Server, rooms: dict[str, str]
 
 def test_outsiders_cannot_enter_over_the_socket(server: Server, person: Make, rooms: dict[str, str]) -> None:
     stranger = new_class(server)
-    for outsider in (person(), person(stranger.key), person(stranger.join("Anna"))):
+    for outsider in (person(), person(stranger.token), person(stranger.join("Anna"))):
         for place in ("stage", "copy", "branch"):
             for event in ("join", "peek", "copy"):
                 assert code_of(outsider.ask(event, {"room": rooms[place]})) == "not_in_class"
@@ -102,9 +102,9 @@ def test_outsiders_cannot_enter_over_the_socket(server: Server, person: Make, ro
         assert code_of(free.ask(event, {"room": rooms["stage"]})) == "not_in_class"
     # You can only see a branch tree from inside.
     assert code_of(free.ask("rename", {"room": rooms["branch"], "name": "x"})) == "other_branch_tree"
-    owner = person(stranger.key)
-    assert code_of(owner.asks("stage", room=rooms["stage"])) == "not_of_the_class"
-    assert code_of(owner.asks("stage", room=free.room)) == "not_of_the_class"
+    owner = person(stranger.token)
+    assert code_of(owner.asks("set_stage", room=rooms["stage"])) == "other_class"
+    assert code_of(owner.asks("set_stage", room=free.room)) == "other_class"
 
 
 def test_students_cannot_make_a_room_of_the_class_public(server: Server, person: Make, rooms: dict[str, str]) -> None:
@@ -121,15 +121,15 @@ def test_removed_members_get_no_more_messages(server: Server, person: Make, room
     owner, student, other_tab = person(rooms["owner"]), person(rooms["anna"]), person(rooms["anna"])
     for tab in (student, other_tab):
         tab.join(rooms["branch"])
-    owner.does("remove", member="m1")
+    owner.does("remove_member", member="m1")
     for tab in (student, other_tab):
-        tab.until(lambda tab=tab: bool(tab.outs))
-        assert tab.outs[0]["code"] == "removed"
+        tab.until(lambda tab=tab: bool(tab.access_errors))
+        assert tab.access_errors[0]["code"] == "removed"
         assert code_of(tab.command("crash", node="n1")) == "not_in_a_room"
-        assert tab.refused("hand", up=True) == "not_in_class"
+        assert tab.refused("raise_hand", up=True) == "not_in_class"
         for event in ("join", "peek", "copy"):
             assert code_of(tab.ask(event, {"room": rooms["branch"]})) == "not_in_class"
-        assert code_of(tab.sit(rooms["anna"])) == "removed"
+        assert code_of(tab.enter_class(rooms["anna"])) == "removed"
     frames = len(student.frames)
     owner.join(rooms["branch"])
     owner.do("write", client="A", key="x", value="secret")
@@ -154,13 +154,13 @@ def test_a_shared_recording_is_public(server: Server, person: Make, rooms: dict[
     assert reads(server, f"r/{run}/log.jsonl", None) == ""
     assert code_of(stranger.ask("join", {"room": run})) == "is_recording"
     # Members of this class and of others can see it, too.
-    for key in (rooms["ben"], rooms["viewer"], new_class(server).key):
-        assert person(key).ask("peek", {"room": run})["accepted"]
-        assert reads(server, f"r/{run}/log.jsonl", key) == ""
+    for token in (rooms["ben"], rooms["viewer"], new_class(server).token):
+        assert person(token).ask("peek", {"room": run})["accepted"]
+        assert reads(server, f"r/{run}/log.jsonl", token) == ""
     # It can't be entered, so it can't become the class cluster.
-    assert owner.refused("stage", room=run) == "is_recording"
+    assert owner.refused("set_stage", room=run) == "is_recording"
     assert code_of(owner.ask("join", {"room": run})) == "is_recording"
-    assert person(rooms["owner"]).seen["stage"] == stage
+    assert person(rooms["owner"]).view["stage"] == stage
 
 
 def test_viewers_see_only_the_class_cluster(server: Server, person: Make, rooms: dict[str, str]) -> None:
@@ -172,21 +172,21 @@ def test_viewers_see_only_the_class_cluster(server: Server, person: Make, rooms:
         assert code_of(viewer.ask("peek", {"room": rooms[place]})) == "not_your_room"
     owner = person(rooms["owner"])
     owner.does("revoke", link="viewer")
-    viewer.until(lambda: bool(viewer.outs))
-    assert viewer.outs[0]["code"] == "revoked"
+    viewer.until(lambda: bool(viewer.access_errors))
+    assert viewer.access_errors[0]["code"] == "revoked"
     assert code_of(viewer.ask("resync", {})) == "not_in_a_room"
-    assert code_of(viewer.sit(rooms["viewer"])) == "revoked"
+    assert code_of(viewer.enter_class(rooms["viewer"])) == "revoked"
 
 
 def test_replacing_the_owner_link_disconnects_everyone_else_who_uses_it(server: Server, person: Make) -> None:
     one = new_class(server)
-    owner, other_tab = person(one.key), person(one.key)
-    owner.join(owner.seen["stage"])
-    key = owner.does("revoke", link="owner")["key"]
-    other_tab.until(lambda: bool(other_tab.outs))
-    assert code_of(person().sit(one.key)) == "revoked"
+    owner, other_tab = person(one.token), person(one.token)
+    owner.join(owner.view["stage"])
+    token = owner.does("revoke", link="owner")["token"]
+    other_tab.until(lambda: bool(other_tab.access_errors))
+    assert code_of(person().enter_class(one.token)) == "revoked"
     assert owner.command("pause")["accepted"], "the room was left"
-    owner.does("title", title="Reads")
-    owner.until(lambda: owner.seen["title"] == "Reads")
-    assert not owner.outs
-    assert person(key).seen["title"] == "Reads"
+    owner.does("rename_class", title="Reads")
+    owner.until(lambda: owner.view["title"] == "Reads")
+    assert not owner.access_errors
+    assert person(token).view["title"] == "Reads"

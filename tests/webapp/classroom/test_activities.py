@@ -116,7 +116,7 @@ def test_the_algorithm_answers_for_dropouts_and_when_time_is_up(hall: Hall) -> N
     assert hall.view.groups == ("ok",)
 
 
-def test_latecomers_take_a_free_seat_until_the_first_answer_and_then_start_a_group(hall: Hall) -> None:
+def test_latecomers_take_a_free_position_until_the_first_answer_and_then_start_a_group(hall: Hall) -> None:
     hall.start("be_the_node", 3)
     hall.teach(RemoveMember("m2"))
     hall.teach(SetWaitingRoom(False))
@@ -201,7 +201,7 @@ def test_students_can_change_groups_until_one_is_full(hall: Hall) -> None:
     for student in range(10):
         hall.do(student, c.JoinGroup(1))
     assert (len(hall.own(0).names), hall.own(10).names.count(None)) == (10, 3)
-    with pytest.raises(Refused, match="no_free_seat"):
+    with pytest.raises(Refused, match="group_full"):
         hall.do(10, c.JoinGroup(1))
 
 

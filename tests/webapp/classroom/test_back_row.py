@@ -17,7 +17,7 @@ from webapp.rooms.commands import Pause
 __all__ = ["hall", "lab"]
 
 WHICH = c.AskQuestion("Which?", ("old", "new"), seconds=10)
-MODES = [c.SetMode("hands_on", 1, "nodes"), c.SetMode("hands_on", 2, "nodes"), c.SetMode("own_copy")]
+MODES = [c.SetMode("together", 1, "nodes"), c.SetMode("together", 2, "nodes"), c.SetMode("solo")]
 
 
 def work(lab: Lab, mode: c.SetMode) -> list[str]:
@@ -77,22 +77,22 @@ def test_the_clusters_of_students_wait_for_a_prediction(lab: Lab, mode: c.SetMod
     for action in ("command.deliver", "command.run", "command.write", "fork"):
         with pytest.raises(Refused, match="predict_first"):
             lab.classes.allow(lab.students[0], action, rooms[0])
-    lab.teach(c.FindOut())
+    lab.teach(c.RunPrediction())
     assert all(running(lab, rooms))
     lab.classes.allow(lab.students[0], "command.deliver", rooms[0])
 
 
 def test_copies_continue_as_they_were_even_if_the_action_fails(lab: Lab) -> None:
-    rooms = work(lab, c.SetMode("own_copy"))
+    rooms = work(lab, c.SetMode("solo"))
     lab.site.rooms.submit(rooms[0], "m1", Pause())
     lab.teach(c.AskQuestion("Which?", ("a", "b"), action=Read("Z", "x")))
     with pytest.raises(Refused, match="unknown_client"):
-        lab.teach(c.FindOut())
+        lab.teach(c.RunPrediction())
     assert running(lab, rooms) == [False, True, True]
 
 
 def test_delivering_a_message_in_any_waiting_cluster_ends_the_vote(lab: Lab) -> None:
-    rooms = work(lab, c.SetMode("hands_on", 3))
+    rooms = work(lab, c.SetMode("together", 3))
     lab.teach(WHICH)
     lab.classes.lecture.notice(lab.owner, rooms[0], Mishandle("m1", "hide_record"))
     assert lab.classes.state(lab.id).polls["q1"].phase == "closed"
@@ -142,8 +142,8 @@ def test_a_text_that_only_one_student_typed_is_personal(lab: Lab) -> None:
 def test_an_erased_name_leaves_the_questions_of_the_plan(lab: Lab) -> None:
     # The pseudonym is longer than the name, but the texts must stay within their limits.
     ask = c.AskQuestion("Zoe " * 40, ("Zoe", "no one"), "choice", "Zoe", "Zoe!", action=Write("A", "x", "Zoe " * 16))
-    row, key = lab.classes.create("Quorums", "five-masters", plan=ClassPlan(1, "Plan", (QuestionItem(ask),) * 2))
-    lab.id, lab.owner = row.id, lab.classes.access(key)
+    row, token = lab.classes.create("Quorums", "five-masters", plan=ClassPlan(1, "Plan", (QuestionItem(ask),) * 2))
+    lab.id, lab.owner = row.id, lab.classes.access(token)
     lab.classes.join(row.code or "", "Zoe")
     lab.teach(c.GoToItem(0))
     assert "zoe" not in erase(lab, "m1")

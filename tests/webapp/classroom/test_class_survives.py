@@ -35,18 +35,20 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
 class Answering(threading.Thread):
     """A student who keeps changing their answer until the connection breaks."""
 
-    def __init__(self, server: Server, key: str, enough: threading.Semaphore) -> None:
+    def __init__(self, server: Server, token: str, enough: threading.Semaphore) -> None:
         super().__init__(daemon=True)
         self.accepted: list[int] = []
         self.under_way: int | None = None
         self._line, self._enough = Raw(server), enough
-        assert self._line.ask("enter", {"key": key})["accepted"]
+        assert self._line.ask("enter", {"token": token})["accepted"]
 
     def run(self) -> None:
         with suppress(websocket.WebSocketException, OSError):
             for number in range(100_000):
                 self.under_way = number % 3
-                answer = self._line.ask("class", {"command": {"type": "answer", "poll": "q1", "choice": number % 3}})
+                answer = self._line.ask(
+                    "class", {"command": {"type": "answer_question", "poll": "q1", "choice": number % 3}}
+                )
                 assert answer["accepted"], answer
                 self.accepted.append(number % 3)
                 self._enough.release()
@@ -60,19 +62,19 @@ def answers_of(server: Server, class_id: str) -> list[tuple[str, int]]:
         rows = db.execute("SELECT seq, event FROM class_log WHERE class = ? ORDER BY seq", (class_id,)).fetchall()
     assert [seq for seq, _ in rows] == list(range(1, len(rows) + 1))
     events: list[dict[str, Any]] = [json.loads(event) for _, event in rows]
-    return [(event["member"], event["choice"]) for event in events if event["type"] == "answered"]
+    return [(event["member"], event["choice"]) for event in events if event["type"] == "question_answered"]
 
 
 def test_accepted_answers_are_stored_exactly_once(server: Server) -> None:
     one = new_class(server)
-    keys = {f"m{number}": one.join(f"Student {number}") for number in range(1, STUDENTS + 1)}
-    with Person(server, one.key) as owner:
-        owner.does("ask", question="Which value?", choices=["old", "new", "both"])
-        before = owner.seen
-    accepted: dict[str, list[int]] = {member: [] for member in keys}
+    tokens = {f"m{number}": one.join(f"Student {number}") for number in range(1, STUDENTS + 1)}
+    with Person(server, one.token) as owner:
+        owner.does("ask_question", question="Which value?", choices=["old", "new", "both"])
+        before = owner.view
+    accepted: dict[str, list[int]] = {member: [] for member in tokens}
     for _ in range(2):
         enough = threading.Semaphore(0)
-        students = {member: Answering(server, key, enough) for member, key in keys.items()}
+        students = {member: Answering(server, token, enough) for member, token in tokens.items()}
         for student in students.values():
             student.start()
         for _ in range(LEAST):
@@ -91,38 +93,38 @@ def test_accepted_answers_are_stored_exactly_once(server: Server) -> None:
             assert kept in [[one for at, one in enumerate(each) if at == 0 or each[at - 1] != one] for each in possible]
             accepted[member] = kept
     last = Counter(choices[-1] for choices in accepted.values() if choices)
-    with Person(server, one.key) as owner:
-        assert owner.seen["poll"]["answers"] == sum(last.values())
-        assert (owner.seen["stage"], owner.seen["code"]) == (before["stage"], before["code"])
-        owner.does("reveal")
-        owner.until(lambda: owner.seen["poll"]["phase"] == "revealed")
-        assert owner.seen["poll"]["tally"]["counts"] == [last[choice] for choice in range(3)]
+    with Person(server, one.token) as owner:
+        assert owner.view["poll"]["answers"] == sum(last.values())
+        assert (owner.view["stage"], owner.view["code"]) == (before["stage"], before["code"])
+        owner.does("show_answer")
+        owner.until(lambda: owner.view["poll"]["phase"] == "revealed")
+        assert owner.view["poll"]["tally"]["counts"] == [last[choice] for choice in range(3)]
 
 
 def test_after_a_kill_everyone_is_where_they_were(server: Server) -> None:
     one = new_class(server)
-    keys = [one.join(name) for name in ("Anna", "Ben", "Cleo")]
-    with Person(server, one.key) as owner, Person(server, keys[0]) as anna, Person(server, keys[1]) as ben:
-        owner.mode("own_copy")
+    tokens = [one.join(name) for name in ("Anna", "Ben", "Cleo")]
+    with Person(server, one.token) as owner, Person(server, tokens[0]) as anna, Person(server, tokens[1]) as ben:
+        owner.mode("solo")
         copies = [anna.takes_place(), ben.takes_place()]
         anna.do("crash", node="n1")
-        ben.does("hand", up=True)
-        owner.does("call_back", member="m2")
-        owner.does("remove", member="m3")
-        ben.until(lambda: ben.own["called_back"] and ben.own["hand"])
-        owner.until(lambda: len(owner.rows) == 2 and owner.rows[1]["called_back"])
-        owner.until(lambda: (owner.seen["members"], owner.seen["here"]) == (2, 2))
-        before = (owner.seen, owner.rows, anna.own, ben.own)
+        ben.does("raise_hand", up=True)
+        owner.does("bring_back_member", member="m2")
+        owner.does("remove_member", member="m3")
+        ben.until(lambda: ben.own["brought_back"] and ben.own["hand"])
+        owner.until(lambda: len(owner.rows) == 2 and owner.rows[1]["brought_back"])
+        owner.until(lambda: (owner.view["members"], owner.view["here"]) == (2, 2))
+        before = (owner.view, owner.rows, anna.own, ben.own)
     server.kill()
     server.start()
-    with Person(server, one.key) as owner, Person(server, keys[0]) as anna, Person(server, keys[1]) as ben:
+    with Person(server, one.token) as owner, Person(server, tokens[0]) as anna, Person(server, tokens[1]) as ben:
         owner.until(lambda: [row["here"] for row in owner.rows] == [True, True])
-        anna.until(lambda: anna.seen["here"] == ben.seen["here"] == owner.seen["here"] == 2)
-        assert (owner.seen, owner.rows, anna.own, ben.own) == before
+        anna.until(lambda: anna.view["here"] == ben.view["here"] == owner.view["here"] == 2)
+        assert (owner.view, owner.rows, anna.own, ben.own) == before
         whole = anna.join(copies[0])
         down = [change["id"] for change in whole["changes"] if change["fields"].get("status") == "down"]
         assert down == ["n1"]
-        answer = call(server, "GET", f"r/{copies[0]}/log.jsonl", key=keys[2])
+        answer = call(server, "GET", f"r/{copies[0]}/log.jsonl", token=tokens[2])
         assert answer.error["code"] == "removed"
 
 
@@ -139,18 +141,18 @@ def test_an_activity_continues_after_a_kill(
     server: Server, kind: str, variant: str | None, command: str, moves: list[dict[str, Any]]
 ) -> None:
     one = new_class(server)
-    keys = [one.join(name) for name in ("Anna", "Ben")]
-    with Person(server, one.key) as owner, Person(server, keys[0]) as anna, Person(server, keys[1]) as ben:
-        owner.does("activity_start", kind=kind, variant=variant)
+    tokens = [one.join(name) for name in ("Anna", "Ben")]
+    with Person(server, one.token) as owner, Person(server, tokens[0]) as anna, Person(server, tokens[1]) as ben:
+        owner.does("start_activity", kind=kind, variant=variant)
         anna.until(lambda: anna.own["activity"] is not None)
         if kind == "be_the_node":
-            owner.does("activity_next")
+            owner.does("advance_activity")
         anna.does(f"activity_{command}", **moves[0])
-        with Person(server, keys[1]) as tab:
+        with Person(server, tokens[1]) as tab:
             before = tab.own
             server.kill()
     server.start()
-    with Person(server, keys[1]) as ben:
+    with Person(server, tokens[1]) as ben:
         assert ben.own == before
         ben.does(f"activity_{command}", **moves[1])
         ben.until(lambda: ben.own != before)
@@ -159,22 +161,22 @@ def test_an_activity_continues_after_a_kill(
 @pytest.mark.long
 def test_closed_groups_a_watched_solution_and_a_vote_survive_a_kill(server: Server) -> None:
     one = new_class(server)
-    keys = [one.join(name) for name in ("Anna", "Ben")]
-    with Person(server, one.key) as owner, Person(server, keys[0]) as anna:
-        owner.does("lesson", slug="one-leader")
-        anna.does("progress", slug="one-leader", place=1, reached=1, watched=True)
-        owner.does("activity_start", kind="design_it")
+    tokens = [one.join(name) for name in ("Anna", "Ben")]
+    with Person(server, one.token) as owner, Person(server, tokens[0]) as anna:
+        owner.does("go_to_step", slug="one-leader")
+        anna.does("report_progress", slug="one-leader", place=1, reached=1, watched=True)
+        owner.does("start_activity", kind="design_it")
         anna.until(lambda: anna.own["activity"] is not None)
-        anna.does("activity_design", w=2)
-        owner.does("ask", question="Which?", choices=["Old", "New"])
+        anna.does("choose_design", w=2)
+        owner.does("ask_question", question="Which?", choices=["Old", "New"])
         server.kill()
     server.start()
-    with Person(server, keys[0]) as anna, Person(server, keys[1]) as ben:
+    with Person(server, tokens[0]) as anna, Person(server, tokens[1]) as ben:
         assert anna.own["progress"]["watched"]
         ben.until(lambda: ben.own["activity"] is not None)
-        assert ben.refused("activity_group", group=1) == "group_is_closed"
-        ben.does("progress", slug="one-leader", place=0, reached=0)
-        ben.join(ben.seen["stage"])
+        assert ben.refused("join_group", group=1) == "group_is_closed"
+        ben.does("report_progress", slug="one-leader", place=0, reached=0)
+        ben.join(ben.view["stage"])
         assert ben.ask("share", {})["error"]["code"] == "predict_first"
 
 

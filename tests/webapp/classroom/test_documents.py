@@ -39,8 +39,8 @@ class FinishedClass:
         self.stage = self.classes.state(self.id).stage
         self.rooms.join(self.stage, lambda frame: None)
 
-    def seat(self, key: str) -> Access:
-        return self.classes.access(key)
+    def access_of(self, token: str) -> Access:
+        return self.classes.access(token)
 
     def member(self, name: str) -> str:
         return self.classes.join(self.code, name)[1]
@@ -48,20 +48,20 @@ class FinishedClass:
     def invited(self, link: Any) -> str:
         return self.do(self.owner, c.Invite(link)) or ""
 
-    def do(self, key: str, command: Any) -> str | None:
-        return self.classes.do(self.seat(key), command)
+    def do(self, token: str, command: Any) -> str | None:
+        return self.classes.do(self.access_of(token), command)
 
-    def ask(self, path: str, key: str | None = None, method: str = "GET", **more: Any) -> TestResponse:
-        headers = {} if key is None else {"Authorization": f"Bearer {key}"}
+    def ask(self, path: str, token: str | None = None, method: str = "GET", **more: Any) -> TestResponse:
+        headers = {} if token is None else {"Authorization": f"Bearer {token}"}
         return self.http.open(path, method=method, headers=headers, **more)
 
-    def told(self, what: str, key: str | None = None, method: str = "GET", **more: Any) -> Any:
-        answer = self.ask(f"/classes/{self.id}/{what}".rstrip("/"), key or self.owner, method, **more)
+    def told(self, what: str, token: str | None = None, method: str = "GET", **more: Any) -> Any:
+        answer = self.ask(f"/classes/{self.id}/{what}".rstrip("/"), token or self.owner, method, **more)
         assert answer.status_code == 200, answer.text
         return json.loads(answer.text)
 
-    def mine(self, *keys: str) -> Any:
-        return json.loads(self.ask("/classes/mine", method="POST", json={"keys": keys}).text)
+    def mine(self, *tokens: str) -> Any:
+        return json.loads(self.ask("/classes/mine", method="POST", json={"tokens": tokens}).text)
 
     def bytes_kept(self) -> bytes:
         return b"".join(path.read_bytes() for path in self.folder.iterdir())
@@ -81,14 +81,14 @@ def busy(site: FinishedClass) -> FinishedClass:
     site.do(other, c.AnswerQuestion("q1", 1))
     site.do(site.owner, c.ShowAnswer(0))
     site.do(site.owner, c.SendComment(f"Well done, {NAME}"))
-    site.do(site.owner, c.SetMode("hands_on"))
+    site.do(site.owner, c.SetMode("together"))
     site.do(student, c.RequestPlace())
-    member = site.seat(student).member or ""
+    member = site.access_of(student).member or ""
     client = site.classes.state(site.id).members[member].client or ""
     site.rooms.submit(site.stage, member, Write(client, "x", VALUE))
     site.rooms.submit(site.stage, member, Write(client, "y", f"{NAME} was here"))
     site.rooms.submit(site.stage, "owner", Crash("n1"))
-    site.do(site.owner, c.SetMode("own_copy"))
+    site.do(site.owner, c.SetMode("solo"))
     site.do(student, c.RequestPlace())
     site.do(other, c.RequestPlace())
     return site
@@ -98,7 +98,7 @@ def test_a_token_for_another_class_opens_nothing(site: FinishedClass) -> None:
     _, other = site.classes.create("Another", "five-masters")
     for method, what in (("GET", "/report.json"), ("GET", "/export"), ("DELETE", "")):
         answer = site.ask(f"/classes/{site.id}{what}", other, method)
-        assert (answer.status_code, json.loads(answer.text)["error"]["code"]) == (403, "bad_key")
+        assert (answer.status_code, json.loads(answer.text)["error"]["code"]) == (403, "bad_token")
     assert site.classes.row(site.id).id == site.id
 
 
@@ -124,8 +124,8 @@ def test_the_list_has_classes_for_valid_tokens_and_errors_for_others(busy: Finis
     assert mine["last_ms"] >= mine["opened_ms"] > 1_700_000_000_000
     assert mine["kept_until_ms"] >= mine["last_ms"] + 400 * DAY_MS
     assert assistant["role"] == "assistant"
-    assert (not_mine["error"]["code"], nonsense["error"]["code"]) == ("revoked", "bad_key")
-    assert busy.ask("/classes/mine", method="POST", json={"keys": ["x"] * 101}).status_code == 400
+    assert (not_mine["error"]["code"], nonsense["error"]["code"]) == ("revoked", "bad_token")
+    assert busy.ask("/classes/mine", method="POST", json={"tokens": ["x"] * 101}).status_code == 400
 
 
 def test_each_room_is_listed_with_its_purpose(busy: FinishedClass) -> None:
@@ -169,8 +169,15 @@ def test_an_export_contains_everything_that_is_stored_for_the_class(busy: Finish
     assert told["quorumscope_class"] == 1
     assert told["class"]["id"] == busy.id
     kinds = [line["event"]["type"] for line in told["log"]]
-    assert kinds[:2] == ["opened", "joined"]
-    assert {"asked", "answered", "revealed", "commented", "switched", "placed"} <= set(kinds)
+    assert kinds[:2] == ["class_opened", "member_joined"]
+    assert {
+        "question_asked",
+        "question_answered",
+        "answer_shown",
+        "comment_sent",
+        "mode_changed",
+        "member_placed",
+    } <= set(kinds)
     assert len(told["rooms"]) == 4
     stage = next(room for room in told["rooms"] if room["id"] == busy.stage)
     assert {"type": "crash", "node": "n1"} in [line["command"] for line in stage["log"]]
@@ -249,8 +256,8 @@ def test_deleted_data_is_erased_from_the_file(busy: FinishedClass) -> None:
     assert NAME.encode() in busy.bytes_kept()
     assert VALUE.encode() in busy.bytes_kept()
     out: list[str] = []
-    busy.classes.send_out = lambda sid, seat, refused: out.append(f"{sid}: {refused.code}")
-    busy.classes.arrive(busy.seat(busy.owner), "sid")
+    busy.classes.send_out = lambda sid, access, refused: out.append(f"{sid}: {refused.code}")
+    busy.classes.arrive(busy.access_of(busy.owner), "sid")
     assert busy.told("", method="DELETE") == {"deleted": busy.id}
     for gone in (NAME, VALUE, busy.id, run):
         assert gone.encode() not in busy.bytes_kept(), gone

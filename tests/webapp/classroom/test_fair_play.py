@@ -70,25 +70,25 @@ def test_after_a_minute_latecomers_only_meet_each_other(hall: Hall, kind: Kind) 
 
 def test_the_report_credits_only_the_group_that_broke_it(server: Server, person: Callable[..., Person]) -> None:
     week = new_class(server)
-    keys = {name: week.join(name) for name in ("Ada", "Bo", "Cy", "Di", "Ed", "Flo", "Asleep")}
-    owner, ada, bo, *_ = [person(key) for key in (week.key, *list(keys.values())[:6])]
-    owner.does("activity_start", kind="break_it")
+    tokens = {name: week.join(name) for name in ("Ada", "Bo", "Cy", "Di", "Ed", "Flo", "Asleep")}
+    owner, ada, bo, *_ = [person(token) for token in (week.token, *list(tokens.values())[:6])]
+    owner.does("start_activity", kind="break_it")
     bo.until(lambda: bo.own["activity"] is not None)
-    owner.does("remove", member="m5")
+    owner.does("remove_member", member="m5")
     for turn, (attack, node) in enumerate(TARGETS["small_quorums"].solution):
-        ada.does("activity_attack", turn=turn, move=attack, node=node)
-    owner.does("waiting_room", on=False)
+        ada.does("attack", turn=turn, move=attack, node=node)
+    owner.does("set_waiting_room", on=False)
 
     # The winners are the smallest group now. Bo comes back, also under a new name, and someone wakes up.
     bo.close()
-    for late in map(person, (keys["Bo"], week.join("Bo again"), keys["Asleep"])):
+    for late in map(person, (tokens["Bo"], week.join("Bo again"), tokens["Asleep"])):
         late.until(lambda late=late: late.own["activity"] is not None)
-        assert late.refused("activity_group", group=1) == "group_is_closed"
+        assert late.refused("join_group", group=1) == "group_is_closed"
         assert not any(late.own["activity"]["play"]["faults"].values())
-    owner.does("activity_next")
+    owner.does("advance_activity")
 
     def results() -> dict[str, tuple[str, str]]:
-        table = call(server, "GET", f"classes/{week.id}/report.csv", key=week.key).content.decode("utf-8-sig")
+        table = call(server, "GET", f"classes/{week.id}/report.csv", token=week.token).content.decode("utf-8-sig")
         rows = csv.DictReader(io.StringIO(table))
         return {row["name"]: (row.get("A1 result", ""), row.get("A1 own moves", "")) for row in rows}
 
@@ -101,42 +101,46 @@ def test_the_report_credits_only_the_group_that_broke_it(server: Server, person:
 LOOKING_BACK = {"/r/<room>/history": "until=", "/r/<room>/inspect": "node=n1&at_us="}
 
 
-@pytest.mark.parametrize("mode", ["follow", "hands_on", "own_copy"])
+@pytest.mark.parametrize("mode", ["watch", "together", "solo"])
 def test_no_route_gives_a_copy_during_a_vote(server: Server, person: Callable[..., Person], mode: str) -> None:
     week = new_class(server)
-    key = week.join("Anna")
-    owner, anna, outsider = person(week.key), person(key), person()
-    projector = owner.does("invite", link="viewer")["key"]
-    stage = owner.seen["stage"]
+    token = week.join("Anna")
+    owner, anna, outsider = person(week.token), person(token), person()
+    projector = owner.does("invite", link="viewer")["token"]
+    stage = owner.view["stage"]
     owner.join(stage)
     owner.do("pause")
     owner.do("write", client="A", key="x", value="in flight")
     owner.mode(mode, groups=2)
     anna.until(lambda: anna.own["mode"] == mode)
     own = anna.takes_place()
-    owner.does("ask", question="Which?", choices=["Old", "New"], action={"type": "read", "client": "B", "key": "x"})
+    owner.does(
+        "ask_question", question="Which?", choices=["Old", "New"], action={"type": "read", "client": "B", "key": "x"}
+    )
     packed = owner.ask("share", {})["packed"]
 
     # Asking for the future gives the current state.
     for path, query in LOOKING_BACK.items():
         address = f"{path.replace('<room>', stage)}?{query}"
-        now, later = (call(server, "GET", f"{address}{at_us}", key=key) for at_us in (owner.resync()["now_us"], 10**9))
+        now, later = (
+            call(server, "GET", f"{address}{at_us}", token=token) for at_us in (owner.resync()["now_us"], 10**9)
+        )
         assert (later.status, later.content) == (200, now.content)
 
-    for step in ("discuss", "vote_again", "results", "find_out"):
-        for room, token in ((own, key), (stage, key), (stage, projector)):
-            assert call(server, "POST", "plan/cluster", {"room": room}, token).error["code"] == "predict_first"
-            mine = call(server, "POST", "classes", {"title": "Mine", "room": room}, token)
+    for step in ("start_discussion", "start_second_vote", "show_votes", "run_prediction"):
+        for room, used in ((own, token), (stage, token), (stage, projector)):
+            assert call(server, "POST", "plan/cluster", {"room": room}, used).error["code"] == "predict_first"
+            mine = call(server, "POST", "classes", {"title": "Mine", "room": room}, used)
             assert mine.error["code"] == "not_in_class"
             for route in (route for route in routes() if "<room>" in route.path and route.path not in LOOKING_BACK):
-                answer = call(server, route.method, route.path.replace("<room>", room), key=token)
+                answer = call(server, route.method, route.path.replace("<room>", room), token=used)
                 assert answer.error["code"] == "predict_first", route.path
         for room in {own, stage}:
             anna.join(room)
             assert code_of(anna.ask("share", {})) == code_of(anna.ask("share", {"at_us": 0})) == "predict_first"
             for event, request in (("fork", {"at_us": 0}), ("copy", {"room": room}), ("unpack", {"packed": packed})):
-                assert code_of(anna.ask(event, request)) in ("predict_first", "look_only", "teachers_only")
+                assert code_of(anna.ask(event, request)) in ("predict_first", "watch_only", "teachers_only")
             assert code_of(outsider.ask("copy", {"room": room})) == "not_in_class"
         owner.does(step)
     assert anna.ask("share", {})["accepted"]
-    assert call(server, "GET", f"r/{own}/log.jsonl", key=key).status == 200
+    assert call(server, "GET", f"r/{own}/log.jsonl", token=token).status == 200

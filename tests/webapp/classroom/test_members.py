@@ -55,7 +55,7 @@ def test_a_flood_of_requests_stores_nothing_and_ends_with_a_new_code(lab: Lab) -
 def test_the_teacher_sees_who_is_behind_stuck_offline_or_has_a_hand_up(lab: Lab) -> None:
     anna, ben, cleo = lab.students
     lab.teach(c.GoToStep(LESSON))
-    lab.teach(c.SetMode("own_copy"))
+    lab.teach(c.SetMode("solo"))
     for student, step in ((anna, 1), (ben, 4), (cleo, 4)):
         lab.classes.do(student, c.ReportProgress(LESSON, step, step))
     assert lab.roster_after(120).needs == [StudentNeed("m1", "behind", 3)]
@@ -97,7 +97,7 @@ def test_a_group_is_stuck_until_one_of_its_students_moves(lab: Lab) -> None:
 
 def test_groups_stay_together_and_get_the_cluster_of_the_puzzle(lab: Lab) -> None:
     lab.teach(c.GoToStep(LESSON))
-    lab.teach(c.SetMode("hands_on", 2))
+    lab.teach(c.SetMode("together", 2))
     state = lab.classes.state(lab.id)
     rooms = state.group_rooms
     for student in lab.students:
@@ -116,7 +116,7 @@ def test_groups_stay_together_and_get_the_cluster_of_the_puzzle(lab: Lab) -> Non
 def test_groups_that_are_formed_at_a_stop_wait_only_for_the_prediction(lab: Lab, formed_at: str) -> None:
     lab.teach(c.SetStage(lab.site.rooms.begin(LESSONS.opening(LESSON, formed_at, False), lab.id)))
     lab.teach(c.GoToStep(LESSON, formed_at))
-    lab.teach(c.SetMode("hands_on", 2))
+    lab.teach(c.SetMode("together", 2))
     assert lab.running() == [formed_at == "fuse"] * 2
     lab.teach(c.GoToStep(LESSON, "fuse"))
     assert lab.running() == [True, True]

@@ -25,7 +25,7 @@ def is_stale(size: int, liar: str, lies: Mapping[int, Reply], orders: Mapping[in
         for event in events:
             game.apply(event)
 
-    record(game.seating(students))
+    record(game.assign_groups(students))
     for step, message in MESSAGES.items():
         record([ActivityAdvanced()])
         for node in orders.get(step, students):

@@ -44,14 +44,14 @@ def sandbox(person: Callable[..., Person]) -> str:
 
 
 def test_a_class_starts_with_a_prepared_sandbox(server: Server, person: Callable[..., Person], sandbox: str) -> None:
-    owner = person(start(server, room=sandbox).key)
-    owner.join(owner.seen["stage"])
+    owner = person(start(server, room=sandbox).token)
+    owner.join(owner.view["stage"])
     assert owner.room != sandbox
     assert down(owner) == ["n2", "n4"]
 
 
 def test_the_rooms_of_other_classes_stay_private(server: Server, person: Callable[..., Person]) -> None:
-    room = person(new_class(server).key).seen["stage"]
+    room = person(new_class(server).token).view["stage"]
     assert post(server, "classes", {"title": "Mine", "room": room})["error"]["code"] == "not_in_class"
     assert post(server, "plan/cluster", {"room": room})["error"]["code"] == "not_in_class"
 
@@ -65,42 +65,42 @@ def test_a_question_stops_a_sandbox_before_its_read(
     week = start(server, plan=plan_of(item))
     owner, anna = person(), person()
     agendas = [one.record("agenda") for one in (owner, anna)]
-    owner.sit(week.key)
-    anna.sit(week.join("Anna"))
-    owner.mode("own_copy")
-    assert owner.refused("item", place=1) == "unknown_item"
+    owner.enter_class(week.token)
+    anna.enter_class(week.join("Anna"))
+    owner.mode("solo")
+    assert owner.refused("go_to_item", place=1) == "unknown_item"
     # A double press does nothing twice.
-    owner.does("item", place=0)
-    owner.does("item", place=0)
-    anna.until(lambda: anna.seen["poll"] is not None)
-    assert (anna.seen["poll"]["id"], anna.seen["mode"]) == ("q1", "follow")
+    owner.does("go_to_item", place=0)
+    owner.does("go_to_item", place=0)
+    anna.until(lambda: anna.view["poll"] is not None)
+    assert (anna.view["poll"]["id"], anna.view["mode"]) == ("q1", "watch")
     assert agendas[0][0]["items"][0]["notes"] == "secret\nnotes"
-    assert "secret" not in json.dumps([anna.seen, anna.own, agendas[1]])
-    owner.join(anna.seen["stage"])
+    assert "secret" not in json.dumps([anna.view, anna.own, agendas[1]])
+    owner.join(anna.view["stage"])
     assert (down(owner), owner.operations()) == (["n2"], [])
-    owner.does("find_out")
-    owner.does("find_out")
+    owner.does("run_prediction")
+    owner.does("run_prediction")
     assert owner.resync()["pace"]["running"]
     assert [(one["type"], one["client"]) for one in owner.operations()] == [("read", "B")]
-    owner.does("item", place=0, again=True)
-    anna.until(lambda: (anna.seen["poll"] or {}).get("id") == "q2")
-    owner.join(anna.seen["stage"])
+    owner.does("go_to_item", place=0, again=True)
+    anna.until(lambda: (anna.view["poll"] or {}).get("id") == "q2")
+    owner.join(anna.view["stage"])
     assert (down(owner), owner.operations()) == (["n2"], [])
 
 
 def test_the_example_runs_and_its_answers_come_true(server: Server, person: Callable[..., Person]) -> None:
     plan = json.loads((TEMPLATES / "classroom" / "example.plan.json").read_bytes())
-    owner = person(start(server, plan=plan).key)
+    owner = person(start(server, plan=plan).token)
     for place, item in enumerate(plan["items"]):
-        owner.does("item", place=place)
-        owner.until(lambda place=place: (owner.seen["item"] or {}).get("place") == place)
-        assert owner.seen["slug"] == item.get("slug")
-        assert (owner.seen["activity"] or {}).get("kind") == item.get("activity")
+        owner.does("go_to_item", place=place)
+        owner.until(lambda place=place: (owner.view["item"] or {}).get("place") == place)
+        assert owner.view["slug"] == item.get("slug")
+        assert (owner.view["activity"] or {}).get("kind") == item.get("activity")
         if "ask" in item:
-            owner.join(owner.seen["stage"])
+            owner.join(owner.view["stage"])
             before = len(owner.operations())
             owner.do("set_speed", speed=0.05)
-            owner.does("find_out")
+            owner.does("run_prediction")
             owner.until(lambda before=before: any(one["outcome"] == "ok" for one in owner.operations()[before:]))
             assert item["ask"]["right"].lower().startswith(owner.operations()[before]["value"])
 
@@ -109,17 +109,17 @@ def test_a_lesson_that_starts_over_asks_again_and_the_report_has_only_finished_v
     server: Server, person: Callable[..., Person]
 ) -> None:
     week = start(server, plan=plan_of({"kind": "lesson", "title": "Quorums", "slug": "tune-w-r-n"}))
-    owner, anna = person(week.key), person(week.join("Anna"))
+    owner, anna = person(week.token), person(week.join("Anna"))
     asked: list[str] = []
     for choice in range(3):
-        owner.does("item", place=0, again=True)
-        owner.does("lesson", slug="tune-w-r-n", step="guess")
-        anna.until(lambda: anna.seen["poll"] and anna.seen["poll"]["id"] not in asked)
-        asked.append(anna.seen["poll"]["id"])
-        anna.does("answer", poll=asked[-1], choice=choice)
+        owner.does("go_to_item", place=0, again=True)
+        owner.does("go_to_step", slug="tune-w-r-n", step="guess")
+        anna.until(lambda: anna.view["poll"] and anna.view["poll"]["id"] not in asked)
+        asked.append(anna.view["poll"]["id"])
+        anna.does("answer_question", poll=asked[-1], choice=choice)
         if choice:
-            owner.does("reveal")
-    report = json.loads(call(server, "GET", f"classes/{week.id}/report.json", key=week.key).content)
+            owner.does("show_answer")
+    report = json.loads(call(server, "GET", f"classes/{week.id}/report.json", token=week.token).content)
     assert [one["counts"] for one in report["questions"]] == [[0, 1, 0, 0], [0, 0, 1, 0]]
     assert {one["event"].get("poll") for one in report["timeline"]} == {None, *asked[1:]}
 

@@ -48,8 +48,8 @@ def prose(slug: str, step: str | None) -> QuestionTexts:
     return QuestionTexts(slug.title(), f"What about {step}?", {"a": "An apple", "unsure": "I do not know"})
 
 
-def told(*events: Event, deeds: list[CommandCount] | None = None) -> Report:
-    return report(ClassRow("c1", "ABC"), log(*events), deeds or [], prose)
+def told(*events: Event, commands: list[CommandCount] | None = None) -> Report:
+    return report(ClassRow("c1", "ABC"), log(*events), commands or [], prose)
 
 
 CLASS = (
@@ -100,7 +100,7 @@ def test_members_are_listed_with_their_commands() -> None:
         MemberRemoved("m3"),
         ProgressReported("m1", "one-leader", 1, 2, 5),
         ProgressReported("m1", "one-leader", 4, 4, 5, True),
-        deeds=[("m1", "write", 3), ("m1", "read", 2), ("owner", "crash", 1), ("class", "run", 9)],
+        commands=[("m1", "write", 3), ("m1", "read", 2), ("owner", "crash", 1), ("class", "run", 9)],
     ).members
     assert [(member.name, member.removed) for member in members] == [
         ("Robin", False),
@@ -109,12 +109,12 @@ def test_members_are_listed_with_their_commands() -> None:
     ]
     assert members[0].commands == {"write": 3, "read": 2}
     assert (members[0].answered, members[0].judged, members[0].right, members[2].answered) == (1, 1, 1, 0)
-    [study] = members[0].studies
-    assert (study.title, study.reached, study.steps, study.finished) == ("One-Leader", 5, 5, True)
+    [progress] = members[0].lesson_progress
+    assert (progress.title, progress.reached, progress.steps, progress.finished) == ("One-Leader", 5, 5, True)
 
 
 def test_commands_of_teachers_are_separate_and_automatic_ones_do_not_count() -> None:
-    done = told(*CLASS, deeds=[("owner", "crash", 1), ("class", "run", 9)])
+    done = told(*CLASS, commands=[("owner", "crash", 1), ("class", "run", 9)])
     assert done.staff == {"owner": {"crash": 1}}
 
 
@@ -212,7 +212,7 @@ def test_the_table_contains_no_formulas_and_can_be_read_back() -> None:
 def test_the_outline_has_the_key_moments_without_names() -> None:
     events = (
         *CLASS,
-        ModeChanged("hands_on", "r1", 5, "nodes", ("g1", "g2")),
+        ModeChanged("together", "r1", 5, "nodes", ("g1", "g2")),
         StepChanged("one-leader", "write"),
         CommentSent("Hello Robin"),
         StageChanged("r2"),
@@ -229,7 +229,7 @@ def test_the_outline_has_the_key_moments_without_names() -> None:
     assert question["poll"]["question"] == "student-2 will student-1 read?"
     assert (question["poll"]["counts"], question["poll"]["right"]) == ([2, 0, 0], 0)
     assert (question["after_ms"], question["at_us"]) == (4000, 5000)
-    assert (mode["mode"], mode["groups"]) == ("hands_on", 2)
+    assert (mode["mode"], mode["groups"]) == ("together", 2)
     text = msgspec.json.encode(told).decode()
     for name in ("Robin", "Kim", "Sascha", "Hello"):
         assert name not in text
@@ -266,9 +266,9 @@ def test_hidden_results_are_not_in_the_outline() -> None:
 def test_each_room_has_its_purpose() -> None:
     events = (
         *CLASS,
-        ModeChanged("hands_on", "r1", 5, "clients", ("g1", "g2")),
+        ModeChanged("together", "r1", 5, "clients", ("g1", "g2")),
         MemberPlaced("m1", "g2", 2, "A"),
-        ModeChanged("own_copy", "r1", 5),
+        ModeChanged("solo", "r1", 5),
         MemberPlaced("m1", "copy1"),
         StageChanged("r2"),
     )

@@ -50,51 +50,51 @@ ROOM_ASKS: dict[str, dict[str, Any]] = {
 }
 
 CLASS_ASKS: dict[str, dict[str, Any]] = {
-    "title": {"title": "Quorums"},
-    "mode": {"mode": "follow"},
-    "stage": {"room": "nosuchroom"},
-    "look": {},
-    "show": {"board": "stage"},
-    "ask": {"question": "Which?", "choices": ["a", "A"]},
-    "discuss": {},
-    "vote_again": {},
+    "rename_class": {"title": "Quorums"},
+    "set_mode": {"mode": "watch"},
+    "set_stage": {"room": "nosuchroom"},
+    "share_view": {},
+    "set_board": {"board": "stage"},
+    "ask_question": {"question": "Which?", "choices": ["a", "A"]},
+    "start_discussion": {},
+    "start_second_vote": {},
     "hide_answer": {},
-    "results": {},
-    "find_out": {},
-    "item": {"place": 0},
-    "close": {},
-    "reveal": {},
-    "put_away": {},
-    "lesson": {"slug": "no-such-lesson"},
-    "lock": {"on": True},
-    "waiting_room": {"on": False},
+    "show_votes": {},
+    "run_prediction": {},
+    "go_to_item": {"place": 0},
+    "close_question": {},
+    "show_answer": {},
+    "hide_question": {},
+    "go_to_step": {"slug": "no-such-lesson"},
+    "lock_class": {"on": True},
+    "set_waiting_room": {"on": False},
     "admit": {"numbers": [100]},
     "confirm_device": {"number": 100},
-    "new_code": {"first": "m99"},
-    "freeze": {"on": False},
-    "remove": {"member": "m99"},
-    "rename": {"member": "m99", "name": "Ben"},
-    "call_back": {"member": "m99"},
-    "comment": {"text": "Well done", "member": "m99"},
+    "replace_code": {"first": "m99"},
+    "pause_students": {"on": False},
+    "remove_member": {"member": "m99"},
+    "rename_member": {"member": "m99", "name": "Ben"},
+    "bring_back_member": {"member": "m99"},
+    "send_comment": {"text": "Well done", "member": "m99"},
     "lower_hand": {"member": "m99"},
     "invite": {"link": "viewer"},
     "revoke": {"link": "viewer"},
-    "end": {},
-    "activity_start": {"kind": "break_it"},
-    "activity_next": {},
-    "activity_replay": {},
-    "activity_end": {},
-    "activity_group": {"group": 1},
-    "activity_answer": {"step": 1, "reply": "correct"},
-    "activity_attack": {"turn": 0, "move": "read"},
-    "activity_design": {"w": 1},
-    "take_place": {},
-    "answer": {"poll": "q99", "choice": 0},
-    "hand": {"up": False},
-    "name": {"name": "Anna"},
-    "progress": {"slug": "no-such-lesson", "place": 0, "reached": 0},
+    "end_class": {},
+    "start_activity": {"kind": "break_it"},
+    "advance_activity": {},
+    "choose_replay": {},
+    "end_activity": {},
+    "join_group": {"group": 1},
+    "answer_message": {"step": 1, "reply": "correct"},
+    "attack": {"turn": 0, "move": "read"},
+    "choose_design": {"w": 1},
+    "request_place": {},
+    "answer_question": {"poll": "q99", "choice": 0},
+    "raise_hand": {"up": False},
+    "change_name": {"name": "Anna"},
+    "report_progress": {"slug": "no-such-lesson", "place": 0, "reached": 0},
 }
-CHANGING = {"class.mode", "class.revoke", "class.end", "class.freeze"}
+CHANGING = {"class.set_mode", "class.revoke", "class.end_class", "class.pause_students"}
 
 INSIDE: dict[str, dict[str, Any]] = {
     "resync": {},
@@ -112,13 +112,15 @@ OVER_HTTP = ("history", "download", "report", "replay", "export", "delete")
 
 # All answers that the table can give.
 CODES = {
-    rule if isinstance(rule, str) else rule(Situation(mode=mode, hands=hands, where=where, frozen=frozen, ended=ended))
+    rule
+    if isinstance(rule, str)
+    else rule(Situation(mode=mode, control=control, where=where, paused=paused, ended=ended))
     for rules in TABLE.values()
     for rule in rules.values()
-    for mode in ("follow", "hands_on", "own_copy")
-    for hands in ("clients", "nodes")
+    for mode in ("watch", "together", "solo")
+    for control in ("clients", "nodes")
     for where in ("stage", "own", "other")
-    for frozen in (False, True)
+    for paused in (False, True)
     for ended in (False, True)
 } - {YES}
 
@@ -145,7 +147,7 @@ def test_outsiders_can_do_nothing_in_a_class() -> None:
 def test_pausing_students_does_not_affect_staff() -> None:
     for role in ("owner", "assistant"):
         for asked in TABLE:
-            assert why_not(role, asked, Situation(frozen=True)) == why_not(role, asked, Situation()), asked
+            assert why_not(role, asked, Situation(paused=True)) == why_not(role, asked, Situation()), asked
 
 
 class Place(Struct):
@@ -192,12 +194,12 @@ class Trial:
                 continue
             self.check(asked, person.asks(kind, **fields))
 
-    def elsewhere(self, person: Person, key: str | None) -> None:
+    def elsewhere(self, person: Person, token: str | None) -> None:
         for where, room in self.rooms.items():
             self.check("peek", person.ask("peek", {"room": room}), where=where)
             self.check("join", person.ask("join", {"room": room}), where=where)
             for action, path in (("history", "history"), ("download", "log.jsonl")):
-                answer = call(person.server, "GET", f"r/{room}/{path}", key=key)
+                answer = call(person.server, "GET", f"r/{room}/{path}", token=token)
                 told = {"accepted": answer.status == 200} | ({} if answer.status == 200 else {"error": answer.error})
                 self.check(action, told, where=where)
 
@@ -207,45 +209,45 @@ Make = Callable[..., Person]
 
 # The mode, its options, and what's paused.
 SITUATIONS = [
-    ("follow", {}, Situation()),
-    ("hands_on", {"groups": 1}, Situation("hands_on")),
-    ("hands_on", {"groups": 2}, Situation("hands_on")),
-    ("hands_on", {"groups": 2, "hands": "nodes"}, Situation("hands_on", "nodes")),
-    ("hands_on", {"groups": 2, "hands": "nodes"}, Situation("hands_on", "nodes", frozen=True)),
-    ("own_copy", {}, Situation("own_copy")),
-    ("own_copy", {}, Situation("own_copy", frozen=True)),
+    ("watch", {}, Situation()),
+    ("together", {"groups": 1}, Situation("together")),
+    ("together", {"groups": 2}, Situation("together")),
+    ("together", {"groups": 2, "control": "nodes"}, Situation("together", "nodes")),
+    ("together", {"groups": 2, "control": "nodes"}, Situation("together", "nodes", paused=True)),
+    ("solo", {}, Situation("solo")),
+    ("solo", {}, Situation("solo", paused=True)),
 ]
 
 
 def test_students_can_do_what_the_table_says(server: Server, person: Make) -> None:
     one = new_class(server)
-    key = one.join("Anna")
-    owner = person(one.key)
-    stage = str(owner.seen["stage"])
-    elsewhere, here, there = (person(key) for _ in range(3))
-    owner.mode("own_copy")
+    token = one.join("Anna")
+    owner = person(one.token)
+    stage = str(owner.view["stage"])
+    elsewhere, here, there = (person(token) for _ in range(3))
+    owner.mode("solo")
     # This tab stays in a copy that no longer belongs to the member.
     other = elsewhere.takes_place()
     tried = 0
     for mode, fields, now in SITUATIONS:
-        owner.mode("follow")
+        owner.mode("watch")
         owner.mode(mode, **fields)
-        owner.does("freeze", on=now.frozen)
+        owner.does("pause_students", on=now.paused)
         here.until(lambda mode=mode: here.own["mode"] == mode)
-        here.until(lambda now=now: here.seen["frozen"] == now.frozen)
+        here.until(lambda now=now: here.view["paused"] == now.paused)
         own = here.takes_place()
         # After copying, a member has another room.
         rooms = ({"own": own} if own != stage else {}) | {"stage": stage, "other": other}
         trial = Trial("student", now, rooms)
         there.join(stage)
-        where = "own" if own == stage and mode != "follow" else "stage"
+        where = "own" if own == stage and mode != "watch" else "stage"
         # Students who watch belong in the class cluster, so the table treats both places the same.
         for place in [Place(there, where, stage), Place(elsewhere, "other", other)]:
             trial.inside(place, here.own["client"] or "A")
         if own != stage:
             trial.inside(Place(here, "own", own), here.own["client"] or "A")
         trial.of_the_class(here)
-        trial.elsewhere(there, key)
+        trial.elsewhere(there, token)
         for where, room in rooms.items():
             answer = here.ask("copy", {"room": room, "at_us": 0})
             if why_not("student", "peek", Situation(mode=now.mode, where=where)) == YES:
@@ -254,22 +256,22 @@ def test_students_can_do_what_the_table_says(server: Server, person: Make) -> No
                 assert answer["error"]["code"] == "not_your_room"
         tried += trial.tried
     assert tried > 1_000
-    assert owner.seen["stage"] == stage
+    assert owner.view["stage"] == stage
 
 
 def test_a_student_who_was_brought_back_can_only_watch(server: Server, person: Make) -> None:
     one = new_class(server)
-    key = one.join("Anna")
-    owner, student = person(one.key), person(key)
-    owner.mode("own_copy")
+    token = one.join("Anna")
+    owner, student = person(one.token), person(token)
+    owner.mode("solo")
     copy = student.takes_place()
-    owner.does("call_back", member="m1", on=True)
-    student.until(lambda: student.own["called_back"])
-    trial = Trial("student", Situation("follow"), {"stage": owner.seen["stage"], "other": copy})
+    owner.does("bring_back_member", member="m1", on=True)
+    student.until(lambda: student.own["brought_back"])
+    trial = Trial("student", Situation("watch"), {"stage": owner.view["stage"], "other": copy})
     trial.inside(Place(student, "other", copy), "A")
-    trial.elsewhere(student, key)
-    owner.does("call_back", member="m1", on=False)
-    student.until(lambda: not student.own["called_back"])
+    trial.elsewhere(student, token)
+    owner.does("bring_back_member", member="m1", on=False)
+    student.until(lambda: not student.own["brought_back"])
     assert student.own["room"] == copy, "looking at the stage has cost the copy"
     student.join(copy)
     assert student.command("crash", node="n2")["accepted"]
@@ -278,16 +280,16 @@ def test_a_student_who_was_brought_back_can_only_watch(server: Server, person: M
 @pytest.mark.parametrize("role", ["owner", "assistant", "viewer"])
 def test_staff_and_viewers_can_do_what_the_table_says(server: Server, person: Make, role: str) -> None:
     one = new_class(server)
-    owner, student = person(one.key), person(one.join("Anna"))
-    key = one.key if role == "owner" else str(owner.does("invite", link=role)["key"])
-    stage = str(owner.seen["stage"])
-    owner.mode("own_copy")
+    owner, student = person(one.token), person(one.join("Anna"))
+    token = one.token if role == "owner" else str(owner.does("invite", link=role)["token"])
+    stage = str(owner.view["stage"])
+    owner.mode("solo")
     copy = student.takes_place()
-    asker = person(key)
-    for frozen in (False, True):
-        owner.does("freeze", on=frozen)
-        trial = Trial(role, Situation("own_copy", frozen=frozen), {"other": copy, "stage": stage})
-        trial.elsewhere(asker, key)
+    asker = person(token)
+    for paused in (False, True):
+        owner.does("pause_students", on=paused)
+        trial = Trial(role, Situation("solo", paused=paused), {"other": copy, "stage": stage})
+        trial.elsewhere(asker, token)
         trial.inside(Place(asker, "stage", stage), "A")
         trial.of_the_class(asker)
         answer = asker.ask("copy", {"room": copy, "at_us": 0})
@@ -296,32 +298,32 @@ def test_staff_and_viewers_can_do_what_the_table_says(server: Server, person: Ma
         else:
             trial.check("copy", answer, where="other")
             asker.join(stage)
-            asker.does("stage", room=stage)
-    owner.does("end")
-    owner.until(lambda: owner.seen["ended"])
+            asker.does("set_stage", room=stage)
+    owner.does("end_class")
+    owner.until(lambda: owner.view["ended"])
     trial = Trial(role, Situation(ended=True), {"other": copy, "stage": stage})
-    trial.elsewhere(asker, key)
+    trial.elsewhere(asker, token)
     trial.of_the_class(asker)
 
 
 def test_after_the_end_students_can_only_look_around(server: Server, person: Make) -> None:
     one = new_class(server)
-    key = one.join("Anna")
-    owner, student = person(one.key), person(key)
-    owner.mode("own_copy")
+    token = one.join("Anna")
+    owner, student = person(one.token), person(token)
+    owner.mode("solo")
     copy = student.takes_place()
-    owner.does("end")
-    student.until(lambda: student.seen["ended"])
-    trial = Trial("student", Situation(ended=True), {"other": copy, "stage": owner.seen["stage"]})
+    owner.does("end_class")
+    student.until(lambda: student.view["ended"])
+    trial = Trial("student", Situation(ended=True), {"other": copy, "stage": owner.view["stage"]})
     trial.inside(Place(student, "other", copy), "A")
-    trial.elsewhere(student, key)
-    trial.inside(Place(student, "stage", owner.seen["stage"]), "A")
+    trial.elsewhere(student, token)
+    trial.inside(Place(student, "stage", owner.view["stage"]), "A")
     trial.of_the_class(student)
 
 
 def test_outside_rooms_cannot_affect_a_class(server: Server, person: Make) -> None:
     one = new_class(server)
-    stage = person(one.key).seen["stage"]
+    stage = person(one.token).view["stage"]
     stranger = person()
     trial = Trial("anonymous", Situation(), {"stage": stage})
     trial.elsewhere(stranger, None)
@@ -337,23 +339,23 @@ def test_outside_rooms_cannot_affect_a_class(server: Server, person: Make) -> No
 
 def test_only_the_owner_can_end_a_class_and_replace_its_links(server: Server, person: Make) -> None:
     one = new_class(server)
-    owner = person(one.key)
-    assistant = person(str(owner.does("invite", link="assistant")["key"]))
-    for kind, fields in (("end", {}), ("revoke", {"link": "viewer"}), ("invite", {"link": "assistant"})):
+    owner = person(one.token)
+    assistant = person(str(owner.does("invite", link="assistant")["token"]))
+    for kind, fields in (("end_class", {}), ("revoke", {"link": "viewer"}), ("invite", {"link": "assistant"})):
         assert assistant.refused(kind, **fields) == "owner_only"
-    assert assistant.asks("mode", mode="own_copy")["accepted"]
+    assert assistant.asks("set_mode", mode="solo")["accepted"]
     assert owner.asks("revoke", link="assistant")["accepted"]
-    assistant.until(lambda: bool(assistant.outs))
-    assert assistant.refused("mode", mode="follow") == "not_in_class"
-    assert owner.asks("end")["accepted"]
-    assert owner.refused("mode", mode="own_copy") == "class_ended"
+    assistant.until(lambda: bool(assistant.access_errors))
+    assert assistant.refused("set_mode", mode="watch") == "not_in_class"
+    assert owner.asks("end_class")["accepted"]
+    assert owner.refused("set_mode", mode="solo") == "class_ended"
 
 
 def test_records_of_a_class_are_available_to_the_roles_in_the_table(server: Server, person: Make) -> None:
     one = new_class(server)
-    owner, student = person(one.key), one.join("Anna")
-    keys = {"owner": one.key, "student": student, "anonymous": None} | {
-        link: owner.does("invite", link=link)["key"] for link in ("assistant", "viewer")
+    owner, student = person(one.token), one.join("Anna")
+    tokens = {"owner": one.token, "student": student, "anonymous": None} | {
+        link: owner.does("invite", link=link)["token"] for link in ("assistant", "viewer")
     }
     ways = {
         "report": [("GET", "report.json"), ("GET", "report.csv"), ("GET", "rooms")],
@@ -366,10 +368,10 @@ def test_records_of_a_class_are_available_to_the_roles_in_the_table(server: Serv
         for role in reversed(get_args(Role)):
             for method, path in paths:
                 address = f"classes/{one.id}/{path}".rstrip("/")
-                answer = call(server, method, address, {} if method == "POST" else None, key=keys[role])
+                answer = call(server, method, address, {} if method == "POST" else None, token=tokens[role])
                 expected = why_not(role, asked, Situation())
                 got = YES if answer.status == 200 else answer.error["code"]
                 assert answer.status in (200, 403)
                 assert got == expected, (role, asked, path)
-    owner.until(lambda: bool(owner.outs))
-    assert code_of(owner.sit(one.key)) == "unknown_class"
+    owner.until(lambda: bool(owner.access_errors))
+    assert code_of(owner.enter_class(one.token)) == "unknown_class"

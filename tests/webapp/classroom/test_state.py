@@ -60,13 +60,13 @@ STAFF: st.SearchStrategy[c.ClassCommand] = st.one_of(
     st.builds(c.RemoveMember, MEMBERS),
     st.builds(c.ReplaceCode, st.one_of(st.none(), MEMBERS)),
     st.builds(c.RenameMember, MEMBERS, NAMES),
-    st.builds(c.CallBackMember, MEMBERS, st.booleans()),
+    st.builds(c.BringBackMember, MEMBERS, st.booleans()),
     st.builds(c.SendComment, st.sampled_from(["Good", "\u200b"]), st.one_of(st.none(), MEMBERS)),
     st.builds(c.LowerHand, MEMBERS),
     st.builds(c.Revoke, st.sampled_from(["assistant", "viewer"])),
     st.builds(
         c.SetMode,
-        st.sampled_from(["follow", "hands_on", "own_copy"]),
+        st.sampled_from(["watch", "together", "solo"]),
         st.integers(1, 3),
         st.sampled_from(["clients", "nodes"]),
         st.booleans(),
@@ -99,11 +99,11 @@ class ClassMachine(RuleBasedStateMachine):
     def join(self, name: str) -> None:
         before = everything(self.state)
         try:
-            _, key = self.school.classes.join(self.school.classes.row(self.id).code or "", name)
+            _, token = self.school.classes.join(self.school.classes.row(self.id).code or "", name)
         except (Refused, MustWait):
             assert everything(self.state) == before
         else:
-            assert self.school.classes.access(key).member == f"m{len(self.state.members)}"
+            assert self.school.classes.access(token).member == f"m{len(self.state.members)}"
 
     @rule(command=STAFF)
     def teach(self, command: c.ClassCommand) -> None:
@@ -115,16 +115,16 @@ class ClassMachine(RuleBasedStateMachine):
         if member is not None and not member.removed:
             self._do(Access(self.id, "student", member.id), command)
 
-    def _do(self, seat: Access, command: c.ClassCommand) -> None:
+    def _do(self, access: Access, command: c.ClassCommand) -> None:
         before = everything(self.state)
         try:
-            self.school.classes.allow(seat, f"class.{command.__struct_config__.tag}")
-            self.school.classes.do(seat, command)
+            self.school.classes.allow(access, f"class.{command.__struct_config__.tag}")
+            self.school.classes.do(access, command)
         except Refused:
             assert everything(self.state) == before, f"{command} was refused, and changed something"
         else:
-            if isinstance(command, c.AnswerQuestion) and seat.member is not None:
-                self.answers[command.poll, seat.member] = command.choice
+            if isinstance(command, c.AnswerQuestion) and access.member is not None:
+                self.answers[command.poll, access.member] = command.choice
 
     @rule()
     def end(self) -> None:
@@ -151,7 +151,7 @@ class ClassMachine(RuleBasedStateMachine):
         hands = [member.hand for member in present if member.hand is not None]
         assert len(set(hands)) == len(hands)
         assert all(member.hand is None for member in state.members.values() if member.removed or state.ended)
-        if state.mode == "hands_on":
+        if state.mode == "together":
             placed = [(member.room, member.client) for member in present if member.room is not None]
             assert len(set(placed)) == len(placed), "two have one client"
             assert {room for room, _ in placed} <= set(state.group_rooms or [state.stage])
@@ -175,14 +175,19 @@ TestClassMachine.settings = settings(
 
 def test_the_log_says_who_did_what_and_when(school: School) -> None:
     class_id, owner, code = school.open()
-    _, key = school.classes.join(code, "Anna")
+    _, token = school.classes.join(code, "Anna")
     school.site.wall_s = 2.0
     school.classes.do(owner, c.AskQuestion("Which?", ("a", "b")))
     school.site.wall_s = 3.0
-    school.classes.do(school.classes.access(key), c.AnswerQuestion("q1", 1))
+    school.classes.do(school.classes.access(token), c.AnswerQuestion("q1", 1))
     log = school.log(class_id)
     told = [(entry.seq, entry.actor, msgspec.json.decode(entry.event)["type"]) for entry in log]
-    assert told == [(1, "owner", "opened"), (2, "m1", "joined"), (3, "owner", "asked"), (4, "m1", "answered")]
+    assert told == [
+        (1, "owner", "class_opened"),
+        (2, "m1", "member_joined"),
+        (3, "owner", "question_asked"),
+        (4, "m1", "question_answered"),
+    ]
     assert [entry.wall_ms - log[0].wall_ms for entry in log] == [0, 0, 2000, 3000]
     assert {entry.room for entry in log} == {school.classes.state(class_id).stage}
     events = [msgspec.json.decode(entry.event, type=Event) for entry in log]
@@ -191,17 +196,17 @@ def test_the_log_says_who_did_what_and_when(school: School) -> None:
 
 def test_only_the_last_answer_counts(school: School) -> None:
     class_id, owner, code = school.open()
-    seat = school.classes.access(school.classes.join(code, "Anna")[1])
+    access = school.classes.access(school.classes.join(code, "Anna")[1])
     school.classes.do(owner, c.AskQuestion("Which?", ("a", "b")))
     for choice in (0, 0, 1, 1):
-        school.classes.do(seat, c.AnswerQuestion("q1", choice))
+        school.classes.do(access, c.AnswerQuestion("q1", choice))
     state = school.classes.state(class_id)
     assert state.polls["q1"].tally().counts == [0, 1]
     # Repeating an answer doesn't store it again.
     assert state.seq == 5
     school.classes.do(owner, c.CloseQuestion())
     with pytest.raises(Refused, match="poll_closed"):
-        school.classes.do(seat, c.AnswerQuestion("q1", 0))
+        school.classes.do(access, c.AnswerQuestion("q1", 0))
     assert state.polls["q1"].tally().counts == [0, 1]
 
 
@@ -214,9 +219,9 @@ def test_results_can_be_shown_after_the_lesson_has_lost_the_step(school: School)
 
 def test_answers_are_secret_until_the_results_are_shown(school: School) -> None:
     class_id, owner, code = school.open()
-    seat = school.classes.access(school.classes.join(code, "Anna")[1])
+    access = school.classes.access(school.classes.join(code, "Anna")[1])
     school.classes.do(owner, c.AskQuestion("Which?", ("a", "b")))
-    school.classes.do(seat, c.AnswerQuestion("q1", 1))
+    school.classes.do(access, c.AnswerQuestion("q1", 1))
     state = school.classes.state(class_id)
     for command in (c.CloseQuestion(), c.ShowAnswer(1)):
         told = class_view(state, class_id, code, 1).poll
@@ -231,14 +236,14 @@ def test_answers_are_secret_until_the_results_are_shown(school: School) -> None:
 
 def test_removed_students_count_only_in_results_that_everyone_has_seen(school: School) -> None:
     class_id, owner, code = school.open()
-    seats = [school.classes.access(school.classes.join(code, name)[1]) for name in ("Anna", "Ben")]
+    accesses = [school.classes.access(school.classes.join(code, name)[1]) for name in ("Anna", "Ben")]
     for poll in ("q1", "q2"):
         school.classes.do(owner, c.AskQuestion("Which?", ("a", "b")))
-        for seat in seats:
-            school.classes.do(seat, c.AnswerQuestion(poll, 1))
+        for access in accesses:
+            school.classes.do(access, c.AnswerQuestion(poll, 1))
         if poll == "q1":
             school.classes.do(owner, c.ShowAnswer(0))
-    school.classes.do(seats[1], c.RaiseHand(True))
+    school.classes.do(accesses[1], c.RaiseHand(True))
     school.classes.do(owner, c.RemoveMember("m2"))
     state = school.classes.state(class_id)
     assert state.polls["q1"].tally().counts == [0, 2]
@@ -246,7 +251,7 @@ def test_removed_students_count_only_in_results_that_everyone_has_seen(school: S
     assert class_view(state, class_id, code, 0).members == 1
     assert [row.id for row in roster(state, set(), Counter()).rows] == ["m1"]
     with pytest.raises(Refused, match="removed"):
-        school.classes.allow(seats[1], "class.hand")
+        school.classes.allow(accesses[1], "class.hand")
     school.classes.do(owner, c.SetWaitingRoom(False))
     # The name is free, but the next Ben is a new member.
     again = school.classes.access(school.classes.join(code, "Ben")[1])
@@ -254,24 +259,24 @@ def test_removed_students_count_only_in_results_that_everyone_has_seen(school: S
     assert state.members["m3"].hand is None
 
 
-@pytest.mark.parametrize("after", [c.SetMode("own_copy", fresh=False), c.SetMode("follow"), c.EndClass()])
+@pytest.mark.parametrize("after", [c.SetMode("solo", fresh=False), c.SetMode("watch"), c.EndClass()])
 def test_students_who_were_brought_back_follow_the_next_switch(school: School, after: c.ClassCommand) -> None:
     class_id, owner, code = school.open()
-    seat = school.classes.access(school.classes.join(code, "Anna")[1])
-    school.classes.do(owner, c.SetMode("own_copy"))
-    school.classes.do(seat, c.RequestPlace())
-    school.classes.do(owner, c.CallBackMember("m1"))
+    access = school.classes.access(school.classes.join(code, "Anna")[1])
+    school.classes.do(owner, c.SetMode("solo"))
+    school.classes.do(access, c.RequestPlace())
+    school.classes.do(owner, c.BringBackMember("m1"))
     state = school.classes.state(class_id)
     member = state.members["m1"]
-    assert (state.mode_of(member), state.room_of(member)) == ("follow", state.stage)
+    assert (state.mode_of(member), state.room_of(member)) == ("watch", state.stage)
     school.classes.do(owner, after)
-    assert not member.called_back
-    assert state.room_of(member) == (member.copy if state.mode == "own_copy" else state.stage)
+    assert not member.brought_back
+    assert state.room_of(member) == (member.copy if state.mode == "solo" else state.stage)
 
 
 def test_an_event_that_cannot_be_stored_does_not_happen(school: School, monkeypatch: pytest.MonkeyPatch) -> None:
     class_id, owner, code = school.open()
-    seat = school.classes.access(school.classes.join(code, "Anna")[1])
+    access = school.classes.access(school.classes.join(code, "Anna")[1])
     school.classes.do(owner, c.AskQuestion("Which?", ("a", "b")))
     before, log = everything(school.classes.state(class_id)), school.log(class_id)
 
@@ -280,9 +285,9 @@ def test_an_event_that_cannot_be_stored_does_not_happen(school: School, monkeypa
 
     monkeypatch.setattr(SqlClassStore, "append_to_class", fails)
     for seated, command in (
-        (seat, c.AnswerQuestion("q1", 0)),
-        (seat, c.RaiseHand(True)),
-        (owner, c.SetMode("own_copy")),
+        (access, c.AnswerQuestion("q1", 0)),
+        (access, c.RaiseHand(True)),
+        (owner, c.SetMode("solo")),
         (owner, c.ShowAnswer(0)),
         (owner, c.EndClass()),
     ):
@@ -293,7 +298,7 @@ def test_an_event_that_cannot_be_stored_does_not_happen(school: School, monkeypa
     assert everything(school.classes.state(class_id)) == before
     monkeypatch.undo()
     assert school.log(class_id) == log
-    school.classes.do(seat, c.AnswerQuestion("q1", 0))
+    school.classes.do(access, c.AnswerQuestion("q1", 0))
     assert school.classes.state(class_id).polls["q1"].tally().counts == [1, 0]
 
 
@@ -361,11 +366,11 @@ def test_revoking_access_in_another_process_disconnects_people_here(school: Scho
 
 def test_students_cannot_fill_the_part_of_the_log_reserved_for_teachers(school: School) -> None:
     class_id, owner, code = school.open()
-    seat = school.classes.access(school.classes.join(code, "Anna")[1])
+    access = school.classes.access(school.classes.join(code, "Anna")[1])
     state = school.classes.state(class_id)
     state.seq = LOG_MAX - LOG_OF_STAFF
     with pytest.raises(Refused, match="log_full"):
-        school.classes.do(seat, c.RaiseHand(True))
+        school.classes.do(access, c.RaiseHand(True))
     # The log refuses the command, which shows that it also got the teacher's event.
     with pytest.raises(Refused, match="moved"):
         school.classes.do(owner, c.RemoveMember("m1"))
@@ -376,13 +381,13 @@ def test_students_cannot_fill_the_part_of_the_log_reserved_for_teachers(school: 
 def test_a_new_code_also_removes_everyone_who_joined_since_then(school: School) -> None:
     class_id, owner, code = school.open()
     classes = school.classes
-    seats = [classes.access(classes.join(code, name)[1]) for name in ("Anna", "Bot 1", "Bot 2")]
-    for seat in seats:
-        classes.arrive(seat, f"sid of {seat.member}")
+    accesses = [classes.access(classes.join(code, name)[1]) for name in ("Anna", "Bot 1", "Bot 2")]
+    for access in accesses:
+        classes.arrive(access, f"sid of {access.member}")
     classes.do(owner, c.ReplaceCode("m2"))
     assert school.out == [("sid of m2", "removed"), ("sid of m3", "removed")]
     assert [member.name for member in classes.state(class_id).students] == ["Anna"]
-    assert classes.access(classes.tokens.sign(seats[0])) == seats[0]
+    assert classes.access(classes.tokens.sign(accesses[0])) == accesses[0]
     new = classes.row(class_id).code
     assert new not in (None, code)
     for again in (classes, school.begin_anew()):
@@ -414,13 +419,13 @@ def test_removed_students_take_no_space_in_the_class_or_its_log(
 
 def test_an_unloaded_class_returns_unchanged(school: School) -> None:
     class_id, owner, code = school.open()
-    seat = school.classes.access(school.classes.join(code, "Anna")[1])
-    school.classes.arrive(seat, "sid")
+    access = school.classes.access(school.classes.join(code, "Anna")[1])
+    school.classes.arrive(access, "sid")
     before = everything(school.classes.state(class_id))
     school.site.wall_s = 1000.0
     school.classes.tick()
     assert class_id in school.classes._loaded
-    school.classes.depart(seat, "sid")
+    school.classes.depart(access, "sid")
     for school.site.wall_s in (1001.0, 1062.0):
         school.classes.tick()
     assert class_id not in school.classes._loaded
@@ -431,8 +436,8 @@ def test_an_unloaded_class_returns_unchanged(school: School) -> None:
 def test_an_error_in_one_class_does_not_stop_the_others(school: School, monkeypatch: pytest.MonkeyPatch) -> None:
     broken, owner, _ = school.open()
     _, other, _ = school.open()
-    for seat in (owner, other):
-        school.classes.arrive(seat, seat.class_id)
+    for access in (owner, other):
+        school.classes.arrive(access, access.class_id)
     update = Classroom._update
 
     def fails_in_one(found: Classroom) -> None:
@@ -469,7 +474,7 @@ def test_people_who_join_between_updates_learn_about_reverted_changes(school: Sc
     school.told.clear()
     school.site.wall_s = 2.0
     school.classes.tick()
-    told = [value.frozen for event, value, to in school.told if (event, to) == ("class", f"class:{class_id}")]
+    told = [value.paused for event, value, to in school.told if (event, to) == ("class", f"class:{class_id}")]
     assert told == [False]
 
 
@@ -484,16 +489,16 @@ def test_the_code_of_an_ended_class_can_be_reused(school: School) -> None:
 
 def test_a_dead_connection_does_not_keep_updates_from_others(school: School, monkeypatch: pytest.MonkeyPatch) -> None:
     _, owner, code = school.open()
-    seats = {name: school.classes.access(school.classes.join(code, name)[1]) for name in ("Anna", "Ben", "Cleo")}
-    for name, seat in seats.items():
-        school.classes.arrive(seat, name)
+    accesses = {name: school.classes.access(school.classes.join(code, name)[1]) for name in ("Anna", "Ben", "Cleo")}
+    for name, access in accesses.items():
+        school.classes.arrive(access, name)
     found = school.classes.read(owner.class_id)
     heard: list[str] = []
 
     def tell(event: str, _value: object, to: str) -> None:
-        if event == "seat":
+        if event == "own_view":
             heard.append(to)
-            school.classes.depart(seats["Anna"], "Anna")
+            school.classes.depart(accesses["Anna"], "Anna")
 
     monkeypatch.setattr(found, "_emit", tell)
     school.site.wall_s = 1.0
@@ -505,10 +510,10 @@ def test_a_dead_connection_does_not_keep_updates_from_others(school: School, mon
 def test_a_question_from_a_lesson_closes_the_previous_one(school: School) -> None:
     class_id, owner, _ = school.open()
     step = next(step.id for step in LESSONS.get(SLUGS[0]).experiment.steps if step.kind == "predict")
-    school.classes.do(owner, c.SetMode("own_copy"))
+    school.classes.do(owner, c.SetMode("solo"))
     school.classes.do(owner, c.GoToStep(SLUGS[0], step))
     school.classes.do(owner, c.AskQuestion("Which?", ("a", "b")))
-    school.classes.do(owner, c.SetMode("follow"))
+    school.classes.do(owner, c.SetMode("watch"))
     school.classes.do(owner, c.GoToStep(SLUGS[0], step))
     polls = school.classes.state(class_id).polls
     assert {poll.id: poll.phase for poll in polls.values()} == {"q1": "closed", f"{SLUGS[0]}/{step}": "open"}
@@ -519,13 +524,13 @@ def test_a_copy_runs_or_pauses_like_the_class_cluster_at_the_switch(
     school: School, then: Pause | None, now: Pause | RunClock
 ) -> None:
     class_id, owner, code = school.open()
-    seat = school.classes.access(school.classes.join(code, "Anna")[1])
+    access = school.classes.access(school.classes.join(code, "Anna")[1])
     rooms, stage = school.site.rooms, school.classes.state(class_id).stage
     if then is not None:
         rooms.submit(stage, "owner", then)
-    school.classes.do(owner, c.SetMode("own_copy"))
+    school.classes.do(owner, c.SetMode("solo"))
     rooms.submit(stage, "owner", now)
-    school.classes.do(seat, c.RequestPlace())
+    school.classes.do(access, c.RequestPlace())
     copy = school.classes.state(class_id).members["m1"].copy
     assert copy is not None
     assert rooms.current_run(copy).pace.running is (then is None)

@@ -213,8 +213,8 @@ def test_acting_in_a_class_takes_it_and_reading_does_not(tmp_path: Path) -> None
     here, there = School(tmp_path), School(tmp_path)
     gone: list[str] = []
     here.classes.on_lost = gone.extend
-    class_id, seat, code = here.open()
-    here.classes.arrive(seat, "sid")
+    class_id, access, code = here.open()
+    here.classes.arrive(access, "sid")
     assert here.classes.state(class_id).stage[0] == class_id[0]
     # Reading doesn't take the class from its owner.
     assert there.classes.state(class_id).title == "Quorums"
@@ -225,7 +225,7 @@ def test_acting_in_a_class_takes_it_and_reading_does_not(tmp_path: Path) -> None
     # Acting does.
     there.classes.join(code, "Anna")
     with pytest.raises(Refused, match="moved"):
-        here.classes.do(seat, c.Revoke("assistant"))
+        here.classes.do(access, c.Revoke("assistant"))
     assert (gone, here.classes.is_loaded(class_id)) == (["sid"], False)
     assert "m1" in here.classes.state(class_id).members
     there.classes.join(code, "Ben")

@@ -22,7 +22,7 @@ GROUP_SIZE_MAX = 10
 REFERENCE = 0
 
 
-class Player(Protocol):
+class Student(Protocol):
     name: str
     removed: bool
 
@@ -31,8 +31,8 @@ class Activity(ABC):
     """The state of an activity. Applying events only notes the moves; a cluster runs when someone needs its result.
 
     Attributes:
-        seats: Each student's group and seat.
-        groups: The students of each group, by seat. Removed students keep a seat until someone else takes it.
+        players: Each student's group and position.
+        groups: The students of each group, by position. Removed students keep a position until someone else takes it.
         is_choosing: Whether the time for choosing a group is still running.
         replay: The group whose run the class should see.
         is_replay_due: Whether that run still needs a room.
@@ -44,10 +44,10 @@ class Activity(ABC):
     phases: ClassVar[tuple[Phase, ...]]
     replay_speed: ClassVar[float] = SPEED_DEFAULT
 
-    def __init__(self, variant: Variant, members: Mapping[str, Player]) -> None:
+    def __init__(self, variant: Variant, members: Mapping[str, Student]) -> None:
         self.variant: Variant = variant
         self.step = 0
-        self.seats: dict[str, GroupJoined] = {}
+        self.players: dict[str, GroupJoined] = {}
         self.groups: dict[int, dict[int, str]] = {}
         self.is_choosing = self.phase == "play"
         self.replay: int | None = None
@@ -61,7 +61,7 @@ class Activity(ABC):
     # The rules of each activity
 
     @abstractmethod
-    def _move(self, seat: GroupJoined, command: PlayerCommand) -> list[ActivityEvent]:
+    def _move(self, player: GroupJoined, command: PlayerCommand) -> list[ActivityEvent]:
         """Return the events that a student's move causes. Raises Refused."""
 
     @abstractmethod
@@ -80,7 +80,7 @@ class Activity(ABC):
     def _summary(self) -> Summary: ...
 
     @abstractmethod
-    def _play(self, seat: GroupJoined) -> Play: ...
+    def _play(self, player: GroupJoined) -> Play: ...
 
     @property
     def featured(self) -> int:
@@ -131,56 +131,58 @@ class Activity(ABC):
             case events.GroupsClosed():
                 self.is_choosing = False
                 self._closed.update(self.groups)
-            case GroupJoined(member, group, seat):
-                if (left := self.seats.get(member)) is not None:
-                    del self.groups[left.group][left.seat]
-                self.seats[member] = event
-                self.groups.setdefault(group, {})[seat] = member
+            case GroupJoined(member, group, position):
+                if (left := self.players.get(member)) is not None:
+                    del self.groups[left.group][left.position]
+                self.players[member] = event
+                self.groups.setdefault(group, {})[position] = member
             case _ if events.is_move(event):
                 self._closed.add(event.group)
 
     # Groups
 
     def team(self, group: int) -> dict[int, str]:
-        """Return the students of a group by seat, without removed ones."""
-        return {seat: member for seat, member in self.groups[group].items() if not self._members[member].removed}
+        """Return the students of a group by position, without removed ones."""
+        return {
+            position: member for position, member in self.groups[group].items() if not self._members[member].removed
+        }
 
     @property
     def _open_groups(self) -> tuple[int, ...]:
         return tuple(group for group in self.groups if group not in self._closed)
 
-    def seating(self, newcomers: Sequence[str]) -> list[ActivityEvent]:
+    def assign_groups(self, newcomers: Sequence[str]) -> list[ActivityEvent]:
         """Put students into the smallest open groups, and add as few as possible: 11 students become 4, 4, and 3."""
         taken = {group: set(self.team(group)) for group in self._open_groups}
-        free = sum(max(0, GROUP_SIZE - len(seats)) for seats in taken.values())
+        free = sum(max(0, GROUP_SIZE - len(positions)) for positions in taken.values())
         for added in range(ceil((len(newcomers) - free) / GROUP_SIZE)):
             taken[len(self.groups) + added + 1] = set()
         joined: list[ActivityEvent] = []
         for member in newcomers:
             group = min(taken, key=lambda each: len(taken[each]))
-            seat = _free_seat(taken[group])
-            taken[group].add(seat)
-            joined.append(GroupJoined(member, group, seat))
+            position = _free_position(taken[group])
+            taken[group].add(position)
+            joined.append(GroupJoined(member, group, position))
         return joined
 
     def decide(self, member: str, command: PlayerCommand) -> list[ActivityEvent]:
         """Return the events that a student's command causes. Raises Refused."""
-        seat = self.seats.get(member)
-        if seat is None or self.is_over:
+        player = self.players.get(member)
+        if player is None or self.is_over:
             raise Refused("not_now")
         if not isinstance(command, JoinGroup) or self.phase != "play":
-            return self._move(seat, command)
+            return self._move(player, command)
         if command.group not in self.groups:
             raise Refused("unknown_group", "group")
-        if command.group == seat.group:
+        if command.group == player.group:
             return []
-        if seat.group in self._closed:
+        if player.group in self._closed:
             raise Refused("group_is_final", "group")
         if command.group in self._closed:
             raise Refused("group_is_closed", "group")
         if len(team := self.team(command.group)) >= GROUP_SIZE_MAX:
-            raise Refused("no_free_seat", "group", max=GROUP_SIZE_MAX)
-        return [GroupJoined(member, command.group, _free_seat(team))]
+            raise Refused("group_full", "group", max=GROUP_SIZE_MAX)
+        return [GroupJoined(member, command.group, _free_position(team))]
 
     # Views
 
@@ -201,12 +203,12 @@ class Activity(ABC):
 
     def group_view(self, member: str) -> GroupView | None:
         """Return what a student sees of their group, or None if they have none."""
-        if (seat := self.seats.get(member)) is None:
+        if (player := self.players.get(member)) is None:
             return None
-        names = {place: self._members[each].name for place, each in self.team(seat.group).items()}
+        names = {place: self._members[each].name for place, each in self.team(player.group).items()}
         in_order = tuple(names.get(place) for place in range(max(names, default=0) + 1))
-        return GroupView(self.step, seat.group, in_order, self._play(seat))
+        return GroupView(self.step, player.group, in_order, self._play(player))
 
 
-def _free_seat(taken: Collection[int]) -> int:
-    return next(seat for seat in range(GROUP_SIZE_MAX) if seat not in taken)
+def _free_position(taken: Collection[int]) -> int:
+    return next(position for position in range(GROUP_SIZE_MAX) if position not in taken)

@@ -7,13 +7,13 @@ from typing import Literal, TypeAlias
 from engine.commands import Configure, Drop, Duplicate, Hold, Mishandle, Release
 from engine.outcomes import Refused
 from engine.units import MS
-from webapp.classroom.activities.activity import GROUP_SIZE, Activity, Player
+from webapp.classroom.activities.activity import GROUP_SIZE, Activity, Student
 from webapp.classroom.activities.commands import AnswerMessage, PlayerCommand
 from webapp.classroom.activities.events import ActivityEvent, GroupJoined, MessageAnswered, Reply, Status, Variant
 from webapp.classroom.activities.group_run import VALUES, GroupRun
 from webapp.classroom.activities.views import BeTheNodeGroup, BeTheNodeSummary, IncomingMessage, Versioned
 
-NODES = tuple(f"n{seat + 1}" for seat in range(GROUP_SIZE))
+NODES = tuple(f"n{position + 1}" for position in range(GROUP_SIZE))
 
 # By step. A read follows each write, so that a lie has its consequence one message later. The last read gets the worst
 # quorum: n4, n5, and one more node. So its result depends on the overlap, and not on who taps first.
@@ -110,7 +110,7 @@ class BeTheNode(Activity):
     variants = tuple(_SECONDS)
     phases = ("intro", *("message" for _ in MESSAGES), "results", "replay")
 
-    def __init__(self, variant: Variant, members: Mapping[str, Player]) -> None:
+    def __init__(self, variant: Variant, members: Mapping[str, Student]) -> None:
         super().__init__(variant, members)
         # By group and step.
         self._answers: defaultdict[int, defaultdict[int, _Answers]] = defaultdict(lambda: defaultdict(dict))
@@ -131,17 +131,17 @@ class BeTheNode(Activity):
             return []
         return sorted({*NODES} - {*self._answers[group][self.step], *MESSAGES[self.step].lost}, reverse=True)
 
-    def _move(self, seat: GroupJoined, command: PlayerCommand) -> list[ActivityEvent]:
+    def _move(self, player: GroupJoined, command: PlayerCommand) -> list[ActivityEvent]:
         if not isinstance(command, AnswerMessage):
             raise Refused("not_now")
-        node = NODES[seat.seat]
-        if self._answers[seat.group].get(command.step, {}).get(node) == command.reply:
+        node = NODES[player.position]
+        if self._answers[player.group].get(command.step, {}).get(node) == command.reply:
             return []
-        if command.step != self.step or node not in self._waiting(seat.group):
+        if command.step != self.step or node not in self._waiting(player.group):
             raise Refused("not_now", "step")
         if command.reply not in _CHOICES[MESSAGES[self.step].type]:
             raise Refused("unknown_choice", "reply")
-        return [MessageAnswered(seat.group, node, command.reply)]
+        return [MessageAnswered(player.group, node, command.reply)]
 
     def _is_waiting(self) -> bool:
         return any(self._waiting(group) for group in self.groups)
@@ -155,7 +155,7 @@ class BeTheNode(Activity):
         answers: list[ActivityEvent] = []
         for group, team in self.groups.items():
             waiting = self._waiting(group)
-            if not any(NODES[seat] in waiting and member in awaited for seat, member in team.items()):
+            if not any(NODES[position] in waiting and member in awaited for position, member in team.items()):
                 answers += [MessageAnswered(group, node) for node in waiting]
         return answers
 
@@ -175,10 +175,10 @@ class BeTheNode(Activity):
     def _summary(self) -> BeTheNodeSummary:
         return BeTheNodeSummary(MESSAGES.get(self.step), len(MESSAGES), _SECONDS[self.variant])
 
-    def _play(self, seat: GroupJoined) -> BeTheNodeGroup:
-        run, node, message = self.run(seat.group), NODES[seat.seat], MESSAGES.get(self.step)
-        answers = self._answers[seat.group][self.step]
-        decisions = [reply for each in self._answers[seat.group].values() if (reply := each.get(node))]
+    def _play(self, player: GroupJoined) -> BeTheNodeGroup:
+        run, node, message = self.run(player.group), NODES[player.position], MESSAGES.get(self.step)
+        answers = self._answers[player.group][self.step]
+        decisions = [reply for each in self._answers[player.group].values() if (reply := each.get(node))]
 
         def state(other: str) -> Literal["waiting", "answered", "silent", "lost"]:
             if other in answers:

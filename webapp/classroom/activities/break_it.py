@@ -9,7 +9,7 @@ from msgspec import Struct
 from engine.commands import Configure, Crash, Link, Restart, Slow
 from engine.outcomes import Refused
 from engine.units import MS
-from webapp.classroom.activities.activity import REFERENCE, Activity, Player
+from webapp.classroom.activities.activity import REFERENCE, Activity, Student
 from webapp.classroom.activities.commands import Attack, PlayerCommand
 from webapp.classroom.activities.events import ActivityEvent, AttackMade, GroupJoined, Move, Status, Variant
 from webapp.classroom.activities.group_run import READER, WRITER, GroupRun
@@ -95,7 +95,7 @@ class BreakIt(Activity):
     variants = tuple(TARGETS)
     phases = ("play", "replay")
 
-    def __init__(self, variant: Variant, members: Mapping[str, Player]) -> None:
+    def __init__(self, variant: Variant, members: Mapping[str, Student]) -> None:
         super().__init__(variant, members)
         self._target = TARGETS[variant]
         # The current attempt of each group. The group that moved last comes last.
@@ -120,21 +120,21 @@ class BreakIt(Activity):
             run.make(move, node)
         return run
 
-    def _move(self, seat: GroupJoined, command: PlayerCommand) -> list[ActivityEvent]:
-        run = self.run(seat.group)
+    def _move(self, player: GroupJoined, command: PlayerCommand) -> list[ActivityEvent]:
+        run = self.run(player.group)
         if not isinstance(command, Attack) or run.stale_reads:
             raise Refused("not_now")
-        if command.turn != self._turns[seat.group]:
+        if command.turn != self._turns[player.group]:
             raise Refused("teammate_moved", "turn")
         if command.move != "start_over" and run.moves >= MOVES_MAX:
             raise Refused("no_moves_left", "move", max=MOVES_MAX)
         if command.move not in _FAULTS:
-            return [AttackMade(seat.group, command.move)]
+            return [AttackMade(player.group, command.move)]
         if command.node not in run.nodes:
             raise Refused("unknown_node", "node", nodes=", ".join(run.nodes))
         if not run.faults_left and (command.move, command.node) not in run.active:
             raise Refused("no_faults_left", "move", max=self._target.faults)
-        return [AttackMade(seat.group, command.move, command.node)]
+        return [AttackMade(player.group, command.move, command.node)]
 
     @property
     def _finishers(self) -> tuple[int, ...]:
@@ -155,10 +155,10 @@ class BreakIt(Activity):
         target = self._target
         return BreakItSummary(target.n, target.w, target.r, target.faults, self._finishers)
 
-    def _play(self, seat: GroupJoined) -> BreakItGroup:
-        run = self.run(seat.group)
+    def _play(self, player: GroupJoined) -> BreakItGroup:
+        run = self.run(player.group)
         return BreakItGroup(
-            turn=self._turns[seat.group],
+            turn=self._turns[player.group],
             faults_left=run.faults_left,
             records={node: run.record(node) for node in run.nodes},
             faults={node: tuple(fault for fault in _FAULTS if (fault, node) in run.active) for node in run.nodes},

@@ -7,19 +7,20 @@ from msgspec import Meta, Struct
 from engine.settings import ReadRepair
 from engine.values import NodeId
 from webapp.classroom.activities.events import Kind, Move, Reply, Variant
+from webapp.classroom.tags import snake_case
 
 _Number: TypeAlias = Annotated[int, Meta(ge=0, le=1_000_000)]
 _Quorum: TypeAlias = Annotated[int, Meta(ge=1, le=5)]
 
 
-class _Command(Struct, frozen=True, tag_field="type", forbid_unknown_fields=True, omit_defaults=True):
+class _Command(Struct, frozen=True, tag_field="type", tag=snake_case, forbid_unknown_fields=True, omit_defaults=True):
     pass
 
 
 # For teachers
 
 
-class StartActivity(_Command, frozen=True, tag="activity_start"):
+class StartActivity(_Command, frozen=True):
     """Start an activity in place of the current activity or question. The first `variant` of each is the default.
 
     - `be_the_node`: `quick` or `relaxed`.
@@ -31,7 +32,7 @@ class StartActivity(_Command, frozen=True, tag="activity_start"):
     variant: Variant | None = None
 
 
-class AdvanceActivity(_Command, frozen=True, tag="activity_next"):
+class AdvanceActivity(_Command, frozen=True):
     """Go to the next step of the activity. After the last one, end it.
 
     With a `step`, nothing happens unless the activity is still there. So two teachers who press together advance once.
@@ -40,7 +41,7 @@ class AdvanceActivity(_Command, frozen=True, tag="activity_next"):
     step: _Number | None = None
 
 
-class ChooseReplay(_Command, frozen=True, tag="activity_replay"):
+class ChooseReplay(_Command, frozen=True):
     """Replay a group's run as the class cluster, once there are results.
 
     Group 0 is the reference run: the algorithm's answers, or a solution. Without a group, show the results again.
@@ -49,14 +50,14 @@ class ChooseReplay(_Command, frozen=True, tag="activity_replay"):
     group: _Number | None = None
 
 
-class EndActivity(_Command, frozen=True, tag="activity_end"):
+class EndActivity(_Command, frozen=True):
     """End the activity, if there is one, and bring back the class cluster from before its replays."""
 
 
 # For students
 
 
-class JoinGroup(_Command, frozen=True, tag="activity_group"):
+class JoinGroup(_Command, frozen=True):
     """Move to another group in Break it or Design it.
 
     Both groups must be open. A group closes with its first move, or a minute after the start.
@@ -65,14 +66,14 @@ class JoinGroup(_Command, frozen=True, tag="activity_group"):
     group: _Number
 
 
-class AnswerMessage(_Command, frozen=True, tag="activity_answer"):
+class AnswerMessage(_Command, frozen=True):
     """Handle the message of this `step` in Be the node. Sending the same answer again changes nothing."""
 
     step: _Number
     reply: Reply
 
 
-class Attack(_Command, frozen=True, tag="activity_attack"):
+class Attack(_Command, frozen=True):
     """Make your group's next move in Break it. A fault needs a `node`, and the same move again repairs it.
 
     `turn` is from your view of the group. If a teammate has moved since, the move is refused.
@@ -83,7 +84,7 @@ class Attack(_Command, frozen=True, tag="activity_attack"):
     node: NodeId | None = None
 
 
-class ChooseDesign(_Command, frozen=True, tag="activity_design"):
+class ChooseDesign(_Command, frozen=True):
     """Change some of your group's settings in Design it."""
 
     w: _Quorum | None = None

@@ -9,7 +9,7 @@ from engine.commands import Configure, Crash, Restart, Slow, Wipe
 from engine.outcomes import Refused
 from engine.settings import named
 from engine.units import MS
-from webapp.classroom.activities.activity import REFERENCE, Activity, Player
+from webapp.classroom.activities.activity import REFERENCE, Activity, Student
 from webapp.classroom.activities.commands import ChooseDesign, PlayerCommand
 from webapp.classroom.activities.events import (
     ActivityEvent,
@@ -108,7 +108,7 @@ class DesignIt(Activity):
     phases = ("play", "results", "replay")
     replay_speed = 0.003
 
-    def __init__(self, variant: Variant, members: Mapping[str, Player]) -> None:
+    def __init__(self, variant: Variant, members: Mapping[str, Student]) -> None:
         super().__init__(variant, members)
         self._limits = CUSTOMERS[variant].limits
         self._designs = {REFERENCE: CUSTOMERS[variant].solution}
@@ -128,11 +128,11 @@ class DesignIt(Activity):
     def run(self, group: int) -> BadDay:
         return BadDay(self._design(group))
 
-    def _move(self, seat: GroupJoined, command: PlayerCommand) -> list[ActivityEvent]:
+    def _move(self, player: GroupJoined, command: PlayerCommand) -> list[ActivityEvent]:
         if not isinstance(command, ChooseDesign):
             raise Refused("not_now")
-        design = structs.replace(self._design(seat.group), **named(command))
-        return [] if design == self._designs.get(seat.group) else [DesignChosen(seat.group, design)]
+        design = structs.replace(self._design(player.group), **named(command))
+        return [] if design == self._designs.get(player.group) else [DesignChosen(player.group, design)]
 
     @property
     def _untested(self) -> list[Design]:
@@ -173,5 +173,5 @@ class DesignIt(Activity):
         is_ready = self.is_over and not self._untested
         return DesignItSummary(self._limits, operations, self._results() if is_ready else None)
 
-    def _play(self, seat: GroupJoined) -> DesignItGroup:
-        return DesignItGroup(self._design(seat.group))
+    def _play(self, player: GroupJoined) -> DesignItGroup:
+        return DesignItGroup(self._design(player.group))

@@ -11,6 +11,7 @@ from engine.commands import Mistake
 from engine.outcomes import Word
 from engine.settings import ReadRepair
 from engine.units import Us
+from webapp.classroom.tags import snake_case
 
 Kind: TypeAlias = Literal["be_the_node", "break_it", "design_it"]
 Variant: TypeAlias = Literal["quick", "relaxed", "small_quorums", "majorities", "bank", "shop", "game"]
@@ -42,36 +43,36 @@ class DesignScore(Struct, frozen=True):
     wait_us: Us | None = None
 
 
-class _Event(Struct, frozen=True, tag_field="type", omit_defaults=True):
+class _Event(Struct, frozen=True, tag_field="type", tag=snake_case, omit_defaults=True):
     pass
 
 
-class ActivityStarted(_Event, frozen=True, tag="activity_started"):
+class ActivityStarted(_Event, frozen=True):
     kind: Kind
     variant: Variant
 
 
-class ActivityAdvanced(_Event, frozen=True, tag="activity_advanced"):
+class ActivityAdvanced(_Event, frozen=True):
     """The activity has moved to its next step."""
 
 
-class ActivityEnded(_Event, frozen=True, tag="activity_ended"):
+class ActivityEnded(_Event, frozen=True):
     pass
 
 
-class GroupJoined(_Event, frozen=True, tag="group_joined"):
-    """A student has joined a group, and left any other. ``seat`` counts from 0."""
+class GroupJoined(_Event, frozen=True):
+    """A student has joined a group, and left any other. ``position`` counts from 0."""
 
     member: str
     group: int
-    seat: int
+    position: int
 
 
-class GroupsClosed(_Event, frozen=True, tag="groups_closed"):
+class GroupsClosed(_Event, frozen=True):
     """The time for choosing a group is over. No one can join or leave the groups that exist now."""
 
 
-class MessageAnswered(_Event, frozen=True, tag="message_answered"):
+class MessageAnswered(_Event, frozen=True):
     """A node has handled the current message. If ``reply`` is None, the algorithm did it."""
 
     group: int
@@ -79,36 +80,36 @@ class MessageAnswered(_Event, frozen=True, tag="message_answered"):
     reply: Reply | None = None
 
 
-class AttackMade(_Event, frozen=True, tag="attack_made"):
+class AttackMade(_Event, frozen=True):
     group: int
     move: Move
     node: str | None = None
 
 
-class DesignChosen(_Event, frozen=True, tag="design_chosen"):
+class DesignChosen(_Event, frozen=True):
     group: int
     design: Design
 
 
-class DesignTested(_Event, frozen=True, tag="design_tested"):
+class DesignTested(_Event, frozen=True):
     design: Design
     score: DesignScore
 
 
-class ActivityScored(_Event, frozen=True, tag="activity_scored"):
+class ActivityScored(_Event, frozen=True):
     """How each group did, so that a report doesn't have to run their clusters again."""
 
     groups: tuple[Status, ...]
     winner: int | None = None
 
 
-class ReplayChosen(_Event, frozen=True, tag="replay_chosen"):
+class ReplayChosen(_Event, frozen=True):
     """The teacher wants to show a group's run, the reference run (0), or the results again (None)."""
 
     group: int | None = None
 
 
-class ReplayStarted(_Event, frozen=True, tag="replay_started"):
+class ReplayStarted(_Event, frozen=True):
     """The chosen run plays in ``room``. ``previous`` was the class cluster until then."""
 
     room: str

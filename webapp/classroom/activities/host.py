@@ -42,7 +42,7 @@ class ActivityHost:
             return []
         self._seen_s |= dict.fromkeys(here, wall_s)
         # Students can't answer while they're paused, or while a question covers the activity.
-        if self._step != (activity, activity.step) or state.frozen or state.poll is not None:
+        if self._step != (activity, activity.step) or state.paused or state.poll is not None:
             self._step, self._began_s = (activity, activity.step), wall_s
         limit_s = activity.time_limit_s
         self.seconds_left = None if limit_s is None else max(0, ceil(limit_s - (wall_s - self._began_s)))
@@ -53,10 +53,10 @@ class ActivityHost:
         self._unrecorded.clear()
         if activity.is_choosing and not activity.is_over and wall_s - self._began_s >= CHOOSING_S:
             return [GroupsClosed()]
-        newcomers = [member.id for member in state.students if member.id in here and member.id not in activity.seats]
+        newcomers = [member.id for member in state.students if member.id in here and member.id not in activity.players]
         if newcomers and not activity.is_over:
-            return list(activity.seating(newcomers))
-        awaited = {member for member in activity.seats if wall_s - self._seen_s.get(member, self._loaded_s) < GRACE_S}
+            return list(activity.assign_groups(newcomers))
+        awaited = {member for member in activity.players if wall_s - self._seen_s.get(member, self._loaded_s) < GRACE_S}
         return list(activity.due(() if self.seconds_left == 0 else awaited) or activity.scoring())
 
     def _room(self, activity: Activity, group: int, open_room: Callable[[RoomStart], str]) -> str:

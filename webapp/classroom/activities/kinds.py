@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from webapp.classroom.activities.activity import Activity, Player
+from webapp.classroom.activities.activity import Activity, Student
 from webapp.classroom.activities.be_the_node import BeTheNode
 from webapp.classroom.activities.break_it import BreakIt
 from webapp.classroom.activities.design_it import DesignIt
@@ -11,7 +11,7 @@ from webapp.classroom.activities.events import ActivityEnded, ActivityEvent, Act
 KINDS: dict[Kind, type[Activity]] = {each.kind: each for each in (BeTheNode, BreakIt, DesignIt)}
 
 
-def activity_after(activity: Activity | None, event: ActivityEvent, members: Mapping[str, Player]) -> Activity | None:
+def activity_after(activity: Activity | None, event: ActivityEvent, members: Mapping[str, Student]) -> Activity | None:
     """Apply an event, and return the class's activity from then on."""
     if isinstance(event, ActivityStarted):
         return KINDS[event.kind](event.variant, members)

@@ -143,7 +143,7 @@ class ActivityView(Struct, frozen=True):
 
 
 class GroupView(Struct, frozen=True):
-    """A student's group at a `step` of the activity. `names` has the student in each seat, or null if it is empty."""
+    """A student's group at a `step` of the activity. `names` has the student at each position, or null."""
 
     step: int
     group: int

@@ -44,10 +44,10 @@ export function phone(activity, own, send) {
   const isCurrent = step === activity.step;
   const replies = (isCurrent ? play.choices : []).map(
     (reply) =>
-      html`<button class="button" type="button" @click=${() => send({ type: "activity_answer", step, reply })}>${words(`reply.${message?.type}.${reply}`, facts)}</button>`,
+      html`<button class="button" type="button" @click=${() => send({ type: "answer_message", step, reply })}>${words(`reply.${message?.type}.${reply}`, facts)}</button>`,
   );
   return html`<div class="node-game ${message?.type === "read" ? "client-1" : "client-0"}">
-    ${seats(own)}
+    ${teamOf(own)}
     <p class="node-tally"><span class="soft">${t("activity.group", { group: own.group })}</span> ${play.operation ? tally(play.operation) : nothing}</p>
     <div class="node-inbox" role="status">${isCurrent ? inbox(activity, own) : nothing}</div>
     <p class="node-self"><span>${words("you_are", { node: play.node })}</span> ${versioned(play.record)}</p>
@@ -58,14 +58,14 @@ export function phone(activity, own, send) {
 const SIGNS = { waiting: "", answered: "✓", silent: "✗", lost: "–" };
 
 /** @param {Own} own */
-function seats({ play, names }) {
+function teamOf({ play, names }) {
   const all = Object.entries(play.nodes).map(
-    ([node, state], seat) => html`<li data-state=${state} ?data-own=${node === play.node}>
+    ([node, state], position) => html`<li data-state=${state} ?data-own=${node === play.node}>
     <i role="img" aria-label=${words(`state.${state}`, { node })}>${SIGNS[state] || node}</i>
-    <span>${node === play.node ? words("own_seat") : (names[seat] ?? words("algorithm"))}</span>
+    <span>${node === play.node ? words("own_node") : (names[position] ?? words("algorithm"))}</span>
   </li>`,
   );
-  return html`<ol class="node-seats" aria-label=${t("activity.your_group")}>${all}</ol>`;
+  return html`<ol class="node-team" aria-label=${t("activity.your_group")}>${all}</ol>`;
 }
 
 /** @param {OperationResult} operation */

@@ -28,7 +28,7 @@ export function phone(activity, own, send) {
   const { finishers, ...target } = activity.summary;
   const isDone = activity.phase !== "play" || finishers.includes(own.group);
   const attack = (/** @type {Attack["move"]} */ move, /** @type {string | null} */ node = null) =>
-    send({ type: "activity_attack", turn, move, node });
+    send({ type: "attack", turn, move, node });
   const toggle = (/** @type {string} */ node, /** @type {Attack["move"]} */ fault) => {
     const isOn = faults[node]?.includes(fault) ?? false;
     return html`<button class="button" type="button" aria-pressed=${isOn} ?disabled=${isDone || !(isOn || faults_left)} @click=${() => attack(fault, node)}>${t(`activity.break.${fault}`)}</button>`;
@@ -40,7 +40,7 @@ export function phone(activity, own, send) {
   return html`${team(activity, own, send)}
     <div class="break-news" role="status">
       ${outcome(news(activity, own))}
-      ${finishers[0] && !isDone ? html`<p class="activity-notice">${t("activity.break.go_on", { group: finishers[0] })}</p>` : nothing}
+      ${finishers[0] && !isDone ? html`<p class="activity-notice">${t("activity.break.keep_trying", { group: finishers[0] })}</p>` : nothing}
     </div>
     <p class="break-budget"><span class="soft">${t("activity.break.settings", target)}</span> <b role="status">${t("activity.break.faults_left", {}, faults_left)}</b></p>
     <div>${nodes}</div>

@@ -45,7 +45,7 @@ export function phone(activity, own, send) {
     <legend>${t(`activity.design.${name}`)}</legend>
     <div class="segments">${values.map(
       (value) =>
-        html`<button class="segment" type="button" aria-pressed=${own.play.design[name] === value} @click=${() => send({ type: "activity_design", [name]: value })}>${typeof value === "number" ? value : t(`activity.design.${value}`)}</button>`,
+        html`<button class="segment" type="button" aria-pressed=${own.play.design[name] === value} @click=${() => send({ type: "choose_design", [name]: value })}>${typeof value === "number" ? value : t(`activity.design.${value}`)}</button>`,
     )}</div>
   </fieldset>`,
   );

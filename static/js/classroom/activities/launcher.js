@@ -25,7 +25,7 @@ export function startActivities(classroom) {
     <p>${t(`activity.about.${kind}`)}</p>
     <p class="row">${variants.map(
       (variant, place) =>
-        html`<button class="button ${place ? "" : "primary"}" type="button" data-close @click=${() => classroom.do({ type: "activity_start", kind, variant })}>${t(`activity.variant.${variant}`)}</button>`,
+        html`<button class="button ${place ? "" : "primary"}" type="button" data-close @click=${() => classroom.do({ type: "start_activity", kind, variant })}>${t(`activity.variant.${variant}`)}</button>`,
     )}</p>
   </fieldset>`,
   );
@@ -37,10 +37,13 @@ export function startActivities(classroom) {
   const shortcuts = byId("activity-shortcuts", HTMLElement);
   const buttons = ACTIVITIES.map(
     ([kind]) => html`<button class="button small" type="button" title=${t(`activity.about.${kind}`)}
-    @click=${() => classroom.do({ type: "activity_start", kind }).then(focusNext)}>${t(`activity.${kind}`)}</button>`,
+    @click=${() => classroom.do({ type: "start_activity", kind }).then(focusNext)}>${t(`activity.${kind}`)}</button>`,
   );
   render(buttons, shortcuts);
   // One slip of a finger must not end a vote or another activity.
-  classroom.on(["class"], () => (shortcuts.hidden = Boolean(classroom.seen?.activity || classroom.seen?.poll)));
+  classroom.on(
+    ["class"],
+    () => (shortcuts.hidden = Boolean(classroom.classView?.activity || classroom.classView?.poll)),
+  );
   mountActivity(classroom, "teacher");
 }

@@ -17,14 +17,14 @@ export function mountActivity(classroom, screen) {
   let seenComment;
   root.classList.add("activity", `on-${screen}`);
   root.tabIndex = -1;
-  classroom.on(["class", "seat", "out"], async () => {
-    if (classroom.seen?.activity) screens ??= await import("./screens.js");
+  classroom.on(["class", "own_view", "access_ended"], async () => {
+    if (classroom.classView?.activity) screens ??= await import("./screens.js");
     const activity = visibleActivity(classroom, screen);
     const isNew = root.hidden && activity !== null;
-    if (root.hidden) seenComment = classroom.seat?.comment?.number;
+    if (root.hidden) seenComment = classroom.ownView?.comment?.number;
     root.hidden = !activity;
-    const isReplay = classroom.seen?.activity?.replay != null;
-    document.body.dataset.activity = classroom.seen?.poll ? "" : isReplay ? "replay" : activity ? "play" : "";
+    const isReplay = classroom.classView?.activity?.replay != null;
+    document.body.dataset.activity = classroom.classView?.poll ? "" : isReplay ? "replay" : activity ? "play" : "";
     show(activity && screens ? screens[screen](activity, classroom, seenComment) : nothing, root);
     if (isNew && screen === "phone") root.focus();
   });
@@ -35,12 +35,12 @@ export function mountActivity(classroom, screen) {
  * @param {Classroom} classroom
  * @param {Screen} screen
  */
-function visibleActivity({ seen, out }, screen) {
-  if (out || !seen?.activity) return null;
+function visibleActivity({ classView, accessError }, screen) {
+  if (accessError || !classView?.activity) return null;
   const isCovered = {
     teacher: false,
-    projector: seen.poll || seen.board === "code",
-    phone: seen.poll || seen.activity.replay !== null,
+    projector: classView.poll || classView.board === "code",
+    phone: classView.poll || classView.activity.replay !== null,
   };
-  return isCovered[screen] ? null : seen.activity;
+  return isCovered[screen] ? null : classView.activity;
 }

@@ -25,7 +25,7 @@ export const outcome = ({ title, text, isBad }) =>
 export function team({ open_groups }, own, send) {
   const groups = open_groups.includes(own.group) ? open_groups : [own.group];
   const join = (/** @type {{ target: HTMLSelectElement }} */ { target }) =>
-    send({ type: "activity_group", group: Number(target.value) });
+    send({ type: "join_group", group: Number(target.value) });
   return html`<div class="activity-team">
     <select aria-label=${t("activity.your_group")} ?disabled=${groups.length < 2} @change=${join}>
       ${groups.map((group) => html`<option value=${group} .selected=${live(group === own.group)}>${t("activity.group", { group })}</option>`)}

@@ -21,16 +21,16 @@ const VIEWS = { be_the_node: beTheNode, break_it: breakIt, design_it: designIt }
 
 /** @param {ActivityView} activity @param {Classroom} classroom @param {number} [seenComment] */
 export function phone(activity, classroom, seenComment) {
-  const { activity: own, comment } = classroom.seat ?? {};
-  const isPaused = classroom.seen?.frozen;
+  const { activity: own, comment } = classroom.ownView ?? {};
+  const isPaused = classroom.classView?.paused;
   const view = VIEWS[activity.kind];
-  // The class and the student's seat arrive as two updates, so for a moment, they can be about different activities.
+  // The class and the student's own view arrive as two updates, so for a moment, they can be about different activities.
   const content =
     own?.play.kind === activity.kind
       ? view.phone(activity, own, (command) => classroom.do(command))
       : outcome(view.overview(activity));
   const notice = isPaused
-    ? t("refused.class_frozen")
+    ? t("refused.students_paused")
     : comment && comment.number !== seenComment
       ? t("activity.comment", { text: comment.text })
       : "";
@@ -52,7 +52,7 @@ export function projector(activity) {
 export function teacher(activity, classroom) {
   const { details, ...words } = VIEWS[activity.kind].overview(activity);
   const isOver = activity.phase === "results" || activity.phase === "replay";
-  const replay = (/** @type {number | null} */ group) => classroom.do({ type: "activity_replay", group });
+  const replay = (/** @type {number | null} */ group) => classroom.do({ type: "choose_replay", group });
   const button = (/** @type {string} */ text, /** @type {() => unknown} */ onClick) =>
     html`<button class="button small" type="button" @click=${onClick}>${text}</button>`;
   // Outside of a replay, the page's main heading is hidden with the cluster.
@@ -62,7 +62,7 @@ export function teacher(activity, classroom) {
     <p class="row">
       ${isOver ? html`<span class="soft">${t("activity.replay_hint")}</span>${button(t(`activity.reference.${activity.kind}`), () => replay(0))}` : nothing}
       ${activity.replay === null ? nothing : button(t("activity.next.results"), () => replay(null))}
-      ${button(t("activity.next.end"), () => classroom.do({ type: "activity_end" }))}
+      ${button(t("activity.next.end"), () => classroom.do({ type: "end_activity" }))}
     </p>`;
 }
 

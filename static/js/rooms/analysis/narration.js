@@ -40,7 +40,7 @@ const REPLAY_DETAILS = new Set([...DETAILS, "held", "released", "duplicated"].fi
 
 /** Return the latest messages, without details. @param {View} view @param {App} [app] */
 export function importantLines({ timeline, at_us }, app) {
-  const details = app?.classroom?.seen?.activity ? REPLAY_DETAILS : DETAILS;
+  const details = app?.classroom?.classView?.activity ? REPLAY_DETAILS : DETAILS;
   return timeline.notesBy(at_us, SHOWN).filter(({ note }) => !details.has(note.code));
 }
 

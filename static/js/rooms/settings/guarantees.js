@@ -136,7 +136,7 @@ export class GuaranteesCard {
  * @param {App} app
  */
 function wouldSpoil({ hasOpenQuestion, classroom }) {
-  const { poll, activity } = classroom?.seen ?? {};
+  const { poll, activity } = classroom?.classView ?? {};
   return (
     hasOpenQuestion || Boolean(poll && poll.phase !== "revealed") || Boolean(activity && activity.phase !== "replay")
   );

@@ -262,8 +262,8 @@ def test_a_replaced_code_does_not_use_up_the_limits_of_the_network(network: Call
     here = network()
     one = json.loads(here.request("POST", "/classes", {"title": "Quorums"}).content)
     teacher = here.line()
-    assert teacher.ask("enter", {"key": one["key"]})["accepted"]
-    assert teacher.ask("class", {"command": {"type": "new_code"}})["accepted"]
+    assert teacher.ask("enter", {"token": one["token"]})["accepted"]
+    assert teacher.ask("class", {"command": {"type": "replace_code"}})["accepted"]
     for _ in range(12):
         told = here.request("POST", "/classes/find", {"code": one["code"]})
         assert (told.status, told.error["code"]) == (410, "old_code")
@@ -279,19 +279,19 @@ def test_people_in_a_class_have_their_own_allowance(network: Callable[[], Networ
     assert until_refused(lambda: next(turn).ask("open", {}))["code"] in ("too_fast_together", "too_many_rooms")
     while lines[0].ask("digest", {})["accepted"] or lines[1].ask("digest", {})["accepted"]:
         pass
-    assert here.line().ask("enter", {"key": one["key"]})["accepted"]
+    assert here.line().ask("enter", {"token": one["token"]})["accepted"]
 
 
 def test_rooms_of_groups_count(network: Callable[[], Network]) -> None:
     here = network()
     one = json.loads(here.request("POST", "/classes", {"title": "Quorums"}).content)
     line = here.line()
-    assert line.ask("enter", {"key": one["key"]})["accepted"]
-    groups = {"command": {"type": "mode", "mode": "hands_on", "groups": 4}}
+    assert line.ask("enter", {"token": one["token"]})["accepted"]
+    groups = {"command": {"type": "set_mode", "mode": "together", "groups": 4}}
     error = line.ask("class", groups)["error"]
     assert error["code"] == "too_many_rooms"
     # You can always return to the class cluster.
-    assert line.ask("class", {"command": {"type": "mode", "mode": "follow"}})["accepted"]
+    assert line.ask("class", {"command": {"type": "set_mode", "mode": "watch"}})["accepted"]
     wait(error["retry_s"])
     assert line.ask("class", groups)["accepted"]
 

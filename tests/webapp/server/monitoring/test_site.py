@@ -113,29 +113,29 @@ def _database(server: Server, statement: str, *values: Any) -> None:
 
 def _act(server: Server, taught: Class) -> list[str]:
     """Run a class in which everything goes wrong. Return its rooms."""
-    key = taught.join(NAME)
-    with Person(server, taught.key) as teacher, Person(server, key) as student:
-        room = str(teacher.seen["stage"])
+    token = taught.join(NAME)
+    with Person(server, taught.token) as teacher, Person(server, token) as student:
+        room = str(teacher.view["stage"])
         teacher.join(room)
         student.join(room)
-        teacher.does("ask", question=QUESTION, choices=["ja", "nee"], predicts=False)
+        teacher.does("ask_question", question=QUESTION, choices=["ja", "nee"], predicts=False)
         assert teacher.command("write", client="A", key="x", value=VALUE)["accepted"]
-        assert code_of(student.command("write", client="A", key="x", value=VALUE)) == "look_only"
-        teacher.mode("own_copy")
+        assert code_of(student.command("write", client="A", key="x", value=VALUE)) == "watch_only"
+        teacher.mode("solo")
         copy = student.takes_place()
         assert student.command("write", client="A", key="x", value=VALUE)["accepted"]
-    assert call(server, "GET", f"classes/{taught.id}/report.json", key=taught.key).status == 200
-    assert call(server, "GET", f"classes/{taught.id}/report.json?key={taught.key}", key=key + "x").status == 403
-    assert fetch(server, f"r/{room}?name={NAME}#{key}").status in (200, 403)
+    assert call(server, "GET", f"classes/{taught.id}/report.json", token=taught.token).status == 200
+    assert call(server, "GET", f"classes/{taught.id}/report.json?token={taught.token}", token=token + "x").status == 403
+    assert fetch(server, f"r/{room}?name={NAME}#{token}").status in (200, 403)
     return [room, copy]
 
 
 def test_the_log_contains_no_personal_data(server: Server) -> None:
     taught = new_class(server, TITLE)
     rooms = _act(server, taught)
-    key = taught.join(NAME + "2")
+    token = taught.join(NAME + "2")
     # Guess codes until the rate limit stops it.
-    told = [call(server, "POST", "classes/find", {"code": f"ZZZ{n}"}).status for n in range(9)]
+    told = [call(server, "POST", "classes/find", {"code": f"{n}"}).status for n in range(9)]
     assert 429 in told
     # Another site's page tries to open a socket.
     address = server.address.replace("http://", "ws://") + f"socket.io/?EIO=4&transport=websocket&at={rooms[0]}"
@@ -171,6 +171,6 @@ def test_the_log_contains_no_personal_data(server: Server) -> None:
         assert event in events, server.errors
     assert {line["code"] for line in lines if line["event"] == "refused"} >= {"too_many_guesses", "cross_site"}
     private = [TITLE, NAME, QUESTION, VALUE, AGENT, "boerenkool", "127.0.0.1", taught.id, taught.code, broken, *rooms]
-    private += [taught.key, key, *taught.key.split("."), *key.split(".")]
+    private += [taught.token, token, *taught.token.split("."), *token.split(".")]
     for word in private:
         assert word not in server.errors, word

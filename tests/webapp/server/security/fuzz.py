@@ -77,7 +77,7 @@ class Fuzz:
         self._number = FIRST_NUMBER
         self._class: Class | None = None
         self._senders: dict[str, Sender] = {}
-        self._keys: dict[str, str] = {}
+        self._tokens: dict[str, str] = {}
 
     def run(self, messages: int) -> None:
         """Send this many messages.
@@ -100,8 +100,8 @@ class Fuzz:
     def _begin(self) -> None:
         self._end()
         self._class = made = new_class(self.server)
-        self._keys = {"owner": made.key, "student": made.join("Anna")}
-        self.maker.knows("key", list(self._keys.values()))
+        self._tokens = {"owner": made.token, "student": made.join("Anna")}
+        self.maker.knows("token", list(self._tokens.values()))
         for role in ROLES:
             self._connect(role)
 
@@ -115,9 +115,9 @@ class Fuzz:
             with suppress(OSError, websocket.WebSocketException):
                 self._senders[role].socket.close()
         sender = self._senders[role] = Sender(self.server)
-        if role in self._keys:
+        if role in self._tokens:
             # The class may have ended, or the teacher may have removed the student.
-            sender.ask("enter", {"key": self._keys[role]})
+            sender.ask("enter", {"token": self._tokens[role]})
         answer = sender.ask("open", {})
         if answer["accepted"]:
             self.maker.knows("room", [answer["room"]])

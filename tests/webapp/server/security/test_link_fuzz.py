@@ -69,7 +69,7 @@ EMBED = {
     "options": {"scenario": "five-masters", "to": "5", "settings": "w=1", "task": "Do it", "goal": "stale_read"},
     "moves": [{"at_us": 0, "command": WRITE}],
 }
-ASK = {"type": "ask", "question": "What does B read?", "choices": ["apple", "pear"], "action": WRITE}
+ASK = {"type": "ask_question", "question": "What does B read?", "choices": ["apple", "pear"], "action": WRITE}
 PLAN = {
     "quorumscope_plan": 1,
     "title": "Quorums",

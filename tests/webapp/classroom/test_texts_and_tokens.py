@@ -89,14 +89,14 @@ def test_names_with_hidden_characters_are_refused(typed: str, code: str) -> None
 @pytest.mark.parametrize("typed", ["ANNA", "anna", "Аnnа", "ΑΝΝΑ", "АNNА", "Ａnna", "ａｎｎａ", " Anna "])
 def test_a_name_that_looks_like_another_is_taken(school: School, typed: str) -> None:
     class_id, owner, code = school.open()
-    seat = school.classes.access(school.classes.join(code, "Anna")[1])
+    access = school.classes.access(school.classes.join(code, "Anna")[1])
     with pytest.raises(Refused, match="name_taken"):
         school.classes.join(code, typed)
     school.classes.join(code, "Ben")
     with pytest.raises(Refused, match="name_taken"):
         school.classes.do(owner, c.RenameMember("m2", typed))
     # Anna herself may use another spelling.
-    school.classes.do(seat, c.ChangeName(typed))
+    school.classes.do(access, c.ChangeName(typed))
     assert likeness(school.classes.state(class_id).members["m1"].name) == likeness("Anna")
 
 
@@ -167,7 +167,7 @@ def test_an_invalid_code_opens_nothing(school: School) -> None:
             school.classes.join(typed, "Anna")
 
 
-def seats(school: School) -> list[Access]:
+def accesses(school: School) -> list[Access]:
     """One valid access of each kind."""
     class_id, owner, code = school.open()
     student = school.classes.access(school.classes.join(code, "Anna")[1])
@@ -175,73 +175,73 @@ def seats(school: School) -> list[Access]:
 
 
 def test_tokens_give_the_access_they_were_made_for(school: School) -> None:
-    for seat in seats(school):
-        key = school.classes.tokens.sign(seat)
-        assert len(key) <= TOKEN_MAX
-        assert school.classes.access(key) == seat
+    for access in accesses(school):
+        token = school.classes.tokens.sign(access)
+        assert len(token) <= TOKEN_MAX
+        assert school.classes.access(token) == access
         # Tokens still work after a restart.
-        assert school.begin_anew().access(key) == seat
+        assert school.begin_anew().access(token) == access
 
 
 def test_a_changed_token_is_invalid(school: School) -> None:
-    others = [school.classes.tokens.sign(seat) for seat in seats(school)]
-    for seat in seats(school):
-        key = school.classes.tokens.sign(seat)
-        forged = [key[:length] for length in range(len(key))]
-        forged += [key + "A", key * 2, key.swapcase(), key[::-1], f" {key}", key.replace(".", "", 1)]
+    others = [school.classes.tokens.sign(access) for access in accesses(school)]
+    for access in accesses(school):
+        token = school.classes.tokens.sign(access)
+        forged = [token[:length] for length in range(len(token))]
+        forged += [token + "A", token * 2, token.swapcase(), token[::-1], f" {token}", token.replace(".", "", 1)]
         # Skip the signature's last letter, because some of its bits don't matter.
-        for place in range(len(key) - 1):
-            other = "A" if key[place] != "A" else "B"
-            forged.append(key[:place] + other + key[place + 1 :])
+        for place in range(len(token) - 1):
+            other = "A" if token[place] != "A" else "B"
+            forged.append(token[:place] + other + token[place + 1 :])
         for other_key in others:
             payload, _, signature = other_key.partition(".")
-            forged += [f"{payload}.{key.partition('.')[2]}", f"{key.partition('.')[0]}.{signature}"]
+            forged += [f"{payload}.{token.partition('.')[2]}", f"{token.partition('.')[0]}.{signature}"]
         for one in forged:
-            with pytest.raises(Refused, match="bad_key"):
+            with pytest.raises(Refused, match="bad_token"):
                 school.classes.access(one)
 
 
 @given(st.one_of(st.text(max_size=200), st.binary(max_size=100).map(lambda some: some.decode("latin-1"))))
 def test_garbage_is_not_a_token(text: str) -> None:
-    with pytest.raises(Refused, match="bad_key"):
+    with pytest.raises(Refused, match="bad_token"):
         Tokens(b"s" * 32).read(text)
 
 
 def test_tokens_with_another_secret_or_purpose_are_invalid(school: School) -> None:
-    for seat in seats(school):
-        with pytest.raises(Refused, match="bad_key"):
-            school.classes.access(Tokens(b"another site's secret").sign(seat))
+    for access in accesses(school):
+        with pytest.raises(Refused, match="bad_token"):
+            school.classes.access(Tokens(b"another site's secret").sign(access))
     secret = school.classes.store.secret("class tokens")
     assert secret != school.classes.store.secret("something else")
     assert len(secret) == 32
-    for salt, payload in (("other", [seat.class_id, "o", 0]), ("class", "o"), ("class", [seat.class_id, "x", 0])):
-        with pytest.raises(Refused, match="bad_key"):
+    for salt, payload in (("other", [access.class_id, "o", 0]), ("class", "o"), ("class", [access.class_id, "x", 0])):
+        with pytest.raises(Refused, match="bad_token"):
             school.classes.access(str(URLSafeSerializer(secret, salt=salt).dumps(payload)))
 
 
 def test_revoking_a_link_does_not_affect_other_links(school: School) -> None:
-    owner, assistant, viewer, student = seats(school)
-    keys = {seat.role: school.classes.tokens.sign(seat) for seat in (owner, assistant, viewer, student)}
+    owner, assistant, viewer, student = accesses(school)
+    tokens = {access.role: school.classes.tokens.sign(access) for access in (owner, assistant, viewer, student)}
     fresh = school.classes.do(owner, c.Revoke("viewer"))
     assert fresh is not None
     assert school.classes.access(fresh).role == "viewer"
     for begin_anew in (False, True):
         classes = school.begin_anew() if begin_anew else school.classes
         with pytest.raises(Refused, match="revoked"):
-            classes.access(keys["viewer"])
+            classes.access(tokens["viewer"])
         for role in ("owner", "assistant", "student"):
-            assert classes.access(keys[role]).role == role
+            assert classes.access(tokens[role]).role == role
     fresh = school.classes.do(owner, c.Revoke("owner"))
     assert fresh is not None
     with pytest.raises(Refused, match="revoked"):
-        school.classes.access(keys["owner"])
+        school.classes.access(tokens["owner"])
     assert school.classes.access(fresh).role == "owner"
 
 
 def test_tokens_for_a_deleted_class_open_nothing(school: School) -> None:
-    every = seats(school)
+    every = accesses(school)
     school.classes.delete(every[0].class_id)
     for classes in (school.classes, school.begin_anew()):
-        for seat in every:
+        for access in every:
             with pytest.raises(Refused, match="unknown_class"):
-                classes.access(classes.tokens.sign(seat))
+                classes.access(classes.tokens.sign(access))

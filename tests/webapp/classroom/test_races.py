@@ -50,8 +50,8 @@ class Lesson:
     def rooms(self) -> Rooms:
         return self.school.site.rooms
 
-    def do(self, seat: Access, command: c.ClassCommand) -> None:
-        self.classes.do(seat, command)
+    def do(self, access: Access, command: c.ClassCommand) -> None:
+        self.classes.do(access, command)
 
     def meanwhile(self, act: Callable[[], object]) -> "Once":
         """Run ``act`` once, as soon as a room is replayed."""
@@ -64,20 +64,20 @@ class Entering:
 
     def __init__(self, classes: Classes, line: SocketIOTestClient) -> None:
         self.classes, self.line = classes, line
-        row, key = classes.create("Quorums", "five-masters")
-        self.owner = classes.access(key)
-        _, self.key = classes.join(row.code or "", "Anna")
+        row, token = classes.create("Quorums", "five-masters")
+        self.owner = classes.access(token)
+        _, self.token = classes.join(row.code or "", "Anna")
 
     def meanwhile(self, act: Callable[[], object]) -> None:
         read, once = self.classes.access, Once(act)
 
-        def reading(key: str) -> Access:
-            seat = read(key)
+        def reading(token: str) -> Access:
+            access = read(token)
             once()
-            return seat
+            return access
 
         self.classes.access = reading
-        self.line.emit("enter", {"key": self.key})
+        self.line.emit("enter", {"token": self.token})
         assert once.happened
 
 
@@ -89,7 +89,7 @@ def lesson(tmp_path: Path) -> Iterator[Lesson]:
 
 
 def test_a_student_who_was_removed_gets_no_copy(lesson: Lesson) -> None:
-    lesson.do(lesson.owner, c.SetMode("own_copy"))
+    lesson.do(lesson.owner, c.SetMode("solo"))
     once = lesson.meanwhile(lambda: lesson.do(lesson.owner, c.RemoveMember("m1")))
     with pytest.raises(Refused, match="removed"):
         lesson.do(lesson.student, c.RequestPlace())
@@ -97,9 +97,9 @@ def test_a_student_who_was_removed_gets_no_copy(lesson: Lesson) -> None:
     assert lesson.classes.state(lesson.id).members["m1"].copy is None
 
 
-@pytest.mark.parametrize("mode", ["follow", "hands_on", "own_copy"])
+@pytest.mark.parametrize("mode", ["watch", "together", "solo"])
 def test_a_place_for_a_previous_mode_is_discarded(lesson: Lesson, mode: Mode) -> None:
-    lesson.do(lesson.owner, c.SetMode("own_copy"))
+    lesson.do(lesson.owner, c.SetMode("solo"))
     once = lesson.meanwhile(lambda: lesson.do(lesson.owner, c.SetMode(mode)))
     lesson.do(lesson.student, c.RequestPlace())
     state = lesson.classes.state(lesson.id)
@@ -111,7 +111,7 @@ def test_a_place_for_a_previous_mode_is_discarded(lesson: Lesson, mode: Mode) ->
 
 def test_a_student_gets_a_copy_even_if_the_class_cluster_changes(lesson: Lesson) -> None:
     other = lesson.rooms.open("five-masters", 1, lesson.id)
-    lesson.do(lesson.owner, c.SetMode("own_copy"))
+    lesson.do(lesson.owner, c.SetMode("solo"))
     once = lesson.meanwhile(lambda: lesson.do(lesson.owner, c.SetStage(other)))
     lesson.do(lesson.student, c.RequestPlace())
     assert once.happened
@@ -121,22 +121,22 @@ def test_a_student_gets_a_copy_even_if_the_class_cluster_changes(lesson: Lesson)
 def test_a_class_that_ends_while_groups_are_created_stays_ended(lesson: Lesson) -> None:
     once = lesson.meanwhile(lambda: lesson.do(lesson.owner, c.EndClass()))
     with pytest.raises(Refused, match="class_ended"):
-        lesson.do(lesson.owner, c.SetMode("hands_on", groups=2))
+        lesson.do(lesson.owner, c.SetMode("together", groups=2))
     assert once.happened
-    assert lesson.classes.state(lesson.id).mode == "follow"
+    assert lesson.classes.state(lesson.id).mode == "watch"
 
 
 def test_a_link_that_is_revoked_during_a_request_changes_nothing(lesson: Lesson) -> None:
     assistant = Access(lesson.id, "assistant")
     once = lesson.meanwhile(lambda: lesson.do(lesson.owner, c.Revoke("assistant")))
     with pytest.raises(Refused, match="revoked"):
-        lesson.do(assistant, c.SetMode("hands_on", groups=2))
+        lesson.do(assistant, c.SetMode("together", groups=2))
     assert once.happened
-    assert lesson.classes.state(lesson.id).mode == "follow"
+    assert lesson.classes.state(lesson.id).mode == "watch"
 
 
 def test_a_class_that_is_deleted_during_a_request_is_gone(lesson: Lesson) -> None:
-    lesson.do(lesson.owner, c.SetMode("own_copy"))
+    lesson.do(lesson.owner, c.SetMode("solo"))
     once = lesson.meanwhile(lambda: lesson.classes.delete(lesson.id))
     with pytest.raises(Refused) as refused:
         lesson.do(lesson.student, c.RequestPlace())
@@ -149,7 +149,7 @@ def test_a_class_that_is_deleted_during_a_request_is_gone(lesson: Lesson) -> Non
 
 def test_loading_a_room_for_two_people_cannot_deadlock(lesson: Lesson) -> None:
     """Loading a group's cluster for a viewer doesn't deadlock with a student who needs it, too."""
-    lesson.do(lesson.owner, c.SetMode("hands_on", groups=2))
+    lesson.do(lesson.owner, c.SetMode("together", groups=2))
     groups = lesson.classes.state(lesson.id).group_rooms
     lesson.rooms._rooms.clear()
     waking, go_on = threading.Event(), threading.Event()
@@ -176,7 +176,7 @@ def test_loading_a_room_for_two_people_cannot_deadlock(lesson: Lesson) -> None:
 
 
 def test_two_tabs_that_ask_during_the_copy_get_the_same_one(lesson: Lesson) -> None:
-    lesson.do(lesson.owner, c.SetMode("own_copy"))
+    lesson.do(lesson.owner, c.SetMode("solo"))
     tabs = [threading.Thread(target=lesson.do, args=(lesson.student, c.RequestPlace())) for _ in range(4)]
     for tab in tabs:
         tab.start()
@@ -189,14 +189,14 @@ def test_a_student_who_is_removed_while_the_room_loads_cannot_enter(tmp_path: Pa
     settings = ServerSettings(data_dir=tmp_path)
     app, site = create_app(settings, async_mode="threading")
     classes, rooms = site[Classes], site[Rooms]
-    row, owner_key = classes.create("Quorums", "five-masters")
-    owner = classes.access(owner_key)
-    _, key = classes.join(row.code or "", "Anna")
+    row, owner_token = classes.create("Quorums", "five-masters")
+    owner = classes.access(owner_token)
+    _, token = classes.join(row.code or "", "Anna")
     stage = classes.state(row.id).stage
     rooms.submit(stage, "owner", Crash("n1"))
     rooms._rooms.clear()
     line = site.socketio.test_client(app)
-    assert line.emit("enter", {"key": key}, callback=True)["accepted"]
+    assert line.emit("enter", {"token": token}, callback=True)["accepted"]
 
     rooms.yield_control = once = Once(lambda: classes.do(owner, c.RemoveMember("m1")))
     answer = line.emit("join", {"room": stage}, callback=True)
@@ -206,7 +206,7 @@ def test_a_student_who_is_removed_while_the_room_loads_cannot_enter(tmp_path: Pa
     answer = line.emit("command", {"command": {"type": "crash", "node": "n2"}}, callback=True)
     assert answer["error"]["code"] == "not_in_a_room"
     heard = [told["name"] for told in line.get_received()]
-    assert "out" in heard
+    assert "access_ended" in heard
     assert "frame" not in heard
     site.close()
 
@@ -229,7 +229,7 @@ def test_a_student_who_is_removed_while_entering_is_not_in_the_class(entering: E
     entering.meanwhile(remove)
     removing.join(10)
     assert not classes.read(entering.owner.class_id).here
-    assert "out" in [told["name"] for told in entering.line.get_received()]
+    assert "access_ended" in [told["name"] for told in entering.line.get_received()]
 
 
 def test_a_connection_that_closes_while_entering_is_not_an_error(
@@ -242,17 +242,17 @@ def test_a_connection_that_closes_while_entering_is_not_an_error(
 
 def test_a_refused_request_changes_nothing(lesson: Lesson) -> None:
     before = everything(lesson.classes.state(lesson.id))
-    for seat, command in (
+    for access, command in (
         (lesson.owner, c.SetStage("nosuchroom")),
         (lesson.owner, c.GoToStep("no-such-lesson")),
         (lesson.owner, c.AskQuestion("Which?", ("a", "A"))),
-        (lesson.owner, c.CallBackMember("m1")),
+        (lesson.owner, c.BringBackMember("m1")),
         (lesson.owner, c.ShowAnswer()),
         (lesson.student, c.AnswerQuestion("q1", 0)),
         (lesson.student, c.ChangeName("\u202e")),
     ):
         with pytest.raises(Refused):
-            lesson.do(seat, command)
+            lesson.do(access, command)
     assert everything(lesson.classes.state(lesson.id)) == before
 
 
@@ -260,11 +260,11 @@ def test_students_get_only_rooms_that_they_may_watch_now(tmp_path: Path) -> None
     """The server stops sending the others, even if the student's page never asks for another room."""
     app, site = create_app(ServerSettings(data_dir=tmp_path), async_mode="threading")
     classes, rooms = site[Classes], site[Rooms]
-    row, owner_key = classes.create("Quorums", "five-masters")
-    owner, key = classes.access(owner_key), classes.join(row.code or "", "Anna")[1]
-    anna, state = classes.access(key), classes.state(row.id)
+    row, owner_token = classes.create("Quorums", "five-masters")
+    owner, token = classes.access(owner_token), classes.join(row.code or "", "Anna")[1]
+    anna, state = classes.access(token), classes.state(row.id)
     line = site.socketio.test_client(app)
-    assert line.emit("enter", {"key": key}, callback=True)["accepted"]
+    assert line.emit("enter", {"token": token}, callback=True)["accepted"]
 
     def watched(room: str) -> int:
         """Send updates until there are none left, and count the room's viewers."""
@@ -284,12 +284,12 @@ def test_students_get_only_rooms_that_they_may_watch_now(tmp_path: Path) -> None
         return room
 
     changes: list[tuple[c.ClassCommand, c.ClassCommand]] = [
-        (c.SetMode("follow"), c.SetStage(rooms.open("five-masters", None, row.id))),
-        (c.SetMode("hands_on", groups=2), c.SetMode("follow")),
-        (c.SetMode("hands_on", groups=2), c.SetMode("hands_on", groups=2)),
-        (c.SetMode("own_copy"), c.CallBackMember("m1")),
-        (c.SetMode("own_copy"), c.SetMode("own_copy")),
-        (c.SetMode("own_copy"), c.EndClass()),
+        (c.SetMode("watch"), c.SetStage(rooms.open("five-masters", None, row.id))),
+        (c.SetMode("together", groups=2), c.SetMode("watch")),
+        (c.SetMode("together", groups=2), c.SetMode("together", groups=2)),
+        (c.SetMode("solo"), c.BringBackMember("m1")),
+        (c.SetMode("solo"), c.SetMode("solo")),
+        (c.SetMode("solo"), c.EndClass()),
     ]
     for before, change in changes:
         classes.do(owner, before)
