@@ -159,7 +159,7 @@ class Answer(Struct, frozen=True, gc=False):
     version: Version | None = None
 
 
-class OperationState(Struct, frozen=True, tag_field="kind", tag="operation"):
+class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="operation"):
     """A client's operation, from its invocation to its last late reply.
 
     ``needed`` is w for a write and r for a read. ``asked`` lists the nodes that got the request, and ``have`` is how
@@ -199,7 +199,7 @@ class OperationState(Struct, frozen=True, tag_field="kind", tag="operation"):
     have: int = 0
 
 
-class CoordinationState(Struct, frozen=True, tag_field="kind", tag="coordination"):
+class CoordinationState(Struct, frozen=True, gc=False, tag_field="kind", tag="coordination"):
     """A coordinator's view of a client's operation. The id is ``operation@node``.
 
     The fields mean the same as in an operation. The client may never learn the outcome.
@@ -285,7 +285,7 @@ class MeasureState(Struct, frozen=True, tag_field="kind", tag="measure"):
     count: int
 
 
-class NoteState(Struct, frozen=True, tag_field="kind", tag="note"):
+class NoteState(Struct, frozen=True, gc=False, tag_field="kind", tag="note"):
     """One line of the log panel: a code and its facts. The word catalog has the sentence."""
 
     kind: ClassVar[str] = "note"

@@ -7,7 +7,7 @@ from typing import Protocol, TypeAlias
 
 import msgspec
 
-from engine.changes import Change, CoordinationState, Fact, Fate, MessageState, NoteState, OperationState, State
+from engine.changes import Change, CoordinationState, Fate, MessageState, NoteState, OperationState, State
 from engine.snapshot import without
 from engine.units import Us
 
@@ -30,10 +30,9 @@ class _Message(Protocol):
     def state(self, fate: Fate) -> MessageState: ...
 
 
-# A new state, a message and its fate, a note's code and its facts, or an entity that is gone and its kind.
-_Line: TypeAlias = (
-    tuple[Us, str, State] | tuple[Us, _Message, Fate] | tuple[Us, str, dict[str, Fact]] | tuple[Us, str, str]
-)
+# A new state, a message and its fate, or an entity that is gone and its kind. A note gets its ID later. Lines have no
+# lists or dicts, so the garbage collector doesn't have to look at them again and again.
+_Line: TypeAlias = tuple[Us, str, State] | tuple[Us, _Message, Fate] | tuple[Us, str, str]
 
 
 class World:
@@ -121,9 +120,9 @@ class Journal:
         for at_us, entity, content in self.lines:
             if not isinstance(entity, str):
                 take(Change(at_us, "message", entity.id, entity.state(content)))  # type: ignore[arg-type]
-            elif isinstance(content, dict):
+            elif isinstance(content, NoteState):
                 self._notes += 1
-                take(Change(at_us, "note", f"note{self._notes}", NoteState(entity, content)))
+                take(Change(at_us, "note", f"note{self._notes}", content))
             elif isinstance(content, str):
                 take(Change(at_us, content, entity, None))
             else:

@@ -134,7 +134,7 @@ class Simulation:
 
     def _happen(self, event: object) -> None:
         cluster = self._cluster
-        if isinstance(event, Envelope):
+        if type(event) is Envelope:
             cluster.deliver(event)
         elif isinstance(event, Wake):
             actor = cluster.actors.get(event.owner)

@@ -9,7 +9,7 @@ from typing import Any, ClassVar, Generic, TypeVar
 
 from msgspec import Struct
 
-from engine.changes import Fact, State
+from engine.changes import Fact, NoteState, State
 from engine.cluster.placement import Placement
 from engine.journal import Journal
 from engine.kernel.network import Message, Network
@@ -124,7 +124,11 @@ class Outbox:
 
     def note(self, code: str, /, **facts: Fact) -> None:
         """Add a line to the log panel. The facts fill in its sentence, ``note.<code>``."""
-        self._write((self._schedule.now_us, code, facts))
+        self._write((self._schedule.now_us, "", NoteState(code, facts)))
+
+    def emit(self, code: str, facts: dict[str, Fact]) -> None:
+        """Add a note whose facts are already in a dict. That's faster than unpacking it for ``note``."""
+        self._write((self._schedule.now_us, "", NoteState(code, facts)))
 
 
 Handler = TypeVar("Handler", bound=Callable[..., None])

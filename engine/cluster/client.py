@@ -74,7 +74,8 @@ class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
     def invocation(self, client: str, settings: Settings, now_us: Us) -> tuple[Any, ...]:
         """Return the first fields of the operation's ``Invocation``, as the node that handles it knows them."""
         quorum = self.quorum if isinstance(self.quorum, int) and self.chosen_for == settings.quorums else None
-        return self.operation, client, self.kind, self.key, self.value, settings, self.past, quorum, now_us
+        kind, key = self.kind, self.key
+        return self.operation, client, kind, OPERATION_TYPES[kind], key, self.value, settings, self.past, quorum, now_us
 
 
 class Invocation(Struct, eq=False):
@@ -88,6 +89,7 @@ class Invocation(Struct, eq=False):
     id: str
     client: str
     kind: OperationKind
+    type: OperationType
     key: str
     value: str | None
     settings: Settings
@@ -99,10 +101,6 @@ class Invocation(Struct, eq=False):
     answers: tuple[Answer, ...] = ()
     code: str = "pending"
     pending: bool = True
-
-    @property
-    def type(self) -> OperationType:
-        return OPERATION_TYPES[self.kind]
 
     def client_value(self, found: Record | None) -> str | None:
         """Return the value that the client writes, or that it reads from the newest record that was found."""
@@ -138,18 +136,9 @@ class ClientRole(Role):
 
     def invocation(self, operation: str, command: OperationCommand) -> tuple[Any, ...]:
         """Return the first fields of an operation's ``Invocation``."""
-        key, settings, quorum = command.key, self.host.settings, command.own_quorum
-        return (
-            operation,
-            self.host.id,
-            command.kind,
-            key,
-            command.value,
-            settings,
-            self.context(key),
-            quorum,
-            self.out.now_us,
-        )
+        kind, key = command.kind, command.key
+        circumstances = self.host.settings, self.context(key), command.own_quorum, self.out.now_us
+        return operation, self.host.id, kind, OPERATION_TYPES[kind], key, command.value, *circumstances
 
 
 class Client(Actor[Any]):

@@ -68,7 +68,7 @@ class Placement(Struct, frozen=True):
 
     def replicas(self, key: str) -> tuple[str, ...]:
         """Return the preference list of a key: the ``n`` nodes that store it."""
-        return self.ring.order(key)[: self.n]
+        return hash_ring(self.members, self.vnodes).order(key)[: self.n]
 
     @property
     def repaired(self) -> int:

@@ -113,30 +113,26 @@ class Network:
             leg: getattr(self.profile, leg).sample_ms for leg in ("W", "A", "R", "S")
         }
 
-    def send(self, source: str, target: str, body: Message) -> None:
-        self._send(source, target, body)
-        if self.links.faulty:
-            link = self.links.faults.get((source, target))
-            if link is not None and link.duplicate and self._luck("duplicate", source, target) < link.duplicate:
-                self._send(source, target, body)
-
-    def _send(self, source: str, target: str, body: Message) -> None:
+    def send(self, source: str, target: str, body: Message, *, is_copy: bool = False) -> None:
+        """Send a message. A faulty link may duplicate it, unless it's a copy already."""
         self._sent += 1
-        now_us = self._schedule.now_us
-        leg = body.leg
+        now_us, leg, is_faulty = self._schedule.now_us, body.leg, self.links.faulty
         choice, u = self._pair(("latency", source, target, leg))
         ms = self._samplers[leg](choice, u)
-        if self.slow or self._is_wide or self.links.faulty:
+        if is_faulty or self.slow or self._is_wide:
             ms = self._hampered_ms(ms, source, target, body)
         due_us = now_us + (round(ms * 1000) or 1)
         name = f"m{self._sent}"
         envelope = Envelope(name, source, target, body, now_us, due_us)
-        if self.is_full:
+        if len(self._in_flight) + len(self._held) >= MESSAGES_MAX:
             self._write((now_us, envelope, "lost"))
-            return
-        self._in_flight[name] = envelope
-        self._push(due_us, DELIVERY, envelope)
-        self._write((now_us, envelope, "in_flight"))
+        else:
+            self._in_flight[name] = envelope
+            self._push(due_us, DELIVERY, envelope)
+            self._write((now_us, envelope, "in_flight"))
+        link = self.links.faults.get((source, target)) if is_faulty and not is_copy else None
+        if link is not None and link.duplicate and self._luck("duplicate", source, target) < link.duplicate:
+            self.send(source, target, body, is_copy=True)
 
     @property
     def is_full(self) -> bool:
@@ -233,7 +229,7 @@ class Network:
     def duplicate(self, message: str) -> None:
         envelope = self.find(message)
         assert envelope is not None
-        self._send(envelope.source, envelope.target, envelope.body)
+        self.send(envelope.source, envelope.target, envelope.body, is_copy=True)
 
     def pull_forward(self, message: str) -> Envelope:
         """Make a message due now, and return it. The caller delivers it."""

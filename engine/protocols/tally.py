@@ -25,6 +25,10 @@ class Tally:
 
     A fallback answers for the replica that it fills in for, so the two count once (DeCandia et al. 2007, 4.6). While a
     key's replicas change, a write needs a quorum of the old ones and one of the new ones, so there can be two quorums.
+
+    Attributes:
+        have: The number of positive answers for the quorum that lacks the most, counted by replica.
+        needed: The size of that quorum.
     """
 
     def __init__(self, quorums: tuple[Quorum, ...], asked: tuple[str, ...] | None = None) -> None:
@@ -33,10 +37,13 @@ class Tally:
         self.fallback_for: dict[str, str] = {}
         self.yes: list[str] = []
         self.no: list[str] = []
+        self._recount()
 
     @property
     def replicas(self) -> tuple[str, ...]:
         """All replicas that count for one of the quorums."""
+        if len(self.quorums) == 1:
+            return self.quorums[0].replicas
         return tuple(dict.fromkeys(replica for quorum in self.quorums for replica in quorum.replicas))
 
     def count(self, node: str, *, positive: bool) -> bool:
@@ -44,11 +51,27 @@ class Tally:
         if node in self.yes or node in self.no or node not in self.asked:
             return False
         (self.yes if positive else self.no).append(node)
+        if len(self.quorums) > 1 or self.fallback_for:
+            self._recount()
+        elif positive and node in self.quorums[0].replicas:
+            self.have += 1
         return True
+
+    def _recount(self) -> None:
+        hardest = self.quorums[0]
+        if len(self.quorums) > 1:
+            hardest = max(self.quorums, key=lambda quorum: quorum.needed - self.have_of(quorum))
+        self.have, self.needed = self.have_of(hardest) if self.yes else 0, hardest.needed
 
     def ask(self, nodes: tuple[str, ...]) -> None:
         """Add nodes to those asked."""
         self.asked += tuple(node for node in nodes if node not in self.asked)
+
+    def ask_all(self, quorums: tuple[Quorum, ...]) -> None:
+        """Switch to these quorums, and add all of their replicas to those asked."""
+        self.quorums = quorums
+        self.ask(self.replicas)
+        self._recount()
 
     def ask_more(self, counts: list[int], preferred: Collection[str]) -> tuple[str, ...]:
         """Ask this many more replicas of each quorum, the preferred ones first. Return the new ones."""
@@ -93,37 +116,19 @@ class Tally:
     @property
     def silent(self) -> tuple[str, ...]:
         """The nodes that were asked and haven't answered."""
-        return tuple(node for node in self.asked if node not in self.yes and node not in self.no)
-
-    @property
-    def hardest(self) -> Quorum:
-        """The quorum that lacks the most answers."""
-        if len(self.quorums) == 1:
-            return self.quorums[0]
-        return max(self.quorums, key=lambda quorum: quorum.needed - self.have_of(quorum))
+        return tuple([node for node in self.asked if node not in self.yes and node not in self.no])
 
     def have_of(self, quorum: Quorum) -> int:
         """Return how many of the quorum's replicas have a positive answer, from themselves or from a fallback."""
-        if not self.fallback_for:
-            return sum(node in quorum.replicas for node in self.yes)
         return len({self.replica(node) for node in self.yes}.intersection(quorum.replicas))
 
     @property
-    def have(self) -> int:
-        """The number of positive answers for the hardest quorum, counted by replica."""
-        return self.have_of(self.hardest)
-
-    @property
-    def needed(self) -> int:
-        """The size of the hardest quorum."""
-        return self.hardest.needed
-
-    @property
     def verdict(self) -> Verdict:
-        if all(self.have_of(quorum) >= quorum.needed for quorum in self.quorums):
+        if self.have >= self.needed:
             return "reached"
         for quorum in self.quorums:
-            if len(quorum.replicas) - sum(self.is_lost(replica) for replica in quorum.replicas) < quorum.needed:
+            lost = sum(self.is_lost(replica) for replica in quorum.replicas) if self.no else 0
+            if len(quorum.replicas) - lost < quorum.needed:
                 return "impossible"
         return "open"
 

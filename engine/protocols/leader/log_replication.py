@@ -213,8 +213,9 @@ class Leadership(Role):
             self._log.append(LogEntry(host.storage.ballot, key, held[-1] if known and held else record))
             self._apply({key})
         invoked = request.invocation(client, host.settings, now_us)
-        write = PendingWrite(*invoked, record=record, length=len(self._log), tally=Tally(()))
-        write.tally = Tally(tuple(Quorum(one.members, min(write.quorum or one.w, one.n)) for one in host.placements))
+        own = Invocation(*invoked).quorum
+        tally = Tally(tuple(Quorum(one.members, min(own or one.w, one.n)) for one in host.placements))
+        write = PendingWrite(*invoked, record=record, length=len(self._log), tally=tally)
         self._note_record("leader_takes", key, record, needed=write.tally.needed)
         self._waiting[write.id] = write
         self.out.wake_after(write.settings.timeout_us, LeaderTimeout(write.id))

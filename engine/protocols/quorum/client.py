@@ -45,7 +45,8 @@ class FanOutClient(CausalClient, QuorumRequest):
         # Show a read's result only once it has its answer. Until then, a newer value may still arrive.
         writes = operation.type.writes
         done = not writes and operation.code == "quorum_reached"
-        record = operation.result[-1] if operation.result and (writes or done) else None
+        record = operation.record if writes else operation.found[-1] if done and operation.found else None
+        tally = operation.tally
         self.out.show(
             operation.id,
             OperationState(
@@ -55,8 +56,8 @@ class FanOutClient(CausalClient, QuorumRequest):
                 operation.client_value(record),
                 record.version if record else None,
                 operation.id if writes else record.write if record else None,
-                operation.tally.asked,
-                operation.tally.needed,
+                tally.asked,
+                tally.needed,
                 operation.round,
                 operation.answers,
                 OUTCOMES[operation.code].word,
@@ -67,8 +68,8 @@ class FanOutClient(CausalClient, QuorumRequest):
                 operation.attempt,
                 None,
                 siblings(operation.found) if done else (),
-                operation.tally.fallback_for.copy(),
-                operation.have,
+                tally.fallback_for.copy(),
+                tally.have,
             ),
         )
 
@@ -101,8 +102,8 @@ class FanOutClient(CausalClient, QuorumRequest):
         if operation.type.writes:
             facts["value"] = operation.value or ""
         if operation.phase == "put":
-            facts |= {"counter": operation.counter, "acks": operation.have}
+            facts |= {"counter": operation.counter, "acks": operation.tally.have}
         else:
-            facts["replies"] = operation.have
+            facts["replies"] = operation.tally.have
         code = {"ask": "ask_fails", "put": "write_fails"}.get(operation.phase, "read_fails")
         self.note(code, operation, **facts, needed=operation.tally.needed, code=operation.code)

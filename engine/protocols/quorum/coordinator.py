@@ -49,7 +49,7 @@ class Coordinator(QuorumRequest):
         self.out.show(f"{operation.id}@{self.host.id}", state)
 
     def concluded(self, operation: QuorumOperation) -> None:
-        self.note("coordinator_answers", operation, code=operation.code, acks=operation.have)
+        self.note("coordinator_answers", operation, code=operation.code, acks=operation.tally.have)
         reply = ClientReply(operation=operation.id, key=operation.key, records=operation.result, code=operation.code)
         self._concluded[operation.id] = reply
         self.out.send(operation.client, reply)

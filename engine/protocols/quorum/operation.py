@@ -13,6 +13,8 @@ from engine.units import Us
 from engine.values import Record, Says, Siblings, Version
 
 Phase = Literal["ask", "put", "get", "write_back"]
+# The tally until the first round begins.
+_NO_ROUND = Tally((Quorum((), 1),))
 
 
 class QuorumOperation(Invocation, eq=False):
@@ -29,7 +31,7 @@ class QuorumOperation(Invocation, eq=False):
     round: int = 1
     round_began_us: Us = 0
     retrying: bool = False
-    tally: Tally = field(default_factory=lambda: Tally(()))
+    tally: Tally = _NO_ROUND
     replies: dict[str, Siblings] = field(default_factory=dict)
     found: Siblings = ()
     winner: str | None = None
@@ -49,11 +51,6 @@ class QuorumOperation(Invocation, eq=False):
             case "write_back":
                 return RepairRequest(operation=self.id, key=self.key, records=self.found, round=self.round)
         return GetRequest(operation=self.id, key=self.key, round=self.round)
-
-    @property
-    def have(self) -> int:
-        """Positive answers so far in this round, counted by replica."""
-        return self.tally.have
 
     @property
     def counter(self) -> int:
@@ -90,14 +87,12 @@ class QuorumOperation(Invocation, eq=False):
         about to answer reads.
         """
         writes = phase in ("put", "write_back")
-        return tuple(
-            Quorum(placement.replicas(self.key), self._needed(phase, placement))
-            for placement in (self.placements if writes else self.placements[:1])
-        )
+        placements = self.placements if writes else self.placements[:1]
+        return tuple([Quorum(one.replicas(self.key), self._needed(phase, one)) for one in placements])
 
     def _needed(self, phase: Phase, placement: Placement) -> int:
         # An own quorum was chosen for one n. For the replicas before or after a change of n, it could be too small.
-        own = self.quorum if (placement.n, placement.w, placement.r) == self.settings.quorums else None
+        own = self.quorum if self.quorum and (placement.n, placement.w, placement.r) == self.settings.quorums else None
         match phase:
             case "put":
                 return own or placement.w

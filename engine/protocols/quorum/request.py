@@ -156,7 +156,7 @@ class QuorumRequest(Role):
         if operation is None:
             return
         code = "ack" if operation.pending and operation.round == ack.round else "late_ack"
-        self.note(code, operation, node=node, have=operation.have, needed=operation.tally.needed)
+        self.note(code, operation, node=node, have=operation.tally.have, needed=operation.tally.needed)
         self._settle(operation)
 
     @handles(PutStale)
@@ -176,19 +176,20 @@ class QuorumRequest(Role):
         operation = self._answered(node, reply, "value", reply.records)
         if operation is None:
             return
-        have: dict[str, Fact] = {"have": operation.have, "needed": operation.tally.needed}
+        records, have, needed = reply.records, operation.tally.have, operation.tally.needed
         if not operation.pending or operation.round != reply.round:
             self.note("late_reply", operation, node=node)
             if operation.type.reads and operation.code == "quorum_reached":
-                operation.replies[node] = reply.records
+                operation.replies[node] = records
                 self._repair(operation, (node,))
-        elif not reply.records:
-            self.note("reply_empty", operation, node=node, **have)
-        elif len(reply.records) > 1:
-            values = ", ".join(record.value for record in reply.records)
-            self.note("reply_siblings", operation, node=node, values=values, **have)
+        elif not records:
+            self.note("reply_empty", operation, node=node, have=have, needed=needed)
+        elif len(records) > 1:
+            values = ", ".join(record.value for record in records)
+            self.note("reply_siblings", operation, node=node, values=values, have=have, needed=needed)
         else:
-            self.note("reply", operation, node=node, **newest(reply.records), **have)
+            value, counter = records[0].value, records[0].version.counter
+            self.note("reply", operation, node=node, value=value, counter=counter, have=have, needed=needed)
         self._settle(operation)
 
     @handles(RepairAck)
@@ -246,7 +247,7 @@ class QuorumRequest(Role):
                 self._reached(operation)
             elif verdict == "impossible":
                 self._impossible(operation)
-        if operation.tally.complete and not operation.pending:
+        if not operation.pending and operation.tally.complete:
             self.operations.pop(operation.id, None)
 
     def _reached(self, operation: QuorumOperation) -> None:
@@ -334,16 +335,10 @@ class QuorumRequest(Role):
             return
         operation.attempt += 1
         operation.tally.ask_again()
-        self._ask_all(operation)
+        operation.tally.ask_all(operation.quorums(operation.phase))
         self.note("retries", operation, attempt=operation.attempt)
         self.out.wake_after(operation.settings.timeout_us, AttemptTimeout(operation.id, operation.attempt))
         self._send(operation)
-
-    @staticmethod
-    def _ask_all(operation: QuorumOperation) -> None:
-        """Ask every replica from now on, even if a sample was enough so far."""
-        operation.tally.quorums = operation.quorums(operation.phase)
-        operation.tally.ask(operation.tally.replicas)
 
     @handles(RetryDue)
     def on_retry_due(self, timer: RetryDue) -> None:
@@ -370,7 +365,7 @@ class QuorumRequest(Role):
                 self._send(operation)
             else:
                 asked = operation.tally.asked
-                self._ask_all(operation)
+                operation.tally.ask_all(operation.quorums(operation.phase))
                 self.show(operation)
                 self._send_to(operation, tuple(node for node in operation.tally.asked if node not in asked))
                 self._settle(operation)
@@ -378,7 +373,7 @@ class QuorumRequest(Role):
     # Helpers
 
     def note(self, code: str, operation: QuorumOperation, /, **facts: Fact) -> None:
-        self.out.note(code, client=self.host.id, operation=operation.id, **facts)
+        self.out.emit(code, {"client": self.host.id, "operation": operation.id, **facts})
 
     def _note_beginning(self, code: str, operation: QuorumOperation, **facts: Fact) -> None:
         size: dict[str, Fact] = {"asked": len(operation.tally.asked), "needed": operation.tally.needed}
