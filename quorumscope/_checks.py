@@ -15,8 +15,16 @@ from quorumscope._simulation import Simulation
 from quorumscope._text import Table, as_html, as_text, explained
 from webapp.histories import read_file
 from webapp.histories.jepsen import write_edn
-from webapp.histories.text import covered, error_sentence, note_sentence, operation_rows
-from webapp.histories.verdicts import NO_ANSWERS, coverage_of, judge, witness_of
+from webapp.histories.verdicts import (
+    NO_ANSWERS,
+    coverage_of,
+    covered,
+    error_sentence,
+    judge,
+    note_sentence,
+    operation_rows,
+    witness_of,
+)
 from webapp.i18n.catalog import sentence
 
 Condition: TypeAlias = Literal[

@@ -11,7 +11,7 @@ from engine.counterexamples.deepening import FAULTS_DEFAULT, RUNS_DEFAULT
 from quorumscope._checks import Verdict, history_of
 from quorumscope._simulation import Simulation
 from quorumscope._text import explained
-from webapp.histories.text import violation_sentence
+from webapp.histories.verdicts import violation_sentence
 
 
 class Counterexample(deepening.Counterexample, frozen=True):

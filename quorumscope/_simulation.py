@@ -11,7 +11,7 @@ from engine.commands import Command, Configure
 from engine.inspection import Inspection
 from engine.units import MS, Us
 from quorumscope._text import Table, as_html, as_text, explained
-from webapp.histories.text import run_rows
+from webapp.histories.verdicts import run_rows
 from webapp.i18n.catalog import counted
 
 # A workload makes thousands of operations on many keys. Tables show only this many.

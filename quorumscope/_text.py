@@ -7,7 +7,7 @@ from html import escape
 from msgspec import Struct
 
 from engine import Refused
-from webapp.histories.text import aligned
+from webapp.histories.verdicts import aligned
 from webapp.i18n.catalog import explain
 
 

@@ -28,8 +28,8 @@ COMMANDS = {
     "export": "webapp.cli.admin:export",
     "rooms": "webapp.cli.admin:rooms",
     "classes": "webapp.cli.admin:classes",
-    "backup": "webapp.cli.backup:backup",
-    "restore": "webapp.cli.backup:restore",
+    "backup": "webapp.cli.admin:backup",
+    "restore": "webapp.cli.admin:restore",
     "accounts": "webapp.cli.admin:accounts",
 }
 

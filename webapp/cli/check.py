@@ -14,8 +14,16 @@ from engine.checks.history_json import op_json
 from engine.outcomes import Refused
 from webapp.cli.console import Progress
 from webapp.histories import Found, parse_value, read_file
-from webapp.histories.text import aligned, covered, error_sentence, note_sentence, row_maker
-from webapp.histories.verdicts import judge, witness_of, witnesses_of
+from webapp.histories.verdicts import (
+    aligned,
+    covered,
+    error_sentence,
+    judge,
+    note_sentence,
+    row_maker,
+    witness_of,
+    witnesses_of,
+)
 from webapp.i18n.catalog import explain, sentence
 
 STDIN = "-"

@@ -28,7 +28,7 @@ from webapp.cli.console import Progress, fail, settings_or_fail
 from webapp.histories import facts_of_stop
 from webapp.histories.jepsen import write_edn
 from webapp.histories.shiviz import write_shiviz
-from webapp.histories.text import aligned, run_rows, violation_sentence
+from webapp.histories.verdicts import aligned, run_rows, violation_sentence
 from webapp.i18n.catalog import counted, explain, narrate, sentence
 from webapp.rooms import replay
 from webapp.rooms.embed import parse_settings

@@ -14,7 +14,7 @@ from engine import SCENARIOS
 from webapp.i18n.translations import TRANSLATIONS, BadTranslation, SourceText, read_all, sentences
 from webapp.lessons.lesson import built_in
 from webapp.lessons.prose import source
-from webapp.lessons.quiz import draft
+from webapp.lessons.quiz import questions
 
 _TEMPLATE = Path("dist", "messages.pot")
 
@@ -36,7 +36,7 @@ def scenarios() -> Iterator[SourceText]:
         for field in ("title", "claim", "text"):
             if text := getattr(scenario, field):
                 yield SourceText(f"scenario.{scenario.name}.{field}", text, "engine/scenarios")
-    yield SourceText(f"scenario.{draft.NAME}.title", draft.TITLE, "webapp/lessons/quiz/draft.py")
+    yield SourceText(f"scenario.{questions.NAME}.title", questions.TITLE, "webapp/lessons/quiz/questions.py")
 
 
 def lessons() -> Iterator[SourceText]:

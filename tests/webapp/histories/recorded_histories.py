@@ -19,8 +19,7 @@ from pathlib import Path
 
 from engine.checks import HistoryError
 from webapp.histories import read_histories
-from webapp.histories.text import error_sentence
-from webapp.histories.verdicts import judge
+from webapp.histories.verdicts import error_sentence, judge
 
 KNOWN = "known.json"
 

@@ -15,8 +15,7 @@ from webapp.cli.check import check
 from webapp.histories import parse_value, read_histories
 from webapp.histories.edn import read_forms
 from webapp.histories.jepsen import write_edn
-from webapp.histories.text import error_sentence
-from webapp.histories.verdicts import Coverage, judge, witness_of
+from webapp.histories.verdicts import Coverage, error_sentence, judge, witness_of
 
 
 def summary(text: str) -> tuple[str, Coverage, list[str]]:

@@ -18,7 +18,7 @@ from tests.support.server import CONSOLE
 from tests.support.services import Postgres
 from tests.support.store import NUMBERS, SAMPLES, TOO_OLD, told
 from webapp.cli import main
-from webapp.cli.backup import unpack
+from webapp.cli.admin import unpack
 from webapp.rooms.replay import replay
 from webapp.settings import ServerSettings
 from webapp.store.backup import BackupError, read_backup

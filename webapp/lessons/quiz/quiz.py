@@ -17,7 +17,7 @@ from engine.simulation import Simulation
 from engine.units import MS, Us
 from webapp.i18n.catalog import rounded
 from webapp.lessons.quiz import questions
-from webapp.lessons.quiz.draft import KEY, Draft, Question, QuizRun, names, phrase, values
+from webapp.lessons.quiz.questions import KEY, Draft, Question, QuizRun, names, phrase, values
 from webapp.rooms.replay import pack
 from webapp.rooms.walkthrough import Sentence
 
