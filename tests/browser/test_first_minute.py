@@ -53,6 +53,8 @@ def is_alive(page: Page) -> None:
 def test_the_first_surprise_takes_under_a_minute(server: Server, open_page: Open, viewport: dict, target: str) -> None:
     started_s = time.monotonic()
     page = open_page(server.address, viewport, ready=is_alive)
+    # Without the story's styles, the picture has no height on a desktop.
+    expect(page.locator("#stage")).to_have_css("flex-grow", "1")
     hand = Hand(page)
     texts = page.locator("h1").all_inner_texts()
     for label in ("Crash a node", "Restart"):

@@ -15,6 +15,8 @@ PHONE = {"width": 390, "height": 844}
 
 def test_a_lesson_on_a_phone(open_page: Open, server: Server) -> None:
     page = open_page(f"{server.address}lessons/five-masters", PHONE, "dark", ready)
+    # Without its client's color, a name is invisible.
+    expect(page.locator("#prose q-client").first).not_to_have_css("background-color", "rgba(0, 0, 0, 0)")
     word = page.locator("[data-step=claim] [data-term=leaderless]")
     word.click()
     check_accessible(page)

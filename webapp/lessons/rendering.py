@@ -55,7 +55,7 @@ def _mark(mark: Element, lesson: Lesson) -> None:
         case "q-client":
             clients = lesson.experiment.scenario.clients
             place = clients.index(mark.text) if mark.text in clients else 0
-            mark.set("class", f"who-{place % 2}")
+            mark.set("class", f"client-{place % 2}")
         case "q-number":
             mark.tag, mark.text = "output", "–"
             mark.attrib.update({"class": "number", "data-number": of, "aria-live": "off"})
