@@ -18,13 +18,13 @@ const requested = [];
 /** Whether the server stops answering such requests. */
 let isHeld = false;
 const { connection } = teacher.app;
-const ask = connection.call.bind(connection);
+const call = connection.call.bind(connection);
 connection.call = (/** @type {string} */ event, /** @type {any} */ request, /** @type {any[]} */ ...more) => {
   if (event === "peek") {
     requested.push(request.room);
     if (isHeld) return new Promise(() => {});
   }
-  return ask(event, request, ...more);
+  return call(event, request, ...more);
 };
 
 test("the teacher opens a copy, shows it to the class, and brings a student back", async () => {

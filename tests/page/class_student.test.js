@@ -136,10 +136,10 @@ test("students without access learn why", async () => {
 
   // A temporary server error doesn't remove a student from the class.
   const { connection } = ben.app;
-  const { ask } = connection;
+  const { call } = connection;
   connection.call = async () => ({ error: { code: "not_stored", sentence: "" } });
   await connection.enter();
-  connection.call = ask;
+  connection.call = call;
   assert.equal(ben.app.classroom.accessError, null);
   const clara = await week.student("Clara");
   await does(teacher, "remove_member", { member: memberOf(clara) });

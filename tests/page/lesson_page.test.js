@@ -143,10 +143,10 @@ test("a double click counts once", async () => {
   /** @type {object[]} */
   const requests = [];
   const { connection } = page.app;
-  const { ask } = connection;
+  const call = connection.call.bind(connection);
   connection.call = (/** @type {string} */ event, /** @type {any[]} */ ...more) => {
     if (event === "lesson") requests.push(more[0]);
-    return ask.call(connection, event, ...more);
+    return call(event, ...more);
   };
   const doubleClick = (/** @type {string} */ button) => {
     for (const detail of [1, 2])

@@ -25,10 +25,10 @@ from engine.commands import (
 # Count the commands that the server has accepted from this page.
 WATCH = """() => {
   const { connection } = window.quorumscope;
-  const ask = connection.call.bind(connection);
+  const call = connection.call.bind(connection);
   const taken = (window.taken = { count: 0, refused: "" });
   connection.call = async (event, request, expected) => {
-    const answer = await ask(event, request, expected);
+    const answer = await call(event, request, expected);
     if (event === "command" && !["set_speed", "run", "pause", "step"].includes(request.command.type)) {
       if (answer && !("error" in answer)) taken.count += 1;
       else taken.refused += ` ${JSON.stringify(request.command)}: ${JSON.stringify(answer)}`;
