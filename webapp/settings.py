@@ -141,10 +141,10 @@ class ServerSettings(Struct, frozen=True):
     lessons: Annotated[Path | None, Setting("QUORUMSCOPE_LESSONS", _FOLDER)] = None
     translations: Annotated[Path | None, Setting("QUORUMSCOPE_TRANSLATIONS", _TRANSLATIONS)] = None
     runtime: Annotated[Path | None, Setting("QUORUMSCOPE_RUNTIME", Path)] = None
-    sleep_after_s: Annotated[int, Setting("QUORUMSCOPE_SLEEP_AFTER", _integer(1, 86_400))] = 60
+    unload_after_s: Annotated[int, Setting("QUORUMSCOPE_UNLOAD_AFTER", _integer(1, 86_400))] = 60
     keep_rooms_days: Annotated[int, Setting("QUORUMSCOPE_KEEP_ROOMS", _DAYS)] = 180
     # A school year, and a bit more.
-    keep_runs_days: Annotated[int, Setting("QUORUMSCOPE_KEEP_RUNS", _DAYS)] = 400
+    keep_recordings_days: Annotated[int, Setting("QUORUMSCOPE_KEEP_RECORDINGS", _DAYS)] = 400
     keep_classes_days: Annotated[int, Setting("QUORUMSCOPE_KEEP_CLASSES", _DAYS)] = 400
     contact: Annotated[str | None, Setting("QUORUMSCOPE_CONTACT", _CONTACT)] = None
     accounts: Annotated[Accounts, Setting("QUORUMSCOPE_ACCOUNTS", _one_of(Accounts))] = "none"
@@ -160,12 +160,14 @@ class ServerSettings(Struct, frozen=True):
     metrics: Annotated[Switch, Setting("QUORUMSCOPE_METRICS", _one_of(Switch))] = "off"
     connections: Annotated[int, Setting("QUORUMSCOPE_CONNECTIONS", _integer(0, 100_000))] = 3_000
     request_timeout_s: Annotated[int, Setting("QUORUMSCOPE_REQUEST_TIMEOUT", _integer(0, 86_400))] = 75
-    rooms_made: Annotated[str, Setting("QUORUMSCOPE_ROOMS_MADE", _RATE)] = "3000/minute;20000/hour"
+    new_rooms: Annotated[str, Setting("QUORUMSCOPE_NEW_ROOMS", _RATE)] = "3000/minute;20000/hour"
     megabytes_stored: Annotated[str, Setting("QUORUMSCOPE_MEGABYTES_STORED", _RATE)] = "500/hour;2000/day"
     disk_reserve_mb: Annotated[int, Setting("QUORUMSCOPE_DISK_RESERVE", _integer(0, 1_000_000))] = 200
     memory_mb: Annotated[int, Setting("QUORUMSCOPE_MEMORY", _integer(0, 1_000_000))] = 400
     commands: Annotated[str, Setting("QUORUMSCOPE_COMMANDS", _RATE)] = "60/second;3000/minute"
-    commands_of_address: Annotated[str, Setting("QUORUMSCOPE_COMMANDS_OF_ADDRESS", _RATE)] = "2000/second;36000/minute"
+    commands_per_address: Annotated[str, Setting("QUORUMSCOPE_COMMANDS_PER_ADDRESS", _RATE)] = (
+        "2000/second;36000/minute"
+    )
     kilobytes: Annotated[str, Setting("QUORUMSCOPE_KILOBYTES", _RATE)] = "2000/minute"
     requests: Annotated[str, Setting("QUORUMSCOPE_REQUESTS", _RATE)] = "9000/minute"
     wrong_codes: Annotated[str, Setting("QUORUMSCOPE_WRONG_CODES", _RATE)] = "600/minute;3000/hour;6000/day"

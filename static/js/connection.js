@@ -2,7 +2,7 @@
  * The connection to the server: requests with their answers, and frames in order. No other file uses Socket.IO.
  *
  * @import { Classroom } from "./classroom/classroom.js"
- * @import { Again, Branches, Error as Refusal, Frame, Joined, RoomCommand } from "./protocol.js"
+ * @import { Reconnect, Branches, Error as Refusal, Frame, Joined, RoomCommand } from "./protocol.js"
  */
 import { io } from "socket.io-client";
 import { engine } from "./lib/http.js";
@@ -74,9 +74,9 @@ export class Connection {
       this.listeners.onRefused(data);
       this.reconnect({ in_ms: (data.retry_s ?? 1) * 1000 });
     });
-    this.socket.on("again", (/** @type {Again} */ again) => this.reconnect(again));
+    this.socket.on("reconnect", (/** @type {Reconnect} */ request) => this.reconnect(request));
     this.socket.on("frame", (/** @type {Frame} */ frame) => this.receive(frame));
-    this.socket.on("how_far", () => this.socket.emit("seen", { epoch: this.epoch, number: this.number }));
+    this.socket.on("request_seen", () => this.socket.emit("seen", { epoch: this.epoch, number: this.number }));
     this.socket.on("branches", (/** @type {Branches} */ branches) => this.listeners.onBranches(branches));
     const { classroom } = this.where;
     if (classroom) {
@@ -102,7 +102,7 @@ export class Connection {
     return { lang: document.documentElement.lang, at: at ?? home ?? "" };
   }
 
-  /** Reconnect after a delay. @param {Partial<Again>} again */
+  /** Reconnect after a delay. @param {Partial<Reconnect>} request */
   reconnect({ in_ms = 0, at = null }) {
     setTimeout(() => {
       this.socket.disconnect();
@@ -224,7 +224,7 @@ export class Connection {
     } catch {
       return null;
     }
-    if (answer.error?.code === "elsewhere") {
+    if (answer.error?.code === "wrong_worker") {
       // Another process has the room. Reconnect to that one, and join the room there.
       const { room } = /** @type {{ room?: string }} */ (request);
       if (room) this.room = room;

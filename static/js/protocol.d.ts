@@ -451,18 +451,18 @@ export interface Frame {
 }
 
 /**
- * Event `how_far`: the server asks which frames you have read. Reply immediately with `seen`.
+ * Event `request_seen`: the server asks which frames you have read. Reply immediately with `seen`.
  */
-export interface HowFar {
+export interface RequestSeen {
 }
 
 /**
- * Event `again`: reconnect after `in_ms` milliseconds, then join the same room.
+ * Event `reconnect`: reconnect after `in_ms` milliseconds, then join the same room.
  *
  * Another process has the room now, or this one is about to stop. If there is an `at`, send it as the parameter `at`
  * in the URL of the new connection.
  */
-export interface Again {
+export interface Reconnect {
   readonly in_ms: number;
   readonly at: string | null;
 }
@@ -1738,7 +1738,7 @@ export interface JoinRequest {
 /**
  * Event `command`: send a command to the current room.
  */
-export interface DoRequest {
+export interface SendCommandRequest {
   readonly command: RoomCommand;
 }
 
@@ -1749,7 +1749,7 @@ export interface ResyncRequest {
 }
 
 /**
- * Event `seen`: report the latest frame that you have read, in reply to `how_far`.
+ * Event `seen`: report the latest frame that you have read, in reply to `request_seen`.
  *
  * If you do not reply, the server stops sending frames after a while. Once you have reported the last frame it sent,
  * you get the room's full state. You can ignore the acknowledgment.
@@ -1819,7 +1819,7 @@ export interface UnpackRequest {
 /**
  * Event `digest`: get the digest of the current room's run so far.
  */
-export interface FingerprintRequest {
+export interface GetDigestRequest {
 }
 
 /**

@@ -182,7 +182,7 @@ class Line(WSListener):
             self.keeps.append((wall_s, packet))
         if packet.startswith(b'42["frame"'):
             self._take(_heard(packet), wall_s)
-        elif packet.startswith(b'42["how_far"'):
+        elif packet.startswith(b'42["request_seen"'):
             if self._crowd.acknowledges:
                 self.tell("seen", epoch=self.epoch, number=self.number)
         elif packet == b"2":

@@ -88,7 +88,7 @@ class Sample(Struct):
         return [f"{self.minutes:.1f}", *numbers, f"{self.database_mb:.1f}", f"{self.late_ms:.0f}"]
 
 
-GAUGES = ("greenlets", "connections", "rooms_awake", "classes_awake")
+GAUGES = ("greenlets", "connections", "rooms_loaded", "classes_loaded")
 HEADS = [
     "minute",
     "memory, MB",

@@ -13,8 +13,8 @@ from tests.support.accounts import HASHED, PASSWORD
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import DESKTOP, PHONE, address_of, live, watch
 from tests.support.server import Server
-from webapp.accounts.accounts import INVITED_DAYS, new_account_id, send_out
-from webapp.i18n.text_validation import likeness
+from webapp.accounts.accounts import INVITED_DAYS, create_link_token, new_account_id
+from webapp.i18n.text_validation import lookalike_key
 from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.opening import open_file
 
@@ -32,14 +32,14 @@ def invite(site: Server) -> str:
     """The link that a site operator would send."""
     database = open_file(site.data_dir / "rooms.sqlite3")
     with contextlib.closing(database):
-        token = send_out(AccountStore(database), time.time_ns() // 1_000_000, INVITED_DAYS)
+        token = create_link_token(AccountStore(database), time.time_ns() // 1_000_000, INVITED_DAYS)
     return f"{site.address}account/sign-up#{token}"
 
 
 def have_account(site: Server, name: str) -> None:
     database = open_file(site.data_dir / "rooms.sqlite3")
     with contextlib.closing(database):
-        AccountStore(database).add_account(AccountRow(new_account_id(), name, HASHED), likeness(name))
+        AccountStore(database).add_account(AccountRow(new_account_id(), name, HASHED), lookalike_key(name))
 
 
 def device(browser: Browser, contexts: list[BrowserContext], **options) -> Page:

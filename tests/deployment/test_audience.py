@@ -66,7 +66,7 @@ class Person:
             follows = before and before["epoch"] == value["epoch"] and before["number"] + 1 == value["number"]
             self.gaps += not value["is_keyframe"] and not follows
             self.frames.append(value)
-        elif event == "how_far":
+        elif event == "request_seen":
             last = self.frames[-1]
             self.line.say("seen", {"epoch": last["epoch"], "number": last["number"]})
 
@@ -135,7 +135,7 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     assert sum(one.gaps for one in viewers) == 0
     refused = viewers[0].line.ask("command", {"command": {"type": "write", "client": "A", "key": "k", "value": "w"}})
     assert refused["error"]["code"] == "viewers_cannot_act"
-    assert viewers[0].line.ask("peek", {"room": stage})["error"]["code"] == "elsewhere"
+    assert viewers[0].line.ask("peek", {"room": stage})["error"]["code"] == "wrong_worker"
 
     other = teacher.line.ask("open", {"seed": 1})["room"]
     until(people, lambda: all(one.told["class"]["stage"] == other for one in people))
@@ -152,7 +152,7 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     until(people, lambda: all(not one.told["class"]["locked"] for one in viewers))
     until(people, lambda: all(len(one.frames) > n for one, n in zip(viewers, before, strict=True)))
     until(people, all_stand_with_the_teacher)
-    assert not any("again" in one.told for one in viewers)
+    assert not any("reconnect" in one.told for one in viewers)
 
     # Worker b owns nothing.
     mine = dict(owners)[class_id]
@@ -178,9 +178,9 @@ def test_if_the_worker_of_the_class_is_down_its_viewers_move(site: RelayedSite) 
     viewer = Person(site.b, "", token)
     until([viewer], lambda: viewer.frames)
     site.a.kill()
-    until([viewer], lambda: "again" in viewer.told)
+    until([viewer], lambda: "reconnect" in viewer.told)
     # The proxy uses this to route. If worker a doesn't answer, b takes over its classes.
-    assert viewer.told["again"]["at"] == made.id
+    assert viewer.told["reconnect"]["at"] == made.id
     back = Person(site.b, made.id, token)
     assert back.entered["role"] == "viewer"
     assert back.line.ask("join", {"room": back.told["class"]["stage"]})["accepted"]

@@ -57,7 +57,7 @@ class Worker:
 
 def read(viewer: Viewer) -> list[str]:
     """Read everything that a viewer was sent, without the envelopes."""
-    queue = viewer.line.queue
+    queue = viewer.socket.queue
     return [queue.get().data.removeprefix('2["frame","').removesuffix('"]') for _ in range(queue.qsize())]
 
 

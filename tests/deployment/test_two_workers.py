@@ -51,7 +51,7 @@ def test_the_doctor_finds_no_problems(site: TwoWorkers) -> None:
 
 def test_the_wrong_worker_refuses_a_room(site: TwoWorkers) -> None:
     room = new_room(site, "a", seed=1)
-    for at, code in (("b", "elsewhere"), (room, None)):
+    for at, code in (("b", "wrong_worker"), (room, None)):
         line = Line(site, at)
         try:
             answer = line.ask("join", {"room": room})

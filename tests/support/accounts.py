@@ -10,7 +10,7 @@ from werkzeug.test import TestResponse
 
 from webapp.accounts.accounts import Accounts, new_account_id
 from webapp.accounts.views import begin_session
-from webapp.i18n.text_validation import likeness
+from webapp.i18n.text_validation import lookalike_key
 from webapp.store.account_store import AccountRow
 
 PASSWORD = "correct horse battery"
@@ -83,7 +83,7 @@ class Person:
     def enter(self, name: str, account_id: str | None = None) -> "Person":
         """Create an account and its session directly, without the cost of a password."""
         row = AccountRow(account_id or new_account_id(), name, HASHED)
-        self.client.application.extensions["site"][Accounts]._store.add_account(row, likeness(name))
+        self.client.application.extensions["site"][Accounts]._store.add_account(row, lookalike_key(name))
         with self.client.application.test_request_context(), self.client.session_transaction() as kept:
             begin_session(row)
             kept.update(session)

@@ -46,7 +46,7 @@ class Client:
         self.frames = self.record("frame")
         self.errors = self.record("error")
         self.branches = self.record("branches")
-        self._socket.on("how_far", self._say_how_far)
+        self._socket.on("request_seen", self._send_seen)
         self._socket.connect(f"{server.address}?{query}", transports=[transport])
 
     def record(self, event: str) -> list[dict[str, Any]]:
@@ -61,7 +61,7 @@ class Client:
         self._socket.on(event, take)
         return heard
 
-    def _say_how_far(self, _asked: object) -> None:
+    def _send_seen(self, _asked: object) -> None:
         last = self.frames[-1]
         self._socket.emit("seen", {"epoch": last["epoch"], "number": last["number"]})
 

@@ -41,7 +41,7 @@ class Client(ClientMixin):
         return scope
 
     def check_redirect_uri(self, redirect_uri: str) -> bool:
-        return redirect_uri.endswith("/account/elsewhere/back")
+        return redirect_uri.endswith("/account/oidc/callback")
 
     def check_client_secret(self, client_secret: str) -> bool:
         return client_secret == SECRET

@@ -9,7 +9,7 @@ from typing import TypeVar
 from engine.outcomes import Refused
 from webapp.accounts.login_throttle import LoginThrottle, Visitor
 from webapp.accounts.passwords import Passwords
-from webapp.i18n.text_validation import likeness, line
+from webapp.i18n.text_validation import line, lookalike_key
 from webapp.server.errors import register_errors
 from webapp.settings import SignUp
 from webapp.store.account_store import AccountRow, AccountStore, ClassTaken, NameTaken, NotInvited
@@ -24,7 +24,7 @@ INVITED_DAYS = 7
 RESET_DAYS = 2
 
 # How many numbers to try if a name from an OpenID provider is taken: “Ada”, “Ada 2”, and so on.
-_NAMESAKES_MAX = 1_000
+_SAME_NAMES_MAX = 1_000
 
 T = TypeVar("T")
 
@@ -36,15 +36,15 @@ ERRORS = {
     "short_password": (400, "The password is too short."),
     "long_password": (400, "The password is too long."),
     "account_taken": (409, "Another account has this name."),
-    "account_closed": (403, "The site operator has deactivated the account."),
+    "account_deactivated": (403, "The site operator has deactivated the account."),
     "not_invited": (403, "The invitation is invalid, has expired, or was already used."),
-    "no_reset": (403, "The link for a new password is invalid, has expired, or was already used."),
+    "invalid_reset_link": (403, "The link for a new password is invalid, has expired, or was already used."),
     "too_many_tries": (429, "There were too many attempts to sign in."),
     "stale_form": (403, "The form comes from another session or another site."),
-    "held_already": (409, "The class already belongs to another account."),
-    "provider_silent": (503, "The OpenID provider does not answer, or its answer is invalid."),
+    "class_has_account": (409, "The class already belongs to another account."),
+    "provider_unavailable": (503, "The OpenID provider does not answer, or its answer is invalid."),
     "provider_refused": (403, "The OpenID provider did not confirm the user's identity."),
-    "not_allowed_here": (403, "The OpenID provider knows this person, but the site only accepts others."),
+    "user_not_allowed": (403, "The OpenID provider knows this person, but the site only accepts others."),
 }
 register_errors(ERRORS)
 
@@ -64,7 +64,7 @@ class Accounts:
         wall_ms: Callable[[], int],
         lock: AbstractContextManager[object],
     ) -> None:
-        self.sign_up_is = sign_up
+        self.sign_up_mode = sign_up
         self.passwords = Passwords()
         self._store = store
         self._wall_ms = wall_ms
@@ -81,30 +81,30 @@ class Accounts:
         """
         self._throttle.count(visitor)
         shown = line(name, "name", NAME_MAX)
-        digest = self._invited(invitation)
+        digest = self._check_invitation(invitation)
         # The store would notice, too, but only after hashing the password, and that's expensive.
-        if self._stored(lambda: self._store.account_named(likeness(shown))):
+        if self._stored(lambda: self._store.account_named(lookalike_key(shown))):
             raise Refused("account_taken", "name")
         row = AccountRow(new_account_id(), shown, self.passwords.hashed(password), created_ms=self._wall_ms())
-        self._stored(lambda: self._store.add_account(row, likeness(shown), digest, self._wall_ms()))
+        self._stored(lambda: self._store.add_account(row, lookalike_key(shown), digest, self._wall_ms()))
         return row
 
     def sign_in(self, name: str, password: str, visitor: Visitor) -> AccountRow:
         """Return the account with this name and password.
 
         Raises:
-            Refused: wrong_password (also if the account doesn't exist), account_closed, too_many_tries, or busy.
+            Refused: wrong_password (also if the account doesn't exist), account_deactivated, too_many_tries, or busy.
         """
-        folded = likeness(" ".join(name.split())[:NAME_MAX])
+        folded = lookalike_key(" ".join(name.split())[:NAME_MAX])
         row = self._stored(lambda: self._store.account_named(folded))
         self._throttle.count(visitor, folded if row is None else row.id)
-        fits, anew = self.passwords.check(password, None if row is None else row.password)
-        if row is None or not fits:
+        matches, rehashed = self.passwords.check(password, None if row is None else row.password)
+        if row is None or not matches:
             raise Refused("wrong_password", "password")
         if row.deactivated:
-            raise Refused("account_closed")
-        if anew is not None:
-            self._stored(lambda: self._store.set_password(row.id, anew))
+            raise Refused("account_deactivated")
+        if rehashed is not None:
+            self._stored(lambda: self._store.set_password(row.id, rehashed))
         return row
 
     def change_password(self, row: AccountRow, password: str, new: str, visitor: Visitor) -> int:
@@ -130,40 +130,42 @@ class Accounts:
         """Set a new password, with the token from a reset link.
 
         Raises:
-            Refused: no_reset, account_closed, too_many_tries, busy, or the password is too short or too long.
+            Refused: invalid_reset_link, account_deactivated, too_many_tries, busy, or the password isn't allowed.
         """
         self._throttle.count(visitor)
         digest = _digest(token.strip())
         if not self._stored(lambda: self._store.is_valid(digest, self._wall_ms(), resets=True)):
-            raise Refused("no_reset", "invitation")
+            raise Refused("invalid_reset_link", "invitation")
         hashed = self.passwords.hashed(new)
-        row = self._stored(lambda: self._store.reset_password(digest, hashed, self._wall_ms()), gone="no_reset")
+        row = self._stored(
+            lambda: self._store.reset_password(digest, hashed, self._wall_ms()), code_if_used="invalid_reset_link"
+        )
         if row.deactivated:
-            raise Refused("account_closed")
+            raise Refused("account_deactivated")
         return row
 
     # With an OpenID provider
 
-    def welcome(self, issuer: str, subject: str, name: str, invitation: str) -> AccountRow:
+    def sign_in_with_provider(self, issuer: str, subject: str, name: str, invitation: str) -> AccountRow:
         """Sign in a user from an OpenID provider. Create an account on the first visit. Raises Refused."""
         row = self._stored(lambda: self._store.account_of_subject(issuer, subject))
         if row is None:
-            row = self._first_time(issuer, subject, name, self._invited(invitation))
+            row = self._sign_up_with_provider(issuer, subject, name, self._check_invitation(invitation))
         if row.deactivated:
-            raise Refused("account_closed")
+            raise Refused("account_deactivated")
         return row
 
-    def _first_time(self, issuer: str, subject: str, name: str, digest: str | None) -> AccountRow:
+    def _sign_up_with_provider(self, issuer: str, subject: str, name: str, digest: str | None) -> AccountRow:
         account_id = new_account_id()
         try:
-            wished = line(name, "name", NAME_MAX - 5)
+            preferred = line(name, "name", NAME_MAX - 5)
         except Refused:
-            wished = account_id
-        for number in range(1, _NAMESAKES_MAX):
-            shown = wished if number == 1 else f"{wished} {number}"
+            preferred = account_id
+        for number in range(1, _SAME_NAMES_MAX):
+            shown = preferred if number == 1 else f"{preferred} {number}"
             row = AccountRow(account_id, shown, None, issuer, subject, created_ms=self._wall_ms())
             try:
-                self._stored(lambda: self._store.add_account(row, likeness(row.name), digest, self._wall_ms()))  # noqa: B023
+                self._stored(lambda: self._store.add_account(row, lookalike_key(row.name), digest, self._wall_ms()))  # noqa: B023
             except Refused as refused:
                 if refused.code != "account_taken":
                     raise
@@ -190,34 +192,34 @@ class Accounts:
 
     # Classes
 
-    def hold(self, row: AccountRow, class_id: str) -> None:
-        """Make the account the owner of a class. Raises Refused("held_already")."""
+    def add_class(self, row: AccountRow, class_id: str) -> None:
+        """Make the account the owner of a class. Raises Refused("class_has_account")."""
         self._stored(lambda: self._store.add_class(row.id, class_id))
 
     def classes_of(self, row: AccountRow) -> list[tuple[str, int]]:
         """Return each class's ID and the generation of its owner's access token, newest first."""
         return self._stored(lambda: self._store.classes_of(row.id))
 
-    def _invited(self, invitation: str) -> str | None:
+    def _check_invitation(self, invitation: str) -> str | None:
         """Return the digest of a valid invitation, or None if anyone can sign up. Raises Refused("not_invited")."""
-        if self.sign_up_is == "open":
+        if self.sign_up_mode == "open":
             return None
         digest = _digest(invitation.strip())
         if not self._stored(lambda: self._store.is_valid(digest, self._wall_ms())):
             raise Refused("not_invited", "invitation")
         return digest
 
-    def _stored(self, act: Callable[[], T], gone: str = "not_invited") -> T:
+    def _stored(self, action: Callable[[], T], code_if_used: str = "not_invited") -> T:
         try:
             with self._lock:
-                return act()
+                return action()
         except NameTaken:
             raise Refused("account_taken", "name") from None
         except NotInvited:
             # Someone else has used it in the meantime.
-            raise Refused(gone, "invitation") from None
+            raise Refused(code_if_used, "invitation") from None
         except ClassTaken:
-            raise Refused("held_already") from None
+            raise Refused("class_has_account") from None
         except StoreFailed as failed:
             raise Refused("not_stored", reason=str(failed)) from failed
 
@@ -229,7 +231,7 @@ def new_account_id() -> str:
     return secrets.token_urlsafe(12)
 
 
-def send_out(store: AccountStore, now_ms: int, days: int, account_id: str | None = None) -> str:
+def create_link_token(store: AccountStore, now_ms: int, days: int, account_id: str | None = None) -> str:
     """Create an invitation, or a password reset if there's an account ID.
 
     Returns:

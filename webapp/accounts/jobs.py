@@ -28,8 +28,10 @@ class CheckPassword(Job, frozen=True):
     def run(self, emit: Emit) -> Answer:
         try:
             # Hashing takes as long as comparing, so the timing doesn't reveal whether the account exists.
-            fits = HASHER.verify(self.hashed, self.password) if self.hashed else HASHER.hash(self.password) == ""
+            matches = HASHER.verify(self.hashed, self.password) if self.hashed else HASHER.hash(self.password) == ""
         except (VerificationError, InvalidHashError):
-            fits = False
-        anew = HASHER.hash(self.password) if fits and self.hashed and HASHER.check_needs_rehash(self.hashed) else None
-        return {"fits": fits, "anew": anew}
+            matches = False
+        rehashed = (
+            HASHER.hash(self.password) if matches and self.hashed and HASHER.check_needs_rehash(self.hashed) else None
+        )
+        return {"matches": matches, "rehashed": rehashed}

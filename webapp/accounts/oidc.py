@@ -14,7 +14,7 @@ from engine.outcomes import Refused
 from webapp.settings import ServerSettings
 
 # How long to wait for the provider.
-ANSWER_S = 10
+TIMEOUT_S = 10
 
 _STATES = "_state_"
 
@@ -38,26 +38,26 @@ class Provider:
             client_kwargs={
                 "scope": "openid profile email",
                 "code_challenge_method": "S256",
-                "default_timeout": ANSWER_S,
+                "default_timeout": TIMEOUT_S,
             },
         )
 
-    def send(self, back_to: str) -> Response:
-        """Redirect to the provider. Raises Refused("provider_silent")."""
+    def redirect(self, callback_url: str) -> Response:
+        """Redirect to the provider. Raises Refused("provider_unavailable")."""
         # Only a browser's latest attempt counts. Keeping the others would make the cookie larger each time.
         forget_states()
         try:
             self._check_metadata()
-            sent: Response = self._client.authorize_redirect(back_to)
+            response: Response = self._client.authorize_redirect(callback_url)
         except (AuthlibBaseError, RequestException, RuntimeError, ValueError) as error:
-            raise _refused("provider_silent", error) from error
-        return sent
+            raise _refused("provider_unavailable", error) from error
+        return response
 
-    def come_back(self) -> tuple[str, str, str]:
+    def identify(self) -> tuple[str, str, str]:
         """Return the issuer, subject, and name of a user who returns from the provider.
 
         Raises:
-            Refused: provider_refused, provider_silent, or not_allowed_here.
+            Refused: provider_refused, provider_unavailable, or user_not_allowed.
         """
         try:
             metadata = self._check_metadata()
@@ -69,17 +69,17 @@ class Provider:
                 },
             )
         except RequestException as error:
-            raise _refused("provider_silent", error) from error
+            raise _refused("provider_unavailable", error) from error
         except (AuthlibBaseError, JoseError, KeyError, RuntimeError, TypeError, ValueError) as error:
             raise _refused("provider_refused", error) from error
         finally:
             forget_states()
-        told: dict[str, Any] = token.get("userinfo") or {}
-        match told.get("sub"):
+        claims: dict[str, Any] = token.get("userinfo") or {}
+        match claims.get("sub"):
             case str(subject) if subject:
-                if not is_allowed(told, self._settings.allowed_domain, self._settings.allowed_claim):
-                    raise Refused("not_allowed_here")
-                return (str(metadata["issuer"]), subject, _name(told) or subject)
+                if not is_allowed(claims, self._settings.allowed_domain, self._settings.allowed_claim):
+                    raise Refused("user_not_allowed")
+                return (str(metadata["issuer"]), subject, _name(claims) or subject)
         raise Refused("provider_refused")
 
     def _check_metadata(self) -> dict[str, Any]:
@@ -95,7 +95,7 @@ class Provider:
         return metadata
 
 
-def is_allowed(told: dict[str, Any], domain: str | None, claim: str | None) -> bool:
+def is_allowed(claims: dict[str, Any], domain: str | None, claim: str | None) -> bool:
     """Tell whether the claims of an ID token meet the site's conditions.
 
     Args:
@@ -104,13 +104,13 @@ def is_allowed(told: dict[str, Any], domain: str | None, claim: str | None) -> b
     """
     if domain is not None:
         # Without a check by the provider, anyone could enter an address of this domain. Some send the text "true".
-        is_verified = told.get("email_verified") in (True, "true")
-        if not is_verified or str(told.get("email")).rpartition("@")[2].lower() != domain.lower():
+        is_verified = claims.get("email_verified") in (True, "true")
+        if not is_verified or str(claims.get("email")).rpartition("@")[2].lower() != domain.lower():
             return False
     if claim is not None:
-        name, _, wanted = claim.partition("=")
-        found = told.get(name)
-        return wanted in found if isinstance(found, list) else wanted == found
+        name, _, required = claim.partition("=")
+        found = claims.get(name)
+        return required in found if isinstance(found, list) else required == found
     return True
 
 
@@ -125,6 +125,6 @@ def forget_states() -> None:
         del session[name]
 
 
-def _name(told: dict[str, Any]) -> str | None:
-    claims = (told.get(claim) for claim in ("preferred_username", "name", "email"))
-    return next((claim for claim in claims if isinstance(claim, str) and claim.strip()), None)
+def _name(claims: dict[str, Any]) -> str | None:
+    names = (claims.get(claim) for claim in ("preferred_username", "name", "email"))
+    return next((claim for claim in names if isinstance(claim, str) and claim.strip()), None)

@@ -36,8 +36,8 @@ class Passwords:
         Raises:
             Refused: busy.
         """
-        told = self._pool.result(lambda: CheckPassword(_normal(password)[:PASSWORD_MAX], hashed))
-        return bool(told["fits"]), told["anew"]
+        answer = self._pool.result(lambda: CheckPassword(_normal(password)[:PASSWORD_MAX], hashed))
+        return bool(answer["matches"]), answer["rehashed"]
 
     def warm(self) -> None:
         """Start the child process early, because someone is about to sign in."""

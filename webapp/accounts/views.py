@@ -110,7 +110,7 @@ def _signed_in() -> AccountRow | None:
     return row
 
 
-def must_be_signed_in() -> AccountRow:
+def require_account() -> AccountRow:
     """Return the account that is signed in. Raises Refused("sign_in_first")."""
     if (row := signed_in()) is None:
         raise Refused("sign_in_first")
@@ -129,9 +129,9 @@ def begin_session(row: AccountRow, generation: int | None = None) -> None:
 
 
 def end_session() -> None:
-    kept = {name: session[name] for name in (BROWSER, "_permanent") if name in session}
+    remaining = {name: session[name] for name in (BROWSER, "_permanent") if name in session}
     session.clear()
-    session.update(kept)
+    session.update(remaining)
     g.account = None
 
 
@@ -163,12 +163,12 @@ def local(address: str | None) -> str | None:
     return None if parts.scheme or parts.netloc else address
 
 
-def with_account(told: dict[str, Any]) -> dict[str, Any]:
+def with_account(boot: dict[str, Any]) -> dict[str, Any]:
     """Add the account information that a page's script needs."""
     if Accounts not in site():
-        return told | {"accounts": None}
+        return boot | {"accounts": None}
     row = signed_in()
-    return told | {"accounts": {"signed_in": None if row is None else {"id": row.id, "name": row.name}}}
+    return boot | {"accounts": {"signed_in": None if row is None else {"id": row.id, "name": row.name}}}
 
 
 def _today() -> int:
@@ -182,7 +182,7 @@ def accounts() -> Accounts:
     return site()[Accounts]
 
 
-def form(again: Callable[[Refused], str]) -> Callable[[View], View]:
+def form(show_again: Callable[[Refused], str]) -> Callable[[View], View]:
     """Check that a form comes from this session. If the view raises Refused, show the page again with the reason."""
 
     def decorate(view: View) -> View:
@@ -192,7 +192,7 @@ def form(again: Callable[[Refused], str]) -> Callable[[View], View]:
                 check_form()
                 return view()
             except Refused as refused:
-                return make_response(again(refused), http_status(refused.code), responses.retry_after(refused))
+                return make_response(show_again(refused), http_status(refused.code), responses.retry_after(refused))
 
         return checked
 
@@ -212,21 +212,21 @@ def show(template: str, refused: Refused | None = None, at: str = "", **values: 
         token_field=FORM_TOKEN,
         form_token=form_token(),
         problem=problem,
-        then=wanted(),
+        then=next_page(),
         typed=_field("name"),
-        is_open=accounts().sign_up_is == "open",
+        is_open=accounts().sign_up_mode == "open",
         provider=_provider_host(),
         limits={"name": NAME_MAX, "password_min": PASSWORD_MIN, "password_max": PASSWORD_MAX},
         **values,
     )
 
 
-def wanted() -> str | None:
+def next_page() -> str | None:
     """Return the page that the visitor wanted before signing in."""
     return local(request.form.get("then") or request.args.get("then"))
 
 
-def enter(row: AccountRow, then: str | None) -> AnyResponse:
+def _sign_in_and_continue(row: AccountRow, then: str | None) -> AnyResponse:
     """Sign in, and continue to the page that the visitor wanted, or to the list of classes."""
     begin_session(row)
     return redirect(then or url_for("classroom.mine"), 303)
@@ -266,8 +266,8 @@ def account_page(refused: Refused | None = None, at: str = "") -> str:
     return show("accounts/account.html", refused, at, account=row, held=held, changed="changed" in request.args)
 
 
-@account_pages.get("/<any('password', 'sign-out', 'sign-out-everywhere', 'delete'):_done>")
-def done(_done: str) -> AnyResponse:
+@account_pages.get("/<any('password', 'sign-out', 'sign-out-everywhere', 'delete'):_form>")
+def reloaded(_form: str) -> AnyResponse:
     """Redirect visitors who reload the result of a form."""
     return redirect(url_for("account.account"))
 
@@ -282,14 +282,14 @@ def sign_out() -> AnyResponse:
 @account_pages.post("/sign-out-everywhere")
 @form(account_page)
 def sign_out_everywhere() -> AnyResponse:
-    accounts().end_sessions(must_be_signed_in())
+    accounts().end_sessions(require_account())
     return sign_out()
 
 
 @account_pages.post("/delete")
 @form(lambda refused: account_page(refused, "delete"))
 def delete() -> AnyResponse:
-    row = must_be_signed_in()
+    row = require_account()
     if row.password is not None:
         accounts().check_password(row, _field("password"), _visitor())
     elif "sure" not in request.form:
@@ -304,7 +304,7 @@ def delete() -> AnyResponse:
 @password_pages.post("")
 @form(sign_in_page)
 def sign_in() -> AnyResponse:
-    return enter(accounts().sign_in(_field("name"), _field("password"), _visitor()), wanted())
+    return _sign_in_and_continue(accounts().sign_in(_field("name"), _field("password"), _visitor()), next_page())
 
 
 def _sign_up_page(refused: Refused | None = None) -> str:
@@ -321,13 +321,13 @@ def sign_up_page() -> str | AnyResponse:
 @form(_sign_up_page)
 def sign_up() -> AnyResponse:
     row = accounts().sign_up(_field("name"), _field("password"), _field("invitation"), _visitor())
-    return enter(row, wanted())
+    return _sign_in_and_continue(row, next_page())
 
 
 @password_pages.post("/password")
 @form(lambda refused: account_page(refused, "password"))
 def change_password() -> AnyResponse:
-    row = must_be_signed_in()
+    row = require_account()
     begin_session(row, accounts().change_password(row, _field("password"), _field("new"), _visitor()))
     return redirect(url_for("account.account", changed=""), 303)
 
@@ -341,7 +341,9 @@ def new_password_page(refused: Refused | None = None) -> str:
 @password_pages.post("/new-password")
 @form(new_password_page)
 def new_password() -> AnyResponse:
-    return enter(accounts().reset_password(_field("invitation"), _field("password"), _visitor()), wanted())
+    return _sign_in_and_continue(
+        accounts().reset_password(_field("invitation"), _field("password"), _visitor()), next_page()
+    )
 
 
 # Session fields that remember what the visitor wanted while they're at the provider.
@@ -366,18 +368,18 @@ def store_invitation() -> AnyResponse:
     return redirect(url_for("provider.invitation_page"), 303)
 
 
-@provider_pages.get("/elsewhere")
-def go() -> AnyResponse:
+@provider_pages.get("/oidc")
+def authorize() -> AnyResponse:
     """Redirect to the provider. This is a link because the pages don't allow forms that lead to another site."""
-    session[_THEN] = wanted()
-    return current_app.extensions["provider"].send(address("provider.come_back"))
+    session[_THEN] = next_page()
+    return current_app.extensions["provider"].redirect(address("provider.callback"))
 
 
-@provider_pages.get("/elsewhere/back")
-def come_back() -> AnyResponse:
-    issuer, subject, name = current_app.extensions["provider"].come_back()
-    row = accounts().welcome(issuer, subject, name, str(session.get(_INVITATION, "")))
-    return enter(row, local(session.get(_THEN)))
+@provider_pages.get("/oidc/callback")
+def callback() -> AnyResponse:
+    issuer, subject, name = current_app.extensions["provider"].identify()
+    row = accounts().sign_in_with_provider(issuer, subject, name, str(session.get(_INVITATION, "")))
+    return _sign_in_and_continue(row, local(session.get(_THEN)))
 
 
 @provider_pages.errorhandler(Refused)

@@ -149,13 +149,13 @@ class _Audience(Struct):
     """The viewers at this worker who have the same access to a class.
 
     Attributes:
-        heard_s: When the class's worker last sent something.
+        updated_s: When the class's worker last sent something.
         current: The viewers who have the current state, and get updates.
         stage: The room of the class cluster.
         number: The number of the latest update.
     """
 
-    heard_s: float
+    updated_s: float
     viewers: dict[str, Viewer] = {}
     current: set[str] = set()
     stage: str = ""
@@ -230,7 +230,7 @@ class Receiver:
             return
         if update.number != audience.number + 1:
             audience.current.clear()
-        audience.number, audience.heard_s = update.number, self._clock()
+        audience.number, audience.updated_s = update.number, self._clock()
         if update.is_state:
             viewers = audience.waiting
             audience.current.update(viewer.sid for viewer in viewers)
@@ -253,7 +253,7 @@ class Receiver:
         """Request updates. If a class's worker is silent, send the viewers there."""
         now_s = self._clock()
         for access, audience in list(self._audiences.items()):
-            if now_s - audience.heard_s > SILENT_S:
+            if now_s - audience.updated_s > SILENT_S:
                 viewers = dict(audience.viewers)
                 for viewer in viewers.values():
                     self.leave(viewer, access)

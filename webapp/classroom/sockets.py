@@ -15,7 +15,7 @@ from webapp.classroom.permissions import Situation, why_not
 from webapp.classroom.protocol import Enter, Entered, InClass
 from webapp.classroom.tokens import Access, actor, is_staff
 from webapp.rooms.broadcast import Viewer
-from webapp.rooms.protocol import Copy, Do, Join, Peek, Resync, Seen
+from webapp.rooms.protocol import Copy, Join, Peek, Resync, Seen, SendCommand
 from webapp.rooms.requests import titled
 from webapp.rooms.sockets import RoomSockets
 from webapp.server.protocol import Done, rejected
@@ -74,9 +74,9 @@ class ClassSockets:
             return titled(self.relay.receiver.answer(viewer, self._access[viewer.sid], request), viewer.language)
         self._check(viewer, event, request)
         if viewer.is_relayed:
-            raise Refused("elsewhere")
+            raise Refused("wrong_worker")
         answer = handle(viewer, request)
-        if isinstance(request, Do):
+        if isinstance(request, SendCommand):
             self._classes.lecture.notice(self._access.get(viewer.sid), viewer.room or "", request.command)
         return answer
 
@@ -95,7 +95,7 @@ class ClassSockets:
                 raise refuse_visitor(f"class.{_kind(request.command)}")
         elif isinstance(request, InClass):
             self._classes.allow(access, f"class.{_kind(request.command)}")
-        elif isinstance(request, Do):
+        elif isinstance(request, SendCommand):
             client = request.command.client if isinstance(request.command, OperationCommand) else None
             self._classes.allow(access, f"command.{_kind(request.command)}", room, client)
         else:

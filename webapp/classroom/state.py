@@ -12,7 +12,7 @@ from webapp.classroom.activities.kinds import activity_after
 from webapp.classroom.events import Board, Control, Event, LinkRole, Mode, ModeChanged, ProgressReported
 from webapp.classroom.plan import ItemView, PlanItem, QuestionItem
 from webapp.classroom.polls import Poll
-from webapp.i18n.text_validation import likeness
+from webapp.i18n.text_validation import lookalike_key
 
 
 class Comment(Struct, frozen=True):
@@ -110,8 +110,8 @@ class ClassState:
 
     def named(self, name: str) -> Member | None:
         """Return the student with this name, or with one that looks the same."""
-        looks = likeness(name)
-        return next((member for member in self.students if likeness(member.name) == looks), None)
+        looks = lookalike_key(name)
+        return next((member for member in self.students if lookalike_key(member.name) == looks), None)
 
     def apply(self, event: Event, wall_ms: int = 0) -> None:
         """Apply an event that was logged at ``wall_ms``, in ms since 1970."""

@@ -21,7 +21,7 @@ from engine import SCENARIOS
 from engine.commands import Read, Write
 from engine.outcomes import Refused
 from webapp.accounts.accounts import Accounts
-from webapp.accounts.views import accounts, must_be_signed_in, signed_in, with_account
+from webapp.accounts.views import accounts, require_account, signed_in, with_account
 from webapp.classroom import commands
 from webapp.classroom.activities.kinds import KINDS
 from webapp.classroom.classes import Classes
@@ -169,7 +169,7 @@ def _set_up(site: Site) -> None:
         lambda event, value, to: site[ClassSockets].emit(event, value, to),
         time.monotonic,
         wall_ms,
-        settings.sleep_after_s,
+        settings.unload_after_s,
     )
     site.add(classes)
     site.add(ClassSockets(site, classes))
@@ -178,7 +178,7 @@ def _set_up(site: Site) -> None:
     site.token_holder = classes.tokens.holder
     site.ticks.append(classes.tick)
     site.closing.callback(classes.close)
-    site.metrics.gauge("classes_awake", "Classes in memory.", lambda: classes.loaded)
+    site.metrics.gauge("classes_loaded", "Classes in memory.", lambda: classes.loaded)
     site.retention.rules.append(retention_rule(settings, store, classes, rooms))
 
 
@@ -285,13 +285,13 @@ def qr(code: str) -> Response:
 @costs(Cost.CREATES)
 def create() -> Response:
     """Start a class. Returns its ID, join code, owner's access token, and account if there is one."""
-    asked = body(StartClass)
-    if asked.scenario not in SCENARIOS:
+    form = body(StartClass)
+    if form.scenario not in SCENARIOS:
         raise Refused("unknown_scenario", "scenario")
-    row, token = start_class(asked.title, asked.scenario, asked.room, asked.plan and checked_plan(asked.plan))
-    told = {"class_id": row.id, "code": row.code, "token": token}
+    row, token = start_class(form.title, form.scenario, form.room, form.plan and checked_plan(form.plan))
+    data = {"class_id": row.id, "code": row.code, "token": token}
     account = signed_in()
-    return responses.json(told if account is None else told | {"account": account.id})
+    return responses.json(data if account is None else data | {"account": account.id})
 
 
 @feature.post("/classes/find")
@@ -299,19 +299,19 @@ def create() -> Response:
 def find() -> Response:
     """Return the ID of the class with this join code. Any worker can answer; joining needs the class's own worker."""
     with site()[JoinLimits].attempt(request.remote_addr or ""):
-        asked = body(FindClass)
-        return responses.json({"class_id": site()[Classes].by_code(asked.code)})
+        form = body(FindClass)
+        return responses.json({"class_id": site()[Classes].by_code(form.code)})
 
 
 @feature.post("/classes/<class_id>/members")
 @costs(Cost.OWN_LIMIT)
-def become_a_member(class_id: str) -> Response:
+def add_member(class_id: str) -> Response:
     """Join the class. Returns the student's access token."""
     with site()[JoinLimits].attempt(request.remote_addr or ""):
-        asked = body(JoinClass)
-        if site()[Classes].by_code(asked.code) != class_id:
+        form = body(JoinClass)
+        if site()[Classes].by_code(form.code) != class_id:
             raise Refused("unknown_code", "code")
-        class_id, token = site()[Classes].join(asked.code, asked.name, asked.returning, asked.ticket)
+        class_id, token = site()[Classes].join(form.code, form.name, form.returning, form.ticket)
     return responses.json({"class_id": class_id, "token": token})
 
 
@@ -336,8 +336,8 @@ def _class(template: str, entry: str, class_id: str, slug: str | None) -> str:
         "lessons": [lesson_summary(one) | {"first": one.experiment.steps[0].id} for one in site()[Library]],
     }
     # Students get the feedback to a prediction when the class has moved on.
-    told = {} if lesson is None else lesson_boot(lesson, feedback=not template.endswith("student.html"))
-    return page(template, entry, boot | told.pop("boot", {}), class_id=class_id, **told)
+    data = {} if lesson is None else lesson_boot(lesson, feedback=not template.endswith("student.html"))
+    return page(template, entry, boot | data.pop("boot", {}), class_id=class_id, **data)
 
 
 class ClusterSource(PreparedCluster, frozen=True):
@@ -485,7 +485,7 @@ def _summary(token: str) -> dict[str, Any]:
 
 @feature.get("/classes/<class_id>/rooms")
 @costs(Cost.LONG | Cost.LARGE)
-def its_rooms(class_id: str) -> Response:
+def class_room_list(class_id: str) -> Response:
     with _allowed(class_id, "report").storage() as store:
         return responses.json(list_rooms(read_log(store.class_entries(class_id)), store.class_rooms(class_id)))
 
@@ -640,11 +640,11 @@ def _file(response: Response, class_id: str, kind: str) -> Response:
 
 
 @feature.get("/account/classes")
-def of_account() -> Response:
+def account_classes() -> Response:
     """Return the account and an owner's token for each of its classes, newest first."""
     if Accounts not in site():
         abort(404)
-    row, tokens = must_be_signed_in(), site()[Classes].tokens
+    row, tokens = require_account(), site()[Classes].tokens
     classes = [
         {"id": class_id, "token": tokens.sign(Access(class_id, "owner", None, generation))}
         for class_id, generation in accounts().classes_of(row)
@@ -653,16 +653,16 @@ def of_account() -> Response:
 
 
 @feature.post("/classes/<class_id>/account")
-def take_in(class_id: str) -> Response:
+def add_to_account(class_id: str) -> Response:
     """Add a class to the account. The request needs the owner's access token."""
     if Accounts not in site():
         abort(404)
-    row, shown = must_be_signed_in(), _access(bearer_token())
-    if shown.class_id != class_id:
+    row, access = require_account(), _access(bearer_token())
+    if access.class_id != class_id:
         raise Refused("bad_token", "token")
-    if shown.role != "owner":
+    if access.role != "owner":
         raise Refused("owner_only")
-    accounts().hold(row, class_id)
+    accounts().add_class(row, class_id)
     return responses.json({"id": class_id})
 
 
@@ -678,11 +678,11 @@ def start_class(title: str, scenario: str, source: str | None, plan: ClassPlan |
     classes, worker = site()[Classes], site().settings.worker
     if Accounts not in site():
         return classes.create(title, scenario, worker, source, plan)
-    row = must_be_signed_in()
-    made, token = classes.create(title, scenario, worker, source, plan)
+    row = require_account()
+    created, token = classes.create(title, scenario, worker, source, plan)
     try:
-        accounts().hold(row, made.id)
+        accounts().add_class(row, created.id)
     except Refused:
-        classes.delete(made.id)
+        classes.delete(created.id)
         raise
-    return made, token
+    return created, token

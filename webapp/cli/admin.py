@@ -18,14 +18,14 @@ import click
 import msgspec
 from sqlalchemy import select
 
-from webapp.accounts.accounts import INVITED_DAYS, RESET_DAYS, send_out
+from webapp.accounts.accounts import INVITED_DAYS, RESET_DAYS, create_link_token
 from webapp.classroom.events import read_event
 from webapp.classroom.personal_data import StudentData, erase_student
 from webapp.classroom.report import ClassLog, read_log
 from webapp.classroom.state import fold
 from webapp.cli.console import fail, settings_or_fail
 from webapp.i18n.catalog import counted, sentence
-from webapp.i18n.text_validation import likeness
+from webapp.i18n.text_validation import lookalike_key
 from webapp.settings import ServerSettings, settings_file
 from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.backup import BackupError, NotEmpty, read_backup, write_backup
@@ -129,7 +129,7 @@ def invite(days: int) -> None:
     with open_stores() as stores:
         if stores.settings.accounts == "none":
             fail("this site has no accounts, because QUORUMSCOPE_ACCOUNTS is none")
-        click.echo(_link(stores.settings, "sign-up", send_out(stores.accounts, _now_ms(), days)))
+        click.echo(_link(stores.settings, "sign-up", create_link_token(stores.accounts, _now_ms(), days)))
 
 
 @accounts.command()
@@ -140,7 +140,7 @@ def reset(name: str, days: int) -> None:
     with _account(name) as (stores, row):
         if row.password is None:
             fail(f"{row.name} has no password on this site, and signs in at {row.issuer}")
-        click.echo(_link(stores.settings, "new-password", send_out(stores.accounts, _now_ms(), days, row.id)))
+        click.echo(_link(stores.settings, "new-password", create_link_token(stores.accounts, _now_ms(), days, row.id)))
 
 
 @accounts.command()
@@ -176,7 +176,7 @@ def delete_account(name: str, yes: bool) -> None:
 @contextmanager
 def _account(name: str) -> Iterator[tuple[Stores, AccountRow]]:
     with open_stores() as stores:
-        row = stores.accounts.account_named(likeness(" ".join(name.split())))
+        row = stores.accounts.account_named(lookalike_key(" ".join(name.split())))
         if row is None:
             fail(f"there is no account {name!r}")
         yield stores, row
@@ -273,8 +273,8 @@ def delete_student(class_id: str, student: str, yes: bool) -> None:
 
 def _member(log: ClassLog, student: str) -> str:
     """Return the ID of a student. If several had the name, that's the latest one."""
-    members, normalized = fold(event for _, event in log).members.values(), likeness(student)
-    found = [member.id for member in members if student == member.id or normalized == likeness(member.name)]
+    members, normalized = fold(event for _, event in log).members.values(), lookalike_key(student)
+    found = [member.id for member in members if student == member.id or normalized == lookalike_key(member.name)]
     if not found:
         fail(f"the class has no student {student}", code=1)
     return found[-1]
@@ -372,13 +372,13 @@ def delete_rooms(ids: tuple[str, ...], yes: bool) -> None:
 def sweep(days: int | None, yes: bool) -> None:
     """Delete expired rooms and recordings.
 
-    QUORUMSCOPE_KEEP_ROOMS and QUORUMSCOPE_KEEP_RUNS set after how many unused days they expire. A running server
+    QUORUMSCOPE_KEEP_ROOMS and QUORUMSCOPE_KEEP_RECORDINGS set after how many unused days they expire. A running server
     does this every hour. It doesn't delete rooms that belong to a class or are in memory.
     """
     with open_stores() as stores:
-        rooms_days, runs_days = days or stores.settings.keep_rooms_days, days or stores.settings.keep_runs_days
+        rooms_days, runs_days = days or stores.settings.keep_rooms_days, days or stores.settings.keep_recordings_days
         if not (rooms_days or runs_days):
-            fail("QUORUMSCOPE_KEEP_ROOMS and QUORUMSCOPE_KEEP_RUNS are 0, so nothing expires. Set them, or use --days.")
+            fail("QUORUMSCOPE_KEEP_ROOMS and QUORUMSCOPE_KEEP_RECORDINGS are 0, so nothing expires. Use --days.")
         now_ms = _now_ms()
         due = [
             room

@@ -33,9 +33,9 @@ from webapp.classroom.state import Comment
 from webapp.classroom.waiting_room import PendingJoin
 from webapp.rooms.commands import ROOM_COMMANDS, Pace
 from webapp.rooms.frames import Accepted, Branch, Branches, Digest, Frame, Joined, Shared
-from webapp.rooms.protocol import HowFar, Peeked
+from webapp.rooms.protocol import Peeked, RequestSeen
 from webapp.rooms.run import Stopped
-from webapp.server.protocol import Again, Done, Error, Rejected
+from webapp.server.protocol import Done, Error, Reconnect, Rejected
 
 Struct = type[msgspec.Struct]
 
@@ -135,7 +135,7 @@ def types() -> str:
     parts.append(_change())
     kinds = "".join(f"  readonly {state.kind}: {state.__name__};\n" for state in STATES)
     parts.append(f"/** The state of each kind of entity. */\nexport interface States {{\n{kinds}}}\n")
-    received: tuple[Struct, ...] = (Frame, HowFar, Again, Branch, *_CLASS, *ANSWERS)
+    received: tuple[Struct, ...] = (Frame, RequestSeen, Reconnect, Branch, *_CLASS, *ANSWERS)
     parts += [_declare(struct, optional=False) for struct in received]
     sent: tuple[Struct, ...] = (*ROOM_COMMANDS, *CLASS_COMMANDS, *REQUESTS.values())
     parts += [_declare(struct, optional=True) for struct in sent]
@@ -192,8 +192,8 @@ def docs() -> str:
         *(_section(struct, struct.__name__) for struct in _CLASS),
         "## Frames\n",
         _section(Frame, "`frame`"),
-        _section(HowFar, "`how_far`"),
-        _section(Again, "`again`"),
+        _section(RequestSeen, "`request_seen`"),
+        _section(Reconnect, "`reconnect`"),
         _section(Pace, "Pace"),
         _section(Branch, "Branch"),
         _section(Stopped, "Stopped"),

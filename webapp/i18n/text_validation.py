@@ -103,18 +103,18 @@ def name(text: str, longest: int) -> str:
     """Return a nickname, which can have letters and digits of any script.
 
     Raises:
-        Refused: name_signs, empty_text, long_text, or hidden_text.
+        Refused: name_characters, empty_text, long_text, or hidden_text.
     """
     # NFKC replaces variants of a letter that only computers can tell apart.
     shown = line(normalized("NFKC", text, "name", longest), "name", longest)
     categories = {unicodedata.category(character)[0] for character in shown if character not in _JOINERS}
     if not categories <= set("LMN"):
-        raise Refused("name_signs", "name")
+        raise Refused("name_characters", "name")
     if not categories & set("LN"):
         raise Refused("empty_text", "name")
     return shown
 
 
-def likeness(name: str) -> str:
+def lookalike_key(name: str) -> str:
     """Return a form that's the same for all names that look alike, whatever their case and script."""
     return unicodedata.normalize("NFKC", name.casefold()).translate(_LOOKALIKES)

@@ -54,16 +54,16 @@ class AnswerArguments(QuestionArguments, frozen=True):
 
 @endpoints.route("GET", "/lessons/quiz/question", QuestionArguments)
 @costs(Cost.LONG)
-def question(call: ApiCall, wanted: QuestionArguments) -> QuestionCard:
+def question(call: ApiCall, query: QuestionArguments) -> QuestionCard:
     """Return a question without its correct choice."""
-    return card(wanted.seed, wanted.number, call.parts[Rooms].yield_control)
+    return card(query.seed, query.number, call.parts[Rooms].yield_control)
 
 
 @endpoints.route("GET", "/lessons/quiz/answer", AnswerArguments)
 @costs(Cost.LONG)
-def answer(call: ApiCall, given: AnswerArguments) -> Feedback:
+def answer(call: ApiCall, query: AnswerArguments) -> Feedback:
     """Return the feedback to an answer, and the run that shows why."""
-    question = question_of(given.seed, given.number, call.parts[Rooms].yield_control)
-    if given.choice not in question.choices:
+    question = question_of(query.seed, query.number, call.parts[Rooms].yield_control)
+    if query.choice not in question.choices:
         raise Refused("invalid", "choice", reason=f"one of {', '.join(question.choices)} is expected")
-    return feedback(question, given.choice)
+    return feedback(question, query.choice)

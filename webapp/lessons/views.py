@@ -184,10 +184,10 @@ class PageArguments(Struct, frozen=True, forbid_unknown_fields=True):
 @feature.get("/lessons/quiz")
 def quiz_page() -> Response:
     """Show a quiz. The page picks today's seed, because only the browser knows the learner's time zone."""
-    wanted = arguments(PageArguments)
+    query = arguments(PageArguments)
     quiz = {
-        "seed": wanted.seed,
-        "beat": wanted.beat,
+        "seed": query.seed,
+        "beat": query.beat,
         "next_seed": secrets.randbelow(SEED_MAX),
         "wall_ms": round(time.time() * 1000),
         "levels": [level.name for level in LEVELS for _ in range(level.questions)],

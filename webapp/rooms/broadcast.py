@@ -18,7 +18,7 @@ from msgspec import Struct
 from socketio.packet import EVENT
 
 from webapp.rooms.frames import Frame
-from webapp.rooms.protocol import HowFar
+from webapp.rooms.protocol import RequestSeen
 from webapp.rooms.requests import Requester
 from webapp.server.codec import PlainPacket
 from webapp.server.metrics import Metrics
@@ -29,8 +29,8 @@ BACKLOG_FRAMES = 225
 BACKLOG_BYTES = 4_000_000
 
 # Ask a viewer how far it has read after this many frames or bytes. An answer costs as much as a dozen frames.
-ASK_FRAMES = 150
-ASK_BYTES = 1_000_000
+POLL_FRAMES = 150
+POLL_BYTES = 1_000_000
 
 
 class Viewer(Connection, Requester):
@@ -93,14 +93,14 @@ class Broadcaster:
         self.on_publish: Callable[[Frame], None] = lambda _frame: None
         metrics.gauge("viewers_behind", "Viewers that get no new frames until they catch up.", lambda: self.behind)
         self._frames = metrics.counter("frames_sent", "Frames sent, counted once per viewer.")
-        self._straight = metrics.counter("frames_straight", "Frames written directly to a socket.")
+        self._direct = metrics.counter("frames_direct", "Frames written directly to a socket.")
         self._bytes = metrics.counter("frame_bytes_sent", "Bytes of all frames sent.")
         self._fell_behind = metrics.counter("fell_behind", "How often a viewer fell too far behind.")
         self._feeds: dict[str, _Feed] = {}
         # The latest keyframe sent. When a whole class reconnects, everyone gets this one.
         self._last_keyframe: tuple[Frame, EncodedEvent] | None = None
         # Offsets that spread out the questions to viewers who joined at the same moment.
-        self._turns = cycle(range(0, ASK_FRAMES, 7))
+        self._offsets = cycle(range(0, POLL_FRAMES, 7))
 
     def join(self, viewer: Viewer, frame: Frame) -> None:
         """Send a viewer a keyframe and, from there on, the frames of its room instead of those of the previous one."""
@@ -109,7 +109,7 @@ class Broadcaster:
         viewer.room = frame.room
         self._feeds.setdefault(frame.room, _Feed()).viewers[viewer.sid] = viewer
         viewer.epoch, viewer.seen, viewer.behind_after = frame.epoch, frame.number, None
-        viewer.polled = frame.number - next(self._turns)
+        viewer.polled = frame.number - next(self._offsets)
         if self._last_keyframe is None or self._last_keyframe[0] is not frame:
             self._last_keyframe = frame, EncodedEvent("frame", frame)
         message = self._last_keyframe[1]
@@ -136,22 +136,22 @@ class Broadcaster:
             return
         message = EncodedEvent("frame", frame)
         feed.record(frame.number, message.size)
-        least, due = feed.oldest_within(BACKLOG_FRAMES, BACKLOG_BYTES), feed.oldest_within(ASK_FRAMES, ASK_BYTES)
-        sent = straight = 0
+        least, due = feed.oldest_within(BACKLOG_FRAMES, BACKLOG_BYTES), feed.oldest_within(POLL_FRAMES, POLL_BYTES)
+        sent = directly = 0
         for viewer in list(feed.viewers.values()):
             if viewer.behind_after is not None:
                 continue
             if viewer.seen < least:
                 viewer.behind_after = frame.number - 1
                 self._fell_behind.inc()
-                _HOW_FAR.send(viewer)
+                _REQUEST_SEEN.send(viewer)
                 continue
             sent += 1
-            straight += message.send(viewer)
+            directly += message.send(viewer)
             if viewer.polled < due:
                 viewer.polled = frame.number
-                _HOW_FAR.send(viewer)
-        self._straight.inc(straight)
+                _REQUEST_SEEN.send(viewer)
+        self._direct.inc(directly)
         self._count(message, sent)
 
     def _count(self, message: "EncodedEvent", viewers: int) -> None:
@@ -195,11 +195,11 @@ class EncodedEvent:
 
     def send(self, viewer: Viewer) -> bool:
         """Send the event by the fastest route. Return True if it went directly to the socket."""
-        line = viewer.line
-        wire: DirectSocket | None = getattr(line, "wire", None)
+        socket = viewer.socket
+        direct: DirectSocket | None = getattr(socket, "direct", None)
         # Writing directly would overtake messages that are still in the queue.
-        if wire is not None and line.upgraded and not line.closed and line.queue.empty() and wire.is_free:
-            wire.write(self._framed)
+        if direct is not None and socket.upgraded and not socket.closed and socket.queue.empty() and direct.is_free:
+            direct.write(self._framed)
             return True
         self.post(viewer)
         return False
@@ -222,4 +222,4 @@ def framed(text: str) -> bytes:
     return head + payload
 
 
-_HOW_FAR = EncodedEvent("how_far", HowFar())
+_REQUEST_SEEN = EncodedEvent("request_seen", RequestSeen())

@@ -95,20 +95,20 @@ class StalenessArguments(Arguments, frozen=True):
 
 
 @endpoints.route("GET", "/r/<room>/history", HistoryArguments)
-def room_history(call: ApiCall, asked: HistoryArguments, room: str) -> JobStream:
+def room_history(call: ApiCall, query: HistoryArguments, room: str) -> JobStream:
     """Stream all changes of a room's run, one per line."""
-    return JobStream(lambda: StreamHistory(*_log(call, room, asked.until), asked.seq), _is_short(call, room))
+    return JobStream(lambda: StreamHistory(*_log(call, room, query.until), query.seq), _is_short(call, room))
 
 
 @endpoints.route("GET", "/scenarios/<name>/history", ScenarioArguments)
-def scenario_history(_call: ApiCall, asked: ScenarioArguments, name: str) -> JobStream:
+def scenario_history(_call: ApiCall, query: ScenarioArguments, name: str) -> JobStream:
     """Stream a scenario's run without creating a room. By default, it ends with the scenario."""
-    row = row_of(name, asked.seed, asked.until)
-    return JobStream(lambda: StreamHistory(row, []), is_short=asked.until is None)
+    row = row_of(name, query.seed, query.until)
+    return JobStream(lambda: StreamHistory(row, []), is_short=query.until is None)
 
 
 @endpoints.route("POST", "/history")
-def packed_history(call: ApiCall, _asked: Arguments) -> JobStream:
+def packed_history(call: ApiCall, _query: Arguments) -> JobStream:
     """Stream the run of a packed log from the request body."""
     packed = call.body(PACKED_BYTES_MAX, Refused("too_long", "packed", max=WORK_MAX)).decode(errors="replace")
     return JobStream(lambda: StreamPackedHistory(packed.strip()), is_short=True)
@@ -123,34 +123,34 @@ def embed_history(call: ApiCall, _: Arguments) -> JobStream:
 
 @endpoints.route("GET", "/r/<room>/log.jsonl", UntilArguments)
 @costs(Cost.LONG | Cost.LARGE)
-def log_file(call: ApiCall, asked: UntilArguments, room: str) -> Attachment:
+def log_file(call: ApiCall, query: UntilArguments, room: str) -> Attachment:
     """Return a room's log for ``quorumscope run``."""
-    return Attachment(f"{room}.log.jsonl", b"".join(write_log(*_log(call, room, asked.until, "download"))))
+    return Attachment(f"{room}.log.jsonl", b"".join(write_log(*_log(call, room, query.until, "download"))))
 
 
 @endpoints.route("GET", "/r/<room>/operations.jsonl", UntilArguments)
 @costs(Cost.LARGE)
-def operations_file(call: ApiCall, asked: UntilArguments, room: str) -> Attachment:
+def operations_file(call: ApiCall, query: UntilArguments, room: str) -> Attachment:
     """Return a room's history for ``quorumscope check``."""
-    job = JobStream(lambda: ExportOperations(*_log(call, room, asked.until, "download")), _is_short(call, room))
+    job = JobStream(lambda: ExportOperations(*_log(call, room, query.until, "download")), _is_short(call, room))
     return Attachment(f"{room}.operations.jsonl", call.result(job)["history"].encode())
 
 
 @endpoints.route("GET", "/r/<room>/inspect", InspectArguments)
-def inspect(call: ApiCall, asked: InspectArguments, room: str) -> object:
+def inspect(call: ApiCall, query: InspectArguments, room: str) -> object:
     """Return the data inside a node, now or at an earlier moment."""
     is_short = _is_short(call, room)
-    job = JobStream(lambda: InspectNode(*_log(call, room, asked.at_us), asked.node, asked.seq), is_short)
+    job = JobStream(lambda: InspectNode(*_log(call, room, query.at_us), query.node, query.seq), is_short)
     return call.result(job)["inspection"]
 
 
 @endpoints.route("GET", "/staleness", StalenessArguments)
-def staleness(call: ApiCall, asked: StalenessArguments) -> JobStream:
+def staleness(call: ApiCall, query: StalenessArguments) -> JobStream:
     """Predict how stale reads are. With a room, also measure its actual reads."""
 
     def job() -> Job:
-        row, entries = _log(call, asked.room) if asked.room is not None else (None, [])
-        return PredictStaleness(asked.latency, asked.n, asked.r, asked.w, asked.trials, asked.seed, row, entries)
+        row, entries = _log(call, query.room) if query.room is not None else (None, [])
+        return PredictStaleness(query.latency, query.n, query.r, query.w, query.trials, query.seed, row, entries)
 
     return JobStream(job)
 
@@ -179,16 +179,16 @@ class CounterexampleArguments(ClusterArguments, frozen=True, kw_only=True):
 
 
 @endpoints.route("GET", "/guarantees", ClusterArguments)
-def guarantees(_call: ApiCall, asked: ClusterArguments) -> dict[str, object]:
+def guarantees(_call: ApiCall, query: ClusterArguments) -> dict[str, object]:
     """Return the rows of the card, and how many replies a read waits for."""
-    settings = _checked(asked)
+    settings = _checked(query)
     return {"promises": list(promises(settings).values()), "replies": replies(settings)}
 
 
 @endpoints.route("GET", "/guarantees/counterexample", CounterexampleArguments)
-def counterexample(_call: ApiCall, asked: CounterexampleArguments) -> JobStream:
+def counterexample(_call: ApiCall, query: CounterexampleArguments) -> JobStream:
     """Stream the search for a run that breaks one promise of the card."""
-    job = BreakPromise(asked.promise, _checked(asked))
+    job = BreakPromise(query.promise, _checked(query))
     return JobStream(lambda: job)
 
 
@@ -198,8 +198,8 @@ def search(_call: ApiCall, job: FindCounterexample) -> JobStream:
     return JobStream(lambda: job)
 
 
-def _checked(asked: ClusterArguments) -> ClusterState:
-    fields = {name: value for name, value in structs.asdict(asked).items() if name in Settings.__struct_fields__}
-    settings = ClusterState(nodes=asked.nodes or asked.n, overlap=asked.w + asked.r > asked.n, **fields)
+def _checked(query: ClusterArguments) -> ClusterState:
+    fields = {name: value for name, value in structs.asdict(query).items() if name in Settings.__struct_fields__}
+    settings = ClusterState(nodes=query.nodes or query.n, overlap=query.w + query.r > query.n, **fields)
     check_settings(settings)
     return settings

@@ -62,7 +62,7 @@ class Join(SocketRequest, frozen=True):
     room: RoomId
 
 
-class Do(SocketRequest, frozen=True):
+class SendCommand(SocketRequest, frozen=True):
     """Event `command`: send a command to the current room."""
 
     command: RoomCommand
@@ -73,7 +73,7 @@ class Resync(SocketRequest, frozen=True):
 
 
 class Seen(SocketRequest, frozen=True):
-    """Event `seen`: report the latest frame that you have read, in reply to `how_far`.
+    """Event `seen`: report the latest frame that you have read, in reply to `request_seen`.
 
     If you do not reply, the server stops sending frames after a while. Once you have reported the last frame it sent,
     you get the room's full state. You can ignore the acknowledgment.
@@ -133,14 +133,14 @@ class Unpack(SocketRequest, frozen=True):
     packed: Annotated[str, Meta(min_length=1, max_length=PACKED_MAX)]
 
 
-class Fingerprint(SocketRequest, frozen=True):
+class GetDigest(SocketRequest, frozen=True):
     """Event `digest`: get the digest of the current room's run so far."""
 
 
 ROOM_REQUESTS: dict[str, type[SocketRequest]] = {
     "open": Open,
     "join": Join,
-    "command": Do,
+    "command": SendCommand,
     "resync": Resync,
     "seen": Seen,
     "fork": Fork,
@@ -150,12 +150,12 @@ ROOM_REQUESTS: dict[str, type[SocketRequest]] = {
     "share": Share,
     "copy": Copy,
     "unpack": Unpack,
-    "digest": Fingerprint,
+    "digest": GetDigest,
 }
 
 
-class HowFar(Struct, frozen=True):
-    """Event `how_far`: the server asks which frames you have read. Reply immediately with `seen`."""
+class RequestSeen(Struct, frozen=True):
+    """Event `request_seen`: the server asks which frames you have read. Reply immediately with `seen`."""
 
 
 class Peeked(Struct, frozen=True):

@@ -11,9 +11,8 @@ from webapp.i18n.catalog import Language
 from webapp.rooms.frames import Accepted, Branches, Digest, Frame, Joined, Shared
 from webapp.rooms.protocol import (
     Copy,
-    Do,
-    Fingerprint,
     Fork,
+    GetDigest,
     Join,
     ListBranches,
     Open,
@@ -21,6 +20,7 @@ from webapp.rooms.protocol import (
     Peeked,
     Rename,
     Resync,
+    SendCommand,
     Share,
     Unpack,
 )
@@ -112,7 +112,7 @@ class RoomRequests(ABC, Generic[V]):
             # In a class, the others may have moved on to another room.
             raise Refused("not_in_a_room" if viewer.class_id is None else "not_your_room")
         match request:
-            case Do(command):
+            case SendCommand(command):
                 return self.rooms.submit(room, viewer.actor, command)
             case Resync():
                 return titled(self.rooms.resync(room, partial(self.subscribe, viewer)), viewer.language)
@@ -127,7 +127,7 @@ class RoomRequests(ABC, Generic[V]):
                 return self._branch_trees.rename(room, other, name)
             case Share(at_us):
                 return self._sharing.share(room, at_us)
-            case Fingerprint():
+            case GetDigest():
                 return self.rooms.digest(room)
         raise TypeError(f"nothing answers {type(request).__name__}")
 

@@ -8,7 +8,7 @@ from msgspec import Struct
 from engine.outcomes import Refused
 from webapp.rooms.broadcast import Broadcaster, Viewer
 from webapp.rooms.frames import Frame, Joined
-from webapp.rooms.protocol import ROOM_REQUESTS, Do, Join, Seen
+from webapp.rooms.protocol import ROOM_REQUESTS, Join, Seen, SendCommand
 from webapp.rooms.registry import Rooms
 from webapp.rooms.requests import CREATING, RoomAnswer, RoomRequests
 from webapp.server.protocol import Done
@@ -45,7 +45,7 @@ class RoomSockets(RoomRequests[Viewer]):
         if isinstance(request, Join):
             viewer.check_shard(request.room)
         answer = super().answer(viewer, request)
-        if isinstance(request, Do):
+        if isinstance(request, SendCommand):
             self._accepted.inc()
         return answer
 

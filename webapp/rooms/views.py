@@ -59,11 +59,11 @@ def _set_up(site: Site) -> None:
     rooms.quotas.address = visitor_address
     site.add(RoomSockets(site, rooms, feeds))
     site.add(LogAccess())
-    ticker = RoomTicker(rooms, settings.sleep_after_s, lambda: 0 < settings.memory_mb * 1_000_000 < resident_bytes())
+    ticker = RoomTicker(rooms, settings.unload_after_s, lambda: 0 < settings.memory_mb * 1_000_000 < resident_bytes())
     site.ticks.append(ticker.tick)
     site.closing.callback(rooms.close)
     site.health.check_store = rooms.check_store
-    site.metrics.gauge("rooms_awake", "Rooms in memory.", lambda: len(rooms.loaded))
+    site.metrics.gauge("rooms_loaded", "Rooms in memory.", lambda: len(rooms.loaded))
     site.retention.rules += retention_rules(settings, site.store, rooms)
     site.boot["speed"] = {"min": SPEED_MIN, "max": SPEED_MAX, "default": SPEED_DEFAULT}
     site.topics |= {"check", "guarantees", "note", "walkthrough"}
@@ -88,7 +88,7 @@ def retention_rules(settings: ServerSettings, logs: SqlLogStore, rooms: Rooms) -
     return [
         RetentionRule("", KEEP_SNAPSHOTS_DAYS, logs.old_snapshots, delete_snapshots, SNAPSHOTS_AT_ONCE, rooms.lock),
         RetentionRule("rooms", settings.keep_rooms_days, sandboxes, delete, ROOMS_AT_ONCE, rooms.lock),
-        RetentionRule("recordings", settings.keep_runs_days, recordings, delete, ROOMS_AT_ONCE, rooms.lock),
+        RetentionRule("recordings", settings.keep_recordings_days, recordings, delete, ROOMS_AT_ONCE, rooms.lock),
     ]
 
 
@@ -109,7 +109,7 @@ def room(room_id: str) -> str | AnyResponse:
     """Show an existing room. Recordings and rooms of classes have their own pages."""
     row = site()[Rooms].row(room_id)
     if row.is_recording:
-        return redirect(url_for("rooms.stored_run", run_id=room_id))
+        return redirect(url_for("rooms.recording", run_id=room_id))
     if row.class_id is not None:
         return redirect(url_for("classroom.attend", class_id=row.class_id))
     return _sandbox(room=room_id)
@@ -128,7 +128,7 @@ def packed_run() -> str:
 
 
 @feature.get("/run/<run_id>")
-def stored_run(run_id: str) -> str:
+def recording(run_id: str) -> str:
     """Show a recording. No one can change it, but anyone can copy it."""
     site()[Rooms].row(run_id)
     return _sandbox(run=run_id)
@@ -150,21 +150,21 @@ def sandbox_boot(**boot: Any) -> dict[str, Any]:
         "scenario": next(iter(SCENARIOS)),
         "seed": None,
         "run": None,
-        "scenarios": [_told(one) for one in SCENARIOS.values()],
+        "scenarios": [_scenario_summary(one) for one in SCENARIOS.values()],
         "profiles": list(PROFILES),
         "settings": settings(),
         **boot,
     }
 
 
-def _told(scenario: Scenario) -> dict[str, Any]:
+def _scenario_summary(scenario: Scenario) -> dict[str, Any]:
     """Return a scenario in the language of the page."""
     words = {field: getattr(scenario, field) for field in ("title", "claim", "text")}
-    told = {
+    texts = {
         field: text and current_language().text(f"scenario.{scenario.name}.{field}", text)
         for field, text in words.items()
     }
-    return {"name": scenario.name, "ends_us": scenario.ends_us} | told
+    return {"name": scenario.name, "ends_us": scenario.ends_us} | texts
 
 
 def settings() -> list[dict[str, Any]]:

@@ -1,7 +1,7 @@
 """Track connections and requests. Close connections that stay idle for too long, or that are too many.
 
-A connection is *quiet* while the server waits for a request on it: before the first one, during a slow one, and between
-two. WebSockets and requests that are being answered aren't quiet, and ``webapp.server.limits`` counts them.
+A connection is *idle* while the server waits for a request on it: before the first one, during a slow one, and between
+two. WebSockets and requests that are being answered aren't idle, and ``webapp.server.limits`` counts them.
 """
 
 import io
@@ -44,7 +44,7 @@ _TCP_INFO, _CLOSED = (0x106, (0, 5)) if sys.platform == "darwin" else (getattr(s
 
 
 class Connections:
-    """All TCP connections of a server. If there are too many, those that have been quiet longest are closed.
+    """All TCP connections of a server. If there are too many, those that have been idle longest are closed.
 
     So there's always room for a new client, even if one address has all the other connections.
     """
@@ -53,42 +53,42 @@ class Connections:
         """``most`` is the limit for all addresses together."""
         self._most = most
         # Behind a proxy, everyone has the proxy's address.
-        self._most_of_network = 0 if settings.proxies else settings.connections
+        self._most_per_network = 0 if settings.proxies else settings.connections
         self._timeout_s = settings.request_timeout_s
         self._open: dict[Peer, Any] = {}
-        # Since when they've been quiet, the longest first.
-        self._quiet: dict[Peer, float] = {}
-        self._quiet_of_network: defaultdict[str, dict[Peer, None]] = defaultdict(dict)
+        # Since when they've been idle, the longest first.
+        self._idle: dict[Peer, float] = {}
+        self._idle_by_network: defaultdict[str, dict[Peer, None]] = defaultdict(dict)
 
     @contextmanager
     def open(self, address: tuple[Any, ...], socket: Any) -> Iterator[None]:
         """Track a connection from ``address`` while the server handles it."""
         peer = (str(address[0]), str(address[1]))
         self._open[peer] = socket
-        self.quiet(peer)
+        self.idle(peer)
         try:
             yield
         finally:
             self.busy(peer)
             del self._open[peer]
 
-    def quiet(self, peer: Peer) -> None:
+    def idle(self, peer: Peer) -> None:
         """Note that the server is waiting for the client's next request."""
         if peer not in self._open:
             return
-        self._quiet[peer] = time.monotonic()
-        self._quiet_of_network[network(peer[0])][peer] = None
+        self._idle[peer] = time.monotonic()
+        self._idle_by_network[network(peer[0])][peer] = None
         if len(self._open) > self._most:
-            self._close(next(iter(self._quiet)))
+            self._close(next(iter(self._idle)))
 
     def busy(self, peer: Peer) -> None:
         """Note that the client has sent a whole request, or has disconnected."""
-        if self._quiet.pop(peer, None) is None:
+        if self._idle.pop(peer, None) is None:
             return
-        neighbors = self._quiet_of_network[network(peer[0])]
+        neighbors = self._idle_by_network[network(peer[0])]
         del neighbors[peer]
         if not neighbors:
-            del self._quiet_of_network[network(peer[0])]
+            del self._idle_by_network[network(peer[0])]
 
     def has_left(self, peer: Peer) -> bool:
         """Return True if the client has closed the connection."""
@@ -98,7 +98,7 @@ class Connections:
             return peer not in self._open
 
     def close_forever(self, sleep: Callable[[float], object]) -> None:
-        """Close connections that have been quiet for too long, and those beyond the limit of their address."""
+        """Close connections that have been idle for too long, and those beyond the limit of their address."""
         while True:
             sleep(CLOSE_EVERY_S)
             for peer in list(islice(self._surplus(), CLOSE_AT_ONCE)):
@@ -107,10 +107,10 @@ class Connections:
     def _surplus(self) -> Iterator[Peer]:
         if self._timeout_s:
             since_s = time.monotonic() - self._timeout_s
-            yield from takewhile(lambda peer: self._quiet[peer] < since_s, self._quiet)
-        if self._most_of_network:
-            for neighbors in self._quiet_of_network.values():
-                yield from islice(neighbors, max(0, len(neighbors) - self._most_of_network))
+            yield from takewhile(lambda peer: self._idle[peer] < since_s, self._idle)
+        if self._most_per_network:
+            for neighbors in self._idle_by_network.values():
+                yield from islice(neighbors, max(0, len(neighbors) - self._most_per_network))
 
     def _close(self, peer: Peer) -> None:
         """Shut down the socket. The connection's handler then sees the end of the stream, and finishes."""
@@ -120,14 +120,14 @@ class Connections:
 
 
 class RequestTracker:
-    """The outermost WSGI app. ``under_way`` counts the requests in progress, without those to the sockets."""
+    """The outermost WSGI app. ``in_progress`` counts the requests in progress, without those to the sockets."""
 
     def __init__(self, app: WSGIApplication, connections: Connections, proxies: int) -> None:
         self._app = app
         self._proxies = proxies
         self._buffers = Buffers()
         self._connections = connections
-        self.under_way = 0
+        self.in_progress = 0
         self.stopping = False
 
     def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
@@ -150,11 +150,11 @@ class RequestTracker:
         environ[BUFFER] = buffer = Buffer(self._buffers, self._address(environ))
 
         def done() -> None:
-            self.under_way -= counts
+            self.in_progress -= counts
             buffer.resize(0)
-            self._connections.quiet(peer)
+            self._connections.idle(peer)
 
-        self.under_way += counts
+        self.in_progress += counts
         try:
             answer = self._answer(environ, start_response, peer, buffer)
         except BaseException:
@@ -166,7 +166,7 @@ class RequestTracker:
         self, environ: WSGIEnvironment, start_response: StartResponse, peer: Peer, buffer: Buffer
     ) -> Iterable[bytes]:
         try:
-            # The connection stays quiet while the client sends the body.
+            # The connection stays idle while the client sends the body.
             _read_body(environ, buffer)
         except Refused as refused:
             return responses.refusal(refused, ENGLISH)(environ, start_response)
@@ -209,10 +209,10 @@ def below_path(app: WSGIApplication, path: str) -> WSGIApplication:
         return app
 
     def outside(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
-        asked = environ.get("PATH_INFO", "")
-        if asked in (*MONITORING, DOCTOR):
+        requested = environ.get("PATH_INFO", "")
+        if requested in (*MONITORING, DOCTOR):
             return app(environ, start_response)
-        answer = redirect(f"{path}/") if asked == "/" else NotFound()
+        answer = redirect(f"{path}/") if requested == "/" else NotFound()
         return answer(environ, start_response)
 
     return DispatcherMiddleware(outside, {path: app})

@@ -9,7 +9,7 @@ ERRORS = {code: (404 if code == "unknown_node" else 400, meaning) for code, mean
 ERRORS |= {
     "malformed": (400, "The message is not a valid packet of the protocol."),
     "unknown_event": (400, "The server has no event with this name."),
-    "elsewhere": (
+    "wrong_worker": (
         400,
         "Another process serves this room or class. Connect again, with its ID as the query parameter `at`.",
     ),
@@ -23,7 +23,7 @@ ERRORS |= {
     "empty_text": (400, "The text is empty."),
     "long_text": (400, "The text is too long."),
     "hidden_text": (400, "The text contains characters that are invisible or change the text around them."),
-    "name_signs": (400, "A name can contain only letters, digits, spaces, and a few punctuation marks."),
+    "name_characters": (400, "A name can contain only letters, digits, spaces, and a few punctuation marks."),
     "other_host": (400, "The request is for another host than the site's address."),
     "cross_site": (403, "The request comes from a page on another site."),
     "too_many_connections": (429, "The IP address has reached its limit of open connections."),

@@ -20,12 +20,12 @@ from eventlet.hubs import epolls, use_hub  # noqa: E402
 
 # How many connections to handle before checking the timers. Otherwise, hundreds of new connections would delay the
 # stream.
-TURNS_MAX = 16
+EVENTS_PER_POLL = 16
 
 
 class _Hub(epolls.Hub):
     def do_poll(self, seconds: float) -> Any:
-        return self.poll.poll(seconds, TURNS_MAX)
+        return self.poll.poll(seconds, EVENTS_PER_POLL)
 
     @staticmethod
     def is_available() -> bool:
@@ -135,7 +135,7 @@ class _DirectSocket:
             self._lock.acquire()
             eventlet.spawn(self._finish, message[sent:])
 
-    def cut(self) -> None:
+    def abort(self) -> None:
         with suppress(OSError):
             self._websocket.socket.fd.shutdown(SHUT_RDWR)
 
@@ -149,8 +149,8 @@ class _DirectSocket:
 
 def _unmasked(data: bytes, mask: Sequence[int], length: int | None = None, offset: int = 0) -> bytes:
     """Unmask a part of a message that starts ``offset`` bytes after the mask. Same interface as in the library."""
-    turned = bytes(mask[(offset + at) % 4] for at in range(4))
-    return unmasked(bytes(data if length is None else data[:length]), turned)
+    rotated = bytes(mask[(offset + at) % 4] for at in range(4))
+    return unmasked(bytes(data if length is None else data[:length]), rotated)
 
 
 class _Message(RFC6455WebSocket.Message):
@@ -175,7 +175,7 @@ class _Message(RFC6455WebSocket.Message):
 
 
 def _connect_directly(socketio: SocketIO) -> None:
-    """Make each new WebSocket available as the ``wire`` of its Engine.IO socket.
+    """Make each new WebSocket available as the ``direct`` of its Engine.IO socket.
 
     This relies on internals of the libraries: Engine.IO's table of async functions, and the lock and socket of
     eventlet's WebSocket. If these change, tests/webapp/server/stream/test_internals.py fails.
@@ -185,11 +185,11 @@ def _connect_directly(socketio: SocketIO) -> None:
 
     class Direct(plain):
         def __init__(self, handler: Any, server: Any) -> None:
-            line = handler.__self__
+            eio_socket = handler.__self__
 
             def handle(websocket: Any) -> Any:
                 if isinstance(websocket, RFC6455WebSocket):
-                    line.wire = _DirectSocket(websocket)
+                    eio_socket.direct = _DirectSocket(websocket)
                     websocket.Message = partial(_Message, websocket.environ)
                 return handler(websocket)
 

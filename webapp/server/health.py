@@ -14,7 +14,7 @@ Fault: TypeAlias = Literal["stopping", "not_ticking", "store_failed", "disk_full
 TICK_S_MAX = 2.0
 
 # How often to check the store, at most.
-ASK_EVERY_S = 1.0
+CHECK_STORE_EVERY_S = 1.0
 
 
 class Health:
@@ -30,7 +30,7 @@ class Health:
         self.check_store = check_store
         self._clock = clock
         self._ticked_s = clock()
-        self._asked_s = -ASK_EVERY_S
+        self._checked_s = -CHECK_STORE_EVERY_S
         self._store_faults: list[Fault] = []
 
     def ticked(self) -> None:
@@ -48,9 +48,9 @@ class Health:
 
     def _faults_of_store(self) -> list[Fault]:
         now_s = self._clock()
-        if now_s - self._asked_s >= ASK_EVERY_S:
+        if now_s - self._checked_s >= CHECK_STORE_EVERY_S:
             # Set this before the check, so that other requests don't start another one while the store is slow.
-            self._asked_s = now_s
+            self._checked_s = now_s
             try:
                 self.check_store()
                 self._store_faults = []

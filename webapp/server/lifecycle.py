@@ -78,15 +78,15 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
 
 def _stop(site: Site, backend: Backend, requests: RequestTracker) -> None:
     """Ask viewers to reconnect, finish the requests in progress, and close the site."""
-    logs.emit(_log, "stopping", under_way=requests.under_way)
+    logs.emit(_log, "stopping", in_progress=requests.in_progress)
     requests.stopping = site.health.stopping = True
     site.sockets.ask_to_reconnect(site.sockets.connections.values())
     # Without viewers and proxies, no one needs this time.
     if site.sockets.connections or site.settings.proxies:
         site.socketio.sleep(LINGER_S)
     backend.stop_accepting()
-    give_up_s = time.monotonic() + FINISH_S
-    while requests.under_way and time.monotonic() < give_up_s:
+    deadline_s = time.monotonic() + FINISH_S
+    while requests.in_progress and time.monotonic() < deadline_s:
         site.socketio.sleep(CHECK_EVERY_S)
     site.close()
 

@@ -29,7 +29,7 @@ SESSION_S = 20
 
 # Everyone with an access token can send this much, whatever others at the same address do. Only the rest counts for the
 # address.
-OF_HOLDER = "5/second;150/minute"
+PER_HOLDER = "5/second;150/minute"
 
 # A connection that exceeds its limit this many times over gets closed.
 FLOOD = 3
@@ -40,7 +40,7 @@ ENTRIES_MAX = 60_000
 
 # How long to wait for Redis, and how long to count without it if it doesn't answer.
 ANSWER_WITHIN_S = 0.5
-ALONE_S = 5.0
+WITHOUT_REDIS_S = 5.0
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -72,7 +72,7 @@ class Counters:
             return count + amount
         self._counts.pop(key, None)
         if len(self._counts) >= self._entries_max:
-            self._make_room(now_s)
+            self._evict(now_s)
         self._counts[key] = (amount, now_s + expiry)
         return amount
 
@@ -86,9 +86,9 @@ class Counters:
     def clear(self, key: str) -> None:
         self._counts.pop(key, None)
 
-    def _make_room(self, now_s: float) -> None:
+    def _evict(self, now_s: float) -> None:
         """Drop expired windows. If that frees less than a tenth of the space, also drop the oldest ones."""
-        self._counts = {key: kept for key, kept in self._counts.items() if kept[1] > now_s}
+        self._counts = {key: entry for key, entry in self._counts.items() if entry[1] > now_s}
         too_many = len(self._counts) - self._entries_max * 9 // 10
         for key in list(islice(self._counts, max(0, too_many))):
             del self._counts[key]
@@ -104,7 +104,7 @@ class SharedCounters(Counters):
         self._redis = RedisStorage(
             uri, wrap_exceptions=True, socket_timeout=ANSWER_WITHIN_S, socket_connect_timeout=ANSWER_WITHIN_S
         )
-        self._alone_until_s = 0.0
+        self._retry_at_s = 0.0
 
     def incr(self, key: str, expiry: int, amount: int = 1) -> int:
         return self._count(self._redis.incr, super().incr, key, expiry, amount)
@@ -115,16 +115,18 @@ class SharedCounters(Counters):
     def get_expiry(self, key: str) -> float:
         return self._count(self._redis.get_expiry, super().get_expiry, key)
 
-    def _count(self, shared: Callable[P, T], alone: Callable[P, T], *args: P.args, **options: P.kwargs) -> T:
-        if time.monotonic() >= self._alone_until_s:
+    def _count(self, shared: Callable[P, T], local: Callable[P, T], *args: P.args, **options: P.kwargs) -> T:
+        if time.monotonic() >= self._retry_at_s:
             try:
                 return shared(*args, **options)
             except StorageError as error:
                 _log.warning(
-                    "Redis failed, so this worker counts alone for %g s: %s", ALONE_S, type(error.__cause__).__name__
+                    "Redis failed, so this worker counts alone for %g s: %s",
+                    WITHOUT_REDIS_S,
+                    type(error.__cause__).__name__,
                 )
-                self._alone_until_s = time.monotonic() + ALONE_S
-        return alone(*args, **options)
+                self._retry_at_s = time.monotonic() + WITHOUT_REDIS_S
+        return local(*args, **options)
 
 
 class RateLimit:
@@ -211,10 +213,10 @@ class Limits:
         self.requests = OpenLimit(2 * settings.connections)
         self._bytes = RateLimit("too_much", settings.kilobytes, connections, 1_000)
         self._events = RateLimit("too_fast", settings.commands, connections)
-        self._events_of_address = RateLimit("too_fast_together", settings.commands_of_address, addresses)
+        self._events_per_address = RateLimit("too_fast_together", settings.commands_per_address, addresses)
         self._requests = RateLimit("too_many_requests", settings.requests, addresses)
-        self._of_holder = RateLimit("holder", OF_HOLDER, addresses)
-        self._created = RateLimit("too_many_rooms", settings.rooms_made, self.shared)
+        self._per_holder = RateLimit("holder", PER_HOLDER, addresses)
+        self._created = RateLimit("too_many_rooms", settings.new_rooms, self.shared)
         self._stored = RateLimit("too_much_stored", settings.megabytes_stored, addresses, 1_000_000)
         sessions = f"{settings.connections}/{SESSION_S} seconds" if settings.connections else ""
         self._sessions = RateLimit("too_many_connections", sessions, addresses)
@@ -229,7 +231,7 @@ class Limits:
         self._events.hit(connection)
         # Refused requests have stopped above, so they don't count for others at the same address.
         if address is not None and not self._counts_for(holder):
-            self._events_of_address.hit(network(address))
+            self._events_per_address.hit(network(address))
 
     def floods(self, connection: str) -> bool:
         """Return True if a connection ignores its rate limit. Closing it is then cheaper than answering."""
@@ -263,7 +265,7 @@ class Limits:
         """Count a request for the holder of a token. Return False if there's none, or if it exceeds their allowance."""
         try:
             if holder:
-                self._of_holder.hit(holder)
+                self._per_holder.hit(holder)
         except Refused:
             return False
         return bool(holder)

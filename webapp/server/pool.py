@@ -16,7 +16,7 @@ from msgspec import Struct
 
 from engine.outcomes import Refused
 from webapp.server.jobs import Failure, Job, first
-from webapp.server.scheduling import CHECK_EVERY_S, Sender, Turn, Turns
+from webapp.server.scheduling import CHECK_EVERY_S, FairQueue, Sender, Turn
 
 # How many long jobs can run at a time. Short ones have their own places, and one more. So an address can run two kinds
 # of them, and a flood of one kind delays no other.
@@ -136,8 +136,8 @@ class Pool:
     def __init__(
         self, children: int = CHILDREN, waiting_max: int = WAITING_MAX, limits: JobLimits | None = None
     ) -> None:
-        self._long = Turns(children, waiting_max)
-        self._short = Turns(children + 1, waiting_max)
+        self._long = FairQueue(children, waiting_max)
+        self._short = FairQueue(children + 1, waiting_max)
         self._lock = threading.Lock()
         self._idle: list[Child] = []
         self._working: set[Child] = set()
@@ -176,16 +176,16 @@ class Pool:
         Raises:
             Refused: Too many jobs wait (busy), or ``make_job`` has refused. This happens before the first line.
         """
-        turns = self._short if is_short else self._long
-        turn = turns.wait(visitor or Sender())
+        queue = self._short if is_short else self._long
+        turn = queue.wait(visitor or Sender())
         try:
             job = make_job()
-            child = self._take()
+            child = self._acquire()
         except BaseException:
-            turns.end(turn)
+            queue.end(turn)
             raise
         is_over = threading.Event()
-        threading.Thread(target=self._watch, args=(child, turns, turn, is_over), daemon=True).start()
+        threading.Thread(target=self._watch, args=(child, queue, turn, is_over), daemon=True).start()
         ended = False
         try:
             for line in child.lines(job):
@@ -197,8 +197,8 @@ class Pool:
         finally:
             with self._lock:
                 is_over.set()
-            self._give_back(child, usable=ended and not child.stopped)
-            turns.end(turn)
+            self._release(child, usable=ended and not child.stopped)
+            queue.end(turn)
 
     def result(
         self, make_job: Callable[[], Job], visitor: Sender | None = None, *, is_short: bool = False
@@ -207,7 +207,7 @@ class Pool:
         with contextlib.closing(self.run(make_job, visitor, is_short=is_short)) as lines:
             return msgspec.json.decode(first(lines))
 
-    def _take(self) -> Child:
+    def _acquire(self) -> Child:
         with self._lock:
             if self._closed:
                 raise Refused("busy")
@@ -218,7 +218,7 @@ class Pool:
             self._working.add(child)
             return child
 
-    def _watch(self, child: Child, turns: Turns, turn: Turn, is_over: threading.Event) -> None:
+    def _watch(self, child: Child, queue: FairQueue, turn: Turn, is_over: threading.Event) -> None:
         """Stop a job if its time is up, or if its visitor has left."""
         until_s = time.monotonic() + self._limits.wall_s
         while not is_over.wait(CHECK_EVERY_S):
@@ -231,10 +231,10 @@ class Pool:
                     child.stop(too_long if is_late else Failure("canceled", {}))
                     # The client may never read the rest. Don't let others wait for that.
                     self._working.discard(child)
-                turns.end(turn)
+                queue.end(turn)
                 return
 
-    def _give_back(self, child: Child, usable: bool) -> None:
+    def _release(self, child: Child, usable: bool) -> None:
         if not usable:
             child.end()
         with self._lock:

@@ -39,8 +39,8 @@ class Rejected(Struct, frozen=True):
     accepted: bool = False
 
 
-class Again(Struct, frozen=True):
-    """Event `again`: reconnect after `in_ms` milliseconds, then join the same room.
+class Reconnect(Struct, frozen=True):
+    """Event `reconnect`: reconnect after `in_ms` milliseconds, then join the same room.
 
     Another process has the room now, or this one is about to stop. If there is an `at`, send it as the parameter `at`
     in the URL of the new connection.
@@ -77,6 +77,6 @@ def parse(request: type[R], args: tuple[Any, ...]) -> R:
 
 
 def rejected(refused: Refused, language: Language = ENGLISH) -> Rejected:
-    said = sentence(f"refused.{refused.code}", refused.facts, language)
+    text = sentence(f"refused.{refused.code}", refused.facts, language)
     retry_s = refused.facts.get("retry_s")
-    return Rejected(Error(refused.code, said, refused.field, retry_s if isinstance(retry_s, int) else None))
+    return Rejected(Error(refused.code, text, refused.field, retry_s if isinstance(retry_s, int) else None))

@@ -22,7 +22,7 @@ from webapp.store.log_store import DiskFull
 
 # The limit for connections is enough for anything up to this size.
 SMALL_BYTES = 16_000
-BYTES_OF_ADDRESS_MAX = 24_000_000
+BYTES_PER_ADDRESS_MAX = 24_000_000
 BYTES_MAX = 48_000_000
 # Something large needs this many times its size in free space. So there's still room for smaller things after it.
 _MARGIN = 3
@@ -52,7 +52,7 @@ class Buffers:
             return
         who = network(address)
         own, total = self._held[who] - before, self._total - before
-        is_full = (own and own + _MARGIN * after > BYTES_OF_ADDRESS_MAX) or total + _MARGIN * after > BYTES_MAX
+        is_full = (own and own + _MARGIN * after > BYTES_PER_ADDRESS_MAX) or total + _MARGIN * after > BYTES_MAX
         if after > before and ((total and is_full) or not self._collect_garbage()):
             raise Refused("busy", retry_s=RETRY_S)
         self._garbage += max(0, before - after)

@@ -49,7 +49,7 @@ class Turn:
         self.decided = threading.Event()
 
 
-class Turns:
+class FairQueue:
     """The jobs that run or wait. Addresses take turns, however many jobs each of them has, and so do their groups.
 
     Each group runs one job at a time. While several jobs can run, one place is always free for another address.
@@ -117,9 +117,9 @@ class Turns:
         busy_groups = {(turn.visitor.address, turn.visitor.group) for turn in self._running}
         for address, groups in self._waiting.items():
             if of_address[address] < self._places_of_address:
-                for group, queue in groups.items():
+                for group, waiting in groups.items():
                     if (address, group) not in busy_groups:
-                        return queue[0]
+                        return waiting[0]
         return None
 
     def _refuse_one(self) -> None:
@@ -204,11 +204,11 @@ def visitor_address() -> str:
 class _Work:
     """The work for one request, and its turn."""
 
-    def __init__(self, requester: Sender, turns: Turns, can_stop: bool) -> None:
+    def __init__(self, requester: Sender, queue: FairQueue, can_stop: bool) -> None:
         self.visitor = requester
         self.can_stop = can_stop
-        self.turns = turns
-        self.turn = turns.wait(requester)
+        self.queue = queue
+        self.turn = queue.wait(requester)
         self.spent_s = 0.0
         self.resumed_s = 0.0
 
@@ -227,8 +227,8 @@ class LongWork:
     def __init__(self, time_slice: Callable[[], None], clock: Callable[[], float] = time.process_time) -> None:
         self._time_slice = time_slice
         self._clock = clock
-        self._quick = Turns(PLACES, WAITING_MAX)
-        self._slow = Turns(SLOW_PLACES, SLOW_WAITING_MAX)
+        self._quick = FairQueue(PLACES, WAITING_MAX)
+        self._slow = FairQueue(SLOW_PLACES, SLOW_WAITING_MAX)
 
     @contextmanager
     def turn(self, *, can_stop: bool = True) -> Iterator[None]:
@@ -253,7 +253,7 @@ class LongWork:
             _current.set(None)
             # Work that never yields would otherwise follow itself without a pause.
             self._time_slice()
-            work.turns.end(work.turn)
+            work.queue.end(work.turn)
 
     def yield_control(self) -> None:
         """Let other tasks run. Call it often.
@@ -271,7 +271,7 @@ class LongWork:
             raise Refused("took_too_long", seconds=f"{PROCESSOR_S_MAX:g}")
         if work.can_stop and work.visitor.has_left():
             raise Refused("canceled")
-        if work.spent_s > SLOW_AFTER_S and work.turns is self._quick:
+        if work.spent_s > SLOW_AFTER_S and work.queue is self._quick:
             self._quick.end(work.turn)
-            work.turn, work.turns = self._slow.wait(work.visitor), self._slow
+            work.turn, work.queue = self._slow.wait(work.visitor), self._slow
         work.resumed_s = self._clock()

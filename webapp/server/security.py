@@ -63,7 +63,7 @@ def guard_pages(app: Flask, settings: ServerSettings) -> None:
         "APPLICATION_ROOT": settings.path or "/",
     }
     app.before_request(check_origin)
-    app.add_template_global(_let_run, "let_run")
+    app.add_template_global(allow_inline, "allow_inline")
 
     @app.after_request
     def add_headers(response: Response) -> Response:
@@ -105,7 +105,7 @@ class Gate:
         path, origin = environ.get("PATH_INFO", ""), self._origin
         if origin is not None and not path.startswith(FOR_ANY_HOST) and _host(environ, origin) != origin:
             environ[_REFUSED] = Refused("other_host", site=self._site)
-        elif path.startswith(SOCKETS) and is_from_elsewhere(environ, origin):
+        elif path.startswith(SOCKETS) and is_cross_site(environ, origin):
             environ[_REFUSED] = Refused("cross_site")
         else:
             return self._everything(environ, start_response)
@@ -116,11 +116,11 @@ def check_origin() -> None:
     """Raise Refused if the gate has refused the request, or if a page of another site requests a change."""
     if (refused := request.environ.get(_REFUSED)) is not None:
         raise refused
-    if request.method not in SAFE_METHODS and is_from_elsewhere(request.environ, _site_origin()):
+    if request.method not in SAFE_METHODS and is_cross_site(request.environ, _site_origin()):
         raise Refused("cross_site")
 
 
-def is_from_elsewhere(environ: WSGIEnvironment, site: str | None) -> bool:
+def is_cross_site(environ: WSGIEnvironment, site: str | None) -> bool:
     """Return True if a browser sent this for a page of another site. Other clients are allowed."""
     if environ.get("HTTP_SEC_FETCH_SITE", "none") not in ("same-origin", "none"):
         return True
@@ -152,7 +152,7 @@ def _policy(is_page: bool, embedded: bool) -> str:
     return "; ".join(f"{name} {value}" for name, value in policy.items())
 
 
-def _let_run(script: Markup) -> Markup:
+def allow_inline(script: Markup) -> Markup:
     """Allow an inline script by its hash."""
     digest = b64encode(sha256(script.encode()).digest()).decode()
     g.setdefault("inline_scripts", []).append(f"'sha256-{digest}'")

@@ -18,7 +18,7 @@ from webapp.server import HAS_LEFT
 from webapp.server.codec import MALFORMED, PACKET_BYTES_MAX, Json, PlainPacket
 from webapp.server.limits import Limits, network
 from webapp.server.metrics import Metrics
-from webapp.server.protocol import Again, Done, Rejected, SocketRequest, parse, rejected
+from webapp.server.protocol import Done, Reconnect, Rejected, SocketRequest, parse, rejected
 from webapp.server.scheduling import Sender, visitor
 
 # Gets a connection and its request, and returns the answer. Raises Refused.
@@ -48,7 +48,7 @@ class DirectSocket(Protocol):
         If the socket can't take the whole message, the rest follows automatically before anything else.
         """
 
-    def cut(self) -> None:
+    def abort(self) -> None:
         """Shut down the socket, which stops everyone who is reading from it or writing to it."""
 
 
@@ -56,7 +56,7 @@ class Connection:
     """A connected client.
 
     Attributes:
-        line: Its Engine.IO socket.
+        socket: Its Engine.IO socket.
         post: Adds a packet to its queue.
         shard: The character by which a proxy has routed the connection, or "" if there's no such routing.
         holder: Who it is for the rate limits, if it has shown an access token.
@@ -65,10 +65,10 @@ class Connection:
     """
 
     def __init__(
-        self, sid: str, line: Any, post: Callable[[Packet], object], language: Language, address: str, shard: str
+        self, sid: str, socket: Any, post: Callable[[Packet], object], language: Language, address: str, shard: str
     ) -> None:
         self.sid = sid
-        self.line = line
+        self.socket = socket
         self.post = post
         self.language = language
         self.address = address
@@ -80,13 +80,13 @@ class Connection:
     def waiting(self) -> int:
         """The number of bytes in its queue."""
         # After the connection has ended, the queue may no longer exist.
-        queue = getattr(self.line, "queue", None)
+        queue = getattr(self.socket, "queue", None)
         if queue is None or queue.empty():
             return 0
         return sum(len(packet.data or "") for packet in list(queue.queue) if packet)
 
     def has_left(self) -> bool:
-        return getattr(self.line, "closed", False) or self.is_closed()
+        return getattr(self.socket, "closed", False) or self.is_closed()
 
     def destination(self) -> str | None:
         """Return the ID by which a proxy should route its next connection."""
@@ -95,7 +95,7 @@ class Connection:
     def check_shard(self, requested: str) -> None:
         """Raise Refused if a proxy has routed the connection to the wrong worker for this ID."""
         if self.shard and requested[:1] != self.shard:
-            raise Refused("elsewhere")
+            raise Refused("wrong_worker")
 
 
 class Sockets:
@@ -169,16 +169,16 @@ class Sockets:
         connect = eio.handlers["connect"]
 
         def connected(eio_sid: str, environ: dict[str, Any]) -> Any:
-            line = eio.sockets[eio_sid]
-            receive = line.receive
+            socket = eio.sockets[eio_sid]
+            receive = socket.receive
 
             def limited(packet: object) -> None:
-                if line.queue.qsize() > PACKETS_WAITING_MAX:
-                    cut(line)
-                elif not line.closed:
+                if socket.queue.qsize() > PACKETS_WAITING_MAX:
+                    abort_socket(socket)
+                elif not socket.closed:
                     receive(packet)
 
-            line.receive = limited
+            socket.receive = limited
             return connect(eio_sid, environ)
 
         eio.handlers["connect"] = connected
@@ -196,8 +196,10 @@ class Sockets:
         sid = _sid()
         server = self.socketio.server
         eio_sid = server.manager.eio_sid_from_sid(sid, "/")
-        line, post = server.eio.sockets.get(eio_sid), partial(server._send_eio_packet, eio_sid)
-        connection = self.connection_class(sid, line, post, language, address, self._shard(request.args.get("at", "")))
+        socket, post = server.eio.sockets.get(eio_sid), partial(server._send_eio_packet, eio_sid)
+        connection = self.connection_class(
+            sid, socket, post, language, address, self._shard(request.args.get("at", ""))
+        )
         if request.args.get("transport") == "websocket":
             connection.is_closed = request.environ.get(HAS_LEFT, connection.is_closed)
         self.connections[sid] = connection
@@ -218,8 +220,8 @@ class Sockets:
     def ask_to_reconnect(self, connections: Iterable[Connection]) -> None:
         """Ask clients to reconnect, one after another."""
         for number, connection in enumerate(list(connections)):
-            event = Again(BACK_AFTER_MS + number * 1_000 // BACK_PER_S, connection.destination())
-            self.socketio.emit("again", event, to=connection.sid)
+            event = Reconnect(BACK_AFTER_MS + number * 1_000 // BACK_PER_S, connection.destination())
+            self.socketio.emit("reconnect", event, to=connection.sid)
 
     # Requests
 
@@ -251,7 +253,7 @@ class Sockets:
             address = None if event in self.replies else connection.address
             self._limits.count_event(sid, address, self._size, self.holder(connection, event, args))
             if connection.waiting > WAITING_MAX:
-                cut(connection.line)
+                abort_socket(connection.socket)
                 return Done()
         if event == MALFORMED:
             raise Refused("malformed")
@@ -261,11 +263,11 @@ class Sockets:
         return self.around(connection, event, parsed, self._handlers[type(parsed)])
 
 
-def cut(line: Any) -> None:
+def abort_socket(socket: Any) -> None:
     """Close an Engine.IO socket without sending what's in its queue."""
-    line.close(wait=False, abort=True)
-    if (wire := getattr(line, "wire", None)) is not None:
-        wire.cut()
+    socket.close(wait=False, abort=True)
+    if (direct := getattr(socket, "direct", None)) is not None:
+        direct.abort()
 
 
 def _sid() -> str:

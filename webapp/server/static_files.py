@@ -35,7 +35,7 @@ _COMPRESSED = ("text/html", "text/css", "text/javascript", "application/json", "
 ENCODINGS_MAX = 6
 
 # How often to check whether files have changed, at most. A page asks many times.
-LOOK_EVERY_S = 0.2
+REFRESH_EVERY_S = 0.2
 
 # With one of these, the request isn't for the whole file.
 _PARTIAL = ("HTTP_RANGE", "HTTP_IF_RANGE", "QUERY_STRING")
@@ -44,30 +44,30 @@ _PARTIAL = ("HTTP_RANGE", "HTTP_IF_RANGE", "QUERY_STRING")
 class Assets:
     """The files of a folder. Results are cached until a file changes."""
 
-    def __init__(self, folder: Path, look_every_s: float = LOOK_EVERY_S) -> None:
+    def __init__(self, folder: Path, refresh_every_s: float = REFRESH_EVERY_S) -> None:
         self._folder = folder
-        self._look_every_s = look_every_s
-        self._looked_s = -look_every_s
-        self._seen: tuple[tuple[str, int, int], ...] = ()
+        self._refresh_every_s = refresh_every_s
+        self._refreshed_s = -refresh_every_s
+        self._files: tuple[tuple[str, int, int], ...] = ()
         self._version = ""
         self._modules: dict[str, list[str]] = {}
         self._topics: dict[str, set[str]] = {}
 
     def version(self) -> str:
         """Return a hash of all files."""
-        self._look()
+        self._refresh()
         return self._version
 
     def modules(self, entry: str) -> list[str]:
         """Return the paths of a module and everything it imports, directly or indirectly."""
-        self._look()
+        self._refresh()
         if entry not in self._modules:
             self._modules[entry] = self._imported(entry, _IMPORT)
         return self._modules[entry]
 
     def topics(self, entry: str) -> set[str]:
         """Return the first parts of the text codes that a module names, or any module that it may ever load."""
-        self._look()
+        self._refresh()
         if entry not in self._topics:
             texts = [(self._folder / name).read_text(encoding="utf-8") for name in self._imported(entry, _ANY_IMPORT)]
             self._topics[entry] = {topic for text in texts for topic in _TOPIC.findall(text)}
@@ -75,26 +75,26 @@ class Assets:
 
     def libraries(self) -> dict[str, str]:
         """Return the installed libraries in ``vendor`` by their import names."""
-        self._look()
-        files = (name for name, _, _ in self._seen if name.startswith("vendor/") and name.endswith(".js"))
+        self._refresh()
+        files = (name for name, _, _ in self._files if name.startswith("vendor/") and name.endswith(".js"))
         return {name.removeprefix("vendor/").removesuffix(".js"): name for name in files}
 
     def has(self, name: str) -> bool:
         """Return True if the folder contains a file with exactly this path."""
-        self._look()
-        return any(name == seen for seen, _, _ in self._seen)
+        self._refresh()
+        return any(name == file for file, _, _ in self._files)
 
-    def _look(self) -> None:
+    def _refresh(self) -> None:
         now_s = time.monotonic()
-        if now_s - self._looked_s < self._look_every_s:
+        if now_s - self._refreshed_s < self._refresh_every_s:
             return
-        self._looked_s = now_s
-        seen = tuple(_stamps(str(self._folder), ""))
-        if seen != self._seen:
+        self._refreshed_s = now_s
+        files = tuple(_stamps(str(self._folder), ""))
+        if files != self._files:
             content = hashlib.sha256()
-            for name, _, _ in seen:
+            for name, _, _ in files:
                 content.update(name.encode() + b"\0" + (self._folder / name).read_bytes() + b"\0")
-            self._seen, self._version, self._modules, self._topics = seen, content.hexdigest()[:12], {}, {}
+            self._files, self._version, self._modules, self._topics = files, content.hexdigest()[:12], {}, {}
 
     def _imported(self, entry: str, imports: re.Pattern[str]) -> list[str]:
         found: list[str] = []

@@ -81,7 +81,7 @@ export const TYPED = new Set([
   "empty_text",
   "long_text",
   "hidden_text",
-  "name_signs",
+  "name_characters",
   "name_taken",
   "unknown_number",
   "same_choices",

@@ -154,9 +154,9 @@ class Visitor(threading.Thread):
         return False
 
     def _hear(self, event: str, *told: Any) -> None:
-        if event == "again":
+        if event == "reconnect":
             raise _Anew(told[0]["in_ms"] / 1000, told[0].get("at"))
-        if event == "how_far":
+        if event == "request_seen":
             assert self._line is not None
             self._line.say("seen", {"epoch": self._frame[0], "number": self._frame[1]})
         elif event == "access_ended":

@@ -56,7 +56,7 @@ def test_you_cannot_get_classes_of_another_account(site: Flask) -> None:
     # Knowing the owner's token isn't enough. Otherwise, revoking it later wouldn't help.
     answer = other.ask(f"/classes/{made['class_id']}/account", "POST", made["token"])
     assert answer.status_code == 409
-    assert answer.json["error"]["code"] == "held_already"
+    assert answer.json["error"]["code"] == "class_has_account"
     assert other.classes() == {}
     assert set(mine.classes()) == {made["class_id"]}
 

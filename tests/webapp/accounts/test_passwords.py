@@ -7,10 +7,10 @@ from flask import Flask
 
 from engine.outcomes import Refused
 from tests.support.accounts import PASSWORD, MakeSite, Person
-from webapp.accounts.accounts import DAY_MS, Accounts, send_out
+from webapp.accounts.accounts import DAY_MS, Accounts, create_link_token
 from webapp.accounts.jobs import HASHER
 from webapp.accounts.login_throttle import LoginThrottle, Visitor
-from webapp.i18n.text_validation import likeness
+from webapp.i18n.text_validation import lookalike_key
 
 
 def accounts(site: Flask) -> Accounts:
@@ -19,7 +19,7 @@ def accounts(site: Flask) -> Accounts:
 
 
 def row(site: Flask, name: str):
-    found = accounts(site)._store.account_named(likeness(name))
+    found = accounts(site)._store.account_named(lookalike_key(name))
     assert found is not None
     return found
 
@@ -172,7 +172,7 @@ def test_an_invitation_works_once_and_expires(make_site: MakeSite) -> None:
     site = make_site(sign_up="invited")
     known, store = accounts(site), accounts(site)._store
     now_ms = known._wall_ms()
-    good, old = send_out(store, now_ms, 7), send_out(store, now_ms - 8 * DAY_MS, 7)
+    good, old = create_link_token(store, now_ms, 7), create_link_token(store, now_ms - 8 * DAY_MS, 7)
     person = Person(site)
     for invitation in ("", "x" * 43, old):
         assert person.sign_up("Katherine", invitation=invitation).status_code == 403
@@ -184,7 +184,7 @@ def test_an_invitation_works_once_and_expires(make_site: MakeSite) -> None:
     assert person.name == "Katherine"
     second = Person(site)
     assert second.sign_up("Dorothy", invitation=good).status_code == 403
-    another = send_out(store, now_ms, 7)
+    another = create_link_token(store, now_ms, 7)
     assert second.sign_up("Katherine", invitation=another).status_code == 409
     assert second.sign_up("Dorothy", invitation=another).status_code == 303
 
@@ -192,7 +192,7 @@ def test_an_invitation_works_once_and_expires(make_site: MakeSite) -> None:
 def test_a_reset_link_works_once_and_ends_all_sessions(site: Flask) -> None:
     tony, store = Person(site), accounts(site)._store
     tony.sign_up("Tony")
-    token = send_out(store, accounts(site)._wall_ms(), 2, row(site, "Tony").id)
+    token = create_link_token(store, accounts(site)._wall_ms(), 2, row(site, "Tony").id)
     elsewhere = Person(site)
     elsewhere.get("/account/new-password")
     assert elsewhere.post("/account/new-password", invitation=token, password="short").status_code == 400
@@ -211,8 +211,11 @@ def test_invitations_and_reset_links_are_not_interchangeable(make_site: MakeSite
     site = make_site(sign_up="invited")
     store, now_ms = accounts(site)._store, accounts(site)._wall_ms()
     one = Person(site)
-    assert one.sign_up("Margaret", invitation=send_out(store, now_ms, 7)).status_code == 303
-    reset, invitation = send_out(store, now_ms, 2, row(site, "Margaret").id), send_out(store, now_ms, 7)
+    assert one.sign_up("Margaret", invitation=create_link_token(store, now_ms, 7)).status_code == 303
+    reset, invitation = (
+        create_link_token(store, now_ms, 2, row(site, "Margaret").id),
+        create_link_token(store, now_ms, 7),
+    )
     stranger = Person(site)
     assert stranger.sign_up("Mallory", invitation=reset).status_code == 403
     stranger.get("/account/new-password")

@@ -13,7 +13,7 @@ from flask import Flask
 
 from tests.support.accounts import MakeSite, Person
 from tests.support.oidc_provider import CLIENT, SECRET
-from webapp.accounts.accounts import Accounts, send_out
+from webapp.accounts.accounts import Accounts, create_link_token
 from webapp.accounts.oidc import is_allowed
 
 WITHIN_S = 20
@@ -61,7 +61,7 @@ def be(provider: str, **wrong: Any) -> None:
 
 def sent(person: Person, then: str = "") -> str:
     """Go to the provider. Return the URL that it redirects to."""
-    answer = person.get(f"/account/elsewhere?then={then}")
+    answer = person.get(f"/account/oidc?then={then}")
     assert answer.status_code == 302, person.problem
     asked = parse_qs(urlsplit(answer.location).query)
     assert asked["code_challenge_method"] == ["S256"]
@@ -146,17 +146,17 @@ def test_an_answer_works_once_and_only_in_the_browser_that_asked(site: Flask, pr
 @pytest.mark.parametrize("query", ["", "?code=x", "?state=x", "?code=x&state=x", "?error=access_denied&state=x"])
 def test_returning_without_a_request_is_an_error(site: Flask, query: str) -> None:
     person = Person(site)
-    assert person.get(f"/account/elsewhere/back{query}").status_code == 403
+    assert person.get(f"/account/oidc/callback{query}").status_code == 403
     assert person.problem
     assert person.name is None
 
 
 def test_metadata_of_another_provider_is_refused(oidc: MakeSite, provider: str) -> None:
     person = Person(oidc(oidc_issuer=f"{provider}/realms/another"))
-    assert person.get("/account/elsewhere").status_code == 503
+    assert person.get("/account/oidc").status_code == 503
     assert "isn’t responding" in person.problem
     silent = Person(oidc(oidc_issuer="http://127.0.0.1:9"))
-    assert silent.get("/account/elsewhere").status_code == 503
+    assert silent.get("/account/oidc").status_code == 503
 
 
 def test_the_first_sign_in_needs_an_invitation_if_the_site_requires_one(oidc: MakeSite, provider: str) -> None:
@@ -166,10 +166,10 @@ def test_the_first_sign_in_needs_an_invitation_if_the_site_requires_one(oidc: Ma
     person = Person(site)
     assert person.get(sent(person)).status_code == 403
     assert "need an invitation" in person.problem
-    token = send_out(known._store, known._wall_ms(), 7)
+    token = create_link_token(known._store, known._wall_ms(), 7)
     person.get("/account/sign-up")
     assert person.post("/account/sign-up", invitation=token).location == "/account/sign-up"
-    assert "/account/elsewhere" in person.get("/account/sign-up").text
+    assert "/account/oidc" in person.get("/account/sign-up").text
     assert person.get(sent(person)).status_code == 303
     assert person.name == "grace"
     # The invitation is used up, but she has an account now.

@@ -22,7 +22,7 @@ from webapp.classroom.projections import class_view, roster
 from webapp.classroom.state import ClassState, fold
 from webapp.classroom.tokens import Access
 from webapp.classroom.waiting_room import MustWait
-from webapp.i18n.text_validation import likeness
+from webapp.i18n.text_validation import lookalike_key
 from webapp.rooms.commands import Pause, RunClock
 from webapp.store.log_store import StoreFailed
 from webapp.store.sql_classes import SqlClassStore
@@ -142,7 +142,7 @@ class ClassMachine(RuleBasedStateMachine):
     def it_is_as_it_should_be(self) -> None:
         state = self.state
         present = state.students
-        assert len({likeness(member.name) for member in present}) == len(present), "two look the same"
+        assert len({lookalike_key(member.name) for member in present}) == len(present), "two look the same"
         for poll in state.polls.values():
             assert sum(poll.tally().counts) == len(poll.answers), "an answer counts once"
             for member, choice in poll.answers.items():

@@ -15,8 +15,8 @@ from webapp.classroom import codes
 from webapp.classroom import commands as c
 from webapp.classroom.commands import COMMENT_MAX, NAME_MAX
 from webapp.classroom.tokens import TOKEN_MAX, Access, Tokens
-from webapp.i18n.text_validation import MARKS_MAX, likeness, line, name
-from webapp.rooms.protocol import Do, Rename
+from webapp.i18n.text_validation import MARKS_MAX, line, lookalike_key, name
+from webapp.rooms.protocol import Rename, SendCommand
 from webapp.server.protocol import parse
 
 
@@ -71,13 +71,13 @@ def test_names_can_use_any_script(typed: str, shown: str) -> None:
         ("\u0301Anna", "hidden_text"),
         ("A" + "\u0316" * (MARKS_MAX + 1), "hidden_text"),
         ("A" + "\u20dd" * (MARKS_MAX + 1), "hidden_text"),
-        ("Anna ✓", "name_signs"),
+        ("Anna ✓", "name_characters"),
         ("\u2800", "hidden_text"),
-        ("🙂", "name_signs"),
-        ("<b>Anna</b>", "name_signs"),
-        ("Anna; DROP", "name_signs"),
-        ("{name}", "name_signs"),
-        ("Anna\u2215x", "name_signs"),
+        ("🙂", "name_characters"),
+        ("<b>Anna</b>", "name_characters"),
+        ("Anna; DROP", "name_characters"),
+        ("{name}", "name_characters"),
+        ("Anna\u2215x", "name_characters"),
     ],
 )
 def test_names_with_hidden_characters_are_refused(typed: str, code: str) -> None:
@@ -97,7 +97,7 @@ def test_a_name_that_looks_like_another_is_taken(school: School, typed: str) -> 
         school.classes.do(owner, c.RenameMember("m2", typed))
     # Anna herself may use another spelling.
     school.classes.do(access, c.ChangeName(typed))
-    assert likeness(school.classes.state(class_id).members["m1"].name) == likeness("Anna")
+    assert lookalike_key(school.classes.state(class_id).members["m1"].name) == lookalike_key("Anna")
 
 
 def test_names_that_look_different_are_free(school: School) -> None:
@@ -131,7 +131,7 @@ def test_questions_can_have_symbols_and_are_on_one_line(school: School) -> None:
 
 def test_no_text_of_a_request_can_have_hidden_characters() -> None:
     def sent(key: str, value: str) -> tuple[str, str]:
-        request = parse(Do, ({"command": {"type": "write", "client": "A", "key": key, "value": value}},))
+        request = parse(SendCommand, ({"command": {"type": "write", "client": "A", "key": key, "value": value}},))
         assert isinstance(request.command, Write)
         return request.command.key, request.command.value
 

@@ -139,15 +139,17 @@ def test_one_students_data_is_exported_and_deleted(kept: Kept, command: Command)
 
 
 def test_sweep_deletes_unused_rooms(kept: Kept, command: Command) -> None:
-    forever = {"QUORUMSCOPE_KEEP_ROOMS": "0", "QUORUMSCOPE_KEEP_RUNS": "0"}
+    forever = {"QUORUMSCOPE_KEEP_ROOMS": "0", "QUORUMSCOPE_KEEP_RECORDINGS": "0"}
     assert command("rooms", "sweep", **forever).exit_code == 2, "nothing expires"
     assert "Deleted rooms and recordings: 0" in command("rooms", "sweep", QUORUMSCOPE_KEEP_ROOMS="11").output
     assert (
         "Rooms and recordings: 1. Permanently delete them?"
-        in command("rooms", "sweep", typed="n\n", QUORUMSCOPE_KEEP_RUNS="9").output
+        in command("rooms", "sweep", typed="n\n", QUORUMSCOPE_KEEP_RECORDINGS="9").output
     )
     assert kept.ids == ["old", "run", "stage"]
-    assert "Deleted rooms and recordings: 1" in command("rooms", "sweep", "--yes", QUORUMSCOPE_KEEP_RUNS="9").output
+    assert (
+        "Deleted rooms and recordings: 1" in command("rooms", "sweep", "--yes", QUORUMSCOPE_KEEP_RECORDINGS="9").output
+    )
     assert kept.ids == ["old", "stage"]
     assert "Deleted rooms and recordings: 1" in command("rooms", "sweep", "--yes", "--days", "9").output
     assert kept.ids == ["stage"], "rooms of a class stay with it"

@@ -18,10 +18,10 @@ FIELDS = {setting.variable: field for field, setting in SETTINGS.items()}
 RATES = [
     f"QUORUMSCOPE_{name}"
     for name in (
-        "ROOMS_MADE",
+        "NEW_ROOMS",
         "MEGABYTES_STORED",
         "COMMANDS",
-        "COMMANDS_OF_ADDRESS",
+        "COMMANDS_PER_ADDRESS",
         "KILOBYTES",
         "REQUESTS",
         "WRONG_CODES",
@@ -42,9 +42,9 @@ WRONG: list[tuple[str, str, str]] = [
     ("QUORUMSCOPE_WORKER", "-", "one letter or digit"),
     ("QUORUMSCOPE_LESSONS", "/nowhere/at/all", "an existing folder"),
     ("QUORUMSCOPE_TRANSLATIONS", "/nowhere/at/all", "LC_MESSAGES"),
-    ("QUORUMSCOPE_SLEEP_AFTER", "0", "from 1 to 86400"),
+    ("QUORUMSCOPE_UNLOAD_AFTER", "0", "from 1 to 86400"),
     ("QUORUMSCOPE_KEEP_ROOMS", "for ever", "whole number"),
-    ("QUORUMSCOPE_KEEP_RUNS", "-3", "whole number"),
+    ("QUORUMSCOPE_KEEP_RECORDINGS", "-3", "whole number"),
     ("QUORUMSCOPE_KEEP_CLASSES", "1.5", "whole number"),
     ("QUORUMSCOPE_CONTACT", "our office", "an e-mail address"),
     ("QUORUMSCOPE_ACCOUNTS", "yes", "none or password or oidc"),

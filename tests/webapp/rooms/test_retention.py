@@ -152,7 +152,7 @@ def test_recordings_have_their_own_retention_period(house: House) -> None:
     house.pass_days(3)
     assert house.retention(keep_rooms_days=2).sweep() == {"rooms": 1}
     assert house.has("shared")
-    assert house.retention(keep_runs_days=2).sweep() == {"recordings": 1}
+    assert house.retention(keep_recordings_days=2).sweep() == {"recordings": 1}
     assert not house.has("shared")
 
 

@@ -206,7 +206,7 @@ def test_changed_files_get_new_addresses_and_modules_are_found_by_imports(tmp_pa
     (tmp_path / "js" / "ui").mkdir()
     (tmp_path / "js" / "ui" / "b.js").write_text('import "../c.js";\nimport { select } from "d3-selection";\n')
     (tmp_path / "js" / "c.js").write_text('import { b } from "./ui/b.js";\n')
-    assets = Assets(tmp_path, look_every_s=0)
+    assets = Assets(tmp_path, refresh_every_s=0)
     before = assets.version()
     assert assets.modules("js/main.js") == ["js/main.js", "js/ui/b.js", "js/c.js", "vendor/d3-selection.js"]
     (tmp_path / "js" / "c.js").write_text('export function c(x) {\n  return "./no.js";\n}\n')
@@ -236,7 +236,7 @@ def test_cached_files_are_served_whatever_the_spelling_of_the_path(tmp_path: Pat
     (tmp_path / "js").mkdir()
     (tmp_path / "js" / "main.js").write_text("export {};")
     behind = Answering("public, immutable")
-    ready = StaticCache(behind, Assets(tmp_path, look_every_s=0))
+    ready = StaticCache(behind, Assets(tmp_path, refresh_every_s=0))
     path, other = "/static/v1/js/main.js", "/static/v1/js/./main.js"
     assert [got(ready, path) for _ in range(3)] == [(f"{path}!".encode(), "1")] * 3
     # Other spellings of the path and other encodings reach the application. Only the encodings are cached.
@@ -254,7 +254,7 @@ def test_cached_files_are_served_whatever_the_spelling_of_the_path(tmp_path: Pat
 def test_uncacheable_responses_reach_the_application_each_time(tmp_path: Path) -> None:
     (tmp_path / "main.js").write_text("")
     behind = Answering("no-cache")
-    ready = StaticCache(behind, Assets(tmp_path, look_every_s=0))
+    ready = StaticCache(behind, Assets(tmp_path, refresh_every_s=0))
     assert [got(ready, path)[1] for path in ("/static/v1/main.js", "/static/v1/main.js", "/", "/")] == list("1234")
 
 

@@ -110,7 +110,7 @@ class BrowserHost(RoomRequests[_Viewer]):
     def _restore(self, saved: SavedRoom) -> None:
         room = saved.row.id
         known = self._store.saved.get(room)
-        is_news = known is None or known.row.name != saved.row.name
+        is_changed = known is None or known.row.name != saved.row.name
         if known and len(known.entries) >= len(saved.entries):
             known.row = structs.replace(known.row, name=saved.row.name)
         else:
@@ -118,7 +118,7 @@ class BrowserHost(RoomRequests[_Viewer]):
             self.rooms.forget([room])
             for viewer in self._watching([room]):
                 self.rooms.join(room, partial(self.subscribe, viewer))
-        if is_news:
+        if is_changed:
             self._branch_trees.announce(room)
 
 

@@ -6,14 +6,14 @@ import time
 import pytest
 
 from engine.outcomes import Refused
-from webapp.server.scheduling import Sender, Turn, Turns
+from webapp.server.scheduling import FairQueue, Sender, Turn
 
 
 class Queue:
     """Jobs that wait in threads. ``started`` has their addresses in the order in which they got a place."""
 
     def __init__(self, places: int, waiting_max: int = 1_000) -> None:
-        self.turns = Turns(places, waiting_max)
+        self.turns = FairQueue(places, waiting_max)
         self.started: list[str] = []
         self.running: list[Turn] = []
         self.refused: list[str] = []
@@ -91,7 +91,7 @@ def test_the_groups_of_an_address_take_turns_and_the_largest_loses() -> None:
 
 
 def test_a_visitor_who_leaves_loses_their_place_in_the_queue() -> None:
-    turns = Turns(places=1, waiting_max=1)
+    turns = FairQueue(places=1, waiting_max=1)
     running = turns.wait(Sender())
     with pytest.raises(Refused, match="canceled"):
         turns.wait(Sender(has_left=lambda: True))

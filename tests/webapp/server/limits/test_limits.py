@@ -51,7 +51,7 @@ def test_a_refusal_says_when_to_try_again(clock: Clock) -> None:
 
 
 def test_limits_do_not_affect_others(clock: Clock) -> None:
-    limits = Limits(ServerSettings(commands="3/second", commands_of_address="5/second"), clock=clock)
+    limits = Limits(ServerSettings(commands="3/second", commands_per_address="5/second"), clock=clock)
     for _ in range(3):
         limits.count_event("a", HERE, 100)
     for _ in range(100):
@@ -154,7 +154,7 @@ def test_zero_means_no_limit(clock: Clock) -> None:
     assert not limits.floods("a")
 
 
-WITH_ZERO = {"connections", "rooms_made", "commands", "commands_of_address", "kilobytes", "requests", "wrong_codes"}
+WITH_ZERO = {"connections", "new_rooms", "commands", "commands_per_address", "kilobytes", "requests", "wrong_codes"}
 
 
 def test_a_class_behind_one_address_reaches_no_limit(clock: Clock) -> None:
@@ -221,7 +221,7 @@ def test_many_addresses_do_not_fill_the_memory(clock: Clock) -> None:
 @pytest.mark.deploy
 def test_processes_count_together_or_alone_without_redis() -> None:
     with tempfile.TemporaryDirectory() as folder, Redis(Path(folder)) as redis:
-        settings = ServerSettings(rooms_made="4/hour", commands="1/hour", redis_url=redis.url)
+        settings = ServerSettings(new_rooms="4/hour", commands="1/hour", redis_url=redis.url)
         one, other = Limits(settings), Limits(settings)
         for _ in range(2):
             one.count_created(HERE)

@@ -1,6 +1,6 @@
 """The readiness check, with a fake clock and a store that can fail."""
 
-from webapp.server.health import ASK_EVERY_S, TICK_S_MAX, Health
+from webapp.server.health import CHECK_STORE_EVERY_S, TICK_S_MAX, Health
 from webapp.store.log_store import DiskFull, StoreFailed
 
 
@@ -40,17 +40,17 @@ def test_a_failed_store_is_a_fault_until_it_works_again() -> None:
     site = CheckedStore()
     assert site.after(0) == []
     site.fault = StoreFailed("locked")
-    assert site.after(ASK_EVERY_S) == ["store_failed"]
+    assert site.after(CHECK_STORE_EVERY_S) == ["store_failed"]
     site.fault = DiskFull("full")
-    assert site.after(ASK_EVERY_S) == ["disk_full"]
+    assert site.after(CHECK_STORE_EVERY_S) == ["disk_full"]
     site.fault = None
-    assert site.after(ASK_EVERY_S) == []
+    assert site.after(CHECK_STORE_EVERY_S) == []
 
 
 def test_the_store_is_checked_at_most_once_a_second() -> None:
     site = CheckedStore()
     for _ in range(1_000):
-        site.after(ASK_EVERY_S / 500)
+        site.after(CHECK_STORE_EVERY_S / 500)
     assert site.asked in (2, 3)
 
 

@@ -28,7 +28,7 @@ class Watcher(Client):
 
     def __init__(self, server: Server) -> None:
         super().__init__(server)
-        self.again = self.record("again")
+        self.again = self.record("reconnect")
 
 
 class Proxy(threading.Thread):

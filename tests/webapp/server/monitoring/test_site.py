@@ -60,7 +60,7 @@ def test_metrics_count_what_happens(server: Server) -> None:
         during = numbers(server)
     grown = {name: during[name] - before.get(name, 0) for name in during}
     assert grown["quorumscope_connections"] == grown["quorumscope_viewers"] == 2
-    assert grown["quorumscope_rooms_awake"] == 1
+    assert grown["quorumscope_rooms_loaded"] == 1
     assert grown["quorumscope_requests_accepted_total"] == 2
     assert grown["quorumscope_requests_refused_total unknown_node"] == 1
     assert grown["quorumscope_store_append_seconds_count"] == 2
@@ -97,7 +97,7 @@ def test_labels_contain_nothing_that_users_typed(server: Server) -> None:
 
 def test_deleting_a_room_from_the_shell_notifies_its_viewers(server: Server) -> None:
     with Client(server) as client:
-        again = client.record("again")
+        again = client.record("reconnect")
         room = client.open()
         done = CliRunner().invoke(main, ["rooms", "delete", room], input="y\n", env=server.environment)
         assert "Rooms: 1, in memory: 1. Permanently delete them?" in done.output

@@ -17,7 +17,7 @@ import websocket
 from tests.support.clients import Client, Raw
 from tests.support.server import UNLIMITED, Server
 from webapp.i18n.catalog import ENGLISH
-from webapp.rooms.broadcast import ASK_BYTES, ASK_FRAMES, BACKLOG_BYTES, BACKLOG_FRAMES, Broadcaster, Viewer, framed
+from webapp.rooms.broadcast import BACKLOG_BYTES, BACKLOG_FRAMES, POLL_BYTES, POLL_FRAMES, Broadcaster, Viewer, framed
 from webapp.rooms.commands import Pace
 from webapp.rooms.frames import Frame
 from webapp.server.metrics import Metrics
@@ -45,7 +45,7 @@ class Line:
                 self.last = value["number"]
                 frames.append(self.last)
             else:
-                assert event == "how_far"
+                assert event == "request_seen"
                 asked.append(self.last)
         return frames, asked
 
@@ -106,7 +106,7 @@ def test_a_viewer_who_reads_everything_is_never_behind() -> None:
     feeds = Broadcaster(Metrics())
     one, its = watching(feeds, "one")
     for number in range(1, 100):
-        feeds.publish(frame(number, weight=ASK_BYTES // 2))
+        feeds.publish(frame(number, weight=POLL_BYTES // 2))
         for far in its.read()[1]:
             assert not feeds.seen(one, one.epoch, far)
     assert its.last == 99
@@ -115,7 +115,7 @@ def test_a_viewer_who_reads_everything_is_never_behind() -> None:
 def test_viewers_who_join_together_are_asked_at_different_times() -> None:
     feeds = Broadcaster(Metrics())
     people = [watching(feeds, str(number)) for number in range(100)]
-    for number in range(1, ASK_FRAMES + 2):
+    for number in range(1, POLL_FRAMES + 2):
         feeds.publish(frame(number))
     asked = [its.read()[1] for _, its in people]
     assert {len(times) for times in asked} == {1}
@@ -175,10 +175,10 @@ def test_frames_go_straight_to_the_sockets(measured: Server) -> None:
     with Client(measured) as client:
         client.open()
         client.do("configure", gossip_every_us=1_000)
-        before = metric(measured, "quorumscope_frames_straight_total")
+        before = metric(measured, "quorumscope_frames_direct_total")
         count = len(client.frames)
         client.until(lambda: len(client.frames) >= count + 10)
-        assert metric(measured, "quorumscope_frames_straight_total") >= before + 9
+        assert metric(measured, "quorumscope_frames_direct_total") >= before + 9
 
 
 def test_requests_leave_nothing_for_the_garbage_collector(measured: Server) -> None:
