@@ -4,7 +4,7 @@ import re
 from graphlib import TopologicalSorter
 from pathlib import Path
 
-from engine.cluster import all_notes
+from engine.cluster import PROTOCOLS, all_notes
 from engine.operations import OPERATION_TYPES
 from engine.outcomes import OUTCOMES
 from tests.support import ROOT
@@ -75,6 +75,43 @@ def test_code_asks_the_table_what_an_operation_means() -> None:
     # These have their own names: for the messages of a game, and for the calls of another tool.
     paths = [path for path in (*PYTHON, *SCRIPTS) if path.stem not in ("be_the_node", "porcupine")]
     assert [f"{path}: {hit[0]}" for path in paths for hit in compared.finditer(path.read_text())] == []
+
+
+def _named_strategies(text: str) -> list[str]:
+    """Return the places where a text compares a strategy with a name, or looks something up by it."""
+    names = "|".join(PROTOCOLS)
+    strategy = r"""strategy["']?[\])]?"""
+    patterns = (
+        rf"""{strategy}\s*(?:[=!]==?|(?:not )?in)\s*[(\[{{]?\s*["'`]""",
+        rf"""["'`]\s*[=!]==?\s*[\w.?\[("']*{strategy}(?!\w)""",
+        r"(?:switch \(|match )[\w.?]*strategy\b",
+        r"(?<!PROTOCOLS)\[[\w.?]*strategy\]",
+        r"\.(?:includes|has|get)\([\w.?]*strategy\b",
+        rf"""PROTOCOLS\[["']|protocol\w*(?:\([^()]*\))?\.name\s*[=!]==?\s*["'](?:{names})""",
+    )
+    return [hit[0] for pattern in patterns for hit in re.finditer(pattern, text)]
+
+
+def test_code_asks_a_protocol_what_it_has() -> None:
+    """A comparison with a name treats an operator's protocol like some other one. Choosing a strategy is fine."""
+    paths = [
+        path
+        for path in (*PYTHON, *SCRIPTS, *(ROOT / "templates").rglob("*.html"))
+        if ROOT / "engine" / "protocols" not in path.parents
+    ]
+    assert [f"{path}: {hit}" for path in paths for hit in _named_strategies(path.read_text())] == []
+    assert [path.name for path in SCRIPTS if re.search(r'role [=!]== "leader"', path.read_text())] == ["protocols.js"]
+    for wrong in (
+        'cluster?.strategy !== "client"',
+        "{% if settings['strategy'] == 'leader' %}",
+        'settings.strategy in ("client", "coordinator")',
+        '"leader" === cluster.strategy',
+        "match settings.strategy:",
+        "TITLES[cluster.strategy]",
+        '["client"].includes(strategy)',
+        'protocolOf(cluster).name === "leader"',
+    ):
+        assert _named_strategies(wrong), wrong
 
 
 def test_only_the_playhead_reads_the_clock_and_scripts_have_no_randomness() -> None:

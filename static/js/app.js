@@ -18,8 +18,8 @@
  * @property {number | null} seed
  * @property {string | null} run
  * @property {{ name: string, title: string, claim: string, text: string, ends_us: number }[]} scenarios
- * @property {string[]} profiles names of latency profiles
- * @property {{ name: string, choices?: string[], min?: number, max?: number, switch?: boolean }[]} settings
+ * @property {{ name: string, group: string, is_fixed: boolean, needs: string, choices?: string[], min?: number,
+ *   max?: number, switch?: boolean }[]} settings as engine/settings.py declares them
  * @property {{ min: number, max: number, default: number }} speed
  * @property {Record<string, string>} words
  * @property {LessonPlan} [lesson]

@@ -109,8 +109,8 @@ test("leaders, hints, and siblings are marked", async () => {
   ]);
   assert.equal(led.all("#stage .badge-mark.leader").length, 1);
   assert.deepEqual(led.all("#stage .node").slice(0, 2).map(description), [
-    "n1 is up. It’s the leader in term 1.",
-    "n2 is up. It’s a follower in term 1.",
+    "n1 is up. Its role: leader, term 1.",
+    "n2 is up. Its role: follower, term 1.",
   ]);
 
   const sloppy = { type: "configure", n: 3, w: 2, r: 2, sloppy: true };

@@ -4,6 +4,7 @@ The English sentences are in static/words/en, and webapp.i18n adds other languag
 static/js/lib/words.js does the same as this module.
 """
 
+from collections import ChainMap
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Literal
@@ -11,6 +12,7 @@ from typing import Literal
 import msgspec
 from msgspec import Struct
 
+from engine.cluster import PROTOCOLS
 from engine.outcomes import Refused
 from webapp.paths import STATIC
 
@@ -67,6 +69,12 @@ ENGLISH = Language(
 )
 
 
+def all_words(language: Language) -> Mapping[str, str]:
+    """Return a language's sentences, and the English ones that protocols bring with them."""
+    more = {code: text for protocol in PROTOCOLS.values() for code, text in protocol.words.items()}
+    return ChainMap(language.words, more) if more else language.words  # type: ignore[arg-type]
+
+
 def form_code(code: str, category: str) -> str:
     """Return the code of a plural form. ``code.zero`` is already used for exactly 0, in all languages."""
     return f"{code}.{'zero_form' if category == 'zero' else category}"
@@ -85,25 +93,33 @@ def explain(refused: Refused, *, with_field: bool = True) -> str:
 
 
 def narrate(code: str, facts: Facts, language: Language = ENGLISH) -> str:
-    """Return the text of a note in the narration."""
-    words = language.words
+    """Return the text of a note in the narration. If it has none that fits, make one from its code and facts."""
+    words = all_words(language)
     texts = {name: _show(name, value) for name, value in facts.items()}
     reason = words.get(f"reason.{facts.get('code')}")
     if reason is not None:
         texts["reason"] = reason
     if "type" in facts:
-        texts["type"] = words[f"message.{facts['type']}"]
+        texts["type"] = words.get(f"message.{facts['type']}", _readable(texts["type"]))
     if code == "setting":
         name, value = str(facts["name"]), facts["value"]
-        texts["name"] = words[f"setting.{name}"]
+        texts["name"] = words.get(f"setting.{name}", _readable(name))
         texts["value"] = words.get(f"setting.{name}.is_{value}") or words.get(f"settings.{value}") or _show(name, value)
     count = next((facts[name] for name in ("acks", "records", "count", "needed") if name in facts), None)
-    return _formed(f"note.{code}", facts, count, language).format_map(texts)
+    try:
+        return _formed(f"note.{code}", facts, count, language).format_map(texts)
+    except (LookupError, ValueError):
+        details = ", ".join(f"{_readable(name.removesuffix('_us'))} {_show(name, facts[name])}" for name in facts)
+        return f"{_readable(code).capitalize()}{details and ': '}{details}."
+
+
+def _readable(name: str) -> str:
+    return name.replace("_", " ")
 
 
 def _formed(code: str, facts: Facts, count: str | int | None, language: Language) -> str:
     """Choose the variant for a fact's value, such as ``code.name=value``, if there is one, and then the plural form."""
-    words = language.words
+    words = all_words(language)
     code = next((variant for name in facts if (variant := f"{code}.{name}={facts[name]}") in words), code)
     if not isinstance(count, int):
         return words[code]

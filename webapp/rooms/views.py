@@ -151,7 +151,6 @@ def sandbox_boot(**boot: Any) -> dict[str, Any]:
         "seed": None,
         "run": None,
         "scenarios": [_scenario_summary(one) for one in SCENARIOS.values()],
-        "profiles": list(PROFILES),
         "settings": settings(),
         **boot,
     }

@@ -7,9 +7,10 @@ from werkzeug.exceptions import HTTPException
 
 from engine.outcomes import Refused
 from webapp import __version__
-from webapp.i18n.catalog import sentence
+from webapp.i18n.catalog import all_words, sentence
 from webapp.i18n.languages import current_language
 from webapp.server.errors import http_status
+from webapp.server.plugins import described_protocols
 from webapp.server.responses import retry_after
 from webapp.server.site import site
 from webapp.server.static_files import assets
@@ -21,12 +22,13 @@ SERVERLESS = "quorumscope.serverless"
 
 def page(template: str, entry: str, boot: dict[str, Any], **more: Any) -> str:
     """Render a page with the initial data for its scripts. Browsers load all ``modules`` in parallel."""
-    words, serverless = current_language().words, request.environ.get(SERVERLESS)
+    words, serverless = all_words(current_language()), request.environ.get(SERVERLESS)
     # Without a server, all pages share one script that has the words.
     topics = () if serverless else assets.topics(entry) | site().topics
     boot |= {
         **site().boot,
         "words": {code: text for code, text in words.items() if code.partition(".")[0] in topics},
+        "protocols": described_protocols(),
         "version": __version__,
     }
     if serverless:

@@ -8,6 +8,7 @@
 import { html, nothing } from "lit";
 import { Playback } from "../draw/playback.js";
 import { createElement, toast } from "../lib/dom.js";
+import { protocolOf } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
 import { messageName } from "../model/message_descriptions.js";
 import { reads } from "../model/operations.js";
@@ -128,7 +129,7 @@ export class AttackBoard {
     const first = this.result?.changes.find(
       ({ fields }) => fields?.kind === "operation" && reads(fields.type) && fields.asked.length,
     )?.fields;
-    const asksAll = first?.kind === "operation" && cluster?.strategy === "client" && cluster.read_from === "all";
+    const asksAll = first?.kind === "operation" && !protocolOf(cluster).has_coordinator && cluster?.read_from === "all";
     return html`${clusterChips(cluster ?? {})}
       <ol class="challenge-steps">${space.operations.map((operation, i) => html`<li aria-current=${i === turn ? "step" : nothing}>${stepText(operation)}</li>`)}</ol>
       <p class="soft">${slug && t("challenges.cast")} ${asksAll ? t("challenges.order", { nodes: first.asked.join(", ") }) : nothing}</p>`;

@@ -5,6 +5,7 @@
  */
 import { html } from "lit";
 import { copy } from "../lib/dom.js";
+import { protocolOf, protocols, quorumsOf, uses } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
 import { nameOf, valueText } from "../rooms/settings/setting_fields.js";
 import { listLink } from "./links.js";
@@ -12,7 +13,6 @@ import { listLink } from "./links.js";
 const SIZES = ["nodes", "n", "w", "r"];
 /** The other settings that are worth a mention, unless they have these values. */
 const PLAIN = {
-  strategy: "client",
   versions: "counter",
   write_to: "all",
   read_from: "all",
@@ -43,9 +43,13 @@ export function settingText(name, value) {
 
 /** @param {Record<string, any>} cluster some of its settings */
 export function clusterChips(cluster) {
-  const sizes =
-    cluster.strategy === "leader" ? ["nodes", "w"] : [...(cluster.nodes === cluster.n ? [] : ["nodes"]), "n", "w", "r"];
-  const special = Object.entries(PLAIN).flatMap(([name, plain]) => (cluster[name] === plain ? [] : [name]));
+  const sizes = [...(uses(cluster, "n") && cluster.nodes === cluster.n ? [] : ["nodes"]), ...quorumsOf(cluster)];
+  const special = [
+    ...(protocolOf(cluster) === protocols[0] ? [] : ["strategy"]),
+    ...Object.entries(PLAIN).flatMap(([name, plain]) =>
+      cluster[name] === plain || !uses(cluster, name) ? [] : [name],
+    ),
+  ];
   return html`<ul class="cluster-chips">${[...sizes, ...special].filter((name) => name in cluster).map((name) => html`<li>${settingText(name, cluster[name])}</li>`)}</ul>`;
 }
 

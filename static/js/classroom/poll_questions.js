@@ -13,6 +13,7 @@
  * @typedef {{ before: Set<string>, at_us: number }} Since when the question was asked, and the operations that
  *   existed by then. The time alone isn't enough while the clock is paused
  */
+import { hasSiblings, protocolOf } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
 import { reads, writes } from "../model/operations.js";
 
@@ -25,7 +26,7 @@ const LOOKED_THROUGH = 500;
 export function quickQuestions({ scene }, most) {
   const { key, cluster } = scene;
   // An operation can end as UNKNOWN only if a node coordinates it.
-  const unanswered = cluster.strategy === "client" ? [] : ["unknown"];
+  const unanswered = protocolOf(cluster).has_coordinator ? ["unknown"] : [];
   const read = /** @type {const} */ ({ type: "read", client: scene.clients.at(-1)?.id ?? "", key });
   const write = /** @type {const} */ ({
     type: "write",
@@ -77,7 +78,7 @@ function found({ key, nodes, records, operations, cluster }, most) {
     .flatMap((record) => record.siblings.map(({ value }) => value));
   const values = [...new Set([...pending, ...stored, ...beside].filter((value) => value !== null))];
   const others = [
-    ...(cluster.versions === "vector" && values.length > 1 ? [t("polls.read.several")] : []),
+    ...(hasSiblings(cluster) && values.length > 1 ? [t("polls.read.several")] : []),
     ...([...pending, ...stored].includes(null) ? [t("polls.read.nothing")] : []),
   ];
   const room = most - others.length;

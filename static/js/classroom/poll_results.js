@@ -7,6 +7,7 @@
  * @typedef {{ question: string, choices: string[] }} PollTexts
  */
 import { html, keyed, nothing } from "lit";
+import { hasLeaderQuorum, uses } from "../lib/protocols.js";
 import { share } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 
@@ -116,10 +117,11 @@ export function letter(place) {
 
 /** Return the settings that most answers depend on, or "" until the cluster has arrived. @param {App} app */
 export function clusterFacts({ view }) {
-  const { nodes = 0, n = 0, w = 0, r = 0, strategy, read_from } = view?.scene.cluster ?? {};
-  return nodes
-    ? t(`board.facts.${strategy === "leader" ? "leader" : "quorum"}`, { n, w, r: read_from === "one" ? 1 : r }, nodes)
-    : "";
+  const cluster = view?.scene.cluster;
+  if (!cluster) return "";
+  const { nodes, n, w, r, read_from } = cluster;
+  const kind = hasLeaderQuorum(cluster) ? "leader" : uses(cluster, "w") && uses(cluster, "r") ? "quorum" : "nodes";
+  return t(`board.facts.${kind}`, { n, w, r: read_from === "one" ? 1 : r }, nodes);
 }
 
 /**

@@ -17,8 +17,9 @@
  *   right: number | null }} [poll]
  */
 import { html, nothing, render } from "lit";
+import { readBoot } from "../lib/boot.js";
 import { byId } from "../lib/dom.js";
-import { t, useWords } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { openPage } from "../page.js";
 import { parts } from "../parts.js";
 import { after } from "./documents.js";
@@ -111,8 +112,7 @@ function results(poll, place) {
 }
 
 /** @type {Boot & { moments: Moment[] }} */
-const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
-useWords(boot.words);
+const boot = readBoot();
 
 const app = openPage(boot, boot, (_app, { room }) => moments.arrived(room));
 const moments = new Moments(app, boot.moments);

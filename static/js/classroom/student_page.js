@@ -1,8 +1,7 @@
 /** A student's page in a class. */
 
-import { byId } from "../lib/dom.js";
+import { readBoot } from "../lib/boot.js";
 import { startThemes } from "../lib/theme.js";
-import { useWords } from "../lib/words.js";
 import { parts } from "../parts.js";
 import { Stages } from "../rooms/views.js";
 import { mountActivity } from "./activities/mount.js";
@@ -15,8 +14,7 @@ import { AssignedRoom } from "./student_room.js";
 import { showNoAccess, startAttending } from "./student_status.js";
 
 /** @type {import("../app.js").Boot} */
-const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
-useWords(boot.words);
+const boot = readBoot();
 const opened = openClass(boot, ["student"]);
 if (opened) {
   const { app, classroom } = opened;

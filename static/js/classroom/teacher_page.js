@@ -1,8 +1,7 @@
 /** A teacher's page of a class. */
 
-import { byId } from "../lib/dom.js";
+import { readBoot } from "../lib/boot.js";
 import { withCurrentLanguage } from "../lib/http.js";
-import { useWords } from "../lib/words.js";
 import { parts } from "../parts.js";
 import { Scenarios } from "../rooms/settings/scenarios.js";
 import { startActivities } from "./activities/launcher.js";
@@ -18,8 +17,7 @@ import { TeacherView } from "./shared_view.js";
 import { Visiting } from "./student_clusters.js";
 
 /** @type {import("../app.js").Boot} */
-const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
-useWords(boot.words);
+const boot = readBoot();
 const opened = openClass(boot, ["owner", "assistant"]);
 if (opened) {
   const { app, classroom } = opened;

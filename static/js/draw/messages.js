@@ -383,7 +383,7 @@ function contents({ type, role, version, count }) {
     case "append":
       return `+${count ?? 0}`;
     default:
-      return role === "request" ? "?" : "↩";
+      return version ? String(version.counter) : role === "request" ? "?" : "↩";
   }
 }
 

@@ -14,13 +14,13 @@
  * @property {string | null} mark an SVG path of 12 by 12
  * @property {string} text
  */
+import { leads } from "../lib/protocols.js";
 import { milliseconds, t } from "../lib/words.js";
-import { valuesOf } from "../model/descriptions.js";
+import { roleName, valuesOf } from "../model/descriptions.js";
 import { onRing } from "./geometry.js";
 import { appendTexts, callByTexts, changed, fit } from "./svg.js";
 
 const STATUS = { down: "node.down", frozen: "node.frozen", joining: "node.joining", leaving: "node.leaving", up: "" };
-const ROLE = { leader: "node.leader", follower: "node.follower", candidate: "node.candidate" };
 /** Nodes smaller than this have smaller text. */
 const COMPACT = 36;
 /** Nodes smaller than this show a version instead of a value. */
@@ -131,7 +131,7 @@ function update(groups, layout, selection) {
     value(node),
     version(node),
     label(node),
-    node.state.role === "leader" ? t("node.leads") : "",
+    leads(node.state) || node.state.term === null ? roleName({ ...node.state, term: null }) : "",
   ]);
 }
 
@@ -152,16 +152,21 @@ function sign(status, radius) {
 function badges({ state, hints, replica }) {
   /** @type {Badge[]} */
   const found = [];
-  const term = state.term === null ? "" : t("node.term", { term: state.term });
-  if (state.role === "leader") found.push({ name: "leader", turn: 0, mark: CROWN, text: term });
-  if (state.role === "candidate") found.push({ name: "candidate", turn: 0, mark: QUESTION, text: term });
-  if (state.role === "follower") found.push({ name: "follower", turn: 0, mark: null, text: term });
+  if (state.role) found.push(roleBadge(state.role, state.term));
   if (replica) found.push({ name: "home", turn: 0, mark: HOUSE, text: "" });
   if (hints) found.push({ name: "hints", turn: 0.13, mark: ENVELOPE, text: String(hints) });
   if (state.skew_us) found.push({ name: "skew", turn: 0.37, mark: CLOCK, text: ahead(state.skew_us) });
   if (state.slow !== 1)
     found.push({ name: "slow", turn: 0.63, mark: null, text: t("node.slow", { factor: state.slow }) });
   return found;
+}
+
+/** The roles of an election have marks. Any other role shows its name. @param {string} role @param {number | null} term @returns {Badge} */
+function roleBadge(role, term) {
+  const mark = ELECTION_MARKS.get(role);
+  if (mark === undefined || (mark === null && term === null))
+    return { name: "role", turn: 0, mark: null, text: fit(roleName({ role, term }), ROLE_WIDTH, 11) };
+  return { name: role, turn: 0, mark, text: term === null ? "" : t("node.term", { term }) };
 }
 
 /** Format a clock's skew with its sign. @param {number} skew_us */
@@ -213,7 +218,7 @@ function label(node) {
 /** Describe a node's badges for screen readers. @param {SceneNode} node */
 function description({ id, state, hints, replica }) {
   const sentences = [t(`node.tip.${state.status}`, { node: id })];
-  if (state.role) sentences.push(t(ROLE[state.role], { term: state.term ?? 0 }));
+  if (state.role) sentences.push(t("node.role", { role: roleName(state) }));
   if (replica) sentences.push(t("node.home"));
   if (hints) sentences.push(t("node.hints", {}, hints));
   if (state.slow !== 1) sentences.push(t("node.takes", { factor: state.slow }));
@@ -226,7 +231,9 @@ const HOUSE = "M0 -6 7 0H4.5V5H1.5V1H-1.5V5H-4.5V0H-7z";
 const ENVELOPE = "M-6 -4H6V4H-6zM-6 -4 0 1 6 -4";
 export const CLOCK = "M0 -5.5a5.5 5.5 0 1 0 .01 0zM0 -3V0H2.5";
 export const QUESTION = "M-2.5 -3a2.5 2.5 0 1 1 3.6 2.3Q0 0 0 1.2M0 3.6v.6";
+const ELECTION_MARKS = new Map(Object.entries({ leader: CROWN, candidate: QUESTION, follower: null }));
 
+const ROLE_WIDTH = 110;
 const LETTER = 6.4;
 const HIGH = 16;
 

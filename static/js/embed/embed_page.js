@@ -6,8 +6,9 @@
  * @import { Source } from "./embedded_run.js"
  */
 import { App } from "../app.js";
+import { readBoot } from "../lib/boot.js";
 import { byId, setText } from "../lib/dom.js";
-import { t, useWords } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { Playhead } from "../model/playhead.js";
 import { Selection } from "../model/selection.js";
 import { Stages } from "../rooms/views.js";
@@ -16,8 +17,7 @@ import { followColors, notifyHost, untilVisible } from "./host.js";
 import { Player } from "./player.js";
 
 /** @type {Boot & Source} */
-const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
-useWords(boot.words);
+const boot = readBoot();
 followColors(givenOptions(boot).theme);
 addEventListener("hashchange", () => location.reload());
 const main = byId("embed", HTMLElement);

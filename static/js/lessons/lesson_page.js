@@ -1,7 +1,7 @@
 /** A lesson's page: the sandbox, with an experiment in its panel that introduces the controls one by one. */
 
+import { readBoot } from "../lib/boot.js";
 import { byId } from "../lib/dom.js";
-import { useWords } from "../lib/words.js";
 import { openPage } from "../page.js";
 import { parts } from "../parts.js";
 import { Card } from "./card.js";
@@ -11,8 +11,7 @@ import { Progress } from "./progress.js";
 import { startTerms } from "./terms.js";
 
 /** @type {import("../app.js").Boot & { lesson: import("../app.js").LessonPlan }} */
-const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
-useWords(boot.words);
+const boot = readBoot();
 
 const course = new Course(boot.lesson, Progress.load());
 course.goTo(course.placeOf(location.hash.slice(1)) ?? course.place);

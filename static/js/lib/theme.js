@@ -1,16 +1,16 @@
 /** What every page has in its header: menus, the color theme, and the connection status. */
+import { readBoot } from "./boot.js";
 import { startPops } from "./dialogs.js";
 import { byId } from "./dom.js";
 import { readStored, writeStored } from "./storage.js";
-import { t, useWords } from "./words.js";
+import { t } from "./words.js";
 
 const NAME = "theme";
 const THEMES = ["light", "dark", "contrast"];
 
 /** Start a page that has no room. Return the data that the server sent with it. @returns {any} */
 export function startReadingPage() {
-  const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
-  useWords(boot.words);
+  const boot = readBoot();
   startThemes();
   startPops();
   return boot;

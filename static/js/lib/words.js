@@ -30,6 +30,18 @@ export function t(code, facts = {}, count) {
   return sentence.replace(/\{(\w+)\}/g, (_, name) => show(name, known[name]));
 }
 
+/** Return true if the catalog has a text. A protocol doesn't have to name everything. @param {string} code */
+export const hasText = (code) => code in catalog;
+
+/** Turn an identifier into words: "update_ack" becomes "update ack". @param {string} name */
+export const readable = (name) => name.replaceAll("_", " ");
+
+/** Return the text for a code, or else a name as words. @param {string} code @param {string} name */
+export const textOr = (code, name) => (hasText(code) ? t(code) : readable(name));
+
+/** @param {string} text */
+export const capitalized = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
 /** @param {string} code @param {string | number | undefined} count */
 function pluralForm(code, count) {
   if (!(code in catalog || topics.has(code.split(".")[0]))) console.error(new Error(`Missing text: ${code}`));
@@ -43,17 +55,28 @@ function pluralForm(code, count) {
 /** @param {{ code: string, facts: Facts }} note */
 export function noteText({ code, facts }) {
   const values = { ...facts };
-  if (typeof facts.code === "string") values.reason = t(`reason.${facts.code}`);
-  if (typeof facts.type === "string") values.type = t(`message.${facts.type}`);
+  if (typeof facts.code === "string") values.reason = textOr(`reason.${facts.code}`, facts.code);
+  if (typeof facts.type === "string") values.type = textOr(`message.${facts.type}`, facts.type);
   if (code === "setting") Object.assign(values, setting(facts));
+  const needed = catalog[`note.${code}`]?.match(/(?<=\{)\w+(?=\})/g) ?? [];
+  if (!hasText(`note.${code}`) || needed.some((name) => name !== "count" && !(name in values)))
+    return plainNote(code, facts);
   const count = facts.acks ?? facts.records ?? facts.count ?? facts.needed;
   return t(`note.${code}`, values, typeof count === "number" ? count : undefined);
+}
+
+/** Make a sentence for a note that has none: "Tail commits: node n5, key x." @param {string} code @param {Facts} facts */
+function plainNote(code, facts) {
+  const details = Object.entries(facts).map(
+    ([name, value]) => `${readable(name.replace(/_us$/, ""))} ${show(name, value)}`,
+  );
+  return `${[capitalized(readable(code)), details.join(", ")].filter(Boolean).join(": ")}.`;
 }
 
 /** Return a setting's name and its current value. @param {Facts} facts @returns {Facts} */
 function setting({ name, value }) {
   const is = catalog[`setting.${name}.is_${value}`] ?? catalog[`settings.${value}`];
-  return { name: t(`setting.${name}`), value: is ?? show(String(name), value) };
+  return { name: textOr(`setting.${name}`, String(name)), value: is ?? show(String(name), value) };
 }
 
 /** Format virtual time in milliseconds, with two decimal places below 10 ms. @param {number} us */

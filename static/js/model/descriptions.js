@@ -1,13 +1,15 @@
 /**
  * Describe things in words: operations and links.
  *
- * @import { Answer, LinkState, OperationState, Version } from "../protocol.js"
+ * @import { Answer, LinkState, NodeState, OperationState, Version } from "../protocol.js"
  * @import { QuorumRequest } from "./quorums.js"
  * @import { Thing } from "./selection.js"
  * @import { Line, Timeline } from "./timeline.js"
  */
-import { isolated, milliseconds, noteText, t } from "../lib/words.js";
+import { hasLeaderQuorum } from "../lib/protocols.js";
+import { isolated, milliseconds, noteText, t, textOr } from "../lib/words.js";
 import { reads, writes } from "./operations.js";
+import { replier } from "./quorums.js";
 import { endsOf } from "./scene.js";
 
 /** @param {Thing} thing */
@@ -15,6 +17,15 @@ export function nameOf({ kind, id }) {
   if (kind === "client") return t("clients.name", { client: id });
   const [source, target] = endsOf(id);
   return kind === "link" ? t("inspector.link", { source, target }) : id;
+}
+
+/**
+ * Name a node's role, which is up to the protocol; "": it has none.
+ * @param {Pick<NodeState, "role" | "term">} state
+ */
+export function roleName({ role, term }) {
+  const name = role ? textOr(`role.${role}`, role) : "";
+  return name && term !== null ? t("node.in_term", { role: name, term }) : name;
 }
 
 /** Explanations of outcomes. Obvious ones have none. @type {Record<string, { write: string, read: string }>} */
@@ -82,8 +93,14 @@ export function staleReadIn(timeline, { note, at_us }) {
 /** @param {Timeline} timeline @param {Line} line */
 export function lineText(timeline, line) {
   const cluster = line.note.code === "settings" && timeline.at("cluster", "cluster", line.at_us);
-  if (cluster && cluster.strategy === "leader") return t("log.copies", {}, Number(line.note.facts.w));
-  return staleText(timeline, staleReadIn(timeline, line), line.at_us) || noteText(line.note);
+  if (cluster && hasLeaderQuorum(cluster)) return t("log.copies", {}, Number(line.note.facts.w));
+  const { code, facts } = line.note;
+  const operation = RESULTS.has(code) && timeline.at("operation", String(facts.operation), line.at_us);
+  const node = operation && replier(operation);
+  return (
+    staleText(timeline, staleReadIn(timeline, line), line.at_us) ||
+    noteText({ code, facts: node ? { ...facts, node } : facts })
+  );
 }
 
 /**
@@ -147,14 +164,14 @@ function found({ value, version, siblings }, winner) {
 /**
  * @param {OperationState} state
  * @param {number | null} messages
- * @param {number} trips
+ * @param {number | null} trips
  * @param {boolean} isLed whether the cluster has a leader, which sends writes in its log
  */
 export function cost(state, messages, trips, isLed) {
   const parts = [];
   if (messages !== null)
     parts.push(t(isLed && writes(state.type) ? "cost.messages_led" : "cost.messages", {}, messages));
-  parts.push(t("cost.trips", {}, trips));
+  if (trips !== null) parts.push(t("cost.trips", {}, trips));
   if (state.responded_us !== null) parts.push(`${milliseconds(state.responded_us - state.invoked_us)} ms`);
   return parts.join(" · ");
 }

@@ -46,6 +46,7 @@
  * @property {string[]} both
  * @property {string[]} forgot nodes in both quorums whose reply didn't contain the write
  */
+import { hasSiblings, uses } from "../lib/protocols.js";
 import { reads, typeOf, writes } from "./operations.js";
 import { compare } from "./scene.js";
 
@@ -66,8 +67,30 @@ export function requestOf(timeline, id, state, at_us) {
   const versions = coordination ? timeline.versions("coordination", name) : timeline.versions("operation", id);
   const ended = versions.find(({ fields }) => fields && fields.outcome !== "pending");
   const timely = ended?.fields?.answers.length ?? Infinity;
-  if (!state.via || !coordination) return { ...state, by: null, timely, ended_us: state.responded_us ?? Infinity };
+  if (!state.via || !coordination) {
+    const node = replier(state);
+    return { ...state, asked: node ? [node] : state.asked, by: null, timely, ended_us: state.responded_us ?? Infinity };
+  }
   return { ...coordination, by: state.via, timely, ended_us: ended && ended.at_us <= at_us ? ended.at_us : Infinity };
+}
+
+/**
+ * Return the node that answered an operation that its client sent to one node, or null. It may be another node, such as
+ * the end of a chain.
+ * @param {OperationState} state
+ */
+export function replier({ via, outcome, answers }) {
+  const last = via && outcome === "ok" ? answers.at(-1) : undefined;
+  return last?.node ?? null;
+}
+
+/**
+ * Return true if the timeline has the quorums of a pair. A protocol may have none, or keep them to its nodes.
+ * @param {Timeline} timeline @param {Pair} pair @param {number} at_us
+ */
+export function hasQuorums(timeline, { write: [id, write] }, at_us) {
+  const isHidden = replier(write) !== null && requestOf(timeline, id, write, at_us).by === null;
+  return uses(timeline.at("cluster", "cluster", at_us), "w") && !isHidden;
 }
 
 /**
@@ -91,7 +114,7 @@ export function counted({ answers, round }, says) {
 /** Return the node whose reply gave a read its value. @param {OperationState} state @param {QuorumRequest} request */
 export function winnerOf(state, request) {
   if (state.version === null) return null;
-  if (!request.by) return state.winner;
+  if (!request.by) return replier(state) ?? state.winner;
   const { version } = state;
   return (
     counted(request, "value").find((answer) => answer.version && compare(answer.version, version) === 0)?.node ?? null
@@ -110,7 +133,7 @@ export function pairs(timeline, id, state, at_us) {
   const others = timeline
     .operationsBy(until_us, SEARCHED_MAX)
     .filter(([, other]) => other.key === state.key && writes(other.type) !== writes(state.type));
-  const ordered = timeline.at("cluster", "cluster", at_us)?.versions !== "vector";
+  const ordered = !hasSiblings(timeline.at("cluster", "cluster", at_us));
   if (writes(state.type)) {
     return others
       .filter(([, read]) => read.responded_us === null || read.responded_us >= state.invoked_us)
@@ -259,7 +282,7 @@ export function partsIn(timeline, id, at_us) {
   const operation = timeline.at("operation", id, at_us);
   if (!operation) return new Map();
   const [pair] = reads(operation.type) ? pairs(timeline, id, operation, at_us) : [];
-  if (pair)
+  if (pair && hasQuorums(timeline, pair, at_us))
     return new Map(
       overlap(timeline, pair, at_us).columns.map((column) => [
         column.node,

@@ -43,6 +43,8 @@
  * @property {LinkState | null} there null: no faults
  * @property {LinkState | null} back
  */
+import { uses } from "../lib/protocols.js";
+
 /** How many operations a scene contains. */
 const OPERATIONS = 60;
 
@@ -153,13 +155,14 @@ function nodesAt(timeline, at_us, key, cluster, records, hints, operations) {
  * @param {Timeline} timeline @param {number} at_us @param {ClusterState} cluster
  * @param {[string, OperationState][]} operations newest first @param {RecordState[]} records
  */
-function replicasOf(timeline, at_us, { n, nodes, strategy }, operations, records) {
-  if (n >= nodes || strategy === "leader") return null;
+function replicasOf(timeline, at_us, cluster, operations, records) {
+  const { n, nodes } = cluster;
+  if (n >= nodes || !uses(cluster, "n")) return null;
   const found = new Set(records.map(({ node }) => node));
   for (const [id, operation] of operations) {
     const then = timeline.at("cluster", "cluster", operation.invoked_us);
     if (found.size >= n || (then && (then.n !== n || then.nodes !== nodes))) break;
-    const request = strategy === "client" ? operation : timeline.at("coordination", `${id}@${operation.via}`, at_us);
+    const request = operation.via ? timeline.at("coordination", `${id}@${operation.via}`, at_us) : operation;
     if (request) for (const node of request.asked) found.add(request.fallbacks[node] ?? node);
   }
   return found.size === n ? found : null;

@@ -30,6 +30,7 @@
  * @typedef {{ sent: number[], requests: number[] }} Sent when its messages were sent, and which of them are requests
  *   from the client to a node
  */
+import { protocolOf, uses } from "../lib/protocols.js";
 import { reads, writes } from "./operations.js";
 import { countUntil } from "./timeline.js";
 
@@ -203,7 +204,7 @@ export function messagesOf(timeline, id, state, at_us) {
 }
 
 /**
- * Return how many round trips happened one after another.
+ * Return how many round trips happened one after another; null: without quorums, there are no rounds to count.
  * @param {Timeline} timeline
  * @param {string} id
  * @param {OperationState} state
@@ -212,10 +213,11 @@ export function messagesOf(timeline, id, state, at_us) {
  * @param {number} at_us
  */
 export function roundTrips(timeline, id, state, request, cluster, at_us) {
+  if (!uses(cluster, "w")) return null;
   const rounds = new Set([...request.answers.map(({ round }) => round), request.round]).size;
   if (!state.via) return rounds + state.attempt - 1;
   const requests = countUntil(sentFor(timeline, id)?.requests ?? [], at_us, (sent_us) => sent_us) || state.attempt;
   // A leader that needs only its own copy asks no other node. The same goes for a node that answers a read alone.
-  const alone = !request.by || (cluster.strategy === "leader" && request.needed === 1);
+  const alone = !request.by || (protocolOf(cluster).has_leader && request.needed === 1);
   return requests + (alone ? 0 : rounds);
 }

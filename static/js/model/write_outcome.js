@@ -5,9 +5,10 @@
  * @import { QuorumRequest } from "./quorums.js"
  * @import { Timeline } from "./timeline.js"
  */
+import { hasSiblings, protocolOf } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
 import { versionName } from "./descriptions.js";
-import { counted, inOrder, requestOf } from "./quorums.js";
+import { counted, inOrder, replier, requestOf } from "./quorums.js";
 import { compare } from "./scene.js";
 
 /**
@@ -28,7 +29,7 @@ export function explainWrite(timeline, id, write, at_us) {
         .map(({ node }) => node),
     ),
   ];
-  const facts = { client, node: via ?? "", nodes: list(acks), needed, have };
+  const facts = { client, node: replier(write) ?? via ?? "", nodes: list(acks), needed, have };
   // Without a coordinator that began the write, there are no replicas to count.
   const hasQuorum = via === request.by;
   const result = {
@@ -102,8 +103,7 @@ function describeCopies(timeline, id, { key, value, version }, at_us) {
   if (!top || !version || top.write === id || compare(top.version, version) <= 0) return [stored];
   // Counters don't order version vectors, or the writes of two leaders.
   const cluster = timeline.at("cluster", "cluster", at_us);
-  if (cluster?.strategy === "leader" ? top.version.writer !== version.writer : cluster?.versions === "vector")
-    return [stored];
+  if (protocolOf(cluster).has_leader ? top.version.writer !== version.writer : hasSiblings(cluster)) return [stored];
   const nodes = list(records.filter(({ write }) => write === top.write).map(({ node }) => node));
   return [stored, t("why.write.replaced", { nodes, value: top.value, version: versionName(top.version) })];
 }

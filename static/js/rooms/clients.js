@@ -8,6 +8,7 @@
  */
 import { html, live, repeat } from "lit";
 import { byId, options, setText } from "../lib/dom.js";
+import { protocolOf, uses } from "../lib/protocols.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { FURTHER, typeOf } from "../model/operations.js";
@@ -70,9 +71,8 @@ export class ClientControls {
       byId("further-operations", HTMLElement),
     );
     this.box.classList.toggle("many", own.length > SHOWN);
-    byId("how-via-row", HTMLElement).hidden = cluster.strategy === "client";
-    // A leader answers reads alone.
-    byId("how-r-row", HTMLElement).hidden = cluster.strategy === "leader";
+    byId("how-via-row", HTMLElement).hidden = !protocolOf(cluster).has_coordinator;
+    for (const name of ["w", "r"]) byId(`how-${name}-row`, HTMLElement).hidden = !uses(cluster, name);
     options(this.via, [["", t("clients.any")], ...nodes.map(({ id }) => /** @type {[string, string]} */ ([id, id]))]);
     options(this.w, counts(cluster.w, cluster.n));
     options(this.r, counts(cluster.r, cluster.n));

@@ -2,6 +2,7 @@
 import { html } from "lit";
 import { nextLesson } from "../lessons/next_lesson.js";
 import { Progress } from "../lessons/progress.js";
+import { readBoot } from "../lib/boot.js";
 import { startPops } from "../lib/dialogs.js";
 import { byId, setText } from "../lib/dom.js";
 import { recentRooms } from "../lib/storage.js";
@@ -12,7 +13,7 @@ import { openPage } from "../page.js";
 import { HomeStory } from "./home_story.js";
 
 /** @type {import("../app.js").Boot} */
-const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
+const boot = readBoot();
 // The story has only one record, so the stage doesn't name its key.
 useWords({
   ...boot.words,

@@ -1,16 +1,15 @@
 /** The sandbox page. */
-import { byId } from "../lib/dom.js";
+import { readBoot } from "../lib/boot.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { AFTER_SIGN_IN, addRecentRoom, readStored } from "../lib/storage.js";
 import { currentPath } from "../lib/urls.js";
-import { t, useWords } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { openPage } from "../page.js";
 import { parts } from "../parts.js";
 import { Scenarios } from "./settings/scenarios.js";
 
 /** @type {import("../app.js").Boot} */
-const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
-useWords(boot.words);
+const boot = readBoot();
 
 const app = openPage(boot, boot, ({ joined }, { room, title }) => {
   addRecentRoom({ id: room, title });

@@ -7,10 +7,16 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Window } from "happy-dom";
+import { useProtocols } from "../../../static/js/lib/protocols.js";
 import { useWords } from "../../../static/js/lib/words.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
 
 const WORDS = join(import.meta.dirname, "../../../static/words/en");
+
+const DESCRIBE = "import json, webapp.server.plugins as p; print(json.dumps(p.described_protocols()))";
+useProtocols(
+  JSON.parse(execFileSync(process.env.PYTHON ?? ".venv/bin/python", ["-c", DESCRIBE], { encoding: "utf8" })),
+);
 
 /** @type {Map<string, any[]>} */
 const known = new Map();

@@ -36,7 +36,7 @@ def test_the_sandbox_gets_its_initial_data(server: Server) -> None:
     assert [told[name] for name in ("room", "scenario", "seed", "run")] == [None, "five-masters", None, None]
     assert [one["name"] for one in told["scenarios"]] == list(SCENARIOS)
     assert set(told["scenarios"][0]) == {"name", "title", "claim", "text", "ends_us"}
-    assert "LNKD-DISK" in told["profiles"]
+    assert "LNKD-DISK" in next(one["choices"] for one in told["settings"] if one["name"] == "latency")
     assert told["words"]["app.name"] == "Quorumscope"
     assert [one["name"] for one in told["settings"]] == [*Settings.__struct_fields__]
 

@@ -15,7 +15,9 @@
  * @property {string[][]} groups groups that couldn't reach each other; empty: only single links were cut
  * @property {[source: string, target: string, bothWays: boolean][]} links the other cut links
  */
+import { leads } from "../../lib/protocols.js";
 import { t } from "../../lib/words.js";
+import { roleName } from "../../model/descriptions.js";
 import { endsOf, islands, isPartitioned } from "../../model/scene.js";
 import { mark, px } from "../svg.js";
 
@@ -124,8 +126,8 @@ function slowOf({ slow }) {
 }
 
 /** @param {NodeState} state */
-function leaderOf({ role, term, status }) {
-  return role === "leader" && status !== "down" ? t("spacetime.leader", { term: term ?? 0 }) : "";
+function leaderOf(state) {
+  return leads(state) && state.status !== "down" ? roleName(state) : "";
 }
 
 /**

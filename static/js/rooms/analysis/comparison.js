@@ -11,6 +11,7 @@
  */
 import { html, keyed, live, repeat } from "lit";
 import { byId, createElement, setText } from "../../lib/dom.js";
+import { protocolOf, protocols, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
 import { staleText } from "../../model/descriptions.js";
@@ -134,8 +135,10 @@ export class ComparisonDialog {
   /** Add a setting. It starts with this cluster's current value. */
   add() {
     const isFree = (/** @type {string} */ name) =>
-      name !== "strategy" && !this.chosen.some((other) => other.name === name);
-    const name = this.app.boot.settings.find((setting) => isFree(setting.name))?.name ?? "w";
+      name !== "strategy" &&
+      uses(this.app.view?.scene.cluster, name) &&
+      !this.chosen.some((other) => other.name === name);
+    const name = this.app.boot.settings.find((setting) => isFree(setting.name))?.name ?? "latency";
     this.chosen.push({ row: this.rows++, name, value: this.current(name) });
     this.draw();
   }
@@ -173,7 +176,7 @@ export class ComparisonDialog {
     };
     const fields = boot.settings
       .filter(({ name }) => name === chosen.name)
-      .map((setting) => settingField(setting, boot, chosen.value, { label: nameOf(setting.name), onChange }));
+      .map((setting) => settingField(setting, chosen.value, { label: nameOf(setting.name), onChange }));
     return html`<div class="compare-row">
       <select data-which aria-label=${t("compare.which")} @change=${choose}>
         ${boot.settings.map(({ name }) => html`<option value=${name} .selected=${live(name === chosen.name)}>${nameOf(name)}</option>`)}
@@ -202,15 +205,12 @@ export class ComparisonDialog {
  * @param {ClusterState} cluster
  * @returns {[text: string, settings: Settings][]}
  */
-function presets({ strategy, n, w }) {
+function presets(cluster) {
+  const { n, w } = cluster;
   const other = w === 1 ? Math.min(3, n) : 1;
-  return [
-    [t("compare.w_instead", { other, w }), { w: other }],
-    strategy === "leader"
-      ? [t("compare.leaderless"), { strategy: "client" }]
-      : [t("compare.leader"), { strategy: "leader" }],
-    strategy === "coordinator"
-      ? [t("compare.client"), { strategy: "client" }]
-      : [t("compare.coordinator"), { strategy: "coordinator" }],
-  ];
+  /** @type {[string, Settings][]} */
+  const found = uses(cluster, "w") ? [[t("compare.w_instead", { other, w }), { w: other }]] : [];
+  for (const { name } of protocols.filter((protocol) => protocol !== protocolOf(cluster)))
+    found.push([t("compare.strategy", { strategy: valueText({ name: "strategy" }, name) }), { strategy: name }]);
+  return found;
 }

@@ -3,29 +3,24 @@
  *
  * @import { ClusterState } from "../../protocol.js"
  */
-import { t } from "../../lib/words.js";
+import { protocolOf, uses } from "../../lib/protocols.js";
+import { capitalized, hasText, t } from "../../lib/words.js";
 import { nameOf, valueText } from "../settings/setting_fields.js";
 
-/** Settings whose values have their own titles. */
-const TITLED = [
-  "strategy",
-  "versions",
-  "read_from",
-  "write_to",
-  "read_repair",
-  "sloppy",
-  "follower_reads",
-  "gossip_digest",
-];
 /** @type {Record<string, string>} */
 const DISKS = { "LNKD-DISK": "sides.slow_disks", "LNKD-SSD": "sides.fast_disks" };
 
 /** @param {ClusterState} original @param {ClusterState} compared */
 export function titlesOf(original, compared) {
   const clusters = [original, compared];
-  // All other differences are small next to this one.
-  if ((original.strategy === "leader") !== (compared.strategy === "leader")) {
-    return clusters.map(({ strategy }) => t(strategy === "leader" ? "sides.with.strategy.leader" : "sides.leaderless"));
+  // If the protocols don't even have the same settings, all other differences are small next to this one.
+  if (protocolOf(original).settings.join() !== protocolOf(compared).settings.join()) {
+    const hasLeader = clusters.some((cluster) => protocolOf(cluster).has_leader);
+    return clusters.map((cluster) =>
+      hasLeader && !protocolOf(cluster).has_leader && uses(cluster, "r")
+        ? t("sides.leaderless")
+        : title("strategy", cluster.strategy),
+    );
   }
   const names = /** @type {(keyof ClusterState)[]} */ (Object.keys(original)).filter(
     (name) => original[name] !== compared[name] && name !== "overlap" && name !== "nodes",
@@ -36,7 +31,8 @@ export function titlesOf(original, compared) {
 
 /** @param {string} name @param {string | number | boolean} value */
 function title(name, value) {
-  if (TITLED.includes(name)) return t(`sides.with.${name}.${value}`);
+  if (hasText(`sides.with.${name}.${value}`)) return t(`sides.with.${name}.${value}`);
+  if (name === "strategy") return capitalized(valueText({ name }, value));
   if (["n", "w", "r"].includes(name)) return `${name} = ${value}`;
   const disks = DISKS[String(value)];
   return disks ? t(disks) : `${nameOf(name)}: ${valueText({ name }, value)}`;

@@ -11,6 +11,7 @@
 import { html, nothing } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
 import { createElement } from "../../lib/dom.js";
+import { quorumsOf } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
 import { titlesOf } from "./comparison_titles.js";
@@ -51,10 +52,11 @@ export class CounterexampleDialog {
   }
 
   /** @param {string} title @param {ClusterState} cluster @param {Walkthrough} run @param {unknown} ending */
-  play(title, { n, w, r, strategy }, run, ending) {
+  play(title, cluster, run, ending) {
+    const quorums = quorumsOf(cluster).map((name) => `${name} = ${cluster[name]}`);
     show(
       html`<div class="dialog-head">
-          <h2 id="counterexample-title">${title} <span class="soft">n = ${n}, w = ${w}${strategy === "leader" ? "" : `, r = ${r}`}</span></h2>
+          <h2 id="counterexample-title">${title} <span class="soft">${quorums.join(", ")}</span></h2>
           <button class="button quiet" type="button" data-close>${t("dialog.close")}</button>
         </div>
         ${this.player.root}`,

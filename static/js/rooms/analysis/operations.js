@@ -8,6 +8,7 @@
 import { html, repeat } from "lit";
 import { everyMsIn } from "../../app.js";
 import { byId } from "../../lib/dom.js";
+import { hasLeaderQuorum } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
 import {
@@ -68,7 +69,7 @@ export class OperationCards {
       state,
       messagesOf(timeline, id, state, at_us),
       roundTrips(timeline, id, state, request, cluster, at_us),
-      cluster.strategy === "leader",
+      hasLeaderQuorum(cluster),
     );
     const select = () => (isSelected ? selection.clear() : selection.select("operation", id));
     const explain = (/** @type {Event} */ event) => {

@@ -12,6 +12,7 @@
 import { html } from "lit";
 import { Chart, HeatMap, percent, span } from "../../draw/charts.js";
 import { byId, setText } from "../../lib/dom.js";
+import { protocolOf, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
 import { lines } from "../../model/history.js";
@@ -63,6 +64,9 @@ export class Staleness {
   /** @param {View} view */
   draw({ scene: { cluster }, timeline, isLive }) {
     if (this.tab.hidden) return;
+    const hasModel = uses(cluster, "w");
+    for (const card of this.tab.querySelectorAll("section")) card.hidden = hasModel === (card.id === "no-staleness");
+    if (!hasModel) return;
     const key = [
       cluster.latency,
       cluster.n,
@@ -212,8 +216,9 @@ export class Staleness {
 }
 
 /** Describe the settings, and where the model differs from the cluster. @param {ClusterState} cluster */
-function describe({ n, r, w, latency, strategy, write_to, read_from }) {
+function describe(cluster) {
+  const { n, r, w, latency, write_to, read_from } = cluster;
   const about = t("staleness.about", { n, r, w, latency });
-  if (strategy === "leader") return `${about} ${t("staleness.led")}`;
+  if (protocolOf(cluster).has_leader) return `${about} ${t("staleness.led")}`;
   return write_to === "all" && read_from === "all" ? about : `${about} ${t("staleness.not_all")}`;
 }

@@ -8,7 +8,7 @@ import { html, render } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
 import { byId } from "../../lib/dom.js";
 import { isolated, milliseconds, t } from "../../lib/words.js";
-import { outcomeOf, what } from "../../model/descriptions.js";
+import { outcomeOf, roleName, what } from "../../model/descriptions.js";
 import { messageName } from "../../model/message_descriptions.js";
 import { coverageOf } from "./verdict.js";
 
@@ -42,7 +42,7 @@ function nodes({ scene }) {
     heads: ["node", "state", "value", "version", "freshness", "hints"].map((head) => t(`tables.${head}`)),
     rows: scene.nodes.map(({ id, state, record, behind, hints }) => [
       id,
-      t(`tables.status.${state.status}`) + (state.role ? `, ${t(`tables.role.${state.role}`)}` : ""),
+      t(`tables.status.${state.status}`) + (state.role ? `, ${roleName({ ...state, term: null })}` : ""),
       record
         ? [...record.siblings.map(({ value }) => value), ...(record.siblings.length ? [] : [record.value])].join(" | ")
         : "–",

@@ -14,7 +14,7 @@ import { createElement } from "../../lib/dom.js";
 import { withCurrentLanguage } from "../../lib/http.js";
 import { loadStyles } from "../../lib/styles.js";
 import { show } from "../../lib/templates.js";
-import { listed, t } from "../../lib/words.js";
+import { listed, t, textOr } from "../../lib/words.js";
 import { history } from "../../model/history.js";
 
 /** Longer lists of nodes are only counted. */
@@ -98,7 +98,12 @@ export function sentenceText({ code, facts, nodes }) {
   const count = facts.count ?? facts.records;
   return t(
     code,
-    { nodes: named, ...facts, type: t(`message.${facts.type}`), reason: t(`reason.${facts.code}`) },
+    {
+      nodes: named,
+      ...facts,
+      type: textOr(`message.${facts.type}`, String(facts.type)),
+      reason: t(`reason.${facts.code}`),
+    },
     typeof count === "number" ? count : undefined,
   );
 }

@@ -13,9 +13,10 @@
 import { html, keyed, live, nothing, repeat } from "lit";
 import { merklePicture } from "../../draw/merkle_tree.js";
 import { fetchFrom } from "../../lib/http.js";
+import { hasLeaderQuorum, uses } from "../../lib/protocols.js";
 import { facts, more, table, unlessTyped } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
-import { linkText, outcomeOf, versionName, what } from "../../model/descriptions.js";
+import { linkText, outcomeOf, roleName, versionName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
 import { actorsOf, compare, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
 import { actionsOffered, perform, setLink } from "./thing_actions.js";
@@ -38,7 +39,10 @@ function node(card, view, thing) {
   if (!state) return null;
   const records = scene.records.filter((record) => record.node === id).sort(byKey);
   const hints = scene.hints.filter(({ holder }) => holder === id);
-  const usesTree = scene.cluster.gossip_digest === "merkle";
+  const comparesRecords = uses(scene.cluster, "gossip_digest");
+  const usesTree = comparesRecords && scene.cluster.gossip_digest === "merkle";
+  // This section also says how long a node's log is, and which leader it knows.
+  const hasTree = comparesRecords || hasLeaderQuorum(scene.cluster);
   return {
     summary: nodeStatus(state),
     body: html`
@@ -49,7 +53,7 @@ function node(card, view, thing) {
       ${hints.length ? more(card, "hints", t("inspector.hints_held", {}, hints.length), () => hintTable(hints)) : nothing}
       ${links(card, view, id)}
       ${more(card, "traffic", t("inspector.traffic"), () => traffic(view, id))}
-      ${more(card, "tree", t(usesTree ? "inspector.leaves" : "inspector.tree"), () => merkleTree(card.app, view, id))}`,
+      ${hasTree ? more(card, "tree", t(usesTree ? "inspector.leaves" : "inspector.tree"), () => merkleTree(card.app, view, id)) : nothing}`,
   };
 }
 
@@ -411,12 +415,9 @@ function byKey({ key: a }, { key: b }) {
 }
 
 /** @param {NodeState} state */
-function nodeStatus({ status, role, term, slow }) {
-  const parts = [
-    t(`inspector.${status}`),
-    role && t(`inspector.${role}`, { term: term ?? 0 }),
-    slow > 1 && t("inspector.slow", { factor: slow }),
-  ];
+function nodeStatus(state) {
+  const { status, slow } = state;
+  const parts = [t(`inspector.${status}`), roleName(state), slow > 1 && t("inspector.slow", { factor: slow })];
   return parts.filter(Boolean).join(" · ");
 }
 

@@ -22,6 +22,7 @@
  * @property {"value" | "links" | "clock"} [opens] the part of the page for the details
  */
 import { toast } from "../../lib/dom.js";
+import { leads, protocolOf, uses } from "../../lib/protocols.js";
 import { showTab } from "../../lib/tabs.js";
 import { t } from "../../lib/words.js";
 import { FURTHER, isOperation, typeOf } from "../../model/operations.js";
@@ -106,10 +107,12 @@ function offer(code, details) {
 function node(id, { scene }) {
   const found = scene.nodes.find((one) => one.id === id);
   if (!found) return [];
-  const { status, role, slow } = found.state;
-  const { strategy, nodes, n, w, r } = scene.cluster;
-  const isLeader = strategy === "leader" && role === "leader";
-  const needed = strategy === "leader" ? Math.max(w, r) : n;
+  const { status, slow } = found.state;
+  const { cluster } = scene;
+  const { nodes } = cluster;
+  const protocol = protocolOf(cluster);
+  const isLeader = protocol.has_leader && leads(found.state);
+  const needed = uses(cluster, "n") ? cluster.n : Math.max(cluster.w, cluster.r);
   const nextFactor = SLOW_FACTORS[(SLOW_FACTORS.indexOf(slow) + 1) % SLOW_FACTORS.length];
   /** Say why a node in one of these states can't do something. @param {(typeof status)[]} states */
   const unless = (...states) =>
@@ -123,9 +126,11 @@ function node(id, { scene }) {
     status === "frozen"
       ? offer("thaw", { key: "f", commands: [{ type: "thaw", node: id }] })
       : offer("freeze", { key: "f", why: unless("down"), commands: [{ type: "freeze", node: id }] }),
-    offer("gossip", { key: "g", why: unless("down", "frozen"), commands: [{ type: "gossip", node: id }] }),
+    ...(uses(cluster, "gossip_every_us")
+      ? [offer("gossip", { key: "g", why: unless("down", "frozen"), commands: [{ type: "gossip", node: id }] })]
+      : []),
     isolation(id, scene),
-    ...(strategy === "leader"
+    ...(protocol.has_leader
       ? [
           offer("promote", {
             key: "l",
@@ -158,7 +163,7 @@ function node(id, { scene }) {
     offer("remove", {
       group: "rest",
       why:
-        unless("leaving") ??
+        (protocol.can_change_members ? unless("leaving") : t("settings.fixed_members")) ??
         (isLeader
           ? t("refused.leads", { node: id })
           : nodes <= needed

@@ -9,10 +9,11 @@ import { html, live, nothing, render, repeat } from "lit";
 import { selectedSide } from "../../app.js";
 import { drawOverlap } from "../../draw/quorum_overlap.js";
 import { byId } from "../../lib/dom.js";
+import { leads, protocolOf } from "../../lib/protocols.js";
 import { t } from "../../lib/words.js";
 import { reason, staleText, valuesOf, what } from "../../model/descriptions.js";
 import { reads, typeOf, writes } from "../../model/operations.js";
-import { isMissed, overlap, pairs, requestOf, stillHas, winnerOf } from "../../model/quorums.js";
+import { hasQuorums, isMissed, overlap, pairs, requestOf, stillHas, winnerOf } from "../../model/quorums.js";
 import { explainWrite, list } from "../../model/write_outcome.js";
 
 /** The inspector draws this together with its heading, so both are always about the same operation. */
@@ -42,12 +43,12 @@ export class Why {
     const state = view.timeline.at("operation", id, view.at_us);
     const found = state ? pairs(view.timeline, id, state, view.at_us) : [];
     const pair = found.find((one) => other(one, id)[0] === this.chosen) ?? found[0];
-    const shown = pair && overlap(view.timeline, pair, view.at_us);
+    const shown = pair && hasQuorums(view.timeline, pair, view.at_us) ? overlap(view.timeline, pair, view.at_us) : null;
     const stale = staleText(view.timeline, id, view.at_us);
     const alone = state && writes(state.type) ? "why.no_read" : stale ? "why.long_ago" : "why.no_write";
     const sentences = [
       ...(state ? ownOutcome(view, id, state, pair) : []),
-      ...(pair && shown ? explain(view, pair, shown) : [t(alone)]),
+      ...(pair ? explain(view, pair, shown) : [t(alone)]),
       stale && view.scene.verdict?.word === "ok" ? t("verdict.either_order") : "",
     ].filter(Boolean);
     render(
@@ -131,7 +132,7 @@ function ownOutcome({ timeline, at_us }, id, state, pair) {
   ];
 }
 
-/** @param {View} view @param {Pair} pair @param {Overlap} shown */
+/** @param {View} view @param {Pair} pair @param {Overlap | null} shown null: it has no quorums */
 function explain(view, pair, shown) {
   const { timeline, at_us } = view;
   const {
@@ -141,10 +142,10 @@ function explain(view, pair, shown) {
   const readRequest = requestOf(timeline, readId, read, at_us);
   const winner = winnerOf(read, readRequest);
   return [
-    relationText(pair, winner, shown.r),
-    reasonText(view, pair, shown),
+    relationText(pair, winner, shown?.r ?? 1),
+    shown ? reasonText(view, pair, shown) : "",
     winner && !stillHas(timeline, winner, read, at_us) ? t("why.since", { winner, value: valuesOf(read) }) : "",
-    shown.forgot.length ? t("why.forgot", { nodes: list(shown.forgot) }) : "",
+    shown?.forgot.length ? t("why.forgot", { nodes: list(shown.forgot) }) : "",
     unheardOutcome(requestOf(timeline, writeId, write, at_us), write, writeId),
     unheardOutcome(readRequest, read, readId),
   ];
@@ -215,10 +216,10 @@ function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, pro
     relation,
   } = pair;
   const facts = { n, w, r, nodes: list(both), node: read.via ?? "", leader: write.version?.writer ?? "" };
-  if (cluster.strategy === "leader") {
+  if (protocolOf(cluster).has_leader) {
     if (read.outcome !== "ok") return "";
-    const leads = timeline.at("node", facts.node, read.responded_us ?? 0)?.role === "leader";
-    if (leads && isMissed(pair) && facts.leader && facts.leader !== facts.node) return t("why.other_leader", facts);
+    const isLeader = leads(timeline.at("node", facts.node, read.responded_us ?? 0));
+    if (isLeader && isMissed(pair) && facts.leader && facts.leader !== facts.node) return t("why.other_leader", facts);
     return t(both.length || relation === "saw" ? "why.led_both" : "why.led_none", facts);
   }
   if (relation === "unanswered") return read.outcome === "fail" ? t("why.no_quorum", facts) : "";

@@ -11,6 +11,7 @@
 import { html, keyed, nothing } from "lit";
 import { byId } from "../../lib/dom.js";
 import { fetchAnswer } from "../../lib/http.js";
+import { hasLeaderQuorum, uses } from "../../lib/protocols.js";
 import { loadStyles } from "../../lib/styles.js";
 import { share, show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
@@ -109,7 +110,9 @@ export class GuaranteesCard {
     const { cluster, promises, replies = 0 } = this.shown;
     if (!promises)
       return html`<p class="row soft">${t("guarantees.offline")} <button class="button" type="button" @click=${() => this.load(cluster)}>${t("guarantees.retry")}</button></p>`;
-    return html`${cluster.strategy === "leader" ? html`<p class="soft">${t("guarantees.leader")}</p>` : overlapPicture(cluster, replies)}
+    if (!promises.length) return html`<p class="soft">${t("guarantees.none")}</p>`;
+    return html`${hasLeaderQuorum(cluster) ? html`<p class="soft">${t("guarantees.leader")}</p>` : nothing}
+      ${uses(cluster, "w") && uses(cluster, "r") ? overlapPicture(cluster, replies) : nothing}
       <ul class="promises" aria-label=${t("guarantees.title")}>${promises.map((row) => this.row(row, cluster))}</ul>
       <p class="soft">${t("guarantees.fine_print")}</p>`;
   }

@@ -8,31 +8,13 @@
  */
 import { html, nothing } from "lit";
 import { byId, setText, toast } from "../../lib/dom.js";
+import { protocolOf, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
-import { t } from "../../lib/words.js";
-import { settingField, valueText } from "./setting_fields.js";
+import { capitalized, t, textOr } from "../../lib/words.js";
+import { labelOf, settingField, valueText } from "./setting_fields.js";
 
-/** The order and headings of the settings. n, w, and r are elsewhere on the page. */
-const GROUPS = {
-  replication: ["strategy", "versions", "vnodes"],
-  operations: ["write_to", "read_from", "follower_reads", "timeout_us", "retries"],
-  repair: ["read_repair", "sloppy", "suspect_after_us", "handoff_every_us"],
-  gossip: ["gossip_every_us", "gossip_mode", "gossip_fanout", "gossip_digest"],
-  network: ["latency", "failover_us"],
-};
-/** Settings that determine how data is stored. They can't change after the first operation. */
-const FOUNDATIONS = new Set(["strategy", "versions", "vnodes"]);
-/** Settings that only apply with a leader, without one, or with sloppy quorums. */
-const WITH_LEADER = new Set(["follower_reads", "failover_us"]);
-const WITHOUT_LEADER = new Set([
-  "write_to",
-  "read_from",
-  "read_repair",
-  "sloppy",
-  "suspect_after_us",
-  "handoff_every_us",
-]);
-const WITH_SLOPPY = new Set(["suspect_after_us", "handoff_every_us"]);
+/** This group has its own sliders. */
+const ELSEWHERE = "quorums";
 
 /** @implements {Part} */
 export class MoreSettings {
@@ -54,15 +36,25 @@ export class MoreSettings {
   /** @param {View} view */
   draw({ at_us, scene: { cluster }, timeline }) {
     if (!this.box.open) return;
-    setText(byId("how-many-nodes", HTMLElement), t("settings.nodes", {}, cluster.nodes));
+    const { can_change_members } = protocolOf(cluster);
+    const nodes = t("settings.nodes", {}, cluster.nodes);
+    setText(
+      byId("how-many-nodes", HTMLElement),
+      can_change_members ? nodes : `${nodes}. ${t("settings.fixed_members")}`,
+    );
+    byId("add-node", HTMLElement).hidden = !can_change_members;
     for (const [name, { until_us }] of this.requested)
       if (at_us >= until_us || this.room !== this.app.run.room) this.requested.delete(name);
     const before = /** @type {Record<string, any>} */ (timeline.versions("cluster", "cluster")[0]?.fields ?? {});
-    const group = (/** @type {[string, string[]]} */ [group, names]) => html`<section class="setting-group">
-      <h3>${t(`settings.${group}`)}</h3>
-      ${this.app.boot.settings.filter(({ name }) => names.includes(name)).map((setting) => this.row(setting, cluster, before[setting.name]))}
-    </section>`;
-    show(Object.entries(GROUPS).map(group), byId("settings-list", HTMLElement));
+    const settings = this.app.boot.settings.filter(({ group }) => group !== ELSEWHERE);
+    const section = (/** @type {string} */ name) => {
+      const members = settings.filter(({ group }) => group === name);
+      return html`<section class="setting-group">
+        <h3>${textOr(`settings.${name}`, capitalized(name))}</h3>
+        ${members.map((setting) => this.row(setting, cluster, before[setting.name]))}
+      </section>`;
+    };
+    show([...new Set(settings.map(({ group }) => group))].map(section), byId("settings-list", HTMLElement));
   }
 
   /** @param {Setting} setting @param {ClusterState} cluster @param {any} before the setting's first value */
@@ -78,14 +70,14 @@ export class MoreSettings {
       write(field, setting, before);
       void this.request(setting, before, field);
     };
-    return html`<div class="more-setting" ?hidden=${!isIntroduced || !applies(name, cluster)}>
-      <label for="setting-${name}">${t(`setting.${name}`)}</label>
-      ${settingField(setting, app.boot, requested.has(name) ? requested.get(name)?.value : current, {
+    return html`<div class="more-setting" ?hidden=${!isIntroduced || !applies(setting, cluster)}>
+      <label for="setting-${name}">${labelOf(name)}</label>
+      ${settingField(setting, requested.has(name) ? requested.get(name)?.value : current, {
         id: `setting-${name}`,
         description: `means-${name}`,
         onChange: (value, field) => void this.request(setting, value, field),
       })}
-      <p class="soft" id="means-${name}">${t(`setting.${name}.${typeof current === "string" ? current : "means"}`)}</p>
+      <p class="soft" id="means-${name}">${textOr(`setting.${name}.${typeof current === "string" ? current : "means"}`, "")}</p>
       ${before === undefined || before === current ? nothing : html`<button class="button quiet" type="button" @click=${reset}>${t("settings.was", { value: valueText(setting, before) })}</button>`}
     </div>`;
   }
@@ -95,16 +87,16 @@ export class MoreSettings {
     const { app } = this;
     const { name } = setting;
     const isValid = field.checkValidity();
-    if (!isValid) toast(`${t(`setting.${name}`)}: ${field.validationMessage}`);
-    const isDone = isValid && (await this.send(name, value));
+    if (!isValid) toast(`${labelOf(name)}: ${field.validationMessage}`);
+    const isDone = isValid && (await this.send(setting, value));
     if (!isDone && app.view) write(field, setting, currentValue(app.view.scene.cluster, name));
     app.redraw();
   }
 
-  /** @param {string} name @param {unknown} value */
-  async send(name, value) {
+  /** @param {Setting} setting @param {unknown} value */
+  async send({ name, is_fixed }, value) {
     const { app, requested } = this;
-    const isLate = FOUNDATIONS.has(name) && app.view?.timeline.invoked.length !== 0;
+    const isLate = is_fixed && app.view?.timeline.invoked.length !== 0;
     // It's too late in this run, so start a branch at the beginning.
     if (isLate) app.playhead.seek(0);
     this.room = app.run.room;
@@ -119,10 +111,9 @@ export class MoreSettings {
   }
 }
 
-/** @param {string} name @param {ClusterState} cluster */
-function applies(name, { strategy, sloppy }) {
-  if (WITH_SLOPPY.has(name) && !sloppy) return false;
-  return !(strategy === "leader" ? WITHOUT_LEADER : WITH_LEADER).has(name);
+/** @param {Setting} setting @param {ClusterState} cluster */
+function applies({ name, needs }, cluster) {
+  return uses(cluster, name) && (!needs || Boolean(currentValue(cluster, needs)));
 }
 
 /** @param {ClusterState} cluster @param {string} name */

@@ -7,35 +7,38 @@
  */
 import { html, live, nothing } from "lit";
 import { unlessTyped } from "../../lib/templates.js";
-import { t } from "../../lib/words.js";
+import { capitalized, hasText, readable, t, textOr } from "../../lib/words.js";
 
 /** Settings that aren't in the list of all settings. @type {Record<string, string>} */
 const SHORT = { n: "compare.n", w: "compare.w", r: "compare.r", gossip_every_us: "compare.gossip_every_us" };
 
 /** @param {string} name */
 export function nameOf(name) {
-  return t(SHORT[name] ?? `setting.${name}`);
+  return name in SHORT ? t(String(SHORT[name])) : labelOf(name);
 }
 
-/** Return a value as it's shown: times are in milliseconds. @param {Setting} setting @param {any} value */
+/** Return the label of a setting, even if the catalog has none yet. @param {string} name */
+export function labelOf(name) {
+  return hasText(`setting.${name}`) ? t(`setting.${name}`) : capitalized(readable(name.replace(/_us$/, " (ms)")));
+}
+
+/** Return a value as it's shown: times are in milliseconds. @param {{ name: string }} setting @param {any} value */
 export function valueText({ name }, value) {
   if (typeof value === "boolean") return t(value ? "settings.on" : "settings.off");
   if (typeof value === "number") return String(isTime(name) ? value / 1000 : value);
-  return name === "latency" ? value : t(`setting.${name}.is_${value}`);
+  return textOr(`setting.${name}.is_${value}`, value);
 }
 
 /**
  * An input field for a setting. It has a type and a range, so that the browser explains invalid input.
  * @param {Setting} setting
- * @param {Boot} boot
  * @param {any} value
  * @param {{ id?: string, label?: string, description?: string, onChange: (value: any, field: HTMLInputElement) =>
  *   void }} options
  *   `description`: the ID of the element that describes the field
  */
-export function settingField(setting, boot, value, { id = "", label = "", description = "", onChange }) {
-  const { name, min = 0, max = 0 } = setting;
-  const choices = name === "latency" ? boot.profiles : setting.choices;
+export function settingField(setting, value, { id = "", label = "", description = "", onChange }) {
+  const { name, choices, min = 0, max = 0 } = setting;
   const text = (/** @type {number} */ number) => valueText(setting, number);
   const change = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
     const number = Number(target.value);

@@ -7,6 +7,7 @@
  * @typedef {Record<"n" | "w" | "r", number>} Quorum
  */
 import { byId, setText } from "../../lib/dom.js";
+import { quorumsOf, uses } from "../../lib/protocols.js";
 import { t } from "../../lib/words.js";
 
 /** The interval of automatic gossip. It's long enough to follow at normal speed. */
@@ -81,17 +82,19 @@ export class SettingsControls {
     if (this.isHeld || this.pending > 0 || (isLive && this.app.run.room === this.due.room && at_us < this.due.at_us))
       return;
     this.due.at_us = 0;
-    const { n, w, r, nodes, strategy, gossip_every_us } = cluster;
+    const { n, w, r, nodes, gossip_every_us } = cluster;
     const first = timeline.versions("cluster", "cluster")[0]?.fields ?? cluster;
     this.first = { n: first.n, w: first.w, r: first.r };
     for (const [i, slider] of this.sliders.entries()) {
       slider.max = String(nodes);
-      // With a leader, all nodes are replicas, and r has no effect.
-      /** @type {HTMLElement} */ (slider.parentElement).hidden = strategy === "leader" && NAMES[i] !== "w";
+      /** @type {HTMLElement} */ (slider.parentElement).hidden = !uses(cluster, String(NAMES[i]));
     }
     this.show({ n, w, r });
-    this.reset.hidden = strategy === "leader" || (first.n === n && first.w === w && first.r === r);
+    const quorums = quorumsOf(cluster);
+    setText(byId("quorum-title", HTMLElement), t(quorums.length ? "quorum.title" : "guarantees.heading"));
+    this.reset.hidden = quorums.length < NAMES.length || (first.n === n && first.w === w && first.r === r);
     setText(this.reset, t("quorum.was", this.first));
+    byId("gossip-card", HTMLElement).hidden = !uses(cluster, "gossip_every_us");
     this.gossipRun.checked = gossip_every_us > 0;
     if (gossip_every_us > 0) this.gossip_every_us = gossip_every_us;
     setText(

@@ -17,7 +17,7 @@ import { TimeScale } from "../../draw/spacetime/layout.js";
 import { mark, px, set } from "../../draw/svg.js";
 import { byId, createElement, setText } from "../../lib/dom.js";
 import { milliseconds, t } from "../../lib/words.js";
-import { outcomeOf, what } from "../../model/descriptions.js";
+import { outcomeOf, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
 import { SpaceTimeScroll } from "./spacetime_scroll.js";
 
@@ -528,6 +528,5 @@ function courseName(flight) {
 function stateName(timeline, id, at_us) {
   const node = /** @type {NodeState | null} */ (timeline.at("node", id, at_us));
   if (!node) return timeline.at("client", id, at_us) ? t("spacetime.is_there") : t("spacetime.is_gone");
-  const lead = node.role === "leader" ? t("spacetime.leader", { term: node.term ?? 0 }) : "";
-  return [t(STATES[node.status]), lead].filter(Boolean).join(", ");
+  return [t(STATES[node.status]), roleName(node)].filter(Boolean).join(", ");
 }

@@ -1,0 +1,12 @@
+/** The data that the server sends with every page (webapp/server/pages.py). */
+import { byId } from "./dom.js";
+import { useProtocols } from "./protocols.js";
+import { useWords } from "./words.js";
+
+/** Return the page's data, and start to use its words and protocols. @returns {any} */
+export function readBoot() {
+  const boot = JSON.parse(byId("boot", HTMLScriptElement).text);
+  useWords(boot.words);
+  useProtocols(boot.protocols);
+  return boot;
+}

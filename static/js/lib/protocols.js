@@ -1,0 +1,55 @@
+/**
+ * What each replication protocol has (`Protocol` in engine/cluster/protocol.py). An operator can add protocols, so
+ * scripts ask here, and never compare names.
+ *
+ * @typedef {object} Protocol
+ * @property {string} name
+ * @property {string[]} settings the settings that have an effect
+ * @property {boolean} has_leader
+ * @property {boolean} has_coordinator whether a client sends each operation to one node
+ * @property {boolean} can_change_members
+ *
+ * @typedef {{ strategy?: string, versions?: string } | null | undefined} Settings those of a cluster, or some of them
+ */
+
+/** The default comes first. @type {Protocol[]} */
+export let protocols = [];
+
+/** @param {Protocol[]} all */
+export function useProtocols(all) {
+  protocols = all;
+}
+
+/** @param {Settings} cluster */
+export function protocolOf(cluster) {
+  return /** @type {Protocol} */ (protocols.find(({ name }) => name === cluster?.strategy) ?? protocols[0]);
+}
+
+/**
+ * Return true if a setting has an effect in this cluster. Without `n`, every node stores every key. Without `w` or `r`,
+ * there's no such quorum.
+ * @param {Settings} cluster @param {string} setting
+ */
+export function uses(cluster, setting) {
+  return protocolOf(cluster).settings.includes(setting);
+}
+
+/** Return which of n, w, and r have an effect. @param {Settings} cluster */
+export function quorumsOf(cluster) {
+  return /** @type {const} */ (["n", "w", "r"]).filter((name) => uses(cluster, name));
+}
+
+/** Return true if a leader waits until w nodes have a write, including itself. @param {Settings} cluster */
+export function hasLeaderQuorum(cluster) {
+  return protocolOf(cluster).has_leader && uses(cluster, "w");
+}
+
+/** Return true if a key can have several values at once, whose versions have no order. @param {Settings} cluster */
+export function hasSiblings(cluster) {
+  return cluster?.versions === "vector" && uses(cluster, "versions");
+}
+
+/** Return true if a node believes that it leads. @param {{ role: string | null } | null | undefined} node */
+export function leads(node) {
+  return node?.role === "leader";
+}
