@@ -25,7 +25,7 @@ from webapp.server.lifecycle import COLLECT_AFTER
 from webapp.server.scheduling import TimeSlice
 from webapp.store.log_store import Entry, RoomRow
 from webapp.store.opening import open_file
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlLogStore
 
 NODES = 50
 

@@ -13,7 +13,7 @@ from tests.support.browser.gestures import Gestures, Hands, Keys, Mouse
 from tests.support.browser.learner import Learner, ready
 from tests.support.browser.pages import DESKTOP, PHONE, Open, watch
 from tests.support.server import Server
-from webapp.classroom import codes
+from webapp.classroom import admission
 from webapp.lessons.lesson import built_in
 
 pytestmark = pytest.mark.browser
@@ -75,7 +75,9 @@ class Story:
         watch(self.board)
         letters = self.board.locator("#code-letters")
         expect(letters).to_be_visible()
-        expect(letters).to_have_text(re.compile(rf"^[{codes.LETTERS}]{{{codes.LENGTH}}}$"), use_inner_text=False)
+        expect(letters).to_have_text(
+            re.compile(rf"^[{admission.CODE_LETTERS}]{{{admission.CODE_LENGTH}}}$"), use_inner_text=False
+        )
         self.code = letters.text_content() or ""
         # In real life, the projector is another screen. Here a hidden window would almost stand still.
         teacher.bring_to_front()
@@ -143,7 +145,9 @@ def test_a_class_answers_a_question_of_a_lesson(server: Server, open_page: Open)
         teacher.click("#projector")
     board = opened.value
     watch(board)
-    expect(board.locator("#code-letters")).to_have_text(re.compile(rf"^[{codes.LETTERS}]{{{codes.LENGTH}}}$"))
+    expect(board.locator("#code-letters")).to_have_text(
+        re.compile(rf"^[{admission.CODE_LETTERS}]{{{admission.CODE_LENGTH}}}$")
+    )
     assert board.locator("#code-qr").evaluate("image => image.decode().then(() => image.naturalWidth > 0)")
     code = board.locator("#code-letters").text_content() or ""
     teacher.bring_to_front()

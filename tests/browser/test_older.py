@@ -13,7 +13,7 @@ from tests.support.browser.pages import DESKTOP, PHONE, Open, live
 from tests.support.server import Server
 from tests.support.store import ENTRIES, ROW
 from webapp.store.opening import open_file
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlLogStore
 
 pytestmark = pytest.mark.browser
 

@@ -15,7 +15,7 @@ from tests.support.deployment.visitors import Visitor
 from tests.support.server import Server
 from webapp.settings import ServerSettings
 from webapp.store.opening import open_database
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlLogStore
 
 STUDENTS = 12
 WATCHERS = 12

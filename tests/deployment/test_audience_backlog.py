@@ -9,8 +9,8 @@ from engineio.packet import Packet
 from msgspec import Raw
 
 from tests.support.school import School
+from webapp.classroom.access import Access
 from webapp.classroom.relay import SILENT_S, Channel, Receiver, RelayMessage, RelayRequest, RelayUpdate
-from webapp.classroom.tokens import Access
 from webapp.i18n.catalog import ENGLISH
 from webapp.rooms.broadcast import BACKLOG_BYTES, Viewer
 

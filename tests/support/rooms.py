@@ -14,7 +14,7 @@ from webapp.rooms.frames import Branches, Frame
 from webapp.rooms.registry import Rooms, RoomTicker
 from webapp.rooms.sharing import BranchTrees, Sharing
 from webapp.store.opening import open_file
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlLogStore
 from webapp.store.tables import metadata
 
 

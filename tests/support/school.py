@@ -9,17 +9,17 @@ import pytest
 
 from engine.outcomes import Refused
 from tests.support.rooms import Site
+from webapp.classroom import commands as activity
 from webapp.classroom import commands as c
-from webapp.classroom.activities import commands as activity
-from webapp.classroom.activities.events import Kind, Move, Reply, Variant
-from webapp.classroom.classes import Classes
+from webapp.classroom.access import Access
+from webapp.classroom.admission import MustWait
+from webapp.classroom.events import Kind, Move, Reply, Variant
 from webapp.classroom.projections import Roster, class_view, own_view, roster
+from webapp.classroom.registry import Classes
 from webapp.classroom.state import ClassState
-from webapp.classroom.tokens import Access
-from webapp.classroom.waiting_room import MustWait
 from webapp.lessons.lesson import built_in
 from webapp.store.class_store import ClassEntry
-from webapp.store.sql_classes import SqlClassStore
+from webapp.store.sql_store import SqlClassStore
 
 LESSONS = built_in()
 
@@ -44,11 +44,11 @@ class School:
             lambda: self.site.wall_s,
             lambda: 1_700_000_000_000 + round(1000 * self.site.wall_s),
         )
-        classes.send_out = lambda sid, access, refused: self._send_out(classes, sid, access, refused)
+        classes.on_access_ended = lambda sid, access, refused: self._end_access(classes, sid, access, refused)
         self.classes = classes
         return classes
 
-    def _send_out(self, classes: Classes, sid: str, access: Access, refused: Refused) -> None:
+    def _end_access(self, classes: Classes, sid: str, access: Access, refused: Refused) -> None:
         self.out.append((sid, refused.code))
         classes.depart(access, sid)
 

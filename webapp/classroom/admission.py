@@ -1,24 +1,143 @@
-"""Let students into a class."""
+"""Let students into a class: join codes, names, and the waiting room.
+
+Newcomers wait while the waiting room is on, and so do students on another device. Their requests are only in memory. A
+browser repeats its request while it waits, so a restart loses no one.
+"""
+
+import secrets
+from collections.abc import Collection
+
+from msgspec import Struct
 
 from engine.outcomes import Refused
-from webapp.classroom import codes, events
-from webapp.classroom.classroom import Classroom
-from webapp.classroom.commands import NAME_MAX
+from webapp.classroom import events
+from webapp.classroom.commands import NAME_MAX, WAITING_MAX
 from webapp.classroom.events import Event, MemberJoined
 from webapp.classroom.state import ClassState, Member
 from webapp.i18n.text_validation import name
 from webapp.store.class_store import ClassStore
+
+# Join codes are easy to read from the back row or say out loud. They have no characters that look or sound alike (0 O,
+# 1 I L, 5 S, 2 Z, 8 B), and no vowels, so they don't spell words.
+CODE_LETTERS = "CDFGHJKMNPQRTVWXY34679"
+CODE_LENGTH = 6
 
 MEMBERS_MAX = 1_000
 
 # After these events, some access tokens may no longer work.
 ENDS_ACCESS = (events.MemberRemoved, events.CodeReplaced, events.LinksRevoked)
 
+# A request expires if it isn't repeated for this long. Browsers in the background repeat it about once a minute.
+EXPIRES_AFTER_S = 120.0
+
+# With many requests for one student's name, a mistyped number would let in a stranger. The latest ones stay.
+DEVICES_MAX = 3
+
+_NUMBERS = frozenset(range(100, 1000))
+
+
+class PendingJoin(Struct, frozen=True):
+    """Someone in the waiting room.
+
+    - `number`: Their screen shows it, too, so you can tell who is asking.
+    - `member`: The student who they say they are, or null for a newcomer.
+    """
+
+    number: int
+    name: str
+    member: str | None
+
+
+class MustWait(Exception):
+    """The request has no answer yet. Repeat it with the ``ticket``, a secret that only this browser gets."""
+
+    def __init__(self, ticket: str, number: int) -> None:
+        super().__init__(number)
+        self.ticket = ticket
+        self.number = number
+
+
+class _Entry(Struct):
+    request: PendingJoin
+    asked_s: float = 0.0
+    is_admitted: bool | None = None
+
+
+class WaitingRoom:
+    """The requests to join one class. Times are seconds on the caller's clock."""
+
+    def __init__(self) -> None:
+        self._entries: dict[str, _Entry] = {}
+
+    @property
+    def requests(self) -> list[PendingJoin]:
+        """The requests that have no answer yet, the oldest first."""
+        return [entry.request for entry in self._entries.values() if entry.is_admitted is None]
+
+    def ask(self, ticket: str, name: str, member: str | None, now_s: float) -> None:
+        """Make or repeat a request, and return only if it was admitted. A ticket works once, and only for its name.
+
+        Raises:
+            MustWait: There's no answer yet.
+            Refused: not_admitted or waiting_room_full.
+        """
+        entry = self._entries.get(ticket)
+        if entry is None or (entry.request.name, entry.request.member) != (name, member):
+            self.leave(ticket)
+            self._make_room(member)
+            number = secrets.choice(list(_NUMBERS - {other.request.number for other in self._entries.values()}))
+            ticket = secrets.token_urlsafe(16)
+            entry = self._entries[ticket] = _Entry(PendingJoin(number, name, member))
+        entry.asked_s = now_s
+        if entry.is_admitted is None:
+            raise MustWait(ticket, entry.request.number)
+        self.leave(ticket)
+        if not entry.is_admitted:
+            raise Refused("not_admitted")
+
+    def _make_room(self, member: str | None) -> None:
+        entries = self._entries.items()
+        rivals = [key for key, entry in entries if member and entry.request.member == member and not entry.is_admitted]
+        if len(rivals) >= DEVICES_MAX:
+            self.leave(rivals[0])
+        if len(entries) >= WAITING_MAX:
+            declined = next((key for key, entry in entries if entry.is_admitted is False), None)
+            if declined is None:
+                raise Refused("waiting_room_full")
+            self.leave(declined)
+
+    def answer(self, numbers: Collection[int], admit: bool) -> None:
+        """Admit or decline requests. Ignore those that have expired."""
+        for entry in self._entries.values():
+            if entry.request.number in numbers:
+                entry.is_admitted = admit
+
+    def confirm(self, number: int, member: str | None) -> None:
+        """Admit a student's own other device. Raises Refused("unknown_number")."""
+        if not any((request.number, request.member) == (number, member) for request in self.requests):
+            raise Refused("unknown_number", "number")
+        self.answer([number], True)
+
+    def leave(self, ticket: str) -> None:
+        self._entries.pop(ticket, None)
+
+    def expire(self, now_s: float) -> None:
+        self._entries = {key: entry for key, entry in self._entries.items() if now_s - entry.asked_s < EXPIRES_AFTER_S}
+
+
+def new_code() -> str:
+    return "".join(secrets.choice(CODE_LETTERS) for _ in range(CODE_LENGTH))
+
+
+def as_typed(text: str) -> str:
+    """Return the code in capitals, without spaces and dashes."""
+    return "".join(character for character in text.upper() if character.isalnum())
+
 
 def by_code(store: ClassStore, code: str) -> str:
     """Return the ID of the class with this join code. Raises Refused: unknown_code, old_code, or class_ended."""
-    typed = codes.as_typed(code)
-    if len(typed) != codes.LENGTH:
+    typed = as_typed(code)
+    if len(typed) != CODE_LENGTH:
         raise Refused("unknown_code", "code")
     if (row := store.class_by_code(typed)) is not None:
         return row.id
@@ -29,12 +148,14 @@ def by_code(store: ClassStore, code: str) -> str:
 
 def free_code(store: ClassStore) -> str:
     """Return a join code that no class has."""
-    while store.class_by_code(code := codes.new_code()) is not None:
+    while store.class_by_code(code := new_code()) is not None:
         pass
     return code
 
 
-def join(classroom: Classroom, typed: str, returning: bool, ticket: str, now_s: float) -> tuple[str, list[Event]]:
+def join(
+    state: ClassState, waiting: WaitingRoom, typed: str, returning: bool, ticket: str, now_s: float
+) -> tuple[str, list[Event]]:
     """Let a student in. Return their ID, and the events to record.
 
     Args:
@@ -45,7 +166,6 @@ def join(classroom: Classroom, typed: str, returning: bool, ticket: str, now_s: 
         MustWait: The student is in the waiting room.
         Refused: The class has ended or is locked or full, the name isn't allowed, or the teacher has declined.
     """
-    state, waiting = classroom.state, classroom.waiting
     if state.ended:
         raise Refused("class_ended")
     if returning and (member := state.named(name(typed, NAME_MAX))) is not None:

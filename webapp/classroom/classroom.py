@@ -6,15 +6,15 @@ from typing import TypeAlias
 
 from msgspec import Struct, structs
 
+from webapp.classroom.access import Access, is_staff
 from webapp.classroom.activities.host import ActivityHost
+from webapp.classroom.admission import PendingJoin, WaitingRoom
 from webapp.classroom.commands import ShareView
 from webapp.classroom.events import CodeReplaced, Event, read_event
 from webapp.classroom.needs import Needs, StudentNeed
 from webapp.classroom.plan import agenda
 from webapp.classroom.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
 from webapp.classroom.state import ClassState
-from webapp.classroom.tokens import Access, is_staff
-from webapp.classroom.waiting_room import PendingJoin, WaitingRoom
 from webapp.rooms.scenarios import RoomStart
 from webapp.store.class_store import ClassEntry, ClassRow
 

@@ -1,14 +1,15 @@
 """The events of a class. They make up its log, and ``state`` computes its state from them."""
 
-from typing import Any, Literal, TypeAlias
+import re
+from typing import Any, Literal, TypeAlias, TypeGuard
 
 import msgspec
 from msgspec import Struct
 
-from engine.commands import Read, Write
+from engine.commands import Mistake, Read, Write
+from engine.outcomes import Word
+from engine.settings import ReadRepair
 from engine.units import Us
-from webapp.classroom.activities.events import ActivityEvent
-from webapp.classroom.tags import snake_case
 
 Mode: TypeAlias = Literal["watch", "together", "solo"]
 Control: TypeAlias = Literal["clients", "nodes"]
@@ -18,6 +19,11 @@ QuestionKind: TypeAlias = Literal["choice", "number", "text", "node"]
 # An answer: the position of a choice or node, or a number or text that someone typed.
 Response: TypeAlias = int | str
 LinkRole: TypeAlias = Literal["owner", "assistant", "viewer"]
+
+
+def snake_case(name: str) -> str:
+    """Return the ``type`` of a command or event in JSON: ``HideQuestion`` becomes ``hide_question``."""
+    return re.sub(r"(?<!^)(?=[A-Z])", "_", name).lower()
 
 
 class _Event(Struct, frozen=True, tag_field="type", tag=snake_case, omit_defaults=True):
@@ -257,6 +263,122 @@ class DataErased(_Event, frozen=True):
 PollEvent: TypeAlias = (
     QuestionAnswered | DiscussionStarted | SecondVoteStarted | VotesShown | QuestionClosed | AnswerShown
     | AuthorsHidden | QuestionHidden
+)  # fmt: skip
+
+
+# Activities. Groups count from 1, and an entry's actor says who moved. These events contain nothing that students
+# typed, so they stay if a student's data is erased.
+
+
+Kind: TypeAlias = Literal["be_the_node", "break_it", "design_it"]
+Variant: TypeAlias = Literal["quick", "relaxed", "small_quorums", "majorities", "bank", "shop", "game"]
+Reply: TypeAlias = Literal["correct", "silent", Mistake]
+Status: TypeAlias = Literal[Word, "stale", "overwritten"]
+Move: TypeAlias = Literal["write", "read", "crash", "cut_writer", "cut_reader", "start_over"]
+
+
+class Design(Struct, frozen=True):
+    """The settings that a group chooses in Design it."""
+
+    w: int
+    r: int
+    read_repair: ReadRepair
+
+
+class DesignScore(Struct, frozen=True):
+    """How a design did, or the most that a customer accepts. Less is better.
+
+    - `lost`: Writes that were OK, and later on no disk, without a newer write in their place.
+    - `stale`: Stale reads.
+    - `failed`: Operations that were not OK.
+    - `wait_us`: The mean duration of the operations that were OK.
+    """
+
+    lost: int | None = None
+    stale: int | None = None
+    failed: int | None = None
+    wait_us: Us | None = None
+
+
+class ActivityStarted(_Event, frozen=True):
+    kind: Kind
+    variant: Variant
+
+
+class ActivityAdvanced(_Event, frozen=True):
+    """The activity has moved to its next step."""
+
+
+class ActivityEnded(_Event, frozen=True):
+    pass
+
+
+class GroupJoined(_Event, frozen=True):
+    """A student has joined a group, and left any other. ``position`` counts from 0."""
+
+    member: str
+    group: int
+    position: int
+
+
+class GroupsClosed(_Event, frozen=True):
+    """The time for choosing a group is over. No one can join or leave the groups that exist now."""
+
+
+class MessageAnswered(_Event, frozen=True):
+    """A node has handled the current message. If ``reply`` is None, the algorithm did it."""
+
+    group: int
+    node: str
+    reply: Reply | None = None
+
+
+class AttackMade(_Event, frozen=True):
+    group: int
+    move: Move
+    node: str | None = None
+
+
+class DesignChosen(_Event, frozen=True):
+    group: int
+    design: Design
+
+
+class DesignTested(_Event, frozen=True):
+    design: Design
+    score: DesignScore
+
+
+class ActivityScored(_Event, frozen=True):
+    """How each group did, so that a report doesn't have to run their clusters again."""
+
+    groups: tuple[Status, ...]
+    winner: int | None = None
+
+
+class ReplayChosen(_Event, frozen=True):
+    """The teacher wants to show a group's run, the reference run (0), or the results again (None)."""
+
+    group: int | None = None
+
+
+class ReplayStarted(_Event, frozen=True):
+    """The chosen run plays in ``room``. ``previous`` was the class cluster until then."""
+
+    room: str
+    previous: str
+
+
+def is_move(event: object) -> TypeGuard[MessageAnswered | AttackMade | DesignChosen]:
+    """Return whether an event is a student's move."""
+    if isinstance(event, MessageAnswered):
+        return event.reply is not None
+    return isinstance(event, AttackMade | DesignChosen)
+
+
+ActivityEvent: TypeAlias = (
+    ActivityStarted | ActivityAdvanced | ActivityEnded | GroupJoined | MessageAnswered | AttackMade | DesignChosen
+    | GroupsClosed | DesignTested | ReplayChosen | ReplayStarted | ActivityScored
 )  # fmt: skip
 
 Event: TypeAlias = (

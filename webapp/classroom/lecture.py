@@ -1,33 +1,55 @@
-"""Keep the clusters in step with their class: they follow the plan, and wait while students predict."""
+"""Keep the clusters in step with their class.
 
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+They follow the plan and the lesson, and wait while students predict. Each student gets a place to work: a group's
+cluster and a client in it, or their own copy.
+"""
+
+import threading
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, nullcontext, suppress
+from functools import lru_cache
+from typing import TypeAlias
+from weakref import WeakValueDictionary
 
 import msgspec
 from msgspec import structs
 
-from engine.changes import NodeState
-from engine.commands import Deliver, Mishandle
+from engine.changes import ClientState, NodeState
+from engine.commands import AddClient, Deliver, Mishandle
 from engine.outcomes import Refused
-from webapp.classroom import events, handlers, plan, poll_handlers
-from webapp.classroom.activities.commands import EndActivity, StartActivity
-from webapp.classroom.assignment import Record, StateOf
-from webapp.classroom.commands import AskQuestion, ClassCommand, GoToStep, HideQuestion, SetBoard
+from engine.settings import CLIENTS_MAX
+from engine.units import Us
+from webapp.classroom import commands, events, handlers, plan
+from webapp.classroom.access import Access, actor, are_branches, check, is_staff
+from webapp.classroom.commands import ClassCommand
 from webapp.classroom.handlers import Experiments
-from webapp.classroom.state import ClassState
-from webapp.classroom.tokens import Access, actor, check
+from webapp.classroom.state import ClassState, Member
+from webapp.lessons.experiment import Experiment
 from webapp.rooms.commands import Pause, RoomCommand, RunClock, Step
 from webapp.rooms.prepared_cluster import PreparedLog, names_in
 from webapp.rooms.registry import Rooms
 from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.sharing import Sharing
 
+# How many starting points of copies to keep in memory. Hundreds of students may start from the same one.
+CHECKPOINTS_MAX = 20
+
+# Stores and applies events. Gets the class's ID, the actor, and the events. Raises Refused.
+Record: TypeAlias = Callable[[str, str, Sequence[events.Event]], None]
+
+# Returns a class's state by its ID. Raises Refused.
+StateOf: TypeAlias = Callable[[str], ClassState]
+
 # The actor in a room's log that pauses and resumes it for a question.
 _QUESTION = "question"
 
 
 class Lecture:
-    """The commands that affect both the class and its cluster. They may load rooms, so call them without the lock.
+    """The commands that affect both a class and its rooms.
+
+    They may copy or load rooms, so call them without the lock. The class can change in the meantime, so each method
+    checks its state again once it has the lock.
 
     Args:
         opening: Returns the start of a lesson's step, like ``Library.opening``.
@@ -46,8 +68,74 @@ class Lecture:
         self._record = record
         self._experiments = experiments
         self._opening = opening
+        self._sharing = Sharing(rooms)
+        self._checkpoint = lru_cache(CHECKPOINTS_MAX)(self._sharing.checkpoint)
+        # A lock for each class, so that its students get their places one after another.
+        self._placing: WeakValueDictionary[str, threading.Lock] = WeakValueDictionary()
 
-    def go_to_item(self, access: Access, place: int, again: bool) -> None:
+    def do(self, access: Access, command: ClassCommand, wall_ms: int) -> None:
+        """Carry out a command that arrived at this time, in ms since 1970. Raises Refused."""
+        class_id, who = access.class_id, actor(access)
+        with self._pacing(class_id), self._moving_groups(class_id, who) if is_staff(access) else nullcontext():
+            match command:
+                case commands.SetMode():
+                    self._change_mode(access, command)
+                case commands.AskQuestion():
+                    self._ask(access, command)
+                case commands.RunPrediction():
+                    self._run_prediction(access)
+                case commands.GoToItem(place, again):
+                    self._go_to_item(access, place, again)
+                case commands.SetStage(room):
+                    self._set_stage(access, room)
+                case commands.RequestPlace():
+                    self._place(access)
+                case _:
+                    with self._rooms.lock:
+                        caused = handlers.decide(self._state_of(class_id), access, command, self._experiments, wall_ms)
+                        self._record(class_id, who, caused)
+
+    # The class cluster
+
+    def _set_stage(self, access: Access, room: str) -> None:
+        """Make a room the class cluster. Raises Refused: other_class or is_recording."""
+        row = self._rooms.row(room)
+        if row.class_id != access.class_id:
+            raise Refused("other_class", "room")
+        if row.is_recording:
+            raise Refused("is_recording", "room")
+        with self._rooms.lock:
+            if self._state_of(access.class_id).stage != room:
+                self._record(access.class_id, actor(access), [events.StageChanged(room)])
+
+    def moved(self, access: Access, left: str | None, room: str, *, is_new: bool) -> None:
+        """Update the class after someone has moved to another room.
+
+        If the teacher leaves the class cluster for a new room or one of its branches, the whole class follows. Other
+        existing rooms are just a visit. A student who works solo now has their copy in the new room, unless it's the
+        class cluster. Nothing changes if the class has ended.
+
+        Args:
+            is_new: True if the room is new.
+
+        Raises:
+            Refused: The change can't be stored.
+        """
+        with self._pacing(access.class_id), self._rooms.lock:
+            state = self._state_of(access.class_id)
+            if state.ended:
+                return
+            if is_staff(access):
+                if left == state.stage and (is_new or are_branches(self._rooms, left, room)):
+                    self._set_stage(access, room)
+            elif access.member is not None:
+                member = state.members[access.member]
+                if state.mode_of(member) == "solo" and room not in (member.copy, state.stage):
+                    self._record(access.class_id, member.id, [events.MemberPlaced(member.id, room)])
+
+    # The plan
+
+    def _go_to_item(self, access: Access, place: int, again: bool) -> None:
         """End what the class is doing, and start an item of its plan. Raises Refused."""
         class_id, who = access.class_id, actor(access)
         state = self._state_of(class_id)
@@ -62,46 +150,49 @@ class Lecture:
             def do(command: ClassCommand) -> None:
                 self._record(class_id, who, handlers.decide(state, access, command, self._experiments))
 
-            for ending in (HideQuestion(), EndActivity(), GoToStep()):
+            for ending in (commands.HideQuestion(), commands.EndActivity(), commands.GoToStep()):
                 do(ending)
             started: list[events.Event] = [events.StageChanged(room)] if room else []
             if state.mode != "watch":
                 started.append(events.ModeChanged("watch", room or state.stage, 0))
             self._record(class_id, who, [*started, events.ItemStarted(place)])
-            do(SetBoard("note" if isinstance(item, plan.NoteItem) else "stage"))
-            if isinstance(start, GoToStep | StartActivity):
+            do(commands.SetBoard("note" if isinstance(item, plan.NoteItem) else "stage"))
+            if isinstance(start, commands.GoToStep | commands.StartActivity):
                 do(start)
-        if isinstance(start, AskQuestion):
+        if isinstance(start, commands.AskQuestion):
             # Without its own cluster, a question may name a node that doesn't exist now. Ask it anyway.
-            is_gone = start.kind == "node" and start.right not in names_in(
-                self._rooms.current_run(state.stage), NodeState
-            )
-            self.ask(access, structs.replace(start, right=None) if is_gone else start)
+            nodes = names_in(self._rooms.current_run(state.stage), NodeState)
+            is_gone = start.kind == "node" and start.right not in nodes
+            self._ask(access, structs.replace(start, right=None) if is_gone else start)
 
     def _prepare(self, access: Access, item: plan.PlanItem) -> tuple[str | None, ClassCommand | None]:
         """Create an item's room, if it has one. Return it with the command that starts the item."""
         if isinstance(item, plan.NoteItem):
             return None, None
         if isinstance(item, plan.ActivityItem):
-            return None, StartActivity(item.activity, item.variant)
+            return None, commands.StartActivity(item.activity, item.variant)
         if isinstance(item, plan.LessonItem):
             first = self._experiments(item.slug).steps[0].id
-            return self._rooms.begin(self._opening(item.slug, first, False), access.class_id), GoToStep(item.slug)
+            return self._rooms.begin(self._opening(item.slug, first, False), access.class_id), commands.GoToStep(
+                item.slug
+            )
         ask = item.ask if isinstance(item, plan.QuestionItem) else None
         if item.cluster is None:
             return None, ask
         log = PreparedLog(item.cluster)
-        room = Sharing(self._rooms).import_log(log.row, log.entries, actor(access), access.class_id)
+        room = self._sharing.import_log(log.row, log.entries, actor(access), access.class_id)
         return room, ask and structs.replace(ask, action=log.action or ask.action)
 
-    def ask(self, access: Access, command: AskQuestion) -> None:
+    # Questions
+
+    def _ask(self, access: Access, command: commands.AskQuestion) -> None:
         """Ask a question about the class cluster. Raises Refused."""
         nodes = names_in(self._rooms.current_run(self._state_of(access.class_id).stage), NodeState)
         with self._teaching(access) as state:
-            asked = poll_handlers.question(f"q{len(state.polls) + 1}", command, nodes)
-            self._record(access.class_id, actor(access), poll_handlers.asking(state, asked))
+            asked = handlers.check_question(f"q{len(state.polls) + 1}", command, nodes)
+            self._record(access.class_id, actor(access), handlers.ask_question(state, asked))
 
-    def run_prediction(self, access: Access) -> None:
+    def _run_prediction(self, access: Access) -> None:
         """Close the question, and let the class cluster answer it. Raises Refused."""
         with self._teaching(access) as state:
             poll, room = state.poll, state.stage
@@ -130,7 +221,7 @@ class Lecture:
             yield state
 
     @contextmanager
-    def pacing(self, class_id: str) -> Iterator[None]:
+    def _pacing(self, class_id: str) -> Iterator[None]:
         """Pause the class's clusters if the code inside starts a prediction, and resume them if it ends one."""
         before = self._waiting_rooms(class_id)
         yield
@@ -168,7 +259,7 @@ class Lecture:
 
     def _close(self, class_id: str, who: str) -> None:
         with self._rooms.lock:
-            self._record(class_id, who, poll_handlers.closing(self._state_of(class_id)))
+            self._record(class_id, who, handlers.close_question(self._state_of(class_id)))
 
     def _waiting_rooms(self, class_id: str) -> set[str]:
         state = self._state_of(class_id)
@@ -180,3 +271,104 @@ class Lecture:
             if isinstance(msgspec.json.decode(entry.command, type=RoomCommand), RunClock | Pause | Step):
                 return entry.actor == _QUESTION
         return False
+
+    # Places for students
+
+    def _change_mode(self, access: Access, command: commands.SetMode) -> None:
+        """Change the student mode. Groups get their clusters now, other places are made on request. Raises Refused."""
+        class_id = access.class_id
+        stage = self._state_of(class_id).stage
+        run = self._rooms.current_run(stage)
+        at_us, seq = run.now_us, run.seq
+        groups: tuple[str, ...] = ()
+        if command.mode == "together" and command.groups > 1:
+            groups = tuple(self._copy(stage, at_us, seq, class_id) for _ in range(command.groups))
+        event = events.ModeChanged(command.mode, stage, at_us, command.control, groups, command.fresh, seq)
+        with self._teaching(access) as state:
+            # Students who work solo also answer the lesson's questions alone.
+            is_solo = command.mode == "solo" and state.poll is not None and state.poll.asked.slug is not None
+            closing = handlers.close_question(state) if is_solo else []
+            self._record(class_id, actor(access), [*closing, event])
+
+    def _place(self, access: Access) -> None:
+        """Find a place for a student who has none, but only one, even if two tabs ask. Raises Refused."""
+        class_id, member_id = access.class_id, access.member
+        assert member_id is not None
+        with self._placing.setdefault(class_id, threading.Lock()):
+            state = self._state_of(class_id)
+            member = state.members[member_id]
+            if state.room_of(member) is not None:
+                return
+            assignment_seq, origin = state.assignment_seq, state.origin
+            if state.mode == "solo" and origin is not None:
+                placed = events.MemberPlaced(member_id, self._copy(origin.room, origin.at_us, origin.seq, class_id))
+            else:
+                placed = self._place_at_client(state, member)
+            with self._rooms.lock:
+                state = self._state_of(class_id)
+                check(access, state)
+                # The mode may have changed in the meantime. Then this place is no longer needed.
+                if state.assignment_seq == assignment_seq and state.room_of(state.members[member_id]) is None:
+                    self._record(class_id, member_id, [placed])
+
+    def forget_copies(self) -> None:
+        """Forget all starting points, because a class was deleted. The others are read from their logs again."""
+        self._checkpoint.cache_clear()
+
+    def _copy(self, room: str, at_us: Us, seq: int | None, class_id: str) -> str:
+        """Create a room that starts from another room's state at this time."""
+        return self._sharing.open_checkpoint(self._checkpoint(room, at_us, seq, class_id))
+
+    def _place_at_client(self, state: ClassState, member: Member) -> events.MemberPlaced:
+        """Pick the student's group or the smallest one, and a free client there, or else the least used one."""
+        rooms = state.group_rooms or (state.stage,)
+        with self._rooms.lock:
+            others = [other for other in state.students if other.room in rooms]
+        sizes = Counter(other.room for other in others)
+        room = rooms[member.group - 1] if member.group else min(rooms, key=lambda each: sizes[each])
+        taken = Counter(other.client for other in others if other.room == room)
+        clients = self._clients(room)
+        if all(taken[client] for client in clients) and len(clients) < CLIENTS_MAX:
+            self._rooms.submit(room, "class", AddClient())
+            clients = self._clients(room)
+        # If several are equally free, pick the one that the student had before.
+        client = min(clients, key=lambda each: (taken[each], each != member.client))
+        return events.MemberPlaced(member.id, room, rooms.index(room) + 1 if state.group_rooms else None, client)
+
+    def _clients(self, room: str) -> list[str]:
+        return [change.id for change in self._rooms.peek(room).changes if isinstance(change.fields, ClientState)]
+
+    @contextmanager
+    def _moving_groups(self, class_id: str, who: str) -> Iterator[None]:
+        """Update the groups' clusters if the block changes the lesson's step or forms groups. Raises Refused.
+
+        Groups can't load a cluster or start its clock themselves.
+        """
+        state = self._state_of(class_id)
+        old_slug, old_step, old_rooms = state.slug, state.step, state.group_rooms
+        yield
+        slug, step, rooms = state.slug, state.step, state.group_rooms
+        if not (slug and step and rooms) or (slug, step, rooms) == (old_slug, old_step, old_rooms):
+            return
+        experiment = self._experiments(slug)
+        place = experiment.place(step)
+        if slug != old_slug or (step != old_step and _needs_new_cluster(experiment, old_step, step)):
+            new = tuple(self._rooms.begin(self._opening(slug, step, False), class_id) for _ in rooms)
+            with self._rooms.lock:
+                # Creating rooms takes a while, and the teacher may have formed other groups.
+                if self._state_of(class_id).group_rooms != rooms:
+                    return
+                self._record(class_id, who, [events.GroupsMoved(new)])
+            rooms = new
+        # The run would give away the answer to the prediction.
+        waits = experiment.steps[place].kind == "predict" or experiment.is_stopped(place)
+        if not state.is_predicting and (experiment.steps[place].tasks or experiment.awaited(place) or not waits):
+            for room in rooms:
+                if not self._rooms.current_run(room).pace.running:
+                    self._rooms.submit(room, "class", RunClock())
+
+
+def _needs_new_cluster(experiment: Experiment, old_step: str | None, step: str) -> bool:
+    """A puzzle has its own cluster, and a stop is one exact moment. In all other steps, groups keep their work."""
+    has_puzzle = any(one.kind == "puzzle" and one.id in (old_step, step) for one in experiment.steps)
+    return has_puzzle or experiment.is_stopped(experiment.place(step))

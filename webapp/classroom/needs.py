@@ -6,8 +6,7 @@ from typing import Literal, TypeAlias, get_args
 from msgspec import Struct
 
 from webapp.classroom import events
-from webapp.classroom.activities.events import ActivityEnded, AttackMade, GroupJoined
-from webapp.classroom.events import Event
+from webapp.classroom.events import ActivityEnded, AttackMade, Event, GroupJoined
 from webapp.classroom.polls import Poll
 from webapp.classroom.state import ClassState, Member
 

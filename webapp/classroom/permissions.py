@@ -69,7 +69,7 @@ def _enter(now: Situation) -> str:
     return YES if now.where in ("stage", "own") else "not_your_room"
 
 
-def _take_away(now: Situation) -> str:
+def _export_log(now: Situation) -> str:
     """Check a request for a room's log. In a copy outside the class, anyone could try what the class is predicting."""
     return _enter(now) or ("predict_first" if now.is_predicting else YES)
 
@@ -82,7 +82,7 @@ def _until_the_end(now: Situation) -> str:
     return "class_ended" if now.ended else YES
 
 
-def _alone(now: Situation) -> str:
+def _create_room(now: Situation) -> str:
     """Check the creation of a new room."""
     return _paused(now) or (YES if now.mode == "solo" else "watch_only")
 
@@ -111,23 +111,23 @@ _OPERATIONS = _rules(YES, YES, _operate, "viewers_cannot_act")
 _FAULTS = _rules(YES, YES, _break, "viewers_cannot_act")
 _ARRANGING = _rules(YES, YES, _arrange, "viewers_cannot_act")
 _PERMISSIONS = {"operate": _OPERATIONS, "break": _FAULTS, "arrange": _ARRANGING}
-_LOOKING = _rules(YES, YES, _enter, _on_stage)
-_MAKING = _rules(YES, YES, _alone, "viewers_cannot_act")
+_VIEWING = _rules(YES, YES, _enter, _on_stage)
+_CREATING = _rules(YES, YES, _create_room, "viewers_cannot_act")
 
 TABLE: dict[str, Rules] = {
     # Rooms
-    "join": _LOOKING,
-    "peek": _LOOKING,
-    "history": _LOOKING,
-    "resync": _LOOKING,
-    "branches": _LOOKING,
-    "digest": _LOOKING,
-    "share": _rules(YES, YES, _take_away, "viewers_cannot_act"),
-    "download": _rules(YES, YES, _take_away, lambda now: _on_stage(now) or _take_away(now)),
-    "open": _MAKING,
-    "lesson": _MAKING,
-    "copy": _MAKING,
-    "unpack": _MAKING,
+    "join": _VIEWING,
+    "peek": _VIEWING,
+    "history": _VIEWING,
+    "resync": _VIEWING,
+    "branches": _VIEWING,
+    "digest": _VIEWING,
+    "share": _rules(YES, YES, _export_log, "viewers_cannot_act"),
+    "download": _rules(YES, YES, _export_log, lambda now: _on_stage(now) or _export_log(now)),
+    "open": _CREATING,
+    "lesson": _CREATING,
+    "copy": _CREATING,
+    "unpack": _CREATING,
     "fork": _ARRANGING,
     "rename": _ARRANGING,
     **{f"command.{kind}": _PERMISSIONS[row.permission] for kind, row in OPERATION_TYPES.items()},

@@ -13,8 +13,7 @@ from msgspec import structs
 from engine.operations import OPERATION_TYPES
 from engine.outcomes import Refused
 from webapp.classroom import commands, events
-from webapp.classroom.activities.events import ActivityEvent
-from webapp.classroom.events import Event
+from webapp.classroom.events import ActivityEvent, Event
 from webapp.classroom.replay_timeline import VALUE_MAX, NameFilter
 from webapp.classroom.report import ClassLog, read_log
 from webapp.classroom.state import fold

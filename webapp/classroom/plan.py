@@ -4,8 +4,8 @@ from typing import Annotated, Literal, TypeAlias
 
 from msgspec import Meta, Struct
 
-from webapp.classroom.activities.events import Kind, Variant
 from webapp.classroom.commands import ITEMS_MAX, AskQuestion, Slug
+from webapp.classroom.events import Kind, Variant
 from webapp.rooms.prepared_cluster import PreparedCluster
 
 NOTES_MAX = 2_000

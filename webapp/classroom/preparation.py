@@ -9,11 +9,11 @@ from msgspec import structs
 
 from engine.commands import Read, Write
 from engine.outcomes import Refused
-from webapp.classroom import plan, poll_handlers
-from webapp.classroom.activities.kinds import KINDS
+from webapp.classroom import handlers, plan
 from webapp.classroom.commands import COMMENT_MAX, QUESTION_MAX, TITLE_MAX
 from webapp.classroom.handlers import Experiments
 from webapp.classroom.plan import NOTES_MAX, ClassPlan, PlanItem
+from webapp.classroom.state import ACTIVITIES
 from webapp.i18n.text_validation import clean, each_text, line
 from webapp.rooms.prepared_cluster import ClusterDescription, PreparedCluster
 from webapp.rooms.replay import never_yield
@@ -55,15 +55,15 @@ def _checked(item: PlanItem, experiments: Experiments, describe: Describe) -> Pl
     match item:
         case plan.LessonItem(slug=slug):
             experiments(slug)
-        case plan.ActivityItem(activity=kind, variant=variant) if variant not in (None, *KINDS[kind].variants):
-            raise Refused("invalid", "variant", reason=f"Expected one of {', '.join(KINDS[kind].variants)}")
+        case plan.ActivityItem(activity=kind, variant=variant) if variant not in (None, *ACTIVITIES[kind].variants):
+            raise Refused("invalid", "variant", reason=f"Expected one of {', '.join(ACTIVITIES[kind].variants)}")
         case plan.ClusterItem(cluster=cluster):
             describe(cluster, None)
         case plan.QuestionItem(ask=ask, cluster=cluster):
             each_text(msgspec.to_builtins(ask.action), clean, "action")
             # Without its own cluster, the nodes are only known in class.
             nodes = describe(cluster, ask.action).nodes if cluster else (str(ask.right),)
-            asked = poll_handlers.question("", ask, nodes)
+            asked = handlers.check_question("", ask, nodes)
             title = title or asked.question
     if len(item.notes) > NOTES_MAX:
         raise Refused("long_text", "notes", max=NOTES_MAX)

@@ -5,14 +5,14 @@ from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
-from webapp.classroom.activities.views import ActivityView, GroupView
+from webapp.classroom.activities.projections import ActivityView, GroupView
+from webapp.classroom.admission import PendingJoin
 from webapp.classroom.commands import ShareView
 from webapp.classroom.events import Board, Control, Mode, Response
 from webapp.classroom.needs import StudentNeed
 from webapp.classroom.plan import ItemView
 from webapp.classroom.polls import PollTally, PollView
 from webapp.classroom.state import ClassState, Comment, Member
-from webapp.classroom.waiting_room import PendingJoin
 
 Role: TypeAlias = Literal["owner", "assistant", "student", "viewer", "anonymous"]
 

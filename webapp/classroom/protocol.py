@@ -6,9 +6,9 @@ from typing import Annotated
 import msgspec
 from msgspec import Meta, Struct
 
+from webapp.classroom.access import TOKEN_MAX
 from webapp.classroom.commands import ClassCommand
 from webapp.classroom.projections import Role
-from webapp.classroom.tokens import TOKEN_MAX
 from webapp.server.errors import register_errors
 from webapp.server.protocol import SocketRequest
 

@@ -18,9 +18,9 @@ from redis.backoff import NoBackoff
 from redis.retry import Retry
 
 from engine.outcomes import Refused
-from webapp.classroom.classes import Classes
+from webapp.classroom.access import Access, check
 from webapp.classroom.classroom import everyone
-from webapp.classroom.tokens import Access, check
+from webapp.classroom.registry import Classes
 from webapp.rooms.broadcast import BACKLOG_BYTES, EncodedEvent, Viewer
 from webapp.rooms.frames import Frame, Joined
 from webapp.rooms.protocol import Join, Resync
@@ -173,11 +173,11 @@ class Receiver:
 
     Attributes:
         on_lost: Called with the connections that should move to the class's own worker.
-        send_out: Called if a viewer's access was revoked.
+        on_access_ended: Called if a viewer's access was revoked.
     """
 
     on_lost: Callable[[Iterable[str]], None]
-    send_out: Callable[[str, Access, Refused], None]
+    on_access_ended: Callable[[str, Access, Refused], None]
 
     def __init__(self, channel: Channel, rooms: Rooms, classes: Classes, clock: Callable[[], float]) -> None:
         self._channel = channel
@@ -247,7 +247,7 @@ class Receiver:
     def refuse(self, refusal: RelayRefusal) -> None:
         if (audience := self._audiences.get(refusal.access)) is not None:
             for sid in list(audience.viewers):
-                self.send_out(sid, refusal.access, Refused(refusal.code, "token"))
+                self.on_access_ended(sid, refusal.access, Refused(refusal.code, "token"))
 
     def tick(self) -> None:
         """Request updates. If a class's worker is silent, send the viewers there."""
@@ -301,8 +301,8 @@ class Relay:
         self._classes = classes
         self._clock = clock
         self._subscriptions: dict[Access, _Subscription] = {}
-        self._send_out_here = self.receiver.send_out = classes.send_out
-        classes.send_out = self._send_out
+        self._end_access_here = self.receiver.on_access_ended = classes.on_access_ended
+        classes.on_access_ended = self._end_access
 
     def receive_forever(self) -> None:
         next_tick_s = 0.0
@@ -344,13 +344,13 @@ class Relay:
                 self._send(found, [(event, value)])
         return to.startswith(_REMOTE)
 
-    def _send_out(self, sid: str, access: Access, refused: Refused) -> None:
+    def _end_access(self, sid: str, access: Access, refused: Refused) -> None:
         """Disconnect someone whose access was revoked, at any worker."""
         if sid.startswith(_REMOTE):
             self._drop(access)
             self._channel.send(RelayRefusal(access, refused.code))
         else:
-            self._send_out_here(sid, access, refused)
+            self._end_access_here(sid, access, refused)
 
     def _send(self, found: _Subscription, events: list[tuple[str, Struct]], *, is_state: bool = False) -> None:
         found.number += 1

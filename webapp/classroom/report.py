@@ -3,18 +3,21 @@
 Fields in `_ms` are in ms since 1970.
 """
 
-from collections import defaultdict
-from collections.abc import Callable, Iterable, Sequence
+import csv
+import io
+import re
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
+from engine.operations import OPERATION_TYPES
 from webapp.classroom import events
-from webapp.classroom.activities.events import ActivityStarted
-from webapp.classroom.activities.report import ReportedActivity, reported_activities
-from webapp.classroom.events import Event, Phase, QuestionAsked, read_event
+from webapp.classroom.events import ActivityStarted, Event, Phase, QuestionAsked, read_event
 from webapp.classroom.polls import Poll, PollSummary
-from webapp.classroom.state import Member, fold
+from webapp.classroom.state import ClassState, Member, fold
+from webapp.i18n.catalog import sentence
 from webapp.lessons.experiment import UNSURE
 from webapp.store.class_store import ClassEntry, ClassRow
 from webapp.store.log_store import RoomRow
@@ -114,6 +117,30 @@ class ReportedLesson(Struct, frozen=True):
     watched: bool
 
 
+class ReportedGroup(Struct, frozen=True):
+    """A group's result.
+
+    Attributes:
+        members: Its students when it got the result, without removed ones.
+        moves: How many moves each of them made, in the same order.
+        design: The settings that it chose in Design it, if any.
+    """
+
+    members: list[str]
+    moves: list[int]
+    status: events.Status
+    design: events.Design | None
+
+
+class ReportedActivity(Struct, frozen=True):
+    """An activity's results. ``winner`` counts the groups from 1."""
+
+    kind: events.Kind
+    variant: events.Variant
+    groups: list[ReportedGroup]
+    winner: int | None
+
+
 class ReportedMember(Struct, frozen=True):
     """A student's results.
 
@@ -203,6 +230,27 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
             if isinstance(event, _ON_TIMELINE) and getattr(event, "poll", None) not in abandoned
         ],
     )
+
+
+def reported_activities(log: Iterable[tuple[str, Event]]) -> Iterator[ReportedActivity]:
+    """Yield the activities that the class played up to their results, in order. Each event comes with its actor."""
+    state = ClassState()
+    moves: Counter[str] = Counter()
+    designs: dict[int, events.Design] = {}
+    for actor, event in log:
+        state.apply(event)
+        moves[actor] += events.is_move(event)
+        match event:
+            case events.ActivityStarted():
+                moves, designs = Counter(), {}
+            case events.DesignChosen(group, design):
+                designs[group] = design
+            case events.ActivityScored(statuses, winner) if activity := state.activity:
+                groups = []
+                for group, status in enumerate(statuses, 1):
+                    team = list(activity.team(group).values())
+                    groups.append(ReportedGroup(team, [moves[member] for member in team], status, designs.get(group)))
+                yield ReportedActivity(activity.kind, activity.variant, groups, winner)
 
 
 def _question(poll: Poll, when_ms: dict[str | tuple[str, str], int], texts: LessonTexts) -> ReportedQuestion:
@@ -336,3 +384,94 @@ def list_rooms(log: ClassLog, rooms: Iterable[tuple[RoomRow, str, int]]) -> list
         for row, created_at, commands in rooms
         if not row.is_recording
     ]
+
+
+# The report as a CSV table for spreadsheets, with one row per student (RFC 4180, UTF-8)
+
+
+# Spreadsheets run cells that start with these as formulas.
+_FORMULA_START = re.compile(r'(^|[,;])(?="*[-=+@\t\r\n＝＋－＠])')
+
+# Spreadsheets turn texts such as 3/5, 1-2, and 007 into dates or other numbers.
+_CONVERTED = re.compile(r"\d+([-/:]\d+)+|0\d+")
+
+# If numbers have a decimal comma, spreadsheets expect semicolons between the cells.
+DecimalMark: TypeAlias = Literal["point", "comma"]
+
+# A stale read is a mistake in one activity, and the goal of another.
+_RESULTS = {
+    "be_the_node": {"stale": "stale read", "fail": "too few answers"},
+    "break_it": {"stale": "broke it", "pending": "not broken"},
+    "design_it": {"ok": "customer happy", "fail": "customer unhappy"},
+}
+
+_PROGRESS = {"reached": "step reached", "steps": "steps", "finished": "finished", "watched": "watched solution"}
+
+# A heading, and one cell per student.
+_Column: TypeAlias = tuple[str, list[str] | list[int] | list[int | None]]
+
+
+def report_csv(report: Report, decimal: DecimalMark = "point") -> str:
+    """Return the report as CSV. It starts with a byte order mark, so that spreadsheets read it as UTF-8."""
+    file = io.StringIO()
+    columns = ([heading, *cells] for heading, cells in _columns(report, decimal))
+    csv.writer(file, delimiter=";" if decimal == "comma" else ",").writerows(zip(*columns, strict=True))
+    return f"\ufeff{file.getvalue()}"
+
+
+def _columns(report: Report, decimal: DecimalMark) -> Iterator[_Column]:
+    members = report.members
+    yield "name", [safe(member.name) for member in members]
+    yield "answered", [member.answered for member in members]
+    yield "right", [member.right for member in members]
+    for number, question in enumerate(report.questions, start=1):
+        by_member = {answer.member: answer for answer in question.answers}
+        answers = [by_member.get(member.id) for member in members]
+        yield from _question_columns(f"Q{number}", question, answers, decimal)
+    titles = {progress.lesson: progress.title for member in members for progress in member.lesson_progress}
+    for lesson, title in sorted(titles.items()):
+        lesson_progress = [
+            next((one for one in member.lesson_progress if one.lesson == lesson), None) for member in members
+        ]
+        for field, heading in _PROGRESS.items():
+            yield (
+                safe(f"{title}: {heading}"),
+                [int(getattr(progress, field)) if progress else None for progress in lesson_progress],
+            )
+    for number, activity in enumerate(report.activities, start=1):
+        places = {member: place for place, group in enumerate(activity.groups, start=1) for member in group.members}
+        groups = [places.get(member.id) for member in members]
+        results = {
+            place: _RESULTS[activity.kind].get(group.status, group.status)
+            for place, group in enumerate(activity.groups, start=1)
+        }
+        moves = {one: count for group in activity.groups for one, count in zip(group.members, group.moves, strict=True)}
+        yield f"A{number}: {sentence(f'activity.{activity.kind}', {})}, group", groups
+        yield f"A{number} result", [results[group] if group else "" for group in groups]
+        yield f"A{number} own moves", [moves.get(member.id) for member in members]
+    for kind in OPERATION_TYPES:
+        yield f"{kind}s", [member.commands.get(kind, 0) for member in members]
+    yield "all commands", [sum(member.commands.values()) for member in members]
+    yield "removed", [int(member.removed) for member in members]
+    yield "member", [member.id for member in members]
+
+
+def _question_columns(
+    label: str, question: ReportedQuestion, answers: list[ReportedAnswer | None], decimal: DecimalMark
+) -> Iterator[_Column]:
+    mark = "," if decimal == "comma" else "."
+    texts = [text.replace(".", mark) if question.kind == "number" else safe(text) for text in question.choices]
+    votes = [(f"{label}: {safe(question.question)}", label, [one.choice if one else None for one in answers])]
+    if question.first_counts is not None:
+        first = f"{label} first vote"
+        votes.append((first, first, [one.first_choice if one else None for one in answers]))
+    for heading, short, choices in votes:
+        yield heading, ["" if choice is None else texts[choice] for choice in choices]
+        if question.right is not None:
+            yield f"{short} right", [None if choice is None else int(choice == question.right) for choice in choices]
+
+
+def safe(cell: str) -> str:
+    """Return a text that a spreadsheet neither runs nor converts, even if it splits cells at the other separator."""
+    escaped = _FORMULA_START.sub(r"\1'", cell)
+    return f"'{cell}" if _CONVERTED.fullmatch(cell) else escaped

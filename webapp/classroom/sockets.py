@@ -8,12 +8,12 @@ from msgspec import Struct
 
 from engine.commands import OperationCommand
 from engine.outcomes import Refused
-from webapp.classroom.classes import Classes
+from webapp.classroom.access import Access, actor, is_staff
 from webapp.classroom.classroom import everyone, staff
 from webapp.classroom.commands import Revoke, rooms_needed
 from webapp.classroom.permissions import Situation, why_not
 from webapp.classroom.protocol import Enter, Entered, InClass
-from webapp.classroom.tokens import Access, actor, is_staff
+from webapp.classroom.registry import Classes
 from webapp.rooms.broadcast import Viewer
 from webapp.rooms.protocol import Copy, Join, Peek, Resync, Seen, SendCommand
 from webapp.rooms.requests import titled
@@ -45,7 +45,7 @@ class ClassSockets:
         site.sockets.on_disconnect.append(self._leave)
         self._room_sockets.check_watch = self._check_watch
         self._room_sockets.on_move = self._on_move
-        classes.send_out = self._remove
+        classes.on_access_ended = self._remove
         classes.on_lost = self._on_lost
         classes.on_moved = self._stop_watching
         self.relay: Relay | None = None
@@ -158,7 +158,7 @@ class ClassSockets:
 
     def _on_move(self, viewer: Viewer, room: str, is_new: bool) -> None:
         if access := self._access.get(viewer.sid):
-            self._classes.moved(access, viewer.room, room, made=is_new)
+            self._classes.lecture.moved(access, viewer.room, room, is_new=is_new)
 
     def _leave(self, viewer: Viewer) -> None:
         with self._rooms.lock:

@@ -7,12 +7,25 @@ from msgspec import Struct, convert, structs
 
 from webapp.classroom import events
 from webapp.classroom.activities.activity import Activity
-from webapp.classroom.activities.events import ActivityEvent
-from webapp.classroom.activities.kinds import activity_after
-from webapp.classroom.events import Board, Control, Event, LinkRole, Mode, ModeChanged, ProgressReported
+from webapp.classroom.activities.be_the_node import BeTheNode
+from webapp.classroom.activities.break_it import BreakIt
+from webapp.classroom.activities.design_it import DesignIt
+from webapp.classroom.events import (
+    ActivityEvent,
+    Board,
+    Control,
+    Event,
+    Kind,
+    LinkRole,
+    Mode,
+    ModeChanged,
+    ProgressReported,
+)
 from webapp.classroom.plan import ItemView, PlanItem, QuestionItem
 from webapp.classroom.polls import Poll
 from webapp.i18n.text_validation import lookalike_key
+
+ACTIVITIES: dict[Kind, type[Activity]] = {each.kind: each for each in (BeTheNode, BreakIt, DesignIt)}
 
 
 class Comment(Struct, frozen=True):
@@ -153,8 +166,14 @@ class ClassState:
                 for member in self.members.values():
                     member.hand = None
                     member.brought_back = False
-            case _ if isinstance(event, ActivityEvent):
-                self.activity = activity_after(self.activity, event, self.members)
+
+            # Activities
+            case events.ActivityStarted(kind, variant):
+                self.activity = ACTIVITIES[kind](variant, self.members)
+            case events.ActivityEnded():
+                self.activity = None
+            case _ if isinstance(event, ActivityEvent) and self.activity:
+                self.activity.apply(event)
 
             # Students
             case events.MemberJoined(member_id, name):

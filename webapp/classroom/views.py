@@ -23,21 +23,28 @@ from engine.outcomes import Refused
 from webapp.accounts.accounts import Accounts
 from webapp.accounts.views import accounts, require_account, signed_in, with_account
 from webapp.classroom import commands
-from webapp.classroom.activities.kinds import KINDS
-from webapp.classroom.classes import Classes
-from webapp.classroom.codes import as_typed
+from webapp.classroom.access import TOKEN_MAX, Access, is_staff
+from webapp.classroom.admission import MustWait, as_typed
 from webapp.classroom.commands import ITEMS_MAX, NAME_MAX, TITLE_MAX
 from webapp.classroom.jobs import DescribeCluster
 from webapp.classroom.personal_data import StudentData, erase_student, log_line
 from webapp.classroom.plan import NOTES_MAX, ClassPlan
 from webapp.classroom.preparation import checked
 from webapp.classroom.protocol import CLASS_REQUESTS
+from webapp.classroom.registry import Classes
 from webapp.classroom.replay_timeline import KeyMoment, NameFilter, Outline, outline
-from webapp.classroom.report import QuestionTexts, Report, list_rooms, question_texts, read_log, report
-from webapp.classroom.report_csv import DecimalMark, report_csv
+from webapp.classroom.report import (
+    DecimalMark,
+    QuestionTexts,
+    Report,
+    list_rooms,
+    question_texts,
+    read_log,
+    report,
+    report_csv,
+)
 from webapp.classroom.sockets import ClassSockets, refuse_visitor
-from webapp.classroom.tokens import TOKEN_MAX, Access, is_staff
-from webapp.classroom.waiting_room import MustWait
+from webapp.classroom.state import ACTIVITIES
 from webapp.i18n.languages import current_language, translating
 from webapp.lessons.experiment import UNSURE
 from webapp.lessons.lesson import Library
@@ -66,7 +73,7 @@ from webapp.server.site import Site, arguments, bearer_token, body, site
 from webapp.settings import ServerSettings
 from webapp.store.class_store import ClassRow
 from webapp.store.log_store import RoomRow
-from webapp.store.sql_classes import SqlClassStore
+from webapp.store.sql_store import SqlClassStore
 
 feature = Feature("classroom", requests=CLASS_REQUESTS)
 
@@ -351,7 +358,7 @@ def editor() -> str:
     boot = {
         "scenarios": sandbox_boot()["scenarios"],
         "lessons": [lesson_summary(lesson) for lesson in site()[Library]],
-        "activities": {name: list(kind.variants) for name, kind in KINDS.items()},
+        "activities": {name: list(kind.variants) for name, kind in ACTIVITIES.items()},
         "limits": LIMITS | {"notes": NOTES_MAX, "items": ITEMS_MAX},
     }
     return page("classroom/plan.html", "js/classroom/plan_page.js", with_account(boot))

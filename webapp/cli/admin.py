@@ -34,8 +34,7 @@ from webapp.store.log_file import write_log
 from webapp.store.log_store import RoomInfo, StoreFailed
 from webapp.store.migrations import NoDatabase
 from webapp.store.opening import database_file, open_database
-from webapp.store.sql_classes import SqlClassStore
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlClassStore, SqlLogStore
 from webapp.store.tables import secrets
 
 Facts: TypeAlias = dict[str, Any]

@@ -22,7 +22,8 @@ from engine.outcomes import OUTCOMES
 from engine.scenario import Scenario
 from engine.values import Version
 from webapp.app import ALL_REFUSALS, REQUESTS
-from webapp.classroom.activities.views import ACTIVITY_VIEWS
+from webapp.classroom.activities.projections import ACTIVITY_VIEWS
+from webapp.classroom.admission import PendingJoin
 from webapp.classroom.commands import CLASS_COMMANDS
 from webapp.classroom.needs import StudentNeed
 from webapp.classroom.plan import Agenda, AgendaItem, ItemView
@@ -30,7 +31,6 @@ from webapp.classroom.polls import PollTally, PollView
 from webapp.classroom.projections import ClassView, LessonProgress, OwnView, Roster, RosterRow, TeacherView
 from webapp.classroom.protocol import Entered
 from webapp.classroom.state import Comment
-from webapp.classroom.waiting_room import PendingJoin
 from webapp.rooms.commands import ROOM_COMMANDS, Pace
 from webapp.rooms.frames import Accepted, Branch, Branches, Digest, Frame, Joined, Shared
 from webapp.rooms.protocol import Peeked, RequestSeen

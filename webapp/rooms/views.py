@@ -35,7 +35,7 @@ from webapp.server.scheduling import visitor_address
 from webapp.server.site import Site, arguments, site
 from webapp.settings import ServerSettings
 from webapp.store.opening import snapshot_key
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlLogStore
 
 feature = Feature("rooms", endpoints, ROOM_REQUESTS)
 

@@ -22,8 +22,7 @@ from webapp.server.scheduling import LongWork, TimeSlice
 from webapp.server.sockets import Sockets
 from webapp.settings import ServerSettings
 from webapp.store.opening import open_database
-from webapp.store.sql_classes import SqlClassStore
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
 TICK_S = 0.03
 # The minimum pause between two ticks, so that other tasks can run even if the ticks are late.

@@ -30,7 +30,7 @@
  *   lesson_progress
  * @property {Record<string, number>} commands
  *
- * @typedef {object} Activity (webapp/classroom/activities/report.py)
+ * @typedef {object} Activity (webapp/classroom/report.py)
  * @property {string} kind
  * @property {string} variant
  * @property {{ members: string[], moves: number[], status: string, design: import("../protocol.js").Design | null }[]}

@@ -17,7 +17,7 @@ from tests.support.services import Caddy, Postgres, Redis, free_port
 from webapp.cli import main
 from webapp.settings import ServerSettings
 from webapp.store.opening import open_database
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlLogStore
 
 ANSWER_WITHIN_S = 60.0
 

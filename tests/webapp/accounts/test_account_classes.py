@@ -3,9 +3,9 @@
 from flask import Flask
 
 from tests.support.accounts import MakeSite, Person
-from webapp.classroom.classes import Classes
+from webapp.classroom.access import Access
 from webapp.classroom.commands import Revoke
-from webapp.classroom.tokens import Access
+from webapp.classroom.registry import Classes
 
 
 def owner_sees(person: Person, token: str) -> dict:

@@ -10,8 +10,7 @@ from webapp.store.account_store import AccountRow, AccountStore, ClassTaken, Nam
 from webapp.store.class_store import ClassEntry, ClassRow
 from webapp.store.database import Database
 from webapp.store.opening import open_file
-from webapp.store.sql_classes import SqlClassStore
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
 
 @pytest.fixture

@@ -7,7 +7,7 @@ from engine.commands import Mishandle, Read, Write
 from engine.outcomes import Refused
 from tests.support.school import Hall, Lab, hall, lab
 from webapp.classroom import commands as c
-from webapp.classroom.activities.commands import ChooseDesign
+from webapp.classroom.commands import ChooseDesign
 from webapp.classroom.personal_data import StudentData, erase_student
 from webapp.classroom.plan import ClassPlan, QuestionItem
 from webapp.classroom.replay_timeline import outline

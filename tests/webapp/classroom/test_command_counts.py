@@ -8,8 +8,8 @@ import pytest
 from engine.outcomes import Refused
 from tests.support.school import School, everything
 from webapp.classroom import commands as c
-from webapp.classroom.classes import EVENTS_OF_MEMBER_MAX
 from webapp.classroom.events import HandChanged
+from webapp.classroom.registry import EVENTS_OF_MEMBER_MAX
 
 
 @pytest.fixture

@@ -14,8 +14,8 @@ from engine.commands import Crash, Write
 from engine.outcomes import Refused
 from webapp.app import create_app
 from webapp.classroom import commands as c
-from webapp.classroom.classes import Classes
-from webapp.classroom.tokens import Access
+from webapp.classroom.access import Access
+from webapp.classroom.registry import Classes
 from webapp.lessons.lesson import Library
 from webapp.rooms.registry import Rooms
 from webapp.rooms.replay import replay
@@ -256,7 +256,7 @@ def test_deleted_data_is_erased_from_the_file(busy: FinishedClass) -> None:
     assert NAME.encode() in busy.bytes_kept()
     assert VALUE.encode() in busy.bytes_kept()
     out: list[str] = []
-    busy.classes.send_out = lambda sid, access, refused: out.append(f"{sid}: {refused.code}")
+    busy.classes.on_access_ended = lambda sid, access, refused: out.append(f"{sid}: {refused.code}")
     busy.classes.arrive(busy.access_of(busy.owner), "sid")
     assert busy.told("", method="DELETE") == {"deleted": busy.id}
     for gone in (NAME, VALUE, busy.id, run):

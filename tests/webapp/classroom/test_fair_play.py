@@ -12,9 +12,9 @@ from tests.support.jobs import wait_until
 from tests.support.school import Hall, hall
 from tests.support.server import Server
 from webapp.classroom.activities.break_it import TARGETS
-from webapp.classroom.activities.commands import ChooseDesign, JoinGroup
-from webapp.classroom.activities.events import Kind
 from webapp.classroom.activities.host import CHOOSING_S
+from webapp.classroom.commands import ChooseDesign, JoinGroup
+from webapp.classroom.events import Kind
 from webapp.static_site.browser.fetching import routes
 
 __all__ = ["hall"]

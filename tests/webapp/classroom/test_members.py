@@ -5,9 +5,9 @@ import pytest
 from engine.outcomes import Refused
 from tests.support.school import LESSONS, Lab, lab
 from webapp.classroom import commands as c
-from webapp.classroom.activities.commands import Attack, StartActivity
+from webapp.classroom.admission import EXPIRES_AFTER_S
+from webapp.classroom.commands import Attack, StartActivity
 from webapp.classroom.needs import StudentNeed
-from webapp.classroom.waiting_room import EXPIRES_AFTER_S
 from webapp.rooms.scenarios import text_of
 
 __all__ = ["lab"]

@@ -7,8 +7,8 @@ import pytest
 
 from webapp.classroom.activities.activity import GROUP_SIZE
 from webapp.classroom.activities.be_the_node import MESSAGES, NODES, BeTheNode
-from webapp.classroom.activities.commands import AnswerMessage
-from webapp.classroom.activities.events import ActivityAdvanced, ActivityEvent, Reply
+from webapp.classroom.commands import AnswerMessage
+from webapp.classroom.events import ActivityAdvanced, ActivityEvent, Reply
 from webapp.classroom.state import Member
 
 SIZES = range(1, GROUP_SIZE + 1)

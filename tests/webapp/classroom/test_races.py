@@ -12,9 +12,9 @@ from engine.outcomes import Refused
 from tests.support.school import School, everything
 from webapp.app import create_app
 from webapp.classroom import commands as c
-from webapp.classroom.classes import Classes
+from webapp.classroom.access import Access
 from webapp.classroom.events import Mode
-from webapp.classroom.tokens import Access
+from webapp.classroom.registry import Classes
 from webapp.rooms.registry import Rooms
 from webapp.settings import ServerSettings
 

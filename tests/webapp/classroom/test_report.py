@@ -7,13 +7,15 @@ import msgspec
 import pytest
 
 from engine.commands import Read, Write
-from webapp.classroom.activities.events import ActivityScored, ActivityStarted, GroupJoined
 from webapp.classroom.events import (
+    ActivityScored,
+    ActivityStarted,
     AnswerShown,
     ClassEnded,
     ClassOpened,
     CommentSent,
     Event,
+    GroupJoined,
     MemberJoined,
     MemberPlaced,
     MemberRemoved,
@@ -28,8 +30,17 @@ from webapp.classroom.events import (
     StepChanged,
 )
 from webapp.classroom.replay_timeline import NameFilter, outline
-from webapp.classroom.report import ClassLog, CommandCount, QuestionTexts, Report, list_rooms, read_log, report
-from webapp.classroom.report_csv import report_csv, safe
+from webapp.classroom.report import (
+    ClassLog,
+    CommandCount,
+    QuestionTexts,
+    Report,
+    list_rooms,
+    read_log,
+    report,
+    report_csv,
+    safe,
+)
 from webapp.store.class_store import ClassEntry, ClassRow
 from webapp.store.log_store import NOBODY, Entry, RoomRow
 

@@ -14,18 +14,18 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, pr
 from engine.outcomes import Refused
 from tests.support.school import LESSONS, School, everything
 from webapp.classroom import commands as c
-from webapp.classroom.classes import LOG_MAX, LOG_OF_STAFF
+from webapp.classroom.access import Access
+from webapp.classroom.admission import MustWait
 from webapp.classroom.classroom import Classroom
 from webapp.classroom.events import AnswerShown, Event, QuestionAsked
 from webapp.classroom.handlers import decide
 from webapp.classroom.projections import class_view, roster
+from webapp.classroom.registry import LOG_MAX, LOG_OF_STAFF
 from webapp.classroom.state import ClassState, fold
-from webapp.classroom.tokens import Access
-from webapp.classroom.waiting_room import MustWait
 from webapp.i18n.text_validation import lookalike_key
 from webapp.rooms.commands import Pause, RunClock
 from webapp.store.log_store import StoreFailed
-from webapp.store.sql_classes import SqlClassStore
+from webapp.store.sql_store import SqlClassStore
 
 SLUGS = ["one-leader", "no-such-lesson"]
 
@@ -403,7 +403,7 @@ def test_removed_students_take_no_space_in_the_class_or_its_log(
     school: School, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("webapp.classroom.admission.MEMBERS_MAX", 2)
-    monkeypatch.setattr("webapp.classroom.classes.LOG_MAX", LOG_OF_STAFF + 5)
+    monkeypatch.setattr("webapp.classroom.registry.LOG_MAX", LOG_OF_STAFF + 5)
     class_id, owner, code = school.open()
     classes = school.classes
     bots = [classes.access(classes.join(code, name)[1]) for name in ("Bot 1", "Bot 2")]

@@ -11,10 +11,10 @@ from itsdangerous import URLSafeSerializer
 from engine.commands import Write
 from engine.outcomes import Refused
 from tests.support.school import School
-from webapp.classroom import codes
+from webapp.classroom import admission
 from webapp.classroom import commands as c
+from webapp.classroom.access import TOKEN_MAX, Access, Tokens
 from webapp.classroom.commands import COMMENT_MAX, NAME_MAX
-from webapp.classroom.tokens import TOKEN_MAX, Access, Tokens
 from webapp.i18n.text_validation import MARKS_MAX, line, lookalike_key, name
 from webapp.rooms.protocol import Rename, SendCommand
 from webapp.server.protocol import parse
@@ -150,13 +150,13 @@ def test_no_text_of_a_request_can_have_hidden_characters() -> None:
 
 
 def test_codes_can_be_typed_in_any_usual_way() -> None:
-    drawn = {codes.new_code() for _ in range(500)}
+    drawn = {admission.new_code() for _ in range(500)}
     assert len(drawn) == 500
-    assert all(len(code) == codes.LENGTH and set(code) <= set(codes.LETTERS) for code in drawn)
-    assert not set(codes.LETTERS) & set("0O1IL5S2Z8BAEU")
+    assert all(len(code) == admission.CODE_LENGTH and set(code) <= set(admission.CODE_LETTERS) for code in drawn)
+    assert not set(admission.CODE_LETTERS) & set("0O1IL5S2Z8BAEU")
     for typed in ("CDF-GHJ", " cdf ghj\n", "cdfghj", "C.D.F.G.H.J"):
-        assert codes.as_typed(typed) == "CDFGHJ"
-    assert codes.as_typed("C'; DROP TABLE classes") == "CDROPTABLECLASSES"
+        assert admission.as_typed(typed) == "CDFGHJ"
+    assert admission.as_typed("C'; DROP TABLE classes") == "CDROPTABLECLASSES"
 
 
 def test_an_invalid_code_opens_nothing(school: School) -> None:

@@ -23,8 +23,7 @@ from webapp.cli.doctor import FAULTS, check_clock, check_files, check_settings
 from webapp.server.health import Fault
 from webapp.settings import ServerSettings
 from webapp.store.opening import open_file
-from webapp.store.sql_classes import SqlClassStore
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
 Edit = Callable[[str], str]
 

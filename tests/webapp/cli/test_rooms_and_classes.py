@@ -15,8 +15,7 @@ from webapp.cli import main
 from webapp.store.class_store import ClassEntry, ClassRow
 from webapp.store.log_store import Entry, RoomRow
 from webapp.store.opening import open_file
-from webapp.store.sql_classes import SqlClassStore
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
 DAY_NS = 24 * 3_600 * 1_000_000_000
 

@@ -15,7 +15,7 @@ from webapp.rooms.commands import SetSpeed
 from webapp.rooms.registry import SAVE_EVERY_S, UNLOAD_AFTER_S, new_id
 from webapp.rooms.replay import replay
 from webapp.store.log_store import Entry, StoreFailed
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlLogStore
 
 
 class Two:

@@ -18,7 +18,7 @@ from webapp.rooms.registry import UNLOAD_AFTER_S
 from webapp.rooms.replay import replay, run_of, stream
 from webapp.store.log_file import write_log
 from webapp.store.log_store import Entry, RoomRow, StoreFailed
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlLogStore
 
 HASH_SEEDS = ("0", "4294967295")
 

@@ -15,7 +15,7 @@ from webapp.rooms.commands import Compare, Pause, SetSpeed
 from webapp.rooms.replay import LINK_MAX, replay
 from webapp.store.class_store import ClassRow
 from webapp.store.log_store import NOBODY
-from webapp.store.sql_classes import SqlClassStore
+from webapp.store.sql_store import SqlClassStore
 
 Make = Callable[..., Client]
 

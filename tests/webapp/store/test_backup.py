@@ -26,8 +26,7 @@ from webapp.store.class_store import ClassRow
 from webapp.store.database import Database
 from webapp.store.log_store import Entry, RoomRow, StoreFailed
 from webapp.store.opening import open_database
-from webapp.store.sql_classes import SqlClassStore
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
 ROOMS = ("one", "two", "three")
 

@@ -9,8 +9,7 @@ from webapp.store.class_store import ClassRow, CodeTaken, Extent
 from webapp.store.database import Database
 from webapp.store.log_store import SeqTaken, StoreFailed
 from webapp.store.migrations import migrate
-from webapp.store.sql_classes import SqlClassStore
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlClassStore, SqlLogStore
 from webapp.store.tables import BACKED_UP, account_classes, accounts, rooms
 
 DAY_MS = 86_400_000

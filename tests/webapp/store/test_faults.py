@@ -24,8 +24,7 @@ from tests.support.store import entry, room, told
 from webapp.store.class_store import ClassRow
 from webapp.store.log_store import StoreFailed
 from webapp.store.opening import open_file
-from webapp.store.sql_classes import SqlClassStore
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
 GOSSIP = {"command": {"type": "gossip"}}
 

@@ -20,7 +20,7 @@ from webapp.store.database import Database
 from webapp.store.log_store import RoomRow, StoreFailed
 from webapp.store.migrations import FIRST_REVISION, MIGRATIONS, migrate, revision
 from webapp.store.opening import open_file
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlLogStore
 from webapp.store.tables import metadata
 
 COMMANDS = [

@@ -15,7 +15,7 @@ from tests.support.store import NUMBERS, entry, room
 from webapp.store.database import Database
 from webapp.store.log_store import DiskFull, SeqTaken, StoreFailed
 from webapp.store.migrations import latest_revision, migrate
-from webapp.store.sql_logs import SqlLogStore
+from webapp.store.sql_store import SqlLogStore
 
 
 @pytest.fixture

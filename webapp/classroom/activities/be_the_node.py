@@ -7,11 +7,10 @@ from typing import Literal, TypeAlias
 from engine.commands import Configure, Drop, Duplicate, Hold, Mishandle, Release
 from engine.outcomes import Refused
 from engine.units import MS
-from webapp.classroom.activities.activity import GROUP_SIZE, Activity, Student
-from webapp.classroom.activities.commands import AnswerMessage, PlayerCommand
-from webapp.classroom.activities.events import ActivityEvent, GroupJoined, MessageAnswered, Reply, Status, Variant
-from webapp.classroom.activities.group_run import VALUES, GroupRun
-from webapp.classroom.activities.views import BeTheNodeGroup, BeTheNodeSummary, IncomingMessage, Versioned
+from webapp.classroom.activities.activity import GROUP_SIZE, VALUES, Activity, GroupRun, Student
+from webapp.classroom.activities.projections import BeTheNodeGroup, BeTheNodeSummary, IncomingMessage, Versioned
+from webapp.classroom.commands import AnswerMessage, PlayerCommand
+from webapp.classroom.events import ActivityEvent, GroupJoined, MessageAnswered, Reply, Status, Variant
 
 NODES = tuple(f"n{position + 1}" for position in range(GROUP_SIZE))
 

@@ -9,11 +9,10 @@ from msgspec import Struct
 from engine.commands import Configure, Crash, Link, Restart, Slow
 from engine.outcomes import Refused
 from engine.units import MS
-from webapp.classroom.activities.activity import REFERENCE, Activity, Student
-from webapp.classroom.activities.commands import Attack, PlayerCommand
-from webapp.classroom.activities.events import ActivityEvent, AttackMade, GroupJoined, Move, Status, Variant
-from webapp.classroom.activities.group_run import READER, WRITER, GroupRun
-from webapp.classroom.activities.views import BreakItGroup, BreakItSummary
+from webapp.classroom.activities.activity import READER, REFERENCE, WRITER, Activity, GroupRun, Student
+from webapp.classroom.activities.projections import BreakItGroup, BreakItSummary
+from webapp.classroom.commands import Attack, PlayerCommand
+from webapp.classroom.events import ActivityEvent, AttackMade, GroupJoined, Move, Status, Variant
 
 # Limit for the moves of one attempt, which keeps its replay short.
 MOVES_MAX = 20

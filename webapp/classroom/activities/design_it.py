@@ -9,20 +9,11 @@ from engine.commands import Configure, Crash, Restart, Slow, Wipe
 from engine.outcomes import Refused
 from engine.settings import named
 from engine.units import MS
-from webapp.classroom.activities.activity import REFERENCE, Activity, Student
-from webapp.classroom.activities.commands import ChooseDesign, PlayerCommand
-from webapp.classroom.activities.events import (
-    ActivityEvent,
-    Design,
-    DesignChosen,
-    DesignScore,
-    DesignTested,
-    GroupJoined,
-    Status,
-    Variant,
-)
-from webapp.classroom.activities.group_run import GroupRun
-from webapp.classroom.activities.views import DesignItGroup, DesignItSummary, DesignResult
+from webapp.classroom import events
+from webapp.classroom.activities.activity import REFERENCE, Activity, GroupRun, Student
+from webapp.classroom.activities.projections import DesignItGroup, DesignItSummary, DesignResult
+from webapp.classroom.commands import ChooseDesign, PlayerCommand
+from webapp.classroom.events import Design, DesignScore, GroupJoined, Status, Variant
 
 
 class _Customer(Struct, frozen=True):
@@ -114,12 +105,12 @@ class DesignIt(Activity):
         self._designs = {REFERENCE: CUSTOMERS[variant].solution}
         self._scores: dict[Design, DesignScore] = {}
 
-    def apply(self, event: ActivityEvent) -> None:
+    def apply(self, event: events.ActivityEvent) -> None:
         super().apply(event)
         match event:
-            case DesignChosen(group, design):
+            case events.DesignChosen(group, design):
                 self._designs[group] = design
-            case DesignTested(design, score):
+            case events.DesignTested(design, score):
                 self._scores[design] = score
 
     def _design(self, group: int) -> Design:
@@ -128,19 +119,19 @@ class DesignIt(Activity):
     def run(self, group: int) -> BadDay:
         return BadDay(self._design(group))
 
-    def _move(self, player: GroupJoined, command: PlayerCommand) -> list[ActivityEvent]:
+    def _move(self, player: GroupJoined, command: PlayerCommand) -> list[events.ActivityEvent]:
         if not isinstance(command, ChooseDesign):
             raise Refused("not_now")
         design = structs.replace(self._design(player.group), **named(command))
-        return [] if design == self._designs.get(player.group) else [DesignChosen(player.group, design)]
+        return [] if design == self._designs.get(player.group) else [events.DesignChosen(player.group, design)]
 
     @property
     def _untested(self) -> list[Design]:
         return [design for design in map(self._design, self.groups) if design not in self._scores]
 
-    def due(self, awaited: Collection[str]) -> list[ActivityEvent]:
+    def due(self, awaited: Collection[str]) -> list[events.ActivityEvent]:
         """Test one design at a time, so that other rooms don't have to wait for all of them."""
-        return [DesignTested(design, BadDay(design).score) for design in self._untested[:1] if self.is_over]
+        return [events.DesignTested(design, BadDay(design).score) for design in self._untested[:1] if self.is_over]
 
     def _results(self) -> tuple[DesignResult, ...]:
         """Rank the designs by how many limits they miss, then by lost writes, stale reads, failures, and waiting."""

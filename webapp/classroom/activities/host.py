@@ -3,10 +3,8 @@
 from collections.abc import Callable, Collection
 from math import ceil
 
-from webapp.classroom.activities.activity import Activity
-from webapp.classroom.activities.events import GroupsClosed, ReplayStarted
-from webapp.classroom.activities.group_run import SEED
-from webapp.classroom.events import Event, StageChanged
+from webapp.classroom.activities.activity import SEED, Activity
+from webapp.classroom.events import Event, GroupsClosed, ReplayStarted, StageChanged
 from webapp.classroom.state import ClassState
 from webapp.rooms.scenarios import RoomStart
 

@@ -4,7 +4,7 @@ from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
-from webapp.classroom.activities.events import Design, DesignScore, Kind, Move, Reply, Status, Variant
+from webapp.classroom.events import Design, DesignScore, Kind, Move, Reply, Status, Variant
 
 Phase: TypeAlias = Literal["intro", "message", "play", "results", "replay"]
 Next: TypeAlias = Literal[Phase, "end"]

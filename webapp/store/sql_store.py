@@ -1,21 +1,25 @@
-"""Store rooms and their logs in SQLite or PostgreSQL."""
+"""Store rooms, classes, and their logs in SQLite or PostgreSQL."""
 
 import secrets
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from datetime import UTC, datetime
 from typing import Any, ClassVar, TypeVar
 
 from msgspec import structs
 from sqlalchemy import (
+    JSON,
     BigInteger,
     Column,
     ColumnElement,
     Connection,
     Select,
     Table,
+    Text,
     bindparam,
     case,
+    cast,
     delete,
     func,
     insert,
@@ -27,10 +31,20 @@ from sqlalchemy import (
 from sqlalchemy.exc import IntegrityError
 
 from engine.units import Us
-from webapp.store.class_store import ClassEntry
+from webapp.store.class_store import ClassEntry, ClassRow, CodeTaken, Extent
 from webapp.store.database import ConnectionBroke, Database
 from webapp.store.log_store import Entry, RoomInfo, RoomRow, SeqTaken
-from webapp.store.tables import SafeText, log, rooms, snapshots
+from webapp.store.tables import (
+    SafeText,
+    account_classes,
+    class_log,
+    class_replays,
+    classes,
+    log,
+    replaced_codes,
+    rooms,
+    snapshots,
+)
 from webapp.store.tables import secrets as secrets_table
 
 # How often a process marks its rooms and classes as used. If an owner hasn't done that for a day, it no longer exists.
@@ -47,8 +61,10 @@ _LAST_US = select(log.c.at_us).where(log.c.room == rooms.c.id).order_by(log.c.se
 _LENGTH = select(func.coalesce(func.max(log.c.seq), 0)).where(log.c.room == rooms.c.id).scalar_subquery()
 
 # The fields of a room, and the time of its last log entry.
-ROOM: Select[*tuple[Any, ...]] = select(*(rooms.c[field] for field in _FIELDS), _LAST_US)
-LENGTH = _LENGTH.label("entries")
+_ROOM: Select[*tuple[Any, ...]] = select(*(rooms.c[field] for field in _FIELDS), _LAST_US)
+_ENTRY_COUNT = _LENGTH.label("entries")
+
+_CLASS = select(*(classes.c[field] for field in ClassRow.__struct_fields__))
 
 # These two run often, so SQLAlchemy prepares them only once.
 #
@@ -94,7 +110,7 @@ class SqlOwnership:
         return self.database.execute(claim) == 1
 
     def release(self, names: Iterable[str]) -> None:
-        for ids in batches(names):
+        for ids in _batches(names):
             are_mine = self.table.c.id.in_(ids) & (self.table.c.owner == self.owner)
             self.database.execute(update(self.table).where(are_mine).values(owner=None, used_ms=self.now_ms()))
 
@@ -104,7 +120,7 @@ class SqlOwnership:
             self.database.execute(update(self.table).where(are_mine).values(used_ms=now_ms))
             self._use_again_ms = now_ms + _USED_EVERY_MS
         lost = set(names)
-        for ids in batches(lost):
+        for ids in _batches(lost):
             mine = self.database.fetch_all(select(self.table.c.id).where(self.table.c.id.in_(ids), are_mine))
             lost.difference_update(name for (name,) in mine)
         return lost
@@ -136,18 +152,18 @@ class SqlLogStore(SqlOwnership):
                 connection.execute(insert(log), rows)
 
     def room(self, room_id: str) -> RoomRow | None:
-        found = self.database.fetch_all(ROOM.where(rooms.c.id == room_id))
-        return room_of(found[0]) if found else None
+        found = self.database.fetch_all(_ROOM.where(rooms.c.id == room_id))
+        return _room_of(found[0]) if found else None
 
     def branch_tree(self, root: str) -> list[tuple[RoomRow, int]]:
-        of_tree = ROOM.add_columns(LENGTH).where(rooms.c.root == root).order_by(rooms.c.created_ns, rooms.c.id)
-        return [(room_of(row), row.entries) for row in self.database.fetch_all(of_tree)]
+        of_tree = _ROOM.add_columns(_ENTRY_COUNT).where(rooms.c.root == root).order_by(rooms.c.created_ns, rooms.c.id)
+        return [(_room_of(row), row.entries) for row in self.database.fetch_all(of_tree)]
 
     def rename(self, room_id: str, name: str) -> None:
         self.database.execute(update(rooms).where(rooms.c.id == room_id).values(name=name))
 
     def entries(self, room_id: str) -> list[Entry]:
-        return [Entry(*row) for row in self.database.fetch_all(_entries(room_id))]
+        return [Entry(*row) for row in self.database.fetch_all(_room_entries(room_id))]
 
     def append(self, room_id: str, entry: Entry) -> None:
         fields = {f"{field}_": value for field, value in structs.asdict(entry).items()}
@@ -198,34 +214,33 @@ class SqlLogStore(SqlOwnership):
 
     def all_rooms(self) -> Iterator[RoomInfo]:
         """Yield all rooms and recordings, the oldest first."""
-        columns = (rooms.c.created_at, rooms.c.used_ms, LENGTH, rooms.c.owner, rooms.c.created_ns)
+        columns = (rooms.c.created_at, rooms.c.used_ms, _ENTRY_COUNT, rooms.c.owner, rooms.c.created_ns)
         order = rooms.c.created_ns, rooms.c.id
         last = (-1, "")
         while found := self.database.fetch_all(
-            ROOM.add_columns(*columns).where(tuple_(*order) > last).order_by(*order).limit(_BATCH)
+            _ROOM.add_columns(*columns).where(tuple_(*order) > last).order_by(*order).limit(_BATCH)
         ):
             for row in found:
-                yield RoomInfo(room_of(row), row.created_at, row.used_ms, row.entries, row.owner)
+                yield RoomInfo(_room_of(row), row.created_at, row.used_ms, row.entries, row.owner)
             last = found[-1].created_ns, found[-1].id
 
     def delete_rooms(self, room_ids: Iterable[str]) -> None:
-        """Delete rooms and their logs permanently. Their branches stay, as roots of their own trees."""
         with self.database.transaction() as connection:
-            for ids in batches(room_ids):
-                drop_rooms(connection, ids)
+            for ids in _batches(room_ids):
+                _drop_rooms(connection, ids)
         self.database.erase_deleted()
 
     def rewrite(self, room_id: str, change: Callable[[Entry], Entry], rename: Callable[[str], str]) -> None:
         with self.database.transaction() as connection:
             row = rooms.c.id == room_id
             name = connection.execute(select(rooms.c.name).where(row).with_for_update()).scalar()
-            entries = [Entry(*found) for found in connection.execute(_entries(room_id))]
+            entries = [Entry(*found) for found in connection.execute(_room_entries(room_id))]
             changed = [change(entry) for entry in entries]
             if (changed, name and rename(name)) == (entries, name):
                 return
             connection.execute(update(rooms).where(row).values(owner=None, name=name and rename(name)))
             connection.execute(delete(snapshots).where(snapshots.c.room == room_id))
-            replace_entries(connection, log.c.room, room_id, entries, changed)
+            _replace_entries(connection, log.c.room, room_id, entries, changed)
 
     def unused(self, before_ms: int, *, is_recording: bool) -> list[str]:
         """Return the unused rooms, or recordings, that belong to no class.
@@ -234,7 +249,7 @@ class SqlLogStore(SqlOwnership):
         it.
         """
         tree = select(rooms.c.id, rooms.c.parent)
-        used = tree.where(in_use(before_ms, self.now_ms())).cte("used", recursive=True)
+        used = tree.where(_in_use(before_ms, self.now_ms())).cte("used", recursive=True)
         used = used.union(tree.where(rooms.c.id == used.c.parent))
         unused = select(rooms.c.id).where(
             rooms.c.class_id.is_(None), rooms.c.is_recording == int(is_recording), rooms.c.id.not_in(select(used.c.id))
@@ -252,11 +267,168 @@ class SqlLogStore(SqlOwnership):
         self.database.close()
 
 
-def _entries(room_id: str) -> Select[*tuple[Any, ...]]:
+class SqlClassStore(SqlOwnership):
+    """A ClassStore. The rooms' lock ensures that only one thread at a time uses it or ``logs``."""
+
+    table = classes
+
+    def __init__(self, logs: SqlLogStore) -> None:
+        super().__init__(logs.database, logs.owner, logs.clock_ns)
+
+    def secret(self, name: str) -> bytes:
+        stored = select(secrets_table.c.secret).where(secrets_table.c.name == name)
+        with self.database.connect() as connection:
+            if connection.execute(stored).first() is None:
+                # Another process may insert it first.
+                with suppress(IntegrityError):
+                    connection.execute(insert(secrets_table), {"name": name, "secret": secrets.token_bytes(32)})
+            secret: bytes = connection.execute(stored).scalar_one()
+        return secret
+
+    def create_class(self, row: ClassRow) -> None:
+        fields = {
+            "id": row.id,
+            "code": row.code,
+            "created_at": self.created_at(),
+            "created_ns": self.clock_ns(),
+            "used_ms": self.now_ms(),
+        }
+        with self.database.connect() as connection:
+            try:
+                connection.execute(insert(classes), fields)
+            except IntegrityError:
+                raise CodeTaken(row.code) from None
+
+    def class_row(self, class_id: str) -> ClassRow | None:
+        return self._class(classes.c.id == class_id)
+
+    def class_by_code(self, code: str) -> ClassRow | None:
+        return self._class(classes.c.code == code)
+
+    def class_by_replaced_code(self, code: str) -> ClassRow | None:
+        return self._class(classes.c.id.in_(select(replaced_codes.c["class"]).where(replaced_codes.c.code == code)))
+
+    def _class(self, which: ColumnElement[bool]) -> ClassRow | None:
+        found = self.database.fetch_all(_CLASS.where(which))
+        return ClassRow(*found[0]) if found else None
+
+    def all_classes(self) -> list[ClassRow]:
+        """Return all classes, the oldest first."""
+        return [ClassRow(*row) for row in self.database.fetch_all(_CLASS.order_by(classes.c.created_ns, classes.c.id))]
+
+    def class_entries(self, class_id: str) -> list[ClassEntry]:
+        return [ClassEntry(*row) for row in self.database.fetch_all(_class_entries(class_id))]
+
+    def append_to_class(
+        self, class_id: str, entries: Sequence[ClassEntry], *, free_code: bool = False, new_code: str | None = None
+    ) -> None:
+        last = select(func.coalesce(func.max(class_log.c.seq), 0)).where(class_log.c["class"] == class_id)
+        with self.database.transaction() as connection:
+            owner = connection.execute(_lock(class_id)).scalar()
+            if owner != self.owner or entries[0].seq != connection.execute(last).scalar_one() + 1:
+                raise SeqTaken(f"seq {entries[0].seq} of class {class_id} is not the next one, or it is another's")
+            connection.execute(insert(class_log), [{"class": class_id} | structs.asdict(entry) for entry in entries])
+            if new_code is not None:
+                old = select(classes.c.code, classes.c.id).where(classes.c.id == class_id)
+                # By chance, another class may have had the same code.
+                connection.execute(
+                    delete(replaced_codes).where(replaced_codes.c.code.in_(old.with_only_columns(classes.c.code)))
+                )
+                connection.execute(insert(replaced_codes).from_select(["code", "class"], old))
+            if new_code is not None or free_code:
+                connection.execute(update(classes).where(classes.c.id == class_id).values(code=new_code))
+
+    def rewrite_class(self, class_id: str, change: Callable[[list[ClassEntry]], list[ClassEntry]]) -> None:
+        with self.database.transaction() as connection:
+            connection.execute(update(classes).where(classes.c.id == class_id).values(owner=None))
+            entries = [ClassEntry(*row) for row in connection.execute(_class_entries(class_id))]
+            _replace_entries(connection, class_log.c["class"], class_id, entries, change(entries))
+        self.database.erase_deleted()
+
+    def class_rooms(self, class_id: str) -> list[tuple[RoomRow, str, int]]:
+        of_class = _ROOM.add_columns(rooms.c.created_at, _ENTRY_COUNT).where(rooms.c.class_id == class_id)
+        found = self.database.fetch_all(of_class.order_by(rooms.c.created_ns, rooms.c.id))
+        return [(_room_of(row), row.created_at, row.entries) for row in found]
+
+    def class_extent(self, class_id: str) -> Extent:
+        wall_ms, is_recording = class_log.c.wall_ms, rooms.c.is_recording
+        times = select(func.coalesce(func.min(wall_ms), 0), func.coalesce(func.max(wall_ms), 0))
+        latest_ms = func.coalesce(func.max(rooms.c.used_ms), 0)
+        counts = select(func.count().filter(is_recording == 0), func.count().filter(is_recording == 1), latest_ms)
+        [(first_ms, last_ms)] = self.database.fetch_all(times.where(class_log.c["class"] == class_id))
+        [(rooms_, runs, room_ms)] = self.database.fetch_all(counts.where(rooms.c.class_id == class_id))
+        class_ms = self.database.fetch_value(select(classes.c.used_ms).where(classes.c.id == class_id)) or 0
+        return Extent(first_ms, last_ms, max(last_ms, room_ms, class_ms), rooms_, runs)
+
+    def command_counts(self, class_id: str) -> list[tuple[str, str, int]]:
+        # A copy's log begins with the original's log. Count commands that are the same in both only once.
+        commands = (
+            select(rooms.c.scenario, rooms.c.seed, log.c.seq, log.c.at_us, log.c.actor, log.c.command)
+            .join_from(log, rooms, rooms.c.id == log.c.room)
+            .where(rooms.c.class_id == class_id, rooms.c.is_recording == 0)
+            .distinct()
+            .subquery()
+        )
+        command: ColumnElement[Any] = cast(commands.c.command, JSON().with_variant(Text(), "sqlite"))
+        typed = select(commands.c.actor, command["type"].as_string().label("type")).subquery()
+        order = typed.c.actor, typed.c.type
+        counts = self.database.fetch_all(select(*order, func.count()).group_by(*order).order_by(*order))
+        return [(actor, kind, count) for actor, kind, count in counts]
+
+    def store_replay(self, run_id: str, class_id: str, outline: str) -> None:
+        fields = {"id": run_id, "class": class_id, "outline": outline, "created_ns": self.clock_ns()}
+        self.database.execute(insert(class_replays).values(fields))
+
+    def class_replay(self, run_id: str) -> str | None:
+        outline: str | None = self.database.fetch_value(
+            select(class_replays.c.outline).where(class_replays.c.id == run_id)
+        )
+        return outline
+
+    def class_replays(self, class_id: str) -> list[tuple[str, str]]:
+        runs = select(class_replays.c.id, class_replays.c.outline).where(class_replays.c["class"] == class_id)
+        found = self.database.fetch_all(runs.order_by(class_replays.c.created_ns, class_replays.c.id))
+        return [(run_id, outline) for run_id, outline in found]
+
+    def unused_classes(self, before_ms: int) -> list[str]:
+        """Return the classes that haven't been used since then and that no process has loaded."""
+        now_ms = self.now_ms()
+        events = select(class_log.c.seq).where(class_log.c["class"] == classes.c.id, class_log.c.wall_ms >= before_ms)
+        used_rooms = select(rooms.c.id).where(rooms.c.class_id == classes.c.id, _in_use(before_ms, now_ms))
+        unused = select(classes.c.id).where(
+            classes.c.used_ms < before_ms, ~_has_owner(classes, now_ms), ~events.exists(), ~used_rooms.exists()
+        )
+        return [
+            class_id for (class_id,) in self.database.fetch_all(unused.order_by(classes.c.created_ns, classes.c.id))
+        ]
+
+    def delete_class(self, class_id: str) -> None:
+        with self.database.transaction() as connection:
+            # Lock the row of the class first, so that no one adds to the class in the meantime.
+            connection.execute(_lock(class_id))
+            for ids in _batches(connection.execute(select(rooms.c.id).where(rooms.c.class_id == class_id)).scalars()):
+                _drop_rooms(connection, ids)
+            for table in (class_replays, class_log, account_classes, replaced_codes):
+                connection.execute(delete(table).where(table.c["class"] == class_id))
+            connection.execute(delete(classes).where(classes.c.id == class_id))
+        self.database.erase_deleted()
+
+
+def _class_entries(class_id: str) -> Select[*tuple[Any, ...]]:
+    fields = (class_log.c[field] for field in ClassEntry.__struct_fields__)
+    return select(*fields).where(class_log.c["class"] == class_id).order_by(class_log.c.seq)
+
+
+def _lock(class_id: str) -> Select[Any]:
+    """Select the owner of a class, and lock its row. Another process that claims the class has to wait."""
+    return select(classes.c.owner).where(classes.c.id == class_id).with_for_update(key_share=True)
+
+
+def _room_entries(room_id: str) -> Select[*tuple[Any, ...]]:
     return select(*(log.c[field] for field in Entry.__struct_fields__)).where(log.c.room == room_id).order_by(log.c.seq)
 
 
-def replace_entries(
+def _replace_entries(
     connection: Connection,
     column: Column[str],
     name: str,
@@ -265,13 +437,13 @@ def replace_entries(
 ) -> None:
     """Store the entries of a log that are new or different. Its ``name`` is in this ``column`` of the table."""
     table, known = column.table, set(before)
-    for changed in batches(entry for entry in after if entry not in known):
+    for changed in _batches(entry for entry in after if entry not in known):
         connection.execute(delete(table).where(column == name, table.c.seq.in_([entry.seq for entry in changed])))
         connection.execute(insert(table), [structs.asdict(entry) | {column.name: name} for entry in changed])
 
 
-def room_of(row: Any) -> RoomRow:
-    """Convert a row that ``ROOM`` has selected.
+def _room_of(row: Any) -> RoomRow:
+    """Convert a row that ``_ROOM`` has selected.
 
     Clocks are saved only occasionally, but commands immediately. So after a crash, the last command may be later than
     the clock.
@@ -283,22 +455,22 @@ def room_of(row: Any) -> RoomRow:
     )
 
 
-def in_use(before_ms: int, now_ms: int) -> ColumnElement[bool]:
+def _in_use(before_ms: int, now_ms: int) -> ColumnElement[bool]:
     """Select rooms that were used since ``before_ms``, or that a running process has loaded."""
-    return or_(rooms.c.used_ms >= before_ms, has_owner(rooms, now_ms))
+    return or_(rooms.c.used_ms >= before_ms, _has_owner(rooms, now_ms))
 
 
-def has_owner(table: Table, now_ms: int) -> ColumnElement[bool]:
+def _has_owner(table: Table, now_ms: int) -> ColumnElement[bool]:
     return table.c.owner.is_not(None) & (table.c.used_ms >= now_ms - _OWNER_GONE_MS)
 
 
-def batches(items: Iterable[T]) -> Iterator[list[T]]:
+def _batches(items: Iterable[T]) -> Iterator[list[T]]:
     every = list(items)
     for start in range(0, len(every), _BATCH):
         yield every[start : start + _BATCH]
 
 
-def drop_rooms(connection: Connection, ids: list[str]) -> None:
+def _drop_rooms(connection: Connection, ids: list[str]) -> None:
     """Delete rooms and their logs. Their branches become the roots of new branch trees."""
     roots = connection.execute(select(rooms.c.root).where(rooms.c.id.in_(ids)).distinct()).scalars().all()
     for table in (log, snapshots):

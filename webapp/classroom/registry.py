@@ -6,24 +6,21 @@ before it takes effect. Only the process that owns the class can change it, as w
 
 import logging
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager, nullcontext, suppress
+from contextlib import contextmanager, suppress
 
 import msgspec
 from msgspec import structs
 
 from engine.outcomes import Refused
-from webapp.classroom import admission, codes, commands, events, handlers
-from webapp.classroom.access_control import allow, are_branches
-from webapp.classroom.assignment import Assignment
+from webapp.classroom import admission, commands, events
+from webapp.classroom.access import Access, Tokens, allow, check
 from webapp.classroom.classroom import Classroom, Emit
 from webapp.classroom.commands import TITLE_MAX, ClassCommand
 from webapp.classroom.events import Event
-from webapp.classroom.group_lessons import GroupLessons
 from webapp.classroom.handlers import Experiments
 from webapp.classroom.lecture import Lecture
 from webapp.classroom.plan import ClassPlan
 from webapp.classroom.state import ClassState
-from webapp.classroom.tokens import Access, Tokens, actor, check, is_staff
 from webapp.i18n.text_validation import line
 from webapp.rooms.registry import SAVE_EVERY_S, Rooms, new_id
 from webapp.rooms.scenarios import RoomStart
@@ -56,10 +53,10 @@ class Classes:
     Attributes:
         on_lost: Called with the connections of a class that another process has taken over.
         on_moved: Called with connections that may have to leave the room that they're watching.
-        send_out: Called to disconnect someone from a class.
+        on_access_ended: Called to disconnect someone from a class.
     """
 
-    send_out: Callable[[str, Access, Refused], None]
+    on_access_ended: Callable[[str, Access, Refused], None]
 
     def __init__(
         self,
@@ -77,16 +74,13 @@ class Classes:
         self.on_moved: Callable[[list[str]], None] = lambda _sids: None
         self.tokens = Tokens(store.secret("class tokens"))
         self._rooms = rooms
-        self._experiments = experiments
         self._emit = emit
         self._clock = clock
         self._wall_ms = wall_ms
         self._unload_after_s = unload_after_s
         self._loaded: dict[str, Classroom] = {}
         self._next_check_s = 0.0
-        self._assignment = Assignment(rooms, lambda class_id: self._own(class_id).state, self.record)
         self.lecture = Lecture(rooms, lambda class_id: self._own(class_id).state, self.record, experiments, opening)
-        self._groups = GroupLessons(rooms, experiments, opening, lambda one: self._own(one).state, self.record)
 
     # Create and find
 
@@ -100,7 +94,7 @@ class Classes:
         title = line(title, "title", TITLE_MAX)
         class_id = new_id(near)
         while True:
-            row = ClassRow(class_id, codes.new_code())
+            row = ClassRow(class_id, admission.new_code())
             with suppress(CodeTaken), self.storage() as store:
                 store.create_class(row)
                 break
@@ -119,7 +113,8 @@ class Classes:
         """Join a class by its code. Returns the class's ID and the student's access token. See ``admission.join``."""
         class_id = self.by_code(code)
         with self._rooms.lock:
-            member, caused = admission.join(self._own(class_id), name, returning, ticket, self._clock())
+            classroom = self._own(class_id)
+            member, caused = admission.join(classroom.state, classroom.waiting, name, returning, ticket, self._clock())
             self.record(class_id, member, caused)
             return class_id, self.tokens.sign(Access(class_id, "student", member))
 
@@ -231,14 +226,14 @@ class Classes:
             here, rooms = self.read(class_id).here, store.class_rooms(class_id)
             store.delete_class(class_id)
             for sid, access in list(here.items()):
-                self.send_out(sid, access, Refused("unknown_class", "class"))
+                self.on_access_ended(sid, access, Refused("unknown_class", "class"))
             self._rooms.forget(row.id for row, _, _ in rooms)
             self._loaded.pop(class_id, None)
-            self._assignment.forget_copies()
+            self.lecture.forget_copies()
 
     def reload(self, class_id: str) -> None:
         """Read the class and its rooms again, because their logs were rewritten. Everyone reconnects."""
-        self._assignment.forget_copies()
+        self.lecture.forget_copies()
         with self._rooms.lock, suppress(KeyError):  # It may not be in memory.
             self._lose(class_id)
         self._rooms.unload_lost()
@@ -261,7 +256,7 @@ class Classes:
     # Act
 
     def allow(self, access: Access, action: str, room: str | None = None, client: str | None = None) -> None:
-        """Raise Refused if an action isn't allowed. For the arguments, see ``access_control.allow``."""
+        """Raise Refused if an action isn't allowed. For the arguments, see ``access.allow``."""
         allow(self.state(access.class_id), self._rooms, access, action, room, client)
 
     def do(self, access: Access, command: ClassCommand) -> str | None:
@@ -273,11 +268,6 @@ class Classes:
         Raises:
             Refused: The command isn't possible.
         """
-        groups = self._groups.following(access.class_id, actor(access)) if is_staff(access) else nullcontext()
-        with self.lecture.pacing(access.class_id), groups:
-            return self._do(access, command)
-
-    def _do(self, access: Access, command: ClassCommand) -> str | None:
         class_id = access.class_id
         match command:
             case commands.Admit(numbers, admit):
@@ -291,60 +281,9 @@ class Classes:
                     self.record(class_id, access.role, [events.LinksRevoked(link)])
                 generation = self._own(class_id).state.generations[link]
                 return self.tokens.sign(Access(class_id, link, None, generation))
-            case commands.SetMode():
-                self._assignment.change_mode(access, command)
-            case commands.AskQuestion():
-                self.lecture.ask(access, command)
-            case commands.RunPrediction():
-                self.lecture.run_prediction(access)
-            case commands.GoToItem(place, again):
-                self.lecture.go_to_item(access, place, again)
-            case commands.SetStage(room):
-                self._set_stage(access, room)
-            case commands.RequestPlace():
-                self._assignment.place(access)
             case _:
-                with self._rooms.lock:
-                    state = self._own(class_id).state
-                    caused = handlers.decide(state, access, command, self._experiments, self._wall_ms())
-                    self.record(class_id, actor(access), caused)
+                self.lecture.do(access, command, self._wall_ms())
         return None
-
-    def _set_stage(self, access: Access, room: str) -> None:
-        """Make a room the class cluster. Raises Refused: other_class or is_recording."""
-        row = self._rooms.row(room)
-        if row.class_id != access.class_id:
-            raise Refused("other_class", "room")
-        if row.is_recording:
-            raise Refused("is_recording", "room")
-        with self._rooms.lock:
-            if self._own(access.class_id).state.stage != room:
-                self.record(access.class_id, actor(access), [events.StageChanged(room)])
-
-    def moved(self, access: Access, left: str | None, room: str, *, made: bool) -> None:
-        """Update the class after someone has moved to another room.
-
-        If the teacher leaves the class cluster for a new room or one of its branches, the whole class follows. Other
-        existing rooms are just a visit. A student who works solo now has their copy in the new room, unless it's the
-        class cluster. Nothing changes if the class has ended.
-
-        Args:
-            made: True if the room is new.
-
-        Raises:
-            Refused: The change can't be stored.
-        """
-        with self.lecture.pacing(access.class_id), self._rooms.lock:
-            state = self._own(access.class_id).state
-            if state.ended:
-                return
-            if is_staff(access):
-                if left == state.stage and (made or are_branches(self._rooms, left, room)):
-                    self._set_stage(access, room)
-            elif access.member is not None:
-                member = state.members[access.member]
-                if state.mode_of(member) == "solo" and room not in (member.copy, state.stage):
-                    self.record(access.class_id, member.id, [events.MemberPlaced(member.id, room)])
 
     def record(self, class_id: str, who: str, new: Sequence[Event]) -> None:
         """Store events, then apply them. If this raises Refused, nothing has changed."""
@@ -378,12 +317,12 @@ class Classes:
                 classroom.row = structs.replace(classroom.row, code=new_code)
             classroom.apply(who, new, wall_ms)
             if any(isinstance(event, admission.ENDS_ACCESS) for event in new):
-                self._send_out(classroom)
+                self._end_access(classroom)
 
-    def _send_out(self, classroom: Classroom) -> None:
+    def _end_access(self, classroom: Classroom) -> None:
         """Disconnect everyone whose access token is no longer valid."""
         for sid, access in list(classroom.here.items()):
             try:
                 check(access, classroom.state)
             except Refused as refused:
-                self.send_out(sid, access, refused)
+                self.on_access_ended(sid, access, refused)
