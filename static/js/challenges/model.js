@@ -13,8 +13,7 @@
  *   Requirement
  *
  * @typedef {{ kind: "break", slug: string, space: Space, best: Fault[], title?: string, story?: string }}
- *   BreakChallenge a
- *   teacher's challenge has its own texts, and an empty slug
+ *   BreakChallenge a teacher's challenge has its own texts, and an empty slug
  * @typedef {{ kind: "build", slug: string, fixed: Design, prices: Record<string, [Design[string], number][]>,
  *   requirements: Requirement[], best: Design }} BuildChallenge
  * @typedef {BreakChallenge | BuildChallenge} Challenge

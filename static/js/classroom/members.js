@@ -88,7 +88,11 @@ export class Members {
     )?.focus();
   }
 
-  /** @param {Row} row @param {ClassView} classView @param {boolean} isFirst whether this hand has been raised the longest */
+  /**
+   * @param {Row} row
+   * @param {ClassView} classView
+   * @param {boolean} isFirst whether this hand has been raised the longest
+   */
   row(row, classView, isFirst) {
     const { id, name } = row;
     const isOpen = id === this.open && !classView.ended;

@@ -161,7 +161,12 @@ function badges({ state, hints, replica }) {
   return found;
 }
 
-/** The roles of an election have marks. Any other role shows its name. @param {string} role @param {number | null} term @returns {Badge} */
+/**
+ * The roles of an election have marks. Any other role shows its name.
+ * @param {string} role
+ * @param {number | null} term
+ * @returns {Badge}
+ */
 function roleBadge(role, term) {
   const mark = ELECTION_MARKS.get(role);
   if (mark === undefined || (mark === null && term === null))

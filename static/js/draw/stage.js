@@ -17,9 +17,8 @@
  * @typedef {(layer: Layer, picture: Picture) => void} Mark draws into its layer, or updates what's there
  *
  * @typedef {{ point: Point, radius: number, colorIndex: number | null, inward: number }} Place radius: from its center
- *   to its
- *   edge; colorIndex: a
- *   client's color, 0 or 1; null: a node; inward: 1 if the middle of the stage is to its right, otherwise -1
+ *   to its edge; colorIndex: a client's color, 0 or 1; null: a node; inward: 1 if the middle of the stage is to its
+ *   right, otherwise -1
  * @typedef {Map<string, Place>} Places by the name of the node or client
  *
  * @typedef {object} Handlers what happens on input

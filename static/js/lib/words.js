@@ -65,7 +65,11 @@ export function noteText({ code, facts }) {
   return t(`note.${code}`, values, typeof count === "number" ? count : undefined);
 }
 
-/** Make a sentence for a note that has none: "Tail commits: node n5, key x." @param {string} code @param {Facts} facts */
+/**
+ * Make a sentence for a note that has none: "Tail commits: node n5, key x."
+ * @param {string} code
+ * @param {Facts} facts
+ */
 function plainNote(code, facts) {
   const details = Object.entries(facts).map(
     ([name, value]) => `${readable(name.replace(/_us$/, ""))} ${show(name, value)}`,

@@ -3,8 +3,8 @@
  *
  * @typedef {"node" | "client" | "message" | "link" | "operation"} Kind
  * @typedef {{ kind: Kind, id: string, isOffered?: boolean, isOther?: boolean }} Thing a link's ID is `source>target`;
- *   isOffered: the
- *   page selected it, not the user, so don't scroll to it; isOther: it's an operation of the comparison cluster
+ *   isOffered: the page selected it, not the user, so don't scroll to it; isOther: it's an operation of the comparison
+ *   cluster
  */
 export class Selection {
   constructor() {

@@ -181,7 +181,9 @@ def test_pages_have_the_words_of_all_sentences_that_the_server_picks(server: Ser
     python = "".join(file.read_text() for file in (ROOT / "webapp").rglob("*.py"))
     picked = set(re.findall(r'\bSentence\(\s*f?"(\w+)\.', python))
     assert "check" in picked
-    assert picked <= {code.partition(".")[0] for code in boot(fetch(server, "/glossary").text)["words"]}
+    # Only the quiz page shows questions.
+    for page, topics in (("/glossary", picked - {"quiz"}), ("/lessons/quiz", picked)):
+        assert topics <= {code.partition(".")[0] for code in boot(fetch(server, page).text)["words"]}
 
 
 def test_versioned_files_are_cached_forever_and_others_are_not(server: Server) -> None:

@@ -24,7 +24,8 @@ export function phone(activity, classroom, seenComment) {
   const { activity: own, comment } = classroom.ownView ?? {};
   const isPaused = classroom.classView?.paused;
   const view = VIEWS[activity.kind];
-  // The class and the student's own view arrive as two updates, so for a moment, they can be about different activities.
+  // The class and the student's own view arrive as two updates, so for a moment, they can be about different
+  // activities.
   const content =
     own?.play.kind === activity.kind
       ? view.phone(activity, own, (command) => classroom.do(command))
