@@ -720,6 +720,8 @@ export interface IncomingMessage {
 
 /**
  * Break it, for everyone: the cluster, the limit of `faults`, and the groups that broke it, the winner first.
+ *
+ * `slow` has the nodes that are slow in every group. It is empty until the activity is over.
  */
 export interface BreakItSummary {
   readonly kind: "break_it";
@@ -728,6 +730,7 @@ export interface BreakItSummary {
   readonly r: number;
   readonly faults: number;
   readonly finishers: readonly number[];
+  readonly slow: readonly string[];
 }
 
 /**

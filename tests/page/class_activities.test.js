@@ -66,6 +66,7 @@ test("the winner of Break it is replayed", async () => {
   await mia.says("#activity", "Your group wins!");
   await next("Show replay");
   await board.says("#activity", "Group 1 wins.");
+  for (const page of [board, teacher]) await page.says("#activity", "Slow from the start, in every group: n1, n3, n4.");
   await teacher.says("#lecture-next[aria-disabled=true]", "Watch the cluster");
 });
 

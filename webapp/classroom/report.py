@@ -8,6 +8,7 @@ import io
 import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import chain
 from typing import Literal, TypeAlias
 
 from msgspec import Struct
@@ -148,7 +149,7 @@ class ReportedMember(Struct, frozen=True):
         answered: The number of questions that the student answered.
         judged: How many of these have a correct choice.
         right: How many of these the student got right.
-        commands: How often the student sent each kind of command to the class's clusters.
+        commands: The student's commands to the class's clusters and moves in activities, counted by kind.
     """
 
     id: str
@@ -201,8 +202,10 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
             case events.QuestionAnswered(poll, member):
                 when_ms[poll, member] = entry.wall_ms
     commands: defaultdict[str, dict[str, int]] = defaultdict(dict)
-    for actor, kind, count in counts:
-        commands[actor][kind] = count
+    # The clusters of an activity aren't rooms, so its moves are only in the class's log.
+    moves = ((entry.actor, _kind_of_move(event), 1) for entry, event in log if events.is_move(event))
+    for actor, kind, count in chain(counts, moves):
+        commands[actor][kind] = commands[actor].get(kind, 0) + count
     abandoned = {poll.id for poll in state.polls.values() if poll.is_abandoned}
     questions = [_question(poll, when_ms, texts) for poll in state.polls.values() if poll.id not in abandoned]
     answers: defaultdict[str, list[ReportedAnswer]] = defaultdict(list)
@@ -230,6 +233,12 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
             if isinstance(event, _ON_TIMELINE) and getattr(event, "poll", None) not in abandoned
         ],
     )
+
+
+def _kind_of_move(event: events.MessageAnswered | events.AttackMade | events.DesignChosen) -> str:
+    if isinstance(event, events.AttackMade):
+        return event.move
+    return "answer_message" if isinstance(event, events.MessageAnswered) else "choose_design"
 
 
 def reported_activities(log: Iterable[tuple[str, Event]]) -> Iterator[ReportedActivity]:
@@ -401,7 +410,7 @@ DecimalMark: TypeAlias = Literal["point", "comma"]
 # A stale read is a mistake in one activity, and the goal of another.
 _RESULTS = {
     "be_the_node": {"stale": "stale read", "fail": "too few answers"},
-    "break_it": {"stale": "broke it", "pending": "not broken"},
+    "break_it": {"stale": "broke it", "fail": "not broken"},
     "design_it": {"ok": "customer happy", "fail": "customer unhappy"},
 }
 

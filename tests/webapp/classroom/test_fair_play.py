@@ -2,6 +2,7 @@
 
 import csv
 import io
+import json
 from collections.abc import Callable
 
 import pytest
@@ -13,8 +14,9 @@ from tests.support.school import Hall, hall
 from tests.support.server import Server
 from webapp.classroom.activities.break_it import TARGETS
 from webapp.classroom.activities.host import CHOOSING_S
-from webapp.classroom.commands import ChooseDesign, JoinGroup
-from webapp.classroom.events import Kind
+from webapp.classroom.activities.projections import BreakItSummary
+from webapp.classroom.commands import AdvanceActivity, ChooseDesign, JoinGroup
+from webapp.classroom.events import Kind, Variant
 from webapp.static_site.browser.fetching import routes
 
 __all__ = ["hall"]
@@ -95,6 +97,21 @@ def test_the_report_credits_only_the_group_that_broke_it(server: Server, person:
     wait_until(lambda: results()["Ada"] == ("broke it", "4"))
     losers = dict.fromkeys(("Bo", "Di", "Flo", "Asleep", "Bo again"), ("not broken", "0"))
     assert results() == {"Ada": ("broke it", "4"), "Cy": ("broke it", "0"), "Ed": ("", ""), **losers}
+    report = json.loads(call(server, "GET", f"classes/{week.id}/report.json", token=week.token).content)
+    commands = {member["name"]: member["commands"] for member in report["members"] if member["commands"]}
+    assert commands == {"Ada": {"cut_writer": 2, "write": 1, "read": 1}}
+
+
+@pytest.mark.parametrize("variant", TARGETS)
+def test_when_break_it_is_over_no_group_is_pending_and_the_slow_nodes_are_named(hall: Hall, variant: Variant) -> None:
+    hall.start("break_it", 6, variant)
+    activity = hall.classes.state(hall.id).activity
+    assert activity is not None
+    for groups, slow in ((("pending", "pending"), ()), (("fail", "fail"), TARGETS[variant].slow)):
+        view = activity.view(None)
+        assert isinstance(view.summary, BreakItSummary)
+        assert (view.groups, view.summary.slow) == (groups, slow)
+        hall.classes.do(hall.owner, AdvanceActivity())
 
 
 # The endpoints about a room that stay open during a vote, with their arguments. Pages need them to show the past.

@@ -187,7 +187,7 @@ def test_the_table_has_one_row_per_student_with_both_votes() -> None:
 
 def test_the_table_has_each_students_group_and_its_result() -> None:
     played = (ActivityStarted("break_it", "majorities"), GroupJoined("m1", 2, 0), GroupJoined("m2", 1, 0))
-    rows = table(told(*CLASS, *played, ActivityScored(("pending", "stale"), 2)))
+    rows = table(told(*CLASS, *played, ActivityScored(("fail", "stale"), 2)))
     assert {row["name"]: (row["A1: Break it, group"], row["A1 result"]) for row in rows} == {
         "Robin": ("2", "broke it"),
         "Kim": ("1", "not broken"),

@@ -145,14 +145,16 @@ class BreakIt(Activity):
         return next(iter(self._finishers), REFERENCE)
 
     def status(self, group: int) -> Status:
-        return "stale" if self.run(group).stale_reads else "pending"
+        return "stale" if self.run(group).stale_reads else "fail" if self.is_over else "pending"
 
     def _is_waiting(self) -> bool:
         return not self._finishers
 
     def _summary(self) -> BreakItSummary:
         target = self._target
-        return BreakItSummary(target.n, target.w, target.r, target.faults, self._finishers)
+        # While they play, groups have to find these nodes themselves.
+        slow = target.slow if self.is_over else ()
+        return BreakItSummary(target.n, target.w, target.r, target.faults, self._finishers, slow)
 
     def _play(self, player: GroupJoined) -> BreakItGroup:
         run = self.run(player.group)

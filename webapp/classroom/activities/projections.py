@@ -71,13 +71,17 @@ class BeTheNodeGroup(Struct, frozen=True, tag_field="kind", tag="be_the_node"):
 
 
 class BreakItSummary(Struct, frozen=True, tag_field="kind", tag="break_it"):
-    """Break it, for everyone: the cluster, the limit of `faults`, and the groups that broke it, the winner first."""
+    """Break it, for everyone: the cluster, the limit of `faults`, and the groups that broke it, the winner first.
+
+    `slow` has the nodes that are slow in every group. It is empty until the activity is over.
+    """
 
     n: int
     w: int
     r: int
     faults: int
     finishers: tuple[int, ...]
+    slow: tuple[str, ...]
 
 
 class BreakItGroup(Struct, frozen=True, tag_field="kind", tag="break_it"):

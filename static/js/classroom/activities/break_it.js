@@ -14,18 +14,18 @@ import { outcome, team, versioned } from "./pieces.js";
 const FAULTS = /** @type {const} */ (["crash", "cut_writer", "cut_reader"]);
 
 /** @param {Activity} activity @returns {Overview} */
-export function overview({ summary: { finishers, ...target } }) {
+export function overview({ summary: { finishers, n, w, r, faults } }) {
   const [group] = finishers;
   return {
     title: group ? t("activity.break.winner", { group }) : t("activity.break.goal"),
-    text: t("activity.break.rules", target),
+    text: t("activity.break.rules", { n, w, r, faults }),
   };
 }
 
 /** @param {Activity} activity @param {Own} own @param {Send} send */
 export function phone(activity, own, send) {
   const { turn, records, faults, faults_left, next_value } = own.play;
-  const { finishers, ...target } = activity.summary;
+  const { finishers, n, w, r } = activity.summary;
   const isDone = activity.phase !== "play" || finishers.includes(own.group);
   const attack = (/** @type {Attack["move"]} */ move, /** @type {string | null} */ node = null) =>
     send({ type: "attack", turn, move, node });
@@ -42,7 +42,7 @@ export function phone(activity, own, send) {
       ${outcome(news(activity, own))}
       ${finishers[0] && !isDone ? html`<p class="activity-notice">${t("activity.break.keep_trying", { group: finishers[0] })}</p>` : nothing}
     </div>
-    <p class="break-budget"><span class="soft">${t("activity.break.settings", target)}</span> <b role="status">${t("activity.break.faults_left", {}, faults_left)}</b></p>
+    <p class="break-budget"><span class="soft">${t("activity.break.settings", { n, w, r })}</span> <b role="status">${t("activity.break.faults_left", {}, faults_left)}</b></p>
     <div>${nodes}</div>
     <p class="soft">${t("activity.break.repair")}</p>
     <fieldset class="break-moves" ?disabled=${isDone}>

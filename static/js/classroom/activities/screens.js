@@ -43,8 +43,10 @@ export function phone(activity, classroom, seenComment) {
 /** @param {ActivityView} activity */
 export function projector(activity) {
   const { details, ...words } = VIEWS[activity.kind].overview(activity);
-  if (activity.replay !== null)
-    return html`<h2>${replayTitle(activity)}</h2>${activity.kind === "be_the_node" ? html`<p>${t("activity.node.replay")}</p>` : nothing}`;
+  if (activity.replay !== null) {
+    const text = activity.kind === "be_the_node" ? t("activity.node.replay") : slowNodes(activity);
+    return html`<h2>${replayTitle(activity)}</h2>${text ? html`<p>${text}</p>` : nothing}`;
+  }
   const hasTable = activity.summary.kind === "design_it" && activity.summary.results;
   return html`${heading(activity)}${outcome(words)}${details}${hasTable ? nothing : groupTiles(activity, null)}`;
 }
@@ -58,7 +60,7 @@ export function teacher(activity, classroom) {
     html`<button class="button small" type="button" @click=${onClick}>${text}</button>`;
   // Outside of a replay, the page's main heading is hidden with the cluster.
   return html`${activity.replay === null ? html`<h1 class="unseen">${t("plan.kind.activity")}</h1>` : nothing}${heading(activity)}
-    <div role="status">${outcome(activity.replay === null ? words : { title: replayTitle(activity), text: "" })}</div>
+    <div role="status">${outcome(activity.replay === null ? words : { title: replayTitle(activity), text: slowNodes(activity) })}</div>
     ${activity.replay === null ? details : nothing}${groupTiles(activity, isOver ? replay : null)}
     <p class="row">
       ${isOver ? html`<span class="soft">${t("activity.replay_hint")}</span>${button(t(`activity.reference.${activity.kind}`), () => replay(0))}` : nothing}
@@ -82,4 +84,9 @@ function replayTitle({ kind, replay, summary }) {
   if (!replay) return t(`activity.replaying.${kind}`);
   const hasWon = summary.kind === "break_it" && summary.finishers[0] === replay;
   return t(hasWon ? "activity.replaying.winner" : "activity.replaying.group", { group: replay });
+}
+
+/** Explain the slow nodes in a replay, which would look like a group's own faults. @param {ActivityView} activity */
+function slowNodes({ summary }) {
+  return summary.kind === "break_it" ? t("activity.break.slow", { nodes: summary.slow.join(", ") }) : "";
 }
