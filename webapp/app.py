@@ -8,8 +8,8 @@ from webapp.classroom.views import feature as classroom
 from webapp.histories.views import feature as histories
 from webapp.lessons.views import feature as lessons
 from webapp.rooms.views import feature as rooms
-from webapp.server.errors import ERRORS
 from webapp.server.feature import assemble
+from webapp.server.protocol import ERRORS
 from webapp.server.site import Site
 from webapp.settings import ServerSettings
 

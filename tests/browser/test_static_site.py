@@ -25,7 +25,7 @@ from webapp.lessons.lesson import built_in
 from webapp.rooms.replay import replay
 from webapp.rooms.scenarios import text_of
 from webapp.static_site import build, read_files
-from webapp.static_site.pages import POLICY
+from webapp.static_site.build import POLICY
 from webapp.store.log_store import RoomRow
 
 pytestmark = pytest.mark.browser

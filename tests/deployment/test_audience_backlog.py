@@ -12,7 +12,7 @@ from tests.support.school import School
 from webapp.classroom.access import Access
 from webapp.classroom.relay import SILENT_S, Channel, Receiver, RelayMessage, RelayRequest, RelayUpdate
 from webapp.i18n.catalog import ENGLISH
-from webapp.rooms.broadcast import BACKLOG_BYTES, Viewer
+from webapp.rooms.sockets import BACKLOG_BYTES, Viewer
 
 ACCESS = Access("a-class", "viewer")
 

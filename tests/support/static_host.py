@@ -8,7 +8,7 @@ from contextlib import suppress
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from webapp.static_site.pages import POLICY
+from webapp.static_site.build import POLICY
 
 PATH = "/courses/quorumscope/"
 _CHUNK = 16_384

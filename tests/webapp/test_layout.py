@@ -8,7 +8,7 @@ import pytest
 
 from tests.support import ROOT
 from webapp.app import FEATURES
-from webapp.static_site.browser.fetching import routes
+from webapp.static_site.browser.host import routes
 
 WEBAPP = ROOT / "webapp"
 

@@ -10,7 +10,7 @@ from engine.outcomes import Refused
 from webapp.accounts.login_throttle import LoginThrottle, Visitor
 from webapp.accounts.passwords import Passwords
 from webapp.i18n.text_validation import line, lookalike_key
-from webapp.server.errors import register_errors
+from webapp.server.protocol import register_errors
 from webapp.settings import SignUp
 from webapp.store.account_store import AccountRow, AccountStore, ClassTaken, NameTaken, NotInvited
 from webapp.store.log_store import StoreFailed
@@ -222,9 +222,6 @@ class Accounts:
             raise Refused("class_has_account") from None
         except StoreFailed as failed:
             raise Refused("not_stored", reason=str(failed)) from failed
-
-    def close(self) -> None:
-        self.passwords.close()
 
 
 def new_account_id() -> str:

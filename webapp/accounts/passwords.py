@@ -2,21 +2,55 @@
 
 import unicodedata
 
+from argon2 import PasswordHasher
+from argon2.exceptions import InvalidHashError, VerificationError
+
 from engine.outcomes import Refused
-from webapp.accounts.jobs import CheckPassword, HashPassword
 from webapp.i18n.text_validation import NORMALIZED_MAX
+from webapp.server.jobs import Answer, Emit, Job
 from webapp.server.pool import Pool
+
+# The least that OWASP recommends for Argon2id. More would make everyone wait on a small server:
+# https://cheatsheetseries.owasp.org/cheatsheets/Password_Storage_Cheat_Sheet.html
+HASHER = PasswordHasher(time_cost=2, memory_cost=19 * 1024, parallelism=1)
 
 # In characters. There are no other rules: they lead to passwords that people write down.
 PASSWORD_MIN = 10
 PASSWORD_MAX = 200
 
 
+class HashPassword(Job, frozen=True):
+    """Hash a new password."""
+
+    password: str
+
+    def run(self, emit: Emit) -> Answer:
+        return {"hashed": HASHER.hash(self.password)}
+
+
+class CheckPassword(Job, frozen=True):
+    """Compare a password with a stored hash. Without a hash, this takes just as long."""
+
+    password: str
+    hashed: str | None
+
+    def run(self, emit: Emit) -> Answer:
+        try:
+            # Hashing takes as long as comparing, so the timing doesn't reveal whether the account exists.
+            matches = HASHER.verify(self.hashed, self.password) if self.hashed else HASHER.hash(self.password) == ""
+        except (VerificationError, InvalidHashError):
+            matches = False
+        rehashed = (
+            HASHER.hash(self.password) if matches and self.hashed and HASHER.check_needs_rehash(self.hashed) else None
+        )
+        return {"matches": matches, "rehashed": rehashed}
+
+
 class Passwords:
     """A password hasher with its own process pool, so that signing in never waits for long downloads."""
 
     def __init__(self) -> None:
-        self._pool = Pool(children=1)
+        self.pool = Pool(children=1)
 
     def hashed(self, password: str, field: str = "password") -> str:
         """Hash a password. Raises Refused: short_password, long_password, or busy."""
@@ -25,7 +59,7 @@ class Passwords:
             raise Refused("short_password", field, min=PASSWORD_MIN)
         if len(password) > PASSWORD_MAX:
             raise Refused("long_password", field, max=PASSWORD_MAX)
-        return str(self._pool.result(lambda: HashPassword(password))["hashed"])
+        return str(self.pool.result(lambda: HashPassword(password))["hashed"])
 
     def check(self, password: str, hashed: str | None) -> tuple[bool, str | None]:
         """Check a password. Without a hash, this takes just as long, so the timing doesn't reveal which accounts exist.
@@ -36,15 +70,8 @@ class Passwords:
         Raises:
             Refused: busy.
         """
-        answer = self._pool.result(lambda: CheckPassword(_normal(password)[:PASSWORD_MAX], hashed))
+        answer = self.pool.result(lambda: CheckPassword(_normal(password)[:PASSWORD_MAX], hashed))
         return bool(answer["matches"]), answer["rehashed"]
-
-    def warm(self) -> None:
-        """Start the child process early, because someone is about to sign in."""
-        self._pool.warm()
-
-    def close(self) -> None:
-        self._pool.close()
 
 
 def _normal(password: str) -> str:

@@ -13,7 +13,7 @@ from functools import wraps
 from typing import Any, TypeAlias
 from urllib.parse import urlsplit
 
-from flask import Blueprint, Flask, current_app, g, make_response, redirect, request, session, url_for
+from flask import Blueprint, Flask, abort, current_app, g, make_response, redirect, request, session, url_for
 from flask.sessions import SecureCookieSessionInterface
 from werkzeug.wrappers import Response as AnyResponse
 
@@ -25,9 +25,9 @@ from webapp.i18n.catalog import sentence
 from webapp.i18n.languages import current_language
 from webapp.rooms.registry import Rooms
 from webapp.server import responses
-from webapp.server.errors import http_status
 from webapp.server.feature import Feature
-from webapp.server.pages import page
+from webapp.server.protocol import http_status
+from webapp.server.responses import page
 from webapp.server.retention import wall_ms
 from webapp.server.security import address
 from webapp.server.site import Site, site
@@ -44,6 +44,10 @@ FORM_TOKEN = "form_token"
 # other people's guesses don't keep its owner out (webapp/accounts/login_throttle.py).
 BROWSER = "browser"
 
+
+# Session fields that remember what the visitor wanted while they're at the provider.
+_THEN = "then"
+_INVITATION = "invitation"
 
 View: TypeAlias = Callable[[], AnyResponse]
 
@@ -71,7 +75,8 @@ def _set_up(site: Site) -> None:
     if settings.accounts == "none":
         return
     store = AccountStore(site.store.database)
-    site.closing.callback(site.add(Accounts(store, settings.sign_up, wall_ms, site[Rooms].lock)).close)
+    site.add(Accounts(store, settings.sign_up, wall_ms, site[Rooms].lock))
+    site.closing.callback(site[Accounts].passwords.pool.close)
     app.register_blueprint(account_pages)
     app.register_blueprint(password_pages if settings.accounts == "password" else provider_pages)
     if settings.accounts == "oidc":
@@ -179,7 +184,8 @@ def _today() -> int:
 
 
 def accounts() -> Accounts:
-    return site()[Accounts]
+    """Return the accounts. On a site without them, the URL doesn't exist."""
+    return site()[Accounts] if Accounts in site() else abort(404)
 
 
 def form(show_again: Callable[[Refused], str]) -> Callable[[View], View]:
@@ -201,14 +207,16 @@ def form(show_again: Callable[[Refused], str]) -> Callable[[View], View]:
 
 def show(template: str, refused: Refused | None = None, at: str = "", **values: Any) -> str:
     """Render a page with forms. ``at`` names the form that was refused."""
+    if _provider_host() is None:
+        # Someone is about to send a password, so start the process that hashes it.
+        accounts().passwords.pool.warm()
     problem = None
     if refused is not None:
         reason = sentence(f"refused.{refused.code}", refused.facts, current_language())
         problem = {"field": refused.field, "sentence": reason, "at": at}
     return page(
         template,
-        "js/accounts/account_page.js",
-        {},
+        script="accounts/account",
         token_field=FORM_TOKEN,
         form_token=form_token(),
         problem=problem,
@@ -251,9 +259,7 @@ def _provider_host() -> str | None:
 
 
 def sign_in_page(refused: Refused | None = None) -> str:
-    if _provider_host() is None:
-        accounts().passwords.warm()
-    return show("accounts/sign_in.html", refused)
+    return show("accounts/sign_in", refused)
 
 
 @account_pages.get("", endpoint="account")
@@ -263,7 +269,16 @@ def account_page(refused: Refused | None = None, at: str = "") -> str:
     if row is None:
         return sign_in_page(refused)
     held = len(accounts().classes_of(row))
-    return show("accounts/account.html", refused, at, account=row, held=held, changed="changed" in request.args)
+    return show("accounts/account", refused, at, account=row, held=held, changed="changed" in request.args)
+
+
+def _sign_up_page(refused: Refused | None = None) -> str:
+    return show("accounts/sign_up", refused, invitation=_field("invitation") or session.get(_INVITATION, ""))
+
+
+@account_pages.get("/sign-up")
+def sign_up_page() -> str | AnyResponse:
+    return redirect(url_for("account.account")) if signed_in() else _sign_up_page()
 
 
 @account_pages.get("/<any('password', 'sign-out', 'sign-out-everywhere', 'delete'):_form>")
@@ -307,16 +322,6 @@ def sign_in() -> AnyResponse:
     return _sign_in_and_continue(accounts().sign_in(_field("name"), _field("password"), _visitor()), next_page())
 
 
-def _sign_up_page(refused: Refused | None = None) -> str:
-    accounts().passwords.warm()
-    return show("accounts/sign_up.html", refused, invitation=_field("invitation"))
-
-
-@password_pages.get("/sign-up")
-def sign_up_page() -> str | AnyResponse:
-    return redirect(url_for("account.account")) if signed_in() else _sign_up_page()
-
-
 @password_pages.post("/sign-up")
 @form(_sign_up_page)
 def sign_up() -> AnyResponse:
@@ -334,8 +339,7 @@ def change_password() -> AnyResponse:
 
 @password_pages.get("/new-password")
 def new_password_page(refused: Refused | None = None) -> str:
-    accounts().passwords.warm()
-    return show("accounts/new_password.html", refused, invitation=_field("invitation"))
+    return show("accounts/new_password", refused, invitation=_field("invitation"))
 
 
 @password_pages.post("/new-password")
@@ -346,26 +350,15 @@ def new_password() -> AnyResponse:
     )
 
 
-# Session fields that remember what the visitor wanted while they're at the provider.
-_THEN = "then"
-_INVITATION = "invitation"
-
-
-def _invitation_page(refused: Refused | None = None) -> str:
-    return show("accounts/sign_up.html", refused, invitation=session.get(_INVITATION, ""))
-
-
-@provider_pages.get("/sign-up")
-def invitation_page() -> str | AnyResponse:
-    return redirect(url_for("account.account")) if signed_in() else _invitation_page()
+# An OpenID provider
 
 
 @provider_pages.post("/sign-up")
-@form(_invitation_page)
+@form(_sign_up_page)
 def store_invitation() -> AnyResponse:
     """Store an invitation until the visitor returns from the provider."""
     session[_INVITATION] = request.form.get("invitation", "").strip()[:100]
-    return redirect(url_for("provider.invitation_page"), 303)
+    return redirect(url_for("account.sign_up_page"), 303)
 
 
 @provider_pages.get("/oidc")
@@ -392,9 +385,9 @@ def privacy() -> str:
     settings = site().settings
     contact = settings.contact
     return page(
-        "accounts/privacy.html",
-        "js/lessons/glossary_page.js",
+        "accounts/privacy",
         {},
+        script="lessons/glossary",
         settings=settings,
         provider=urlsplit(settings.oidc_issuer or "").hostname,
         contact=contact,

@@ -5,7 +5,7 @@ import msgspec
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.challenges.endpoints import endpoints
 from webapp.server.feature import Feature
-from webapp.server.pages import page
+from webapp.server.responses import page
 
 feature = Feature("challenges", endpoints)
 feature.setup(lambda site: site.topics.add("challenges"))
@@ -13,8 +13,4 @@ feature.setup(lambda site: site.topics.add("challenges"))
 
 @feature.get("/challenges")
 def challenges() -> str:
-    return page(
-        "challenges/challenges.html",
-        "js/challenges/challenges_page.js",
-        {"challenges": msgspec.to_builtins(BREAK + BUILD)},
-    )
+    return page("challenges/challenges", {"challenges": msgspec.to_builtins(BREAK + BUILD)})

@@ -9,8 +9,7 @@ from msgspec import Meta, Struct
 from webapp.classroom.access import TOKEN_MAX
 from webapp.classroom.commands import ClassCommand
 from webapp.classroom.projections import Role
-from webapp.server.errors import register_errors
-from webapp.server.protocol import SocketRequest
+from webapp.server.protocol import SocketRequest, register_errors
 
 ERRORS = {
     "name_taken": (409, "Another member of the class has this name."),

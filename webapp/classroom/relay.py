@@ -21,11 +21,11 @@ from engine.outcomes import Refused
 from webapp.classroom.access import Access, check
 from webapp.classroom.classroom import everyone
 from webapp.classroom.registry import Classes
-from webapp.rooms.broadcast import BACKLOG_BYTES, EncodedEvent, Viewer
 from webapp.rooms.frames import Frame, Joined
 from webapp.rooms.protocol import Join, Resync
 from webapp.rooms.registry import Rooms
 from webapp.rooms.scenarios import scenario_of
+from webapp.rooms.sockets import BACKLOG_BYTES, EncodedEvent, Viewer
 from webapp.server import logs
 
 TICK_S = 0.05

@@ -14,10 +14,8 @@ from webapp.classroom.commands import Revoke, rooms_needed
 from webapp.classroom.permissions import Situation, why_not
 from webapp.classroom.protocol import Enter, Entered, InClass
 from webapp.classroom.registry import Classes
-from webapp.rooms.broadcast import Viewer
-from webapp.rooms.protocol import Copy, Join, Peek, Resync, Seen, SendCommand
-from webapp.rooms.requests import titled
-from webapp.rooms.sockets import RoomSockets
+from webapp.rooms.protocol import Copy, Join, Peek, Resync, Seen, SendCommand, titled
+from webapp.rooms.sockets import RoomSockets, Viewer
 from webapp.server.protocol import Done, rejected
 from webapp.server.site import Site
 from webapp.server.sockets import Handler

@@ -14,7 +14,7 @@ from typing import Annotated, Any, TypeAlias
 
 import msgspec
 import segno
-from flask import Response, abort, request
+from flask import Response, request
 from msgspec import Meta, Struct, convert, structs
 
 from engine import SCENARIOS
@@ -61,11 +61,10 @@ from webapp.rooms.sharing import Sharing, detached
 from webapp.rooms.views import sandbox_boot
 from webapp.server import responses
 from webapp.server.endpoints import Cost, costs
-from webapp.server.errors import http_status
 from webapp.server.feature import Feature
 from webapp.server.limits import Counters, RateLimit, network
-from webapp.server.pages import page, refused_page
-from webapp.server.protocol import rejected
+from webapp.server.protocol import http_status, rejected
+from webapp.server.responses import page, refused_page
 from webapp.server.retention import DAY_MS, RetentionRule, wall_ms
 from webapp.server.scheduling import visitor, visitor_address
 from webapp.server.security import address
@@ -101,6 +100,13 @@ LIMITS = {
 }
 
 Code: TypeAlias = Annotated[str, Meta(max_length=40)]
+
+TOKENS_MAX = 100
+
+# The version of the export format (docs/CLASSROOM.md).
+EXPORT_VERSION = 1
+
+Token: TypeAlias = Annotated[str, Meta(max_length=TOKEN_MAX)]
 
 
 class StartClass(Struct, frozen=True, forbid_unknown_fields=True):
@@ -242,36 +248,34 @@ def waiting(wait: MustWait) -> tuple[Response, int]:
 def mine() -> str:
     """List the plans, classes, and sandboxes that this browser knows."""
     example = json.loads(EXAMPLE_PLAN.read_bytes())
-    return page(
-        "classroom/teach.html", "js/classroom/teach_page.js", with_account({"title_max": TITLE_MAX, "example": example})
-    )
+    return page("classroom/teach", with_account({"title_max": TITLE_MAX, "example": example}))
 
 
 @feature.get("/teach/<class_id>")
 @feature.get("/teach/<class_id>/lesson/<slug>")
 def teach(class_id: str, slug: str | None = None) -> str:
     """Show the teacher's page, with or without a lesson."""
-    return _class("classroom/teacher.html", "js/classroom/teacher_page.js", class_id, slug)
+    return _class("classroom/teacher", class_id, slug)
 
 
 @feature.get("/class/<class_id>")
 @feature.get("/class/<class_id>/lesson/<slug>")
 def attend(class_id: str, slug: str | None = None) -> str:
     """Show the student's page, with or without a lesson."""
-    return _class("classroom/student.html", "js/classroom/student_page.js", class_id, slug)
+    return _class("classroom/student", class_id, slug)
 
 
 @feature.get("/class/<class_id>/board")
 def board(class_id: str) -> str:
     """Show the page for the projector."""
-    return _class("classroom/board.html", "js/classroom/board_page.js", class_id, None)
+    return _class("classroom/board", class_id, None)
 
 
 @feature.get("/join")
 @feature.get("/join/<code>")
 def join(code: str = "") -> str:
     typed = as_typed(code)[:CODE_SHOWN_MAX]
-    return page("classroom/join.html", "js/classroom/join_page.js", {"code": typed, "name_max": NAME_MAX}, code=typed)
+    return page("classroom/join", {"code": typed, "name_max": NAME_MAX}, code=typed)
 
 
 @feature.get("/join/<code>/qr.svg")
@@ -332,7 +336,7 @@ def described(cluster: PreparedCluster, action: Read | Write | None = None) -> C
     return convert(answer["description"], ClusterDescription)
 
 
-def _class(template: str, entry: str, class_id: str, slug: str | None) -> str:
+def _class(name: str, class_id: str, slug: str | None) -> str:
     """Render a page of a class. Raises Refused: unknown_class or unknown_lesson."""
     site()[Classes].row(class_id)
     lesson = None if slug is None else site()[Library].get(slug)
@@ -343,8 +347,8 @@ def _class(template: str, entry: str, class_id: str, slug: str | None) -> str:
         "lessons": [lesson_summary(one) | {"first": one.experiment.steps[0].id} for one in site()[Library]],
     }
     # Students get the feedback to a prediction when the class has moved on.
-    data = {} if lesson is None else lesson_boot(lesson, feedback=not template.endswith("student.html"))
-    return page(template, entry, boot | data.pop("boot", {}), class_id=class_id, **data)
+    data: dict[str, Any] = {} if lesson is None else lesson_boot(lesson, feedback=name != "classroom/student")
+    return page(name, boot | data.pop("boot", {}), class_id=class_id, **data)
 
 
 class ClusterSource(PreparedCluster, frozen=True):
@@ -361,7 +365,7 @@ def editor() -> str:
         "activities": {name: list(kind.variants) for name, kind in ACTIVITIES.items()},
         "limits": LIMITS | {"notes": NOTES_MAX, "items": ITEMS_MAX},
     }
-    return page("classroom/plan.html", "js/classroom/plan_page.js", with_account(boot))
+    return page("classroom/plan", with_account(boot))
 
 
 @feature.post("/plan/check")
@@ -390,14 +394,6 @@ def describe_cluster() -> Response:
     return responses.json({"cluster": cluster} | msgspec.structs.asdict(described(cluster)))
 
 
-TOKENS_MAX = 100
-
-# The version of the export format (docs/CLASSROOM.md).
-EXPORT_VERSION = 1
-
-Token: TypeAlias = Annotated[str, Meta(max_length=TOKEN_MAX)]
-
-
 class StoredTokens(Struct, frozen=True, forbid_unknown_fields=True):
     """The access tokens that a browser has stored."""
 
@@ -408,7 +404,7 @@ class CsvArguments(Struct, frozen=True, forbid_unknown_fields=True):
     decimal: DecimalMark = "point"
 
 
-# Pages
+# Reports and replays that a teacher shares
 
 
 @feature.get("/teach/<class_id>/report")
@@ -422,7 +418,7 @@ def report_page(class_id: str) -> str:
         }
         for lesson in site()[Library]
     ]
-    return page("classroom/report.html", "js/classroom/report_page.js", {"class_id": class_id, "lessons": lessons})
+    return page("classroom/report", {"class_id": class_id, "lessons": lessons})
 
 
 @feature.get("/class-run/<run_id>")
@@ -434,11 +430,7 @@ def replay_page(run_id: str) -> str:
         raise Refused("unknown_class")
     moments = msgspec.json.decode(found, type=Outline).moments
     with_texts = [msgspec.to_builtins(moment) | _texts_of(moment) for moment in moments]
-    return page(
-        "classroom/replay.html",
-        "js/classroom/replay_page.js",
-        sandbox_boot(run=moments[0].room) | {"moments": with_texts},
-    )
+    return page("classroom/replay", sandbox_boot(run=moments[0].room) | {"moments": with_texts})
 
 
 def _texts_of(moment: KeyMoment) -> dict[str, Any]:
@@ -649,12 +641,10 @@ def _file(response: Response, class_id: str, kind: str) -> Response:
 @feature.get("/account/classes")
 def account_classes() -> Response:
     """Return the account and an owner's token for each of its classes, newest first."""
-    if Accounts not in site():
-        abort(404)
-    row, tokens = require_account(), site()[Classes].tokens
+    known, row, tokens = accounts(), require_account(), site()[Classes].tokens
     classes = [
         {"id": class_id, "token": tokens.sign(Access(class_id, "owner", None, generation))}
-        for class_id, generation in accounts().classes_of(row)
+        for class_id, generation in known.classes_of(row)
     ]
     return responses.json({"account": {"id": row.id, "name": row.name}, "classes": classes})
 
@@ -662,14 +652,12 @@ def account_classes() -> Response:
 @feature.post("/classes/<class_id>/account")
 def add_to_account(class_id: str) -> Response:
     """Add a class to the account. The request needs the owner's access token."""
-    if Accounts not in site():
-        abort(404)
-    row, access = require_account(), _access(bearer_token())
+    known, row, access = accounts(), require_account(), _access(bearer_token())
     if access.class_id != class_id:
         raise Refused("bad_token", "token")
     if access.role != "owner":
         raise Refused("owner_only")
-    accounts().add_class(row, class_id)
+    known.add_class(row, class_id)
     return responses.json({"id": class_id})
 
 

@@ -25,8 +25,8 @@ from sqlalchemy import select
 
 from webapp import __version__
 from webapp.server import DOCTOR, SOCKETS
-from webapp.server.health import SECRET, Diagnosis, Fault, doctor_signer
 from webapp.server.logs import changed_settings
+from webapp.server.monitoring import SECRET, Diagnosis, Fault, doctor_signer
 from webapp.server.runtime_folder import runtime_folder
 from webapp.settings import SETTINGS, ServerSettings, SettingError, read_settings, settings_file
 from webapp.store.database import Database, sqlite_url

@@ -2,7 +2,7 @@
 
 from webapp.histories.endpoints import endpoints
 from webapp.server.feature import Feature
-from webapp.server.pages import page
+from webapp.server.responses import page
 
 feature = Feature("histories", endpoints)
 
@@ -10,4 +10,4 @@ feature = Feature("histories", endpoints)
 @feature.get("/linearizability")
 def linearizability() -> str:
     """Show the page for drawing and checking histories. The history is in the URL's fragment."""
-    return page("histories/linearizability.html", "js/histories/linearizability_page.js", {})
+    return page("histories/linearizability")

@@ -8,8 +8,7 @@ from engine.outcomes import Refused
 from webapp.lessons.quiz.quiz import QUESTIONS, SEED_MAX, Feedback, QuestionCard, card, feedback, question_of
 from webapp.rooms.registry import Rooms
 from webapp.server.endpoints import ApiCall, Arguments, Cost, Endpoints, costs
-from webapp.server.errors import register_errors
-from webapp.server.protocol import SocketRequest
+from webapp.server.protocol import SocketRequest, register_errors
 
 Seed: TypeAlias = Annotated[int, Meta(ge=0, le=SEED_MAX)]
 

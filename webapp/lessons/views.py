@@ -19,14 +19,13 @@ from webapp.lessons.lesson import SHIPPED, Lesson, Library, built_in
 from webapp.lessons.prose import TERMS
 from webapp.lessons.quiz.quiz import LEVELS, MAKERS, QUESTIONS, SEED_MAX
 from webapp.lessons.rendering import plain_translation, render
-from webapp.rooms.broadcast import Viewer
 from webapp.rooms.frames import Joined
 from webapp.rooms.scenarios import HOME
-from webapp.rooms.sockets import RoomSockets
+from webapp.rooms.sockets import RoomSockets, Viewer
 from webapp.rooms.views import sandbox_boot
 from webapp.server import responses
 from webapp.server.feature import Feature
-from webapp.server.pages import SERVERLESS, page
+from webapp.server.responses import SERVERLESS, page
 from webapp.server.site import Site, arguments, site
 
 feature = Feature("lessons", endpoints, LESSON_REQUESTS)
@@ -57,7 +56,7 @@ def _library(own: Path | None) -> Library:
 @feature.get("/lessons")
 def contents() -> str:
     lessons = [lesson_summary(lesson) for lesson in site()[Library]]
-    return page("lessons/contents.html", "js/lessons/contents_page.js", {"lessons": lessons}, lessons=lessons)
+    return page("lessons/contents", {"lessons": lessons}, lessons=lessons)
 
 
 @feature.get("/lessons/<slug>")
@@ -82,7 +81,7 @@ def glossary() -> str:
     words, lessons = current_language().words, site()[Library]
     first = {term: lesson_summary(lessons.get(slug)) for term, slug in lessons.introduced().items()}
     terms = sorted(TERMS, key=lambda term: words[f"term.{term}.word"].casefold())
-    return page("lessons/glossary.html", "js/lessons/glossary_page.js", {}, terms=terms, first=first)
+    return page("lessons/glossary", terms=terms, first=first)
 
 
 def _lesson(slug: str, *, embedded: bool) -> str:
@@ -92,8 +91,7 @@ def _lesson(slug: str, *, embedded: bool) -> str:
     following = order[order.index(lesson) + 1 :]
     data = lesson_boot(lesson)
     return page(
-        "lessons/lesson.html",
-        "js/lessons/lesson_page.js",
+        "lessons/lesson",
         sandbox_boot(scenario=None) | data.pop("boot"),
         next=lesson_summary(following[0]) if following else None,
         embedded=embedded,
@@ -171,7 +169,7 @@ def home() -> str | AnyResponse:
         return redirect(url_for("rooms.scenario", name=name, seed=query.get("seed"), lang=query.get("lang")))
     lessons = [lesson_summary(lesson) for lesson in site()[Library]]
     boot = {"room": None, "scenario": HOME.scenario.name, "seed": None, "run": None, "lessons": lessons}
-    return page("lessons/home.html", "js/rooms/home_page.js", boot)
+    return page("lessons/home", boot, script="rooms/home")
 
 
 class PageArguments(Struct, frozen=True, forbid_unknown_fields=True):
@@ -196,4 +194,4 @@ def quiz_page() -> Response:
     if SERVERLESS in request.environ:
         # The browser sets these. Otherwise, each build would look like a new version.
         del quiz["next_seed"], quiz["wall_ms"]
-    return responses.no_store(make_response(page("lessons/quiz.html", "js/lessons/quiz_page.js", {"quiz": quiz})))
+    return responses.no_store(make_response(page("lessons/quiz", {"quiz": quiz})))

@@ -20,16 +20,15 @@ from engine.simulation import SEED_MAX
 from webapp.i18n.catalog import LANG
 from webapp.i18n.languages import current_language
 from webapp.paths import STATIC
-from webapp.rooms.broadcast import Broadcaster
 from webapp.rooms.commands import SPEED_DEFAULT, SPEED_MAX, SPEED_MIN
 from webapp.rooms.embed import EmbedOptions, parse_options
 from webapp.rooms.endpoints import LogAccess, endpoints
 from webapp.rooms.protocol import ROOM_REQUESTS
 from webapp.rooms.registry import Rooms, RoomTicker
-from webapp.rooms.sockets import RoomSockets
+from webapp.rooms.sockets import Broadcaster, RoomSockets
 from webapp.server.feature import Feature
-from webapp.server.pages import page
 from webapp.server.resources import resident_bytes
+from webapp.server.responses import page
 from webapp.server.retention import RetentionRule
 from webapp.server.scheduling import visitor_address
 from webapp.server.site import Site, arguments, site
@@ -48,6 +47,9 @@ ROOMS_AT_ONCE = 20
 SNAPSHOTS_AT_ONCE = 3
 # Long enough for a class that meets once a week. Rooms without a snapshot can be loaded from their logs.
 KEEP_SNAPSHOTS_DAYS = 8
+
+# The script's address has no version, because authors paste it into their pages.
+SCRIPT_CACHE_S = 600
 
 
 @feature.setup
@@ -140,7 +142,7 @@ def check_scenario(name: str) -> None:
 
 
 def _sandbox(**boot: Any) -> str:
-    return page("rooms/sandbox.html", "js/rooms/sandbox_page.js", sandbox_boot(**boot))
+    return page("rooms/sandbox", sandbox_boot(**boot))
 
 
 def sandbox_boot(**boot: Any) -> dict[str, Any]:
@@ -185,10 +187,6 @@ def _range(name: str, shape: shapes.Type) -> dict[str, Any]:
     raise TypeError(f"no control for {name}: {shape}")
 
 
-# The script's address has no version, because authors paste it into their pages.
-SCRIPT_CACHE_S = 600
-
-
 @feature.get("/embed")
 def player() -> str:
     return _player(_options(), run=PACKED)
@@ -218,12 +216,12 @@ def element() -> Response:
 
 @feature.get("/examples")
 def examples() -> str:
-    return page("rooms/examples.html", "js/embed/examples_page.js", {})
+    return page("rooms/examples", script="embed/examples")
 
 
 @feature.get("/why-your-read-was-old")
 def essay() -> str:
-    return page("rooms/essay.html", "js/lessons/glossary_page.js", {})
+    return page("rooms/essay", script="lessons/glossary")
 
 
 def _options() -> EmbedOptions:
@@ -232,4 +230,4 @@ def _options() -> EmbedOptions:
 
 def _player(options: EmbedOptions, **source: Any) -> str:
     boot = {"room": None, "scenario": None, "run": None, "embed": msgspec.to_builtins(options)}
-    return page("rooms/embed.html", "js/embed/embed_page.js", boot | source)
+    return page("rooms/embed", boot | source, script="embed/embed")

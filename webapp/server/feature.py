@@ -13,9 +13,9 @@ from webapp.paths import TEMPLATES
 from webapp.server import responses, views
 from webapp.server.endpoints import NDJSON, ApiCall, Attachment, Endpoints, JobStream, Route
 from webapp.server.jobs import Answer
-from webapp.server.pages import add_error_pages
 from webapp.server.protocol import SocketRequest
 from webapp.server.request_limits import limit_requests
+from webapp.server.responses import add_error_pages
 from webapp.server.scheduling import visitor
 from webapp.server.security import guard_all, guard_pages
 from webapp.server.site import Site, bearer_token, site

@@ -35,6 +35,12 @@ _COLLECTIONS_APART = 10
 
 _process = ProcessCollector(registry=None)
 
+# Rows in these tables are new things, or caches. All others belong to something that exists.
+CREATED = frozenset({"rooms", "classes", "class_replays", "snapshots"})
+
+# Only a part of the reserve is for commands. The rest is needed to delete data.
+FOR_DELETING = 0.1
+
 
 class Buffers:
     """The bytes of all large requests and responses that are in memory, by address."""
@@ -91,13 +97,6 @@ def resident_bytes() -> float:
         if metric.name == "process_resident_memory_bytes":
             return metric.samples[0].value
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * (1 if sys.platform == "darwin" else 1_024)
-
-
-# Rows in these tables are new things, or caches. All others belong to something that exists.
-CREATED = frozenset({"rooms", "classes", "class_replays", "snapshots"})
-
-# Only a part of the reserve is for commands. The rest is needed to delete data.
-FOR_DELETING = 0.1
 
 
 class StorageLimits:

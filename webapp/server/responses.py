@@ -1,18 +1,78 @@
-"""HTTP responses that aren't pages: JSON, streams of JSON lines, and errors."""
+"""HTTP responses: pages, JSON, streams of JSON lines, and errors."""
 
 import zlib
-from collections.abc import Generator, Iterable, Iterator
+from collections.abc import Generator, Iterable, Iterator, Mapping
 from itertools import chain
+from typing import Any
 
 import msgspec
-from flask import Response, request
+from flask import Flask, Response, render_template, request
+from werkzeug.exceptions import HTTPException
 
 from engine.outcomes import Refused
-from webapp.i18n.catalog import Language
+from webapp import __version__
+from webapp.i18n.catalog import Language, sentence
 from webapp.i18n.languages import current_language
 from webapp.server.endpoints import NDJSON, error_body, translated
-from webapp.server.errors import http_status
 from webapp.server.jobs import first
+from webapp.server.plugins import described_protocols
+from webapp.server.protocol import http_status
+from webapp.server.site import site
+from webapp.server.static_files import assets
+
+# While ``webapp.static_site`` renders a page, the WSGI environment has what the templates need under this name.
+# Pages add their scripts to its set ``scripts``, so that they get bundled.
+SERVERLESS = "quorumscope.serverless"
+
+
+def page(name: str, boot: Mapping[str, Any] = {}, *, script: str | None = None, **values: Any) -> str:
+    """Render templates/NAME.html with these values. Browsers load its script and all of its ``modules`` in parallel.
+
+    Args:
+        boot: The initial data for the script.
+        script: The script is static/js/SCRIPT_page.js. By default, it has the page's name.
+    """
+    template, entry = f"{name}.html", f"js/{script or name}_page.js"
+    words, serverless = current_language().words, request.environ.get(SERVERLESS)
+    # Without a server, all pages share one script that has the words.
+    topics = () if serverless else assets.topics(entry) | site().topics
+    boot = {
+        **boot,
+        **site().boot,
+        "words": {code: text for code, text in words.items() if code.partition(".")[0] in topics},
+        "protocols": described_protocols(),
+        "version": __version__,
+    }
+    if serverless:
+        serverless["scripts"].add(entry)
+    modules = assets.modules(entry)
+    return render_template(
+        template, boot=boot, words=words, version=__version__, modules=modules, serverless=serverless, **values
+    )
+
+
+def add_error_pages(app: Flask) -> None:
+    app.register_error_handler(HTTPException, _failed)
+    app.register_error_handler(Refused, refused_page)
+
+
+def _failed(error: HTTPException) -> tuple[str, int]:
+    code = error.code or 500
+    known = current_language().words.get(f"page.{code}")
+    return _message(known or sentence("page.other", {"code": code}, current_language()), code)
+
+
+def refused_page(refused: Refused) -> tuple[str, int, dict[str, str]]:
+    """Show an error page, for example if a URL doesn't exist or has invalid parameters."""
+    key = "page.404" if refused.code == "unknown_room" else f"page.{refused.code}"
+    if key not in current_language().words:
+        key = f"refused.{refused.code}"
+    text = sentence(key, refused.facts | {"field": refused.field or "?"}, current_language())
+    return *_message(text, http_status(refused.code)), retry_after(refused)
+
+
+def _message(text: str, status: int) -> tuple[str, int]:
+    return render_template("server/error.html", words=current_language().words, text=text, modules=()), status
 
 
 def refusal(refused: Refused, language: Language | None = None) -> Response:

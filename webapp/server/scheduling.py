@@ -25,6 +25,21 @@ CHECK_EVERY_S = 0.5
 K = TypeVar("K")
 V = TypeVar("V")
 
+# Waiting for the first turn needs no memory, so there's room for a large class that opens a lesson.
+PLACES = 4
+WAITING_MAX = 2_000
+
+# After this much processor time, work makes room for others, and needs one of fewer places. It keeps its memory while
+# it waits, so only little of it can.
+SLOW_AFTER_S = 1.0
+SLOW_PLACES = 2
+SLOW_WAITING_MAX = 4
+
+PROCESSOR_S_MAX = 30.0
+
+# Yield to other tasks after working for this long. A slice of work takes about as long again at most.
+STRETCH_S = 0.001
+
 
 class Sender(Struct, frozen=True):
     """Someone who has requested work.
@@ -148,22 +163,6 @@ def _move_to_end(ordered: dict[K, V], key: K) -> None:
 
 # The sender of the request that this task answers. The server's own tasks have no visitor, and never wait.
 visitor: ContextVar[Sender | None] = ContextVar("visitor", default=None)
-
-# Waiting for the first turn needs no memory, so there's room for a large class that opens a lesson.
-PLACES = 4
-WAITING_MAX = 2_000
-
-# After this much processor time, work makes room for others, and needs one of fewer places. It keeps its memory while
-# it waits, so only little of it can.
-SLOW_AFTER_S = 1.0
-SLOW_PLACES = 2
-SLOW_WAITING_MAX = 4
-
-PROCESSOR_S_MAX = 30.0
-
-
-# Yield to other tasks after working for this long. A slice of work takes about as long again at most.
-STRETCH_S = 0.001
 
 
 class TimeSlice:

@@ -11,9 +11,8 @@ from msgspec import Struct
 
 from engine.outcomes import Refused
 from webapp.server.endpoints import Parts, parse_json, parse_query
-from webapp.server.health import SECRET, Health, doctor_signer
 from webapp.server.limits import Limits
-from webapp.server.metrics import Metrics, StoreMonitor
+from webapp.server.monitoring import SECRET, Health, Metrics, StoreMonitor, doctor_signer
 from webapp.server.pool import Pool
 from webapp.server.resources import StorageLimits
 from webapp.server.retention import Retention

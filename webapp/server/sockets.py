@@ -17,7 +17,7 @@ from webapp.i18n.languages import current_language
 from webapp.server import HAS_LEFT
 from webapp.server.codec import MALFORMED, PACKET_BYTES_MAX, Json, PlainPacket
 from webapp.server.limits import Limits, network
-from webapp.server.metrics import Metrics
+from webapp.server.monitoring import Metrics
 from webapp.server.protocol import Done, Reconnect, Rejected, SocketRequest, parse, rejected
 from webapp.server.scheduling import Sender, visitor
 

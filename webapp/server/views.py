@@ -10,9 +10,8 @@ from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
 from engine.outcomes import Refused
 from webapp import __version__
 from webapp.server import DOCTOR, responses
-from webapp.server.health import VALID_S, Diagnosis
 from webapp.server.logs import changed_settings
-from webapp.server.metrics import PREFIX, Metrics
+from webapp.server.monitoring import PREFIX, VALID_S, Diagnosis, Metrics
 from webapp.server.site import bearer_token, site
 from webapp.server.static_files import FOREVER
 

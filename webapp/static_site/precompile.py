@@ -9,7 +9,6 @@ import sys
 from importlib.util import MAGIC_NUMBER
 from pathlib import Path
 
-from webapp.static_site.browser.fetching import fetch
 from webapp.static_site.browser.host import BrowserHost
 
 
@@ -21,7 +20,7 @@ def use_a_room() -> None:
     host.ask(1, "en", "share", "{}")
     host.restore(json.loads(host.unsaved())[0]["json"])
     for path in (f"r/{room}/history", f"r/{room}/inspect?node=n1", "lessons/quiz/question?seed=1&number=1"):
-        fetch(host, "en", "GET", path, b"", lambda *_: None)
+        host.fetch("en", "GET", path, b"", lambda *_: None)
 
 
 def save(folder: str, name: str, source: bytes) -> None:

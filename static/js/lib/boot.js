@@ -1,4 +1,4 @@
-/** The data that the server sends with every page (webapp/server/pages.py). */
+/** The data that the server sends with every page (webapp/server/responses.py). */
 import { byId } from "./dom.js";
 import { useProtocols } from "./protocols.js";
 import { useWords } from "./words.js";

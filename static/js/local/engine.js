@@ -68,7 +68,7 @@ export class LocalEngine extends EventTarget {
   }
 
   /**
-   * Like the browser's `fetch`, for the endpoints in webapp/api. Aborting it, or canceling the body, stops the job.
+   * Like the browser's `fetch`, for the features' endpoints. Aborting it, or canceling the body, stops the job.
    * @param {string} path without a slash at the start, such as "r/ID/history"
    * @param {RequestInit} [request]
    * @returns {Promise<Response>}

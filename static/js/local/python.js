@@ -27,7 +27,7 @@ export async function startPython(runtime) {
 /** Store a snapshot for `startPython`. It has only modules, no rooms. @param {string} runtime */
 export async function takeSnapshot(runtime) {
   const python = await load(runtime, { _makeSnapshot: true });
-  python.pyimport("webapp.static_site.browser.fetching");
+  python.pyimport("webapp.static_site.browser.host");
   await saveSnapshot(runtime, python.makeMemorySnapshot());
 }
 

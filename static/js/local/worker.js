@@ -34,7 +34,6 @@ const known = new Map();
 let last = Promise.resolve();
 
 const respond = (/** @type {number} */ status, /** @type {string} */ text) => postMessage({ status, text });
-const fetching = () => python.pyimport("webapp.static_site.browser.fetching");
 
 const CALLS = {
   /** @param {string} runtime @param {boolean} persist */
@@ -74,12 +73,12 @@ const CALLS = {
    */
   async fetch(room, language, method, path, body) {
     if (room) await withRooms(room);
-    return fetching().fetch(host, language, method, path, python.toPy(body), respond);
+    return host.fetch(language, method, path, python.toPy(body), respond);
   },
 
   snapshot: takeSnapshot,
   stream: (/** @type {string} */ language, /** @type {string} */ job) =>
-    fetching().stream(host, language, job, respond),
+    host.stream(language, job, respond),
   restore: (/** @type {string} */ json) => host.restore(json),
   disconnect: (/** @type {number} */ viewer) => host.disconnect(viewer),
 };

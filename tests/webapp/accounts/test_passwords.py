@@ -8,8 +8,8 @@ from flask import Flask
 from engine.outcomes import Refused
 from tests.support.accounts import PASSWORD, MakeSite, Person
 from webapp.accounts.accounts import DAY_MS, Accounts, create_link_token
-from webapp.accounts.jobs import HASHER
 from webapp.accounts.login_throttle import LoginThrottle, Visitor
+from webapp.accounts.passwords import HASHER
 from webapp.i18n.text_validation import lookalike_key
 
 

@@ -17,7 +17,7 @@ from webapp.classroom.activities.host import CHOOSING_S
 from webapp.classroom.activities.projections import BreakItSummary
 from webapp.classroom.commands import AdvanceActivity, ChooseDesign, JoinGroup
 from webapp.classroom.events import Kind, Variant
-from webapp.static_site.browser.fetching import routes
+from webapp.static_site.browser.host import routes
 
 __all__ = ["hall"]
 

@@ -20,7 +20,7 @@ from tests.support.server import ANSWER_WITHIN_S, Server
 from tests.support.services import free_port
 from webapp.cli import main
 from webapp.cli.doctor import FAULTS, check_clock, check_files, check_settings
-from webapp.server.health import Fault
+from webapp.server.monitoring import Fault
 from webapp.settings import ServerSettings
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlClassStore, SqlLogStore

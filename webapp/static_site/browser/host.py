@@ -1,9 +1,13 @@
-"""The rooms of a worker, and the viewers who watch them. Values cross to JavaScript as JSON."""
+"""The rooms of a worker, their viewers, and the endpoints. Values cross to JavaScript as JSON."""
 
 import logging
+import re
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from functools import partial
+from io import BytesIO
+from typing import TypeAlias
+from urllib.parse import parse_qsl, unquote, urlsplit
 
 import msgspec
 from msgspec import Struct, structs
@@ -11,14 +15,17 @@ from msgspec import Struct, structs
 from engine.outcomes import Refused
 from webapp.i18n.catalog import Language
 from webapp.lessons.endpoints import LESSON_REQUESTS, OpenLesson
+from webapp.lessons.endpoints import endpoints as lesson_endpoints
 from webapp.rooms.endpoints import LogAccess
+from webapp.rooms.endpoints import endpoints as room_endpoints
 from webapp.rooms.frames import Frame
-from webapp.rooms.protocol import ROOM_REQUESTS
+from webapp.rooms.jobs import StreamEmbed, StreamHistory, StreamPackedHistory
+from webapp.rooms.protocol import ROOM_REQUESTS, Requester, RoomRequests
 from webapp.rooms.registry import Rooms, RoomTicker
 from webapp.rooms.replay import PACKED_MAX
-from webapp.rooms.requests import Requester, RoomRequests
-from webapp.server.endpoints import Parts
-from webapp.server.protocol import parse, rejected
+from webapp.server.endpoints import ApiCall, Attachment, JobStream, Parts, Route, error_body, translated
+from webapp.server.jobs import Answer, last_line, refusal_in
+from webapp.server.protocol import http_status, parse, rejected
 from webapp.static_site.browser.content import PreparedContent
 from webapp.static_site.browser.memory_logs import MemoryLogStore, SavedRoom
 
@@ -26,6 +33,12 @@ from webapp.static_site.browser.memory_logs import MemoryLogStore, SavedRoom
 _REQUESTS = {event: request for event, request in (ROOM_REQUESTS | LESSON_REQUESTS).items() if event != "seen"}
 
 _log = logging.getLogger(__name__)
+
+# Gets each part of a response with an HTTP status. Only the first status counts.
+Respond: TypeAlias = Callable[[int, str], None]
+
+# Replaying a run with this many changes takes about a quarter of a second, much less than starting another Python.
+SHORT_WORK_MAX = 20_000
 
 
 class _Viewer(Requester):
@@ -86,6 +99,45 @@ class BrowserHost(RoomRequests[_Viewer]):
         for viewer in self._watching(rooms):
             self._emit(viewer.number, event, _json(value))
 
+    # Endpoints
+
+    def fetch(self, language: str, method: str, url: str, body: bytes, respond: Respond) -> str | None:
+        """Answer a request for a path without its first slash.
+
+        Returns:
+            None, or a job that would delay the rooms. Then another worker must answer, with ``stream``.
+        """
+        parts = urlsplit(url)
+        query = dict(parse_qsl(parts.query, keep_blank_values=True))
+        call = ApiCall(self.parts, self.content.language(language), BytesIO(bytes(body)), _result)
+        try:
+            match _handle(call, method, f"/{unquote(parts.path)}", query):
+                case JobStream(make_job):
+                    job = make_job()
+                    json = job.encode().decode()
+                    is_replay = isinstance(job, StreamHistory | StreamPackedHistory | StreamEmbed)
+                    if not is_replay or any(room.run.work > SHORT_WORK_MAX for room in self.rooms.loaded):
+                        return json
+                    self.stream(language, json, respond)
+                case Attachment(_, content):
+                    respond(200, content.decode())
+                case value:
+                    respond(200, _json(value))
+        except Refused as refused:
+            respond(http_status(refused.code), error_body(refused, call.language).decode())
+        return None
+
+    def stream(self, language: str, job: str, respond: Respond) -> None:
+        """Run a job, and respond with each line of its output."""
+
+        def emit(answer: Answer) -> None:
+            line = msgspec.json.encode(answer) + b"\n"
+            refused = refusal_in(line)
+            status = http_status(refused.code) if refused else 200
+            respond(status, translated(line, self.content.language(language)).decode())
+
+        emit(last_line(job.encode(), emit))
+
     # The browser's database
 
     def in_use(self) -> str:
@@ -124,3 +176,26 @@ class BrowserHost(RoomRequests[_Viewer]):
 
 def _json(value: object) -> str:
     return msgspec.json.encode(value).decode()
+
+
+def routes() -> Iterator[Route]:
+    """Yield the endpoints of all features that work without a server. Most pages only need to import the first ones."""
+    yield from room_endpoints.routes
+    yield from lesson_endpoints.routes
+    from webapp.challenges import endpoints as challenges
+    from webapp.histories import endpoints as histories
+
+    yield from challenges.endpoints.routes
+    yield from histories.endpoints.routes
+
+
+def _handle(call: ApiCall, method: str, path: str, query: dict[str, str]) -> object:
+    for route in routes():
+        pattern = re.sub(r"<\w+>", r"(?P\g<0>[^/]+)", re.escape(route.path))
+        if route.method == method and (found := re.fullmatch(pattern, path)):
+            return route.answer(call, query, found.groupdict())
+    raise Refused("invalid", reason=f"{method} {path} needs a server")
+
+
+def _result(job: JobStream) -> Answer:
+    return msgspec.json.decode(msgspec.json.encode(job.make_job().run(lambda _part: None)))

@@ -10,7 +10,7 @@ from prometheus_client.core import Metric
 
 from tests.support import ROOT
 from webapp.app import create_app
-from webapp.server.metrics import PREFIX
+from webapp.server.monitoring import PREFIX
 from webapp.settings import ServerSettings
 
 HANDBOOK = ROOT / "docs" / "OPERATION.md"

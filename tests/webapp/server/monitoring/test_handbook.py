@@ -11,7 +11,7 @@ from tests.webapp.server.monitoring.renew import HANDBOOK, all_metrics, names, r
 from webapp.app import ALL_REFUSALS
 from webapp.cli import main
 from webapp.i18n.catalog import ENGLISH
-from webapp.server.metrics import LIMITS, LOGGED, is_limit
+from webapp.server.monitoring import LIMITS, LOGGED, is_limit
 from webapp.settings import SETTINGS, SETTINGS_VARIABLE, ServerSettings
 
 TEXT = HANDBOOK.read_text()

@@ -1,6 +1,6 @@
 """The readiness check, with a fake clock and a store that can fail."""
 
-from webapp.server.health import CHECK_STORE_EVERY_S, TICK_S_MAX, Health
+from webapp.server.monitoring import CHECK_STORE_EVERY_S, TICK_S_MAX, Health
 from webapp.store.log_store import DiskFull, StoreFailed
 
 

@@ -17,10 +17,10 @@ import websocket
 from tests.support.clients import Client, Raw
 from tests.support.server import UNLIMITED, Server
 from webapp.i18n.catalog import ENGLISH
-from webapp.rooms.broadcast import BACKLOG_BYTES, BACKLOG_FRAMES, POLL_BYTES, POLL_FRAMES, Broadcaster, Viewer, framed
 from webapp.rooms.commands import Pace
 from webapp.rooms.frames import Frame
-from webapp.server.metrics import Metrics
+from webapp.rooms.sockets import BACKLOG_BYTES, BACKLOG_FRAMES, POLL_BYTES, POLL_FRAMES, Broadcaster, Viewer, framed
+from webapp.server.monitoring import Metrics
 
 
 class Line:

@@ -1,11 +1,16 @@
-"""Metrics for Prometheus. Labels only contain codes from the source, so their number is limited."""
+"""Health checks, the diagnosis for `quorumscope doctor`, and metrics for Prometheus.
+
+Labels only contain codes from the source, so their number is limited.
+"""
 
 import logging
 import time
 from collections.abc import Callable
 from functools import wraps
-from typing import Any, ParamSpec, TypeVar, cast
+from typing import Any, Literal, ParamSpec, TypeAlias, TypeVar, cast
 
+from itsdangerous import TimestampSigner
+from msgspec import Struct
 from prometheus_client import (
     CollectorRegistry,
     Counter,
@@ -17,14 +22,23 @@ from prometheus_client import (
 )
 
 from webapp.server import logs
-from webapp.server.errors import http_status
 from webapp.server.logs import Throttled
-from webapp.store.log_store import StoreFailed
+from webapp.server.protocol import http_status
+from webapp.store.log_store import DiskFull, StoreFailed
 
-_log = logging.getLogger(__name__)
+Fault: TypeAlias = Literal["stopping", "not_ticking", "store_failed", "disk_full"]
 
-# Skip the creation time of each metric, which would double the output.
-disable_created_metrics()
+# Rooms update 30 times a second. After this time without an update, viewers notice that nothing moves.
+TICK_S_MAX = 2.0
+
+# How often to check the store, at most.
+CHECK_STORE_EVERY_S = 1.0
+
+# The doctor's requests are valid for this long. The clocks of two computers may differ a little.
+VALID_S = 300
+
+# The site's secret that signs these requests. It also signs access tokens.
+SECRET = "class tokens"
 
 PREFIX = "quorumscope_"
 
@@ -35,6 +49,82 @@ LIMITS = frozenset({"busy", "disk_low"})
 LOGGED = frozenset({"cross_site", "other_host"})
 
 _APPEND_S = (0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1.0, 5.0)
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+# The methods that run for each command, and for each event of a class.
+APPENDS = ("append", "append_to_class")
+
+_log = logging.getLogger(__name__)
+
+
+class Health:
+    """The server's health.
+
+    Args:
+        check_store: Tries to write to the store. Raises StoreFailed.
+        clock: Returns the time in seconds.
+    """
+
+    def __init__(self, check_store: Callable[[], None], clock: Callable[[], float]) -> None:
+        self.stopping = False
+        self.check_store = check_store
+        self._clock = clock
+        self._ticked_s = clock()
+        self._checked_s = -CHECK_STORE_EVERY_S
+        self._store_faults: list[Fault] = []
+
+    def ticked(self) -> None:
+        """Note that all rooms have been updated."""
+        self._ticked_s = self._clock()
+
+    def faults(self) -> list[Fault]:
+        """Return the reasons why this server shouldn't get new visitors. If there are none, it's ready."""
+        faults: list[Fault] = []
+        if self.stopping:
+            faults.append("stopping")
+        if self._clock() - self._ticked_s > TICK_S_MAX:
+            faults.append("not_ticking")
+        return faults + self._faults_of_store()
+
+    def _faults_of_store(self) -> list[Fault]:
+        now_s = self._clock()
+        if now_s - self._checked_s >= CHECK_STORE_EVERY_S:
+            # Set this before the check, so that other requests don't start another one while the store is slow.
+            self._checked_s = now_s
+            try:
+                self.check_store()
+                self._store_faults = []
+            except StoreFailed as failed:
+                self._store_faults = ["disk_full" if isinstance(failed, DiskFull) else "store_failed"]
+        return self._store_faults
+
+
+class Diagnosis(Struct):
+    """What the server knows.
+
+    Attributes:
+        host: The request's Host header.
+        forwarded_for: The addresses in its X-Forwarded-For header, one for each proxy.
+        open_files: How many files the server can open.
+        settings: The settings that differ from their defaults, without secrets.
+    """
+
+    version: str
+    host: str
+    forwarded_for: list[str]
+    open_files: int
+    settings: dict[str, str]
+
+
+def doctor_signer(secret: bytes) -> TimestampSigner:
+    """Return the signer of the doctor's requests, so that others get no answer."""
+    return TimestampSigner(secret, salt="doctor")
+
+
+# Skip the creation time of each metric, which would double the output.
+disable_created_metrics()
 
 
 class Metrics:
@@ -67,13 +157,6 @@ class Metrics:
 
 def is_limit(code: str) -> bool:
     return code in LIMITS or http_status(code) == 429
-
-
-P = ParamSpec("P")
-T = TypeVar("T")
-
-# The methods that run for each command, and for each event of a class.
-APPENDS = ("append", "append_to_class")
 
 
 class StoreMonitor:
