@@ -4,6 +4,7 @@ from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
+from engine.operations import OperationKind
 from webapp.classroom.events import Design, DesignScore, Kind, Move, Reply, Status, Variant
 
 Phase: TypeAlias = Literal["intro", "message", "play", "results", "replay"]
@@ -20,7 +21,7 @@ class Versioned(Struct, frozen=True):
 class OperationResult(Struct, frozen=True):
     """An operation in an activity. `nodes` made up its quorum, in order. A `stale` read has `missed` a newer value."""
 
-    type: Literal["write", "read"]
+    type: OperationKind
     status: Status
     value: str | None
     nodes: tuple[str, ...]

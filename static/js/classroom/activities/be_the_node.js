@@ -74,7 +74,7 @@ function tally({ type, status, nodes, needed }) {
   return html`${badge(type)}${slots} ${status === "fail" ? words("gave_up") : words("needs", {}, needed - nodes.length)}`;
 }
 
-/** @param {IncomingMessage["type"]} type */
+/** @param {string} type of a message or an operation */
 const badge = (type) => html`<span class="badge">${type === "read" ? "B" : "A"}</span>`;
 
 /** @param {Activity} activity @param {Own} own */
