@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, TypeAlias, 
 
 from msgspec import Meta, Struct, defstruct, structs
 
-from engine.operations import OperationKind
+from engine.operations import TOMBSTONE, OperationKind
 from engine.settings import Count, Settings
 from engine.units import SECOND, Us
 from engine.values import ActorId, ClientId, Key, MessageId, NodeId, Value
@@ -30,7 +30,7 @@ class Write(_Command, frozen=True, tag="write"):
 
     client: ClientId
     key: Key
-    value: Value
+    value: Annotated[Value, Meta(pattern=f"[^{TOMBSTONE}]")]
     via: NodeId | None = None
     w: Count | None = None
 
@@ -61,7 +61,28 @@ class Read(_Command, frozen=True, tag="read"):
         return self.r
 
 
-OperationCommand: TypeAlias = Write | Read
+class Delete(_Command, frozen=True, tag="delete"):
+    """Delete a key by writing a tombstone: a record with a new version and the value ∅. Reads then find nothing.
+
+    Nodes store and repair a tombstone like any other record, and keep it forever. Otherwise, a replica that missed the
+    delete would bring the old value back. With version vectors, it only replaces what its client has seen, and is a
+    sibling of any other value. ``via`` and ``w`` work as in a write.
+    """
+
+    client: ClientId
+    key: Key
+    via: NodeId | None = None
+    w: Count | None = None
+
+    kind: ClassVar[OperationKind] = "delete"
+    value: ClassVar[str] = TOMBSTONE
+
+    @property
+    def own_quorum(self) -> int | None:
+        return self.w
+
+
+OperationCommand: TypeAlias = Write | Read | Delete
 """The commands that begin an operation: one for each row of ``OPERATION_TYPES``."""
 
 

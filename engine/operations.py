@@ -10,7 +10,10 @@ from msgspec import Struct
 
 from engine.values import Says
 
-OperationKind: TypeAlias = Literal["read", "write"]
+OperationKind: TypeAlias = Literal["read", "write", "delete"]
+
+TOMBSTONE = "∅"
+"""The value that a delete stores. No client can write it, and a read that finds it returns nothing."""
 
 
 class OperationType(Struct, frozen=True, kw_only=True, gc=False):
@@ -44,6 +47,7 @@ class OperationType(Struct, frozen=True, kw_only=True, gc=False):
 OPERATION_TYPES: dict[OperationKind, OperationType] = {
     "read": OperationType(reads=True, quorum="r", says="value", letter="r", is_basic=True),
     "write": OperationType(writes=True, takes_value=True, quorum="w", says="ack", letter="w", is_basic=True),
+    "delete": OperationType(writes=True, quorum="w", says="ack", letter="d"),
 }
 
 

@@ -4,6 +4,8 @@ A write is *known* once it's acknowledged, or a read has returned it. A read is 
 the read began. Real time decides which write is newer: the one that began after the other was known. So a wrong clock
 or a failover can't hide a lost write. Between concurrent writes, the higher version is newer, as it is for the nodes.
 Only in that case can a history with a stale read still be linearizable.
+
+A delete is a write. But a read that finds nothing isn't stale if it would have been right to find the latest tombstone.
 """
 
 from collections import defaultdict, deque
@@ -14,7 +16,7 @@ from engine.changes import Change, ClusterState, OperationState, StaleReadState
 from engine.checks.staleness import LOWEST, Rank, rank_of
 from engine.cluster import has_siblings, protocol_of
 from engine.journal import OPERATIONS_KEPT
-from engine.operations import reads, writes
+from engine.operations import TOMBSTONE, reads, writes
 from engine.units import Us
 
 
@@ -62,6 +64,7 @@ class LiveStaleReads:
         self._has_vectors = False
         self._has_leader = False
         self._writes: dict[str, _Write] = {}
+        self._latest_delete: dict[str, str] = {}
         self._acknowledged: defaultdict[str, _Newest] = defaultdict(_Newest)
         self._returned: defaultdict[str, _Newest] = defaultdict(_Newest)
         # The newest acknowledged and returned writes when each operation in progress began.
@@ -91,6 +94,8 @@ class LiveStaleReads:
         acknowledged, returned = self._acknowledged[state.key], self._returned[state.key]
         if writes(state.type) and operation not in self._writes:
             self._writes[operation] = _Write(state.invoked_us)
+            if state.value == TOMBSTONE:
+                self._latest_delete[state.key] = operation
         if state.outcome == "pending":
             if operation not in self._pending:
                 self._pending[operation] = acknowledged.before(at_us), returned.before(at_us)
@@ -101,15 +106,20 @@ class LiveStaleReads:
         got: dict[str, _Write] = {}
         for record in state.siblings or (state,):
             name = operation if writes(state.type) else record.write
-            if name is None or record.value is None:
+            if name is None:
                 continue
             write = got[name] = self._writes[name]
             write.rank = max(write.rank, rank_of(record.version))
             if write.known_us is None:
                 write.known_us = at_us
             newest = acknowledged if writes(state.type) else returned
-            newest.add(_Sighting(name, record.value, state.client, at_us, write.began_us, write.rank))
-        return self._judge(got, *known) if reads(state.type) else None
+            newest.add(_Sighting(name, record.value or TOMBSTONE, state.client, at_us, write.began_us, write.rank))
+        stale = self._judge(got, *known) if reads(state.type) else None
+        found_nothing = all(record.value in (None, TOMBSTONE) for record in state.siblings or (state,))
+        if stale and found_nothing and (delete := self._latest_delete.get(state.key)):
+            values = (tuple(seen for seen in sightings if seen.value != TOMBSTONE) for sightings in known)
+            return self._judge(got | {delete: self._writes[delete]}, *values)
+        return stale
 
     def _judge(
         self, got: dict[str, _Write], acknowledged: tuple[_Sighting, ...], returned: tuple[_Sighting, ...]

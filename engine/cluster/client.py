@@ -14,7 +14,7 @@ from engine.changes import Answer, Fact, OperationState, siblings
 from engine.cluster.actor import Actor, Role, Timer, handles, handles_refusal
 from engine.commands import OperationCommand
 from engine.kernel.network import Message
-from engine.operations import OPERATION_TYPES, OperationKind, OperationType
+from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind, OperationType
 from engine.outcomes import OUTCOMES, Refused
 from engine.settings import Settings
 from engine.units import Us
@@ -106,7 +106,7 @@ class Invocation(Struct, eq=False):
         """Return the value that the client writes, or that it reads from the newest record that was found."""
         if self.type.writes:
             return self.value
-        return found.value if found else None
+        return found.value if found and found.value != TOMBSTONE else None
 
     def conclude(self, code: str, at_us: Us) -> None:
         self.code, self.pending, self.responded_us = code, False, at_us

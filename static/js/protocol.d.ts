@@ -267,7 +267,7 @@ export interface MessageState {
 export interface OperationState {
   readonly kind: "operation";
   readonly client: string;
-  readonly type: "read" | "write";
+  readonly type: "delete" | "read" | "write";
   readonly key: string;
   readonly value: string | null;
   readonly version: Version | null;
@@ -297,7 +297,7 @@ export interface CoordinationState {
   readonly kind: "coordination";
   readonly node: string;
   readonly operation: string;
-  readonly type: "read" | "write";
+  readonly type: "delete" | "read" | "write";
   readonly key: string;
   readonly value: string | null;
   readonly version: Version | null;
@@ -802,7 +802,7 @@ export interface DesignScore {
  * An operation in an activity. `nodes` made up its quorum, in order. A `stale` read has `missed` a newer value.
  */
 export interface OperationResult {
-  readonly type: "read" | "write";
+  readonly type: "delete" | "read" | "write";
   readonly status: "fail" | "ok" | "overwritten" | "pending" | "stale" | "unknown";
   readonly value: string | null;
   readonly nodes: readonly string[];
@@ -1023,6 +1023,21 @@ export interface ReadCommand {
   readonly key: string;
   readonly via?: string | null;
   readonly r?: number | null;
+}
+
+/**
+ * Delete a key by writing a tombstone: a record with a new version and the value ∅. Reads then find nothing.
+ *
+ * Nodes store and repair a tombstone like any other record, and keep it forever. Otherwise, a replica that missed the
+ * delete would bring the old value back. With version vectors, it only replaces what its client has seen, and is a
+ * sibling of any other value. `via` and `w` work as in a write.
+ */
+export interface DeleteCommand {
+  readonly type: "delete";
+  readonly client: string;
+  readonly key: string;
+  readonly via?: string | null;
+  readonly w?: number | null;
 }
 
 /**
@@ -1854,6 +1869,7 @@ export interface InClassRequest {
 export type RoomCommand =
   WriteCommand |
   ReadCommand |
+  DeleteCommand |
   WorkloadCommand |
   AddClientCommand |
   CrashCommand |

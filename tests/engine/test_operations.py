@@ -1,13 +1,27 @@
 """The table of operations, and the code that has to follow it."""
 
+import io
+import random
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import suppress
 from typing import Any, get_args
 
 import pytest
 
-from engine.checks import HistoryError, Monitor, Operation
-from engine.commands import OperationCommand
+from engine import Refused, Scenario, Simulation
+from engine.changes import Change, NoteState, StaleReadState, VerdictState
+from engine.checks import HistoryError, LiveVerdict, Monitor, Operation, from_changes, linearizable, sessions, to_json
+from engine.checks.linearizability.search import search
+from engine.checks.stale_reads import LiveStaleReads
+from engine.cluster.protocol import PROTOCOLS
+from engine.commands import Configure, Crash, Heal, OperationCommand, Partition, Restart
 from engine.operations import OPERATION_TYPES, OperationKind, OperationType, reads, writes
-from webapp.i18n.catalog import ENGLISH
+from engine.units import MS
+from tests.support.protocols import chain_replication
+from webapp.histories import read_histories
+from webapp.histories.jepsen import write_edn
+from webapp.i18n.catalog import ENGLISH, narrate, sentence
 
 COMMANDS = {command.kind: command for command in get_args(OperationCommand)}
 TEXTS = ("operation.{}", "operation.doing.{}", "action.{}", "move.{}", "move.{}_key", "history.kind.{}")
@@ -44,3 +58,62 @@ def test_the_live_check_refuses_what_only_the_search_can_judge() -> None:
     for add in (Monitor().begin, Monitor().observe):
         with pytest.raises(HistoryError, match="unknown_op"):
             add(append)
+
+
+@pytest.fixture
+def strategies() -> Iterator[list[str]]:
+    with chain_replication():
+        yield list(PROTOCOLS)
+
+
+def random_run(strategy: str, seed: int) -> list[Change]:
+    """Run all operations of the table on one key, with faults, and with quorums that are often too small."""
+    rng = random.Random(seed)
+    choices = {
+        "w": (1, 1, 1, 2),
+        "r": (1, 1, 1, 2),
+        "versions": ("counter", "ask", "clock", "vector"),
+        "read_repair": ("off", "async", "blocking"),
+        "follower_reads": (False, True),
+        "latency": ("EVEN", "UNIFORM"),
+    }
+    settings = Configure(strategy=strategy, timeout_us=8 * MS, **{name: rng.choice(of) for name, of in choices.items()})
+    sim = Simulation(Scenario(name="t", title="", claim="", nodes=3, settings=settings), seed)
+    for step in range(30):
+        kind, node = rng.choice(list(OPERATION_TYPES)), f"n{rng.randint(1, 3)}"
+        value = [f"v{step}"] * OPERATION_TYPES[kind].takes_value
+        apart = Partition((("B", node), ("A", *sorted({"n1", "n2", "n3"} - {node}))))
+        fault = rng.choice((Crash(node), Restart(node), Restart(node), apart, apart, Heal()))
+        with suppress(Refused):
+            sim.apply(fault if step == 0 or rng.random() < 0.25 else COMMANDS[kind](rng.choice("AB"), "x", *value))
+        # With whole milliseconds, operations often begin at the very moment when others end.
+        sim.run_until(sim.now_us + rng.choice((0, 1, 2, 4, 9)) * MS)
+    return sim.take_changes()
+
+
+@pytest.mark.parametrize("runs", [25, pytest.param(1_500, marks=pytest.mark.long)])
+def test_the_live_verdict_and_the_full_check_agree(strategies: list[str], runs: int) -> None:
+    """They also agree with the search, which works differently, and with the exports after reading them back."""
+    words: Counter[str] = Counter()
+    for strategy in strategies:
+        succeeded: set[str] = set()
+        for seed in range(runs):
+            changes = random_run(strategy, seed)
+            watched = [change.fields for change in LiveStaleReads().watch(LiveVerdict().watch(changes))]
+            live = [state for state in watched if isinstance(state, VerdictState)][-1]
+            history = from_changes(changes)
+            word = linearizable(history).word
+            assert live.word == word == search(history).word, (strategy, seed)
+            for text in (to_json("h", history), "\n".join(write_edn(history)).encode()):
+                ((_, read_back),) = read_histories(io.BytesIO(text), "h", None)
+                assert linearizable(read_back.operations).word == word, (strategy, seed)
+            if strategy == "chain":
+                assert word == "ok" and not any(isinstance(state, StaleReadState) for state in watched), seed
+            notes = [state for state in watched if isinstance(state, NoteState) and strategy != "chain"]
+            texts = [narrate(note.code, note.facts) for note in notes]
+            texts += [sentence(f"check.{one.code}", one.facts) for one in (live, *sessions(history).values())]
+            assert [text for text in texts if "  " in text or " ." in text or " ," in text] == []
+            succeeded |= {operation.kind for operation in history if operation.end_us is not None}
+            words[word] += 1
+        assert succeeded == set(OPERATION_TYPES), strategy
+    assert min(words["ok"], words["violated"], words["unknown"]) >= runs / 5, words

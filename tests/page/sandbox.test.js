@@ -72,3 +72,17 @@ function world(page) {
       .map((parts) => [...parts].map((part) => part.textContent)),
   ]);
 }
+
+test("a delete is among the further controls, and leaves a tombstone", async () => {
+  const page = await openPage();
+  await page.command({ type: "set_speed", speed: 0.1 });
+  await page.press("form[data-client=A] [data-do=write]");
+  assert.equal(page.all("form[data-client=A] button").length, 2);
+  await until(() => page.scene.operations[0]?.[1].outcome === "ok");
+  page.one("#how").open = true;
+  await page.press("#how [data-do=delete]", "Delete x as A");
+  await until(() => page.texts("#stage .node .value").join("") === "∅∅∅∅∅");
+  await page.press("form[data-client=B] [data-do=read]");
+  await page.says("#caption", "B read x and got nothing.");
+  assert.equal(page.scene.verdict?.word, "ok");
+});

@@ -47,7 +47,7 @@ def _after(op: Operation, state: State) -> State | None:
     match op.kind:
         case "read":
             return state if op.value == value and op.expected in (None, version) else None
-        case "write":
+        case "write" | "delete":
             return written
         case "append":
             return f"{value or ''}{op.value}", version + 1

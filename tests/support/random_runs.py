@@ -17,6 +17,7 @@ from engine.checks.guarantees import lacks, missing
 from engine.cluster import all_notes, first_settings
 from engine.commands import COMMANDS, Command, Configure
 from engine.guarantees import Rule
+from engine.operations import OperationKind, writes
 from engine.outcomes import Refused
 from engine.settings import FIXED_SETTINGS, majority
 from engine.units import MS
@@ -87,19 +88,21 @@ class Run:
         self.rule, self.faults = rule, {*rule.faults, fault}
         self.scenario = scenario(rule, luck, without)
         self.sim = Simulation(self.scenario, seed)
+        self.deletes = random.Random(f"deletes {seed}")
+        self.delete_share = self.deletes.choice((0, 0.2, 0.5))
         self.changes: list[Change] = []
         self.log: list[tuple[int, Command]] = []
         self.clients = list(self.scenario.clients)
         self.nodes: dict[str, NodeState] = {}
         self.messages: dict[str, MessageState] = {}
-        self.newest: dict[tuple[str, str], tuple[Version, str | None]] = {}
+        self.newest: dict[tuple[str, OperationKind], tuple[Version, str | None]] = {}
         self.was_at_risk = False
         self.settings: ClusterState
         self.wait(0)
         share = luck.choice((0.1, 0.2, 0.5))
         moves = [
             move
-            for needed, move in MOVES.values()
+            for needed, move in dict.fromkeys(MOVES.values())
             if needed in self.faults | {None} and (luck.random() < share or needed == fault is not None)
         ]
         # A later write hides that an earlier one was lost, so some runs have few.
@@ -110,6 +113,7 @@ class Run:
         for step in sorted(set(range(self.steps)).difference(skipped)):
             # Each step has its own random numbers, so leaving one out changes the others as little as possible.
             self.luck = luck = random.Random(seed * 100 + step)
+            self.deletes.seed(f"deletes {seed} {step}")
             for part in luck.choice(moves if moves and luck.random() < 0.5 else usual)(self):
                 self.do(part)
             self.wait(luck.choice(pauses))
@@ -149,7 +153,7 @@ class Run:
                 self.newest[state.key, state.type] = max(seen, self.newest.get((state.key, state.type), seen))
         self.was_at_risk |= any(self._can_miss(*which, *seen) for which, seen in self.newest.items())
 
-    def _can_miss(self, key: str, kind: str, version: Version, write: str | None) -> bool:
+    def _can_miss(self, key: str, kind: OperationKind, version: Version, write: str | None) -> bool:
         """Return True if enough nodes for a read or an election lack a value that the rule protects.
 
         Waiting for exactly these nodes to form a quorum would take far more runs.
@@ -157,10 +161,10 @@ class Run:
         nodes = self.sim._cluster.nodes
         placement = next(iter(nodes.values())).placements[0]
         disks = [nodes[node].storage for node in placement.replicas(key) if node in nodes]
-        if "leader_knows_all" in self.rule.needs and self.settings.failover_us and kind == "write":
+        if "leader_knows_all" in self.rule.needs and self.settings.failover_us and writes(kind):
             lacking = sum(all(entry.record.write != write for entry in reversed(disk.log)) for disk in disks)
             return lacking >= majority(placement.n)
-        if ("overlap" if kind == "write" else "write_back") in self.rule.needs:
+        if ("overlap" if writes(kind) else "write_back") in self.rule.needs:
             lacking = sum(all(record.version < version for record in disk.records.get(key, ())) for disk in disks)
             return lacking >= placement.r
         return False
@@ -225,8 +229,10 @@ def _operation(run: Run, quorum: int) -> tuple[str, str, str | None, int | None]
 
 
 def _write(run: Run) -> Steps:
+    """Write or delete. So every fault that comes in the middle of a write also comes in the middle of a delete."""
     client, key, via, w = _operation(run, run.settings.w)
-    yield commands.Write(client, key, f"v{len(run.log)}", via, w)
+    is_delete = run.deletes.random() < run.delete_share
+    yield commands.Delete(client, key, via, w) if is_delete else commands.Write(client, key, f"v{len(run.log)}", via, w)
 
 
 def _read(run: Run) -> Steps:
@@ -345,6 +351,7 @@ Move: TypeAlias = Callable[[Run], Iterable[Command | int]]
 # For each command: the fault that it is, if any, and a move that uses it.
 MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.Write: (None, _write),
+    commands.Delete: (None, _write),
     commands.Read: (None, _read),
     commands.Workload: (None, _workload),
     commands.AddClient: (None, _add_client),

@@ -1,5 +1,7 @@
 """Histories in one line: ``w(1) 0-5 by A`` is a write, ``r(1) 6-9 by B`` a read, ``r() ...`` of the initial value.
 
+``d() 0-5 by A`` is a delete.
+
 An end of ``?`` means that the operation got no answer. ``@3`` is a version with counter 3 and the client as its writer,
 ``@3A`` has another writer. IDs are ``1``, ``2``, ... in the story's order.
 """
@@ -9,7 +11,7 @@ import re
 from engine.checks import Operation
 from engine.values import Version
 
-_OPERATION = re.compile(r"([wr])\((\w*)\)(?:@(\d+)(\w*))? (-?\d+)-(\d+|\?) by (\w+)(?: on (\w+))?")
+_OPERATION = re.compile(r"([wrd])\((\w*)\)(?:@(\d+)(\w*))? (-?\d+)-(\d+|\?) by (\w+)(?: on (\w+))?")
 
 
 def story(text: str) -> list[Operation]:
@@ -24,7 +26,7 @@ def _operation(name: str, text: str) -> Operation:
     return Operation(
         id=name,
         client=client,
-        kind="write" if kind == "w" else "read",
+        kind={"w": "write", "r": "read", "d": "delete"}[kind],
         key=key or "x",
         value=value or None,
         start_us=int(start),

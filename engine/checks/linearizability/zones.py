@@ -15,12 +15,15 @@ touch don't overlap.
 
 Responses are added in order of time, each in O(log n), apart from moving the tail of a list, which is a fast memory
 copy. That finds the first response that no order of the operations explains, and it also works while a run continues.
+
+A delete is a zone that no read belongs to. Clients can't tell which delete left a key empty, or whether it was ever
+written, so ``_EmptyReads`` checks the reads that find nothing after a delete has begun.
 """
 
-from bisect import bisect_left
+from bisect import bisect_left, bisect_right, insort
 from collections.abc import Iterable
 
-from msgspec import Struct
+from msgspec import Struct, structs
 
 from engine.changes import Fact
 from engine.checks.history import INITIAL, HistoryError, Operation, WriteId, quoted
@@ -47,6 +50,8 @@ class Zone(Struct, eq=False):
     last_us: Us
     first: Operation | None = None
     first_read: Operation | None = None
+    # Its index among the responses of ``_EmptyReads``.
+    place: int = 0
 
 
 def _zone(write: Operation | None) -> Zone:
@@ -54,12 +59,120 @@ def _zone(write: Operation | None) -> Zone:
     return Zone(write, write, _NEVER, write.start_us) if write else Zone(None, None, _BEFORE, _BEFORE)
 
 
+def _name(write: Operation) -> WriteId | tuple[str]:
+    """Return the name of a write's zone: its value, or the ID of a delete."""
+    return (write.id,) if write.value is None else write.value
+
+
+class _Order(Struct, gc=False):
+    """How the best order of the responses so far ends.
+
+    Attributes:
+        empty_until_us: The last moment at which the key was empty, or _NEVER if it still is.
+        deleted_us: When the latest delete took effect.
+        deletes: How many deletes have taken effect.
+        forward_us: The latest forward zone. Nothing else can take effect inside it.
+        borrowed_us: When the latest response made a pending delete take effect, if it did.
+        returned_us: The same for the delete that has ended with the latest response.
+    """
+
+    empty_until_us: Us = _NEVER
+    deleted_us: Us = _BEFORE
+    deletes: int = 0
+    forward_us: tuple[Us, Us] = (_BEFORE, _BEFORE)
+    borrowed_us: Us | None = None
+    returned_us: Us | None = None
+
+
+class _EmptyReads:
+    """Check that each read that found nothing can follow a delete, with no write in between.
+
+    The order is greedy. Everything takes effect as late as possible, because a later delete explains more reads. A
+    write takes effect just before a delete if it can, where it does no harm. If a read needs a delete, it borrows a
+    pending one, and the first to end counts as that one (earliest deadline first). When a zone grows, only the order
+    from its first response on is rebuilt.
+    """
+
+    def __init__(self) -> None:
+        self.deletes_began_us: list[Us] = []
+        # The empty reads, and each zone at its first response, in order of time.
+        self._responses: list[Zone | Operation] = []
+        self._last_read = -1
+        # The order after each of the first responses, and when the deletes that are then borrowed took effect.
+        self._orders: list[_Order] = []
+        self._borrowed_us: list[Us] = []
+
+    def add(self, response: Zone | Operation) -> None:
+        if isinstance(response, Zone):
+            response.place = len(self._responses)
+        else:
+            self._last_read = len(self._responses)
+        self._responses.append(response)
+
+    def rewind(self, zone: Zone) -> None:
+        """Forget the part of the order that depends on a zone."""
+        while len(self._orders) > zone.place:
+            order = self._orders.pop()
+            if order.borrowed_us is not None:
+                self._borrowed_us.pop()
+            if order.returned_us is not None:
+                insort(self._borrowed_us, order.returned_us)
+
+    def unexplained(self) -> tuple[Operation, Zone] | None:
+        """Return the first read that no delete explains, and the last value that was in effect before it began."""
+        while len(self._orders) <= self._last_read:
+            response = self._responses[len(self._orders)]
+            order = structs.replace(self._orders[-1], borrowed_us=None, returned_us=None) if self._orders else _Order()
+            if isinstance(response, Zone):
+                self._place(order, response)
+            elif not self._explain(order, response):
+                zones = (one for one in reversed(self._responses) if isinstance(one, Zone) and not _is_delete(one))
+                return response, next(zone for zone in zones if zone.first_us < response.start_us)
+            self._orders.append(order)
+        return None
+
+    def _place(self, order: _Order, zone: Zone) -> None:
+        if _is_delete(zone):
+            place = bisect_left(self._borrowed_us, zone.last_us)
+            if place < len(self._borrowed_us):
+                order.returned_us = self._borrowed_us.pop(place)
+            else:
+                self._delete(order, zone.first_us)
+        elif zone.last_us > order.deleted_us:
+            order.empty_until_us = min(order.empty_until_us, zone.first_us)
+            if zone.last_us > zone.first_us:
+                order.forward_us = zone.first_us, zone.last_us
+
+    def _explain(self, order: _Order, read: Operation) -> bool:
+        """Return True if the key was empty during a read, if necessary by borrowing a delete."""
+        if read.start_us <= order.empty_until_us:
+            return True
+        self._delete(order, read.end_us or 0)
+        if order.deleted_us < read.start_us or order.deletes > bisect_right(self.deletes_began_us, order.deleted_us):
+            return False
+        order.borrowed_us = order.deleted_us
+        self._borrowed_us.append(order.deleted_us)
+        return True
+
+    @staticmethod
+    def _delete(order: _Order, deadline_us: Us) -> None:
+        """Let a delete take effect at a deadline, or before the forward zone that contains the deadline."""
+        first_us, last_us = order.forward_us
+        is_inside = deadline_us < last_us
+        order.deleted_us, order.empty_until_us = (first_us, first_us) if is_inside else (deadline_us, _NEVER)
+        order.deletes += 1
+
+
+def _is_delete(zone: Zone) -> bool:
+    return zone.write is not None and zone.write.value is None
+
+
 class Register:
-    """The check of one key. ``verdict`` covers everything so far. Once violated, it stays violated."""
+    """The check of one key. ``verdict`` covers everything so far. Once time has passed, a violation is final."""
 
     def __init__(self) -> None:
         self.verdict = LINEARIZABLE
-        self._zones: dict[WriteId | None, Zone] = {None: _zone(None)}
+        self._zones: dict[WriteId | tuple[str] | None, Zone] = {None: _zone(None)}
         # Forward zones by first_us. They don't overlap, so they are also sorted by last_us.
         self._forward: list[Zone] = []
         self._forward_firsts: list[Us] = []
@@ -71,30 +184,55 @@ class Register:
         self._backward_lasts: list[Us] = []
         self._lost: Zone | None = None
         self._violation: tuple[Operation, Zone, Zone] | None = None
+        self._empty_reads = _EmptyReads()
+        # The reads that ended at the moment of the violation, from the offending one on, and the verdict before them.
+        self._tied: list[Operation] = []
+        self._verdict_before = LINEARIZABLE
 
     def begin(self, write: Operation) -> None:
         """Add a write that has begun. Raises HistoryError (written_twice)."""
-        known = self._zones.setdefault(write.value, _zone(write))
+        known = self._zones.setdefault(_name(write), _zone(write))
         if known.write is not write:
             first = known.write.id if known.write else ""
             raise HistoryError("written_twice", "value", value=write.label, first=first)
+        if write.value is None:
+            insort(self._empty_reads.deletes_began_us, write.start_us)
+            # Times that touch order nothing, so a delete may explain a read that has just ended.
+            if self._tied and self._tied[0].end_us == write.start_us:
+                reads, self._tied, self._lost, self.verdict = self._tied, [], None, self._verdict_before
+                for read in reads:
+                    self.respond(read)
 
     def respond(self, operation: Operation) -> None:
         """Add an operation that has ended, in order of time. Raises HistoryError (written_twice)."""
-        zone = self._zones.get(operation.value)
         if operation.writes:
+            zone = self._zones.get(_name(operation))
             if zone is None or zone.write is None or zone.write.id != operation.id:
                 self.begin(operation)
-                zone = self._zones[operation.value]
+                zone = self._zones[_name(operation)]
             zone.write = operation
             if zone.first_us == _NEVER:
                 self._add_first_response(zone, operation)
         elif self.verdict.word == "violated":
-            if zone is not None and zone is self._lost:
+            if operation.end_us == self._tied[0].end_us:
+                self._tied.append(operation)
+            if self._lost is not None and self._lost is self._zones.get(operation.value):
                 self._reclassify_as_stale(operation)
-        elif operation.siblings > 1:
+        else:
+            self._verdict_before = self.verdict
+            self._read(operation)
+            if self.verdict.word != "violated" and (unexplained := self._empty_reads.unexplained()):
+                self.verdict = _not_deleted(operation, self._zones[operation.value], *unexplained)
+            if self.verdict.word == "violated":
+                self._tied = [operation]
+
+    def _read(self, operation: Operation) -> None:
+        zone, deletes_began_us = self._zones.get(operation.value), self._empty_reads.deletes_began_us
+        if operation.siblings > 1:
             if self.verdict.word == "ok":
                 self.verdict = undecidable(operation)
+        elif operation.value is None and deletes_began_us and deletes_began_us[0] <= (operation.end_us or 0):
+            self._empty_reads.add(operation)
         elif zone is None or (zone.write is not None and zone.write.start_us > (operation.end_us or 0)):
             self.verdict = from_nowhere(operation, (one.write for one in self._zones.values() if one.write))
         else:
@@ -112,17 +250,21 @@ class Register:
         assert operation.end_us is not None
         zone.first, zone.first_us = operation, operation.end_us
         self._add_backward(zone)
+        self._empty_reads.add(zone)
 
     def _extend(self, zone: Zone, read: Operation) -> None:
         """Add a read that began later than the rest of its zone. Only such a read can extend a zone."""
         was_forward = zone.last_us > zone.first_us
+        before = zone.last, zone.last_us
         zone.last, zone.last_us = read, read.start_us
+        self._empty_reads.rewind(zone)
         if zone.last_us > zone.first_us:
             against = self._against_forward(zone, was_forward)
         else:
             against = self._around_backward(zone)
         if against is not None:
             self._violated(read, zone, against)
+            zone.last, zone.last_us = before
         elif zone.last_us <= zone.first_us:
             self._add_backward(zone)
 
@@ -225,7 +367,7 @@ def explain(read: Operation, seen: Zone, newer: Zone) -> Verdict:
     # The writes alone show which value is newer.
     in_order = seen.first_us < write.start_us
     if in_order and write.end_us is not None and write.end_us < read.start_us:
-        code = "stale_read" if first else "lost_write"
+        code = "stale_read" if first or _is_delete(newer) else "lost_write"
         return Verdict("violated", initial(code, missing), facts, distinct(read.id, write.id, *_before(write, seen)))
     assert first is not None and first.end_us is not None and last is not None
     if first.end_us >= read.start_us:
@@ -240,6 +382,25 @@ def explain(read: Operation, seen: Zone, newer: Zone) -> Verdict:
     facts["last"] = last.client
     witness = distinct(read.id, first.id, write.id, last.id, *_before(last, seen))
     return Verdict("violated", "new_old_inversion_by_read", facts, witness)
+
+
+def _not_deleted(read: Operation, seen: Zone, empty_read: Operation, stored: Zone) -> Verdict:
+    """Explain why no delete is left for a read that found nothing after ``stored`` was in effect.
+
+    ``read`` is that read, or a later one that shows that the key had the value ``seen`` for longer.
+    """
+    assert stored.write is not None and stored.last is not None
+    facts: dict[str, Fact] = {"key": read.key}
+    if read.value is None:
+        witness = distinct(read.id, stored.last.id, *_before(empty_read, stored))
+        facts |= {"reader": read.client, "newer": stored.write.label}
+        return Verdict("violated", "changed_back_initial", facts, witness)
+    facts["value"] = read.label
+    witness = distinct(read.id, empty_read.id, *_before(empty_read, seen))
+    if seen.first_us < empty_read.start_us and (empty_read.end_us or 0) < read.start_us:
+        return Verdict("violated", "changed_back", facts | {"reader": read.client, "newer": ""}, witness)
+    witness = distinct(*witness, *_before(empty_read, stored))
+    return Verdict("violated", "unexplained_read", facts | {"client": read.client}, witness)
 
 
 def _before(operation: Operation, seen: Zone) -> tuple[str, ...]:

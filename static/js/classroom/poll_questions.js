@@ -17,6 +17,9 @@ import { hasSiblings, protocolOf } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
 import { reads, writes } from "../model/operations.js";
 
+/** The value that a delete stores: see engine/operations.py. */
+const TOMBSTONE = "∅";
+
 /** The choices of a question without text. */
 const LETTERS = [..."ABCD"];
 /** How many operations to search for one that answers a question. */
@@ -69,13 +72,15 @@ export function newValue({ records }) {
  * @param {number} most
  */
 function found({ key, nodes, records, operations, cluster }, most) {
+  /** A read that finds a tombstone returns nothing. @param {string | null} value */
+  const returned = (value) => (value === TOMBSTONE ? null : value);
   const pending = operations
     .filter(([, { type, key: of, outcome }]) => writes(type) && of === key && outcome === "pending")
-    .map(([, { value }]) => value);
-  const stored = [...nodes].sort((a, b) => a.behind - b.behind).map(({ record }) => record?.value ?? null);
+    .map(([, { value }]) => returned(value));
+  const stored = [...nodes].sort((a, b) => a.behind - b.behind).map(({ record }) => returned(record?.value ?? null));
   const beside = records
     .filter((record) => record.key === key)
-    .flatMap((record) => record.siblings.map(({ value }) => value));
+    .flatMap((record) => record.siblings.map(({ value }) => returned(value)));
   const values = [...new Set([...pending, ...stored, ...beside].filter((value) => value !== null))];
   const others = [
     ...(hasSiblings(cluster) && values.length > 1 ? [t("polls.read.several")] : []),

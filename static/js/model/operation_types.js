@@ -22,5 +22,15 @@ export const OPERATION_TYPES = {
     "letter": "w",
     "is_basic": true,
     "permission": "operate"
+  },
+  "delete": {
+    "writes": true,
+    "reads": false,
+    "takes_value": false,
+    "quorum": "w",
+    "says": "ack",
+    "letter": "d",
+    "is_basic": false,
+    "permission": "operate"
   }
 };

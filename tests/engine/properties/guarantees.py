@@ -54,7 +54,7 @@ def _no_lost_writes(run: Run) -> Verdict:
     """The value at the end has to be from the last write, or from one that overlapped with it."""
     run.do(Configure(gossip_every_us=20 * MS))
     _convergence(run)
-    written = [operation for operation in from_changes(run.changes) if operation.kind == "write"]
+    written = [operation for operation in from_changes(run.changes) if operation.writes]
     if run.settings.versions == "vector" and run.settings.strategy != "leader":
         snapshot = run.sim.snapshot()
         verdicts = [durable([w for w in written if w.key == key], snapshot, _has_seen(run, key)) for key in KEYS]
@@ -62,7 +62,7 @@ def _no_lost_writes(run: Run) -> Verdict:
     for _ in range(20):  # An election may be in progress.
         before = len(run.changes)
         run.do(*(Read("A", key) for key in KEYS), 20 * MS)
-        reads = [operation for operation in from_changes(run.changes[before:]) if operation.kind == "read"]
+        reads = [operation for operation in from_changes(run.changes[before:]) if operation.reads]
         if len(reads) == len(KEYS):
             return linearizable([*written, *reads])
     return Verdict("unknown", "no_versions")  # A value that no one can read is lost, too.

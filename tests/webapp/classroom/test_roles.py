@@ -6,6 +6,7 @@ from typing import Any, get_args
 import pytest
 from msgspec import Struct
 
+from engine.operations import OPERATION_TYPES
 from tests.support.classroom import Person, call, code_of, new_class
 from tests.support.server import UNLIMITED, Server
 from webapp.app import ALL_REFUSALS, REQUESTS
@@ -136,7 +137,7 @@ def test_the_table_covers_every_request() -> None:
 
 
 def test_these_tests_cover_every_request() -> None:
-    tried = {f"command.{kind}" for kind in (*ROOM_ASKS, "read", "write")} | {f"class.{kind}" for kind in CLASS_ASKS}
+    tried = {f"command.{kind}" for kind in (*ROOM_ASKS, *OPERATION_TYPES)} | {f"class.{kind}" for kind in CLASS_ASKS}
     assert tried | set(INSIDE) | set(ELSEWHERE) | set(OVER_HTTP) == set(TABLE)
 
 
@@ -184,8 +185,9 @@ class Trial:
             who = client if mine else ("B" if client == "A" else "A")
             if who is not None:
                 more = {"where": place.where, "is_mine": mine}
-                self.check("command.write", place.person.command("write", client=who, key="x", value="v"), **more)
-                self.check("command.read", place.person.command("read", client=who, key="x"), **more)
+                for kind, row in OPERATION_TYPES.items():
+                    value = {"value": "v"} if row.takes_value else {}
+                    self.check(f"command.{kind}", place.person.command(kind, client=who, key="x", **value), **more)
 
     def of_the_class(self, person: Person) -> None:
         for kind, fields in CLASS_ASKS.items():

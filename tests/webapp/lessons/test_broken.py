@@ -173,3 +173,10 @@ def test_an_existing_lesson_is_not_overwritten(tmp_path: Path) -> None:
     refused = CliRunner().invoke(main, ["lessons", "new", "17-mine", "--folder", str(tmp_path)])
     assert refused.exit_code == 2
     assert (tmp_path / "17-mine.html").read_text() == "mine"
+
+
+def test_a_lesson_can_ask_for_a_delete(tmp_path: Path) -> None:
+    script = replaced("{type: write, client: A, key: x, value: pear}", "{type: delete, client: A, key: x}")
+    task = replaced("{type: write, outcome: fail}", "{type: delete, outcome: fail}")
+    assert problems(tmp_path, experiment=lambda text: task(script(text))) == []
+    assert problems(tmp_path, experiment=script), "a delete isn't the write that the task asks for"
