@@ -177,9 +177,9 @@ def _where_problems(kind: str, where: Where) -> Iterator[Problem]:
             yield field, f"{kind} has no field {field}"
             continue
         choices = _choices(shape)
-        for wanted in _scalars(test):
-            if choices is not None and wanted not in choices:
-                yield field, f"{field} must be one of {', '.join(sorted(map(str, choices)))}, not {wanted}"
+        for expected in _scalars(test):
+            if choices is not None and expected not in choices:
+                yield field, f"{field} must be one of {', '.join(sorted(map(str, choices)))}, not {expected}"
 
 
 def _scalars(test: Test) -> tuple[Scalar, ...]:

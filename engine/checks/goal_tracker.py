@@ -181,8 +181,8 @@ class LiveGoals:
 
     def __init__(self, scenario: Scenario) -> None:
         patterns: list[Pattern] = [*scenario.goals, *scenario.measures]
-        wanted = {field for pattern in patterns for field in _fields(pattern)}
-        self._derived = Derived(wanted)
+        requested = {field for pattern in patterns for field in _fields(pattern)}
+        self._derived = Derived(requested)
         self._trackers: list[_Tracker] = [
             *(_GoalTracker(goal, self._derived) for goal in scenario.goals),
             *(_MeasureTracker(measure, self._derived) for measure in scenario.measures),

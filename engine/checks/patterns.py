@@ -22,7 +22,7 @@ Matches: TypeAlias = Callable[[str, State], bool]
 
 
 class Derived:
-    """The fields of operations that aren't in their state. Only the ``wanted`` ones are computed.
+    """The fields of operations that aren't in their state. Only the ``requested`` ones are computed.
 
     - ``acks``: how many replicas have answered positively in this round, or 0 while a write asks for the newest version
     - ``took_ms``: the time from invocation to response
@@ -35,10 +35,10 @@ class Derived:
     are also None if versions aren't totally ordered.
     """
 
-    def __init__(self, wanted: Collection[str]) -> None:
-        self._wants_stale = not {"stale", "behind_ms"}.isdisjoint(wanted)
-        self._wants_saw = "saw" in wanted
-        self._wants_copies = "copies" in wanted
+    def __init__(self, requested: Collection[str]) -> None:
+        self._wants_stale = not {"stale", "behind_ms"}.isdisjoint(requested)
+        self._wants_saw = "saw" in requested
+        self._wants_copies = "copies" in requested
         self._ordered = True
         self._acknowledged: defaultdict[str, Acknowledged] = defaultdict(Acknowledged)
         self._ranks: dict[str, Rank] = {}
@@ -139,11 +139,11 @@ def _write_ids(record: RecordState) -> dict[str, None]:
 
 def matcher(kind: str, where: Where, derived: Derived) -> Matches:
     """Return a test for entities of this kind. A missing field is like one without a value."""
-    wanted = [test for field, test in where.items() if field == "id"]
+    id_tests = [test for field, test in where.items() if field == "id"]
     fields = [field for field in where if field != "id"]
     # Check the cheapest fields first, because most entities fail early.
     fields.sort(key=lambda field: (field in DERIVED.get(kind, {}), "." in field))
-    names = [_holds(test) for test in wanted]
+    names = [_holds(test) for test in id_tests]
     simple = [(attrgetter(field), _holds(where[field])) for field in fields if _is_plain(kind, field)]
     others = [(reader(kind, field, derived), _holds(where[field])) for field in fields if not _is_plain(kind, field)]
 

@@ -101,7 +101,7 @@ def _delay(kind: str, operation: str, nodes: Iterable[str]) -> list[Intercept]:
     return [Intercept(Hold, kind, node, operation) for node in nodes]
 
 
-def _asked(run: PlannedRun, kind: str, operation: str) -> list[str]:
+def _recipients(run: PlannedRun, kind: str, operation: str) -> list[str]:
     """Return the nodes that got these requests. They answer in the same order."""
     sent = (change.fields for change in run.changes if isinstance(change.fields, MessageState))
     return [*dict.fromkeys(one.target for one in sent if (one.type, one.operation) == (kind, operation))]
@@ -112,8 +112,8 @@ def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) 
         return [node for node in _nodes(settings) if node not in nodes]
 
     replicas = list(dry_run.simulation.replicas_of("x"))
-    written = _asked(dry_run, "put_request", "op2") or replicas
-    heard = (_asked(dry_run, "get_request", [*dry_run.operations][-1]) or replicas)[: replies(settings)]
+    written = _recipients(dry_run, "put_request", "op2") or replicas
+    heard = (_recipients(dry_run, "get_request", [*dry_run.operations][-1]) or replicas)[: replies(settings)]
     if name == "available":
         yield [_OLD, Crash(written[0]), Gap(MS), _NEW]
         yield [_OLD, Crash(heard[0]), Gap(MS), _READ]
@@ -146,9 +146,9 @@ def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) 
             yield [Skew("n1", 50 * MS), Gap(MS), structs.replace(first, via="n1"), _NEW, read]
         else:
             both = PlannedRun(dry_run.scenario, dry_run.simulation.seed, [first, _NEW])
-            consulted = _asked(both, "get_request", "op2")[: settings.r]
+            consulted = _recipients(both, "get_request", "op2")[: settings.r]
             yield [*_delay("put_request", "op1", consulted), first, _NEW, read]
-            informed = _asked(both, "put_request", "op1")[: settings.w]
+            informed = _recipients(both, "put_request", "op1")[: settings.w]
             delays = [
                 structs.replace(one, operation="op1") if one.type == "put_request" else one
                 for one in _keep_behind(others(informed))

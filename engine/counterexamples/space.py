@@ -80,7 +80,7 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
         return (self.operations,) if self.operations else PROGRAMS[self.guarantee]
 
     @property
-    def looks_at_disks(self) -> bool:
+    def checks_disks(self) -> bool:
         """Whether the guarantee depends on what happens after the last operation."""
         return self.guarantee in ("no_lost_writes", "convergence")
 
@@ -127,7 +127,7 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
             yield InjectedFault("loss", message.id, turn)
         if "delay" in self.faults and body.role == "request" and body.type != "get_request":
             # For clients, a message that arrives after the last operation is the same as a lost one.
-            after_last = "loss" not in self.faults or self.looks_at_disks
+            after_last = "loss" not in self.faults or self.checks_disks
             for later in range(turn + 1, turns + after_last):
                 yield InjectedFault("delay", message.id, later)
         # Lasting delays double the choices. Unless the cluster sends things again, a loss does almost the same.

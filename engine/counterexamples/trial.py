@@ -121,7 +121,7 @@ class Trial(Simulation):
 
     def _state(self, turn: int) -> Hashable:
         """Return everything that the rest of the run and its verdict depend on."""
-        held = [one for one in self._held if one[1] < len(self._program) or self._space.looks_at_disks]
+        held = [one for one in self._held if one[1] < len(self._program) or self._space.checks_disks]
         cluster = fingerprint(self._cluster, self._schedule, self._streams, [message for message, _ in held])
         results = tuple((one.id, one.value, one.version, one.siblings, one.end_us is None) for one in self._history())
         return self._program, turn, results, cluster, tuple(until for _, until in held), frozenset(self._stalled)

@@ -145,7 +145,7 @@ def attack(space: SearchSpace, faults: Sequence[InjectedFault]) -> AttackResult:
     feedback = violation(run.trial.verdict) if won else _why_it_held(space, run)
     changes = list(replay.stream(*log_of(run.scenario, space.seed)))
     answered_us = max(one.responded_us or 0 for one in run.operations.values())
-    ends_us = run.trial.now_us if space.looks_at_disks else max([answered_us, *(one.at_us for one in points)])
+    ends_us = run.trial.now_us if space.checks_disks else max([answered_us, *(one.at_us for one in points)])
     return AttackResult(won, len(faults), feedback, run.walkthrough(feedback), points, changes, ends_us)
 
 
@@ -166,7 +166,7 @@ def _play(space: SearchSpace, faults: Sequence[InjectedFault]) -> tuple[Playthro
     run, points = Playthrough(space, ()), []
     actor_faults = space.actor_faults(space.operations)
     # After the last operation, a fault only matters to a check of the disks.
-    for turn in range(len(space.operations) + space.looks_at_disks):
+    for turn in range(len(space.operations) + space.checks_disks):
         # A wipe follows its operation.
         if options := tuple(one for one in actor_faults if one.turn + (one.kind == "wipe") == turn):
             run = choose(run, options)
