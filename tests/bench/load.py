@@ -105,7 +105,7 @@ class Load:
     async def begin(self, alone: int, workload: int) -> None:
         self._tasks.append(asyncio.create_task(self.lags.watch()))
         self.teacher = await self.crowd.line()
-        await self.teacher.come(self.one.key)
+        await self.teacher.come(self.one.token)
         await self.teacher.does("workload", rate=workload, read_share=0.5, keys=3)
         self._tasks.append(asyncio.create_task(act(self.crowd, self.teacher, "A", TEACHER_EVERY_S)))
 
@@ -158,7 +158,7 @@ class Load:
         await asyncio.sleep(SETTLE_S)
         self.lags.ms.clear()
         for watched in self.crowd.rooms.values():
-            watched.begin_anew()
+            watched.restart()
 
     async def end(self) -> None:
         for task in self._tasks:

@@ -246,7 +246,7 @@ class Soak:
         rooms = self.crowd.rooms
         late_ms = [ms for watched in rooms.values() for ms in watched.late_ms()]
         for watched in rooms.values():
-            watched.begin_anew()
+            watched.restart()
         for left in [room for room, watched in rooms.items() if not watched.viewers]:
             del rooms[left]
         return percentile(late_ms, 99)

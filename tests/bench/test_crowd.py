@@ -17,7 +17,7 @@ from tests.support.server import Server
 async def a_lesson(server: Server) -> None:
     crowd = Crowd(server.address)
     one = new_class(server)
-    teacher = await crowd.member(one.key)
+    teacher = await crowd.member(one.token)
     students = [await crowd.member(one.join(f"Student {number}")) for number in range(2)]
     acting = asyncio.create_task(act(crowd, teacher, "A", every_s=0.2))
     async with asyncio.timeout(60):

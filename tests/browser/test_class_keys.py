@@ -25,7 +25,7 @@ def press(page: Page, *keys: str) -> None:
 
 def test_a_teacher_who_presses_too_often_ends_and_reveals_nothing(server: Server, open_page: Open) -> None:
     week = start(server, plan=plan_of(QUESTION, RACE))
-    page = open_page(f"{server.address}teach/{week.id}#owner={week.key}")
+    page = open_page(f"{server.address}teach/{week.id}#owner={week.token}")
     with Person(server, week.join("Anna")) as anna:
         offers(page, "Start")
         page.locator("#lecture-next").press("Space")

@@ -152,7 +152,7 @@ PAGES: dict[str, tuple[str, str, State]] = {
 CLASSES: dict[str, class_scenes.Scene] = {
     "class-teacher": class_scenes.teacher,
     "class-student": class_scenes.student,
-    "class-wall": class_scenes.wall,
+    "class-copies": class_scenes.copies,
     "class-code": class_scenes.code,
     "class-projector": class_scenes.projector,
     "class-second-vote": class_scenes.second_vote,

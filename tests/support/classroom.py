@@ -33,8 +33,8 @@ class Class(Struct):
 def new_class(server: Server, title: str = "Quorums") -> Class:
     answer = call(server, "POST", "classes", {"title": title})
     assert answer.status == 200, answer.text
-    told = json.loads(answer.content)
-    return Class(server, told["class_id"], told["code"], told["token"])
+    received = json.loads(answer.content)
+    return Class(server, received["class_id"], received["code"], received["token"])
 
 
 def call(server: Server, method: str, path: str, body: Any = None, token: str | None = None) -> Answer:
@@ -64,7 +64,7 @@ class Person(Client):
         super().__init__(server)
         self._socket.on("class", lambda view: self._hear("view", view))
         self._socket.on("own_view", lambda own: self._hear("own", own))
-        self._socket.on("roster", lambda told: self._hear("rows", told["rows"]))
+        self._socket.on("roster", lambda received: self._hear("rows", received["rows"]))
         self._socket.on("teacher_view", lambda shared: self._hear("teacher_views", [*self.teacher_views, shared]))
         self._socket.on("access_ended", lambda error: self._hear("access_errors", [*self.access_errors, error]))
         if token is not None:

@@ -29,18 +29,18 @@ class School:
 
     def __init__(self, folder: Path) -> None:
         self.site = Site(folder)
-        self.told: list[tuple[str, Any, str]] = []
+        self.emitted: list[tuple[str, Any, str]] = []
         self.out: list[tuple[str, str]] = []
-        self.classes = self.begin_anew()
+        self.classes = self.restart()
 
-    def begin_anew(self) -> Classes:
+    def restart(self) -> Classes:
         """Start again on the same store, as a new process would."""
         classes = Classes(
             SqlClassStore(self.site.store),
             self.site.rooms,
             lambda slug: LESSONS.get(slug).experiment,
             LESSONS.opening,
-            lambda event, value, to: self.told.append((event, value, to)),
+            lambda event, value, to: self.emitted.append((event, value, to)),
             lambda: self.site.wall_s,
             lambda: 1_700_000_000_000 + round(1000 * self.site.wall_s),
         )
@@ -168,7 +168,7 @@ class Lab(School):
     def roster_after(self, seconds: float) -> Roster:
         self.site.wall_s += seconds
         self.classes.tick()
-        return next(value for event, value, _ in reversed(self.told) if event == "roster")
+        return next(value for event, value, _ in reversed(self.emitted) if event == "roster")
 
     def running(self) -> list[bool]:
         return [self.site.rooms.current_run(room).pace.running for room in self.classes.state(self.id).group_rooms]

@@ -26,7 +26,7 @@ def entry(seq: int, command: str = "gossip", actor: str = "t") -> Entry:
     return Entry(seq, seq * 10, actor, f'{{"type":"{command}"}}')
 
 
-def told(seq: int, wall_ms: int = 5) -> ClassEntry:
+def class_entry(seq: int, wall_ms: int = 5) -> ClassEntry:
     return ClassEntry(seq, wall_ms, "owner", "stage", 0, '{"type":"hand_changed"}')
 
 

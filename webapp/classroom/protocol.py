@@ -33,7 +33,7 @@ ERRORS = {
     "unknown_group": (400, "The activity has no such group."),
     "group_is_final": (400, "The student's group is closed, so they cannot leave it."),
     "group_is_closed": (400, "The group has made a move, or the time for choosing a group is over."),
-    "group_full": (400, "The group has no free seat."),
+    "group_full": (400, "The group is full."),
     "teammate_moved": (409, "Another student of the group moved first."),
     "no_faults_left": (400, "The group has used all faults of this attempt."),
     "no_moves_left": (400, "The group has used all moves of this attempt."),

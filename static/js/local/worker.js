@@ -77,8 +77,7 @@ const CALLS = {
   },
 
   snapshot: takeSnapshot,
-  stream: (/** @type {string} */ language, /** @type {string} */ job) =>
-    host.stream(language, job, respond),
+  stream: (/** @type {string} */ language, /** @type {string} */ job) => host.stream(language, job, respond),
   restore: (/** @type {string} */ json) => host.restore(json),
   disconnect: (/** @type {number} */ viewer) => host.disconnect(viewer),
 };

@@ -108,7 +108,7 @@ def student(week: Class, owner: Person, students: list[Person], open_as: Callabl
     return page
 
 
-def wall(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
+def copies(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
     """Each student has changed their own copy."""
     owner.mode("solo")
     for place, alone in enumerate(students):

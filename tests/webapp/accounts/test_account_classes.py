@@ -9,9 +9,9 @@ from webapp.classroom.registry import Classes
 
 
 def owner_sees(person: Person, token: str) -> dict:
-    told = person.ask("/classes/mine", "POST", tokens=[token]).json
-    assert len(told) == 1
-    return told[0]
+    received = person.ask("/classes/mine", "POST", tokens=[token]).json
+    assert len(received) == 1
+    return received[0]
 
 
 def test_only_signed_in_teachers_can_start_a_class(site: Flask) -> None:
@@ -43,8 +43,8 @@ def test_on_another_device_the_classes_have_working_tokens(site: Flask) -> None:
     assert answer.json["account"]["name"] == "Two devices"
     found = second.classes()
     assert set(found) == set(made)
-    told = [owner_sees(second, found[class_id]) for class_id in made]
-    assert [(one["title"], one["role"]) for one in told] == [("Monday", "owner"), ("Tuesday", "owner")]
+    received = [owner_sees(second, found[class_id]) for class_id in made]
+    assert [(one["title"], one["role"]) for one in received] == [("Monday", "owner"), ("Tuesday", "owner")]
     assert second.ask(f"/classes/{made[0]}", "DELETE", found[made[0]]).status_code == 200
     assert set(first.classes()) == {made[1]}
 

@@ -137,11 +137,11 @@ def test_a_run_survives_a_restart_and_the_erasure_of_a_student(hall: Hall) -> No
     hall.answer("skip_write", "correct")
     hall.answer("hide_record", "correct")
     before = hall.own(2)
-    hall.begin_anew().arrive(hall.owner, "teacher")
+    hall.restart().arrive(hall.owner, "teacher")
     hall.wait()
     assert hall.own(2) == before
     list(erase_student(hall.classes.store, hall.site.store, hall.id, "m1"))
-    hall.begin_anew()
+    hall.restart()
     assert (hall.own(2).play, hall.own(2).names[0]) == (before.play, None)
     hall.do(2, c.AnswerMessage(2, "correct"))
     assert hall.own(2).play.operation.value == "pear"
@@ -168,7 +168,7 @@ def test_the_first_group_with_a_stale_read_wins(hall: Hall, variant: Variant, re
     hall.attack(0, "read")
     with pytest.raises(Refused, match="not_now"):
         hall.attack(1, "start_over")
-    hall.begin_anew()
+    hall.restart()
     assert hall.view.summary.finishers == (2, 1)
     hall.advance()
     assert hall.check_replay(2) == [reason]

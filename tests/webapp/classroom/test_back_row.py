@@ -36,7 +36,7 @@ def running(lab: Lab, rooms: list[str]) -> list[bool]:
 def erase(school: Lab | Hall, member: str) -> str:
     """Erase a student's data, and return the log that's left."""
     list(erase_student(school.classes.store, school.site.store, school.id, member))
-    school.begin_anew()
+    school.restart()
     return "".join(entry.event for entry in school.log(school.id)).lower()
 
 
@@ -51,7 +51,7 @@ def test_after_a_vote_only_missing_answers_count(lab: Lab, ending: c.ClassComman
         lab.teach(ending)
     else:
         lab.site.wall_s += 5
-    lab.begin_anew().do(ben, c.AnswerQuestion("q1", 0))
+    lab.restart().do(ben, c.AnswerQuestion("q1", 0))
     for student in (anna, ben):
         with pytest.raises(Refused, match="poll_closed"):
             lab.classes.do(student, c.AnswerQuestion("q1", 1))

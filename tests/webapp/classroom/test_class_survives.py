@@ -87,9 +87,9 @@ def test_accepted_answers_are_stored_exactly_once(server: Server) -> None:
         log = answers_of(server, one.id)
         for member, student in students.items():
             kept = [choice for who, choice in log if who == member]
-            told = accepted[member] + student.accepted
+            received = accepted[member] + student.accepted
             # At most one stored answer wasn't acknowledged. Repeated answers aren't stored.
-            possible = [told, [*told, student.under_way]]
+            possible = [received, [*received, student.under_way]]
             assert kept in [[one for at, one in enumerate(each) if at == 0 or each[at - 1] != one] for each in possible]
             accepted[member] = kept
     last = Counter(choices[-1] for choices in accepted.values() if choices)

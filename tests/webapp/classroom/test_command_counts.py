@@ -35,7 +35,7 @@ def test_a_member_who_reaches_the_limit_is_stopped_and_others_continue(school: S
         assert (refused.value.code, refused.value.facts) == ("member_full", {"max": EVENTS_OF_MEMBER_MAX})
         assert everything(school.classes.state(class_id)) == before
         # This also holds after a restart.
-        school.begin_anew()
+        school.restart()
     school.classes.do(calm, c.RaiseHand(True))
     school.classes.do(owner, c.LowerHand(busy.member))
     school.classes.do(owner, c.RemoveMember(busy.member))

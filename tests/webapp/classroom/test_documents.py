@@ -55,7 +55,7 @@ class FinishedClass:
         headers = {} if token is None else {"Authorization": f"Bearer {token}"}
         return self.http.open(path, method=method, headers=headers, **more)
 
-    def told(self, what: str, token: str | None = None, method: str = "GET", **more: Any) -> Any:
+    def fetch_json(self, what: str, token: str | None = None, method: str = "GET", **more: Any) -> Any:
         answer = self.ask(f"/classes/{self.id}/{what}".rstrip("/"), token or self.owner, method, **more)
         assert answer.status_code == 200, answer.text
         return json.loads(answer.text)
@@ -111,8 +111,8 @@ def test_the_list_has_classes_for_valid_tokens_and_errors_for_others(busy: Finis
     old = busy.invited("assistant")
     new = busy.do(busy.owner, c.Revoke("assistant")) or ""
     mine, not_mine, assistant, nonsense = busy.mine(busy.owner, old, new, "nonsense")
-    told = {key: mine[key] for key in ("role", "title", "ended", "members", "here", "rooms", "runs")}
-    assert told == {
+    received = {key: mine[key] for key in ("role", "title", "ended", "members", "here", "rooms", "runs")}
+    assert received == {
         "role": "owner",
         "title": "Quorums",
         "ended": False,
@@ -129,23 +129,23 @@ def test_the_list_has_classes_for_valid_tokens_and_errors_for_others(busy: Finis
 
 
 def test_each_room_is_listed_with_its_purpose(busy: FinishedClass) -> None:
-    held = busy.told("rooms")
+    held = busy.fetch_json("rooms")
     assert [(one["use"], one["member"]) for one in held] == [("stage", None), ("copy", NAME), ("copy", "Kim")]
     # Two writes and a crash, and maybe AddClient and clock commands.
     assert held[0]["commands"] >= 3
 
 
 def test_the_report_counts_copied_commands_once(busy: FinishedClass) -> None:
-    told = busy.told("report.json")
-    assert told["quorumscope_report"] == 1
-    first, other = told["members"]
+    received = busy.fetch_json("report.json")
+    assert received["quorumscope_report"] == 1
+    first, other = received["members"]
     assert first["commands"] == {"write": 2}
     assert other["commands"] == {}
-    assert told["staff"] == {"owner": {"crash": 1}}
-    assert told["questions"][0]["counts"] == [1, 1]
-    assert told["questions"][0]["right_share"] == 0.5
+    assert received["staff"] == {"owner": {"crash": 1}}
+    assert received["questions"][0]["counts"] == [1, 1]
+    assert received["questions"][0]["right_share"] == 0.5
     rows = list(csv.DictReader(io.StringIO(busy.ask(f"/classes/{busy.id}/report.csv", busy.owner).text[1:])))
-    question = f"Q1: {told['questions'][0]['question']}"
+    question = f"Q1: {received['questions'][0]['question']}"
     assert [(row["name"], row[question], row["Q1 right"], row["writes"]) for row in rows] == [
         (NAME, VALUE, "1", "2"),
         ("Kim", "nothing", "0", "0"),
@@ -156,7 +156,7 @@ def test_the_report_has_the_text_of_questions_from_a_lesson(site: FinishedClass)
     lesson = next(iter(site.lessons))
     step = next(step for step in lesson.experiment.steps if step.kind == "predict")
     site.do(site.owner, c.GoToStep(lesson.slug, step.id))
-    [question] = site.told("report.json")["questions"]
+    [question] = site.fetch_json("report.json")["questions"]
     assert question["lesson"] == lesson.slug
     assert len(question["choices"]) == len(step.choices) + 1
     assert " " in question["question"]
@@ -164,11 +164,11 @@ def test_the_report_has_the_text_of_questions_from_a_lesson(site: FinishedClass)
 
 
 def test_an_export_contains_everything_that_is_stored_for_the_class(busy: FinishedClass) -> None:
-    busy.told("replay", method="POST")
-    told = busy.told("export")
-    assert told["quorumscope_class"] == 1
-    assert told["class"]["id"] == busy.id
-    kinds = [line["event"]["type"] for line in told["log"]]
+    busy.fetch_json("replay", method="POST")
+    received = busy.fetch_json("export")
+    assert received["quorumscope_class"] == 1
+    assert received["class"]["id"] == busy.id
+    kinds = [line["event"]["type"] for line in received["log"]]
     assert kinds[:2] == ["class_opened", "member_joined"]
     assert {
         "question_asked",
@@ -178,14 +178,14 @@ def test_an_export_contains_everything_that_is_stored_for_the_class(busy: Finish
         "mode_changed",
         "member_placed",
     } <= set(kinds)
-    assert len(told["rooms"]) == 4
-    stage = next(room for room in told["rooms"] if room["id"] == busy.stage)
+    assert len(received["rooms"]) == 4
+    stage = next(room for room in received["rooms"] if room["id"] == busy.stage)
     assert {"type": "crash", "node": "n1"} in [line["command"] for line in stage["log"]]
-    assert len(told["replays"]) == 1
+    assert len(received["replays"]) == 1
 
 
 def test_a_replay_is_public_and_has_no_names(busy: FinishedClass) -> None:
-    run = busy.told("replay", method="POST")["id"]
+    run = busy.fetch_json("replay", method="POST")["id"]
     page = busy.http.get(f"/class-run/{run}").text
     boot = json.loads(page.split('id="boot">')[1].split("</script>")[0])
     kinds = [moment["kind"] for moment in boot["moments"]]
@@ -194,10 +194,10 @@ def test_a_replay_is_public_and_has_no_names(busy: FinishedClass) -> None:
     assert (question["question"], question["counts"]) == ("What will student-1 read?", [1, 1])
     recording = boot["run"]
     assert busy.rooms.row(recording).is_recording
-    told = page + busy.http.get(f"/r/{recording}/log.jsonl").text
-    assert VALUE in told
+    received = page + busy.http.get(f"/r/{recording}/log.jsonl").text
+    assert VALUE in received
     for secret in (NAME, "Kim", "Well done", busy.id, '"m1"'):
-        assert secret not in told
+        assert secret not in received
     # The run is the same except for the name.
     row, log = busy.rooms.log(recording)
     assert replay(row, log).now_us == busy.rooms.row(busy.stage).clock_us
@@ -213,7 +213,7 @@ def test_a_students_data_can_be_exported_and_erased(busy: FinishedClass) -> None
     busy.do(busy.owner, c.SendComment("You can do better", "m1"))
     token = busy.classes.tokens.sign(Access(busy.id, "student", "m1"))
     assistant = busy.invited("assistant")
-    before = busy.told("report.json")
+    before = busy.fetch_json("report.json")
 
     exported = busy.ask(f"/classes/{busy.id}/members/m1", busy.owner).text
     for text in (NAME, "a secret", "was here", "You can do better", '"choice":0'):
@@ -223,11 +223,11 @@ def test_a_students_data_can_be_exported_and_erased(busy: FinishedClass) -> None
 
     assert busy.ask(f"/classes/{busy.id}/members/m1", assistant, "DELETE").status_code == 403
     assert busy.ask(f"/classes/{busy.id}/members/m9", busy.owner, "DELETE").status_code == 400
-    assert busy.told("members/m1", method="DELETE") == {"deleted": "m1"}
+    assert busy.fetch_json("members/m1", method="DELETE") == {"deleted": "m1"}
     kept = busy.bytes_kept()
     for text in (NAME, NAME.casefold(), "a secret", "was here", "do better", anna.copy or ""):
         assert text.encode() not in kept, text
-    after = busy.told("report.json")
+    after = busy.fetch_json("report.json")
     assert [one["counts"] for one in after["questions"]] == [one["counts"] for one in before["questions"]] == [[1, 1]]
     assert after["questions"][0]["question"] == "What will student-1 read?"
     assert [one["name"] for one in after["members"]] == ["student-1", "Kim"]
@@ -242,7 +242,7 @@ def test_a_students_data_can_be_exported_and_erased(busy: FinishedClass) -> None
         busy.classes.access(token)
     assert busy.member(NAME)
     # Doing it again does no harm.
-    assert busy.told("members/m1", method="DELETE") == {"deleted": "m1"}
+    assert busy.fetch_json("members/m1", method="DELETE") == {"deleted": "m1"}
     assert busy.classes.state(busy.id).members["m3"].name == NAME
 
 
@@ -251,14 +251,14 @@ def events_of(site: FinishedClass) -> list[dict[str, Any]]:
 
 
 def test_deleted_data_is_erased_from_the_file(busy: FinishedClass) -> None:
-    run = busy.told("replay", method="POST")["id"]
+    run = busy.fetch_json("replay", method="POST")["id"]
     _, other = busy.classes.create("Another", "five-masters")
     assert NAME.encode() in busy.bytes_kept()
     assert VALUE.encode() in busy.bytes_kept()
     out: list[str] = []
     busy.classes.on_access_ended = lambda sid, access, refused: out.append(f"{sid}: {refused.code}")
     busy.classes.arrive(busy.access_of(busy.owner), "sid")
-    assert busy.told("", method="DELETE") == {"deleted": busy.id}
+    assert busy.fetch_json("", method="DELETE") == {"deleted": busy.id}
     for gone in (NAME, VALUE, busy.id, run):
         assert gone.encode() not in busy.bytes_kept(), gone
     assert out == ["sid: unknown_class"]

@@ -45,7 +45,7 @@ def test_a_group_closes_with_its_first_move(hall: Hall, kind: Kind) -> None:
     # Student 1 visits group 1, and waits there for something to copy.
     hall.do(1, JoinGroup(1))
     move(hall, 0)
-    hall.begin_anew()
+    hall.restart()
     assert hall.view.open_groups == (2, 3)
     assert [refusal(hall, student, 2) for student in (0, 1)] == ["group_is_final"] * 2
     assert refusal(hall, 2, 1) == "group_is_closed"
@@ -58,7 +58,7 @@ def test_after_a_minute_latecomers_only_meet_each_other(hall: Hall, kind: Kind) 
     hall.wait(CHOOSING_S - 1)
     assert hall.view.open_groups == (1, 2)
     hall.wait(1)
-    hall.begin_anew()
+    hall.restart()
     for _ in range(2):
         hall.join()
         hall.wait()

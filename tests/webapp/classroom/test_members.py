@@ -32,7 +32,7 @@ def test_only_the_confirmed_device_gets_a_name_back_even_in_a_locked_class(lab: 
 @pytest.mark.parametrize(("name", "returning"), [("Anna", True), ("Ben", True), ("Someone", False)])
 def test_a_ticket_works_only_for_the_name_that_was_admitted(lab: Lab, name: str, returning: bool) -> None:
     lab.teach(c.RemoveMember("m2"))
-    lab.begin_anew()
+    lab.restart()
     wait = lab.waits("Dana")
     lab.teach(c.Admit((wait.number,)))
     lab.waits(name, returning, wait.ticket)

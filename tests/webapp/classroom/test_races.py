@@ -205,7 +205,7 @@ def test_a_student_who_is_removed_while_the_room_loads_cannot_enter(tmp_path: Pa
     assert rooms._rooms[stage].viewers == 0
     answer = line.emit("command", {"command": {"type": "crash", "node": "n2"}}, callback=True)
     assert answer["error"]["code"] == "not_in_a_room"
-    heard = [told["name"] for told in line.get_received()]
+    heard = [received["name"] for received in line.get_received()]
     assert "access_ended" in heard
     assert "frame" not in heard
     site.close()
@@ -229,7 +229,7 @@ def test_a_student_who_is_removed_while_entering_is_not_in_the_class(entering: E
     entering.meanwhile(remove)
     removing.join(10)
     assert not classes.read(entering.owner.class_id).here
-    assert "access_ended" in [told["name"] for told in entering.line.get_received()]
+    assert "access_ended" in [received["name"] for received in entering.line.get_received()]
 
 
 def test_a_connection_that_closes_while_entering_is_not_an_error(

@@ -59,7 +59,7 @@ def prose(slug: str, step: str | None) -> QuestionTexts:
     return QuestionTexts(slug.title(), f"What about {step}?", {"a": "An apple", "unsure": "I do not know"})
 
 
-def told(*events: Event, commands: list[CommandCount] | None = None) -> Report:
+def report_of(*events: Event, commands: list[CommandCount] | None = None) -> Report:
     return report(ClassRow("c1", "ABC"), log(*events), commands or [], prose)
 
 
@@ -84,7 +84,7 @@ def table(report: Report) -> list[dict[str, str]]:
 
 
 def test_a_replaced_answer_counts_once() -> None:
-    [question] = told(*CLASS).questions
+    [question] = report_of(*CLASS).questions
     assert question.counts == [2, 0, 0]
     assert question.right_share == 1
     assert [(answer.member, answer.choice, answer.right) for answer in question.answers] == [
@@ -96,16 +96,16 @@ def test_a_replaced_answer_counts_once() -> None:
 
 
 def test_without_a_right_choice_no_answer_is_right_or_wrong() -> None:
-    [question] = told(*CLASS[:-1]).questions
+    [question] = report_of(*CLASS[:-1]).questions
     assert question.right_share is None
     assert {answer.right for answer in question.answers} == {None}
-    assert [(member.answered, member.judged) for member in told(*CLASS[:-1]).members] == [(1, 0), (1, 0), (0, 0)]
-    unanswered = told(*CLASS[:5], AnswerShown("q1", 1)).questions[0]
+    assert [(member.answered, member.judged) for member in report_of(*CLASS[:-1]).members] == [(1, 0), (1, 0), (0, 0)]
+    unanswered = report_of(*CLASS[:5], AnswerShown("q1", 1)).questions[0]
     assert (unanswered.counts, unanswered.right_share) == ([0, 0, 0], None)
 
 
 def test_members_are_listed_with_their_commands() -> None:
-    members = told(
+    members = report_of(
         *CLASS,
         MemberRenamed("m2", "Kimberley"),
         MemberRemoved("m3"),
@@ -125,18 +125,18 @@ def test_members_are_listed_with_their_commands() -> None:
 
 
 def test_commands_of_teachers_are_separate_and_automatic_ones_do_not_count() -> None:
-    done = told(*CLASS, commands=[("owner", "crash", 1), ("class", "run", 9)])
+    done = report_of(*CLASS, commands=[("owner", "crash", 1), ("class", "run", 9)])
     assert done.staff == {"owner": {"crash": 1}}
 
 
 def test_a_question_from_a_lesson_has_its_text() -> None:
-    [question] = told(CLASS[0], QuestionAsked("l/s", ("a", "gone", "unsure"), "", "l", "s")).questions
+    [question] = report_of(CLASS[0], QuestionAsked("l/s", ("a", "gone", "unsure"), "", "l", "s")).questions
     assert question.question == "What about s?"
     assert question.choices == ["An apple", "gone", "I do not know"]
 
 
 def test_the_timeline_leaves_out_answers_and_private_messages() -> None:
-    kinds = [type(one.event) for one in told(*CLASS, CommentSent("Well done", "m1"), ClassEnded()).timeline]
+    kinds = [type(one.event) for one in report_of(*CLASS, CommentSent("Well done", "m1"), ClassEnded()).timeline]
     assert kinds == [
         ClassOpened,
         MemberJoined,
@@ -157,7 +157,7 @@ def two_votes(first: str, second: str) -> Report:
     ]
     joined = [MemberJoined(f"m{i}", f"Student {i}") for i in range(10)]
     asked = QuestionAsked("l/s", ("a", "b", "c", "unsure"), "", "l", "s")
-    return told(CLASS[0], *joined, asked, *votes[0], SecondVoteStarted("l/s"), *votes[1], AnswerShown("l/s", 0))
+    return report_of(CLASS[0], *joined, asked, *votes[0], SecondVoteStarted("l/s"), *votes[1], AnswerShown("l/s", 0))
 
 
 @pytest.mark.parametrize(
@@ -187,7 +187,7 @@ def test_the_table_has_one_row_per_student_with_both_votes() -> None:
 
 def test_the_table_has_each_students_group_and_its_result() -> None:
     played = (ActivityStarted("break_it", "majorities"), GroupJoined("m1", 2, 0), GroupJoined("m2", 1, 0))
-    rows = table(told(*CLASS, *played, ActivityScored(("fail", "stale"), 2)))
+    rows = table(report_of(*CLASS, *played, ActivityScored(("fail", "stale"), 2)))
     assert {row["name"]: (row["A1: Break it, group"], row["A1 result"]) for row in rows} == {
         "Robin": ("2", "broke it"),
         "Kim": ("1", "not broken"),
@@ -196,13 +196,15 @@ def test_the_table_has_each_students_group_and_its_result() -> None:
 
 
 def test_numbers_stay_numbers_also_with_a_decimal_comma() -> None:
-    done = told(*CLASS[:2], QuestionAsked("q1", (), "How long?", kind="number"), QuestionAnswered("q1", "m1", "-2.5"))
+    done = report_of(
+        *CLASS[:2], QuestionAsked("q1", (), "How long?", kind="number"), QuestionAnswered("q1", "m1", "-2.5")
+    )
     assert "\r\nRobin,1,0,-2.5," in report_csv(done)
     assert "\r\nRobin;1;0;-2,5;" in report_csv(done, "comma")
 
 
 def test_students_without_questions_are_in_the_table_with_their_progress() -> None:
-    rows = table(told(CLASS[0], CLASS[1], CLASS[2], ProgressReported("m2", "one-leader", 0, 2, 5)))
+    rows = table(report_of(CLASS[0], CLASS[1], CLASS[2], ProgressReported("m2", "one-leader", 0, 2, 5)))
     assert [row["name"] for row in rows] == ["Robin", "Kim"]
     assert [row["One-Leader: step reached"] for row in rows] == ["", "3"]
     assert rows[1]["One-Leader: finished"] == "0"
@@ -211,7 +213,7 @@ def test_students_without_questions_are_in_the_table_with_their_progress() -> No
 def test_the_table_contains_no_formulas_and_can_be_read_back() -> None:
     hostile = '=HYPERLINK("http://x","a,b")'
     [row] = table(
-        told(CLASS[0], CLASS[1], QuestionAsked("q1", ("@SUM(A1)", "-1"), hostile), QuestionAnswered("q1", "m1", 0))
+        report_of(CLASS[0], CLASS[1], QuestionAsked("q1", ("@SUM(A1)", "-1"), hostile), QuestionAnswered("q1", "m1", 0))
     )
     assert row[f"Q1: '{hostile}"] == "'@SUM(A1)"
     for cell in ("=1", "+1", "-1", "@a", "\ta", "＝1", "3/5", "007"):
@@ -231,17 +233,17 @@ def test_the_outline_has_the_key_moments_without_names() -> None:
         ClassEnded(),
     )
     made = outline(log(*events))
-    told = msgspec.json.decode(msgspec.json.encode(made))
-    assert [moment["kind"] for moment in told["moments"]] == [
+    report_of = msgspec.json.decode(msgspec.json.encode(made))
+    assert [moment["kind"] for moment in report_of["moments"]] == [
         "began", "question", "revealed", "mode", "lesson", "stage", "ended",
     ]  # fmt: skip
-    assert {moment["room"] for moment in told["moments"]} == {"r1"}
-    question, mode = told["moments"][1], told["moments"][3]
+    assert {moment["room"] for moment in report_of["moments"]} == {"r1"}
+    question, mode = report_of["moments"][1], report_of["moments"][3]
     assert question["poll"]["question"] == "student-2 will student-1 read?"
     assert (question["poll"]["counts"], question["poll"]["right"]) == ([2, 0, 0], 0)
     assert (question["after_ms"], question["at_us"]) == (4000, 5000)
     assert (mode["mode"], mode["groups"]) == ("together", 2)
-    text = msgspec.json.encode(told).decode()
+    text = msgspec.json.encode(report_of).decode()
     for name in ("Robin", "Kim", "Sascha", "Hello"):
         assert name not in text
 

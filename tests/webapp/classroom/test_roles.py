@@ -202,8 +202,10 @@ class Trial:
             self.check("join", person.ask("join", {"room": room}), where=where)
             for action, path in (("history", "history"), ("download", "log.jsonl")):
                 answer = call(person.server, "GET", f"r/{room}/{path}", token=token)
-                told = {"accepted": answer.status == 200} | ({} if answer.status == 200 else {"error": answer.error})
-                self.check(action, told, where=where)
+                received = {"accepted": answer.status == 200} | (
+                    {} if answer.status == 200 else {"error": answer.error}
+                )
+                self.check(action, received, where=where)
 
 
 Make = Callable[..., Person]

@@ -132,9 +132,9 @@ class ClassMachine(RuleBasedStateMachine):
             self._do(self.owner, c.EndClass())
 
     @rule()
-    def begin_anew(self) -> None:
+    def restart(self) -> None:
         before = everything(self.state)
-        self.school.begin_anew()
+        self.school.restart()
         assert everything(self.state) == before
 
     @precondition(lambda self: hasattr(self, "school"))
@@ -158,7 +158,7 @@ class ClassMachine(RuleBasedStateMachine):
 
     def teardown(self) -> None:
         if hasattr(self, "school"):
-            self.begin_anew()
+            self.restart()
             self.school.close()
             self.folder.cleanup()
 
@@ -181,8 +181,8 @@ def test_the_log_says_who_did_what_and_when(school: School) -> None:
     school.site.wall_s = 3.0
     school.classes.do(school.classes.access(token), c.AnswerQuestion("q1", 1))
     log = school.log(class_id)
-    told = [(entry.seq, entry.actor, msgspec.json.decode(entry.event)["type"]) for entry in log]
-    assert told == [
+    received = [(entry.seq, entry.actor, msgspec.json.decode(entry.event)["type"]) for entry in log]
+    assert received == [
         (1, "owner", "class_opened"),
         (2, "m1", "member_joined"),
         (3, "owner", "question_asked"),
@@ -224,14 +224,14 @@ def test_answers_are_secret_until_the_results_are_shown(school: School) -> None:
     school.classes.do(access, c.AnswerQuestion("q1", 1))
     state = school.classes.state(class_id)
     for command in (c.CloseQuestion(), c.ShowAnswer(1)):
-        told = class_view(state, class_id, code, 1).poll
-        assert told is not None
-        assert (told.answers, told.tally) == (1, None)
+        received = class_view(state, class_id, code, 1).poll
+        assert received is not None
+        assert (received.answers, received.tally) == (1, None)
         school.classes.do(owner, command)
-    told = class_view(state, class_id, code, 1).poll
-    assert told is not None
-    assert told.tally is not None
-    assert (told.phase, told.tally.counts, told.tally.right) == ("revealed", [0, 1], 1)
+    received = class_view(state, class_id, code, 1).poll
+    assert received is not None
+    assert received.tally is not None
+    assert (received.phase, received.tally.counts, received.tally.right) == ("revealed", [0, 1], 1)
 
 
 def test_removed_students_count_only_in_results_that_everyone_has_seen(school: School) -> None:
@@ -339,7 +339,7 @@ def test_two_processes_do_not_overwrite_each_other(school: School) -> None:
     # The connections have to reconnect.
     lost: list[str] = []
     first.on_lost = lost.extend
-    second = school.begin_anew()
+    second = school.restart()
     second.join(code, "Anna")
     with pytest.raises(Refused, match="moved"):
         first.do(owner, c.RenameClass("Reads"))
@@ -356,7 +356,7 @@ def test_revoking_access_in_another_process_disconnects_people_here(school: Scho
     first.arrive(first.access(token), "sid")
     lost: list[str] = []
     first.on_lost = lost.extend
-    school.begin_anew().do(owner, c.RemoveMember("m1"))
+    school.restart().do(owner, c.RemoveMember("m1"))
     with pytest.raises(Refused, match="moved"):
         first.do(owner, c.RenameClass("Reads"))
     assert lost == ["sid"]
@@ -390,7 +390,7 @@ def test_a_new_code_also_removes_everyone_who_joined_since_then(school: School) 
     assert classes.access(classes.tokens.sign(accesses[0])) == accesses[0]
     new = classes.row(class_id).code
     assert new not in (None, code)
-    for again in (classes, school.begin_anew()):
+    for again in (classes, school.restart()):
         with pytest.raises(Refused, match="old_code"):
             again.join(code, "Bot 1")
         again.join(new or "", f"Ben {id(again)}")
@@ -448,7 +448,7 @@ def test_an_error_in_one_class_does_not_stop_the_others(school: School, monkeypa
     monkeypatch.setattr(Classroom, "_update", fails_in_one)
     school.site.wall_s = 1.0
     school.classes.tick()
-    assert [to for event, _, to in school.told if event == "class"] == [f"class:{other.class_id}"]
+    assert [to for event, _, to in school.emitted if event == "class"] == [f"class:{other.class_id}"]
 
 
 def test_larger_classes_get_fewer_updates(school: School) -> None:
@@ -458,8 +458,8 @@ def test_larger_classes_get_fewer_updates(school: School) -> None:
     for school.site.wall_s in (1.0, 1.15, 1.3):
         school.classes.do(owner, c.RenameClass(f"At {school.site.wall_s}"))
         school.classes.tick()
-    told = [value.title for event, value, to in school.told if (event, to) == ("class", f"class:{class_id}")]
-    assert told == ["At 1.0", "At 1.3"]
+    received = [value.title for event, value, to in school.emitted if (event, to) == ("class", f"class:{class_id}")]
+    assert received == ["At 1.0", "At 1.3"]
 
 
 def test_people_who_join_between_updates_learn_about_reverted_changes(school: School) -> None:
@@ -471,11 +471,11 @@ def test_people_who_join_between_updates_learn_about_reverted_changes(school: Sc
     school.classes.arrive(owner, "second")
     school.classes.present(owner, "second")
     school.classes.do(owner, c.PauseStudents(False))
-    school.told.clear()
+    school.emitted.clear()
     school.site.wall_s = 2.0
     school.classes.tick()
-    told = [value.paused for event, value, to in school.told if (event, to) == ("class", f"class:{class_id}")]
-    assert told == [False]
+    received = [value.paused for event, value, to in school.emitted if (event, to) == ("class", f"class:{class_id}")]
+    assert received == [False]
 
 
 def test_the_code_of_an_ended_class_can_be_reused(school: School) -> None:
@@ -484,7 +484,7 @@ def test_the_code_of_an_ended_class_can_be_reused(school: School) -> None:
     with pytest.raises(Refused, match="unknown_code"):
         school.classes.by_code(code)
     assert school.classes.row(class_id).code is None
-    assert school.begin_anew().row(class_id).code is None
+    assert school.restart().row(class_id).code is None
 
 
 def test_a_dead_connection_does_not_keep_updates_from_others(school: School, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -180,7 +180,7 @@ def test_tokens_give_the_access_they_were_made_for(school: School) -> None:
         assert len(token) <= TOKEN_MAX
         assert school.classes.access(token) == access
         # Tokens still work after a restart.
-        assert school.begin_anew().access(token) == access
+        assert school.restart().access(token) == access
 
 
 def test_a_changed_token_is_invalid(school: School) -> None:
@@ -225,8 +225,8 @@ def test_revoking_a_link_does_not_affect_other_links(school: School) -> None:
     fresh = school.classes.do(owner, c.Revoke("viewer"))
     assert fresh is not None
     assert school.classes.access(fresh).role == "viewer"
-    for begin_anew in (False, True):
-        classes = school.begin_anew() if begin_anew else school.classes
+    for restart in (False, True):
+        classes = school.restart() if restart else school.classes
         with pytest.raises(Refused, match="revoked"):
             classes.access(tokens["viewer"])
         for role in ("owner", "assistant", "student"):
@@ -241,7 +241,7 @@ def test_revoking_a_link_does_not_affect_other_links(school: School) -> None:
 def test_tokens_for_a_deleted_class_open_nothing(school: School) -> None:
     every = accesses(school)
     school.classes.delete(every[0].class_id)
-    for classes in (school.classes, school.begin_anew()):
+    for classes in (school.classes, school.restart()):
         for access in every:
             with pytest.raises(Refused, match="unknown_class"):
                 classes.access(classes.tokens.sign(access))

@@ -16,7 +16,7 @@ from engine import ENGINE_VERSION
 from engine.commands import Crash, Gossip, Restart, Write
 from tests.support.server import CONSOLE
 from tests.support.services import Postgres
-from tests.support.store import NUMBERS, SAMPLES, TOO_OLD, told
+from tests.support.store import NUMBERS, SAMPLES, TOO_OLD, class_entry
 from webapp.cli import main
 from webapp.cli.admin import unpack
 from webapp.rooms.replay import replay
@@ -86,7 +86,7 @@ class Working(threading.Thread):
                 break
             self._logs.append(self.name_, entry)
             self.appended.append(entry)
-            classes.append_to_class(self.name_, [told(entry.seq)])
+            classes.append_to_class(self.name_, [class_entry(entry.seq)])
             if entry.seq == 30:
                 self.enough.set()
             self.stop.wait(0.01)

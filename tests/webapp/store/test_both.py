@@ -3,7 +3,7 @@
 import pytest
 from sqlalchemy import insert
 
-from tests.support.store import Empty, entry, room, told
+from tests.support.store import Empty, class_entry, entry, room
 from webapp.store.backup import NotEmpty, read_backup, write_backup
 from webapp.store.class_store import ClassRow, CodeTaken, Extent
 from webapp.store.database import Database
@@ -56,8 +56,8 @@ def test_a_branch_tree_is_listed_in_order_of_creation(logs: SqlLogStore, clock: 
     clock.ms += 1
     logs.create(room("a", clock_us=5, root="z", parent="z", forked_us=5, name="one"), [entry(1)])
     logs.rename("a", "two")
-    told = [(row.id, row.parent, row.name, entries) for row, entries in logs.branch_tree("z")]
-    assert told == [("z", None, None, 0), ("a", "z", "two", 1)]
+    found = [(row.id, row.parent, row.name, entries) for row, entries in logs.branch_tree("z")]
+    assert found == [("z", None, None, 0), ("a", "z", "two", 1)]
 
 
 def test_unusual_characters_can_be_stored(logs: SqlLogStore) -> None:
@@ -168,26 +168,26 @@ def test_a_class_and_its_code(classes: SqlClassStore, logs: SqlLogStore, databas
     with pytest.raises(CodeTaken):
         classes.create_class(ClassRow("d", "CODE"))
     with pytest.raises(SeqTaken):
-        classes.append_to_class("c", [told(1)])
+        classes.append_to_class("c", [class_entry(1)])
     assert classes.claim("c")
     assert not classes.claim("d")
-    classes.append_to_class("c", [told(1), told(2, 9)])
-    for wrong in ([told(2)], [told(4)]):
+    classes.append_to_class("c", [class_entry(1), class_entry(2, 9)])
+    for wrong in ([class_entry(2)], [class_entry(4)]):
         with pytest.raises(SeqTaken):
             classes.append_to_class("c", wrong)
     with pytest.raises(StoreFailed):
-        classes.append_to_class("c", [told(3), told(3)])
+        classes.append_to_class("c", [class_entry(3), class_entry(3)])
     other = SqlClassStore(SqlLogStore(database))
     assert other.claim("c")
     with pytest.raises(SeqTaken):
-        classes.append_to_class("c", [told(3)])
+        classes.append_to_class("c", [class_entry(3)])
     assert (classes.lost(["c"]), other.lost(["c"])) == ({"c"}, set())
-    other.append_to_class("c", [told(3)], new_code="NEW")
+    other.append_to_class("c", [class_entry(3)], new_code="NEW")
     assert classes.class_by_code("CODE") is None
     assert classes.class_by_replaced_code("CODE") == classes.class_by_code("NEW") == classes.class_row("c")
-    other.append_to_class("c", [told(4)], free_code=True)
+    other.append_to_class("c", [class_entry(4)], free_code=True)
     assert classes.class_by_code("NEW") is None
-    assert classes.class_entries("c") == [told(1), told(2, 9), told(3), told(4)]
+    assert classes.class_entries("c") == [class_entry(1), class_entry(2, 9), class_entry(3), class_entry(4)]
     classes.create_class(ClassRow("d", "CODE"))
     assert [row.id for row in classes.all_classes()] == ["c", "d"]
     assert classes.class_by_code("CODE") == classes.class_row("d") == ClassRow("d", "CODE", logs.created_at())
@@ -203,7 +203,7 @@ def test_a_class_with_all_its_data(classes: SqlClassStore, logs: SqlLogStore, cl
         logs.create(room(f"{name}-recording", class_id=name, is_recording=True), [entry(1, "heal")])
         classes.store_replay(f"{name}-run", name, '{"moments":[]}')
         classes.claim(name)
-        classes.append_to_class(name, [told(1, 70), told(2, 90)])
+        classes.append_to_class(name, [class_entry(1, 70), class_entry(2, 90)])
     with logs.database.connect() as connection:
         account = {"id": "a1", "name": "Ada", "name_folded": "ada", "created_ms": 0}
         connection.execute(insert(accounts), account)
@@ -216,7 +216,7 @@ def test_a_class_with_all_its_data(classes: SqlClassStore, logs: SqlLogStore, cl
         '{"moments":[]}',
         [("c-run", '{"moments":[]}')],
     )
-    classes.append_to_class("c", [told(3, 90)], new_code="NEW")
+    classes.append_to_class("c", [class_entry(3, 90)], new_code="NEW")
     secret = classes.secret("class tokens")
     classes.delete_class("c")
     assert classes.class_by_replaced_code("CODE1") is None
@@ -234,7 +234,7 @@ def test_inactive_classes_are_found(classes: SqlClassStore, logs: SqlLogStore, c
         classes.claim(name)
         logs.create(room(f"room of {name}", class_id=name))
     before_ms = clock.ms + DAY_MS
-    classes.append_to_class("with an event", [told(1, before_ms)])
+    classes.append_to_class("with an event", [class_entry(1, before_ms)])
     classes.release(["quiet", "with an event", "with a room"])
     clock.ms = before_ms
     logs.claim("room of with a room")

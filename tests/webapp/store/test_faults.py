@@ -20,7 +20,7 @@ from tests.support.clients import Raw
 from tests.support.http_client import fetch
 from tests.support.programs import needs_linux, program
 from tests.support.server import ANSWER_WITHIN_S, CONSOLE, Server
-from tests.support.store import entry, room, told
+from tests.support.store import class_entry, entry, room
 from webapp.store.class_store import ClassRow
 from webapp.store.log_store import StoreFailed
 from webapp.store.opening import open_file
@@ -204,7 +204,7 @@ def test_every_request_reports_a_full_disk_and_changes_nothing(tmp_path: Path) -
         lambda: logs.create(room("b", scenario=large)),
         lambda: logs.create(room("b"), [entry(1, large)]),
         lambda: logs.append("a", entry(1, large)),
-        lambda: classes.append_to_class("c", [told(1), *(told(seq) for seq in range(2, 400))]),
+        lambda: classes.append_to_class("c", [class_entry(1), *(class_entry(seq) for seq in range(2, 400))]),
         lambda: classes.store_replay("r", "c", large),
     ]
     for act in tries:

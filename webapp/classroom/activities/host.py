@@ -27,7 +27,7 @@ class ActivityHost:
     def __init__(self, wall_s: float) -> None:
         self.seconds_left: int | None = None
         self._loaded_s = self._began_s = wall_s
-        self._seen_s: dict[str, float] = {}
+        self._last_connected_s: dict[str, float] = {}
         self._step: tuple[Activity, int] | None = None
         # A replay's room that isn't in the log yet. If storing fails, the next try uses it again.
         self._unrecorded: dict[tuple[Activity, int], str] = {}
@@ -38,7 +38,7 @@ class ActivityHost:
         """Return the events to record now. ``here`` has the connected students. Raises Refused."""
         if (activity := state.activity) is None:
             return []
-        self._seen_s |= dict.fromkeys(here, wall_s)
+        self._last_connected_s |= dict.fromkeys(here, wall_s)
         # Students can't answer while they're paused, or while a question covers the activity.
         if self._step != (activity, activity.step) or state.paused or state.poll is not None:
             self._step, self._began_s = (activity, activity.step), wall_s
@@ -54,7 +54,11 @@ class ActivityHost:
         newcomers = [member.id for member in state.students if member.id in here and member.id not in activity.players]
         if newcomers and not activity.is_over:
             return list(activity.assign_groups(newcomers))
-        awaited = {member for member in activity.players if wall_s - self._seen_s.get(member, self._loaded_s) < GRACE_S}
+        awaited = {
+            member
+            for member in activity.players
+            if wall_s - self._last_connected_s.get(member, self._loaded_s) < GRACE_S
+        }
         return list(activity.due(() if self.seconds_left == 0 else awaited) or activity.scoring())
 
     def _room(self, activity: Activity, group: int, open_room: Callable[[RoomStart], str]) -> str:
