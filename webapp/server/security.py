@@ -38,7 +38,7 @@ _PAGE = {
 }
 # Other responses can't load anything, even if a browser can be tricked into showing them as a page.
 _NO_PAGE = {"default-src": "'none'", "form-action": "'none'", "base-uri": "'none'"}
-# A worker follows the policy of its own script. So only Python's worker can run WebAssembly, and no page can.
+# A worker follows its script's policy. So only Python's worker can run WebAssembly, and no page can.
 _WORKER_SCRIPT = "/js/local/worker.js"
 _WORKER = _NO_PAGE | {"script-src": "'self' 'wasm-unsafe-eval'", "connect-src": "'self'"}
 

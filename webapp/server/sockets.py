@@ -59,7 +59,6 @@ class Connection:
         socket: Its Engine.IO socket.
         post: Adds a packet to its queue.
         shard: The character by which a proxy has routed the connection, or "" if there's no such routing.
-        holder: Who it is for the rate limits, if it has shown an access token.
         group: Its long work takes turns with that of other groups at the same address.
         is_closed: Returns True if the client has closed its WebSocket. During a request, Engine.IO doesn't notice.
     """
