@@ -11,7 +11,7 @@ import pytest
 from msgspec.inspect import type_info
 
 from engine import SCENARIOS
-from engine.cluster import first_settings
+from engine.cluster import PROTOCOLS, first_settings
 from engine.commands import Command, Configure, Mishandle, Read, Write
 from engine.counterexamples import InjectedFault, SearchSpace, find
 from engine.guarantees import PromiseName
@@ -36,7 +36,8 @@ ODD_TEXTS = [*(odd.decode() for odd in ODD if len(odd) < 500), "nil", "#{1}", "1
 
 def settings(maker: Maker) -> dict[str, Any]:
     """Return a few settings, because many would almost always conflict."""
-    made = maker.valid(type_info(Configure))
+    # Any text has the type of a strategy, but random ones would all be refused before the job starts.
+    made = maker.valid(type_info(Configure)) | {"strategy": maker.luck.choice(list(PROTOCOLS))}
     return {name: one for name, one in made.items() if name != "type" and one is not None and maker.luck.random() < 0.3}
 
 
