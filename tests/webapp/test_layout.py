@@ -43,7 +43,7 @@ def test_there_are_few_layers_and_everything_is_in_one() -> None:
     assert not any(":" in layer for layer in contract["layers"])
 
 
-@pytest.mark.parametrize("depth", [2, 9], ids=["packages", "modules"])
+@pytest.mark.parametrize("depth", [2, 3, 9], ids=["packages", "subpackages", "modules"])
 def test_no_packages_or_modules_import_each_other(imports: dict[str, set[str]], depth: int) -> None:
     # Raises CycleError, which names the cycle.
     TopologicalSorter(between(imports, depth)).prepare()

@@ -7,7 +7,7 @@ from typing import TypeAlias
 from msgspec import Struct, structs
 
 from webapp.classroom.access import Access, is_staff
-from webapp.classroom.activities.host import ActivityHost
+from webapp.classroom.activity_host import ActivityHost
 from webapp.classroom.admission import PendingJoin, WaitingRoom
 from webapp.classroom.commands import ShareView
 from webapp.classroom.events import CodeReplaced, Event, read_event

@@ -13,7 +13,7 @@ from webapp.classroom import commands as c
 from webapp.classroom.activities.be_the_node import MESSAGES
 from webapp.classroom.activities.break_it import MOVES_MAX, TARGETS
 from webapp.classroom.activities.design_it import CUSTOMERS, FIRST_DESIGN, BadDay, missed
-from webapp.classroom.activities.host import GRACE_S
+from webapp.classroom.activity_host import GRACE_S
 from webapp.classroom.commands import PauseStudents, RemoveMember, SetWaitingRoom
 from webapp.classroom.events import Design, Variant
 from webapp.classroom.personal_data import erase_student

@@ -13,8 +13,8 @@ from tests.support.jobs import wait_until
 from tests.support.school import Hall, hall
 from tests.support.server import Server
 from webapp.classroom.activities.break_it import TARGETS
-from webapp.classroom.activities.host import CHOOSING_S
 from webapp.classroom.activities.projections import BreakItSummary
+from webapp.classroom.activity_host import CHOOSING_S
 from webapp.classroom.commands import AdvanceActivity, ChooseDesign, JoinGroup
 from webapp.classroom.events import Kind, Variant
 from webapp.static_site.browser.host import routes
