@@ -12,7 +12,7 @@ from engine.operations import OperationKind
 from engine.outcomes import Word
 from engine.settings import Settings
 from engine.units import Us
-from engine.values import Says, Siblings, Version
+from engine.values import ReplyKind, Siblings, Version
 
 Fact: TypeAlias = str | int
 Fate: TypeAlias = Literal["in_flight", "held", "delivered", "refused", "lost"]
@@ -154,7 +154,7 @@ class Answer(Struct, frozen=True, gc=False):
     node: str
     at_us: Us
     round: int
-    says: Says
+    reply_kind: ReplyKind
     value: str | None = None
     version: Version | None = None
 

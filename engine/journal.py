@@ -7,7 +7,7 @@ from typing import Protocol, TypeAlias
 
 import msgspec
 
-from engine.changes import Change, CoordinationState, Fate, MessageState, NoteState, OperationState, State
+from engine.changes import Change, ClusterState, CoordinationState, Fate, MessageState, NoteState, OperationState, State
 from engine.snapshot import without
 from engine.units import Us
 
@@ -17,6 +17,7 @@ NOTES_KEPT = 200
 # Number of bytes to hash at a time.
 BLOCK = 4096
 
+_CLUSTER_FIELDS = msgspec.structs.fields(ClusterState)
 _encoder = msgspec.json.Encoder()
 _hash = partial(hashlib.blake2b, digest_size=16)
 
@@ -42,7 +43,7 @@ class World:
     """
 
     def __init__(self) -> None:
-        self._living: dict[tuple[str, str], Change] = {}
+        self._entities: dict[tuple[str, str], Change] = {}
         self._operations: dict[str, Change] = {}
         # The number of finished operations. If it is 0, there is nothing to forget, even with hundreds of pending ones.
         self._ended = 0
@@ -58,9 +59,9 @@ class World:
             if self._ended and len(self._operations) > OPERATIONS_KEPT:
                 self._forget_oldest_operation()
         elif fields is None or (isinstance(fields, MessageState) and fields.fate not in ("in_flight", "held")):
-            self._living.pop((change.kind, change.id), None)
+            self._entities.pop((change.kind, change.id), None)
         elif not isinstance(fields, CoordinationState) or fields.operation in self._operations:
-            self._living[change.kind, change.id] = change
+            self._entities[change.kind, change.id] = change
 
     def _forget_oldest_operation(self) -> None:
         for operation, change in self._operations.items():
@@ -68,22 +69,28 @@ class World:
                 del self._operations[operation]
                 self._ended -= 1
                 via = change.fields.via
-                self._living.pop(("coordination", f"{operation}@{via}"), None)
+                self._entities.pop(("coordination", f"{operation}@{via}"), None)
                 return
 
     def entities(self) -> list[Change]:
         """Return every existing entity once. Within each kind, the oldest version comes first."""
-        return [*self._living.values(), *self._operations.values(), *self._notes]
+        return [*self._entities.values(), *self._operations.values(), *self._notes]
 
     def get(self, kind: str, entity: str) -> State | None:
         """Return the current state of an entity, or None if it doesn't exist."""
-        change = self._operations.get(entity) if kind == "operation" else self._living.get((kind, entity))
+        change = self._operations.get(entity) if kind == "operation" else self._entities.get((kind, entity))
         return change.fields if change else None
 
 
 def _has_ended(operation: Change | None) -> bool:
     fields = operation and operation.fields
     return isinstance(fields, OperationState) and fields.outcome != "pending"
+
+
+def _without_defaults(change: Change) -> object:
+    """Return a change of the settings as the digest sees it. This way, adding a setting changes no digest."""
+    values = [(field.name, getattr(change.fields, field.name), field.default) for field in _CLUSTER_FIELDS]
+    return change.at_us, {name: value for name, value, default in values if value != default}
 
 
 class Journal:
@@ -116,25 +123,27 @@ class Journal:
         if not self.lines:
             return
         first = len(self._settled)
-        take = self._take
+        add = self._add
         for at_us, entity, content in self.lines:
             if not isinstance(entity, str):
-                take(Change(at_us, "message", entity.id, entity.state(content)))  # type: ignore[arg-type]
+                add(Change(at_us, "message", entity.id, entity.state(content)))  # type: ignore[arg-type]
             elif isinstance(content, NoteState):
                 self._notes += 1
-                take(Change(at_us, "note", f"note{self._notes}", content))
+                add(Change(at_us, "note", f"note{self._notes}", content))
             elif isinstance(content, str):
-                take(Change(at_us, content, entity, None))
+                add(Change(at_us, content, entity, None))
             else:
-                take(Change(at_us, content.kind, entity, content))
+                add(Change(at_us, content.kind, entity, content))
         self.lines.clear()
-        self._unhashed += _encoder.encode_lines(self._settled[first:])
-        whole = len(self._unhashed) // BLOCK * BLOCK
-        for start in range(0, whole, BLOCK):
+        self._unhashed += _encoder.encode_lines(
+            [_without_defaults(one) if one.kind == "cluster" else one for one in self._settled[first:]]
+        )
+        complete = len(self._unhashed) // BLOCK * BLOCK
+        for start in range(0, complete, BLOCK):
             self._hashed = _hash(self._hashed + self._unhashed[start : start + BLOCK]).digest()
-        del self._unhashed[:whole]
+        del self._unhashed[:complete]
 
-    def _take(self, change: Change) -> None:
+    def _add(self, change: Change) -> None:
         self._settled.append(change)
         self._world.record(change)
 

@@ -8,7 +8,7 @@ from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
-from engine.values import Says
+from engine.values import ReplyKind
 
 OperationKind: TypeAlias = Literal["read", "write", "delete"]
 
@@ -24,7 +24,7 @@ class OperationType(Struct, frozen=True, kw_only=True, gc=False):
         reads: It returns what the key has. If it doesn't end with OK, it says nothing, and the checks leave it out.
         takes_value: Its command has a ``value``.
         quorum: The setting with the size of its quorum.
-        says: The positive answer of a node.
+        reply_kind: The positive answer of a node.
         letter: Its short name in diagrams and in JSON histories.
         is_basic: Each client has a button for it. Other operations are among the further controls.
         permission: What a student needs for it. With "operate", they can use it on their own client.
@@ -34,7 +34,7 @@ class OperationType(Struct, frozen=True, kw_only=True, gc=False):
     reads: bool = False
     takes_value: bool = False
     quorum: Literal["w", "r"]
-    says: Says
+    reply_kind: ReplyKind
     letter: str
     is_basic: bool = False
     permission: Literal["operate", "break", "arrange"] = "operate"
@@ -45,9 +45,9 @@ class OperationType(Struct, frozen=True, kw_only=True, gc=False):
 
 
 OPERATION_TYPES: dict[OperationKind, OperationType] = {
-    "read": OperationType(reads=True, quorum="r", says="value", letter="r", is_basic=True),
-    "write": OperationType(writes=True, takes_value=True, quorum="w", says="ack", letter="w", is_basic=True),
-    "delete": OperationType(writes=True, quorum="w", says="ack", letter="d"),
+    "read": OperationType(reads=True, quorum="r", reply_kind="value", letter="r", is_basic=True),
+    "write": OperationType(writes=True, takes_value=True, quorum="w", reply_kind="ack", letter="w", is_basic=True),
+    "delete": OperationType(writes=True, quorum="w", reply_kind="ack", letter="d"),
 }
 
 

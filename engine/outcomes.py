@@ -42,7 +42,7 @@ OUTCOMES: dict[str, Outcome] = {
             "fail",
             "The node that accepted the write stopped being the leader before enough followers had it.",
         ),
-        Outcome("nobody_took_it", "fail", "Every node that the client asked refused.", definite=True),
+        Outcome("all_refused", "fail", "Every node that the client asked refused.", definite=True),
         Outcome("no_leader", "fail", "No node that the client asked knew a working leader.", definite=True),
         Outcome(
             "no_answer",

@@ -21,7 +21,7 @@ from engine.snapshot import fork
 from engine.units import Us
 
 # Increase this whenever the same log would produce a different run. Rooms store the version that made them.
-ENGINE_VERSION = 5
+ENGINE_VERSION = 6
 
 SEED_MAX = 2**53 - 1
 
@@ -76,21 +76,21 @@ class Simulation:
         schedule = self._schedule
         _check_time(at_us, schedule.now_us)
         if events_max is None:
-            pop, happen = schedule.pop_until, self._happen
+            pop, dispatch = schedule.pop_until, self._dispatch
             while (event := pop(at_us)) is not None:
-                happen(event)
+                dispatch(event)
         else:
             for _ in range(max(0, events_max)):
                 if (event := schedule.pop_until(at_us)) is None:
                     break
-                self._happen(event)
+                self._dispatch(event)
             while (event := schedule.pop_until(schedule.now_us)) is not None:
-                self._happen(event)
+                self._dispatch(event)
             if (next_us := schedule.next_us()) is not None and next_us <= at_us:
                 return
         schedule.now_us = at_us
 
-    def go_on(self, at_us: Us, work_max: int) -> bool:
+    def run_slice(self, at_us: Us, work_max: int) -> bool:
         """Run the events that are due by ``at_us``, but only up to a limit.
 
         This may stop in the middle of a moment, when no command is allowed. So before ``apply``, call it until
@@ -113,7 +113,7 @@ class Simulation:
             if (event := schedule.pop_until(at_us)) is None:
                 schedule.now_us = at_us
                 return True
-            self._happen(event)
+            self._dispatch(event)
             if len(lines) >= work_max:
                 break
         return False
@@ -132,7 +132,7 @@ class Simulation:
         self.run_until(next_us)
         return True
 
-    def _happen(self, event: object) -> None:
+    def _dispatch(self, event: object) -> None:
         cluster = self._cluster
         if type(event) is Envelope:
             cluster.deliver(event)
@@ -153,7 +153,7 @@ class Simulation:
             check(command, self._cluster)
         except Refused:
             return
-        self._carry_out(command)
+        self._execute(command)
 
     # Commands
 
@@ -167,9 +167,9 @@ class Simulation:
     def apply(self, command: Command) -> None:
         """Run a command now. If it raises Refused, nothing has changed."""
         self.check(command)
-        self._carry_out(command)
+        self._execute(command)
 
-    def _carry_out(self, command: Command) -> None:
+    def _execute(self, command: Command) -> None:
         self._cluster.do(command)
         self._cluster.settle()
 

@@ -29,34 +29,34 @@ class TooLarge(Exception):
     """The serialized state exceeds the size limit."""
 
 
-def freeze(whole: object, key: bytes, most: float = math.inf) -> bytes:
-    """Serialize a state, and sign it with a secret key. Raises TooLarge as soon as it exceeds ``most`` bytes."""
-    frozen = _Bounded(most - _SIGNATURE_BYTES)
-    pickle.Pickler(frozen, pickle.HIGHEST_PROTOCOL).dump(whole)
-    state = frozen.getvalue()
+def serialize(root: object, key: bytes, bytes_max: float = math.inf) -> bytes:
+    """Serialize a state, and sign it with a secret key. Raises TooLarge as soon as it exceeds ``bytes_max`` bytes."""
+    data = _Bounded(bytes_max - _SIGNATURE_BYTES)
+    pickle.Pickler(data, pickle.HIGHEST_PROTOCOL).dump(root)
+    state = data.getvalue()
     return hmac.digest(key, state, "sha256") + state
 
 
 class _Bounded(io.BytesIO):
-    def __init__(self, most: float) -> None:
+    def __init__(self, bytes_max: float) -> None:
         super().__init__()
-        self._most = most
+        self._bytes_max = bytes_max
 
     def write(self, more: Any, /) -> int:
-        if self.tell() + len(more) > self._most:
+        if self.tell() + len(more) > self._bytes_max:
             raise TooLarge
         return super().write(more)
 
 
-def fork(whole: T) -> T:
+def fork(root: T) -> T:
     """Return an independent copy. Strings and frozen Structs, most of a state, are shared: they never change."""
     state = io.BytesIO()
-    forking = _Forking(state, pickle.HIGHEST_PROTOCOL)
-    forking.dump(whole)
+    pickler = _SharingPickler(state, pickle.HIGHEST_PROTOCOL)
+    pickler.dump(root)
     state.seek(0)
-    copying = pickle.Unpickler(state)
-    copying.persistent_load = forking.shared.__getitem__  # type: ignore[method-assign]
-    return copying.load()  # type: ignore[no-any-return]
+    unpickler = pickle.Unpickler(state)
+    unpickler.persistent_load = pickler.shared.__getitem__  # type: ignore[method-assign]
+    return unpickler.load()  # type: ignore[no-any-return]
 
 
 class _NeverChanges(dict[type, bool]):
@@ -70,7 +70,7 @@ class _NeverChanges(dict[type, bool]):
 _never_changes = _NeverChanges()
 
 
-class _Forking(pickle.Pickler):
+class _SharingPickler(pickle.Pickler):
     def __init__(self, *arguments: Any) -> None:
         super().__init__(*arguments)
         self.shared: list[object] = []
@@ -82,8 +82,8 @@ class _Forking(pickle.Pickler):
         return None
 
 
-def thaw(frozen: bytes, key: bytes, modules: tuple[str, ...] = ()) -> Any:
-    """Restore a state from ``freeze``.
+def deserialize(data: bytes, key: bytes, modules: tuple[str, ...] = ()) -> Any:
+    """Restore a state from ``serialize``.
 
     A pickle is a program, so nothing is read unless it was signed with ``key``. As a second line of defense, it can
     only name types of the engine and of ``modules``. That alone isn't safe, because it could also change those types.
@@ -91,15 +91,15 @@ def thaw(frozen: bytes, key: bytes, modules: tuple[str, ...] = ()) -> Any:
     Raises:
         pickle.UnpicklingError: The signature is wrong. Another version of the code can cause any kind of exception.
     """
-    signature, state = frozen[:_SIGNATURE_BYTES], frozen[_SIGNATURE_BYTES:]
+    signature, state = data[:_SIGNATURE_BYTES], data[_SIGNATURE_BYTES:]
     if not hmac.compare_digest(signature, hmac.digest(key, state, "sha256")):
         raise pickle.UnpicklingError("the signature is wrong")
-    return _Thawing(state, modules).load()
+    return _RestrictedUnpickler(state, modules).load()
 
 
-class _Thawing(pickle.Unpickler):
-    def __init__(self, frozen: bytes, modules: tuple[str, ...]) -> None:
-        super().__init__(io.BytesIO(frozen))
+class _RestrictedUnpickler(pickle.Unpickler):
+    def __init__(self, data: bytes, modules: tuple[str, ...]) -> None:
+        super().__init__(io.BytesIO(data))
         self._modules = modules
 
     def find_class(self, module: str, name: str) -> Any:

@@ -12,9 +12,9 @@ OperationId: TypeAlias = Annotated[str, Meta(description="An operation, such as 
 Key: TypeAlias = Annotated[str, Meta(min_length=1, max_length=32, description="The name of a record.")]
 Value: TypeAlias = Annotated[str, Meta(min_length=1, max_length=64, description="What a record holds.")]
 
-Says: TypeAlias = Literal["ack", "stale", "value", "refused"]
+ReplyKind: TypeAlias = Literal["ack", "stale", "value", "refused"]
 
-Past: TypeAlias = tuple[tuple[str, int], ...]
+Context: TypeAlias = tuple[tuple[str, int], ...]
 """A version vector: for each writer, how many of its writes are included. It is sorted by writer.
 
 If there are gaps, a negative number starts a run of writes, except for a run that starts with the first write. For
@@ -37,13 +37,13 @@ class Version(Struct, frozen=True, order=True, gc=False):
 class Record(Struct, frozen=True, gc=False):
     """A value as a node stores it. ``write`` is the unique id of the write that created it.
 
-    With version vectors, ``past`` is what the writer had seen. None means that versions are totally ordered.
+    With version vectors, ``context`` is what the writer had seen. None means that versions are totally ordered.
     """
 
     value: str
     version: Version
     write: str
-    past: Past | None = None
+    context: Context | None = None
 
 
 Siblings: TypeAlias = tuple[Record, ...]

@@ -18,12 +18,12 @@ from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind, Operati
 from engine.outcomes import OUTCOMES, Refused
 from engine.settings import Settings
 from engine.units import Us
-from engine.values import Past, Record, Says, Siblings, Version
+from engine.values import Context, Record, ReplyKind, Siblings, Version
 
 PENDING_MAX = 20
 
 # A coordinator or leader stops after the timeout. Its client waits 1.5 times as long, so that the outcome can arrive.
-PATIENCE = 1.5
+CLIENT_TIMEOUT_FACTOR = 1.5
 
 
 class ClientReply(Message, frozen=True, gc=False, kw_only=True):
@@ -42,7 +42,7 @@ class ClientReply(Message, frozen=True, gc=False, kw_only=True):
 class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
     """Handle an operation for a client. A retry has the same ``operation``, and must not take effect a second time.
 
-    ``past`` is what the client has seen of the key, and ``attempt`` counts how many times it has sent the operation.
+    ``context`` is what the client has seen of the key, and ``attempt`` counts how many times it has sent the operation.
     With ``anyone``, a follower may answer. ``quorum`` replaces the cluster's w or r, if its n, w, and r are still
     those of ``chosen_for``.
     """
@@ -51,7 +51,7 @@ class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
     key: str
     kind: OperationKind
     value: str | None = None
-    past: Past = ()
+    context: Context = ()
     attempt: int = 1
     anyone: bool = False
     quorum: int | UnsetType = UNSET
@@ -75,14 +75,25 @@ class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
         """Return the first fields of the operation's ``Invocation``, as the node that handles it knows them."""
         quorum = self.quorum if isinstance(self.quorum, int) and self.chosen_for == settings.quorums else None
         kind, key = self.kind, self.key
-        return self.operation, client, kind, OPERATION_TYPES[kind], key, self.value, settings, self.past, quorum, now_us
+        return (
+            self.operation,
+            client,
+            kind,
+            OPERATION_TYPES[kind],
+            key,
+            self.value,
+            settings,
+            self.context,
+            quorum,
+            now_us,
+        )
 
 
 class Invocation(Struct, eq=False):
     """An operation that has begun. It keeps the settings that it began with.
 
     Attributes:
-        past: What the client has seen of the key.
+        context: What the client has seen of the key.
         quorum: The operation's own w or r, if it has one.
     """
 
@@ -93,7 +104,7 @@ class Invocation(Struct, eq=False):
     key: str
     value: str | None
     settings: Settings
-    past: Past
+    context: Context
     quorum: int | None
     invoked_us: Us
     responded_us: Us | None = None
@@ -130,7 +141,7 @@ class ClientRole(Role):
     def learned(self, key: str, records: Siblings) -> None:
         """React to records that this client has read or written."""
 
-    def context(self, key: str) -> Past:
+    def context(self, key: str) -> Context:
         """Return the versions of a key that the next write supersedes, if the protocol keeps track of them."""
         return ()
 
@@ -176,7 +187,7 @@ class ClientRPC(ClientRole):
 
     host: Client
     # The outcome if all nodes refuse.
-    all_refused = "nobody_took_it"
+    all_refused = "all_refused"
 
     def __init__(self, host: Client) -> None:
         super().__init__(host)
@@ -224,8 +235,8 @@ class ClientRPC(ClientRole):
         return untried[self.out.pick(len(untried), "contact")] if untried else None
 
     def _wait(self, request: Request) -> None:
-        patience_us = round(request.settings.timeout_us * PATIENCE)
-        self.out.wake_after(patience_us, DeadlineDue(request.id, request.attempt))
+        timeout_us = round(request.settings.timeout_us * CLIENT_TIMEOUT_FACTOR)
+        self.out.wake_after(timeout_us, DeadlineDue(request.id, request.attempt))
 
     def send(self, request: Request, node: str) -> None:
         request.via = node
@@ -239,7 +250,7 @@ class ClientRPC(ClientRole):
                 key=request.key,
                 kind=request.kind,
                 value=request.value,
-                past=request.past,
+                context=request.context,
                 attempt=request.attempt,
                 anyone=self.may_ask_anyone(request),
                 quorum=UNSET if request.quorum is None else request.quorum,
@@ -256,7 +267,7 @@ class ClientRPC(ClientRole):
             return
         if request.type.writes and reply.code == "quorum_reached" and not reply.records:
             raise ValueError(f"{node} says that {request.id} is OK, but its reply lacks the record that was written")
-        self._answer(request, node, request.type.says, reply.records)
+        self._answer(request, node, request.type.reply_kind, reply.records)
         request.records = reply.records
         if reply.code == "quorum_reached":
             self.learned(request.key, reply.records)
@@ -277,10 +288,10 @@ class ClientRPC(ClientRole):
         else:
             self.conclude(request, self.all_refused)
 
-    def _answer(self, request: Request, node: str, says: Says, records: Siblings) -> None:
-        found = records[-1] if records and says == "value" else None
+    def _answer(self, request: Request, node: str, reply_kind: ReplyKind, records: Siblings) -> None:
+        found = records[-1] if records and reply_kind == "value" else None
         value, version = (found.value, found.version) if found else (None, None)
-        request.answers += (Answer(node, self.out.now_us, 1, says, value, version),)
+        request.answers += (Answer(node, self.out.now_us, 1, reply_kind, value, version),)
 
     # Timeouts
 
@@ -311,13 +322,13 @@ class ClientRPC(ClientRole):
         if word == "ok":
             newest = request.records[-1] if request.records else None
             if newest is None:
-                self.note("told_empty", request, key=request.key, node=request.via)
+                self.note("result_empty", request, key=request.key, node=request.via)
             elif len(request.records) > 1:
                 values = ", ".join(record.value for record in request.records)
                 self.note("read_siblings", request, key=request.key, values=values, count=len(request.records))
             else:
                 self.note(
-                    "told_ok",
+                    "result_ok",
                     request,
                     key=request.key,
                     value=newest.value,
@@ -325,9 +336,9 @@ class ClientRPC(ClientRole):
                     node=request.via,
                 )
         elif word == "fail":
-            self.note("told_fail", request, key=request.key, node=request.via, code=code)
+            self.note("result_fail", request, key=request.key, node=request.via, code=code)
         else:
-            self.note("told_nothing", request, key=request.key, node=request.via)
+            self.note("result_unknown", request, key=request.key, node=request.via)
         del self.requests[request.id]
 
     def note(self, code: str, request: Request, /, **facts: Fact) -> None:

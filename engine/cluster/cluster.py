@@ -112,7 +112,7 @@ class Cluster:
     def deliver(self, envelope: Envelope) -> None:
         if self._connections.is_full:
             self._connections.forget_finished(self.network, self.nodes.values(), self.clients.values())
-        if not self.network.take(envelope):
+        if not self.network.claim(envelope):
             return
         actor = self.actors.get(envelope.target)
         if type(envelope.body) is ClientRequest and not self._connections.admit(envelope.target, envelope.body):
@@ -231,11 +231,11 @@ class Cluster:
     def _(self, command: commands.Link) -> None:
         source, target = command.source, command.target
         faults = self.network.links.faults | {(source, target): command}
-        is_whole = command == commands.Link(source, target)
-        if is_whole:
+        is_restored = command == commands.Link(source, target)
+        if is_restored:
             del faults[source, target]
         self._change_links(faults, self.network.links.groups)
-        kind = "link_whole" if is_whole else "link_cut" if command.cut else "link_faulty"
+        kind = "link_restored" if is_restored else "link_cut" if command.cut else "link_faulty"
         self._note(kind, source=source, target=target)
 
     @do.register
@@ -286,7 +286,7 @@ class Cluster:
     @do.register
     def _(self, command: commands.Mishandle) -> None:
         envelope = self.network.pull_forward(command.message)
-        if self.network.take(envelope):
+        if self.network.claim(envelope):
             self.network.end(envelope, "delivered")
             self.protocol.mishandle(self.nodes[envelope.target], envelope.source, envelope.body, command.mistake)
 

@@ -7,10 +7,10 @@ NOTES: dict[str, tuple[str, ...]] = {
     "retries": ("client", "operation", "attempt"),
     "requests": ("client", "operation", "node", "key"),
     "copy_ignored": ("node", "client", "operation"),
-    "told_ok": ("client", "operation", "key", "value", "counter", "node"),
-    "told_empty": ("client", "operation", "key", "node"),
-    "told_fail": ("client", "operation", "key", "node", "code"),
-    "told_nothing": ("client", "operation", "key", "node"),
+    "result_ok": ("client", "operation", "key", "value", "counter", "node"),
+    "result_empty": ("client", "operation", "key", "node"),
+    "result_fail": ("client", "operation", "key", "node", "code"),
+    "result_unknown": ("client", "operation", "key", "node"),
     # Nodes and links
     "promoted": ("node",),
     "node_down": ("node",),
@@ -29,7 +29,7 @@ NOTES: dict[str, tuple[str, ...]] = {
     "healed": (),
     "link_cut": ("source", "target"),
     "link_faulty": ("source", "target"),
-    "link_whole": ("source", "target"),
+    "link_restored": ("source", "target"),
     # Messages controlled by hand
     "held": ("message", "type", "source", "target"),
     "released": ("message", "type", "source", "target"),

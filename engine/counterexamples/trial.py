@@ -113,11 +113,11 @@ class Trial(Simulation):
         """The scenario that replays this run."""
         return structs.replace(self.scenario, script=tuple(self.script), ends_us=self.now_us)
 
-    def _happen(self, event: object) -> None:
+    def _dispatch(self, event: object) -> None:
         self._work_left -= 1
         if self._work_left < len(self._journal.lines):
             raise Refused("invalid", "settings", reason="Expected fewer nodes, longer intervals, or shorter timeouts")
-        super()._happen(event)
+        super()._dispatch(event)
 
     def _state(self, turn: int) -> Hashable:
         """Return everything that the rest of the run and its verdict depend on."""
@@ -129,7 +129,7 @@ class Trial(Simulation):
     def _do(self, command: Command) -> None:
         self.run_until(self.now_us)  # A replay also runs all due events before a command.
         check(command, self._cluster)
-        self._carry_out(command)
+        self._execute(command)
         self.script.append(Scripted(self.now_us, command))
 
     def _complete(self, operation: Write | Read) -> None:
@@ -242,7 +242,7 @@ class Trial(Simulation):
         writes = [operation for operation in self._history() if operation.writes]
         if has_siblings(settings):
             disks = [replica.storage.records.get(first.key, ()) for replica in self._cluster.nodes.values()]
-            past = {record.version: record.past or () for records in disks for record in records}
+            past = {record.version: record.context or () for records in disks for record in records}
             return durable(writes, self.snapshot(), lambda held, lost: has_seen(past[held], lost))
         if settings.follower_reads:
             self._do(Configure(follower_reads=False))

@@ -97,7 +97,7 @@ _EXPONENTIAL = Exponential(1.0)
 _PARETO = Pareto(0.5, 2.0)
 
 
-def _alike(name: str, model: Model) -> Profile:
+def _same_for_all_legs(name: str, model: Model) -> Profile:
     return Profile(name, model, model, model, model)
 
 
@@ -105,12 +105,12 @@ PROFILES: dict[str, Profile] = {
     profile.name: profile
     for profile in (
         Profile("LNKD-DISK", _DISK_WRITE, _SSD, _SSD, _SSD),
-        _alike("LNKD-SSD", _SSD),
+        _same_for_all_legs("LNKD-SSD", _SSD),
         Profile("YMMR", _YMMR_WRITE, _YMMR, _YMMR, _YMMR),
         Profile("WAN", _DISK_WRITE, _SSD, _SSD, _SSD, sites=3, far_ms=75.0),
-        _alike("EVEN", _EVEN),
-        _alike("UNIFORM", _UNIFORM),
-        _alike("EXPONENTIAL", _EXPONENTIAL),
-        _alike("PARETO", _PARETO),
+        _same_for_all_legs("EVEN", _EVEN),
+        _same_for_all_legs("UNIFORM", _UNIFORM),
+        _same_for_all_legs("EXPONENTIAL", _EXPONENTIAL),
+        _same_for_all_legs("PARETO", _PARETO),
     )
 }

@@ -31,9 +31,9 @@ class Links:
 
     def _is_cut_now(self, source: str, target: str) -> bool:
         fault = self.faults.get((source, target))
-        return (fault is not None and fault.cut) or self._is_parted(source, target)
+        return (fault is not None and fault.cut) or self._is_partitioned(source, target)
 
-    def _is_parted(self, source: str, target: str) -> bool:
+    def _is_partitioned(self, source: str, target: str) -> bool:
         here = next((group for group in self.groups if source in group), None)
         return here is not None and target not in here and any(target in group for group in self.groups)
 

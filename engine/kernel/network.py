@@ -27,7 +27,7 @@ _encoder = msgspec.json.Encoder()
 MESSAGES_MAX = 20_000
 
 # A reordered message is delayed by this many times its latency.
-HELD_BACK = 4
+REORDER_DELAY = 4
 
 
 class Message(Struct, frozen=True, gc=False, kw_only=True):
@@ -108,7 +108,7 @@ class Network:
     def use(self, latency: str) -> None:
         """Use another latency profile for messages sent from now on."""
         self.profile = PROFILES[latency]
-        self._is_wide = self.profile.sites > 1
+        self._has_sites = self.profile.sites > 1
         self._samplers: dict[Leg, Callable[[float, float], float]] = {
             leg: getattr(self.profile, leg).sample_ms for leg in ("W", "A", "R", "S")
         }
@@ -119,8 +119,8 @@ class Network:
         now_us, leg, is_faulty = self._schedule.now_us, body.leg, self.links.faulty
         choice, u = self._pair(("latency", source, target, leg))
         ms = self._samplers[leg](choice, u)
-        if is_faulty or self.slow or self._is_wide:
-            ms = self._hampered_ms(ms, source, target, body)
+        if is_faulty or self.slow or self._has_sites:
+            ms = self._delayed_ms(ms, source, target, body)
         due_us = now_us + (round(ms * 1000) or 1)
         name = f"m{self._sent}"
         envelope = Envelope(name, source, target, body, now_us, due_us)
@@ -131,14 +131,14 @@ class Network:
             self._push(due_us, DELIVERY, envelope)
             self._write((now_us, envelope, "in_flight"))
         link = self.links.faults.get((source, target)) if is_faulty and not is_copy else None
-        if link is not None and link.duplicate and self._luck("duplicate", source, target) < link.duplicate:
+        if link is not None and link.duplicate and self._random("duplicate", source, target) < link.duplicate:
             self.send(source, target, body, is_copy=True)
 
     @property
     def is_full(self) -> bool:
         return len(self._in_flight) + len(self._held) >= MESSAGES_MAX
 
-    def _hampered_ms(self, ms: float, source: str, target: str, body: Message) -> float:
+    def _delayed_ms(self, ms: float, source: str, target: str, body: Message) -> float:
         """Add the effects of distance, slow actors, and reordering to a latency."""
         profile = self.profile
         if profile.sites > 1 and self._site(source, body.operation) != self._site(target, body.operation):
@@ -146,11 +146,11 @@ class Network:
         if self.slow:
             ms *= max(self.slow.get(source, 1), self.slow.get(target, 1))
         link = self.links.faults.get((source, target))
-        if link is not None and link.reorder and self._luck("reorder", source, target) < link.reorder:
-            ms *= 1 + HELD_BACK
+        if link is not None and link.reorder and self._random("reorder", source, target) < link.reorder:
+            ms *= 1 + REORDER_DELAY
         return ms
 
-    def _luck(self, purpose: str, source: str, target: str) -> float:
+    def _random(self, purpose: str, source: str, target: str) -> float:
         return self._streams.uniform((purpose, source, target))
 
     def _site(self, actor: str, operation: str | None) -> int:
@@ -165,7 +165,7 @@ class Network:
         """Return False if the message was held, dropped, or delivered by hand, so that this arrival is void."""
         return self._in_flight.get(envelope.id) is envelope
 
-    def take(self, envelope: Envelope) -> bool:
+    def claim(self, envelope: Envelope) -> bool:
         """Take an arriving message off the network.
 
         Returns:
@@ -185,7 +185,7 @@ class Network:
         if self.links.is_cut(source, target, since_us=envelope.sent_us):
             return True
         link = self.links.faults.get((source, target))
-        return link is not None and bool(link.loss) and self._luck("loss", source, target) < link.loss
+        return link is not None and bool(link.loss) and self._random("loss", source, target) < link.loss
 
     def end(self, envelope: Envelope, fate: Fate) -> None:
         self._write((self._schedule.now_us, envelope, fate))
@@ -224,7 +224,7 @@ class Network:
         self.end(envelope, "in_flight")
 
     def drop(self, message: str) -> None:
-        self.end(self._lift(message), "lost")
+        self.end(self._remove(message), "lost")
 
     def duplicate(self, message: str) -> None:
         envelope = self.find(message)
@@ -233,11 +233,11 @@ class Network:
 
     def pull_forward(self, message: str) -> Envelope:
         """Make a message due now, and return it. The caller delivers it."""
-        envelope = msgspec.structs.replace(self._lift(message), due_us=self._schedule.now_us)
+        envelope = msgspec.structs.replace(self._remove(message), due_us=self._schedule.now_us)
         self._in_flight[message] = envelope
         return envelope
 
-    def _lift(self, message: str) -> Envelope:
+    def _remove(self, message: str) -> Envelope:
         held = self._held.pop(message, None)
         return held[0] if held else self._in_flight.pop(message)
 

@@ -123,7 +123,7 @@ SLOPPY_QUORUM = Scenario(
 )
 
 RUMOR = Scenario(
-    name="rumour",
+    name="rumor",
     title="A rumor among 16 nodes",
     claim="If every node gossips with one random peer, a value reaches all n nodes in about log n rounds.",
     text=(

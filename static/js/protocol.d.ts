@@ -22,7 +22,7 @@ export interface Answer {
   readonly node: string;
   readonly at_us: number;
   readonly round: number;
-  readonly says: "ack" | "refused" | "stale" | "value";
+  readonly reply_kind: "ack" | "refused" | "stale" | "value";
   readonly value: string | null;
   readonly version: Version | null;
 }
@@ -94,7 +94,7 @@ export interface Inspection {
  *     reads: It returns what the key has. If it doesn't end with OK, it says nothing, and the checks leave it out.
  *     takes_value: Its command has a `value`.
  *     quorum: The setting with the size of its quorum.
- *     says: The positive answer of a node.
+ *     reply_kind: The positive answer of a node.
  *     letter: Its short name in diagrams and in JSON histories.
  *     is_basic: Each client has a button for it. Other operations are among the further controls.
  *     permission: What a student needs for it. With "operate", they can use it on their own client.
@@ -104,7 +104,7 @@ export interface OperationType {
   readonly reads: boolean;
   readonly takes_value: boolean;
   readonly quorum: "r" | "w";
-  readonly says: "ack" | "refused" | "stale" | "value";
+  readonly reply_kind: "ack" | "refused" | "stale" | "value";
   readonly letter: string;
   readonly is_basic: boolean;
   readonly permission: "arrange" | "break" | "operate";

@@ -21,7 +21,7 @@ steps:
          example: [{command: {type: write, client: A, key: x, value: fig}}]}
       - {id: ben-orders, kind: operation, where: {type: write, client: B}, until: ordered,
          example: [{command: {type: write, client: B, key: x, value: pear}}]}
-      - {id: empty, kind: note, where: {code: told_empty}, until: ordered,
+      - {id: empty, kind: note, where: {code: result_empty}, until: ordered,
          example: [{command: {type: read, client: B, key: x}}]}
     script:
       - {at_ms: 0, task: ordered, command: {type: write, client: A, key: x, value: pear}}

@@ -220,14 +220,14 @@ def test_a_class_takes_a_whole_lesson(
 
     # Do: the teacher runs the experiment, and every page shows the result.
     for step in ("write", "read"):
-        lead.go_on()
+        lead.next_step()
         story.at(step)
         lead.do()
     for page in story.pages:
         expect(page.locator("[data-step=read] [data-task].met")).to_have_count(3)
 
     # Predict: students answer alone and don't see the counts.
-    lead.go_on()
+    lead.next_step()
     story.at("guess")
     for name, (page, hand) in story.students.items():
         hand.check(choice(page, expected[name]))
@@ -244,7 +244,7 @@ def test_a_class_takes_a_whole_lesson(
     story.check(teacher, ben)
 
     # Reveal: the counts appear next to the run.
-    lead.go_on()
+    lead.next_step()
     story.at("count")
     assert anna.evaluate("quorumscope.classroom.classView.poll.phase") == "closed"
     expect(anna.locator("[data-number=replies]")).to_have_text("3")

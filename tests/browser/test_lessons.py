@@ -59,7 +59,7 @@ def test_as_intended(learn: Callable[..., Learner], server: Server, slug: str, s
             check_accessible(page)
         if step.kind != "puzzle":
             assert learner.room == room, "there is another room, though everything was done"
-            learner.go_on()
+            learner.next_step()
     learner.check_in_sight("#lesson-on")
     page.goto(f"{server.address}lessons")
     expect(page.locator(f"[data-lesson={slug}] .lesson-state")).to_have_attribute("data-state", "done")
@@ -91,7 +91,7 @@ def test_with_typical_mistakes(learn: Callable[..., Learner], slug: str, screen:
             learner.do()
         learner.check_numbers()
         if step.kind != "puzzle":
-            learner.go_on()
+            learner.next_step()
     assert (learner.known["finished"], learner.known["watched"]) == (False, True)
     assert learner.known["answers"] == learner.answers
 

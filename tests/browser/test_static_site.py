@@ -172,7 +172,7 @@ def test_after_one_small_visit_everything_works_offline(folder: Path, open_page:
     copy.close()
 
     learner = Learner(page.context, host, built_in().get("five-masters"), Mouse)
-    learner.go_on()
+    learner.next_step()
     learner.do()
     assert learner.known["done"]
 

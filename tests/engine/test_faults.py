@@ -198,7 +198,7 @@ def test_a_frozen_node_that_crashes_refuses_waiting_messages(story: Story) -> No
     story.wait(5)
     story.do(Crash("n1"))
     story.wait(2)
-    assert [a.says for a in story.state("operation", "op1").answers if a.node == "n1"] == ["refused"]
+    assert [a.reply_kind for a in story.state("operation", "op1").answers if a.node == "n1"] == ["refused"]
     story.do(Restart("n1"))
     assert story.versions()[0] == 0
 

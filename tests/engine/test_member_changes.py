@@ -149,7 +149,7 @@ def test_a_late_confirmation_does_not_delete_the_last_copy() -> None:
     story.play(Write("A", "x", "apple"))
     story.do(Configure(n=1, w=1, r=1))
     story.wait(1.5)
-    (late,) = story.flying("gossip_kept")
+    (late,) = story.flying("transfer_ack")
     story.play(Hold(late), Configure(n=2, w=2, r=1), Crash(stays, "lost"), Configure(n=1, w=1, r=1))
     story.play(Link(drops_out, stays, cut=True), Restart(stays), Release(late))
     assert 1 in story.versions()

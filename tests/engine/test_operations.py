@@ -50,7 +50,7 @@ def test_an_unknown_operation_is_an_error_and_not_a_read() -> None:
     with pytest.raises(HistoryError, match="unknown_op"):
         Operation("op1", "A", unknown, "x", 1, 0, 1)
     with pytest.raises(NotImplementedError):
-        OperationType(writes=True, reads=True, quorum="w", says="ack", letter="i")
+        OperationType(writes=True, reads=True, quorum="w", reply_kind="ack", letter="i")
 
 
 def test_the_live_check_refuses_what_only_the_search_can_judge() -> None:

@@ -34,7 +34,7 @@ def test_a_read_returns_the_highest_version_and_its_node(story: Story) -> None:
     story.wait(5)
     read = story.state("operation", "op3")
     assert (read.outcome, read.value, read.winner, read.write) == ("ok", "pear", "n5", "op2")
-    assert sorted((a.node, a.says) for a in read.answers) == [
+    assert sorted((a.node, a.reply_kind) for a in read.answers) == [
         ("n1", "value"),
         ("n2", "value"),
         ("n3", "refused"),
@@ -65,7 +65,7 @@ def test_a_message_to_a_node_that_crashes_is_refused(story: Story) -> None:
     story.wait(0.5)
     assert story.versions() == [0, 1, 1, 1, 1]
     story.wait(1)
-    answers = {a.node: a.says for a in story.state("operation", "op1").answers}
+    answers = {a.node: a.reply_kind for a in story.state("operation", "op1").answers}
     assert answers["n1"] == "refused"
 
 

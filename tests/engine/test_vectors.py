@@ -5,7 +5,7 @@ from hypothesis import strategies as st
 
 from engine import SCENARIOS, Simulation
 from engine.commands import Write
-from engine.protocols.quorum.merge import context, has_seen, joined
+from engine.protocols.quorum.merge import context_of, has_seen, joined
 from engine.values import Record, Version
 
 dots = st.frozensets(st.tuples(st.integers(1, 8), st.sampled_from(["n1", "n2"])).map(lambda dot: Version(*dot)))
@@ -25,7 +25,7 @@ def test_a_write_does_not_replace_an_unseen_one_from_the_same_coordinator() -> N
 @given(dots, dots)
 def test_a_context_has_exactly_what_the_client_has_seen(one: frozenset[Version], other: frozenset[Version]) -> None:
     def seen(versions: frozenset[Version]) -> tuple[tuple[str, int], ...]:
-        return context(tuple(Record("v", version, "op") for version in versions))
+        return context_of(tuple(Record("v", version, "op") for version in versions))
 
     both = joined(seen(one), seen(other))
     assert both == seen(one | other)

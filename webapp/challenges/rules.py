@@ -59,7 +59,7 @@ class Playthrough:
             one for one in states if isinstance(one, OperationState | CoordinationState) and one.outcome == "ok"
         )
         result = self.operations[read]
-        nodes = tuple(one.node for one in first.answers if one.says == "value" and one.value == result.value)
+        nodes = tuple(one.node for one in first.answers if one.reply_kind == "value" and one.value == result.value)
         return nodes or (result.via or "",)
 
     @property

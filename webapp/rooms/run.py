@@ -73,14 +73,14 @@ class MonitoredCluster:
     def advance(self, until_us: Us) -> Iterator[int]:
         """Advance to a time, in slices, so that other tasks can run. Yield the cost of each.
 
-        Between two slices, the cluster may be in the middle of a moment (see ``Simulation.go_on``).
+        Between two slices, the cluster may be in the middle of a moment (see ``Simulation.run_slice``).
         """
         scenario = self.simulation.scenario
         patterns = len(scenario.goals) + len(scenario.measures)
         slice_max = SLICE * PATTERNS_PER_SLICE // max(PATTERNS_PER_SLICE, patterns)
         is_done = False
         while not is_done:
-            is_done = self.simulation.go_on(until_us, slice_max)
+            is_done = self.simulation.run_slice(until_us, slice_max)
             cost = max(1 if is_done else slice_max, self._gather())
             self.work += cost
             yield cost

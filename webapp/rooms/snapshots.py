@@ -16,7 +16,7 @@ import msgspec
 from msgspec import Struct
 
 import engine
-from engine.snapshot import TooLarge, freeze, thaw
+from engine.snapshot import TooLarge, deserialize, serialize
 from webapp.rooms.commands import Pace
 from webapp.rooms.run import Run
 from webapp.store.log_store import Entry, RoomRow
@@ -71,7 +71,7 @@ def is_due(run: Run, last: LastSnapshot) -> bool:
 def snapshot(run: Run, key: bytes) -> bytes | None:
     """Return a snapshot of a run that is signed with a secret key, or None if it would be too large."""
     try:
-        return zlib.compress(freeze(run, key, SNAPSHOT_BYTES_MAX), 1)
+        return zlib.compress(serialize(run, key, SNAPSHOT_BYTES_MAX), 1)
     except TooLarge:
         return None
 
@@ -79,7 +79,7 @@ def snapshot(run: Run, key: bytes) -> bytes | None:
 def restored(state: bytes, key: bytes, row: RoomRow, entries: Sequence[Entry]) -> Run | None:
     """Restore a run from a snapshot. Return None if it is damaged, has another key, or doesn't fit the log."""
     try:
-        run = thaw(zlib.decompressobj().decompress(state, SNAPSHOT_BYTES_MAX), key, _MODULES)
+        run = deserialize(zlib.decompressobj().decompress(state, SNAPSHOT_BYTES_MAX), key, _MODULES)
         # A process that had lost the room may have continued it for a moment, without the commands of the new owner.
         later = entries[run.seq].at_us if run.seq < len(entries) else row.clock_us
     except Exception as error:

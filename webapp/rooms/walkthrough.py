@@ -26,7 +26,7 @@ _MESSAGE_FAULTS = ("held", "dropped", "released")
 # These notes keep their own sentences.
 _TURNING_POINTS = frozenset(
     {"node_down", "node_up", "node_frozen", "node_thawed", "node_slow", "disk_lost", "disk_wiped", "skewed"}
-    | {"partitioned", "healed", "link_cut", "link_whole", "leads", "write_lost", "handed_over"}
+    | {"partitioned", "healed", "link_cut", "link_restored", "leads", "write_lost", "hint_delivered"}
 )
 
 
@@ -120,7 +120,7 @@ class _Narrator:
                 if fault not in self._mentioned:
                     self._mentioned.add(fault)
                     groups.setdefault((note.code, facts["type"]), []).append(str(facts["target"]))
-            elif note.code in ("stands_in", "asked_instead"):
+            elif note.code in ("write_fallback", "read_fallback"):
                 groups.setdefault(("fallback", ""), []).append(str(facts["node"]))
         for (code, kind), nodes in groups.items():
             yield Sentence(f"walkthrough.{code}", {"type": kind, "count": len(nodes)}, tuple(nodes))
@@ -139,10 +139,12 @@ def _outcome(operation: OperationState, fan_out: OperationState | CoordinationSt
         return Sentence(f"walkthrough.{operation.outcome}", facts | {"code": operation.code})
     if writes(operation.type):
         code = "acknowledged"
-        nodes = [answer.node for answer in fan_out.answers if answer.says == "ack" and answer.round == fan_out.round]
+        nodes = [
+            answer.node for answer in fan_out.answers if answer.reply_kind == "ack" and answer.round == fan_out.round
+        ]
     elif fan_out.round > 1:
-        code, nodes = "repaired", [answer.node for answer in fan_out.answers if answer.says == "ack"]
+        code, nodes = "repaired", [answer.node for answer in fan_out.answers if answer.reply_kind == "ack"]
     else:
         code = "answered" if value else "empty"
-        nodes = [answer.node for answer in fan_out.answers if answer.says == "value"]
+        nodes = [answer.node for answer in fan_out.answers if answer.reply_kind == "value"]
     return Sentence(f"walkthrough.{code}", facts | {"count": len(nodes)}, tuple(nodes))

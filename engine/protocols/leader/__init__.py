@@ -12,15 +12,15 @@ from engine.settings import majority
 
 NOTES: dict[str, tuple[str, ...]] = {
     "redirected": ("client", "operation", "node", "leader"),
-    "nobody_leads": ("client", "operation", "node"),
-    "leader_takes": ("node", "operation", "key", "value", "counter", "needed"),
+    "no_leader_known": ("client", "operation", "node"),
+    "leader_accepts": ("node", "operation", "key", "value", "counter", "needed"),
     "leads": ("node", "term", "entries"),
     "steps_down": ("node", "leader", "term"),
     "write_lost": ("node", "operation", "key", "value", "counter"),
     "catches_up": ("node", "entries"),
     "recovers": ("node", "entries"),
     "follower_leaves": ("node",),
-    "stands": ("node", "term"),
+    "campaigns": ("node", "term"),
     "votes": ("node", "candidate", "term"),
 }
 

@@ -35,7 +35,7 @@ class LeaderClient(ClientRPC):
 
     def _redirect(self, request: Request, node: str, leader: str | None) -> None:
         if leader is None:
-            self.note("nobody_leads", request, node=node)
+            self.note("no_leader_known", request, node=node)
         else:
             self.note("redirected", request, node=node, leader=leader)
         if leader is not None and leader not in request.tried:

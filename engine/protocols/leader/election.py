@@ -35,7 +35,7 @@ class Election(Role):
         storage.vote = storage.next_ballot(self.host.id)
         leadership.role, leadership.leader = "candidate", None
         self._votes, self._voters = (self.host.id,), self.host.placements
-        self.out.note("stands", node=self.host.id, term=storage.vote[0])
+        self.out.note("campaigns", node=self.host.id, term=storage.vote[0])
         self.host.show()
         self._leadership.restart_timer()
         last, length = self._log_end()

@@ -74,13 +74,13 @@ class Append(Message, frozen=True, gc=False, kw_only=True):
 class AppendReply(Message, frozen=True, gc=False, kw_only=True):
     """A follower's answer to the leader's log entries.
 
-    If they were ``taken``, its log matches the leader's up to ``matched``. If not, the logs differ, or it knows a newer
-    ``ballot``. ``disk`` is the follower's, and ``epoch`` is copied from the request.
+    If they were ``accepted``, its log matches the leader's up to ``matched``. If not, the logs differ, or it knows a
+    newer ``ballot``. ``disk`` is the follower's, and ``epoch`` is copied from the request.
     """
 
     leg = "A"
     ballot: Ballot
-    taken: bool
+    accepted: bool
     matched: int
     disk: int
     epoch: int

@@ -202,21 +202,21 @@ class Leadership(Role):
 
     def _write(self, client: str, request: ClientRequest) -> None:
         host, key, now_us = self.host, request.key, self.out.now_us
-        held = host.storage.records.get(key)
+        stored = host.storage.records.get(key)
         # This may be a retry of a write that is already in the log.
         known = [entry for entry in self._log if entry.record.write == request.operation]
-        version = Version(held[-1].version.counter + 1 if held else 1, host.id)
+        version = Version(stored[-1].version.counter + 1 if stored else 1, host.id)
         record = known[-1].record if known else request.record(version)
         if not known or known[-1].ballot != host.storage.ballot:
             # Copies of an earlier leader's entry don't make it safe (Raft, 5.4.2). So add an entry of this leader that
             # changes nothing. A follower that has this one has both.
-            self._log.append(LogEntry(host.storage.ballot, key, held[-1] if known and held else record))
+            self._log.append(LogEntry(host.storage.ballot, key, stored[-1] if known and stored else record))
             self._apply({key})
         invoked = request.invocation(client, host.settings, now_us)
         own = Invocation(*invoked).quorum
         tally = Tally(tuple(Quorum(one.members, min(own or one.w, one.n)) for one in host.placements))
         write = PendingWrite(*invoked, record=record, length=len(self._log), tally=tally)
-        self._note_record("leader_takes", key, record, needed=write.tally.needed)
+        self._note_record("leader_accepts", key, record, needed=write.tally.needed)
         self._waiting[write.id] = write
         self.out.wake_after(write.settings.timeout_us, LeaderTimeout(write.id))
         for node in self.others:
@@ -281,7 +281,7 @@ class Leadership(Role):
         is_current = self.role == "leader" and reply.ballot == self.host.storage.ballot
         if not is_current or not self._is_on_known_disk(source, reply.disk):
             return
-        if not reply.taken:
+        if not reply.accepted:
             self._sent[source] = reply.matched
             self._send_log(source)
             return
@@ -318,8 +318,10 @@ class Leadership(Role):
     @handles(Append)
     def on_append(self, source: str, append: Append) -> None:
         storage = self.host.storage
-        taken, matched = self._append(append) if append.ballot >= storage.ballot else (False, 0)
-        reply = AppendReply(ballot=storage.ballot, taken=taken, matched=matched, disk=storage.disk, epoch=append.epoch)
+        accepted, matched = self._append(append) if append.ballot >= storage.ballot else (False, 0)
+        reply = AppendReply(
+            ballot=storage.ballot, accepted=accepted, matched=matched, disk=storage.disk, epoch=append.epoch
+        )
         self.out.send(source, reply)
 
     def _append(self, append: Append) -> tuple[bool, int]:
@@ -368,6 +370,6 @@ class Leadership(Role):
                 if len(newest) == len(keys):
                     break
         for key in sorted(keys):
-            held = (newest[key],) if key in newest else ()
-            if self.host.storage.records.get(key, ()) != held:
-                self.host.store(key, held)
+            stored = (newest[key],) if key in newest else ()
+            if self.host.storage.records.get(key, ()) != stored:
+                self.host.store(key, stored)

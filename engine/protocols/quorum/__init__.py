@@ -65,7 +65,7 @@ class Leaderless(Protocol):
         for key in (*storage.records, *(key for _, key in storage.hints)):
             others = (self.nodes.get(name) for name in self.topology.placements[0].replicas(key) if name != node.id)
             copies = tuple(record for other in others if other for record in other.storage.records.get(key, ()))
-            if lacks(copies, storage.held(key)):
+            if lacks(copies, storage.stored(key)):
                 raise Refused("only_copy", "node", node=node.id, key=key)
 
     def decommission(self, node: Replica) -> bool:

@@ -10,10 +10,10 @@ from engine.protocols.quorum.merkle import LEVELS, Tree, children, leaf
 from engine.protocols.quorum.messages import (
     GossipDelta,
     GossipDigest,
-    GossipKept,
     GossipPush,
     MerkleDiffers,
     MerkleHashes,
+    TransferAck,
 )
 from engine.protocols.quorum.rebalancing import Rebalancing
 from engine.protocols.quorum.storage import Replica, shared_versions
@@ -105,24 +105,24 @@ class AntiEntropy(Role):
             mine = {key: versions for key, versions in mine.items() if leaf(key) in leaves}
         records = self.host.storage.records
         missed: dict[str, Siblings] = {}
-        wanted: tuple[str, ...] = ()
+        requested: tuple[str, ...] = ()
         if digest.pull:
             theirs = digest.versions
-            missed = {key: records[key] for key, held in mine.items() if self._adds(held, theirs.get(key, ()))}
+            missed = {key: records[key] for key, stored in mine.items() if self._adds(stored, theirs.get(key, ()))}
         if digest.push:
-            wanted = tuple(
+            requested = tuple(
                 key
                 for key, theirs in digest.versions.items()
                 if self.host.id in self.host.replicas(key) and self._adds(theirs, mine.get(key, ()))
             )
-        self.out.send(source, GossipDelta(missed=missed, wanted=wanted, change=digest.change))
+        self.out.send(source, GossipDelta(missed=missed, requested=requested, change=digest.change))
 
-    def _adds(self, offered: tuple[Version, ...], held: tuple[Version, ...]) -> bool:
-        """Return True if a node with the ``held`` versions may lack one of those offered."""
+    def _adds(self, offered: tuple[Version, ...], stored: tuple[Version, ...]) -> bool:
+        """Return True if a node with the ``stored`` versions may lack one of those offered."""
         if self.host.settings.versions == "vector":
             # Dots alone don't show what a record supersedes. An unnecessary record does no harm.
-            return any(dot not in held for dot in offered)
-        return bool(offered) and (not held or max(offered) > max(held))
+            return any(dot not in stored for dot in offered)
+        return bool(offered) and (not stored or max(offered) > max(stored))
 
     @handles(GossipDelta)
     def on_gossip_delta(self, source: str, delta: GossipDelta) -> None:
@@ -130,21 +130,21 @@ class AntiEntropy(Role):
         if delta.change:
             self._rebalancing.received(source, delta.change)
         records = self.host.storage.records
-        wanted = {key: records[key] for key in delta.wanted if key in records}
-        if wanted:
-            self.out.note("gossip_pushes", node=self.host.id, peer=source, records=len(wanted))
-            self.out.send(source, GossipPush(missed=wanted))
-        if pulled or not (wanted or delta.change):
+        requested = {key: records[key] for key in delta.requested if key in records}
+        if requested:
+            self.out.note("gossip_pushes", node=self.host.id, peer=source, records=len(requested))
+            self.out.send(source, GossipPush(missed=requested))
+        if pulled or not (requested or delta.change):
             self._done(source, pulled)
 
     @handles(GossipPush)
     def on_gossip_push(self, source: str, push: GossipPush) -> None:
         stored = sum(self._rebalancing.store(key, records) for key, records in push.missed.items())
         if stored:
-            self.out.note("gossip_got", node=self.host.id, peer=source, records=stored)
+            self.out.note("gossip_received", node=self.host.id, peer=source, records=stored)
         if push.moved is not None:
-            kept = {key: tuple(record.version for record in records) for key, records in push.missed.items()}
-            self.out.send(source, GossipKept(kept=kept, moved=push.moved))
+            versions = {key: tuple(record.version for record in records) for key, records in push.missed.items()}
+            self.out.send(source, TransferAck(versions=versions, moved=push.moved))
 
     def _done(self, peer: str, pulled: int) -> None:
         if peer in self._asked:

@@ -6,10 +6,10 @@ from engine.changes import Fact, OperationState, siblings
 from engine.cluster import Client, ClientRole, ClientRPC
 from engine.commands import OperationCommand
 from engine.outcomes import OUTCOMES
-from engine.protocols.quorum.merge import context, joined
+from engine.protocols.quorum.merge import context_of, joined
 from engine.protocols.quorum.operation import QuorumOperation
 from engine.protocols.quorum.request import QuorumRequest, newest
-from engine.values import Past, Siblings
+from engine.values import Context, Siblings
 
 
 class CausalClient(ClientRole):
@@ -17,13 +17,13 @@ class CausalClient(ClientRole):
 
     def __init__(self, host: Client) -> None:
         super().__init__(host)
-        self._seen: dict[str, Past] = {}
+        self._seen: dict[str, Context] = {}
 
     def learned(self, key: str, records: Siblings) -> None:
         if self.host.settings.versions == "vector":
-            self._seen[key] = joined(self._seen.get(key, ()), context(records))
+            self._seen[key] = joined(self._seen.get(key, ()), context_of(records))
 
-    def context(self, key: str) -> Past:
+    def context(self, key: str) -> Context:
         return self._seen.get(key, ())
 
 

@@ -81,10 +81,10 @@ class QuorumGuarantees(Guarantees):
             # A read may have to copy its value to n - r + 1 replicas, and it asks no fallbacks for that.
             reads = min(reads, settings.r - 1)
         # If a request goes to no more nodes than it needs, none of them can be down, unless others are asked next.
-        asks_others = settings.sloppy or settings.retries > 0
+        tries_other_nodes = settings.sloppy or settings.retries > 0
         return Survives(
-            reads if asks_others or settings.read_from == "all" else 0,
-            writes if asks_others or settings.write_to == "all" else 0,
+            reads if tries_other_nodes or settings.read_from == "all" else 0,
+            writes if tries_other_nodes or settings.write_to == "all" else 0,
         )
 
     def reason(self, name: PromiseName, settings: ClusterState) -> str:

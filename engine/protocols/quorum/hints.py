@@ -74,7 +74,7 @@ class Hints(Role):
     @handles(Handoff)
     def on_handoff(self, source: str, handoff: Handoff) -> None:
         if self._rebalancing.store(handoff.key, handoff.records):
-            self.out.note("handed_over", node=source, target=self.host.id, key=handoff.key)
+            self.out.note("hint_delivered", node=source, target=self.host.id, key=handoff.key)
         self.out.send(source, HandoffAck(key=handoff.key, records=handoff.records))
 
     @handles(HandoffAck)

@@ -80,11 +80,11 @@ class GossipDigest(Message, frozen=True, gc=False, kw_only=True):
 
 
 class GossipDelta(Message, frozen=True, gc=False, kw_only=True):
-    """Records that the recipient lacks, by key. The sender lacks the ``wanted`` ones."""
+    """Records that the recipient lacks, by key. The sender lacks the ``requested`` ones."""
 
     leg = "S"
     missed: dict[str, Siblings]
-    wanted: tuple[str, ...] = ()
+    requested: tuple[str, ...] = ()
     change: int = 0
 
     def count(self) -> int:
@@ -105,15 +105,15 @@ class GossipPush(Message, frozen=True, gc=False, kw_only=True):
         return len(self.missed)
 
 
-class GossipKept(Message, frozen=True, gc=False, kw_only=True):
+class TransferAck(Message, frozen=True, gc=False, kw_only=True):
     """The sender has the records of these keys, in these versions. It repeats the request's ``moved``."""
 
     leg = "A"
-    kept: dict[str, tuple[Version, ...]]
+    versions: dict[str, tuple[Version, ...]]
     moved: int
 
     def count(self) -> int:
-        return len(self.kept)
+        return len(self.versions)
 
 
 class MerkleHashes(Message, frozen=True, gc=False, kw_only=True):

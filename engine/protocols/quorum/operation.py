@@ -10,7 +10,7 @@ from engine.protocols.quorum.merge import lacks, merge_all
 from engine.protocols.quorum.messages import GetRequest, PutRequest, RepairRequest
 from engine.protocols.tally import Quorum, Tally
 from engine.units import Us
-from engine.values import Record, Says, Siblings, Version
+from engine.values import Record, ReplyKind, Siblings, Version
 
 Phase = Literal["ask", "put", "get", "write_back"]
 # The tally until the first round begins.
@@ -71,14 +71,14 @@ class QuorumOperation(Invocation, eq=False):
         return self.found[-1].version if self.found and not self.pending else None
 
     @property
-    def outrun_by(self) -> Version | None:
+    def superseded_by(self) -> Version | None:
         """The newest version that made a replica refuse this round's write, if one did."""
-        held = [
+        stored = [
             answer.version
             for answer in self.answers
-            if answer.says == "stale" and answer.round == self.round and answer.version is not None
+            if answer.reply_kind == "stale" and answer.round == self.round and answer.version is not None
         ]
-        return max(held, default=None)
+        return max(stored, default=None)
 
     def quorums(self, phase: Phase) -> tuple[Quorum, ...]:
         """Return the quorums that a phase needs.
@@ -120,17 +120,17 @@ class QuorumOperation(Invocation, eq=False):
         self.round_began_us = at_us
         self.tally = tally
 
-    def answer(self, node: str, says: Says, attempt: int, records: Siblings, at_us: Us) -> bool:
+    def answer(self, node: str, reply_kind: ReplyKind, attempt: int, records: Siblings, at_us: Us) -> bool:
         """Record an answer. Return False if it says nothing new: a duplicate, or from a node that wasn't asked."""
         if attempt == self.round:
-            if not self.tally.count(node, positive=says in ("ack", "value")):
+            if not self.tally.count(node, positive=reply_kind in ("ack", "value")):
                 return False
         elif any(known.node == node and known.round == attempt for known in self.answers):
             return False
-        found = records[-1] if records and says != "ack" else None
+        found = records[-1] if records and reply_kind != "ack" else None
         value, version = (found.value, found.version) if found else (None, None)
-        self.answers += (Answer(node, at_us, attempt, says, value, version),)
-        if says == "value" and self.pending and attempt == self.round:
+        self.answers += (Answer(node, at_us, attempt, reply_kind, value, version),)
+        if reply_kind == "value" and self.pending and attempt == self.round:
             self.replies[node] = records
             merged = merge_all(self.found, records)
             if merged is not self.found:

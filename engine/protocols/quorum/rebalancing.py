@@ -11,7 +11,7 @@ from msgspec import Struct
 
 from engine.cluster import Placement, Role, Timer, handles
 from engine.protocols.quorum.merge import merge_all
-from engine.protocols.quorum.messages import GossipDigest, GossipKept, GossipPush
+from engine.protocols.quorum.messages import GossipDigest, GossipPush, TransferAck
 from engine.protocols.quorum.storage import Replica, shared_versions
 from engine.values import Siblings, Version
 
@@ -73,9 +73,9 @@ class Rebalancing(Role):
         self.has_data = True
         self._change = 0
         self._transfers: tuple[Transfer, ...] = ()
-        self._heard: tuple[str, ...] = ()
+        self._responded: tuple[str, ...] = ()
         # For each key that is stored here but belongs elsewhere, the replicas that haven't confirmed that they have it.
-        self._owed: dict[str, tuple[str, ...]] = {}
+        self._unconfirmed: dict[str, tuple[str, ...]] = {}
         self._planned = False
 
     def start(self) -> None:
@@ -84,7 +84,7 @@ class Rebalancing(Role):
         self.hand_over()
 
     def stop(self) -> None:
-        self._owed = {}
+        self._unconfirmed = {}
 
     # Receiving
 
@@ -93,11 +93,11 @@ class Rebalancing(Role):
         here = self.host.id
         self._change = change
         self._transfers = tuple(transfer for transfer in transfers if here in transfer.receivers)
-        self._heard = (here,)
+        self._responded = (here,)
         self._check()
         if not self.has_data and self.host.up:
             # Start with as few nodes as possible. If they don't answer, ``on_move_due`` asks all of them.
-            asked = dict.fromkeys(self._heard)
+            asked = dict.fromkeys(self._responded)
             for transfer in self._missing():
                 asked |= dict.fromkeys(sorted(transfer.sources, key=lambda node: node not in asked)[: transfer.quorum])
             self._ask(list(asked))
@@ -106,14 +106,14 @@ class Rebalancing(Role):
         return [
             transfer
             for transfer in self._transfers
-            if sum(node in self._heard for node in transfer.sources) < transfer.quorum
+            if sum(node in self._responded for node in transfer.sources) < transfer.quorum
         ]
 
     def _check(self) -> None:
         self.has_data = not self._missing()
 
     def _ask(self, nodes: list[str]) -> None:
-        asked = dict.fromkeys(node for node in nodes if node not in self._heard)
+        asked = dict.fromkeys(node for node in nodes if node not in self._responded)
         for node in asked if self.host.listens else ():
             versions = shared_versions(self.host, node)
             self.out.send(node, GossipDigest(versions=versions, pull=True, push=False, change=self._change))
@@ -121,20 +121,20 @@ class Rebalancing(Role):
 
     def received(self, source: str, change: int) -> None:
         """Note that a node has sent everything that it had for this one when the change began."""
-        if change == self._change and source not in self._heard:
-            self._heard += (source,)
+        if change == self._change and source not in self._responded:
+            self._responded += (source,)
             self._check()
 
     # Transferring
 
     def hand_over(self) -> None:
         """Offer the records that belong to other nodes, now that the replicas have changed."""
-        self._owed = {
+        self._unconfirmed = {
             key: replicas
             for key in self.host.storage.records
             if self.host.id not in (replicas := self.host.replicas(key))
         }
-        self._offer(list(self._owed))
+        self._offer(list(self._unconfirmed))
 
     def store(self, key: str, records: Siblings) -> bool:
         """Store the records that aren't superseded. Return True if there are any.
@@ -142,39 +142,39 @@ class Rebalancing(Role):
         If they belong elsewhere, offer them to their replicas. They may have been sent before a change.
         """
         host = self.host
-        held = host.storage.records.get(key, ())
-        merged = merge_all(held, records) if held else records
-        if merged is held or not merged:
+        stored = host.storage.records.get(key, ())
+        merged = merge_all(stored, records) if stored else records
+        if merged is stored or not merged:
             return False
         host.store(key, merged)
         if host.id not in (replicas := host.replicas(key)):
-            self._owed[key] = replicas
+            self._unconfirmed[key] = replicas
             self._offer([key])
         return True
 
     def _offer(self, keys: list[str]) -> None:
-        parcels: dict[str, dict[str, Siblings]] = {}
+        batches: dict[str, dict[str, Siblings]] = {}
         for key in keys if self.host.listens else ():
-            for node in self._owed[key]:
-                parcels.setdefault(node, {})[key] = self.host.storage.records[key]
-        for node, records in parcels.items():
+            for node in self._unconfirmed[key]:
+                batches.setdefault(node, {})[key] = self.host.storage.records[key]
+        for node, records in batches.items():
             self.out.note("moves", node=self.host.id, target=node, records=len(records))
             self.out.send(node, GossipPush(missed=records, moved=self.host.placements[0].epoch))
         self._schedule()
 
-    @handles(GossipKept)
-    def on_gossip_kept(self, source: str, kept: GossipKept) -> None:
-        if kept.moved != self.host.placements[0].epoch:
+    @handles(TransferAck)
+    def on_transfer_ack(self, source: str, ack: TransferAck) -> None:
+        if ack.moved != self.host.placements[0].epoch:
             return  # The sender may since have stopped being a replica, and have handed these records back.
-        for key, versions in kept.kept.items():
-            held = self.host.storage.records.get(key)
-            if key not in self._owed or held is None or not _is_all(held, versions):
+        for key, versions in ack.versions.items():
+            stored = self.host.storage.records.get(key)
+            if key not in self._unconfirmed or stored is None or not _is_all(stored, versions):
                 continue
-            left = tuple(node for node in self._owed[key] if node != source)
+            left = tuple(node for node in self._unconfirmed[key] if node != source)
             if left:
-                self._owed[key] = left
+                self._unconfirmed[key] = left
                 continue
-            del self._owed[key]
+            del self._unconfirmed[key]
             if self.host.id not in self.host.replicas(key):
                 self.host.store(key, ())
         self._schedule()
@@ -183,7 +183,7 @@ class Rebalancing(Role):
 
     def _schedule(self) -> None:
         """Schedule another try if anything is unfinished."""
-        if not self._owed and self.has_data:
+        if not self._unconfirmed and self.has_data:
             self._unplan()
         elif not self._planned:
             self._planned = True
@@ -197,8 +197,8 @@ class Rebalancing(Role):
     def on_move_due(self, timer: MoveDue) -> None:
         self._unplan()
         self._ask([node for transfer in self._missing() for node in transfer.sources])
-        self._offer(list(self._owed))
+        self._offer(list(self._unconfirmed))
 
 
-def _is_all(held: Siblings, versions: tuple[Version, ...]) -> bool:
-    return all(record.version in versions for record in held)
+def _is_all(stored: Siblings, versions: tuple[Version, ...]) -> bool:
+    return all(record.version in versions for record in stored)

@@ -33,9 +33,9 @@ class ReplicaStore(Role):
     def on_put_request(self, source: str, put: PutRequest) -> None:
         key, storage = put.key, self.host.storage
         if self.host.settings.versions == "counter":
-            held = storage.held(key)
-            if held and held != put.records and held[-1].version.counter >= put.records[-1].version.counter:
-                self.out.send(source, PutStale(operation=put.operation, key=key, records=held, round=put.round))
+            stored = storage.stored(key)
+            if stored and stored != put.records and stored[-1].version.counter >= put.records[-1].version.counter:
+                self.out.send(source, PutStale(operation=put.operation, key=key, records=stored, round=put.round))
                 return
         # If the replica has left, no one would take its hint. A record finds its way to the current replicas.
         if put.hint_for is None or put.hint_for == self.host.id or not self.host.is_member(put.hint_for):
@@ -47,7 +47,7 @@ class ReplicaStore(Role):
     @handles(GetRequest)
     def on_get_request(self, source: str, get: GetRequest) -> None:
         key, epoch = get.key, self.host.placements[0].epoch
-        records = self.host.storage.held(key)
+        records = self.host.storage.stored(key)
         self.out.send(source, GetReply(operation=get.operation, key=key, records=records, round=get.round, epoch=epoch))
 
     @handles(RepairRequest)

@@ -22,7 +22,7 @@ from engine.protocols.quorum.operation import Phase, QuorumOperation
 from engine.protocols.quorum.storage import QuorumStorage
 from engine.protocols.tally import Quorum, Tally
 from engine.settings import Settings
-from engine.values import Record, Says, Siblings, Version
+from engine.values import Record, ReplyKind, Siblings, Version
 
 OPERATIONS_KEPT = 100
 
@@ -120,8 +120,8 @@ class QuorumRequest(Role):
         storage.issued[key] = last + 1
         assert operation.value is not None
         writer = self.host.id if storage.disk == 1 else f"{self.host.id}.{storage.disk}"
-        past = operation.past if versions == "vector" else None
-        return Record(operation.value, Version(last + 1, writer), operation.id, past)
+        context = operation.context if versions == "vector" else None
+        return Record(operation.value, Version(last + 1, writer), operation.id, context)
 
     def _remember_counter(self, reply: RoundMessage) -> None:
         if self.host.settings.versions == "counter":
@@ -208,9 +208,11 @@ class QuorumRequest(Role):
                 self._replace(operation, (node,))
             self._settle(operation)
 
-    def _answered(self, node: str, message: RoundMessage, says: Says, records: Siblings) -> QuorumOperation | None:
+    def _answered(
+        self, node: str, message: RoundMessage, reply_kind: ReplyKind, records: Siblings
+    ) -> QuorumOperation | None:
         operation = self.operations.get(message.operation)
-        if operation is None or not operation.answer(node, says, message.round, records, self.out.now_us):
+        if operation is None or not operation.answer(node, reply_kind, message.round, records, self.out.now_us):
             return None
         self.show(operation)
         return operation
@@ -228,7 +230,7 @@ class QuorumRequest(Role):
             more = tally.ask_instead(nodes, operation.replies) if operation.pending else ()
         elif operation.settings.sloppy and (operation.pending or operation.phase == "put"):
             more = tally.ask_fallbacks(nodes, operation.placements[-1].ring.order(operation.key))
-            code = "stands_in" if operation.phase == "put" else "asked_instead"
+            code = "write_fallback" if operation.phase == "put" else "read_fallback"
             for node in more:
                 self.note(code, operation, node=node, silent=tally.replica(node))
         else:
@@ -270,7 +272,7 @@ class QuorumRequest(Role):
         self._send_to(operation, more)
 
     def _impossible(self, operation: QuorumOperation) -> None:
-        if operation.outrun_by is not None:
+        if operation.superseded_by is not None:
             if operation.round == 1:
                 self._try_again(operation)
             elif not operation.retrying:
@@ -282,11 +284,11 @@ class QuorumRequest(Role):
 
     def _try_again(self, operation: QuorumOperation) -> None:
         """Start another round of the same write, with the number after the largest one seen."""
-        held = operation.outrun_by
-        assert held is not None
+        stored = operation.superseded_by
+        assert stored is not None
         operation.record = self._new_record(operation)
         operation.begin_round("put", operation.round + 1, Tally(operation.tally.quorums), self.out.now_us)
-        self.note("write_again", operation, key=operation.key, held=held.counter, counter=operation.counter)
+        self.note("write_again", operation, key=operation.key, stored=stored.counter, counter=operation.counter)
         self._send(operation)
 
     def _conclude(self, operation: QuorumOperation, code: str) -> None:

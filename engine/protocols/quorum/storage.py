@@ -21,13 +21,13 @@ class QuorumStorage(Storage):
         yield from super().entities(node)
         yield from (("hint", f"{node}/{target}/{key}") for target, key in self.hints)
 
-    def held(self, key: str) -> Siblings:
+    def stored(self, key: str) -> Siblings:
         """Return everything that this node has for a key: its records and its hints."""
-        held = self.records.get(key, ())
+        stored = self.records.get(key, ())
         for (_, hinted), records in self.hints.items():
             if hinted == key:
-                held = merge_all(held, records)
-        return held
+                stored = merge_all(stored, records)
+        return stored
 
 
 Replica: TypeAlias = Node[QuorumStorage]

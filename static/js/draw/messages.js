@@ -366,7 +366,7 @@ function contents({ type, role, version, count }) {
     case "put_ack":
     case "repair_ack":
     case "handoff_ack":
-    case "gossip_kept":
+    case "transfer_ack":
       return "✓";
     case "put_stale":
       return "!";

@@ -33,7 +33,7 @@ const OUTCOMES = {
   quorum_impossible: { write: "outcome.quorum_impossible", read: "outcome.quorum_impossible" },
   timeout: { write: "outcome.timeout_write", read: "outcome.timeout_read" },
   leader_changed: { write: "outcome.leader_changed", read: "outcome.leader_changed" },
-  nobody_took_it: { write: "outcome.nobody_took_it_write", read: "outcome.nobody_took_it_read" },
+  all_refused: { write: "outcome.all_refused_write", read: "outcome.all_refused_read" },
   no_leader: { write: "outcome.no_leader_write", read: "outcome.no_leader_read" },
   no_answer: { write: "outcome.no_answer_write", read: "outcome.no_answer_read" },
 };
@@ -78,7 +78,7 @@ export function staleText(timeline, id, at_us) {
   return t(isEmpty ? "stale.missed_empty" : "stale.missed", facts);
 }
 
-const RESULTS = new Set(["read_ok", "read_empty", "read_siblings", "told_ok", "told_empty"]);
+const RESULTS = new Set(["read_ok", "read_empty", "read_siblings", "result_ok", "result_empty"]);
 
 /**
  * Return the stale read whose result a line of the log reports, or "".
@@ -184,14 +184,14 @@ export function versionName({ counter, writer }) {
 /** @param {Answer | undefined} answer */
 export function sign(answer) {
   if (!answer) return "";
-  if (answer.says === "value") return answer.version ? ` v${answer.version.counter}` : " –";
-  return { ack: " ✓", stale: " !", refused: " ×" }[answer.says];
+  if (answer.reply_kind === "value") return answer.version ? ` v${answer.version.counter}` : " –";
+  return { ack: " ✓", stale: " !", refused: " ×" }[answer.reply_kind];
 }
 
 /** @param {string} node @param {Answer | undefined} answer */
 export function describe(node, answer) {
-  const says = !answer ? "none" : answer.says === "value" && !answer.version ? "empty" : answer.says;
-  return t(`operation.answer.${says}`, { node, counter: answer?.version?.counter ?? 0 });
+  const reply_kind = !answer ? "none" : answer.reply_kind === "value" && !answer.version ? "empty" : answer.reply_kind;
+  return t(`operation.answer.${reply_kind}`, { node, counter: answer?.version?.counter ?? 0 });
 }
 
 /** Describe the faults of one direction of a link. @param {LinkState | null} state */

@@ -8,7 +8,7 @@ export const OPERATION_TYPES = {
     "reads": true,
     "takes_value": false,
     "quorum": "r",
-    "says": "value",
+    "reply_kind": "value",
     "letter": "r",
     "is_basic": true,
     "permission": "operate"
@@ -18,7 +18,7 @@ export const OPERATION_TYPES = {
     "reads": false,
     "takes_value": true,
     "quorum": "w",
-    "says": "ack",
+    "reply_kind": "ack",
     "letter": "w",
     "is_basic": true,
     "permission": "operate"
@@ -28,7 +28,7 @@ export const OPERATION_TYPES = {
     "reads": false,
     "takes_value": false,
     "quorum": "w",
-    "says": "ack",
+    "reply_kind": "ack",
     "letter": "d",
     "is_basic": false,
     "permission": "operate"

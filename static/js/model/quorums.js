@@ -104,11 +104,13 @@ function isLate({ answers, timely, ended_us }, answer) {
 
 /**
  * Return the answers that count toward the quorum: acknowledgments in the current round, or replies to a read.
- * @param {QuorumRequest} request @param {Answer["says"]} says
+ * @param {QuorumRequest} request @param {Answer["reply_kind"]} reply_kind
  */
-export function counted({ answers, round }, says) {
+export function counted({ answers, round }, reply_kind) {
   // Replies belong to the read's first round. In the second one, the read writes the result back.
-  return answers.filter((answer) => answer.says === says && (says === "value" || answer.round === round));
+  return answers.filter(
+    (answer) => answer.reply_kind === reply_kind && (reply_kind === "value" || answer.round === round),
+  );
 }
 
 /** Return the node whose reply gave a read its value. @param {OperationState} state @param {QuorumRequest} request */
@@ -257,11 +259,13 @@ function shows(read, write, id, held) {
   return compare(held, write.version) >= 0 || read.siblings.some((sibling) => sibling.write === id);
 }
 
-/** @param {QuorumRequest} request @param {Answer["says"]} says @param {string} node @returns {Column["ack"]} */
-function answerStatus(request, says, node) {
-  const answer = counted(request, says).find((one) => one.node === node);
+/** @param {QuorumRequest} request @param {Answer["reply_kind"]} reply_kind @param {string} node @returns {Column["ack"]} */
+function answerStatus(request, reply_kind, node) {
+  const answer = counted(request, reply_kind).find((one) => one.node === node);
   if (answer) return isLate(request, answer) ? "late" : "counted";
-  return request.answers.some((one) => one.node === node && (one.says === "refused" || one.says === "stale"))
+  return request.answers.some(
+    (one) => one.node === node && (one.reply_kind === "refused" || one.reply_kind === "stale"),
+  )
     ? "refused"
     : null;
 }
@@ -293,13 +297,15 @@ export function partsIn(timeline, id, at_us) {
   const winner = winnerOf(operation, request);
   // A write that first looks for the newest version waits for replies, like a read.
   const yes = new Map(
-    counted(request, request.round === 0 ? "value" : typeOf(operation.type).says).map((answer) => [
+    counted(request, request.round === 0 ? "value" : typeOf(operation.type).reply_kind).map((answer) => [
       answer.node,
       answer,
     ]),
   );
   const no = new Set(
-    request.answers.filter(({ says }) => says === "refused" || says === "stale").map(({ node }) => node),
+    request.answers
+      .filter(({ reply_kind }) => reply_kind === "refused" || reply_kind === "stale")
+      .map(({ node }) => node),
   );
   /** @param {string} node @returns {Part} */
   const part = (node) => {

@@ -33,7 +33,7 @@ export function explainWrite(timeline, id, write, at_us) {
   // Without a coordinator that began the write, there are no replicas to count.
   const hasQuorum = via === request.by;
   const result = {
-    ok: () => t(hasQuorum && acks.length ? "why.write.ok" : "why.write.told_ok", facts, needed),
+    ok: () => t(hasQuorum && acks.length ? "why.write.ok" : "why.write.result_ok", facts, needed),
     fail: () => t("why.write.fail", { reason: t(`reason.${write.code}`) }),
     unknown: () => t("why.write.unknown", facts),
     pending: () => t("why.write.pending"),
@@ -65,7 +65,7 @@ function obstacles(timeline, write, quorum) {
     const answer = request.answers.findLast(
       (one) => one.node === node && one.round === request.round && one.at_us <= at_us,
     );
-    if (answer && answer.says !== "refused") return answer.says === "stale" ? "newer" : "";
+    if (answer && answer.reply_kind !== "refused") return answer.reply_kind === "stale" ? "newer" : "";
     for (const when_us of [answer?.at_us ?? at_us, write.invoked_us]) {
       const status = timeline.at("node", node, when_us)?.status;
       if (status === "down" || status === "frozen") return status;

@@ -71,7 +71,7 @@ def _no_lost_writes(run: Run) -> Verdict:
 def _has_seen(run: Run, key: str) -> Callable[[Version, Version], bool]:
     """Return a function that tells if the writer of one version had seen another. Only the disks know that."""
     replicas = run.sim._cluster.nodes.values()
-    past = {record.version: record.past for node in replicas for record in node.storage.records.get(key, ())}
+    past = {record.version: record.context for node in replicas for record in node.storage.records.get(key, ())}
     return lambda held, lost: has_seen(past[held], lost)
 
 

@@ -137,7 +137,7 @@ class AnyQuorums(ClusterMachine):
             return operator.gt
         # What a record's writer had seen is only on the disks, not in the snapshot.
         past = {
-            record.version: record.past
+            record.version: record.context
             for replica in self.sim._cluster.nodes.values()
             for record in replica.storage.records.get(key, ())
         }

@@ -167,7 +167,7 @@ def test_hinted_handoff(run: Run) -> None:
     assert (hint.holder, hint.target, hint.value) == ("n3", "n2", "pear")
     assert "n3" not in run.held(at_ms=10), "a hint is kept apart from the node's own records"
     assert [message.fate for message in run.messages("handoff")] == ["refused", "delivered"]
-    assert run.notes("handed_over") == [{"node": "n3", "target": "n2", "key": "x"}]
+    assert run.notes("hint_delivered") == [{"node": "n3", "target": "n2", "key": "x"}]
     assert run.entity("hint", "n3/n2/x") is None
     assert run.held() == {"n1": "pear", "n2": "pear", "n4": "pear"}
 
@@ -176,7 +176,7 @@ def test_hint_lost(run: Run) -> None:
     assert run.values(2) == ["pear"]
     assert run.entity("hint", "n3/n2/x", at_ms=11) is not None
     assert run.entity("hint", "n3/n2/x", at_ms=13) is None
-    assert run.notes("handed_over") == []
+    assert run.notes("hint_delivered") == []
     assert run.held(at_ms=24)["n2"] == "apple", "long after a handoff would have been due"
     assert [facts["node"] for facts in run.notes("gossip_pulled")] == ["n2"]
     assert run.held()["n2"] == "pear"
@@ -187,15 +187,15 @@ def test_sloppy_quorum(run: Run) -> None:
     assert cluster.overlap
     assert run.is_before(2, 3)
     assert run.values(2, 3, 4) == ["pear", "apple", "pear"]
-    took_it = {answer.node for answer in run.op(2).answers if answer.says == "ack"}
-    answered = {answer.node for answer in run.op(3).answers if answer.says == "value"}
+    took_it = {answer.node for answer in run.op(2).answers if answer.reply_kind == "ack"}
+    answered = {answer.node for answer in run.op(3).answers if answer.reply_kind == "value"}
     assert took_it.isdisjoint(answered)
     assert run.linearizable() == "stale_read"
-    assert {facts["target"] for facts in run.notes("handed_over")} == {"n1", "n2"}
+    assert {facts["target"] for facts in run.notes("hint_delivered")} == {"n1", "n2"}
     assert {run.held()[node] for node in ("n1", "n2", "n4")} == {"pear"}
 
 
-def test_rumour(run: Run) -> None:
+def test_rumor(run: Run) -> None:
     after_step = [len(run.held(at_ms=at_ms)) for at_ms in (4, 9, 14, 19, 24)]
     assert after_step[0] == 1
     assert all(more > fewer or fewer == 16 for fewer, more in pairwise(after_step))

@@ -133,7 +133,7 @@ class Learner:
 
     # Steps
 
-    def go_on(self) -> None:
+    def next_step(self) -> None:
         room = self.room
         self._set_speed(5)
         self.hands.press(self.next)

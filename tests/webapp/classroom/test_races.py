@@ -152,11 +152,11 @@ def test_loading_a_room_for_two_people_cannot_deadlock(lesson: Lesson) -> None:
     lesson.do(lesson.owner, c.SetMode("together", groups=2))
     groups = lesson.classes.state(lesson.id).group_rooms
     lesson.rooms._rooms.clear()
-    waking, go_on = threading.Event(), threading.Event()
+    waking, may_continue = threading.Event(), threading.Event()
 
     def wait() -> None:
         waking.set()
-        assert go_on.wait(10)
+        assert may_continue.wait(10)
 
     lesson.meanwhile(wait)
     watching = threading.Thread(target=lesson.rooms.join, args=(groups[0], lambda frame: None), daemon=True)
@@ -168,7 +168,7 @@ def test_loading_a_room_for_two_people_cannot_deadlock(lesson: Lesson) -> None:
     assert placing.is_alive(), "the cluster is still asleep"
     assert lesson.rooms.lock.acquire(timeout=5), "all rooms stand still while one is woken"
     lesson.rooms.lock.release()
-    go_on.set()
+    may_continue.set()
     for thread in (watching, placing):
         thread.join(10)
         assert not thread.is_alive(), "each waits for the other"

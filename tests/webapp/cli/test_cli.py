@@ -128,7 +128,7 @@ def test_the_help_has_examples(command: str, capsys: pytest.CaptureFixture[str])
 
 
 def test_a_closed_pipe_is_not_an_error() -> None:
-    line = f"{shlex.quote(str(CONSOLE))} run rumour --json | head -1"
+    line = f"{shlex.quote(str(CONSOLE))} run rumor --json | head -1"
     done = subprocess.run(line, shell=True, capture_output=True, text=True, timeout=60, check=False)
     assert (done.stdout.count("\n"), done.stderr) == (1, "")
 

@@ -154,7 +154,7 @@ def commit(question: Question, seen: Seen) -> bool:
     return question.right == str(values.count(fact(question, "old")))
 
 
-def rumour(question: Question, seen: Seen) -> bool:
+def rumor(question: Question, seen: Seen) -> bool:
     """The question asks for a limit. Its own run reaches it, and no run exceeds it."""
     value = fact(question, "value")
     return seen.holding(value) <= Seen(packed(question)).holding(value) == int(question.right)
@@ -185,7 +185,7 @@ TRUE: dict[str, Callable[[Question, Seen], bool]] = {
     "copies": lambda question, seen: question.right == str(seen.holding(fact(question, "value"))),
     "writers": writers,
     "commit": commit,
-    "gossip": rumour,
+    "gossip": rumor,
     "keys": keys,
     "both_ways": both_ways,
 }

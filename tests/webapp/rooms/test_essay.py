@@ -23,7 +23,7 @@ def names(nodes: Iterable[str]) -> str:
 
 def quorum(operation: Any) -> str:
     assert operation.outcome == "ok"
-    return names([answer.node for answer in operation.answers if answer.says != "refused"][: operation.needed])
+    return names([answer.node for answer in operation.answers if answer.reply_kind != "refused"][: operation.needed])
 
 
 def took(operation: Any) -> str:

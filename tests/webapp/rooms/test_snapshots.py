@@ -7,7 +7,7 @@ from msgspec.structs import replace
 from sqlalchemy import update
 
 from engine.commands import Configure, Write
-from engine.snapshot import freeze
+from engine.snapshot import serialize
 from tests.support.rooms import Site, busy_room
 from webapp.lessons.lesson import begins_us, built_in
 from webapp.rooms import snapshots
@@ -165,7 +165,7 @@ def test_every_copy_gets_a_snapshot(site: Site) -> None:
 def test_a_run_that_is_too_large_has_no_snapshot_and_is_replayed(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(snapshots, "SNAPSHOT_BYTES_MAX", 10_000)
     tried: list[object] = []
-    monkeypatch.setattr(snapshots, "freeze", lambda run, *rest: tried.append(run) or freeze(run, *rest))
+    monkeypatch.setattr(snapshots, "serialize", lambda run, *rest: tried.append(run) or serialize(run, *rest))
     room = busy_room(site)
     assert (site.count("snapshots"), len(tried)) == (0, 1)
     again = Site(site.path.parent)
@@ -180,9 +180,9 @@ def test_slow_snapshots_are_taken_less_often(site: Site, monkeypatch: pytest.Mon
 
     def slow(run: Run, key: bytes, most: float) -> bytes:
         site.wall_s += 0.1
-        return freeze(run, key, most)
+        return serialize(run, key, most)
 
-    monkeypatch.setattr(snapshots, "freeze", slow)
+    monkeypatch.setattr(snapshots, "serialize", slow)
     began_s = site.wall_s
     while site.count("snapshots") < 4:
         site.pass_time(0.05)

@@ -118,7 +118,7 @@ class GroupRun:
         """Return the latest operation."""
         name, operation = next(reversed(self.operations.items()))
         stale = self.stale_reads.get(name)
-        nodes = tuple(answer.node for answer in operation.answers if answer.says in ("ack", "value"))
+        nodes = tuple(answer.node for answer in operation.answers if answer.reply_kind in ("ack", "value"))
         return OperationResult(
             type=operation.type,
             status="stale" if stale else operation.outcome,

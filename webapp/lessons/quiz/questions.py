@@ -186,7 +186,9 @@ def values(record: RecordState) -> tuple[str, ...]:
 def acks(operation: OperationState) -> int:
     """Return the number of acknowledgments that arrived before the operation ended."""
     ended_us = operation.responded_us
-    return sum(answer.says == "ack" and (ended_us is None or answer.at_us <= ended_us) for answer in operation.answers)
+    return sum(
+        answer.reply_kind == "ack" and (ended_us is None or answer.at_us <= ended_us) for answer in operation.answers
+    )
 
 
 def took_ms(operation: OperationState) -> float:
@@ -260,7 +262,7 @@ def after_ok(draft: Draft) -> Question | None:
     if took_ms(run.operations[1]) != 2:
         return None
     last, right = run.operations[-1], _read_result(draft, run)
-    replies = [answer for answer in last.answers if answer.says == "value"][: last.needed]
+    replies = [answer for answer in last.answers if answer.reply_kind == "value"][: last.needed]
     why = phrase(
         "after.fail" if right == "fail" else f"after.{right}_{'overlap' if w + r > n else 'chance'}",
         repliers=names(reply.node for reply in replies),
@@ -310,7 +312,7 @@ def after_fail(draft: Draft) -> Question | None:
     run = draft.run(nodes, Configure(w=w, r=r), asked_ms=10, ends_ms=22)
     if run.operations[1].outcome != "fail":
         return None
-    repliers = [answer.node for answer in run.operations[-1].answers if answer.says == "value"]
+    repliers = [answer.node for answer in run.operations[-1].answers if answer.reply_kind == "value"]
     why = phrase(
         f"after_fail.{_read_result(draft, run)}",
         value=draft.new,
@@ -525,7 +527,7 @@ def coordinator_crashes(draft: Draft) -> Question | None:
     settings = Configure(strategy="coordinator", w=w, r=1, timeout_us=8 * MS)
     run = draft.run(nodes, settings, asked_ms=8, ends_ms=34)
     last = run.operations[-1]
-    tried_another = last.outcome == "ok" and any(answer.says == "refused" for answer in last.answers)
+    tried_another = last.outcome == "ok" and any(answer.reply_kind == "refused" for answer in last.answers)
     return Question(
         start=run.start,
         asks=phrase("coordinator", client="A", value=draft.new, node=coordinator),

@@ -108,9 +108,9 @@ function answers(type, { asked, answers, round }, winner) {
   return [...asked].sort(inOrder).map((node) => {
     const own = answers.filter((one) => one.node === node);
     const answer =
-      (reads(type) ? own.find(({ says }) => says === "value") : undefined) ??
+      (reads(type) ? own.find(({ reply_kind }) => reply_kind === "value") : undefined) ??
       own.findLast((one) => one.round === round);
     const text = describe(node, answer);
-    return html`<span class="answer ${answer?.says ?? "none"} ${winner === node ? "winner" : ""}" role="img" title=${text} aria-label=${text}>${node}${sign(answer)}</span>`;
+    return html`<span class="answer ${answer?.reply_kind ?? "none"} ${winner === node ? "winner" : ""}" role="img" title=${text} aria-label=${text}>${node}${sign(answer)}</span>`;
   });
 }

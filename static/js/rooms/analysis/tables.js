@@ -68,7 +68,8 @@ function operations({ scene, timeline }) {
         operation.value === null ? "–" : `${isolated(operation.value)} ${version(operation.version)}`,
         `${milliseconds(operation.invoked_us)} ms`,
         operation.responded_us === null ? "–" : `${milliseconds(operation.responded_us - operation.invoked_us)} ms`,
-        operation.answers.map(({ node, says }) => `${node} ${t(`tables.says.${says}`)}`).join(", ") || "–",
+        operation.answers.map(({ node, reply_kind }) => `${node} ${t(`tables.reply_kind.${reply_kind}`)}`).join(", ") ||
+          "–",
       ]),
     none: t("operations.none"),
   };

@@ -64,7 +64,7 @@ def test_a_write_is_accepted_and_shown_until_it_is_ok(client: Make) -> None:
     _wait_for_ok(viewer)  # this also checks that the frames have no gap
     (operation,) = viewer.operations()
     assert operation["value"] == "hello"
-    assert sum(told["says"] == "ack" for told in operation["answers"]) >= operation["needed"] == 3
+    assert sum(told["reply_kind"] == "ack" for told in operation["answers"]) >= operation["needed"] == 3
     assert {f["room"] for f in viewer.frames} == {viewer.room}
 
 

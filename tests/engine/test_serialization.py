@@ -7,7 +7,7 @@ import pytest
 
 from engine import SCENARIOS, Simulation
 from engine.outcomes import Refused
-from engine.snapshot import TooLarge, freeze, thaw
+from engine.snapshot import TooLarge, deserialize, serialize
 
 KEY = b"a secret"
 
@@ -20,7 +20,7 @@ def test_a_restored_run_continues_like_the_original(name: str) -> None:
     part = Simulation(scenario, 1)
     for share in (0.1, 0.4, 0.7):
         part.run_until(round(share * scenario.ends_us))
-        part = thaw(freeze(part, KEY), KEY)
+        part = deserialize(serialize(part, KEY), KEY)
     part.run_until(scenario.ends_us)
     assert part.digest() == whole.digest()
     assert part.snapshot() == whole.snapshot()
@@ -28,10 +28,10 @@ def test_a_restored_run_continues_like_the_original(name: str) -> None:
 
 def test_serializing_stops_at_the_size_limit() -> None:
     whole = Simulation(SCENARIOS["five-masters"], 1)
-    size = len(freeze(whole, KEY))
-    assert len(freeze(whole, KEY, size)) == size
+    size = len(serialize(whole, KEY))
+    assert len(serialize(whole, KEY, size)) == size
     with pytest.raises(TooLarge):
-        freeze(whole, KEY, size - 1)
+        serialize(whole, KEY, size - 1)
 
 
 class _Calls:
@@ -56,7 +56,7 @@ class _Calls:
 )
 def test_restoring_creates_only_types_of_the_engine(hostile: bytes) -> None:
     with pytest.raises(pickle.UnpicklingError, match="isn't a type that a state has"):
-        thaw(hmac.digest(KEY, hostile, "sha256") + hostile, KEY)
+        deserialize(hmac.digest(KEY, hostile, "sha256") + hostile, KEY)
 
 
 @pytest.mark.parametrize(
@@ -69,8 +69,8 @@ def test_restoring_creates_only_types_of_the_engine(hostile: bytes) -> None:
 )
 def test_without_the_key_a_pickle_is_not_even_read(change: bytes) -> None:
     before = dict(vars(Simulation)), dict(vars(Refused))
-    signed = freeze([], KEY)
+    signed = serialize([], KEY)
     for forged in (change, signed[:32] + change, hmac.digest(b"", change, "sha256") + change, signed + change, b""):
         with pytest.raises(pickle.UnpicklingError, match="signature"):
-            thaw(forged, KEY)
+            deserialize(forged, KEY)
     assert (dict(vars(Simulation)), dict(vars(Refused))) == before
