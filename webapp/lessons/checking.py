@@ -16,7 +16,7 @@ from engine.settings import Settings
 from engine.units import Us
 from webapp.i18n.catalog import explain, sentence
 from webapp.lessons.experiment import CONTROLS, UNSURE, Experiment, LessonStep, Problem
-from webapp.lessons.lesson import Lesson, RefusedCue, ScriptRun, begins_us, rehearse, shown
+from webapp.lessons.lesson import Lesson, RefusedCue, ScriptRun, begins_us, shown
 from webapp.lessons.prose import CONDITIONAL, TERMS, Element, plain
 from webapp.rooms.scenarios import text_of
 
@@ -24,12 +24,7 @@ from webapp.rooms.scenarios import text_of
 _ORDER = ("claim", "predict", "number", "change", "why")
 
 # The goals and measures of a step, as in ``Experiment.goals`` and ``Experiment.measures``.
-_PARTS = (
-    ("goals", "tasks"),
-    ("goals", "proofs"),
-    ("measures", "numbers"),
-    ("measures", "near"),
-)
+_PARTS = (("goals", "tasks"), ("goals", "proofs"), ("measures", "numbers"), ("measures", "near"))
 
 # How many seconds learners think before each click. A lesson's claims must hold at any pace.
 _PACES = {"hasty": 0.3, "slow": 20}
@@ -46,12 +41,12 @@ def check(lesson: Lesson) -> list[Problem]:
     if problems := [*blocking_problems(lesson), *wording_problems(lesson)]:
         return sorted(problems)
     found = [*_results(lesson, lesson.run), *_puzzle(lesson)] or [*_rehearsals(lesson), *_near_misses(lesson)]
-    return sorted([*_located(lesson, found), *number_problems(lesson, lesson.run)])
+    return sorted([*_located(lesson, found), *number_problems(lesson)])
 
 
 def blocking_problems(lesson: Lesson) -> list[Problem]:
     """Return the problems that keep a lesson from being shown, such as files that don't match or invalid commands."""
-    found = _located(lesson, chain(_shape(lesson), _steps(lesson), _patterns(lesson)))
+    found = _located(lesson, chain(_shape(lesson), _patterns(lesson)))
     return sorted([*found, *reference_problems(lesson)]) or _located(lesson, _refusals(lesson))
 
 
@@ -64,14 +59,13 @@ def _refusals(lesson: Lesson) -> Found:
         text_of(lesson.opening(lesson.experiment.steps[-1].id, show=True).scenario)
         _ = lesson.run
     except RefusedCue as error:
-        where = f"$.steps[{error.step}].script[{error.cue}]"
-        yield where, f"the simulation refuses this: {explain(error.refused)}"
+        yield f"$.steps[{error.step}].script[{error.cue}]", str(error)
     except Refused as refused:
         yield "$.scenario", f"the scenario is invalid: {explain(refused)}"
 
 
 def _shape(lesson: Lesson) -> Found:
-    """Check that the steps match the sections of the text, and that their kinds are in order."""
+    """Check each step, that the steps match the sections of the text, and that their kinds are in order."""
     steps = lesson.experiment.steps
     named = [step.id for step in steps]
     written = list(lesson.prose.sections)
@@ -80,6 +74,7 @@ def _shape(lesson: Lesson) -> Found:
     for place, step in enumerate(steps):
         if step.id in named[:place]:
             yield f"$.steps[{place}].id", f"two steps have the ID {step.id}"
+        yield from ((f"$.steps[{place}]{path}", reason) for path, reason in _step(lesson, step))
     kinds = [step.kind for step in steps]
     rest = iter(kinds)
     for kind in (*_ORDER, "do"):
@@ -95,22 +90,14 @@ def _shape(lesson: Lesson) -> Found:
         yield f"$.steps[{len(kinds) - 1}]", "the last step must be of the kind puzzle"
 
 
-def _steps(lesson: Lesson) -> Found:
-    for place, step in enumerate(lesson.experiment.steps):
-        yield from ((f"$.steps[{place}]{path}", reason) for path, reason in _step(lesson, step))
-
-
 def _step(lesson: Lesson, step: LessonStep) -> Found:
     """Yield the problems of a step, each with its path inside the step."""
     section = lesson.prose.sections.get(step.id)
     if section is not None:
         # The text of a puzzle describes its goals together.
         tasks = () if step.kind == "puzzle" else step.tasks
-        for what, ids in (
-            ("task", [goal.id for goal in tasks]),
-            ("choice", list(step.choices)),
-            ("near", [goal.id for goal in step.near]),
-        ):
+        for what, parts in {"task": tasks, "choice": step.choices, "near": step.near}.items():
+            ids = [part if isinstance(part, str) else part.id for part in parts]
             written = section.xpath(f".//*/@data-{what}")
             if written != ids:
                 yield "", f"the {what}s are {_list(ids)}, but the HTML file has {_list(written)}"
@@ -185,22 +172,19 @@ def _patterns(lesson: Lesson) -> Found:
 def _results(lesson: Lesson, run: ScriptRun) -> Found:
     """Check that running the scripts gives the results that the lesson claims."""
     for place, step in enumerate(lesson.experiment.story.steps):
-        path, before, after = f"$.steps[{place}]", run.results[place].goals, run.results[place + 1].goals
+        path, before, after = f"$.steps[{place}]", run.results[place], run.results[place + 1]
         for part in ("tasks", "proofs"):
             for number, goal in enumerate(getattr(step, part)):
-                where, end = f"{path}.{part}[{number}]", after[goal.id]
-                if not _met(end):
+                where, end = f"{path}.{part}[{number}]", after.goals[goal.id]
+                if goal.id not in after.met:
                     yield where, f"the scripts don't meet {goal.id}: {end.count} of {end.needed} by the end of the step"
-                elif part == "tasks" and _met(before[goal.id]):
+                elif part == "tasks" and goal.id in before.met:
                     yield where, f"{goal.id} is already met before its step starts"
-        for near in dict.fromkeys(filter(None, _answers(step, run, run.results[place].at_us))):
+        for near in dict.fromkeys(filter(None, _answers(step, run, before.at_us))):
             yield f"{path}.near", f"the script looks like the mistake {near}"
         for number, measure in enumerate(step.numbers):
-            expectations = (
-                ("is", measure.expected, run),
-                ("comparison", measure.expected_in_comparison, run.comparison),
-            )
-            for field, expected, side in expectations:
+            sides = {"is": (measure.expected, run), "comparison": (measure.expected_in_comparison, run.comparison)}
+            for field, (expected, side) in sides.items():
                 where = f"{path}.numbers[{number}].{field}"
                 if expected is None:
                     continue
@@ -209,21 +193,20 @@ def _results(lesson: Lesson, run: ScriptRun) -> Found:
                 elif (value := shown(side.results[place + 1].measures[measure.id].value)) != shown(expected):
                     yield where, f"{measure.id} is {value} when the scripts run"
         if step.proof is not None:
-            proof = run.results[-1].goals.get(step.proof)
-            if proof is None:
+            if step.proof not in run.results[-1].goals:
                 yield f"{path}.proof", f"unknown goal {step.proof}"
-            elif not _met(proof):
+            elif step.proof not in run.results[-1].met:
                 yield f"{path}.proof", f"the scripts don't meet {step.proof}"
-            elif step.kind == "predict" and _met(before[step.proof]):
+            elif step.kind == "predict" and step.proof in before.met:
                 yield f"{path}.proof", f"{step.proof} is already met before the question, which gives away the answer"
-            elif step.lasts_ms and not _met(after[step.proof]):
+            elif step.lasts_ms and step.proof not in after.met:
                 yield f"{path}.lasts_ms", f"{step.proof} isn't met in this time"
 
 
 def _rehearsals(lesson: Lesson) -> Found:
     """Check the same claims for learners who press the tasks' buttons."""
     for pace, think_s in _PACES.items():
-        run = rehearse(lesson.scenario, lesson.experiment.story, think_s)
+        run = lesson.run_part(lesson.experiment.story, think_s)
         yield from ((path, f"at a {pace} learner's pace, {reason}") for path, reason in _results(lesson, run))
 
 
@@ -234,16 +217,15 @@ def _puzzle(lesson: Lesson) -> Found:
     try:
         solved = lesson.run_part(puzzle)
     except RefusedCue as error:
-        yield f"{path}.script[{error.cue}]", f"the simulation refuses this: {explain(error.refused)}"
+        yield f"{path}.script[{error.cue}]", str(error)
         return
     for number, goal in enumerate(step.tasks):
-        if not _met(solved.results[-1].goals[goal.id]):
+        if goal.id not in solved.results[-1].met:
             yield f"{path}.tasks[{number}]", f"the script doesn't meet {goal.id}"
     for near in dict.fromkeys(filter(None, _answers(step, solved, solved.results[0].at_us))):
         yield f"{path}.near", f"the solution looks like the mistake {near}"
     idle = structs.replace(puzzle, steps=(structs.replace(step, script=()),))
-    goals = lesson.run_part(idle).results[-1].goals
-    if all(_met(goals[goal.id]) for goal in step.tasks):
+    if lesson.run_part(idle).results[-1].met.issuperset(goal.id for goal in step.tasks):
         yield path, "the puzzle is solved without any action"
 
 
@@ -259,7 +241,7 @@ def _near_misses(lesson: Lesson) -> Found:
             try:
                 run = lesson.run_part(structs.replace(part, steps=(*part.steps[:at], mistaken, *later)))
             except RefusedCue as error:
-                yield f"{path}[{error.cue}]", f"the simulation refuses this: {explain(error.refused)}"
+                yield f"{path}[{error.cue}]", str(error)
                 continue
             if (answer := _answers(step, run, begins_us(part, at))[-1]) != near.id:
                 yield path, f"in the end, the page answers this with {answer or 'nothing'}, not with {near.id}"
@@ -275,17 +257,13 @@ def _answers(step: LessonStep, run: ScriptRun, from_us: Us) -> list[str | None]:
         for change in moment:
             if isinstance(change.fields, MeasureState):
                 counts[change.id] = change.fields.count, change.at_us
-            elif isinstance(change.fields, GoalState) and _met(change.fields):
+            elif isinstance(change.fields, GoalState) and change.fields.done_us is not None:
                 met.add(change.id)
         if met.issuperset(task.id for task in step.tasks):
             return [*answers, None]
         made = [near.id for near in step.near if counts[near.id][0] >= near.at_least and near.until not in met]
         answers.append(max(made, key=lambda near: counts[near][1], default=None))
     return answers
-
-
-def _met(goal: GoalState) -> bool:
-    return goal.done_us is not None
 
 
 def _list(names: Iterable[str]) -> str:
@@ -341,16 +319,13 @@ def wording_problems(lesson: Lesson) -> Iterator[Problem]:
         if [child.tag for child in section].count("h2") != 1 or section[0].tag != "h2":
             yield prose.problem(section, "a section must start with an <h2>, and have only this one")
         # Other paragraphs appear only if they're needed.
-        words = sum(len(plain(block).split()) for block in section.iter("p", "li") if not _is_conditional(block))
+        always = (one for one in section.iter("p", "li") if all(f"data-{on}" not in one.attrib for on in CONDITIONAL))
+        words = sum(len(plain(block).split()) for block in always)
         if words > STEP_WORDS_MAX:
             yield prose.problem(section, f"this step has {words} words. The limit is {STEP_WORDS_MAX}")
         count = sum(len(_sentences(block)) for block in section.iter("p"))
         if kinds.get(name) == "why" and count != WHY_SENTENCES:
             yield prose.problem(section, f"the explanation must have {WHY_SENTENCES} sentences, not {count}")
-
-
-def _is_conditional(block: Element) -> bool:
-    return any(f"data-{kind}" in block.attrib for kind in CONDITIONAL)
 
 
 def _sentences(block: Element) -> list[str]:
@@ -383,7 +358,7 @@ def reference_problems(lesson: Lesson) -> Iterator[Problem]:
             yield lesson.yaml.problem(f"$.steps[{place}].choices", reason)
 
 
-def number_problems(lesson: Lesson, run: ScriptRun) -> Iterator[Problem]:
+def number_problems(lesson: Lesson) -> Iterator[Problem]:
     """Check that ``stated`` explains each number in the text, and that the run has the same value."""
     stated = lesson.experiment.stated
     used = set()
@@ -396,7 +371,7 @@ def number_problems(lesson: Lesson, run: ScriptRun) -> Iterator[Problem]:
         for name in (names,) if isinstance(names, str) else names:
             if name == GENERAL:
                 continue
-            values = _values(lesson, lesson.experiment, run, name)
+            values = _values(lesson, lesson.experiment, lesson.run, name)
             if not values:
                 yield lesson.yaml.problem(f"$.stated.{number}", f"unknown number, goal, or setting {name}")
             elif str(WORDS.get(number, number)) not in values:
@@ -431,7 +406,7 @@ def _values(lesson: Lesson, experiment: Experiment, run: ScriptRun, name: str) -
 
 def terms_problems(lessons: Iterable[Lesson]) -> Iterator[Problem]:
     """Yield the terms that are used before a ``q-term`` explains them."""
-    words = {term: re.compile(rf"\b{re.escape(_word(term))}(?:e?s)?\b", re.IGNORECASE) for term in TERMS}
+    words = {term: sentence(f"term.{term}.word") for term in TERMS}
     known = set(EVERYDAY)
     for lesson in lessons:
         for block in lesson.prose.blocks():
@@ -440,10 +415,6 @@ def terms_problems(lessons: Iterable[Lesson]) -> Iterator[Problem]:
                 continue
             text = plain(block)
             for term, word in words.items():
-                if term not in known and word.search(text):
+                if term not in known and re.search(rf"\b{re.escape(word)}(?:e?s)?\b", text, re.IGNORECASE):
                     known.add(term)
-                    yield lesson.prose.problem(block, f"{_word(term)} is used before a <q-term> explains it")
-
-
-def _word(term: str) -> str:
-    return sentence(f"term.{term}.word")
+                    yield lesson.prose.problem(block, f"{word} is used before a <q-term> explains it")

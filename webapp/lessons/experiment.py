@@ -81,12 +81,11 @@ class _Loader(CBaseLoader):
         return str(super().resolve(kind, value, implicit))
 
 
-class YamlFile:
+class YamlFile(Struct, frozen=True):
     """A YAML file. All problems have its name and their line."""
 
-    def __init__(self, name: str, text: str) -> None:
-        self._name = name
-        self._text = text
+    name: str
+    text: str
 
     def load(self) -> Any:
         """Return the content as lists, dicts, and scalars, or None if it's empty. Raises BrokenLesson."""
@@ -104,25 +103,24 @@ class YamlFile:
             if part not in (parts := _parts(node)):
                 break
             start, node = parts[part]
-        return Problem(self._name, start.start_mark.line + 1 if start else 1, reason)
+        return Problem(self.name, start.start_mark.line + 1 if start else 1, reason)
 
     def _parse(self) -> Node | None:
-        if found := _REFUSED.search(self._text):
-            line = self._text.count("\n", 0, found.start()) + 1
-            raise BrokenLesson(Problem(self._name, line, f"found the character U+{ord(found[0]):04X}"))
+        if found := _REFUSED.search(self.text):
+            line = self.text.count("\n", 0, found.start()) + 1
+            raise BrokenLesson(Problem(self.name, line, f"found the character U+{ord(found[0]):04X}"))
         try:
-            root: Node | None = _Loader(self._text).get_single_node()
+            return _Loader(self.text).get_single_node()
         except MarkedYAMLError as error:
             mark = error.problem_mark or error.context_mark
             # libyaml reports a missing end after the last line.
-            line = min(mark.line, self._text.count("\n")) + 1 if mark else 1
+            line = min(mark.line, self.text.count("\n")) + 1 if mark else 1
             # Include where the problem started, because a missing bracket is only noticed much later.
             start = f"{error.context} (line {error.context_mark.line + 1}), " if error.context_mark else ""
-            raise BrokenLesson(Problem(self._name, line, f"{start}{error.problem}")) from None
-        return root
+            raise BrokenLesson(Problem(self.name, line, f"{start}{error.problem}")) from None
 
     def _broken(self, node: Node, reason: str) -> BrokenLesson:
-        return BrokenLesson(Problem(self._name, node.start_mark.line + 1, reason))
+        return BrokenLesson(Problem(self.name, node.start_mark.line + 1, reason))
 
     def _value(self, node: ScalarNode | SequenceNode | MappingNode, budget: Iterator[int], level: int) -> Any:
         if next(budget, None) is None:

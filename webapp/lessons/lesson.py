@@ -14,10 +14,10 @@ from msgspec import Struct, structs
 
 from engine import Scenario, Scripted
 from engine.changes import Change, ClusterState, GoalState, MeasureState, MessageState
-from engine.commands import Command, Gossip, OperationCommand, Promote
+from engine.commands import Gossip, OperationCommand, Promote
 from engine.outcomes import Refused
 from engine.units import MS, SECOND, Us
-from webapp.i18n.catalog import rounded
+from webapp.i18n.catalog import explain, rounded
 from webapp.lessons.experiment import BrokenLesson, Cue, Experiment, LessonStep, Problem, Setup, read_experiment
 from webapp.lessons.prose import Prose
 from webapp.paths import TEMPLATES
@@ -37,9 +37,6 @@ PATIENCE_S = 30
 # The limit for slugs in the ``lesson`` event and in the browser's storage.
 SLUG_MAX = 64
 
-# These URLs below /lessons belong to other pages.
-_TAKEN = ("quiz",)
-
 _NAME = re.compile(r"(?P<number>\d\d)-(?P<slug>[a-z][a-z0-9]*(?:-[a-z0-9]+)*)")
 
 SHIPPED = TEMPLATES / "lessons"
@@ -53,13 +50,18 @@ class StepResults(Struct, frozen=True):
     measures: Mapping[str, MeasureState]
     cluster: ClusterState
 
+    @property
+    def met(self) -> set[str]:
+        """The goals that are met."""
+        return {name for name, goal in self.goals.items() if goal.done_us is not None}
+
 
 class RefusedCue(Exception):
     """The engine refuses a command in a script. ``step`` and ``cue`` are its positions, counted from 0."""
 
     def __init__(self, step: int, cue: int, refused: Refused) -> None:
-        super().__init__(step, cue, refused)
-        self.step, self.cue, self.refused = step, cue, refused
+        super().__init__(f"the simulation refuses this: {explain(refused)}")
+        self.step, self.cue = step, cue
 
 
 class ScriptRun(Struct, frozen=True):
@@ -100,41 +102,8 @@ def cue_us(experiment: Experiment, place: int, cue: Cue) -> Us:
     return begins_us(experiment, place) + _virtual_us(experiment, LEAD_S) + round(cue.at_ms * MS)
 
 
-def run_scripts(bare: Scenario, experiment: Experiment) -> ScriptRun:
-    """Run all scripts. ``bare`` is the lesson's cluster before the first step.
-
-    Raises:
-        RefusedCue: The engine refuses a command.
-        Refused: The cluster itself isn't possible.
-    """
-    player = _Player(bare, experiment)
-    for place, step in enumerate(experiment.steps):
-        end_us = begins_us(experiment, place + 1)
-        for number, cue in enumerate(step.script):
-            at_us = cue_us(experiment, place, cue)
-            try:
-                if at_us > end_us:
-                    raise Refused("time_runs_forward", "at_ms", now_us=end_us)
-                player.advance(at_us)
-                player.apply(cue.command)
-            except Refused as refused:
-                raise RefusedCue(place, number, refused) from None
-        player.advance(end_us)
-        player.record()
-    return player.finish()
-
-
-def rehearse(bare: Scenario, experiment: Experiment, think_s: float) -> ScriptRun:
-    """Run a lesson like a learner who presses each task's button, ``think_s`` seconds after the page offers it."""
-    player = _Player(bare, experiment)
-    for step in experiment.steps:
-        player.take_step(step, think_s)
-        player.record()
-    return player.finish()
-
-
 class _Player:
-    """A lesson's run, with the results of its cluster and its comparison cluster after each step."""
+    """A lesson's run. ``bare`` is its cluster before the first step."""
 
     def __init__(self, bare: Scenario, experiment: Experiment) -> None:
         self._experiment = experiment
@@ -142,30 +111,39 @@ class _Player:
         self._run = Run(row)
         for entry in entries:
             deque(self._run.play(entry), maxlen=0)
-        self._results: dict[MonitoredCluster, list[StepResults]] = {cluster: [] for cluster in self._run.clusters}
         self._is_stopped = False
-        self.advance(begins_us(experiment, 0))
-        self.record()
+        self._advance(begins_us(experiment, 0))
 
-    def advance(self, at_us: Us) -> None:
-        deque(self._run.advance(at_us, in_step=False), maxlen=0)
-
-    def apply(self, command: Command) -> None:
-        self._run.apply("lesson", command)
-        self._is_stopped = False
-
-    def record(self) -> None:
-        for cluster, results in self._results.items():
-            results.append(_results(cluster))
-
-    def finish(self) -> ScriptRun:
-        run, *others = (
-            ScriptRun(tuple(results), tuple(cluster.drain()), cluster.simulation.digest())
-            for cluster, results in self._results.items()
-        )
+    def play(self, think_s: float | None) -> ScriptRun:
+        """Take all steps, and return the results of the cluster and its comparison cluster. See ``Lesson.run_part``."""
+        found = {cluster: [_results(cluster)] for cluster in self._run.clusters}
+        for place, step in enumerate(self._experiment.steps):
+            if think_s is None:
+                self._run_script(place, step)
+            else:
+                self._take_step(step, think_s)
+            for cluster, results in found.items():
+                results.append(_results(cluster))
+        run, *others = (ScriptRun(tuple(found[one]), tuple(one.drain()), one.simulation.digest()) for one in found)
         return structs.replace(run, comparison=others[0] if others else None)
 
-    def take_step(self, step: LessonStep, think_s: float) -> None:
+    def _advance(self, at_us: Us) -> None:
+        deque(self._run.advance(at_us, in_step=False), maxlen=0)
+
+    def _run_script(self, place: int, step: LessonStep) -> None:
+        end_us = begins_us(self._experiment, place + 1)
+        for number, cue in enumerate(step.script):
+            at_us = cue_us(self._experiment, place, cue)
+            try:
+                if at_us > end_us:
+                    raise Refused("time_runs_forward", "at_ms", now_us=end_us)
+                self._advance(at_us)
+                self._run.apply("lesson", cue.command)
+            except Refused as refused:
+                raise RefusedCue(place, number, refused) from None
+        self._advance(end_us)
+
+    def _take_step(self, step: LessonStep, think_s: float) -> None:
         """Take a step by the same rules as the page (static/js/lessons/coach.js)."""
         for task in step.tasks:
             for number, move in enumerate(step.moves(task.id)):
@@ -175,7 +153,8 @@ class _Player:
                 for command in move if not self._is_met(task.id) else ():
                     # The task then stays open, which the check reports.
                     with suppress(Refused):
-                        self.apply(command)
+                        self._run.apply("lesson", command)
+                        self._is_stopped = False
             self._wait_until(lambda task=task: self._is_met(task.id))
         self._wait(REACTION_S if step.stops else think_s)
         self._is_stopped |= step.stops
@@ -185,7 +164,7 @@ class _Player:
 
     def _wait(self, wall_s: float) -> None:
         if not self._is_stopped:
-            self.advance(self._run.now_us + _virtual_us(self._experiment, wall_s))
+            self._advance(self._run.now_us + _virtual_us(self._experiment, wall_s))
 
     def _wait_until(self, is_true: Callable[[], bool]) -> None:
         for _ in range(round(PATIENCE_S / REACTION_S)):
@@ -194,7 +173,7 @@ class _Player:
             self._wait(REACTION_S)
 
     def _is_met(self, goal: str) -> bool:
-        return _results(self._run.first).goals[goal].done_us is not None
+        return goal in _results(self._run.first).met
 
     def _is_quiet(self) -> bool:
         states = (entity.fields for entity in self._run.first.present())
@@ -204,12 +183,9 @@ class _Player:
 def _results(cluster: MonitoredCluster) -> StepResults:
     entities = cluster.present()
     (settings,) = (entity.fields for entity in entities if isinstance(entity.fields, ClusterState))
-    return StepResults(
-        cluster.simulation.now_us,
-        {entity.id: entity.fields for entity in entities if isinstance(entity.fields, GoalState)},
-        {entity.id: entity.fields for entity in entities if isinstance(entity.fields, MeasureState)},
-        settings,
-    )
+    goals = {entity.id: entity.fields for entity in entities if isinstance(entity.fields, GoalState)}
+    measures = {entity.id: entity.fields for entity in entities if isinstance(entity.fields, MeasureState)}
+    return StepResults(cluster.simulation.now_us, goals, measures, settings)
 
 
 class Lesson:
@@ -220,15 +196,9 @@ class Lesson:
         self.number, self.slug = number_and_slug(path.stem)
         self.prose = Prose(path.with_suffix(".html"))
         self.experiment, self.yaml = read_experiment(path.with_suffix(".yaml"))
-
-    @property
-    def context(self) -> str:
-        """The context of the lesson's texts in the translations."""
-        return f"lesson.{self.slug}"
-
-    @property
-    def title(self) -> str:
-        return self.prose.title
+        self.title = self.prose.title
+        # The context of the lesson's texts in the translations.
+        self.context = f"lesson.{self.slug}"
 
     @cached_property
     def scenario(self) -> Scenario:
@@ -253,11 +223,14 @@ class Lesson:
     @cached_property
     def run(self) -> ScriptRun:
         """The run of all the lesson's scripts. Raises RefusedCue or Refused if the lesson hasn't been checked."""
-        return run_scripts(self.scenario, self.experiment.story)
+        return self.run_part(self.experiment.story)
 
-    def run_part(self, part: Experiment) -> ScriptRun:
-        """Run the puzzle, or a variation of the story. Raises RefusedCue or Refused."""
-        return run_scripts(self._scenario(part), part)
+    def run_part(self, part: Experiment, think_s: float | None = None) -> ScriptRun:
+        """Run the scripts of the puzzle, the story, or a variation of it. Raises RefusedCue or Refused.
+
+        With ``think_s``, act like a learner who presses each task's button that many seconds after the page offers it.
+        """
+        return _Player(self._scenario(part), part).play(think_s)
 
     def result(self, name: str, *, in_comparison: bool) -> str:
         """Return the result of a measure as text: the expected one or, if the file doesn't say, that of the run."""
@@ -295,9 +268,9 @@ def number_and_slug(name: str) -> tuple[int, str]:
     named = _NAME.fullmatch(name)
     if named is None:
         raise BrokenLesson(Problem(name, 1, "a lesson's name must be NN-slug, as in 17-my-lesson"))
-    if len(named["slug"]) > SLUG_MAX or named["slug"] in _TAKEN:
-        reason = f"a slug can have up to {SLUG_MAX} characters, and can't be {' or '.join(_TAKEN)}"
-        raise BrokenLesson(Problem(name, 1, reason))
+    # /lessons/quiz belongs to another page.
+    if len(named["slug"]) > SLUG_MAX or named["slug"] == "quiz":
+        raise BrokenLesson(Problem(name, 1, f"a slug can have up to {SLUG_MAX} characters, and can't be quiz"))
     return int(named["number"]), named["slug"]
 
 
@@ -311,11 +284,11 @@ def shown(value: float | str | None) -> str:
 class Library:
     """The lessons, sorted by number."""
 
-    def __init__(self, *folders: Path) -> None:
+    def __init__(self, *folders: Path | None) -> None:
         """Load the lessons. Raises BrokenLesson if a file can't be read, or if two lessons have the same slug."""
         self._lessons: dict[str, Lesson] = {}
         problems: list[Problem] = []
-        for path in (path for folder in folders for path in lesson_files(folder)):
+        for path in (path for folder in folders if folder for path in lesson_files(folder)):
             try:
                 lesson = Lesson(path)
             except BrokenLesson as broken:
@@ -342,11 +315,7 @@ class Library:
 
     def introduced(self) -> dict[str, str]:
         """Return the glossary terms that lessons explain, each with the first lesson that does."""
-        found: dict[str, str] = {}
-        for lesson in self:
-            for mark in lesson.prose.root.iter("q-term"):
-                found.setdefault(mark.get("of", ""), lesson.slug)
-        return found
+        return {mark.get("of"): one.slug for one in reversed([*self]) for mark in one.prose.root.iter("q-term")}
 
 
 @cache

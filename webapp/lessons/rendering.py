@@ -17,7 +17,9 @@ Translate: TypeAlias = Callable[[str], str]
 def _section(lesson: Lesson, step: LessonStep, translate: Translate, unsure: str, *, feedback: bool) -> Element:
     section = copy.deepcopy(lesson.prose.sections[step.id])
     for block in [*section.iter(*BLOCKS)]:
-        _translate(block, translate)
+        # The block's attributes stay.
+        translated = _translated(block, translate)
+        block.text, block[:] = translated.text, [*translated]
     for mark in [*section.iter("q-client", "q-number", "q-run", "q-term")]:
         _mark(mark, lesson)
     # The prefix avoids clashes with other IDs on the page.
@@ -42,10 +44,8 @@ def _section(lesson: Lesson, step: LessonStep, translate: Translate, unsure: str
     return section
 
 
-def _translate(block: Element, translate: Translate) -> None:
-    """Replace a block's content with its translation. Its attributes stay."""
-    translated = etree.fromstring(f"<x>{translate(source(block))}</x>")
-    block.text, block[:] = translated.text, [*translated]
+def _translated(block: Element, translate: Translate) -> Element:
+    return etree.fromstring(f"<x>{translate(source(block))}</x>")
 
 
 def _mark(mark: Element, lesson: Lesson) -> None:
@@ -82,12 +82,12 @@ def _choices(choices: list[Element], step: LessonStep, unsure: str) -> None:
         label = etree.Element("label", {"class": "choice"})
         value = item.attrib.pop("data-choice")
         etree.SubElement(label, "input", {"type": "radio", "name": step.id, "value": value})
-        label.append(_inside(item, "span"))
+        label.append(_as_span(item))
         item.append(label)
 
 
 def _task(item: Element) -> None:
-    text = _inside(item, "span")
+    text = _as_span(item)
     text.set("class", "text")
     item.set("class", "task")
     etree.SubElement(item, "span", {"class": "tick", "aria-hidden": "true"})
@@ -95,9 +95,9 @@ def _task(item: Element) -> None:
     etree.SubElement(item, "span", {"class": "unseen", "data-state": ""})
 
 
-def _inside(item: Element, tag: str) -> Element:
+def _as_span(item: Element) -> Element:
     """Move the element's content into a new element."""
-    inner = etree.Element(tag)
+    inner = etree.Element("span")
     inner.text, item.text = item.text, None
     inner.extend([*item])
     return inner
@@ -105,7 +105,7 @@ def _inside(item: Element, tag: str) -> Element:
 
 def plain_translation(block: Element, translate: Translate) -> str:
     """Return a block's translation without markup."""
-    return plain(etree.fromstring(f"<x>{translate(source(block))}</x>"))
+    return plain(_translated(block, translate))
 
 
 def render(lesson: Lesson, translate: Translate, unsure: str, *, feedback: bool = True) -> str:
@@ -116,6 +116,4 @@ def render(lesson: Lesson, translate: Translate, unsure: str, *, feedback: bool 
         feedback: Whether to include the feedback to answers. It gives away which one is right.
     """
     sections = (_section(lesson, step, translate, unsure, feedback=feedback) for step in lesson.experiment.steps)
-    return "\n".join(
-        etree.tostring(section, encoding="unicode", method="html", with_tail=False) for section in sections
-    )
+    return "\n".join(etree.tostring(one, encoding="unicode", method="html", with_tail=False) for one in sections)

@@ -14,7 +14,7 @@ from engine.commands import Workload, Write
 from webapp.i18n.languages import current_language, translating
 from webapp.lessons.checking import blocking_problems
 from webapp.lessons.endpoints import LESSON_REQUESTS, OpenLesson, Seed, endpoints
-from webapp.lessons.experiment import BrokenLesson, Experiment, LessonStep
+from webapp.lessons.experiment import BrokenLesson, Experiment
 from webapp.lessons.lesson import SHIPPED, Lesson, Library, built_in
 from webapp.lessons.prose import TERMS
 from webapp.lessons.quiz.quiz import LEVELS, MAKERS, QUESTIONS, SEED_MAX
@@ -60,19 +60,21 @@ def contents() -> str:
 
 
 @feature.get("/lessons/<slug>")
-def lesson(slug: str) -> str:
-    return _lesson(slug, embedded=False)
+@feature.get("/embed/lessons/<slug>", endpoint="embedded_lesson", defaults={"embedded": True})
+def lesson(slug: str, embedded: bool = False) -> str:
+    """Render a lesson. Raises Refused("unknown_lesson")."""
+    lesson = site()[Library].get(slug)
+    order = list(site()[Library])
+    following = next(map(lesson_summary, order[order.index(lesson) + 1 :]), None)
+    data = lesson_boot(lesson)
+    boot = sandbox_boot(scenario=None) | data.pop("boot")
+    return page("lessons/lesson", boot, next=following, embedded=embedded, **data)
 
 
 @feature.get("/lessons/<slug>/prose")
 def prose(slug: str) -> str:
     """Return only a lesson's text, for pages that show parts of it. Raises Refused("unknown_lesson")."""
     return str(lesson_boot(site()[Library].get(slug))["prose"])
-
-
-@feature.get("/embed/lessons/<slug>")
-def embedded_lesson(slug: str) -> str:
-    return _lesson(slug, embedded=True)
 
 
 @feature.get("/glossary")
@@ -84,21 +86,6 @@ def glossary() -> str:
     return page("lessons/glossary", terms=terms, first=first)
 
 
-def _lesson(slug: str, *, embedded: bool) -> str:
-    """Render a lesson. Raises Refused("unknown_lesson")."""
-    lesson = site()[Library].get(slug)
-    order = list(site()[Library])
-    following = order[order.index(lesson) + 1 :]
-    data = lesson_boot(lesson)
-    return page(
-        "lessons/lesson",
-        sandbox_boot(scenario=None) | data.pop("boot"),
-        next=lesson_summary(following[0]) if following else None,
-        embedded=embedded,
-        **data,
-    )
-
-
 def lesson_boot(lesson: Lesson, *, feedback: bool = True) -> dict[str, Any]:
     """Return a lesson's data for the template, and for the page's script as ``boot``. See ``render``."""
     data = lesson_summary(lesson)
@@ -106,21 +93,9 @@ def lesson_boot(lesson: Lesson, *, feedback: bool = True) -> dict[str, Any]:
     if feedback:
         # The name of this goal can give a prediction away.
         steps = [each | {"proof": step.proof} for each, step in zip(steps, lesson.experiment.steps, strict=True)]
-    return {
-        "boot": {"lesson": {"slug": lesson.slug, "title": data["title"], "steps": steps}},
-        "lesson": data,
-        "prose": render(
-            lesson, translating(lesson.context), current_language().words["lesson.unsure"], feedback=feedback
-        ),
-    }
-
-
-def _workload(step: LessonStep) -> dict[str, float] | None:
-    """Return the first workload that the step's script starts."""
-    for command in (cue.command for cue in step.script):
-        if isinstance(command, Workload) and command.rate:
-            return {"rate": command.rate, "read_share": command.read_share, "keys": command.keys}
-    return None
+    boot = {"lesson": {"slug": lesson.slug, "title": data["title"], "steps": steps}}
+    text = render(lesson, translating(lesson.context), current_language().words["lesson.unsure"], feedback=feedback)
+    return {"boot": boot, "lesson": data, "prose": text}
 
 
 def lesson_summary(lesson: Lesson) -> dict[str, Any]:
@@ -139,14 +114,11 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
     """Return a step for the page. See LessonStep in static/js/app.js."""
     step = experiment.steps[place]
     is_puzzle = step.kind == "puzzle"
-    same = {
-        name: getattr(step, name)
-        for name in ("id", "kind", "controls", "choices", "view", "select", "stops", "actions")
-    }
+    same = ("id", "kind", "controls", "choices", "view", "select", "stops", "actions")
     tasks = [goal.id for goal in step.tasks]
     commands = [cue.command for cue in step.script]
-    near = [{"id": near.id, "at_least": near.at_least, "until": near.until} for near in step.near]
-    return same | {
+    workloads = [one for one in commands if isinstance(one, Workload) and one.rate]
+    return {name: getattr(step, name) for name in same} | {
         "tasks": tasks,
         "proofs": [goal.id for goal in step.proofs if tasks],
         "moves": msgspec.to_builtins({task: step.moves(task) for task in tasks}),
@@ -154,10 +126,10 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
         "awaits": experiment.awaited(place),
         "allowed": msgspec.to_builtins(step.options),
         "solution": msgspec.to_builtins(commands if is_puzzle else []),
-        "near": near,
+        "near": [{"id": near.id, "at_least": near.at_least, "until": near.until} for near in step.near],
         "show": bool(step.script),
         "writes": [{"client": each.client, "value": each.value} for each in commands if isinstance(each, Write)],
-        "workload": _workload(step),
+        "workload": next(({"rate": w.rate, "read_share": w.read_share, "keys": w.keys} for w in workloads), None),
     }
 
 

@@ -13,24 +13,9 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from msgspec import Struct
 from msgspec.structs import replace
 
+from engine import commands
 from engine.changes import Fact, HintState, MessageState, OperationState, RecordState
-from engine.commands import (
-    Command,
-    Configure,
-    Crash,
-    Freeze,
-    Gossip,
-    Heal,
-    Link,
-    Partition,
-    Promote,
-    Read,
-    Restart,
-    Skew,
-    Slow,
-    Thaw,
-    Write,
-)
+from engine.commands import Command, Configure, Read, Write
 from engine.operations import reads
 from engine.scenario import Scenario, timed
 from engine.settings import GossipDigestKind, ReadRepair, named
@@ -50,7 +35,7 @@ NAME = "quiz"
 TITLE = "Quiz"
 
 
-class Question(Struct, frozen=True, kw_only=True):
+class Question(Struct, frozen=True):
     """A question about the run of a cluster.
 
     Attributes:
@@ -63,11 +48,11 @@ class Question(Struct, frozen=True, kw_only=True):
         decided_us: When the picture shows the answer best, if that's not the end of the last event.
     """
 
+    start: RoomStart
     asks: Sentence
     choices: Mapping[str, Sentence]
     right: str
     why: Sentence
-    start: RoomStart
     in_order: bool = False
     past: tuple[Sentence, ...] = ()
     then: tuple[Sentence, ...] = ()
@@ -83,10 +68,10 @@ class QuizRun:
         simulation.run_until(start.scenario.ends_us)
         self.changes = simulation.take_changes()
         self.replicas = simulation.replicas_of(KEY)
+        operations = {one.id: one.fields for one in self.changes if isinstance(one.fields, OperationState)}
         # The final state of each operation, in the order of their invocations.
-        self.operations = list(
-            {change.id: change.fields for change in self.changes if isinstance(change.fields, OperationState)}.values()
-        )
+        self.operations = list(operations.values())
+        self.last = self.operations[-1]
 
     def records(self, at_ms: float = math.inf) -> dict[str, RecordState]:
         """Return what the nodes stored for the key at this time, or in the end. Hints don't count."""
@@ -103,15 +88,9 @@ class QuizRun:
 
     def decided_us(self) -> Us:
         """Return when the answer is clear: at the response to the last command, or else at the last change."""
-        last = self.operations[-1]
-        if last.invoked_us == self.start.scenario.script[-1].at_us and last.responded_us is not None:
-            return last.responded_us
+        if self.last.invoked_us == self.start.scenario.script[-1].at_us and self.last.responded_us is not None:
+            return self.last.responded_us
         return max(change.at_us for change in self.changes)
-
-    def hints(self, node: str) -> list[HintState]:
-        """Return all hints that were ever stored for a node."""
-        states = (change.fields for change in self.changes)
-        return [state for state in states if isinstance(state, HintState) and state.target == node]
 
 
 class Draft(random.Random):
@@ -127,14 +106,19 @@ class Draft(random.Random):
         """Return the names of as many nodes as one of the numbers says."""
         return [f"n{number + 1}" for number in range(self.choice(counts))]
 
+    def nodes_with_old(self, *counts: int) -> list[str]:
+        """Return the names like ``nodes``, and begin the script with a write of the old value."""
+        self.at(0, write("A", self.old))
+        return self.nodes(*counts)
+
     def some(self, nodes: Sequence[str], low: int, high: int | None = None) -> list[str]:
         """Return ``low`` to ``high`` random nodes, or exactly ``low``, in their original order."""
         chosen = self.sample(nodes, low if high is None else self.randint(low, high))
         return [node for node in nodes if node in chosen]
 
-    def at(self, ms: float, *commands: Command) -> None:
+    def at(self, ms: float, *added: Command) -> None:
         """Add commands to the script."""
-        self._script += ((ms, command) for command in commands)
+        self._script += ((ms, command) for command in added)
 
     def run(self, nodes: Collection[str], settings: Configure, *, asked_ms: float, ends_ms: float) -> QuizRun:
         """Run the script so far. The question states all ``settings``, so leave out those that don't matter."""
@@ -150,6 +134,10 @@ class Draft(random.Random):
         )
         return QuizRun(RoomStart(scenario=scenario, seed=self._run_seed, clock_us=round(asked_ms * MS)))
 
+    def value_choices(self, code: str) -> dict[str, Sentence]:
+        """Return a choice for each of the two values."""
+        return {"new": phrase(code, value=self.new), "old": phrase(code, value=self.old)}
+
     def numbers(self, right: int, plausible: Collection[int], possible: Collection[int]) -> list[int]:
         """Return up to four numbers to choose from. Plausible wrong ones come before others that are possible."""
         wrong = sorted({*possible} - {right})
@@ -162,12 +150,10 @@ def phrase(code: str, **facts: Fact) -> Sentence:
     return Sentence(f"quiz.{code}", facts)
 
 
-def how_many(
-    run: QuizRun, numbers: Iterable[int], right: int, label: Sentence, asks: Sentence, why: Sentence
-) -> Question:
-    """Ask for a number. Each choice is the ``label``, with one of the ``numbers`` as its count."""
-    choices = {f"{count}": Sentence(label.code, label.facts | {"count": count}) for count in numbers}
-    return Question(start=run.start, asks=asks, choices=choices, in_order=True, right=f"{right}", why=why)
+def how_many(run: QuizRun, asks: Sentence, label: Sentence, counts: list[int], right: int, why: Sentence) -> Question:
+    """Ask for a number. Each choice is the ``label``, with one of the ``counts``."""
+    choices = {f"{count}": Sentence(label.code, label.facts | {"count": count}) for count in counts}
+    return Question(run.start, asks, choices, f"{right}", why, in_order=True)
 
 
 def write(client: str, value: str, via: str | None = None) -> Write:
@@ -210,18 +196,13 @@ LEADER = "n1"
 
 def _read_result(draft: Draft, run: QuizRun) -> str:
     """Return the choice that matches the last read."""
-    last = run.operations[-1]
-    return "fail" if last.outcome != "ok" else "new" if last.value == draft.new else "old"
+    return "fail" if run.last.outcome != "ok" else "new" if run.last.value == draft.new else "old"
 
 
 def _read_question(draft: Draft, run: QuizRun, asks: Sentence, why: Sentence) -> Question:
     """Ask for the value that the last read returns."""
-    choices = {
-        "new": phrase("choice.reads", value=draft.new),
-        "old": phrase("choice.reads", value=draft.old),
-        "fail": phrase("choice.read_fails"),
-    }
-    return Question(start=run.start, asks=asks, choices=choices, right=_read_result(draft, run), why=why)
+    choices = draft.value_choices("choice.reads") | {"fail": phrase("choice.read_fails")}
+    return Question(run.start, asks, choices, _read_result(draft, run), why)
 
 
 def after_failover(draft: Draft) -> Question | None:
@@ -231,12 +212,12 @@ def after_failover(draft: Draft) -> Question | None:
     near = draft.some(followers, 0, len(followers) - 1)
     follower = draft.choice(followers)
     draft.at(0, write("A", draft.old, LEADER))
-    draft.at(6, Partition(((LEADER, *near), tuple(node for node in followers if node not in near))))
+    draft.at(6, commands.Partition(((LEADER, *near), tuple(node for node in followers if node not in near))))
     draft.at(7, write("A", draft.new, LEADER))
-    draft.at(13, Crash(LEADER))
-    draft.at(14, Heal())
+    draft.at(13, commands.Crash(LEADER))
+    draft.at(14, commands.Heal())
     if draft.random() < 0.8:
-        draft.at(15, Promote(follower))
+        draft.at(15, commands.Promote(follower))
     draft.at(20, read("B", follower))
     settings = Configure(strategy="leader", w=draft.randint(1, len(nodes)), timeout_us=5 * MS)
     run = draft.run(nodes, settings, asked_ms=6, ends_ms=32)
@@ -248,48 +229,40 @@ def after_failover(draft: Draft) -> Question | None:
 
 def after_ok(draft: Draft) -> Question | None:
     """Ask about a read right after a write was OK. Each client has slow links to some nodes."""
-    nodes = draft.nodes(3, 4, 5, 6)
+    nodes = draft.nodes_with_old(3, 4, 5, 6)
     n = len(nodes)
     w, r = (draft.randint(1, n if draft.random() < 0.3 else n // 2) for _ in "wr")
-    draft.at(0, write("A", draft.old))
-    draft.at(5, *(Link("A", node, reorder=1.0) for node in draft.some(nodes, n - w)))
-    draft.at(5, *(Link("B", node, reorder=1.0) for node in draft.some(nodes, n - r)))
+    draft.at(5, *(commands.Link("A", node, reorder=1.0) for node in draft.some(nodes, n - w)))
+    draft.at(5, *(commands.Link("B", node, reorder=1.0) for node in draft.some(nodes, n - r)))
     draft.at(12, write("A", draft.new))
     if draft.random() < 0.2:
-        draft.at(14.2, *(Crash(node) for node in draft.some(nodes, min(n - 1, n - r + 1))))
+        draft.at(14.2, *(commands.Crash(node) for node in draft.some(nodes, min(n - 1, n - r + 1))))
     draft.at(14.4, read("B"))
     run = draft.run(nodes, Configure(w=w, r=r), asked_ms=14.1, ends_ms=30)
     if took_ms(run.operations[1]) != 2:
         return None
-    last, right = run.operations[-1], _read_result(draft, run)
-    replies = [answer for answer in last.answers if answer.reply_kind == "value"][: last.needed]
-    why = phrase(
-        "after.fail" if right == "fail" else f"after.{right}_{'overlap' if w + r > n else 'chance'}",
-        repliers=names(reply.node for reply in replies),
-        count=sum(reply.value == draft.new for reply in replies),
-        value=draft.new,
-        sum=w + r,
-        n=n,
-        needed=r,
-    )
+    right = _read_result(draft, run)
+    code = "after.fail" if right == "fail" else f"after.{right}_{'overlap' if w + r > n else 'chance'}"
+    replies = [answer for answer in run.last.answers if answer.says == "value"][: run.last.needed]
+    repliers, count = names(reply.node for reply in replies), sum(reply.value == draft.new for reply in replies)
+    why = phrase(code, repliers=repliers, count=count, value=draft.new, sum=w + r, n=n, needed=r)
     return _read_question(draft, run, phrase("after", client="B"), why)
 
 
 def newest_reply(draft: Draft) -> Question | None:
     """Ask what a read returns if few nodes have the latest version, and exactly these nodes reply."""
-    nodes = draft.nodes(3, 5)
+    nodes = draft.nodes_with_old(3, 5)
     n = len(nodes)
     down = draft.some(nodes, n // 2, n - 1)
     r = draft.randint(2, n - 1)
     up = _still_up(draft, nodes, down, r)
-    draft.at(0, write("A", draft.old))
-    draft.at(5, *map(Crash, down))
+    draft.at(5, *map(commands.Crash, down))
     draft.at(6, write("A", draft.new))
-    draft.at(10, *map(Restart, down))
-    draft.at(12, *(Crash(node) for node in nodes if node not in up))
+    draft.at(10, *map(commands.Restart, down))
+    draft.at(12, *(commands.Crash(node) for node in nodes if node not in up))
     draft.at(13, read("B"))
     run = draft.run(nodes, Configure(w=1, r=r), asked_ms=12.5, ends_ms=20)
-    versions = [f"{answer.version.counter}" for answer in run.operations[-1].answers if answer.version is not None]
+    versions = [f"{answer.version.counter}" for answer in run.last.answers if answer.version is not None]
     code = f"newest.{_read_result(draft, run)}"
     why = phrase(code, versions=", ".join(versions), value=draft.new, needed=r, count=len(versions))
     return _read_question(draft, run, phrase("newest", client="B", needed=r), why)
@@ -297,30 +270,23 @@ def newest_reply(draft: Draft) -> Question | None:
 
 def after_fail(draft: Draft) -> Question | None:
     """Ask what a client reads after a write failed, its nodes came back, and others crashed."""
-    nodes = draft.nodes(3, 4, 5)
+    nodes = draft.nodes_with_old(3, 4, 5)
     n = len(nodes)
     w = n // 2 + 1
     down = draft.some(nodes, n - w + 1, n - 1)
     r = draft.randint(1, w)
     up = _still_up(draft, nodes, down, r)
-    draft.at(0, write("A", draft.old))
-    draft.at(5, *map(Crash, down))
+    draft.at(5, *map(commands.Crash, down))
     draft.at(6, write("A", draft.new))
-    draft.at(11, *map(Restart, down))
-    draft.at(13, *(Crash(node) for node in nodes if node not in up))
+    draft.at(11, *map(commands.Restart, down))
+    draft.at(13, *(commands.Crash(node) for node in nodes if node not in up))
     draft.at(14, read("B"))
     run = draft.run(nodes, Configure(w=w, r=r), asked_ms=10, ends_ms=22)
     if run.operations[1].outcome != "fail":
         return None
-    repliers = [answer.node for answer in run.operations[-1].answers if answer.reply_kind == "value"]
-    why = phrase(
-        f"after_fail.{_read_result(draft, run)}",
-        value=draft.new,
-        holding=names(run.holders(draft.new, 10)),
-        repliers=names(repliers),
-        needed=r,
-        count=len(repliers),
-    )
+    repliers = [answer.node for answer in run.last.answers if answer.says == "value"]
+    code, holding = f"after_fail.{_read_result(draft, run)}", names(run.holders(draft.new, 10))
+    why = phrase(code, value=draft.new, holding=holding, repliers=names(repliers), needed=r, count=len(repliers))
     return _read_question(draft, run, phrase("after_fail", client="B"), why)
 
 
@@ -332,19 +298,18 @@ def _still_up(draft: Draft, nodes: list[str], outdated: list[str], r: int) -> li
 
 def second_read(draft: Draft) -> Question | None:
     """Ask what a second read returns, while a write is in progress and a first read has already seen it."""
-    nodes = draft.nodes(3, 3, 5)
+    nodes = draft.nodes_with_old(3, 3, 5)
     r = len(nodes) // 2 + 1
     reached = draft.some(nodes, 1, r - 1)
     rest = [node for node in nodes if node not in reached]
     first = {reached[0], *draft.some([node for node in nodes if node != reached[0]], r - 1)}
     second = _still_up(draft, nodes, rest, r)
-    draft.at(0, write("A", draft.old))
-    draft.at(5, *(Link("A", node, cut=True) for node in rest))
+    draft.at(5, *(commands.Link("A", node, cut=True) for node in rest))
     draft.at(6, write("A", draft.new))
-    draft.at(8.2, *(Freeze(node) for node in nodes if node not in first))
+    draft.at(8.2, *(commands.Freeze(node) for node in nodes if node not in first))
     draft.at(9, read("B"))
-    draft.at(17, *(Thaw(node) for node in second if node not in first))
-    draft.at(19, *(Freeze(node) for node in nodes if node in first and node not in second))
+    draft.at(17, *(commands.Thaw(node) for node in second if node not in first))
+    draft.at(19, *(commands.Freeze(node) for node in nodes if node in first and node not in second))
     draft.at(20, read("B"))
     repair: ReadRepair = draft.choice(("off", "off", "async", "blocking", "blocking"))
     run = draft.run(nodes, Configure(w=r, r=r, read_repair=repair, timeout_us=40 * MS), asked_ms=16, ends_ms=75)
@@ -358,65 +323,59 @@ def second_read(draft: Draft) -> Question | None:
 
 def across_partition(draft: Draft) -> Question | None:
     """Ask about a read on the other side of a network partition, with or without a sloppy quorum."""
-    nodes = draft.nodes(5)
+    nodes = draft.nodes_with_old(5)
     sloppy = draft.random() < 0.75
     w, r = draft.choice(((2, 2), (2, 2), (1, 2), (2, 1), (3, 1)))
     near = draft.some(nodes, 1, 4)
     heals = draft.random() < 0.4
-    draft.at(0, write("A", draft.old))
-    draft.at(6, Partition((("A", *near), ("B", *(node for node in nodes if node not in near)))))
+    draft.at(6, commands.Partition((("A", *near), ("B", *(node for node in nodes if node not in near)))))
     draft.at(7, write("A", draft.new))
     if heals:
-        draft.at(20, Heal())
+        draft.at(20, commands.Heal())
     draft.at(40 if heals else 20, read("B"))
     settings = Configure(n=3, w=w, r=r, sloppy=sloppy, timeout_us=10 * MS)
     if sloppy:
         settings = replace(settings, suspect_after_us=3 * MS, handoff_every_us=6 * MS)
     run = draft.run(nodes, settings, asked_ms=6.5, ends_ms=56)
-    held = len(run.holders(draft.new, run.operations[-1].invoked_us / MS))
+    held = len(run.holders(draft.new, run.last.invoked_us / MS))
     # If enough nodes can answer but too few have the value, the result depends on which replies come first. That's not
     # a fair question.
     if heals and 0 < held <= 3 - r:
         return None
     # If only fallback nodes reply, the read finds no value, and that isn't one of the choices.
-    if run.operations[-1].outcome == "ok" and run.operations[-1].value is None:
+    if run.last.outcome == "ok" and run.last.value is None:
         return None
     why = phrase(f"other_side.{_read_result(draft, run)}", value=draft.new, count=held, needed=r)
     return _read_question(draft, run, phrase("other_side", client="B"), why)
 
 
-READS = 10
-
-
 def random_replica(draft: Draft) -> Question | None:
     """Ask how likely a read is stale if it asks one random node, and only some nodes have the latest write."""
-    nodes = draft.nodes(4, 5, 6)
-    n = len(nodes)
+    nodes = draft.nodes_with_old(4, 5, 6)
+    n, tries = len(nodes), 10
     reached = draft.some(nodes, 1, n - 1)
     lacking = [node for node in nodes if node not in reached]
-    draft.at(0, write("A", draft.old))
-    draft.at(5, Partition((("A", *reached), tuple(lacking))))
+    draft.at(5, commands.Partition((("A", *reached), tuple(lacking))))
     draft.at(6, write("A", draft.new))
-    for number in range(READS):
+    for number in range(tries):
         draft.at(12 + 3 * number, read("B"))
     settings = Configure(w=draft.randint(1, len(reached)), read_from="one")
-    run = draft.run(nodes, settings, asked_ms=11.5, ends_ms=12 + 3 * READS)
+    run = draft.run(nodes, settings, asked_ms=11.5, ends_ms=12 + 3 * tries)
     stale = sum(reads(operation.type) and operation.value == draft.old for operation in run.operations)
     outdated = len(run.holders(draft.old))
     numbers = draft.numbers(outdated, {0, n - outdated}, range(n + 1))
-    why = phrase("one_of.why", count=stale, of=READS, lacking=outdated, n=n, old=draft.old)
-    question = how_many(run, numbers, outdated, phrase("choice.chance", of=n), phrase("one_of", old=draft.old), why)
-    return replace(question, then=(phrase("story.many_reads", client="B", count=READS),))
+    why = phrase("one_of.why", count=stale, of=tries, lacking=outdated, n=n, old=draft.old)
+    question = how_many(run, phrase("one_of", old=draft.old), phrase("choice.chance", of=n), numbers, outdated, why)
+    return replace(question, then=(phrase("story.many_reads", client="B", count=tries),))
 
 
 def stale_reads(draft: Draft) -> Question | None:
     """Ask how many of three reads are stale, while a write that was OK is still in flight to the reader's nodes."""
-    nodes = draft.nodes(3)
+    nodes = draft.nodes_with_old(3)
     w, r = draft.choice(((1, 1), (1, 1), (1, 2), (2, 1), (2, 2)))
     order = draft.sample(nodes, 3)
-    draft.at(0, write("A", draft.old))
-    draft.at(5, *(Link("A", node, reorder=1.0) for node in order[w:]))
-    draft.at(5, *(Link("B", node, reorder=1.0) for node in order[:-r]))
+    draft.at(5, *(commands.Link("A", node, reorder=1.0) for node in order[w:]))
+    draft.at(5, *(commands.Link("B", node, reorder=1.0) for node in order[:-r]))
     draft.at(10, write("A", draft.new))
     # Not at 14 ms: that read would arrive together with the write.
     for ms in draft.sample((12.5, 13, 13.5, 14.5, 16), 3):
@@ -427,7 +386,7 @@ def stale_reads(draft: Draft) -> Question | None:
     arrived_us = max(change.at_us for change in run.changes if change.kind == "record")
     code = "commit.overlap" if w + r > len(nodes) else "commit.why"
     why = phrase(code, count=stale, nodes=names(near), value=draft.new, at_us=arrived_us, sum=w + r, n=len(nodes))
-    question = how_many(run, range(4), stale, phrase("choice.stale"), phrase("commit", old=draft.old), why)
+    question = how_many(run, phrase("commit", old=draft.old), phrase("choice.stale"), [0, 1, 2, 3], stale, why)
     # The stale reads come first. Stop at the last of them.
     return replace(question, decided_us=run.operations[1 + stale].responded_us if stale else None)
 
@@ -437,39 +396,32 @@ def stale_reads(draft: Draft) -> Question | None:
 
 def some_unreachable(draft: Draft) -> Question | None:
     """Ask about a write while some nodes are down or frozen."""
-    nodes = draft.nodes(3, 4, 5, 6, 7)
+    nodes = draft.nodes_with_old(3, 4, 5, 6, 7)
     w = draft.randint(1, len(nodes))
     missing = draft.some(nodes, 1, len(nodes) - 1)
-    draft.at(0, write("A", draft.old))
     draft.at(6, write("A", draft.new))
     if draft.random() < 0.6:
-        draft.at(5, *map(Freeze, missing))
-        draft.at(16, *map(Thaw, missing))
+        draft.at(5, *map(commands.Freeze, missing))
+        draft.at(16, *map(commands.Thaw, missing))
     else:
-        draft.at(5, *map(Crash, missing))
+        draft.at(5, *map(commands.Crash, missing))
     settings = Configure(w=w, r=1, timeout_us=(30 if draft.random() < 0.8 else 8) * MS)
     run = draft.run(nodes, settings, asked_ms=5.5, ends_ms=40)
-    last = run.operations[-1]
-    took = took_ms(last)
-    right = "fail" if last.outcome != "ok" else "soon" if took <= 2 else "late"
-    return Question(
-        start=run.start,
-        asks=phrase("missing", client="A", value=draft.new),
-        choices={choice: phrase(f"choice.write_{choice}") for choice in ("soon", "late", "fail")},
-        right=right,
-        why=phrase(f"missing.{right}", acks=acks(last), count=w, needed=w, ms=rounded(took), missing=names(missing)),
-    )
+    took = took_ms(run.last)
+    right = "fail" if run.last.outcome != "ok" else "soon" if took <= 2 else "late"
+    choices = {choice: phrase(f"choice.write_{choice}") for choice in ("soon", "late", "fail")}
+    why = phrase(f"missing.{right}", acks=acks(run.last), count=w, needed=w, ms=rounded(took), missing=names(missing))
+    return Question(run.start, phrase("missing", client="A", value=draft.new), choices, right, why)
 
 
 def slow_nodes(draft: Draft) -> Question | None:
     """Ask how long an operation takes if some nodes are slow or very slow."""
-    nodes = draft.nodes(4, 5, 6, 7)
+    nodes = draft.nodes_with_old(4, 5, 6, 7)
     factors = (1, draft.randint(2, 4), draft.randint(6, 10))
     factor_of = dict(zip(draft.sample(nodes, len(nodes)), [*factors, *draft.choices(factors, k=4)], strict=False))
     needed = draft.randint(1, len(nodes))
-    draft.at(0, write("A", draft.old))
     for factor in factors[1:]:
-        draft.at(5, *(Slow(node, factor) for node in nodes if factor_of[node] == factor))
+        draft.at(5, *(commands.Slow(node, factor) for node in nodes if factor_of[node] == factor))
     if draft.random() < 0.5:
         what, settings = "read", Configure(w=1, r=needed)
         draft.at(6, read("B"))
@@ -477,29 +429,21 @@ def slow_nodes(draft: Draft) -> Question | None:
         what, settings = "write", Configure(w=needed, r=1)
         draft.at(6, write("A", draft.new))
     run = draft.run(nodes, settings, asked_ms=5.5, ends_ms=40)
-    last = run.operations[-1]
-    round_trips = sorted(2 * factor for factor in factor_of.values())
-    return Question(
-        start=run.start,
-        asks=phrase(f"slow.{what}", client=last.client, value=draft.new, needed=needed),
-        choices={f"trip-{place}": phrase("choice.takes", ms=2 * factor) for place, factor in enumerate(factors)},
-        in_order=True,
-        right=f"trip-{factors.index(round(took_ms(last) / 2))}",
-        why=phrase(
-            f"slow.{what}_why", needed=needed, ms=rounded(took_ms(last)), trips=", ".join(map(str, round_trips))
-        ),
-    )
+    took, round_trips = took_ms(run.last), sorted(2 * factor for factor in factor_of.values())
+    asks = phrase(f"slow.{what}", client=run.last.client, value=draft.new, needed=needed)
+    choices = {f"trip-{place}": phrase("choice.takes", ms=2 * factor) for place, factor in enumerate(factors)}
+    why = phrase(f"slow.{what}_why", needed=needed, ms=rounded(took), trips=", ".join(map(str, round_trips)))
+    return Question(run.start, asks, choices, f"trip-{factors.index(round(took / 2))}", why, in_order=True)
 
 
 def crashes(draft: Draft) -> Question | None:
     """Ask how many nodes can crash before reads or writes fail."""
-    nodes = draft.nodes(3, 4, 5, 6, 7)
+    nodes = draft.nodes_with_old(3, 4, 5, 6, 7)
     n = len(nodes)
     w, r = (draft.randint(1, n if draft.random() < 0.4 else n - 1) for _ in "wr")
     crashing = draft.sample(nodes, n - 1)
-    draft.at(0, write("A", draft.old))
     for number, node in enumerate(crashing, start=1):
-        draft.at(10 * number, Crash(node))
+        draft.at(10 * number, commands.Crash(node))
         draft.at(10 * number + 1, write("A", FRUIT[number]), read("B"))
     run = draft.run(nodes, Configure(w=w, r=r), asked_ms=5, ends_ms=10 * n + 5)
     # After each crash, there's a write and a read.
@@ -507,7 +451,7 @@ def crashes(draft: Draft) -> Question | None:
     survived = sum(written.outcome == found.outcome == "ok" for written, found in pairs)
     numbers = draft.numbers(survived, {n - w, n - r, n - 1, n // 2}, range(n))
     why = phrase("crashes.why", count=survived, w=w, r=r, up=n - survived)
-    question = how_many(run, numbers, survived, phrase("choice.down"), phrase("crashes"), why)
+    question = how_many(run, phrase("crashes"), phrase("choice.down"), numbers, survived, why)
     failed_us = next((one.responded_us for one in run.operations if one.outcome != "ok"), None)
     return replace(question, then=(phrase("story.one_by_one", nodes=names(crashing)),), decided_us=failed_us)
 
@@ -521,26 +465,17 @@ def coordinator_crashes(draft: Draft) -> Question | None:
     w = draft.randint(2, n)
     draft.at(0, write("A", draft.old, coordinator))
     if draft.random() < 0.4:
-        draft.at(7, *map(Crash, draft.some([node for node in nodes if node != coordinator], 1, n - 1)))
+        draft.at(7, *map(commands.Crash, draft.some([node for node in nodes if node != coordinator], 1, n - 1)))
     draft.at(9, write("A", draft.new, coordinator))
-    draft.at(9 + draft.choice((0.5, 1.5, 5)), Crash(coordinator))
+    draft.at(9 + draft.choice((0.5, 1.5, 5)), commands.Crash(coordinator))
     settings = Configure(strategy="coordinator", w=w, r=1, timeout_us=8 * MS)
     run = draft.run(nodes, settings, asked_ms=8, ends_ms=34)
-    last = run.operations[-1]
-    tried_another = last.outcome == "ok" and any(answer.reply_kind == "refused" for answer in last.answers)
-    return Question(
-        start=run.start,
-        asks=phrase("coordinator", client="A", value=draft.new, node=coordinator),
-        choices={outcome: phrase(f"choice.outcome_{outcome}") for outcome in ("ok", "fail", "unknown")},
-        right=last.outcome,
-        why=phrase(
-            "coordinator.elsewhere" if tried_another else f"coordinator.{last.outcome}",
-            node=coordinator,
-            value=draft.new,
-            count=len(run.holders(draft.new)),
-            needed=w,
-        ),
-    )
+    tried_another = run.last.outcome == "ok" and any(answer.says == "refused" for answer in run.last.answers)
+    asks = phrase("coordinator", client="A", value=draft.new, node=coordinator)
+    choices = {outcome: phrase(f"choice.outcome_{outcome}") for outcome in ("ok", "fail", "unknown")}
+    code = "coordinator.elsewhere" if tried_another else f"coordinator.{run.last.outcome}"
+    why = phrase(code, node=coordinator, value=draft.new, count=len(run.holders(draft.new)), needed=w)
+    return Question(run.start, asks, choices, run.last.outcome, why)
 
 
 def leader_or_leaderless(draft: Draft) -> Question | None:
@@ -551,24 +486,22 @@ def leader_or_leaderless(draft: Draft) -> Question | None:
     if draft.random() < 0.6:
         # If the client can reach the leader but not the other nodes, the leader makes the difference.
         lost = draft.some(nodes[1:] if draft.random() < 0.7 else nodes, 1, n - 1)
-        draft.at(0, Partition((("A",), tuple(lost))))
+        draft.at(0, commands.Partition((("A",), tuple(lost))))
     else:
         lost = draft.some(nodes, 1, n - 1)
-        draft.at(0, *map(Crash, lost))
+        draft.at(0, *map(commands.Crash, lost))
     draft.at(1, write("A", draft.new, LEADER))
     settings = Configure(strategy="leader", w=w, timeout_us=8 * MS)
-    leaderless = Configure(strategy="client")
     with_leader = draft.run(nodes, settings, asked_ms=0.5, ends_ms=24)
     without_leader = draft.run(nodes, replace(settings, strategy="client"), asked_ms=0.5, ends_ms=24)
-    right = {(True, True): "both", (True, False): "leader", (False, True): "leaderless", (False, False): "neither"}[
-        with_leader.operations[-1].outcome == "ok", without_leader.operations[-1].outcome == "ok"
-    ]
+    cases = {(True, True): "both", (True, False): "leader", (False, True): "leaderless", (False, False): "neither"}
+    right = cases[with_leader.last.outcome == "ok", without_leader.last.outcome == "ok"]
     return Question(
-        start=replace(with_leader.start, comparison=leaderless),
+        start=replace(with_leader.start, comparison=Configure(strategy="client")),
         asks=phrase("both_ways", value=draft.new, needed=w, count=w),
-        choices={choice: phrase(f"choice.{choice}") for choice in ("both", "leader", "leaderless", "neither")},
+        choices={choice: phrase(f"choice.{choice}") for choice in cases.values()},
         right=right,
-        why=phrase(f"both_ways.{right}", needed=w, acks=acks(without_leader.operations[-1]), nodes=names(lost)),
+        why=phrase(f"both_ways.{right}", needed=w, acks=acks(without_leader.last), nodes=names(lost)),
         decided_us=max(with_leader.decided_us(), without_leader.decided_us()),
     )
 
@@ -584,54 +517,44 @@ def _stored(draft: Draft, run: QuizRun, node: str) -> str:
 
 def _stored_question(draft: Draft, run: QuizRun, node: str, why: Sentence) -> Question:
     """Ask for the value that a node stores in the end."""
-    choices = {
-        "new": phrase("choice.holds", value=draft.new),
-        "old": phrase("choice.holds", value=draft.old),
-        "nothing": phrase("choice.holds_nothing"),
-    }
-    return Question(
-        start=run.start, asks=phrase("holds", node=node), choices=choices, right=_stored(draft, run, node), why=why
-    )
+    choices = draft.value_choices("choice.holds") | {"nothing": phrase("choice.holds_nothing")}
+    return Question(run.start, phrase("holds", node=node), choices, _stored(draft, run, node), why)
 
 
 def after_restart(draft: Draft) -> Question | None:
     """Ask what a node stores after it missed a write. Its disk may be lost, and gossip or a read may have helped."""
-    nodes = draft.nodes(3, 4, 5)
+    nodes = draft.nodes_with_old(3, 4, 5)
     n = len(nodes)
     node = draft.choice(nodes)
     event = draft.choice(("nothing", "nothing", "read", "repair", "pull", "push", "push"))
-    draft.at(0, write("A", draft.old))
-    draft.at(5, Crash(node, draft.choice(("kept", "lost"))))
+    draft.at(5, commands.Crash(node, draft.choice(("kept", "lost"))))
     draft.at(6, write("A", draft.new))
-    draft.at(12, Restart(node))
+    draft.at(12, commands.Restart(node))
     if event in ("read", "repair"):
         draft.at(14, read("B"))
     elif event != "nothing":
-        draft.at(14, Gossip(node))
-    settings = Configure(
-        w=n // 2 + 1,
-        r=n,
-        gossip_mode="push" if event == "push" else "pull" if event == "pull" else None,
-        read_repair="async" if event == "repair" else "off" if event == "read" else None,
-    )
+        draft.at(14, commands.Gossip(node))
+    mode = "push" if event == "push" else "pull" if event == "pull" else None
+    repair = "async" if event == "repair" else "off" if event == "read" else None
+    settings = Configure(w=n // 2 + 1, r=n, gossip_mode=mode, read_repair=repair)
     run = draft.run(nodes, settings, asked_ms=9, ends_ms=24)
     return _stored_question(draft, run, node, phrase(f"restart.{event}", node=node, value=draft.new))
 
 
 def hinted_handoff(draft: Draft) -> Question | None:
     """Ask what a node stores after it was down for a write. A fallback may have stored a hint for it."""
-    nodes = draft.nodes(4, 5, 6)
+    nodes = draft.nodes_with_old(4, 5, 6)
     sloppy = draft.random() < 0.8
     settings = Configure(n=3, w=3, r=1, sloppy=sloppy, handoff_every_us=6 * MS if sloppy else None)
-    draft.at(0, write("A", draft.old))
     node = draft.choice(draft.run(nodes, settings, asked_ms=0, ends_ms=5).replicas)
-    draft.at(5, Crash(node, draft.choice(("kept", "lost"))))
+    draft.at(5, commands.Crash(node, draft.choice(("kept", "lost"))))
     draft.at(6, write("A", draft.new))
     # Only a run can tell which node stores the hint.
-    hints = draft.run(nodes, settings, asked_ms=0, ends_ms=12).hints(node)
+    states = (change.fields for change in draft.run(nodes, settings, asked_ms=0, ends_ms=12).changes)
+    hints = [state for state in states if isinstance(state, HintState) and state.target == node]
     if hints and draft.random() < 0.5:
-        draft.at(15, Crash(hints[-1].holder, "lost"))
-    draft.at(17, Restart(node))
+        draft.at(15, commands.Crash(hints[-1].holder, "lost"))
+    draft.at(17, commands.Restart(node))
     run = draft.run(nodes, settings, asked_ms=12, ends_ms=45)
     code = "hint.none" if not hints else "hint.delivered" if _stored(draft, run, node) == "new" else "hint.lost"
     why = phrase(code, node=node, value=draft.new, holder=hints[-1].holder if hints else "")
@@ -648,41 +571,40 @@ def missed_versions(draft: Draft) -> Question | None:
     restart = draft.randint(crash + 1, writes) if crash < writes and draft.random() < 0.45 else writes + 1
     for number, value in enumerate(draft.sample(FRUIT, writes), start=1):
         draft.at(10 * number, write("A", value))
-    draft.at(10 * crash - 3, Crash(node))
-    draft.at(10 * restart - 3, Restart(node))
+    draft.at(10 * crash - 3, commands.Crash(node))
+    draft.at(10 * restart - 3, commands.Restart(node))
     run = draft.run(nodes, Configure(w=1, r=1), asked_ms=5, ends_ms=10 * writes + 12)
     version = run.records()[node].version.counter
     received = writes - (restart - crash)
     code = "missed_versions.back_in_time" if version == writes else "missed_versions.too_late"
     numbers = draft.numbers(version, {writes, crash - 1, received}, range(1, writes + 1))
     why = phrase(code, node=node, version=version, count=received)
-    return how_many(run, numbers, version, phrase("choice.version"), phrase("missed_versions", node=node), why)
+    return how_many(run, phrase("missed_versions", node=node), phrase("choice.version"), numbers, version, why)
 
 
 def copies(draft: Draft) -> Question | None:
     """Ask how many nodes have a value in the end, whatever outcome the client saw. Some acknowledgments are lost."""
-    nodes = draft.nodes(3, 4, 5, 6)
+    nodes = draft.nodes_with_old(3, 4, 5, 6)
     n = len(nodes)
     down = draft.some(nodes, 0, n)
     up = [node for node in nodes if node not in down]
     w = draft.randint(n // 2 + 1, n)
-    draft.at(0, write("A", draft.old))
-    draft.at(5, *map(Crash, down))
+    draft.at(5, *map(commands.Crash, down))
     if draft.random() < 0.6:
-        draft.at(5, *(Link(node, "A", cut=True) for node in draft.some(up, 0, len(up))))
+        draft.at(5, *(commands.Link(node, "A", cut=True) for node in draft.some(up, 0, len(up))))
     draft.at(6, write("A", draft.new))
-    draft.at(12, *map(Restart, down))
+    draft.at(12, *map(commands.Restart, down))
     run = draft.run(nodes, Configure(w=w, r=1, timeout_us=5 * MS), asked_ms=5.5, ends_ms=18)
-    last, stored = run.operations[-1], len(run.holders(draft.new))
+    last, stored = run.last, len(run.holders(draft.new))
     numbers = draft.numbers(stored, {0, acks(last), w, n, n - acks(last)}, range(n + 1))
     why = phrase(f"copies.{last.outcome}", count=stored, acks=acks(last), needed=w, value=draft.new)
-    return how_many(run, numbers, stored, phrase("choice.copies"), phrase("copies", value=draft.new), why)
+    return how_many(run, phrase("copies", value=draft.new), phrase("choice.copies"), numbers, stored, why)
 
 
 def two_clocks(draft: Draft) -> Question | None:
     """Ask which value wins if wall clocks decide, and one of them may be wrong."""
     a_ms, b_ms = draft.choice(((56, 62), (62, 56)))
-    draft.at(0, Skew(draft.choice("AB"), draft.choice((-40, -2, 2, 40, 40)) * MS))
+    draft.at(0, commands.Skew(draft.choice("AB"), draft.choice((-40, -2, 2, 40, 40)) * MS))
     draft.at(a_ms, write("A", draft.old))
     draft.at(b_ms, write("B", draft.new))
     run = draft.run(draft.nodes(3), Configure(versions="clock", w=2, r=2), asked_ms=50, ends_ms=70)
@@ -710,17 +632,10 @@ def _two_writers(draft: Draft, run: QuizRun, code: str, **facts: Fact) -> Questi
     if len(stored) != 1:
         return None
     (remaining,) = stored
-    return Question(
-        start=run.start,
-        asks=phrase("writers"),
-        choices={
-            "a": phrase("choice.holds", value=a),
-            "b": phrase("choice.holds", value=b),
-            "both": phrase("choice.both_values", value=a, other=b),
-        },
-        right="both" if len(remaining) > 1 else "a" if remaining == (a,) else "b",
-        why=phrase(code, a=a, b=b, value=remaining[0], **facts),
-    )
+    choices = {"a": phrase("choice.holds", value=a), "b": phrase("choice.holds", value=b)}
+    choices["both"] = phrase("choice.both_values", value=a, other=b)
+    right = "both" if len(remaining) > 1 else "a" if remaining == (a,) else "b"
+    return Question(run.start, phrase("writers"), choices, right, phrase(code, a=a, b=b, value=remaining[0], **facts))
 
 
 def gossip_rounds(draft: Draft) -> Question | None:
@@ -729,7 +644,7 @@ def gossip_rounds(draft: Draft) -> Question | None:
     fanout, rounds = draft.choice(((1, 2), (1, 3), (1, 3), (2, 2), (2, 2)))
     draft.at(0, write("A", draft.new))
     for number in range(rounds):
-        draft.at(5 + 6 * number, Gossip())
+        draft.at(5 + 6 * number, commands.Gossip())
     settings = Configure(w=1, r=1, write_to="exact", gossip_mode="push", gossip_fanout=fanout)
     run = draft.run(nodes, settings, asked_ms=4, ends_ms=6 * rounds + 8)
     counts = [len(run.holders(draft.new, 5 + 6 * number)) for number in range(rounds + 1)]
@@ -739,7 +654,7 @@ def gossip_rounds(draft: Draft) -> Question | None:
         return None
     numbers = draft.numbers(most, {1 + fanout * rounds, len(nodes)}, range(2, len(nodes) + 1))
     why = phrase("gossip.why", fanout=fanout, counts=" → ".join(map(str, counts)))
-    question = how_many(run, numbers, most, phrase("choice.copies"), phrase("gossip", value=draft.new), why)
+    question = how_many(run, phrase("gossip", value=draft.new), phrase("choice.copies"), numbers, most, why)
     return replace(question, then=(phrase("story.steps", count=rounds),))
 
 
@@ -752,26 +667,20 @@ def compared_keys(draft: Draft) -> Question | None:
     for number, key in enumerate(keys):
         draft.at(3 * number, Write("A", key, draft.old))
     crash_ms = 3 * len(keys) + 2
-    draft.at(crash_ms, Crash("n2"))
+    draft.at(crash_ms, commands.Crash("n2"))
     for number, key in enumerate(missed):
         draft.at(crash_ms + 3 * number + 1, Write("A", key, draft.new))
     restart_ms = crash_ms + 3 * len(missed) + 4
-    draft.at(restart_ms, Restart("n2"))
-    draft.at(restart_ms + 2, Gossip("n2"))
+    draft.at(restart_ms, commands.Restart("n2"))
+    draft.at(restart_ms + 2, commands.Gossip("n2"))
     settings = Configure(w=1, r=1, gossip_digest=digest, gossip_mode="pull")
     run = draft.run(draft.nodes(2), settings, asked_ms=restart_ms + 1, ends_ms=restart_ms + 20)
     messages = {change.id: change.fields for change in run.changes if isinstance(change.fields, MessageState)}
     compared = sum(message.count or 0 for message in messages.values() if message.type == "gossip_digest")
-    return Question(
-        start=run.start,
-        past=(phrase("story.keys", count=len(keys)), phrase("story.missed", node="n2", count=len(missed))),
-        asks=phrase("keys", node="n2", count=len(keys)),
-        choices={
-            "none": phrase("choice.keys_none"),
-            "some": phrase("choice.keys_some"),
-            "all": phrase("choice.keys_all", count=len(keys)),
-        },
-        in_order=True,
-        right="none" if compared == 0 else "all" if compared == len(keys) else "some",
-        why=phrase(f"keys.{digest}", named=compared, count=len(missed), keys=len(keys)),
-    )
+    past = (phrase("story.keys", count=len(keys)), phrase("story.missed", node="n2", count=len(missed)))
+    choices = {choice: phrase(f"choice.keys_{choice}") for choice in ("none", "some")}
+    choices["all"] = phrase("choice.keys_all", count=len(keys))
+    right = "none" if compared == 0 else "all" if compared == len(keys) else "some"
+    why = phrase(f"keys.{digest}", named=compared, count=len(missed), keys=len(keys))
+    asks = phrase("keys", node="n2", count=len(keys))
+    return Question(run.start, asks, choices, right, why, in_order=True, past=past)

@@ -1,6 +1,6 @@
 """The quiz: ten questions from ten lessons, from easy to hard. The same seed always gives the same questions."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from functools import lru_cache
 from itertools import groupby
 from random import Random
@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from engine.changes import HintState, NodeState, RecordState
 from engine.cluster import first_settings, protocol_of
-from engine.commands import Command, Configure, Crash, Link, OperationCommand, Partition, Skew
+from engine.commands import Command, Crash, Link, OperationCommand, Partition, Skew
 from engine.scenario import Scripted
 from engine.settings import majority, named
 from engine.simulation import Simulation
@@ -92,9 +92,8 @@ def _sentence(commands: list[Command]) -> Sentence:
     code = str(first.__struct_config__.tag)
     match first:
         case Link(cut=cut):
-            sources, targets = (
-                names(sorted({getattr(link, end) for link in commands})) for end in ("source", "target")
-            )
+            sources = names(sorted({link.source for link in commands if isinstance(link, Link)}))
+            targets = names(sorted({link.target for link in commands if isinstance(link, Link)}))
             return phrase("story.lost" if cut else "story.far", source=sources, target=targets)
         case Partition(groups=(one, other)):
             return phrase("story.cut", one=names(one), other=names(other))
@@ -119,33 +118,26 @@ def picture(question: Question) -> ClusterPicture:
     settings = start.scenario.settings
     n = settings.n or start.scenario.nodes
     no_r = "r" not in protocol_of(first_settings(start.scenario)).settings or settings.read_from == "one"
-    return ClusterPicture(
-        at_us=start.clock_us,
-        nodes=tuple(
-            PicturedNode(
-                id=name,
-                status=state.status,
-                leads=state.role == "leader",
-                slow=state.slow,
-                holds=values(records[f"{name}/{KEY}"]) if f"{name}/{KEY}" in records else (),
-                hints=tuple(hint.value for hint in hints if hint.holder == name),
-                is_replica=name in sim.replicas_of(KEY),
-            )
-            for name, state in states
-            if isinstance(state, NodeState)
-        ),
-        n=n,
-        w=settings.w or majority(n),
-        r=None if no_r else settings.r or majority(n),
-        rules=tuple(_rules(settings)),
+    nodes = tuple(
+        PicturedNode(
+            id=name,
+            status=state.status,
+            leads=state.role == "leader",
+            slow=state.slow,
+            holds=values(records[f"{name}/{KEY}"]) if f"{name}/{KEY}" in records else (),
+            hints=tuple(hint.value for hint in hints if hint.holder == name),
+            is_replica=name in sim.replicas_of(KEY),
+        )
+        for name, state in states
+        if isinstance(state, NodeState)
     )
-
-
-def _rules(settings: Configure) -> Iterator[Sentence]:
-    for name, value in named(settings).items():
-        if name not in ("n", "w", "r"):
-            code = f"{name}.is_{value}".lower() if isinstance(value, str | bool) else name
-            yield phrase(f"rule.{code}", **{name: value})
+    rules = tuple(
+        phrase(f"rule.{name}.is_{value}".lower() if isinstance(value, str | bool) else f"rule.{name}", **{name: value})
+        for name, value in named(settings).items()
+        if name not in ("n", "w", "r")
+    )
+    w, r = settings.w or majority(n), None if no_r else settings.r or majority(n)
+    return ClusterPicture(start.clock_us, nodes, n, w, r, rules)
 
 
 # Returns None if the random cluster doesn't make a good question. Then it's called again with other random values.
@@ -160,45 +152,32 @@ class Level(Struct, frozen=True):
     makers: Mapping[str, tuple[Maker, ...]]
 
 
-LEVELS = (
-    # Apply one rule.
-    Level(
-        "easy",
-        3,
-        {
-            "five-masters": (questions.some_unreachable,),
-            "version-numbers": (questions.missed_versions, questions.newest_reply),
-            "sleeping-node": (questions.after_restart,),
-            "one-random-node": (questions.random_replica,),
-            "how-many-may-fail": (questions.crashes,),
-        },
-    ),
-    # Combine a rule with a fault, or resist a first guess.
-    Level(
-        "medium",
-        4,
-        {
-            "one-leader": (questions.after_failover,),
-            "tune-w-r-n": (questions.slow_nodes,),
-            "fail-is-not-undone": (questions.copies, questions.after_fail),
-            "two-writers": (questions.two_clocks, questions.two_versions),
-            "gossip-at-scale": (questions.gossip_rounds, questions.compared_keys),
-            "leader-or-leaderless": (questions.leader_or_leaderless,),
-        },
-    ),
-    # Follow single messages through time.
-    Level(
-        "hard",
-        3,
-        {
-            "read-by-majority": (questions.after_ok,),
-            "who-fans-out": (questions.coordinator_crashes,),
-            "new-old-inversion": (questions.second_read,),
-            "sloppy-quorums": (questions.hinted_handoff, questions.across_partition),
-            "how-stale": (questions.stale_reads,),
-        },
-    ),
-)
+# Apply one rule.
+_EASY = {
+    "five-masters": (questions.some_unreachable,),
+    "version-numbers": (questions.missed_versions, questions.newest_reply),
+    "sleeping-node": (questions.after_restart,),
+    "one-random-node": (questions.random_replica,),
+    "how-many-may-fail": (questions.crashes,),
+}
+# Combine a rule with a fault, or resist a first guess.
+_MEDIUM = {
+    "one-leader": (questions.after_failover,),
+    "tune-w-r-n": (questions.slow_nodes,),
+    "fail-is-not-undone": (questions.copies, questions.after_fail),
+    "two-writers": (questions.two_clocks, questions.two_versions),
+    "gossip-at-scale": (questions.gossip_rounds, questions.compared_keys),
+    "leader-or-leaderless": (questions.leader_or_leaderless,),
+}
+# Follow single messages through time.
+_HARD = {
+    "read-by-majority": (questions.after_ok,),
+    "who-fans-out": (questions.coordinator_crashes,),
+    "new-old-inversion": (questions.second_read,),
+    "sloppy-quorums": (questions.hinted_handoff, questions.across_partition),
+    "how-stale": (questions.stale_reads,),
+}
+LEVELS = (Level("easy", 3, _EASY), Level("medium", 4, _MEDIUM), Level("hard", 3, _HARD))
 MAKERS = {lesson: makers for level in LEVELS for lesson, makers in level.makers.items()}
 
 QUESTIONS = sum(level.questions for level in LEVELS)
@@ -236,7 +215,7 @@ class QuestionCard(Struct, frozen=True, kw_only=True):
     choices: tuple[Choice, ...]
 
 
-class Feedback(Struct, frozen=True, kw_only=True):
+class Feedback(Struct, frozen=True):
     """The feedback to an answer, with a recording of the run and the part that's worth watching."""
 
     right: bool
@@ -293,14 +272,8 @@ def feedback(question: Question, choice: str) -> Feedback:
     start = question.start
     next_us = min(scripted.at_us for scripted in start.scenario.script if scripted.at_us > start.clock_us)
     decided_us = question.decided_us or QuizRun(start).decided_us()
-    return Feedback(
-        right=choice == question.right,
-        correct=question.right,
-        why=question.why,
-        packed=packed(question),
-        from_us=max(0, next_us - _MARGIN_US),
-        to_us=min(decided_us + _MARGIN_US, start.scenario.ends_us),
-    )
+    from_us, to_us = max(0, next_us - _MARGIN_US), min(decided_us + _MARGIN_US, start.scenario.ends_us)
+    return Feedback(choice == question.right, question.right, question.why, packed(question), from_us, to_us)
 
 
 def packed(question: Question) -> str:
