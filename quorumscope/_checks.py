@@ -22,7 +22,7 @@ from webapp.histories.verdicts import (
     error_sentence,
     judge,
     note_sentence,
-    operation_rows,
+    row_maker,
     witness_of,
 )
 from webapp.i18n.catalog import sentence
@@ -78,7 +78,7 @@ class Verdict(checks.Verdict, frozen=True, kw_only=True):
         return f"{self.word} ({covered(coverage_of(self.history))}{waiting}): {reason}"
 
     def _description(self) -> list[str | Table]:
-        rows = operation_rows(self.history, witness_of(self.history, self))
+        rows = row_maker(self.history)(witness_of(self.history, self))
         return [self._summary(), Table(("Time", "Client", "Operation"), rows)]
 
 

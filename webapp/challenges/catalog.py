@@ -5,12 +5,14 @@ tests/webapp/challenges proves that each ``best`` wins, and that nothing with a 
 
 from typing import Any
 
-from engine.commands import Configure, Read, Write
-from engine.counterexamples import InjectedFault, SearchSpace
+from msgspec import structs
+
+from engine.commands import Read, Write
+from engine.counterexamples import InjectedFault
 from engine.counterexamples.space import FaultKind, Program
 from engine.guarantees import Guarantee
 from engine.units import MS
-from webapp.challenges.rules import Availability, BreakChallenge, BuildChallenge, Safety, old_value
+from webapp.challenges.rules import Availability, BreakChallenge, BuildChallenge, Safety, cluster_of, with_operations
 
 _ADA_WRITES, _BEN_WRITES = Write("A", "x", "pear"), Write("B", "x", "plum")
 _ADA_READS, _BEN_READS = Read("A", "x"), Read("B", "x")
@@ -20,86 +22,55 @@ _TWO_READS = (_ADA_WRITES, _BEN_READS, _BEN_READS)
 _FAILOVER_US = 20 * MS
 
 
-def _space(
-    operations: Program, *faults: FaultKind, guarantee: Guarantee = "linearizability", nodes: int = 3, **settings: Any
-) -> SearchSpace:
-    # Asking for the version first would add a round of messages to each write, and nothing to these puzzles.
-    settings.setdefault("versions", "counter")
-    return SearchSpace(
-        nodes=nodes,
-        settings=Configure(**settings),
-        guarantee=guarantee,
-        operations=operations,
-        old_value=old_value(operations),
-        faults=faults,
-    )
+def _break(
+    slug: str,
+    operations: Program,
+    best: tuple[InjectedFault, ...],
+    guarantee: Guarantee = "linearizability",
+    decoys: tuple[FaultKind, ...] = (),
+    **settings: Any,
+) -> BreakChallenge:
+    """Return a challenge that offers the kinds of faults in ``best``, and ``decoys``. The default is three nodes."""
+    kinds = (*dict.fromkeys(fault.kind for fault in best), *decoys)
+    space = structs.replace(cluster_of({"nodes": 3} | settings), guarantee=guarantee, faults=kinds)
+    return BreakChallenge(slug, with_operations(space, operations), best)
 
 
 def _each(kind: FaultKind, targets: str, turn: int) -> tuple[InjectedFault, ...]:
     return tuple(InjectedFault(kind, target, turn) for target in targets.split())
 
 
+_FOLLOWER_READS: dict[str, Any] = {"strategy": "leader", "follower_reads": True}
+_FAILOVER: dict[str, Any] = {"strategy": "leader", "failover_us": _FAILOVER_US}
+
 BREAK = (
-    BreakChallenge("slow_mail", _space(_ONE_READ, "delay", w=1, r=1), _each("delay", "m7", 2)),
-    BreakChallenge("two_against_four", _space(_ONE_READ, "crash", nodes=4, w=2, r=2), _each("crash", "n1 n2", 0)),
-    BreakChallenge(
-        "wrong_clock",
-        _space((_BEN_WRITES, _ADA_WRITES, _BEN_READS), "skew", "crash", versions="clock"),
-        _each("skew", "B", 0),
+    _break("slow_mail", _ONE_READ, _each("delay", "m7", 2), w=1, r=1),
+    _break("two_against_four", _ONE_READ, _each("crash", "n1 n2", 0), nodes=4, w=2, r=2),
+    _break("wrong_clock", (_BEN_WRITES, *_ONE_READ), _each("skew", "B", 0), decoys=("crash",), versions="clock"),
+    _break("own_post", _OWN_READ, _each("delay", "m9", 2), "read_your_writes", **_FOLLOWER_READS),
+    _break("amnesia", _ONE_READ, _each("wipe", "n4", 0), nodes=5, write_to="exact"),
+    _break(
+        "beyond_repair", _ONE_READ, _each("loss", "m7", 0) + _each("loss", "m18", 1), "convergence", read_repair="async"
     ),
-    BreakChallenge(
-        "own_post",
-        _space(_OWN_READ, "delay", guarantee="read_your_writes", strategy="leader", follower_reads=True),
-        _each("delay", "m9", 2),
-    ),
-    BreakChallenge("amnesia", _space(_ONE_READ, "wipe", nodes=5, write_to="exact"), _each("wipe", "n4", 0)),
-    BreakChallenge(
-        "beyond_repair",
-        _space(_ONE_READ, "loss", guarantee="convergence", read_repair="async"),
-        _each("loss", "m7", 0) + _each("loss", "m18", 1),
-    ),
-    BreakChallenge(
-        "two_captains",
-        _space((_ADA_WRITES, _BEN_WRITES, _ADA_READS), "partition", strategy="leader", failover_us=_FAILOVER_US),
-        _each("partition", "n1", 1),
-    ),
-    BreakChallenge(
-        "understudies", _space(_ONE_READ, "crash", nodes=6, n=3, w=3, r=3, sloppy=True), _each("crash", "n1 n2 n6", 0)
-    ),
-    BreakChallenge(
+    _break("two_captains", (_ADA_WRITES, _BEN_WRITES, _ADA_READS), _each("partition", "n1", 1), **_FAILOVER),
+    _break("understudies", _ONE_READ, _each("crash", "n1 n2 n6", 0), nodes=6, n=3, w=3, r=3, sloppy=True),
+    _break(
         "refresh",
-        _space(
-            _TWO_READS, "delay", "reroute", guarantee="monotonic_reads", strategy="leader", w=1, follower_reads=True
-        ),
-        (InjectedFault("delay", "m9", 3), InjectedFault("reroute", "n1", 1)),
+        _TWO_READS,
+        _each("delay", "m9", 3) + _each("reroute", "n1", 1),
+        "monotonic_reads",
+        w=1,
+        **_FOLLOWER_READS,
     ),
-    BreakChallenge(
-        "double_vision",
-        _space((_ADA_WRITES, _BEN_READS, _BEN_WRITES, _ADA_READS), "crash", versions="vector"),
-        _each("crash", "n1 n2", 1),
-    ),
-    BreakChallenge(
-        "coup",
-        _space(
-            (_ADA_WRITES,),
-            "partition",
-            guarantee="no_lost_writes",
-            nodes=5,
-            strategy="leader",
-            w=2,
-            failover_us=_FAILOVER_US,
-        ),
-        _each("partition", "n1 n2", 0),
-    ),
-    BreakChallenge(
-        "now_you_see_it",
-        _space(_TWO_READS, "crash", guarantee="monotonic_reads"),
-        _each("crash", "n1 n2", 0) + _each("crash", "n1", 1),
-    ),
-    BreakChallenge(
+    _break("double_vision", (*_ONE_READ, _BEN_WRITES, _ADA_READS), _each("crash", "n1 n2", 1), versions="vector"),
+    _break("coup", (_ADA_WRITES,), _each("partition", "n1 n2", 0), "no_lost_writes", nodes=5, w=2, **_FAILOVER),
+    _break("now_you_see_it", _TWO_READS, _each("crash", "n1 n2", 0) + _each("crash", "n1", 1), "monotonic_reads"),
+    _break(
         "perfect_crime",
-        _space(_TWO_READS, "loss", guarantee="monotonic_reads", read_repair="async"),
+        _TWO_READS,
         _each("loss", "m7 m8", 0) + _each("loss", "m11 m16", 1),
+        "monotonic_reads",
+        read_repair="async",
     ),
 )
 
@@ -110,6 +81,7 @@ def _counts(least: int, most: int, price: int = 1) -> tuple[tuple[int, int], ...
 
 _FRESH = Safety("fresh", "read_your_writes", ("delay",), _OWN_READ)
 _REPAIR = (("off", 0), ("async", 1), ("blocking", 3))
+_GOSSIP = ((0, 0), (50 * MS, 4))
 _SLOPPY = ((False, 0), (True, 2))
 
 BUILD = (
@@ -130,12 +102,7 @@ BUILD = (
     BuildChallenge(
         "night_shift",
         fixed={"nodes": 4, "n": 3, "r": 2},
-        prices={
-            "w": _counts(1, 3),
-            "read_repair": _REPAIR,
-            "sloppy": _SLOPPY,
-            "gossip_every_us": ((0, 0), (50 * MS, 4)),
-        },
+        prices={"w": _counts(1, 3), "read_repair": _REPAIR, "sloppy": _SLOPPY, "gossip_every_us": _GOSSIP},
         requirements=(Safety("converges", "convergence", ("crash", "wipe")),),
         best={"w": 1, "read_repair": "off", "sloppy": False, "gossip_every_us": 50 * MS},
     ),

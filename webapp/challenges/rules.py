@@ -62,18 +62,21 @@ class Playthrough:
         nodes = tuple(one.node for one in first.answers if one.reply_kind == "value" and one.value == result.value)
         return nodes or (result.via or "",)
 
-    @property
-    def scenario(self) -> Scenario:
-        """The scenario that shows this run."""
-        return halfway(self.trial.recording)
-
     def walkthrough(self, conclusion: Sentence) -> Walkthrough:
-        return walkthrough(self.scenario, self.trial.seed, conclusion)
+        return walkthrough(halfway(self.trial.recording), self.trial.seed, conclusion)
 
 
-def old_value(operations: Program) -> str | None:
-    """Return a value for stale reads to find. With two writes, they can find the first one."""
-    return "apple" if sum(writes(one.kind) for one in operations) == 1 else None
+def cluster_of(design: Mapping[str, Any]) -> SearchSpace:
+    """Return a search space without faults. ``design`` has its settings and its number of ``nodes``."""
+    # Asking for the version first would add a round of messages to each write, and nothing to these puzzles.
+    settings: dict[str, Any] = {"versions": "counter", **design}
+    return SearchSpace(nodes=settings.pop("nodes"), settings=Configure(**settings), faults=())
+
+
+def with_operations(space: SearchSpace, operations: Program) -> SearchSpace:
+    """Add operations, and a value for stale reads to find. With two writes, they can find the first one."""
+    old_value = "apple" if sum(writes(one.kind) for one in operations) == 1 else None
+    return structs.replace(space, operations=operations, old_value=old_value)
 
 
 def violation(verdict: Verdict) -> Sentence:
@@ -137,23 +140,19 @@ def attack(space: SearchSpace, faults: Sequence[InjectedFault]) -> AttackResult:
     Raises:
         Refused: The search space is invalid or too large, or the run doesn't offer one of the faults.
     """
-    _check_playable(space)
+    if not 1 <= len(space.operations) <= OPERATIONS_MAX:
+        raise Refused("invalid", "space.operations", reason=f"Expected 1 to {OPERATIONS_MAX} operations")
+    if space.settings.latency or set(space.faults) & set(LASTING_DELAYS):
+        raise Refused("invalid", "space", reason="Expected no latency profile, and no delays of whole links or nodes")
     run, points = _play(space, faults)
     if len(run.faults) < len(faults):
         raise Refused("invalid", "faults", reason="Expected only faults that this run offers, at most one per message")
     won = run.trial.is_violation
     feedback = violation(run.trial.verdict) if won else _why_it_held(space, run)
-    changes = list(replay.stream(*log_of(run.scenario, space.seed)))
+    changes = list(replay.stream(*log_of(halfway(run.trial.recording), space.seed)))
     answered_us = max(one.responded_us or 0 for one in run.operations.values())
     ends_us = run.trial.now_us if space.checks_disks else max([answered_us, *(one.at_us for one in points)])
     return AttackResult(won, len(faults), feedback, run.walkthrough(feedback), points, changes, ends_us)
-
-
-def _check_playable(space: SearchSpace) -> None:
-    if not 1 <= len(space.operations) <= OPERATIONS_MAX:
-        raise Refused("invalid", "space.operations", reason=f"Expected 1 to {OPERATIONS_MAX} operations")
-    if space.settings.latency or set(space.faults) & set(LASTING_DELAYS):
-        raise Refused("invalid", "space", reason="Expected no latency profile, and no delays of whole links or nodes")
 
 
 def _play(space: SearchSpace, faults: Sequence[InjectedFault]) -> tuple[Playthrough, list[ChoicePoint]]:
@@ -258,13 +257,7 @@ class Safety(Struct, frozen=True, tag_field="kind", tag="safety"):
 
     def refute(self, cluster: SearchSpace) -> Walkthrough | None:
         """Return a run that violates the guarantee, with the fewest faults."""
-        space = structs.replace(
-            cluster,
-            guarantee=self.guarantee,
-            faults=self.faults,
-            operations=self.operations,
-            old_value=old_value(self.operations),
-        )
+        space = with_operations(structs.replace(cluster, guarantee=self.guarantee, faults=self.faults), self.operations)
         if self.is_proven(cluster) or (found := find(space, self.faults_max).counterexample) is None:
             return None
         return walkthrough(halfway(found.scenario), found.seed, violation(found.verdict))
@@ -292,10 +285,6 @@ class BuildChallenge(Struct, frozen=True, tag_field="kind", tag="build"):
                 raise Refused("invalid", f"design.{name}", reason="Expected a value that this challenge offers")
         return sum(dict(self.prices[name])[value] for name, value in design.items())
 
-    def cluster(self, design: Design) -> SearchSpace:
-        settings: dict[str, Any] = {"versions": "counter", **self.fixed, **design}
-        return SearchSpace(nodes=settings.pop("nodes"), settings=Configure(**settings), faults=())
-
 
 class Assessment(Struct, frozen=True):
     """How a design did. ``score`` is its price, and it ``met`` this many requirements before one failed.
@@ -312,7 +301,7 @@ class Assessment(Struct, frozen=True):
 
 def assess(challenge: BuildChallenge, design: Design) -> Assessment:
     """Test a design against each requirement in order. Raises Refused if it isn't offered, or its settings conflict."""
-    price, cluster = challenge.price(design), challenge.cluster(design)
+    price, cluster = challenge.price(design), cluster_of({**challenge.fixed, **design})
     for met, requirement in enumerate(challenge.requirements):
         if failure := requirement.refute(cluster):
             return Assessment(False, price, failure.steps[-1].sentences[0], failure, met)
@@ -322,6 +311,5 @@ def assess(challenge: BuildChallenge, design: Design) -> Assessment:
     faults = [InjectedFault("crash", f"n{place + 1}", 0) for place in range(down.get("write", 0))]
     faults += [InjectedFault("crash", f"n{space.nodes - place}", 1) for place in range(down.get("read", 0))]
     holds = Sentence("challenges.holds")
-    return Assessment(
-        True, price, holds, Playthrough(space, tuple(faults)).walkthrough(holds), len(challenge.requirements)
-    )
+    at_work = Playthrough(space, tuple(faults)).walkthrough(holds)
+    return Assessment(True, price, holds, at_work, len(challenge.requirements))

@@ -1,15 +1,13 @@
 """The commands that manage a site's accounts, classes, rooms, and backups. The server may be running."""
 
-import contextlib
 import gzip
 import os
 import stat
 import sys
 import tempfile
-import time
 import zlib
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import IO, Any, NamedTuple, TypeAlias
@@ -26,6 +24,7 @@ from webapp.classroom.state import fold
 from webapp.cli.console import fail, settings_or_fail
 from webapp.i18n.catalog import counted, sentence
 from webapp.i18n.text_validation import lookalike_key
+from webapp.server.retention import DAY_MS, wall_ms
 from webapp.settings import ServerSettings, settings_file
 from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.backup import BackupError, NotEmpty, read_backup, write_backup
@@ -128,7 +127,7 @@ def invite(days: int) -> None:
     with open_stores() as stores:
         if stores.settings.accounts == "none":
             fail("this site has no accounts, because QUORUMSCOPE_ACCOUNTS is none")
-        click.echo(_link(stores.settings, "sign-up", create_link_token(stores.accounts, _now_ms(), days)))
+        click.echo(_link(stores.settings, "sign-up", create_link_token(stores.accounts, wall_ms(), days)))
 
 
 @accounts.command()
@@ -139,7 +138,7 @@ def reset(name: str, days: int) -> None:
     with _account(name) as (stores, row):
         if row.password is None:
             fail(f"{row.name} has no password on this site, and signs in at {row.issuer}")
-        click.echo(_link(stores.settings, "new-password", create_link_token(stores.accounts, _now_ms(), days, row.id)))
+        click.echo(_link(stores.settings, "new-password", create_link_token(stores.accounts, wall_ms(), days, row.id)))
 
 
 @accounts.command()
@@ -176,18 +175,12 @@ def delete_account(name: str, yes: bool) -> None:
 def _account(name: str) -> Iterator[tuple[Stores, AccountRow]]:
     with open_stores() as stores:
         row = stores.accounts.account_named(lookalike_key(" ".join(name.split())))
-        if row is None:
-            fail(f"there is no account {name!r}")
-        yield stores, row
+        yield stores, row or fail(f"there is no account {name!r}")
 
 
 def _link(settings: ServerSettings, page: str, token: str) -> str:
     """Return a link with the token after the ``#``. Browsers don't send that part, so no server logs it."""
     return f"{settings.address}/account/{page}#{token}"
-
-
-def _now_ms() -> int:
-    return time.time_ns() // 1_000_000
 
 
 # Classes
@@ -207,9 +200,8 @@ def list_classes(as_json: bool) -> None:
     """
     with open_stores() as stores:
         found = [_class_facts(stores.classes, row) for row in stores.classes.all_classes()]
-    print_list(
-        found, as_json, lambda one: "{id}  {last}  {rooms:>5} rooms  ".format_map(one) + (one["code"] or "ended")
-    )
+    line = "{id}  {last}  {rooms:>5} rooms  "
+    print_list(found, as_json, lambda one: line.format_map(one) + (one["code"] or "ended"))
 
 
 @classes.command("show")
@@ -274,16 +266,11 @@ def _member(log: ClassLog, student: str) -> str:
     """Return the ID of a student. If several had the name, that's the latest one."""
     members, normalized = fold(event for _, event in log).members.values(), lookalike_key(student)
     found = [member.id for member in members if student == member.id or normalized == lookalike_key(member.name)]
-    if not found:
-        fail(f"the class has no student {student}", code=1)
-    return found[-1]
+    return found[-1] if found else fail(f"the class has no student {student}", code=1)
 
 
 def _class_row(store: SqlClassStore, class_id: str) -> ClassRow:
-    row = store.class_row(class_id)
-    if row is None:
-        fail(f"there is no class {class_id}", code=1)
-    return row
+    return store.class_row(class_id) or fail(f"there is no class {class_id}", code=1)
 
 
 def _class_facts(store: SqlClassStore, row: ClassRow) -> Facts:
@@ -301,8 +288,6 @@ def _class_facts(store: SqlClassStore, row: ClassRow) -> Facts:
 # Rooms
 
 
-DAY_MS = 24 * 3_600 * 1_000
-
 # How many rooms to delete in one transaction. A running server has to wait for it.
 ROOMS_PER_TRANSACTION = 100
 
@@ -312,11 +297,8 @@ ROOMS_PER_TRANSACTION = 100
 def export(room: str) -> None:
     """Print a room's log. You can replay it with `quorumscope run`. The server can be running."""
     with open_stores() as stores:
-        row = stores.rooms.room(room)
-        if row is None:
-            fail(sentence("refused.unknown_room"))
-        for line in write_log(row, stores.rooms.entries(room)):
-            sys.stdout.buffer.write(line)
+        row = stores.rooms.room(room) or fail(sentence("refused.unknown_room"))
+        sys.stdout.buffer.writelines(write_log(row, stores.rooms.entries(room)))
 
 
 @click.group()
@@ -375,16 +357,12 @@ def sweep(days: int | None, yes: bool) -> None:
     does this every hour. It doesn't delete rooms that belong to a class or are in memory.
     """
     with open_stores() as stores:
-        rooms_days, runs_days = days or stores.settings.keep_rooms_days, days or stores.settings.keep_recordings_days
-        if not (rooms_days or runs_days):
+        # By whether it's a recording. 0 means forever.
+        kept_days = {False: days or stores.settings.keep_rooms_days, True: days or stores.settings.keep_recordings_days}
+        before_ms = {kind: wall_ms() - kept * DAY_MS for kind, kept in kept_days.items() if kept}
+        if not before_ms:
             fail("QUORUMSCOPE_KEEP_ROOMS and QUORUMSCOPE_KEEP_RECORDINGS are 0, so nothing expires. Use --days.")
-        now_ms = _now_ms()
-        due = [
-            room
-            for retained_days, is_recording in ((rooms_days, False), (runs_days, True))
-            if retained_days
-            for room in stores.rooms.unused(now_ms - retained_days * DAY_MS, is_recording=is_recording)
-        ]
+        due = [room for kind, ms in before_ms.items() for room in stores.rooms.unused(ms, is_recording=kind)]
         if due and not yes:
             click.confirm(f"Rooms and recordings: {len(due)}. Permanently delete them?", abort=True)
         _delete_in_batches(stores.rooms, due)
@@ -407,13 +385,14 @@ def _room_infos(store: SqlLogStore, ids: Iterable[str]) -> list[RoomInfo]:
 
 
 def _room_facts(one: RoomInfo) -> Facts:
-    row = one.row
+    row, is_custom = one.row, one.row.scenario.startswith("{")
     kind = "shared run" if row.is_recording else "room" if row.class_id is None else "room of a class"
     return {
         "id": row.id,
         "kind": kind,
         "name": row.name,
-        "scenario": _name_of(row.scenario),
+        # Rooms may have custom scenarios, or ones that no longer exist.
+        "scenario": str(msgspec.json.decode(row.scenario).get("name", "?")) if is_custom else row.scenario,
         "seed": row.seed,
         "made": one.created_at[:16],
         "used": format_time(one.used_ms),
@@ -423,13 +402,6 @@ def _room_facts(one: RoomInfo) -> Facts:
         "class": row.class_id,
         "in_memory": one.owner is not None,
     }
-
-
-def _name_of(scenario: str) -> str:
-    """Return a scenario's name. Rooms may have custom scenarios, or ones that no longer exist."""
-    if not scenario.startswith("{"):
-        return scenario
-    return str(msgspec.json.decode(scenario).get("name", "?"))
 
 
 # Backups
@@ -469,7 +441,7 @@ def backup(file: str, force: bool) -> None:
 def _check_target(file: str) -> None:
     """Exit if the name belongs to something that not even --force may replace."""
     path, database = Path(file), database_file(settings_or_fail())
-    with contextlib.suppress(OSError):
+    with suppress(OSError):
         if file.endswith("/") or (path.exists() and not path.is_file()):
             fail(f"cannot write {file}: it's a folder or a device. Name a file.")
         names = {f"{database.name}{suffix}" for suffix in ("", "-wal", "-shm")}
@@ -497,22 +469,19 @@ def _write(lines: Iterable[bytes], path: Path, force: bool) -> int:
             _pack(lines, out)
             out.flush()
             os.fsync(out.fileno())
-            size = out.tell()
         if not force:
             # Claim the name. Another program may have created the file while the backup was running.
             path.touch(0o600, exist_ok=False)
-        Path(name).replace(path)
-    except BaseException:
+        return Path(name).replace(path).stat().st_size
+    finally:
         Path(name).unlink(missing_ok=True)
-        raise
-    return size
 
 
 def _protect(handle: int) -> None:
     """Make a backup readable only by its owner, even if the shell created the file. Skip pipes and terminals."""
     if not stat.S_ISREG(os.fstat(handle).st_mode):
         return
-    with contextlib.suppress(OSError):
+    with suppress(OSError):
         os.fchmod(handle, 0o600)
     if os.fstat(handle).st_mode & 0o077:
         click.echo(
@@ -524,8 +493,7 @@ def _protect(handle: int) -> None:
 
 def _pack(lines: Iterable[bytes], out: IO[bytes]) -> None:
     with gzip.GzipFile(fileobj=out, mode="wb", compresslevel=6, filename="", mtime=0) as packed:
-        for line in lines:
-            packed.write(line)
+        packed.writelines(lines)
 
 
 @click.command()
@@ -540,7 +508,7 @@ def restore(file: str) -> None:
     try:
         with (
             sys.stdin.buffer if file == "-" else Path(file).open("rb") as packed,
-            contextlib.closing(open_database(settings)) as database,
+            closing(open_database(settings)) as database,
         ):
             # Only a server creates these.
             has_secrets = database.fetch_value(select(secrets.c.name).limit(1)) is not None

@@ -49,9 +49,7 @@ def build_runtime() -> None:
     translations have changed.
     """
     settings = settings_or_fail()
-    folder = runtime_folder(settings)
-    if folder is None:
-        fail("Set QUORUMSCOPE_RUNTIME to a folder that the server can read.")
+    folder = runtime_folder(settings) or fail("Set QUORUMSCOPE_RUNTIME to a folder that the server can read.")
     if not folder.is_dir():
         _build(settings, folder)
     click.echo(f"The runtime is in {folder}")
@@ -66,8 +64,8 @@ def _build(settings: ServerSettings, folder: Path) -> None:
     from webapp.static_site import CannotBuild, runtime, write_files
 
     try:
-        lessons = Library(*filter(None, (SHIPPED, settings.lessons)))
-        files = runtime.build_runtime(lessons, Languages(*filter(None, (TRANSLATIONS, settings.translations))))
+        lessons = Library(SHIPPED, settings.lessons)
+        files = runtime.build_runtime(lessons, Languages(TRANSLATIONS, settings.translations))
         folder.parent.mkdir(parents=True, exist_ok=True)
         # A running server must never see half of the files.
         with tempfile.TemporaryDirectory(dir=folder.parent) as work:

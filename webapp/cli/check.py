@@ -13,17 +13,7 @@ from engine.checks.history import WriteId
 from engine.checks.history_json import op_json
 from engine.outcomes import Refused
 from webapp.cli.console import Progress
-from webapp.histories import Found, parse_value, read_file
-from webapp.histories.verdicts import (
-    aligned,
-    covered,
-    error_sentence,
-    judge,
-    note_sentence,
-    row_maker,
-    witness_of,
-    witnesses_of,
-)
+from webapp.histories import Found, parse_value, read_file, verdicts
 from webapp.i18n.catalog import explain, sentence
 
 STDIN = "-"
@@ -76,7 +66,7 @@ def check(files: tuple[str, ...], initial: str, as_json: bool, exit_code: bool) 
             try:
                 for line, history in _histories(file, parse_value(initial), progress):
                     if isinstance(history, HistoryError):
-                        status = _complain(error_sentence(file, line, history))
+                        status = _complain(verdicts.error_sentence(file, line, history))
                     elif _print_verdict(history, as_json) != "ok" and exit_code:
                         status = max(status, 1)
             except Refused as refused:
@@ -91,7 +81,7 @@ def _complain(why: str) -> int:
 
 
 def _print_verdict(history: History, as_json: bool) -> str:
-    judgment = judge(history)
+    judgment = verdicts.judge(history)
     verdict = judgment.verdict
     if as_json:
         answer = {
@@ -99,24 +89,24 @@ def _print_verdict(history: History, as_json: bool) -> str:
             "verdict": verdict.word,
             "reason": _reason(verdict),
             **msgspec.structs.asdict(judgment.coverage),
-            "notes": [note_sentence(note) for note in judgment.notes],
+            "notes": [verdicts.note_sentence(note) for note in judgment.notes],
             "keys": {key: one.word for key, one in judgment.keys.items()},
-            "witness": [{"id": op.id} | op_json(op) for op in witness_of(history, verdict)],
+            "witness": [{"id": op.id} | op_json(op) for op in verdicts.witness_of(history, verdict)],
         }
         sys.stdout.buffer.write(msgspec.json.encode(answer) + b"\n")
         return verdict.word
-    click.echo(f"{history.id}: {verdict.word} ({covered(judgment.coverage)})")
+    click.echo(f"{history.id}: {verdict.word} ({verdicts.covered(judgment.coverage)})")
     for note in judgment.notes:
         is_hint = note.code == "other_initial"
         option = f" To check that, add --initial {quote(str(note.facts['value']))}" if is_hint else ""
-        click.echo(f"  {note_sentence(note)}{option}")
+        click.echo(f"  {verdicts.note_sentence(note)}{option}")
     if verdict.code == "no_answers":
         click.echo(f"  {_reason(verdict)}")
     elif verdict.word != "ok":
-        witnesses, rows = witnesses_of(history, judgment.keys), row_maker(history)
+        witnesses, rows = verdicts.witnesses_of(history, judgment.keys), verdicts.row_maker(history)
         for key, one in judgment.keys.items():
             if one.word != "ok":
-                table = (f"    {row}" for row in aligned(rows(witnesses.get(key, []))))
+                table = (f"    {row}" for row in verdicts.aligned(rows(witnesses.get(key, []))))
                 click.echo("\n".join(["", f"  {_reason(one)}", *table]))
     return verdict.word
 

@@ -161,11 +161,13 @@ def _table(head: tuple[str, ...], rows: Iterable[tuple[str, ...]]) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _section(struct: Struct, title: str, optional: bool = False) -> str:
+def _section(struct: Struct, title: str = "", optional: bool = False) -> str:
     rows = [
         (f"`{name}`", f"`{kind}`" + (" (optional)" if optional and may else "")) for name, kind, may in _fields(struct)
     ]
-    return f"### {title}\n\n{_doc(struct)}\n" + ("\n" + _table(("field", "type"), rows) if rows else "")
+    return f"### {title or struct.__name__}\n\n{_doc(struct)}\n" + (
+        "\n" + _table(("field", "type"), rows) if rows else ""
+    )
 
 
 def docs() -> str:
@@ -179,32 +181,29 @@ def docs() -> str:
         "## Requests\n",
         *(_section(struct, f"`{event}`", optional=True) for event, struct in REQUESTS.items()),
         "## Answers\n",
-        *(_section(struct, struct.__name__) for struct in ANSWERS),
+        *map(_section, ANSWERS),
         "If a message is not a valid packet, the server replies with the event `error`, which contains an Error.\n",
         "## Commands\n",
-        *(_section(struct, f"`{_fields(struct)[0][1].strip(chr(34))}`", optional=True) for struct in ROOM_COMMANDS),
+        *(_section(struct, f"`{struct.__struct_config__.tag}`", optional=True) for struct in ROOM_COMMANDS),
         "## Commands to a class\n",
         "For the permissions of each role, see `webapp/classroom/permissions.py`.\n",
-        *(_section(struct, f"`{_fields(struct)[0][1].strip(chr(34))}`", optional=True) for struct in CLASS_COMMANDS),
+        *(_section(struct, f"`{struct.__struct_config__.tag}`", optional=True) for struct in CLASS_COMMANDS),
         "## A class\n",
         "The server sends these as events, each with its full state. If you lose access to a class, you get the event"
         " `access_ended` with an Error.\n",
-        *(_section(struct, struct.__name__) for struct in _CLASS),
+        *map(_section, _CLASS),
         "## Frames\n",
         _section(Frame, "`frame`"),
         _section(RequestSeen, "`request_seen`"),
         _section(Reconnect, "`reconnect`"),
-        _section(Pace, "Pace"),
-        _section(Branch, "Branch"),
-        _section(Stopped, "Stopped"),
-        _section(Change, "Change"),
+        *map(_section, (Pace, Branch, Stopped, Change)),
         "## Entities\n",
         "A `State` is one of these types.\n",
         *(_section(struct, f"`{struct.kind}`") for struct in STATES),
-        *(_section(struct, struct.__name__) for struct in (Version, Answer, Sibling)),
+        *map(_section, (Version, Answer, Sibling)),
         "## Inspections\n",
         "The data inside a node is not part of the frames. To get it, see `inspect` in [HTTP.md](HTTP.md).\n",
-        *(_section(struct, struct.__name__) for struct in (Inspection, MerkleLeaf)),
+        *map(_section, (Inspection, MerkleLeaf)),
         "## Notes\n",
         "Each note is one message of the log panel. Its text is in `static/words`.\n",
         _table(("code", "facts"), ((f"`{code}`", ", ".join(facts)) for code, facts in all_notes().items())),

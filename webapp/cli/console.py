@@ -4,6 +4,7 @@ import os
 import sys
 import time
 from collections.abc import Iterable, Iterator
+from contextlib import ExitStack
 from typing import NoReturn, TypeVar
 
 import click
@@ -39,10 +40,11 @@ def settings_or_fail(**options: str | int | None) -> ServerSettings:
         fail(str(error))
 
 
-class Progress:
+class Progress(ExitStack):
     """A progress bar on standard error. It only appears if that's a terminal, and if the command takes a while."""
 
     def __init__(self, label: str, length: int) -> None:
+        super().__init__()
         self._began_s = time.monotonic()
         self._bar = click.progressbar(length=length, label=label, file=sys.stderr)
         self._done = 0
@@ -55,18 +57,10 @@ class Progress:
             self._bar.update(steps)
         elif sys.stderr.isatty() and time.monotonic() - self._began_s > QUIET_S:
             self._is_shown = True
-            self._bar.__enter__()
-            self._bar.update(self._done)
+            self.enter_context(self._bar).update(self._done)
 
     def over(self, items: Iterable[T]) -> Iterator[T]:
         """Yield the items, and count each as a step."""
         for item in items:
             yield item
             self.advance(1)
-
-    def __enter__(self) -> "Progress":
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        if self._is_shown:
-            self._bar.__exit__(None, None, None)

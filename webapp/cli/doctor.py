@@ -1,7 +1,6 @@
 """``quorumscope doctor``: say what's wrong with a site, and what to do."""
 
 import http.client
-import json
 import os
 import pwd
 import shutil
@@ -10,7 +9,7 @@ import stat
 import sys
 import time
 from base64 import b64encode
-from collections.abc import Generator, Iterator
+from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from email.utils import parsedate_to_datetime
 from functools import partial
@@ -80,7 +79,8 @@ def _findings() -> Iterator[Finding]:
     yield from check_settings(settings)
     if not settings.database_url:
         yield from check_files(settings)
-    secret = yield from check_database(settings)
+    finding, secret = check_database(settings)
+    yield finding
     if settings.redis_url:
         yield check_redis(settings.redis_url)
     yield from check_server(settings, secret)
@@ -151,36 +151,30 @@ def _user(uid: int) -> str:
         return str(uid)
 
 
-def check_database(settings: ServerSettings) -> Generator[Finding, None, bytes | None]:
-    """Check whether the database works, without changing it. Return the site's secret if there is one."""
+def check_database(settings: ServerSettings) -> tuple[Finding, bytes | None]:
+    """Check whether the database works, without changing it. Also return the site's secret if there is one."""
     try:
         url = settings.database_url or sqlite_url(existing_file(settings))
     except NoDatabase:
-        yield problem(f"There is no database in {settings.data_dir.absolute()}. {NO_DATABASE}")
-        return None
+        return problem(f"There is no database in {settings.data_dir.absolute()}. {NO_DATABASE}"), None
     except StoreFailed as error:
-        yield unknown(f"Can't check the database: {error}")
-        return None
+        return unknown(f"Can't check the database: {error}"), None
     try:
         with closing(Database(url)) as database:
             found = revision(database)
             if found is None:
-                yield problem(f"The database is empty. {NO_DATABASE}")
-                return None
+                return problem(f"The database is empty. {NO_DATABASE}"), None
             if found != latest_revision():
-                yield problem("The database is from an older version of Quorumscope. Restart the server to migrate it.")
-                return None
+                reason = "The database is from an older version of Quorumscope. Restart the server to migrate it."
+                return problem(reason), None
             # This fails if the database is read-only.
             with database.transaction() as connection:
-                secret: bytes | None = connection.scalar(select(secrets.c.secret).where(secrets.c.name == SECRET))
+                secret = connection.scalar(select(secrets.c.secret).where(secrets.c.name == SECRET))
     except TooOld as error:
-        yield problem(f"Can't use the database: {error}.")
-        return None
+        return problem(f"Can't use the database: {error}."), None
     except StoreFailed as error:
-        yield problem(f"Can't use the database: {error}. Correct that, or restore a backup.")
-        return None
-    yield ok(f"The database works, and has the tables of this version ({found}).")
-    return secret
+        return problem(f"Can't use the database: {error}. Correct that, or restore a backup."), None
+    return ok(f"The database works, and has the tables of this version ({found})."), secret
 
 
 def check_redis(url: str) -> Finding:
@@ -253,7 +247,7 @@ def check_server(settings: ServerSettings, secret: bytes | None) -> Iterator[Fin
         return
     try:
         with _get(address, "/readyz") as answer:
-            faults = json.loads(answer.read())["faults"]
+            faults = msgspec.json.decode(answer.read())["faults"]
         diagnosis = secret and _diagnose(address, secret)
     except OSError as error:
         yield problem(f"No server answers at {address} ({_reason(error)}). Start it, or correct HOST and PORT.")
@@ -261,10 +255,8 @@ def check_server(settings: ServerSettings, secret: bytes | None) -> Iterator[Fin
     except (http.client.HTTPException, ValueError, LookupError, TypeError):
         yield problem(f"Another program answers at {address}. Set HOST and PORT to the server's address.")
         return
-    if faults:
-        yield from (problem(FAULTS.get(fault, f"The server isn't ready: {fault}.")) for fault in faults)
-    else:
-        yield ok(f"The server at {address} is ready.")
+    found = [problem(FAULTS.get(fault, f"The server isn't ready: {fault}.")) for fault in faults or ()]
+    yield from found or [ok(f"The server at {address} is ready.")]
     if secret is None:
         return
     if not diagnosis:
@@ -276,11 +268,8 @@ def check_server(settings: ServerSettings, secret: bytes | None) -> Iterator[Fin
     if diagnosis.version != __version__:
         yield problem(f"The server still runs version {diagnosis.version}. Restart it to use {__version__}.")
     ours, theirs = changed_settings(settings), diagnosis.settings
-    if different := [
-        setting.variable
-        for field, setting in SETTINGS.items()
-        if field not in OF_EACH_WORKER and ours.get(field) != theirs.get(field)
-    ]:
+    shared = (field for field in SETTINGS if field not in OF_EACH_WORKER)
+    if different := [SETTINGS[field].variable for field in shared if ours.get(field) != theirs.get(field)]:
         yield problem(
             f"The server runs with other values of {', '.join(different)}. If you have changed them, restart it."
             f" Otherwise, move them to {settings_file(os.environ)}, so that commands see them, too."
@@ -312,17 +301,16 @@ def check_site(settings: ServerSettings, site: str, secret: bytes | None) -> Ite
                 f"{site} answers with the error {status}. Check that its proxy forwards requests to the server's"
                 " HOST and PORT."
             )
-            return
-        if status >= 300:
+        elif status >= 300:
             yield problem(
                 f"{site} redirects visitors. Set QUORUMSCOPE_SITE to the address in the browser. If it has a path, let"
                 " the proxy pass that on, too."
             )
-            return
-        yield ok(f"{site} shows its page.")
-        yield check_clock(date)
-        yield _check_proxies(settings, diagnosis)
-        yield _check_websocket(site)
+        else:
+            yield ok(f"{site} shows its page.")
+            yield check_clock(date)
+            yield _check_proxies(settings, diagnosis)
+            yield _check_websocket(site)
     except ConnectionRefusedError:
         yield problem(f"No proxy answers at {site}. Start it.")
     except ssl.SSLCertVerificationError as error:

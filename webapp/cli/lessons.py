@@ -6,10 +6,11 @@ from pathlib import Path
 import click
 
 from webapp.cli.console import fail
-from webapp.lessons.checking import check as check_lesson
-from webapp.lessons.checking import terms_problems
+from webapp.lessons import checking
 from webapp.lessons.experiment import BrokenLesson, Problem
 from webapp.lessons.lesson import SHIPPED, Lesson, built_in, lesson_files, number_and_slug
+
+_FOLDER = click.Path(file_okay=False, path_type=Path)
 
 
 @click.group()
@@ -19,12 +20,7 @@ def lessons() -> None:
 
 @lessons.command()
 @click.argument("name", metavar="NN-SLUG")
-@click.option(
-    "--folder",
-    type=click.Path(file_okay=False, path_type=Path),
-    default=Path(),
-    help="The folder for its two files. [default: the current one]",
-)
+@click.option("--folder", type=_FOLDER, default=Path(), help="The folder for its two files. [default: the current one]")
 def new(name: str, folder: Path) -> None:
     """Create a small lesson to start from.
 
@@ -62,7 +58,7 @@ def check(paths: tuple[Path, ...]) -> None:
     for file in files:
         try:
             lesson = Lesson(file)
-            found = check_lesson(lesson)
+            found = checking.check(lesson)
         except BrokenLesson as broken:
             found = list(broken.problems)
         problems += found
@@ -70,8 +66,7 @@ def check(paths: tuple[Path, ...]) -> None:
             goals, numbers = len(lesson.experiment.goals), len(lesson.experiment.measures)
             click.echo(f"{file.stem}: OK. Goals: {goals}, numbers: {numbers}, digest: {lesson.run.digest}")
     if not paths and not problems:
-        problems += terms_problems(built_in())
-    for problem in problems:
-        click.echo(str(problem), err=True)
+        problems += checking.terms_problems(built_in())
     if problems:
+        click.echo("\n".join(map(str, problems)), err=True)
         raise SystemExit(1)

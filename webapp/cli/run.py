@@ -3,8 +3,7 @@
 import math
 import re
 import sys
-from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Iterable
 from pathlib import Path
 
 import click
@@ -32,7 +31,6 @@ from webapp.histories.verdicts import aligned, run_rows, violation_sentence
 from webapp.i18n.catalog import counted, explain, narrate, sentence
 from webapp.rooms import replay
 from webapp.rooms.embed import parse_settings
-from webapp.rooms.replay import pack
 from webapp.rooms.run import Run
 from webapp.rooms.scenarios import log_of, row_of
 from webapp.store.log_file import LogFileError, read_log, write_log
@@ -77,21 +75,30 @@ def run(
     if until is not None and math.isnan(until):
         fail("--until must be a number.")  # NaN isn't outside of any range, so click accepts it.
     until_us = None if until is None else round(until * 1000)
-    with replaying(what, row, settings_from(settings)) as played, Progress("Running", len(entries)) as progress:
-        counted_entries = progress.over(entries)
-        changes = replay.stream(row, counted_entries, until_us, played)
-        if digest:
-            click.echo(replay.replay(row, counted_entries, until_us=until_us, run=played).digest())
-        elif export:
-            for line in write_edn(from_changes(changes)) if export == "edn" else write_shiviz(changes):
-                click.echo(line)
-        elif as_json:
-            for change in changes:
-                # These aren't part of the run. The digest doesn't include them either.
-                if not isinstance(change.fields, VerdictState | StaleReadState | GoalState | MeasureState):
-                    sys.stdout.buffer.write(msgspec.json.encode(change) + b"\n")
-        else:
-            print_run(changes)
+    try:
+        played = Run(row, settings_from(settings))
+        with Progress("Running", len(entries)) as progress:
+            counted_entries = progress.over(entries)
+            changes = replay.stream(row, counted_entries, until_us, played)
+            if digest:
+                click.echo(replay.replay(row, counted_entries, until_us=until_us, run=played).digest())
+            elif export:
+                for line in write_edn(from_changes(changes)) if export == "edn" else write_shiviz(changes):
+                    click.echo(line)
+            elif as_json:
+                for change in changes:
+                    # These aren't part of the run. The digest doesn't include them either.
+                    if not isinstance(change.fields, VerdictState | StaleReadState | GoalState | MeasureState):
+                        sys.stdout.buffer.write(msgspec.json.encode(change) + b"\n")
+            else:
+                print_run(changes)
+    except Refused as refused:
+        fail(f"{what}: {explain(refused)}")
+    except msgspec.ValidationError as error:
+        fail(f"{what}: the log has an unknown command: {error}")
+    if played.stopped:
+        # The log is from an older version, and this one couldn't replay all of it.
+        click.echo(f"{what}: {sentence('older.stopped', facts_of_stop(played.stopped))}", err=True)
 
 
 def print_run(changes: Iterable[Change]) -> None:
@@ -104,23 +111,6 @@ def print_run(changes: Iterable[Change]) -> None:
             operations[change.id] = change.fields
     if operations:
         click.echo("\n".join(["", sentence("operations.title"), *aligned(run_rows(operations.values()))]))
-
-
-@contextmanager
-def replaying(file: str, row: RoomRow, settings: Configure | None = None) -> Iterator[Run]:
-    """Provide a run for replaying a log. If the log is invalid, exit with an error message.
-
-    Afterward, print a warning if the log is from an older version, and this one couldn't replay all of it.
-    """
-    try:
-        run = Run(row, settings)
-        yield run
-    except Refused as refused:
-        fail(f"{file}: {explain(refused)}")
-    except msgspec.ValidationError as error:
-        fail(f"{file}: the log has an unknown command: {error}")
-    if run.stopped:
-        click.echo(f"{file}: {sentence('older.stopped', facts_of_stop(run.stopped))}", err=True)
 
 
 def _source(what: str, seed: int | None) -> tuple[RoomRow, list[Entry]]:
@@ -231,9 +221,14 @@ def find(
         seed=seed,
     )
     site = settings_or_fail().address
-    result = _search(space, max_faults, max_runs)
+    try:
+        with Progress("Searching", max_runs) as progress:
+            results = progress.over(search(space, max_faults, max_runs))
+            result = next(result for result in results if result.status != "searching")
+    except Refused as refused:
+        fail(explain(refused))
     found = result.counterexample
-    link = f"{site}/run#{pack(*log_of(found.scenario, found.seed))}" if found else None
+    link = f"{site}/run#{replay.pack(*log_of(found.scenario, found.seed))}" if found else None
     if as_json:
         click.echo(msgspec.json.encode(structs.asdict(result) | {"link": link}))
     elif found:
@@ -261,15 +256,6 @@ def parse_operations(text: str) -> Program:
             fail(f'--operations: {part!r} isn\'t an operation. Write them like "A writes apple, B reads".')
         program.append(Write(match[1], "x", match[2]) if match[2] else Read(match[1], "x"))
     return tuple(program)
-
-
-def _search(space: SearchSpace, faults_max: int, runs_max: int) -> SearchResult:
-    try:
-        with Progress("Searching", runs_max) as progress:
-            results = progress.over(search(space, faults_max, runs_max))
-            return next(result for result in results if result.status != "searching")
-    except Refused as refused:
-        fail(explain(refused))
 
 
 def _print_search(space: SearchSpace, result: SearchResult) -> None:

@@ -7,7 +7,6 @@ import msgspec
 
 from engine.kernel.latency import PROFILES
 from engine.outcomes import Refused
-from engine.pbs import Staleness
 from engine.pbs import staleness as measure
 from webapp.cli.console import Progress, fail
 from webapp.i18n.catalog import explain
@@ -15,12 +14,12 @@ from webapp.i18n.catalog import explain
 
 @click.command()
 @click.option("--profile", default="LNKD-DISK", show_default=True, help=f"The latency profile: {', '.join(PROFILES)}.")
-@click.option("-n", "n", type=int, default=3, show_default=True, help="The replication factor.")
-@click.option("-r", "r", type=int, default=1, show_default=True, help="How many replies a read waits for.")
-@click.option("-w", "w", type=int, default=1, show_default=True, help="How many acks a write waits for.")
+@click.option("-n", type=int, default=3, show_default=True, help="The replication factor.")
+@click.option("-r", type=int, default=1, show_default=True, help="How many replies a read waits for.")
+@click.option("-w", type=int, default=1, show_default=True, help="How many acks a write waits for.")
 @click.option("--trials", type=int, default=1_000_000, show_default=True, help="How many writes to simulate.")
 @click.option(
-    "--at", "at", metavar="MS,MS,...", default="0,10", show_default=True, help="When to read, in ms after the commit."
+    "--at", metavar="MS,MS,...", default="0,10", show_default=True, help="When to read, in ms after the commit."
 )
 @click.option("--seed", type=int, default=1, show_default=True, help="The random seed.")
 @click.option("--json", "as_json", is_flag=True, help="Print a JSON object.")
@@ -59,18 +58,13 @@ def staleness(profile: str, n: int, r: int, w: int, trials: int, at: str, seed: 
     if as_json:
         fields = ("t_visibility_ms", "read_ms", "write_ms", "k_staleness", "trials")
         click.echo(msgspec.json.encode({"consistent_at": shares} | {name: getattr(found, name) for name in fields}))
-    else:
-        _print_summary(found, shares, f"{profile}, n = {n}, r = {r}, w = {w}, {trials:,} trials")
-
-
-def _print_summary(found: Staleness, shares: dict[str, float], heading: str) -> None:
-    click.echo(heading)
+        return
+    click.echo(f"{profile}, n = {n}, r = {r}, w = {w}, {trials:,} trials")
     for text, share in shares.items():
         margin = found.margin[str(float(text))]
         click.echo(f"  a read {text} ms after the commit sees the write: {share:.5f} (± {margin:.5f})")
-    click.echo(
-        f"  99.9% of reads see the write if they start at least {_ms(found.t_visibility_ms)} ms after the commit"
-    )
+    visible_ms = _ms(found.t_visibility_ms)
+    click.echo(f"  99.9% of reads see the write if they start at least {visible_ms} ms after the commit")
     click.echo(f"  99.9% of reads take at most {_ms(found.read_ms)} ms, and 99.9% of writes {_ms(found.write_ms)} ms")
     within = ", ".join(f"{share:.4f} (k = {k})" for k, share in list(found.k_staleness.items())[:5])
     click.echo(f"  ignoring latencies, a read returns one of the last k versions with probability {within}")

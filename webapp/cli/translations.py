@@ -1,17 +1,15 @@
 """Write ``dist/messages.pot``, the template for translators, and check all translations."""
 
 import io
-import re
 import sys
 from collections.abc import Iterator
-from itertools import chain
 from pathlib import Path
 
 from babel.messages.catalog import Catalog
 from babel.messages.pofile import write_po
 
 from engine import SCENARIOS
-from webapp.i18n.translations import TRANSLATIONS, BadTranslation, SourceText, read_all, sentences
+from webapp.i18n.translations import PLACEHOLDER, TRANSLATIONS, BadTranslation, SourceText, read_all, sentences
 from webapp.lessons.lesson import built_in
 from webapp.lessons.prose import source
 from webapp.lessons.quiz import questions
@@ -28,8 +26,6 @@ msgstr ""
 "Content-Transfer-Encoding: 8bit\\n"
 """
 
-_FACT = re.compile(r"\{\w+\}")
-
 
 def scenarios() -> Iterator[SourceText]:
     for scenario in SCENARIOS.values():
@@ -39,16 +35,13 @@ def scenarios() -> Iterator[SourceText]:
     yield SourceText(f"scenario.{questions.NAME}.title", questions.TITLE, "webapp/lessons/quiz/questions.py")
 
 
-def lessons() -> Iterator[SourceText]:
-    """Yield the texts of the built-in lessons, block by block. Their context is the lesson."""
+def messages() -> Iterator[SourceText]:
+    """Yield all texts. Those of the built-in lessons come block by block, and their context is the lesson."""
+    yield from sentences()
+    yield from scenarios()
     for lesson in built_in():
         for block in lesson.prose.blocks():
             yield SourceText(lesson.context, source(block), f"templates/lessons/{lesson.prose.file}")
-
-
-def messages() -> Iterator[SourceText]:
-    """Yield all texts."""
-    return chain(sentences(), scenarios(), lessons())
 
 
 def template() -> str:
@@ -58,9 +51,7 @@ def template() -> str:
         text = message.text if message.plural is None else (message.text, message.plural)
         added = found.add(text, locations=[(message.where, 1)], context=message.context)
         # Babel mistakes a percent sign in a text for a C format.
-        added.flags.clear()
-        if _FACT.search(message.plural or message.text):
-            added.flags.add("python-brace-format")
+        added.flags = {"python-brace-format"} if PLACEHOLDER.search(message.plural or message.text) else set()
     out = io.BytesIO()
     write_po(out, found, width=0, omit_header=True, include_lineno=False)
     return f"{_HEADER}\n{out.getvalue().decode().strip()}\n"

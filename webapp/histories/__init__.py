@@ -22,7 +22,7 @@ from webapp.histories.jepsen import events_in_edn, history_of_events
 from webapp.histories.jepsen_log import EVENT_IN_LINE, events_in
 from webapp.histories.porcupine import read_picture
 from webapp.i18n.catalog import rounded, sentence
-from webapp.rooms.run import Stopped
+from webapp.rooms.run import Run, Stopped
 from webapp.store.log_file import LOG_START, LogFileError, read_log
 
 # The line of a history or an error, and the history or the reason why it can't be read.
@@ -149,11 +149,11 @@ def _log_lines(parts: list[tuple[int, bytes]]) -> Iterator[tuple[int, str]]:
         record = _decoded(part)
         if isinstance(record, HistoryError):
             raise record.at(number)
+        fields = record if isinstance(record, dict) else {}
         for field in ("logger_name", "message"):
-            if not isinstance(record, dict) or not isinstance(record.get(field), str):
+            if not isinstance(fields.get(field), str):
                 raise HistoryError("missing", field).at(number)
-        assert isinstance(record, dict)
-        yield from ((number, line) for line in f"INFO {record['logger_name']}: {record['message']}\n".split("\n"))
+        yield from ((number, line) for line in f"INFO {fields['logger_name']}: {fields['message']}\n".split("\n"))
 
 
 def _decoded(part: bytes) -> object:
@@ -177,9 +177,6 @@ def _attempt(line: bytes, initial: WriteId | None) -> History | HistoryError:
         return error
 
 
-_GZIP = b"\x1f\x8b"
-
-
 def read_file(file: BufferedReader, name: str, initial: WriteId | None = None) -> Iterator[Found]:
     """Yield the histories in a file, like ``read_histories``. If it's damaged, that's an error in a history.
 
@@ -187,7 +184,8 @@ def read_file(file: BufferedReader, name: str, initial: WriteId | None = None) -
     """
     line = 0
     try:
-        stream = cast(BufferedReader, gzip.GzipFile(fileobj=file)) if file.peek(2).startswith(_GZIP) else file
+        is_gzip = file.peek(2).startswith(b"\x1f\x8b")
+        stream = cast(BufferedReader, gzip.GzipFile(fileobj=file)) if is_gzip else file
         if stream.peek(len(LOG_START)).startswith(LOG_START):
             yield read_room_log(stream, name)
             return
@@ -205,14 +203,12 @@ def read_room_log(log: IO[bytes], name: str, work_max: int | None = None) -> Fou
     """
     # Other files don't need rooms, which take longer to import than most histories take to check.
     from webapp.rooms import replay
-    from webapp.rooms.replay import blaming_lines
-    from webapp.rooms.run import Run
 
     try:
         row, entries = read_log(log, name)
     except LogFileError as error:
         return error.line, HistoryError("not_a_log", "", reason=error.reason)
-    with blaming_lines(entries) as numbered:
+    with replay.blaming_lines(entries) as numbered:
         run = Run(row)
         batches = replay.run_of(row, numbered, run=run, work_max=work_max)
         operations = from_changes(change for changes, _ in batches for change in changes)

@@ -5,7 +5,7 @@ A chart's times are columns, as in a drawing. One bar ends before another starts
 
 import io
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from itertools import permutations
 from typing import Literal, TypeAlias
 
@@ -17,7 +17,7 @@ from engine.checks.history import INITIAL, Kind, Note, WriteId, clipped, quoted
 from engine.checks.linearizability.search import BUDGET
 from engine.checks.verdict import Word
 from engine.operations import OPERATION_TYPES
-from webapp.histories import Found, read_histories, read_room_log
+from webapp.histories import read_histories, read_room_log
 from webapp.histories.verdicts import Coverage, judge, witness_of
 from webapp.rooms.run import WORK_MAX
 from webapp.store.log_file import LOG_START
@@ -114,7 +114,12 @@ def charts_of(text: str, initial: WriteId | None = None) -> tuple[list[Chart], l
     """
     histories: list[History] = []
     problems: list[Unreadable] = []
-    for line, one in _read(text.encode(), initial):
+    data = text.encode()
+    if data.lstrip().startswith(LOG_START):
+        found = iter([read_room_log(io.BytesIO(data.strip()), "", WORK_MAX)])
+    else:
+        found = read_histories(io.BytesIO(data), "", initial)
+    for line, one in found:
         if isinstance(one, HistoryError):
             problems.append(Unreadable(line, one.code, one.facts, one.count))
         elif len(histories) < HISTORIES_MAX:
@@ -123,13 +128,6 @@ def charts_of(text: str, initial: WriteId | None = None) -> tuple[list[Chart], l
             problems.append(Unreadable(line, "too_many", {"field": "", "max": HISTORIES_MAX}))
     keys = sum(len({op.key for op in history.operations}) for history in histories)
     return [_chart(history, BUDGET // max(1, keys), initial) for history in histories], problems[:HISTORIES_MAX]
-
-
-def _read(data: bytes, initial: WriteId | None) -> Iterator[Found]:
-    if data.lstrip().startswith(LOG_START):
-        yield read_room_log(io.BytesIO(data.strip()), "", WORK_MAX)
-    else:
-        yield from read_histories(io.BytesIO(data), "", initial)
 
 
 def _chart(history: History, budget: int, initial: WriteId | None) -> Chart:
@@ -147,22 +145,12 @@ def _chart(history: History, budget: int, initial: WriteId | None) -> Chart:
     witness = [op for op in witness if op in index]
     omitted = len(everything) - len(shown)
     fits = all((end or start + _width(op)) <= COLUMNS_MAX for op, (start, end) in spans.items())
+    kinds: dict[Operation, Kind | Literal["failed"]] = {op: "failed" if op in failed else op.kind for op in shown}
     return Chart(
         # A drawing without a title is named after its line, which only helps on the command line.
         name=re.sub(r"^line \d+$", "", " ".join(str(history.id).split())),
         lanes=[clipped(lane[0].client) for lane in lanes],
-        bars=[
-            Bar(
-                lane_of[op],
-                "failed" if op in failed else op.kind,
-                op.key,
-                _value(op),
-                _plain(op.expected),
-                *spans[op],
-                op.id,
-            )
-            for op in index
-        ],
+        bars=[Bar(lane_of[op], kinds[op], op.key, _value(op), _plain(op.expected), *spans[op], op.id) for op in index],
         omitted=omitted,
         is_drawable=fits and not omitted and not history.failed and all(map(_is_drawable, everything)),
         verdict=ChartVerdict(

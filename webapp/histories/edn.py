@@ -7,7 +7,7 @@ in an exception, stays as it's written, and is never evaluated. A tag is dropped
 import json
 import re
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, TypeGuard
 
 from engine.checks import HistoryError
 from engine.checks.history import DIGITS_MAX, clipped
@@ -119,6 +119,11 @@ def _atom(token: str, line: int) -> object:
     if token[0] == "#" and (token[1:2].isalpha() or token[1:2] == ":"):
         return _TAG
     return int(token.removesuffix("N")) if _WHOLE_NUMBER.fullmatch(token) else Other(token)
+
+
+def is_number(form: object) -> TypeGuard[int]:
+    """Return True for a whole number with at most DIGITS_MAX digits. JSON may have longer ones."""
+    return type(form) is int and abs(form) < 10**DIGITS_MAX
 
 
 def written(form: object, depth: int = 3) -> str:

@@ -14,33 +14,16 @@ from typing import Any, TypeAlias
 from msgspec import Struct
 
 from engine.checks import History, HistoryError, Operation
-from engine.checks.history import (
-    DIGITS_MAX,
-    ONLY_KEY,
-    READS,
-    TAKES_VALUE,
-    TIME_MAX,
-    Kind,
-    Note,
-    WriteId,
-    beginning_with,
-    clipped,
-)
+from engine.checks.history import ONLY_KEY, READS, TAKES_VALUE, TIME_MAX, Kind, Note, WriteId, beginning_with, clipped
 from engine.operations import OPERATION_TYPES
-from webapp.histories.edn import Keyword, Map, read_forms, written
+from webapp.histories.edn import Keyword, Map, is_number, read_forms, written
 
 # The fields by name. "client", "shown", and "siblings" are our own, for what the others can't say.
 Event: TypeAlias = Mapping[str, Any]
 
 TYPES = ("invoke", "ok", "fail", "info")
-KINDS: dict[str, Kind] = {
-    **{kind: kind for kind in OPERATION_TYPES},
-    "cas": "cas",
-    "get": "read",
-    "put": "write",
-    "append": "append",
-}
-_NUMBER_MAX = 10**DIGITS_MAX
+KINDS: dict[str, Kind] = {kind: kind for kind in OPERATION_TYPES}
+KINDS |= {"cas": "cas", "get": "read", "put": "write", "append": "append"}
 
 
 def events_in_edn(text: str) -> Iterator[tuple[int, object]]:
@@ -230,16 +213,15 @@ class _Reader:
 
 def _name(event: Event, field: str) -> WriteId:
     """Return a field that names something: a number, or a keyword or text without its colon."""
-    value = event.get(field)
-    if value is None:
+    if event.get(field) is None:
         raise HistoryError("missing", f":{field}")
-    return _plain_name(value, field)
+    return _plain_name(event[field], field)
 
 
 def _plain_name(value: object, field: str) -> WriteId:
     if type(value) in (Keyword, str):
         return str(value).removeprefix(":")
-    if type(value) is int and abs(value) < _NUMBER_MAX:
+    if is_number(value):
         return value
     raise HistoryError("not_number_or_text", f":{field}")
 
@@ -263,7 +245,7 @@ def _arguments(event: Event, kind: Kind) -> tuple[WriteId | None, WriteId | None
 
 
 def _value(value: object, field: str) -> WriteId | None:
-    if value is None or type(value) is str or (type(value) is int and abs(value) < _NUMBER_MAX):
+    if value is None or type(value) is str or is_number(value):
         return value
     raise HistoryError("not_a_value", field, value=_shown(value))
 

@@ -17,16 +17,13 @@ _DATA = re.compile(r"const data = (\{.*)")
 # What follows the key. Keys and values aren't escaped, so the key ends at the first separator, and the value is as long
 # as possible. Each pattern has only one part of any length, which keeps it linear.
 _VERSION = rf"', '(?P<version>[0-9]{{1,{DIGITS_MAX}}})'"
-_FORMS: list[tuple[Kind, str, str, re.Pattern[str]]] = [
-    (kind, start, separator, re.compile(rest, re.DOTALL))
-    for kind, start, separator, rest in (
-        ("read", "get('", "') -> ", rf"\('(?P<value>.*){_VERSION}, '(?P<answer>\w{{1,40}})'\)"),
-        ("read", "get('", "') -> ", r"'(?P<value>.*)'"),
-        ("put", "put('", "', '", rf"(?P<value>.*){_VERSION}\) -> \('(?P<answer>\w{{1,40}})'\)"),
-        ("write", "put('", "', '", r"(?P<value>.*)'\)"),
-        ("append", "append('", "', '", r"(?P<value>.*)'\)"),
-    )
-]
+_FORMS: tuple[tuple[Kind, str, str, str], ...] = (
+    ("read", "get('", "') -> ", rf"\('(?P<value>.*){_VERSION}, '(?P<answer>\w{{1,40}})'\)"),
+    ("read", "get('", "') -> ", r"'(?P<value>.*)'"),
+    ("put", "put('", "', '", rf"(?P<value>.*){_VERSION}\) -> \('(?P<answer>\w{{1,40}})'\)"),
+    ("write", "put('", "', '", r"(?P<value>.*)'\)"),
+    ("append", "append('", "', '", r"(?P<value>.*)'\)"),
+)
 # An operation with a version, by its answer. After a lost answer, the client can't know what happened to its put.
 _ANSWERS: dict[Kind, dict[str, Kind]] = {
     "read": {"OK": "read", "ErrNoKey": "read"},
@@ -110,7 +107,7 @@ def _described(description: str) -> tuple[Kind, str, dict[str, str]]:
         key, _, rest = description[len(start) :].partition(separator)
         # A put with a version that was cut off or damaged isn't a put of a strange value.
         is_damaged = kind == "write" and re.search(rf"{_VERSION}\)", rest)
-        if description.startswith(start) and not is_damaged and (match := pattern.fullmatch(rest)):
+        if description.startswith(start) and not is_damaged and (match := re.fullmatch(pattern, rest, re.DOTALL)):
             return kind, key, match.groupdict()
     known = "get('k') -> 'v', put('k', 'v'), append('k', 'v')"
     raise HistoryError("unknown_description", "Description", value=clipped(description), known=known)

@@ -146,13 +146,11 @@ def error_sentence(file: str, line: int, error: HistoryError) -> str:
     return f"{file}, line {line}: {reason}{repeated}"
 
 
-def operation_rows(history: History, operations: Iterable[Operation]) -> list[tuple[str, ...]]:
-    """Return the operations as rows: when, who, and what."""
-    return row_maker(history)(operations)
-
-
 def row_maker(history: History) -> Callable[[Iterable[Operation]], list[tuple[str, ...]]]:
-    """Return ``operation_rows`` for one history. Several tables then only go through the history once."""
+    """Return a function that turns operations into rows: when, who, and what.
+
+    Several tables then only go through the history once.
+    """
     starts = [operation.start_us for operation in history.operations if operation.id != INITIAL]
     first = min(starts, default=0)
     unit = "ns" if first > _EPOCH else history.unit
@@ -180,15 +178,13 @@ def row_maker(history: History) -> Callable[[Iterable[Operation]], list[tuple[st
 
 def run_rows(states: Iterable[OperationState]) -> list[tuple[str, ...]]:
     """Return the operations of a run as rows, with their outcomes."""
-    return [
-        (
-            f"{op.invoked_us / 1000:,.3f} – {'?' if op.responded_us is None else f'{op.responded_us / 1000:,.3f}'} ms",
-            f"client {op.client}",
-            _request(op),
-            _outcome(op),
-        )
-        for op in states
-    ]
+    rows: list[tuple[str, ...]] = []
+    for op in states:
+        end = "?" if op.responded_us is None else f"{op.responded_us / 1000:,.3f}"
+        reason = f": {sentence(f'reason.{op.code}')}" if op.outcome == "fail" else ""
+        outcome = sentence(f"operation.{op.outcome}") + reason
+        rows.append((f"{op.invoked_us / 1000:,.3f} – {end} ms", f"client {op.client}", _request(op), outcome))
+    return rows
 
 
 def _request(op: OperationState) -> str:
@@ -197,11 +193,6 @@ def _request(op: OperationState) -> str:
     if op.value is None and not op.siblings:
         return f"{op.type} {op.key}{': nothing' if op.outcome == 'ok' else ''}"
     return f"{op.type} {op.key} = {' or '.join(str(one.value) for one in op.siblings or (op,))}"
-
-
-def _outcome(op: OperationState) -> str:
-    word = sentence(f"operation.{op.outcome}")
-    return f"{word}: {sentence(f'reason.{op.code}')}" if op.outcome == "fail" else word
 
 
 def violation_sentence(verdict: Verdict) -> str:

@@ -3,7 +3,7 @@
 A URL can set the language (``?lang=de``), and the browser remembers it. Otherwise, the browser's settings decide.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 from urllib.parse import urlencode
@@ -17,19 +17,14 @@ from webapp.i18n.translations import read_all
 _COOKIE_S = 365 * 24 * 3600
 
 
-class Languages:
+class Languages(list[Language]):
     """English, and all translations in these folders. If a language has two translations, the later one is used."""
 
-    def __init__(self, *folders: Path) -> None:
+    def __init__(self, *folders: Path | None) -> None:
         """Load the translations. Raises BadTranslation."""
-        found = [translation.language for folder in folders for translation in read_all(folder)]
-        self._known = {ENGLISH.code: ENGLISH} | {language.code: language for language in found}
-
-    def __iter__(self) -> Iterator[Language]:
-        return iter(self._known.values())
-
-    def __len__(self) -> int:
-        return len(self._known)
+        found = [translation.language for folder in folders if folder for translation in read_all(folder)]
+        self._known = {language.code: language for language in (ENGLISH, *found)}
+        super().__init__(self._known.values())
 
     def get(self, code: str | None) -> Language | None:
         return self._known.get((code or "").replace("_", "-"))
@@ -45,8 +40,7 @@ def current_language() -> Language:
     if "language" not in g:
         languages: Languages = current_app.extensions["languages"]
         g.language = languages.choose(request.args.get(LANG), request.cookies.get(LANG), request.accept_languages)
-    found: Language = g.language
-    return found
+    return g.language
 
 
 def translating(context: str) -> Callable[[str], str]:

@@ -5,7 +5,9 @@ import io
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
+from typing import NamedTuple
 from xml.etree import ElementTree
 
 import msgspec
@@ -15,12 +17,11 @@ from babel.messages.mofile import write_mo
 from babel.messages.pofile import PoFileError, read_po
 from msgspec import Struct
 
-from webapp.i18n.catalog import ENGLISH, Language, form_code
-from webapp.paths import STATIC
+from webapp.i18n.catalog import ENGLISH, ENGLISH_FILES, Language, form_code
 from webapp.settings import TRANSLATION
 
 
-class SourceText(Struct, frozen=True):
+class SourceText(NamedTuple):
     """A text with its context and file. If it has a count, ``text`` is the singular and ``plural`` the plural."""
 
     context: str
@@ -31,25 +32,16 @@ class SourceText(Struct, frozen=True):
 
 def sentences() -> Iterator[SourceText]:
     """Yield the sentences of the word catalog. Their context is their code, and those with a count have a plural."""
-    all_codes = ENGLISH.words
-    for file in sorted((STATIC / "words" / "en").glob("*.json")):
+    for file in sorted(ENGLISH_FILES.glob("*.json")):
         where = f"static/words/en/{file.name}"
-        words = msgspec.json.decode(file.read_bytes(), type=dict[str, str])
-        for code, text in words.items():
-            if is_counted(text):
-                yield SourceText(code, all_codes.get(f"{code}.one", text), where, plural=text)
-            elif not (code.endswith(".one") and is_counted(all_codes.get(code.removesuffix(".one"), ""))):
+        for code, text in msgspec.json.decode(file.read_bytes(), type=dict[str, str]).items():
+            if "{count}" in text:
+                yield SourceText(code, ENGLISH.words.get(f"{code}.one", text), where, plural=text)
+            elif not (code.endswith(".one") and "{count}" in ENGLISH.words.get(code.removesuffix(".one"), "")):
                 yield SourceText(code, text, where)
 
 
-def is_counted(text: str) -> bool:
-    return "{count}" in text
-
-
-# Starts the contexts of texts from lessons, which contain markup.
-PROSE = "lesson."
-
-_FACT = re.compile(r"\{(\w*)\}")
+PLACEHOLDER = re.compile(r"\{\w*\}")
 # These contain names or values, which are the same in all languages.
 _DATA = frozenset({"q-node", "q-client", "q-value", "q-key", "code"})
 
@@ -64,26 +56,19 @@ def fault(context: str, english: tuple[str, ...], translated: tuple[str, ...]) -
     It needs the same placeholders as the English text and, in lessons, the same markup. Texts with a count have several
     forms.
     """
-    known = [_facts(text) for text in english]
+    known = [set(PLACEHOLDER.findall(text)) for text in english]
     # The forms for one and none can leave out the number.
-    needed = known[0] if len(known) == 1 else frozenset.intersection(*known) - {"count"}
+    needed = known[0] if len(known) == 1 else set.intersection(*known) - {"{count}"}
     for text in translated:
-        facts = _facts(text)
+        facts = set(PLACEHOLDER.findall(text))
         if missing := sorted(needed - facts):
-            return f"{_braced(missing)} is missing"
-        if unknown := sorted(facts - frozenset().union(*known)):
-            return f"unknown placeholder {_braced(unknown)}"
-        if context.startswith(PROSE) and (wrong := _marks_wrong(english[0], text)):
+            return f"{', '.join(missing)} is missing"
+        if unknown := sorted(facts - set.union(*known)):
+            return f"unknown placeholder {', '.join(unknown)}"
+        # Texts from lessons contain markup.
+        if context.startswith("lesson.") and (wrong := _marks_wrong(english[0], text)):
             return wrong
     return None
-
-
-def _facts(text: str) -> frozenset[str]:
-    return frozenset(_FACT.findall(text))
-
-
-def _braced(names: list[str]) -> str:
-    return ", ".join(f"{{{name}}}" for name in names)
 
 
 def _marks_wrong(english: str, translated: str) -> str | None:
@@ -104,12 +89,10 @@ def _marks_wrong(english: str, translated: str) -> str | None:
 
 def _marks(text: str) -> Iterator[str]:
     """Yield each tag of a text with its attributes. Raises ElementTree.ParseError."""
-    root = ElementTree.fromstring(f"<x>{text}</x>")
-    for mark in root.iter():
-        if mark is not root:
-            attributes = "".join(f' {name}="{value}"' for name, value in sorted(mark.attrib.items()))
-            inside = "".join(mark.itertext()).strip() if mark.tag in _DATA else ""
-            yield f"<{mark.tag}{attributes}>{inside}"
+    for mark in ElementTree.fromstring(f"<x>{text}</x>").iterfind(".//*"):
+        attributes = "".join(f' {name}="{value}"' for name, value in sorted(mark.attrib.items()))
+        inside = "".join(mark.itertext()).strip() if mark.tag in _DATA else ""
+        yield f"<{mark.tag}{attributes}>{inside}"
 
 
 # The built-in translations.
@@ -136,10 +119,10 @@ class Translation(Struct, frozen=True):
 
 def read_all(folder: Path) -> list[Translation]:
     """Read every ``<language>/LC_MESSAGES/messages.po`` in a folder. Raises BadTranslation."""
-    return [read(path, path.parents[1].name) for path in sorted(folder.glob(f"*/{TRANSLATION}"))]
+    return [_read(path, path.parents[1].name) for path in sorted(folder.glob(f"*/{TRANSLATION}"))]
 
 
-def read(path: Path, tag: str) -> Translation:
+def _read(path: Path, tag: str) -> Translation:
     """Read a translation. ``tag`` is its language, such as pt-BR or pt_BR. Raises BadTranslation."""
     if not _TAG.fullmatch(tag):
         raise BadTranslation(f"{path}: {tag!r} isn't a language tag, such as de or pt_BR")
@@ -154,19 +137,13 @@ def read(path: Path, tag: str) -> Translation:
         translated = gettext.GNUTranslations(mo)
     except (OSError, ValueError, PoFileError) as error:
         raise BadTranslation(f"{path}: {error}") from None
-    locale = _locale(tag)
-    words = dict(ENGLISH.words)
-    for message in sentences():
-        _add_forms(words, message, translated, locale, is_translated=(message.context, message.text) in known)
-    language = Language(
-        tag.replace("_", "-"),
-        _name(locale, tag),
-        "rtl" if locale.text_direction == "rtl" else "ltr",
-        words,
-        category=locale.plural_form,
-        text=translated.pgettext,
-    )
-    return Translation(language, faults, known)
+    code = tag.replace("_", "-")
+    locale = _locale(code)
+    # The language's own name for itself. Add the tag if Babel only knows a more general language.
+    name = (locale.get_display_name() or tag) + ("" if str(locale) == tag.replace("-", "_") else f" ({tag})")
+    direction = "rtl" if locale.text_direction == "rtl" else "ltr"
+    words = _words(translated, locale, known)
+    return Translation(Language(code, name, direction, words, locale.plural_form, translated.pgettext), faults, known)
 
 
 def _without_faults(found: Catalog) -> Iterator[tuple[str, str]]:
@@ -185,44 +162,30 @@ def _texts(text: str | Sequence[str] | None) -> tuple[str, ...]:
     return (text or "",) if isinstance(text, str) or text is None else tuple(text)
 
 
-def _add_forms(
-    words: dict[str, str],
-    message: SourceText,
-    translated: gettext.GNUTranslations,
-    locale: Locale,
-    *,
-    is_translated: bool,
-) -> None:
-    """Add all forms of a sentence to the catalog."""
-    code, one, plural = message.context, message.text, message.plural
-    if plural is None:
-        words[code] = translated.pgettext(code, one)
-        return
+def _words(translated: gettext.GNUTranslations, locale: Locale, known: frozenset[tuple[str, str]]) -> dict[str, str]:
+    """Return the word catalog in a language, with all forms of each sentence."""
+    words = dict(ENGLISH.words)
     samples = {locale.plural_form(count): count for count in reversed(_SAMPLES)}
-    if not is_translated:
-        # The English singular is only for 1. In some languages, the form "one" also covers 21, so remove it there.
-        if [count for count in _SAMPLES if locale.plural_form(count) == "one"] != [1]:
-            words.pop(f"{code}.one", None)
-        return
-    words.pop(f"{code}.one", None)
-    for category, count in samples.items():
-        words[form_code(code, category)] = translated.npgettext(code, one, plural, count)
     other = samples.get("other", samples.get("many", _SAMPLES[-1]))
-    words[code] = translated.npgettext(code, one, plural, other)
+    ones = [count for count in _SAMPLES if locale.plural_form(count) == "one"]
+    for code, one, _, plural in sentences():
+        if plural is None:
+            words[code] = translated.pgettext(code, one)
+        elif (code, one) in known:
+            words.pop(f"{code}.one", None)
+            for category, count in samples.items():
+                words[form_code(code, category)] = translated.npgettext(code, one, plural, count)
+            words[code] = translated.npgettext(code, one, plural, other)
+        elif ones != [1]:
+            # The English singular is only for 1. In some languages, the form "one" also covers 21, so remove it there.
+            words.pop(f"{code}.one", None)
+    return words
 
 
 def _locale(tag: str) -> Locale:
     """Return the rules of a language. If Babel doesn't know it, use a more general one, such as en for en-XA."""
-    parts = tag.replace("_", "-").split("-")
+    parts = tag.split("-")
     for length in range(len(parts), 0, -1):
-        try:
+        with suppress(UnknownLocaleError, ValueError):
             return Locale.parse("-".join(parts[:length]), sep="-")
-        except (UnknownLocaleError, ValueError):
-            continue
     return Locale("en")
-
-
-def _name(locale: Locale, tag: str) -> str:
-    """Return the language's own name for itself. Add the tag if Babel only knows a more general language."""
-    name = locale.get_display_name() or tag
-    return name if str(locale) == tag.replace("-", "_") else f"{name} ({tag})"

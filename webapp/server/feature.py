@@ -75,7 +75,7 @@ def assemble(features: Iterable[Feature], settings: ServerSettings, async_mode: 
     app = Flask("webapp", static_folder=None, template_folder=str(TEMPLATES))
     guard_pages(app, settings)
     serve_assets(app)
-    add_languages(app, Languages(*filter(None, (TRANSLATIONS, settings.translations))))
+    add_languages(app, Languages(TRANSLATIONS, settings.translations))
     app.extensions["site"] = new_site = Site(app, settings, async_mode)
     limit_requests(app, new_site)
     guard_all(app, settings)

@@ -12,7 +12,7 @@ from engine.counterexamples import InjectedFault, SearchSpace, find
 from engine.counterexamples.trial import Trial
 from engine.outcomes import Refused
 from webapp.challenges.catalog import BREAK, BUILD
-from webapp.challenges.rules import BreakChallenge, BuildChallenge, Design, Safety, assess, attack
+from webapp.challenges.rules import BreakChallenge, BuildChallenge, Design, Safety, assess, attack, cluster_of
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.rooms import replay
 from webapp.rooms.replay import unpack
@@ -152,9 +152,8 @@ def test_each_cheaper_design_fails_and_each_winner_is_safe_in_all_runs(challenge
         for need in challenge.requirements[: result.met]:
             if isinstance(need, Safety):
                 # The table of guarantees doesn't count disks.
-                assert design["w"] > 2 if need.name == "two_disks" else need.is_proven(challenge.cluster(design)), (
-                    design
-                )
+                cluster = cluster_of({**challenge.fixed, **design})
+                assert design["w"] > 2 if need.name == "two_disks" else need.is_proven(cluster), design
 
 
 def test_a_wrong_design_learns_which_requirement_failed_and_how() -> None:
