@@ -6,7 +6,7 @@ from playwright.sync_api import Page, expect
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import DESKTOP, PHONE, Open
 from tests.support.server import Server
-from webapp.lessons.quiz.quiz import question_of
+from webapp.lessons.quiz import question_of
 
 pytestmark = pytest.mark.browser
 

@@ -10,9 +10,9 @@ from babel.messages.pofile import write_po
 
 from engine import SCENARIOS
 from webapp.i18n.translations import PLACEHOLDER, TRANSLATIONS, BadTranslation, SourceText, read_all, sentences
+from webapp.lessons import quiz
 from webapp.lessons.lesson import built_in
 from webapp.lessons.prose import source
-from webapp.lessons.quiz import questions
 
 _TEMPLATE = Path("dist", "messages.pot")
 
@@ -32,7 +32,7 @@ def scenarios() -> Iterator[SourceText]:
         for field in ("title", "claim", "text"):
             if text := getattr(scenario, field):
                 yield SourceText(f"scenario.{scenario.name}.{field}", text, "engine/scenarios")
-    yield SourceText(f"scenario.{questions.NAME}.title", questions.TITLE, "webapp/lessons/quiz/questions.py")
+    yield SourceText(f"scenario.{quiz.NAME}.title", quiz.TITLE, "webapp/lessons/quiz.py")
 
 
 def messages() -> Iterator[SourceText]:

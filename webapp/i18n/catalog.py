@@ -36,7 +36,7 @@ def merged(folder: Path) -> dict[str, str]:
 
 
 class Language(Struct, frozen=True):
-    """A language of the user interface.
+    """A language of the user interface. The defaults are those of English.
 
     Attributes:
         code: The language tag, such as pt-BR.
@@ -50,8 +50,8 @@ class Language(Struct, frozen=True):
     name: str
     direction: Literal["ltr", "rtl"]
     words: Mapping[str, str]
-    category: Callable[[int], str]
-    text: Callable[[str, str], str]
+    category: Callable[[int], str] = lambda count: "one" if count == 1 else "other"
+    text: Callable[[str, str], str] = lambda _context, english: english
 
     def title(self, scenario: str, english: str) -> str:
         """Return the title of a scenario, or of a lesson's cluster (``lesson-<slug>``)."""
@@ -59,14 +59,7 @@ class Language(Struct, frozen=True):
         return title if title != english else self.text(f"lesson.{scenario.removeprefix('lesson-')}", english)
 
 
-ENGLISH = Language(
-    "en",
-    "English",
-    "ltr",
-    merged(ENGLISH_FILES),
-    category=lambda count: "one" if count == 1 else "other",
-    text=lambda _context, english: english,
-)
+ENGLISH = Language("en", "English", "ltr", merged(ENGLISH_FILES))
 
 
 def all_words(language: Language) -> Mapping[str, str]:

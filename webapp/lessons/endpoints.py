@@ -5,7 +5,7 @@ from typing import Annotated, TypeAlias
 from msgspec import Meta
 
 from engine.outcomes import Refused
-from webapp.lessons.quiz.quiz import QUESTIONS, SEED_MAX, Feedback, QuestionCard, card, feedback, question_of
+from webapp.lessons.quiz import QUESTIONS, SEED_MAX, Feedback, QuestionCard, card, feedback, question_of
 from webapp.rooms.registry import Rooms
 from webapp.server.endpoints import ApiCall, Arguments, Cost, Endpoints, costs
 from webapp.server.protocol import SocketRequest, register_errors

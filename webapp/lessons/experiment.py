@@ -52,19 +52,15 @@ VALUES_MAX = 100_000
 _REFUSED = re.compile("[^\t\n\r\x20-\x7e\xa0-\u2027\u202a-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 
 _TAG = "tag:yaml.org,2002:"
+_INT = "[-+]?[0-9]+|0o[0-7]+|0x[0-9a-fA-F]+"
+_FLOAT = r"[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?|[-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN)"
 
 # Each type of scalar: what it looks like without quotes, and how to convert it. The first match counts.
 _SCALARS: dict[str, tuple[str, Callable[[str], Any]]] = {
     _TAG + "null": ("~|null|Null|NULL|", lambda _: None),
     _TAG + "bool": ("true|True|TRUE|false|False|FALSE", lambda text: text.lower() == "true"),
-    _TAG + "int": (
-        "[-+]?[0-9]+|0o[0-7]+|0x[0-9a-fA-F]+",
-        lambda text: int(text, {"0o": 8, "0x": 16}.get(text[:2], 10)),
-    ),
-    _TAG + "float": (
-        r"[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?|[-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN)",
-        lambda text: float(re.sub(r"\.(?=[in])", "", text.lower())),
-    ),
+    _TAG + "int": (_INT, lambda text: int(text, {"0o": 8, "0x": 16}.get(text[:2], 10))),
+    _TAG + "float": (_FLOAT, lambda text: float(re.sub(r"\.(?=[in])", "", text.lower()))),
     _TAG + "str": ("(?s:.*)", str),
 }
 

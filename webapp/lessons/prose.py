@@ -42,7 +42,6 @@ TERMS = tuple(sorted(re.findall(r"^term\.(.+)\.word$", "\n".join(ENGLISH.words),
 
 # A path has no colon before its first slash. Browsers ignore spaces and control characters in a scheme.
 _LINK = re.compile(r"https?://|mailto:|[^:/?#]*(?:[/?#]|\Z)")
-_SPACE = re.compile(r"\s+")
 
 
 class Prose:
@@ -115,9 +114,9 @@ class Prose:
 def source(block: Element) -> str:
     """Return a block's text with its markup, as in the translation files."""
     parts = [block.text or "", *(etree.tostring(child, encoding="unicode") for child in block)]
-    return _SPACE.sub(" ", "".join(parts)).strip()
+    return " ".join("".join(parts).split())
 
 
 def plain(block: Element) -> str:
     """Return a block's text without markup."""
-    return _SPACE.sub(" ", "".join(block.itertext())).strip()
+    return " ".join("".join(block.itertext()).split())

@@ -2,7 +2,6 @@
 
 import secrets
 import time
-from pathlib import Path
 from typing import Annotated, Any
 
 import msgspec
@@ -17,7 +16,7 @@ from webapp.lessons.endpoints import LESSON_REQUESTS, OpenLesson, Seed, endpoint
 from webapp.lessons.experiment import BrokenLesson, Experiment
 from webapp.lessons.lesson import SHIPPED, Lesson, Library, built_in
 from webapp.lessons.prose import TERMS
-from webapp.lessons.quiz.quiz import LEVELS, MAKERS, QUESTIONS, SEED_MAX
+from webapp.lessons.quiz import LEVELS, MAKERS, QUESTIONS, SEED_MAX
 from webapp.lessons.rendering import plain_translation, render
 from webapp.rooms.frames import Joined
 from webapp.rooms.scenarios import HOME
@@ -33,7 +32,12 @@ feature = Feature("lessons", endpoints, LESSON_REQUESTS)
 
 @feature.setup
 def _set_up(site: Site) -> None:
-    lessons = site.add(_library(site.settings.lessons))
+    """Load the built-in lessons and the site's own. Raises BrokenLesson."""
+    own = site.settings.lessons
+    # This library only checks the lessons, and is discarded along with their runs.
+    if problems := [problem for lesson in Library(own) for problem in blocking_problems(lesson)]:
+        raise BrokenLesson(*problems)
+    lessons = site.add(Library(SHIPPED, own) if own else built_in())
     site.unlinked_pages += [f"embed/lessons/{lesson.slug}" for lesson in lessons]
 
     def open_lesson(viewer: Viewer, request: OpenLesson) -> Joined:
@@ -41,16 +45,6 @@ def _set_up(site: Site) -> None:
         return site[RoomSockets].begin(viewer, lessons.opening(request.slug, request.step, request.show))
 
     site.sockets.on(OpenLesson, open_lesson)
-
-
-def _library(own: Path | None) -> Library:
-    """Load the built-in lessons and the site's own. Raises BrokenLesson."""
-    if own is None:
-        return built_in()
-    # This library only checks the lessons, and is discarded along with their runs.
-    if problems := [problem for lesson in Library(own) for problem in blocking_problems(lesson)]:
-        raise BrokenLesson(*problems)
-    return Library(SHIPPED, own)
 
 
 @feature.get("/lessons")

@@ -5,7 +5,7 @@
  * @typedef {{ code: string, facts: Facts }} Sentence the code of a text, and its values
  * @typedef {{ at_us: number | null, sentence: Sentence }} Event
  *
- * @typedef {object} Question from the server (webapp/lessons/quiz/quiz.py)
+ * @typedef {object} Question from the server (webapp/lessons/quiz.py)
  * @property {number} number
  * @property {string} lesson
  * @property {Cluster} picture the cluster at one moment

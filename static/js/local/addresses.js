@@ -7,7 +7,7 @@ import { addresses } from "../lib/urls.js";
 
 const LANGUAGE = "quorumscope.language";
 const WITH_ID = /^(r|run|embed)\/([\w-]+)$/;
-/** As in webapp/lessons/quiz/quiz.py. */
+/** As in webapp/lessons/quiz.py. */
 const QUIZ_SEED_MAX = 10 ** 9;
 
 /** @param {URL} home the home page in this language @returns {typeof addresses} */

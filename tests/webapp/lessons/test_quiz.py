@@ -13,11 +13,12 @@ from engine.commands import Configure, Read, Write
 from engine.kernel.latency import PROFILES, Profile, Uniform
 from engine.units import MS
 from webapp.i18n.catalog import ENGLISH, sentence
-from webapp.lessons.quiz.questions import Draft, Question
-from webapp.lessons.quiz.quiz import (
+from webapp.lessons.quiz import (
     LEVELS,
     MAKERS,
     QUESTIONS,
+    Draft,
+    Question,
     card,
     feedback,
     lessons_of,

@@ -4,7 +4,7 @@ import pytest
 
 from tests.support.http_client import boot, fetch
 from tests.support.server import Server
-from webapp.lessons.quiz.quiz import MAKERS, feedback, question_of
+from webapp.lessons.quiz import MAKERS, feedback, question_of
 
 
 def test_each_visit_offers_another_quiz_to_play_next(server: Server) -> None:
