@@ -1,4 +1,5 @@
 """Nodes, clients, faults, and placement. This package knows no protocol, and exports what protocols are made of."""
+# ruff: noqa: F401
 
 from engine.cluster.actor import Actor, Outbox, Role, Storage, Timer, handles, handles_refusal
 from engine.cluster.client import Client, ClientReply, ClientRequest, ClientRole, ClientRPC, Invocation, Request
@@ -15,33 +16,3 @@ from engine.cluster.protocol import (
     register_protocol,
 )
 from engine.kernel.network import Message
-
-__all__ = [
-    "PROTOCOLS",
-    "Actor",
-    "Client",
-    "ClientRPC",
-    "ClientReply",
-    "ClientRequest",
-    "ClientRole",
-    "GossipTimer",
-    "Invocation",
-    "Message",
-    "Node",
-    "Outbox",
-    "Placement",
-    "Protocol",
-    "Request",
-    "Role",
-    "Storage",
-    "Timer",
-    "Topology",
-    "all_notes",
-    "check_settings",
-    "first_settings",
-    "handles",
-    "handles_refusal",
-    "has_siblings",
-    "protocol_of",
-    "register_protocol",
-]

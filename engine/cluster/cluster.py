@@ -1,9 +1,8 @@
 """The nodes, the clients, and the network between them, and how they carry out commands."""
 
 from collections.abc import Iterator
-from functools import singledispatchmethod
 from string import ascii_uppercase
-from typing import Any
+from typing import Any, assert_never
 
 from msgspec import structs
 
@@ -139,21 +138,115 @@ class Cluster:
     def arrive(self) -> None:
         """Start the workload's next operation."""
         if command := self.generator.arrive(list(self.clients.values()), self._schedule, self._streams):
-            self._begin(command)
+            self.do(command)
 
-    # Commands, which ``preconditions.check`` has already allowed
+    # Commands
 
-    @singledispatchmethod
-    def do(self, command: object) -> None:
-        raise NotImplementedError(f"no way to carry out {type(command).__name__}")
+    def do(self, command: commands.Command) -> None:
+        """Run a command that ``preconditions.check`` has allowed."""
+        if isinstance(command, commands.OperationCommand):
+            self.operations += 1
+            self.clients[command.client].driver.begin(f"op{self.operations}", command)
+            return
+        match command:
+            case commands.Workload():
+                self._set_workload(command)
+            case commands.AddClient():
+                name = next(letter for letter in ascii_uppercase if letter not in self.clients)
+                client = Client(name, self.topology.placements, self.settings)
+                self.clients[name] = client
+                self.actors[name] = client
+                self._install(client)
+                self._note("client_joins", client=name)
+                self._show_client(name)
+            case commands.Configure():
+                before = self.settings
+                self._set(structs.replace(before, **named(command)), self.topology.members)
+                for code, facts in _notes_about(before, self.settings):
+                    self._note(code, **facts)
+            case commands.Crash():
+                node = self.nodes[command.node]
+                waiting, node.waiting = node.waiting, []
+                node.crash(command.disk)
+                for one in waiting:
+                    if isinstance(one, tuple) and one[1].role == "request":
+                        self._refuse(command.node, *one)
+            case commands.Restart():
+                self.nodes[command.node].restart()
+            case commands.Wipe():
+                self.nodes[command.node].wipe()
+            case commands.Freeze():
+                self.nodes[command.node].freeze()
+            case commands.Thaw():
+                self.nodes[command.node].thaw()
+            case commands.Slow():
+                node = self.nodes[command.node]
+                node.slow = command.factor
+                self.network.slow.pop(command.node, None)
+                if command.factor > 1:
+                    self.network.slow[command.node] = command.factor
+                node.show()
+                self._note("node_slow", node=command.node, factor=command.factor)
+            case commands.Skew():
+                actor = self.actors[command.actor]
+                actor.skew_us = command.skew_us
+                if isinstance(actor, Node):
+                    actor.show()
+                else:
+                    self._show_client(command.actor)
+                self._note("skewed", actor=command.actor, skew_us=command.skew_us)
+            case commands.Partition():
+                groups = tuple(group for group in command.groups if group)
+                self._change_links(self.network.links.faults, groups)
+                if groups:
+                    self._note("partitioned", groups=" | ".join(" ".join(group) for group in groups))
+                else:
+                    self._note("healed")
+            case commands.Link():
+                self._set_link(command)
+            case commands.Heal():
+                self._change_links({}, ())
+                self._note("healed")
+            case commands.Hold():
+                self._note_message("held", command.message)
+                self.network.hold(command.message)
+            case commands.Release():
+                self._note_message("released", command.message)
+                self.network.release(command.message)
+            case commands.Drop():
+                self._note_message("dropped", command.message)
+                self.network.drop(command.message)
+            case commands.Duplicate():
+                self._note_message("duplicated", command.message)
+                self.network.duplicate(command.message)
+            case commands.Deliver():
+                self._note_message("delivered_by_hand", command.message)
+                self.deliver(self.network.pull_forward(command.message))
+            case commands.Mishandle():
+                envelope = self.network.pull_forward(command.message)
+                if self.network.claim(envelope):
+                    self.network.end(envelope, "delivered")
+                    self.protocol.mishandle(
+                        self.nodes[envelope.target], envelope.source, envelope.body, command.mistake
+                    )
+            case commands.Gossip():
+                for node in self.nodes.values():
+                    if node.listens and command.node in (None, node.id):
+                        node.gossip()
+            case commands.Promote():
+                self._note("promoted", node=command.node)
+                self.protocol.promote(self.nodes[command.node])
+            case commands.AddNode():
+                self._add_node()
+            case commands.RemoveNode():
+                node = self.nodes[command.node]
+                if not self.protocol.decommission(node):
+                    self._remove(node)
+                self._change_members(tuple(member for member in self.topology.members if member != command.node))
+            case _:
+                assert_never(command)
 
-    @do.register
-    def _begin(self, command: commands.OperationCommand) -> None:
-        self.operations += 1
-        self.clients[command.client].driver.begin(f"op{self.operations}", command)
-
-    @do.register
-    def _(self, command: commands.Workload) -> None:
+    def _set_workload(self, command: commands.Workload) -> None:
         self.generator.begin(command, self._schedule, self._streams)
         if self.generator.workload is not None:
             self._journal.show(self._schedule.now_us, "workload", self.generator.workload)
@@ -163,72 +256,7 @@ class Cluster:
             self._journal.gone(self._schedule.now_us, "workload", "workload")
             self._note("workload_stops", invoked=self.generator.invoked, skipped=self.generator.skipped)
 
-    @do.register
-    def _(self, command: commands.AddClient) -> None:
-        name = next(letter for letter in ascii_uppercase if letter not in self.clients)
-        client = Client(name, self.topology.placements, self.settings)
-        self.clients[name] = client
-        self.actors[name] = client
-        self._install(client)
-        self._note("client_joins", client=name)
-        self._show_client(name)
-
-    @do.register
-    def _(self, command: commands.Crash) -> None:
-        node = self.nodes[command.node]
-        waiting, node.waiting = node.waiting, []
-        node.crash(command.disk)
-        for one in waiting:
-            if isinstance(one, tuple) and one[1].role == "request":
-                self._refuse(command.node, *one)
-
-    @do.register
-    def _(self, command: commands.Restart) -> None:
-        self.nodes[command.node].restart()
-
-    @do.register
-    def _(self, command: commands.Wipe) -> None:
-        self.nodes[command.node].wipe()
-
-    @do.register
-    def _(self, command: commands.Freeze) -> None:
-        self.nodes[command.node].freeze()
-
-    @do.register
-    def _(self, command: commands.Thaw) -> None:
-        self.nodes[command.node].thaw()
-
-    @do.register
-    def _(self, command: commands.Slow) -> None:
-        node = self.nodes[command.node]
-        node.slow = command.factor
-        self.network.slow.pop(command.node, None)
-        if command.factor > 1:
-            self.network.slow[command.node] = command.factor
-        node.show()
-        self._note("node_slow", node=command.node, factor=command.factor)
-
-    @do.register
-    def _(self, command: commands.Skew) -> None:
-        actor = self.actors[command.actor]
-        actor.skew_us = command.skew_us
-        if isinstance(actor, Node):
-            actor.show()
-        else:
-            self._show_client(command.actor)
-        self._note("skewed", actor=command.actor, skew_us=command.skew_us)
-
-    @do.register
-    def _(self, command: commands.Partition) -> None:
-        groups = tuple(group for group in command.groups if group)
-        self._change_links(self.network.links.faults, groups)
-        if groups:
-            self._note("partitioned", groups=" | ".join(" ".join(group) for group in groups))
-        else:
-            self._note("healed")
-
-    @do.register
-    def _(self, command: commands.Link) -> None:
+    def _set_link(self, command: commands.Link) -> None:
         source, target = command.source, command.target
         faults = self.network.links.faults | {(source, target): command}
         is_restored = command == commands.Link(source, target)
@@ -237,11 +265,6 @@ class Cluster:
         self._change_links(faults, self.network.links.groups)
         kind = "link_restored" if is_restored else "link_cut" if command.cut else "link_faulty"
         self._note(kind, source=source, target=target)
-
-    @do.register
-    def _(self, command: commands.Heal) -> None:
-        self._change_links({}, ())
-        self._note("healed")
 
     def _change_links(self, faults: Faults, groups: Groups) -> None:
         self.network.links.change(self._schedule.now_us, self.actors, faults, groups)
@@ -258,56 +281,12 @@ class Cluster:
             if entity not in self._shown_faults:
                 self._journal.gone(now_us, state.kind, entity)
 
-    @do.register
-    def _(self, command: commands.Hold) -> None:
-        self._note_message("held", command.message)
-        self.network.hold(command.message)
-
-    @do.register
-    def _(self, command: commands.Release) -> None:
-        self._note_message("released", command.message)
-        self.network.release(command.message)
-
-    @do.register
-    def _(self, command: commands.Drop) -> None:
-        self._note_message("dropped", command.message)
-        self.network.drop(command.message)
-
-    @do.register
-    def _(self, command: commands.Duplicate) -> None:
-        self._note_message("duplicated", command.message)
-        self.network.duplicate(command.message)
-
-    @do.register
-    def _(self, command: commands.Deliver) -> None:
-        self._note_message("delivered_by_hand", command.message)
-        self.deliver(self.network.pull_forward(command.message))
-
-    @do.register
-    def _(self, command: commands.Mishandle) -> None:
-        envelope = self.network.pull_forward(command.message)
-        if self.network.claim(envelope):
-            self.network.end(envelope, "delivered")
-            self.protocol.mishandle(self.nodes[envelope.target], envelope.source, envelope.body, command.mistake)
-
     def _note_message(self, code: str, message: str) -> None:
         envelope = self.network.find(message)
         assert envelope is not None
         self._note(code, message=message, type=envelope.body.type, source=envelope.source, target=envelope.target)
 
-    @do.register
-    def _(self, command: commands.Gossip) -> None:
-        for node in self.nodes.values():
-            if node.listens and command.node in (None, node.id):
-                node.gossip()
-
-    @do.register
-    def _(self, command: commands.Promote) -> None:
-        self._note("promoted", node=command.node)
-        self.protocol.promote(self.nodes[command.node])
-
-    @do.register
-    def _(self, command: commands.AddNode) -> None:
+    def _add_node(self) -> None:
         self._joined += 1
         node: Node[Any] = Node(f"n{self._joined}", self._joined - 1, self.topology.placements, self.settings)
         self.nodes[node.id] = node
@@ -317,23 +296,9 @@ class Cluster:
         node.start()
         self._change_members((*self.topology.members, node.id))
 
-    @do.register
-    def _(self, command: commands.RemoveNode) -> None:
-        node = self.nodes[command.node]
-        if not self.protocol.decommission(node):
-            self._remove(node)
-        self._change_members(tuple(member for member in self.topology.members if member != command.node))
-
     def _change_members(self, members: tuple[str, ...]) -> None:
         n = self.settings.n if "n" in self.protocol.settings else len(members)
         self._set(structs.replace(self.settings, nodes=len(members), n=n), members)
-
-    @do.register
-    def _(self, command: commands.Configure) -> None:
-        before = self.settings
-        self._set(structs.replace(before, **named(command)), self.topology.members)
-        for code, facts in _notes_about(before, self.settings):
-            self._note(code, **facts)
 
     def _set(self, settings: ClusterState, members: tuple[str, ...]) -> None:
         is_same_protocol, topology = settings.strategy == self.settings.strategy, self.topology

@@ -67,7 +67,7 @@ class Protocol:
         return ClientRPC(client)
 
     def check(self, command: Command) -> None:
-        """Raise Refused if an operation, a promotion, or a change of members can't run now. Change nothing."""
+        """Raise Refused if a command that the cluster allows can't run in this protocol now. Change nothing."""
 
     def promote(self, node: Node[Any]) -> None:
         """Make a node the leader. Only for a protocol that ``has_leader``."""

@@ -41,6 +41,8 @@ class Message(Struct, frozen=True, gc=False, kw_only=True):
     type: ClassVar[str]
     role: ClassVar[Literal["request", "reply"]]
     leg: ClassVar[Leg] = "W"
+    # The field whose length the picture shows, if the message carries a batch of something other than ``records``.
+    counted: ClassVar[str] = ""
 
     operation: str | None = None
     key: str | None = None
@@ -52,6 +54,8 @@ class Message(Struct, frozen=True, gc=False, kw_only=True):
 
     def count(self) -> int | None:
         """Return the number of records, versions, or hashes in the message, or None if it has at most one record."""
+        if self.counted:
+            return len(getattr(self, self.counted))
         return len(self.records) if len(self.records) > 1 else None
 
 

@@ -13,6 +13,7 @@ from engine.commands import (
     Command,
     Configure,
     Crash,
+    Delete,
     Deliver,
     Drop,
     Duplicate,
@@ -54,6 +55,8 @@ BAD: list[tuple[Any, str, str | None]] = [
     (Write("n1", "x", "v"), "unknown_client", "client"),
     (Write("A", "x", "v", via="n9"), "unknown_node", "via"),
     (Read("A", "x", via="B"), "unknown_node", "via"),
+    (Delete("Z", "x"), "unknown_client", "client"),
+    (Delete("A", "x", w=6), "out_of_range", "w"),
     (Read("Z", "x"), "unknown_client", "client"),
     (Write("A", "x", "v", w=6), "out_of_range", "w"),
     (Write("A", "x", "v", w=0), "invalid", "w"),
@@ -307,5 +310,5 @@ def test_logged_commands_omit_defaults(command: Command, text: str) -> None:
 
 def test_the_union_has_every_command(story: Story) -> None:
     """A Command type that isn't in the union can't be executed."""
-    assert len(set(COMMANDS)) == len(COMMANDS) == 25
+    assert len(set(COMMANDS)) == len(COMMANDS) == 26
     assert isinstance(Gossip(), Command)

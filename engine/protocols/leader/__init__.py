@@ -1,7 +1,7 @@
 """Single-leader replication: one node puts all writes in order, and the others follow its log."""
 
 from engine.cluster import Client, ClientRole, GossipTimer, Protocol, Role
-from engine.commands import AddNode, Command, Promote, Read, RemoveNode
+from engine.commands import AddNode, Command, Promote, RemoveNode
 from engine.outcomes import Refused
 from engine.protocols.leader.client import LeaderClient
 from engine.protocols.leader.election import Election
@@ -50,8 +50,6 @@ class SingleLeader(Protocol):
 
     def check(self, command: Command) -> None:
         match command:
-            case Read() if command.r is not None:
-                raise Refused("no_read_quorum", "r")
             case Promote():
                 self._check_promotion(self.nodes[command.node])
             case AddNode():

@@ -59,16 +59,13 @@ class Append(Message, frozen=True, gc=False, kw_only=True):
     ``disk`` is the recipient's disk, and ``epoch`` the latest change of members, as far as the leader knows.
     """
 
-    leg = "W"
+    counted = "entries"
     ballot: Ballot
     index: int
     after: Ballot
     entries: tuple[LogEntry, ...] = ()
     disk: int
     epoch: int
-
-    def count(self) -> int:
-        return len(self.entries)
 
 
 class AppendReply(Message, frozen=True, gc=False, kw_only=True):

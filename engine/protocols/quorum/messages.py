@@ -1,4 +1,4 @@
-"""The messages of leaderless replication. Each one names the leg that determines its latency."""
+"""The messages of leaderless replication. Unless they name another leg, they take as long as a write."""
 
 from engine.cluster import Message
 from engine.values import Siblings, Version
@@ -19,7 +19,6 @@ class PutRequest(RoundMessage, frozen=True, gc=False, kw_only=True):
     that node.
     """
 
-    leg = "W"
     hint_for: str | None = None
 
 
@@ -51,8 +50,6 @@ class GetReply(RoundMessage, frozen=True, gc=False, kw_only=True):
 class RepairRequest(RoundMessage, frozen=True, gc=False, kw_only=True):
     """Store the newest records that a read found, because you lack them, or may lack them."""
 
-    leg = "W"
-
 
 class RepairAck(RoundMessage, frozen=True, gc=False, kw_only=True):
     """The sender has the records of a RepairRequest."""
@@ -69,26 +66,22 @@ class GossipDigest(Message, frozen=True, gc=False, kw_only=True):
     """
 
     leg = "R"
+    counted = "versions"
     versions: dict[str, tuple[Version, ...]]
     pull: bool
     push: bool
     buckets: tuple[int, ...] | None = None
     change: int = 0
 
-    def count(self) -> int:
-        return len(self.versions)
-
 
 class GossipDelta(Message, frozen=True, gc=False, kw_only=True):
     """Records that the recipient lacks, by key. The sender lacks the ``requested`` ones."""
 
     leg = "S"
+    counted = "missed"
     missed: dict[str, Siblings]
     requested: tuple[str, ...] = ()
     change: int = 0
-
-    def count(self) -> int:
-        return len(self.missed)
 
 
 class GossipPush(Message, frozen=True, gc=False, kw_only=True):
@@ -97,51 +90,41 @@ class GossipPush(Message, frozen=True, gc=False, kw_only=True):
     If they have ``moved``, it is their replica in the placement with that epoch, and has to confirm them.
     """
 
-    leg = "W"
+    counted = "missed"
     missed: dict[str, Siblings]
     moved: int | None = None
-
-    def count(self) -> int:
-        return len(self.missed)
 
 
 class TransferAck(Message, frozen=True, gc=False, kw_only=True):
     """The sender has the records of these keys, in these versions. It repeats the request's ``moved``."""
 
     leg = "A"
+    counted = "versions"
     versions: dict[str, tuple[Version, ...]]
     moved: int
-
-    def count(self) -> int:
-        return len(self.versions)
 
 
 class MerkleHashes(Message, frozen=True, gc=False, kw_only=True):
     """The sender's hashes of tree nodes, all on the same ``level``. The root is level 0."""
 
     leg = "R"
+    counted = "hashes"
     level: int
     hashes: dict[int, int]
-
-    def count(self) -> int:
-        return len(self.hashes)
 
 
 class MerkleDiffers(Message, frozen=True, gc=False, kw_only=True):
     """The tree nodes whose hashes are different at the sender."""
 
     leg = "S"
+    counted = "nodes"
     level: int
     nodes: tuple[int, ...]
-
-    def count(self) -> int:
-        return len(self.nodes)
 
 
 class Handoff(Message, frozen=True, gc=False, kw_only=True):
     """Deliver a hint that was stored while the recipient didn't answer."""
 
-    leg = "W"
     key: str
 
 

@@ -17,9 +17,9 @@ PANEL = """
 import sys
 sys.modules["numpy"] = None
 import msgspec
-from webapp.jobs import PredictStaleness
+from webapp.rooms.jobs import PredictStaleness
 lines = []
-run_job(PredictStaleness("LNKD-DISK", 3, 1, 2, 400_000, 1, None, []), lines.append)
+PredictStaleness("LNKD-DISK", 3, 1, 2, 400_000, 1, None, []).run(lines.append)
 print(msgspec.json.encode(lines).decode())
 """
 
