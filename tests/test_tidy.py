@@ -8,10 +8,11 @@ from engine.cluster import PROTOCOLS, all_notes
 from engine.operations import OPERATION_TYPES
 from engine.outcomes import OUTCOMES
 from tests.support import ROOT
-from tests.support.catalog import facts
+from tests.support.catalog import facts, refusal_codes
 from webapp.app import ALL_REFUSALS
 from webapp.cli import codegen
 from webapp.i18n.catalog import ENGLISH
+from webapp.server.protocol import STATUSES
 
 JS = ROOT / "static" / "js"
 SCRIPTS = list(JS.rglob("*.js"))
@@ -210,7 +211,9 @@ def test_generated_files_are_up_to_date() -> None:
 
 def test_every_code_has_a_message_that_uses_only_its_facts() -> None:
     words = ENGLISH.words
-    assert {f"refused.{code}" for code in ALL_REFUSALS} == {key for key in words if key.startswith("refused.")}
+    assert refusal_codes(PYTHON) | STATUSES.keys() <= ALL_REFUSALS.keys()
+    source = "".join(path.read_text() for path in PYTHON)
+    assert [code for code in ALL_REFUSALS if f'"{code}"' not in source] == []
     for code, known in all_notes().items():
         for key in [key for key in words if f"{key}.".startswith(f"note.{code}.")]:
             assert facts(words.get(key, "")) <= {*known, "reason"}, key

@@ -6,19 +6,21 @@ from webapp.accounts.views import feature as accounts
 from webapp.challenges.views import feature as challenges
 from webapp.classroom.views import feature as classroom
 from webapp.histories.views import feature as histories
+from webapp.i18n.catalog import ENGLISH
 from webapp.lessons.views import feature as lessons
 from webapp.rooms.views import feature as rooms
 from webapp.server.feature import assemble
-from webapp.server.protocol import ERRORS
+from webapp.server.protocol import http_status
 from webapp.server.site import Site
 from webapp.settings import ServerSettings
 
 # Each feature comes after those that it builds on.
 FEATURES = (rooms, lessons, challenges, histories, accounts, classroom)
 
-# The socket events and the meanings of the error codes that the features have registered.
+# The socket events that the features have registered, and the HTTP status of every error code.
 REQUESTS = {event: request for feature in FEATURES for event, request in feature.requests.items()}
-ALL_REFUSALS = {code: meaning for code, (_, meaning) in ERRORS.items()}
+_CODES = sorted(key.removeprefix("refused.") for key in ENGLISH.words if key.startswith("refused."))
+ALL_REFUSALS = {code: http_status(code) for code in _CODES}
 
 
 def create_app(settings: ServerSettings, async_mode: str) -> tuple[Flask, Site]:

@@ -36,9 +36,11 @@ from engine.commands import (
     Workload,
     Write,
 )
-from engine.outcomes import REFUSALS, Refused
+from engine.outcomes import Refused
 from engine.scenario import Scripted
 from engine.settings import Settings
+from tests.support import ROOT
+from tests.support.catalog import refusal_codes
 from tests.support.engine import Story
 from webapp.i18n.catalog import sentence
 
@@ -174,7 +176,7 @@ def test_every_command_and_every_refusal_is_tested() -> None:
         "wrong_node",
         "time_runs_forward",
     }
-    assert {code for _, code, _ in BAD} | elsewhere == set(REFUSALS)
+    assert {code for _, code, _ in BAD} | elsewhere == refusal_codes((ROOT / "engine").rglob("*.py"))
 
 
 def test_a_leader_cannot_leave_or_be_promoted() -> None:

@@ -8,8 +8,9 @@ import pytest
 
 from engine import SCENARIOS, Simulation
 from engine.commands import AddNode, Command, Configure, Crash, Gossip, Read, RemoveNode, Restart, Workload, Write
-from engine.outcomes import REFUSALS, Refused
+from engine.outcomes import Refused
 from tests.support.engine import Story
+from webapp.i18n.catalog import ENGLISH
 
 REFUSED: list[tuple[Command, str, str | None]] = [
     (Write("C", "x", "1"), "unknown_client", "client"),
@@ -36,7 +37,7 @@ def test_a_refused_command_changes_nothing(story: Story, command: Command, code:
     with pytest.raises(Refused) as refused:
         story.sim.apply(command)
     assert (refused.value.code, refused.value.field) == (code, field)
-    assert refused.value.code in REFUSALS
+    assert f"refused.{code}" in ENGLISH.words
     assert (story.sim.snapshot(), story.sim.digest()) == (before, digest)
 
 

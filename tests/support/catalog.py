@@ -1,6 +1,8 @@
 """What the catalog's sentences need."""
 
+import ast
 import re
+from collections.abc import Iterable
 from pathlib import Path
 
 
@@ -13,3 +15,16 @@ def write(folder: Path, tag: str, text: str) -> Path:
     path.parent.mkdir(parents=True)
     path.write_text(text, encoding="utf-8")
     return path
+
+
+def refusal_codes(files: Iterable[Path]) -> set[str]:
+    """Return the codes that these Python files pass directly to ``Refused``."""
+    codes = set()
+    for file in files:
+        text = file.read_text()
+        for node in ast.walk(ast.parse(text)) if "Refused(" in text else ():
+            match node:
+                case ast.Call(ast.Name("Refused"), [code, *_]):
+                    choices = (code.body, code.orelse) if isinstance(code, ast.IfExp) else (code,)
+                    codes |= {str(choice.value) for choice in choices if isinstance(choice, ast.Constant)}
+    return codes

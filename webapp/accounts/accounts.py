@@ -10,7 +10,7 @@ from engine.outcomes import Refused
 from webapp.accounts.login_throttle import LoginThrottle, Visitor
 from webapp.accounts.passwords import Passwords
 from webapp.i18n.text_validation import line, lookalike_key
-from webapp.server.protocol import register_errors
+from webapp.server.protocol import register_status
 from webapp.settings import SignUp
 from webapp.store.account_store import AccountRow, AccountStore, ClassTaken, NameTaken, NotInvited
 from webapp.store.log_store import StoreFailed
@@ -29,24 +29,11 @@ _SAME_NAMES_MAX = 1_000
 T = TypeVar("T")
 
 
-ERRORS = {
-    "sign_in_first": (403, "This needs an account. Sign in first."),
-    "wrong_password": (403, "The name or the password is wrong."),
-    "not_your_password": (403, "The account has another password."),
-    "short_password": (400, "The password is too short."),
-    "long_password": (400, "The password is too long."),
-    "account_taken": (409, "Another account has this name."),
-    "account_deactivated": (403, "The site operator has deactivated the account."),
-    "not_invited": (403, "The invitation is invalid, has expired, or was already used."),
-    "invalid_reset_link": (403, "The link for a new password is invalid, has expired, or was already used."),
-    "too_many_tries": (429, "There were too many attempts to sign in."),
-    "stale_form": (403, "The form comes from another session or another site."),
-    "class_has_account": (409, "The class already belongs to another account."),
-    "provider_unavailable": (503, "The OpenID provider does not answer, or its answer is invalid."),
-    "provider_refused": (403, "The OpenID provider did not confirm the user's identity."),
-    "user_not_allowed": (403, "The OpenID provider knows this person, but the site only accepts others."),
-}
-register_errors(ERRORS)
+register_status(403, "sign_in_first", "wrong_password", "not_your_password", "account_deactivated", "stale_form")
+register_status(403, "not_invited", "invalid_reset_link", "provider_refused", "user_not_allowed")
+register_status(409, "account_taken", "class_has_account")
+register_status(429, "too_many_tries")
+register_status(503, "provider_unavailable")
 
 
 class Accounts:

@@ -31,6 +31,7 @@ from webapp.classroom.polls import PollTally, PollView
 from webapp.classroom.projections import ClassView, LessonProgress, OwnView, Roster, RosterRow, TeacherView
 from webapp.classroom.protocol import Entered
 from webapp.classroom.state import Comment
+from webapp.i18n.catalog import ENGLISH
 from webapp.rooms.commands import ROOM_COMMANDS, Pace
 from webapp.rooms.frames import Accepted, Branch, Branches, Digest, Frame, Joined, Shared
 from webapp.rooms.protocol import Peeked, RequestSeen
@@ -213,7 +214,12 @@ def docs() -> str:
             ((f"`{o.code}`", o.word, "definite" if o.definite else "indefinite", o.meaning) for o in OUTCOMES.values()),
         ),
         "## Refusals\n",
-        _table(("code", "meaning"), ((f"`{code}`", meaning) for code, meaning in sorted(ALL_REFUSALS.items()))),
+        "After `wrong_worker`, connect again, with the ID of the room or class as the query parameter `at`. After",
+        "`moved`, another process has continued the room: you get its current state, and can try again.\n",
+        _table(
+            ("code", "HTTP status", "sentence in English"),
+            ((f"`{code}`", str(status), ENGLISH.words[f"refused.{code}"]) for code, status in ALL_REFUSALS.items()),
+        ),
     ]
     return "\n".join(parts)
 

@@ -8,16 +8,12 @@ from engine.outcomes import Refused
 from webapp.lessons.quiz import QUESTIONS, SEED_MAX, Feedback, QuestionCard, card, feedback, question_of
 from webapp.rooms.registry import Rooms
 from webapp.server.endpoints import ApiCall, Arguments, Cost, Endpoints, costs
-from webapp.server.protocol import SocketRequest, register_errors
+from webapp.server.protocol import SocketRequest, register_status
 
 Seed: TypeAlias = Annotated[int, Meta(ge=0, le=SEED_MAX)]
 
 
-ERRORS = {
-    "unknown_lesson": (404, "No lesson has this name."),
-    "unknown_step": (400, "The lesson has no step with this name."),
-}
-register_errors(ERRORS)
+register_status(404, "unknown_lesson")
 
 
 endpoints = Endpoints()

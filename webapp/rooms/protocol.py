@@ -18,38 +18,15 @@ from webapp.rooms.registry import Rooms
 from webapp.rooms.replay import LINK_MAX, PACKED_MAX
 from webapp.rooms.scenarios import HOME, RoomStart
 from webapp.rooms.sharing import BranchTrees, Sharing
-from webapp.server.protocol import SocketRequest, register_errors
+from webapp.server.protocol import SocketRequest, register_status
 
 Moment: TypeAlias = Annotated[Us, Meta(ge=0, le=2**53 - 1)]
 Name: TypeAlias = Annotated[str, Meta(min_length=1, max_length=40, pattern=r"\S")]
 
 
-ERRORS = {
-    "unknown_room": (404, "No room has this ID."),
-    "unknown_scenario": (404, "No scenario has this name."),
-    "not_in_a_room": (400, "The connection must open or join a room first."),
-    "nothing_scheduled": (400, "A single step was requested, but there is no next event."),
-    "already_running": (400, "The room's clock is already running."),
-    "already_paused": (400, "The room's clock is already paused."),
-    "log_full": (400, "The room's log has reached its limit of commands."),
-    "other_engine": (
-        409,
-        "The room was created with another version of the engine, and this version cannot replay it.",
-    ),
-    "moved": (
-        409,
-        "Another process has continued the room. The client gets the room's current state, and can try again.",
-    ),
-    "memory_full": (503, "The server is short of memory, and the rooms of this address use much of it."),
-    "nothing_compared": (400, "There is no comparison cluster to remove."),
-    "too_long": (400, "The run is too long to be calculated again in one request."),
-    "bad_log": (400, "The packed log is invalid, or this server cannot replay it."),
-    "replay_stopped": (400, "The room's log could only be replayed in part. Only a copy or a branch can continue."),
-    "is_recording": (400, "The room is a recording. It can be copied, but not joined."),
-    "other_branch_tree": (400, "The room is not in the same branch tree as the viewer's room."),
-    "too_many_branches": (400, "The branch tree has reached its limit of branches."),
-}
-register_errors(ERRORS)
+register_status(404, "unknown_room", "unknown_scenario")
+register_status(409, "other_engine", "moved")
+register_status(503, "memory_full")
 
 
 class Open(SocketRequest, frozen=True):
