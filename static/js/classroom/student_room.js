@@ -94,7 +94,7 @@ export class AssignedRoom {
  * @returns {Set<string> | null}
  */
 export function controlsFor(classView, ownView) {
-  const permissions = powersFor(classView, ownView);
+  const permissions = permissionsFor(classView, ownView);
   if (permissions.has("arrange")) return null;
   return new Set([
     ...TO_LOOK,
@@ -109,7 +109,7 @@ export function controlsFor(classView, ownView) {
  * @param {OwnView | null} ownView
  * @returns {Set<Permission>}
  */
-function powersFor(classView, ownView) {
+function permissionsFor(classView, ownView) {
   if (!classView || !ownView || ownView.room === null || classView.ended || ownView.mode === "watch") return new Set();
   if (ownView.mode === "solo") return new Set(["operate", "break", "arrange"]);
   if (ownView.client === null) return new Set();
@@ -131,7 +131,7 @@ export class Permissions {
   show() {
     const { app, classroom } = this;
     const { classView, ownView } = classroom;
-    const permissions = powersFor(classView, ownView);
+    const permissions = permissionsFor(classView, ownView);
     const isHeld = classView?.paused === true && !classView.ended && permissions.size > 0;
     const own = ownView?.mode === "together" ? ownView.client : null;
     const applied = JSON.stringify([...permissions, isHeld, own]);
