@@ -175,6 +175,7 @@ def test_every_command_and_every_refusal_is_tested() -> None:
         "unsupported",
         "wrong_node",
         "time_runs_forward",
+        "too_long",
     }
     assert {code for _, code, _ in BAD} | elsewhere == refusal_codes((ROOT / "engine").rglob("*.py"))
 
