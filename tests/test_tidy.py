@@ -219,7 +219,7 @@ def test_every_code_has_a_message_that_uses_only_its_facts() -> None:
             assert facts(words.get(key, "")) <= {*known, "reason"}, key
         assert f"note.{code}" in words
     noted = {VARIANT.sub("", key).removeprefix("note.") for key in words if key.startswith("note.")}
-    assert noted == set(all_notes())
+    assert noted == {*all_notes(), "protocol_failed"}
     failed = {code for code, outcome in OUTCOMES.items() if outcome.word == "fail"}
     assert {f"reason.{code}" for code in failed} == {key for key in words if key.startswith("reason.")}
 

@@ -111,6 +111,11 @@ _FOLDER = _if(lambda value: Path(value).is_dir(), "an existing folder", Path)
 _TRANSLATIONS = _if(
     lambda value: any(Path(value).glob(f"*/{TRANSLATION}")), f"a folder with <language>/{TRANSLATION}", Path
 )
+_FILES = _if(
+    lambda value: all(map(os.path.isfile, value.split(os.pathsep))),
+    f"existing files, separated by {os.pathsep!r}",
+    lambda value: tuple(map(Path, value.split(os.pathsep))),
+)
 _CONTACT = _matching(r"[^\s@/]+@[^\s@/]+|https?://\S+", "an e-mail address, or the URL of a page")
 _DOMAIN = _matching(r"[^\s@/]+\.[^\s@/]+", "the part of an e-mail address after the @, such as school.example")
 _CLAIM = _matching(r"[^\s=]+=\S.*", "a claim and its value, such as groups=teachers")
@@ -139,6 +144,7 @@ class ServerSettings(Struct, frozen=True):
     redis_url: Annotated[str | None, Setting("REDIS_URL", _REDIS, secret=True)] = None
     worker: Annotated[str, Setting("QUORUMSCOPE_WORKER", _matching(r"[A-Za-z0-9]", "one letter or digit"))] = ""
     lessons: Annotated[Path | None, Setting("QUORUMSCOPE_LESSONS", _FOLDER)] = None
+    protocols: Annotated[tuple[Path, ...] | None, Setting("QUORUMSCOPE_PROTOCOLS", _FILES)] = None
     translations: Annotated[Path | None, Setting("QUORUMSCOPE_TRANSLATIONS", _TRANSLATIONS)] = None
     runtime: Annotated[Path | None, Setting("QUORUMSCOPE_RUNTIME", Path)] = None
     unload_after_s: Annotated[int, Setting("QUORUMSCOPE_UNLOAD_AFTER", _integer(1, 86_400))] = 60

@@ -106,7 +106,8 @@ class LiveStaleReads:
         got: dict[str, _Write] = {}
         for record in state.siblings or (state,):
             name = operation if writes(state.type) else record.write
-            if name is None:
+            # A broken protocol can return a value that no one wrote. The verdict reports that.
+            if name is None or name not in self._writes:
                 continue
             write = got[name] = self._writes[name]
             write.rank = max(write.rank, rank_of(record.version))

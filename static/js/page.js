@@ -11,6 +11,7 @@ import { Connection } from "./connection.js";
 import { byId, setText, toast } from "./lib/dom.js";
 import { useToken } from "./lib/http.js";
 import { showLink, startThemes } from "./lib/theme.js";
+import { noteText } from "./lib/words.js";
 import { Playhead } from "./model/playhead.js";
 import { Selection } from "./model/selection.js";
 
@@ -31,6 +32,9 @@ export function openPage(boot, where, onRoom) {
       if (!isUp) app.redraw();
       showLink(frame.pace.running ? "live" : "paused");
       if (frame.is_keyframe) enable(true);
+      for (const changes of [frame.changes, frame.comparison ?? []])
+        for (const { fields } of changes)
+          if (fields?.kind === "note" && fields.code === "protocol_failed") toast(noteText(fields));
     },
     onJoined(joined) {
       onRoom(app, joined);

@@ -9,6 +9,7 @@ import pytest
 
 from tests.support import ROOT
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
+from tests.support.protocol_files import BOTH
 from tests.support.server import Server
 
 HERE = Path(__file__).parent
@@ -25,7 +26,8 @@ COMPILED = ROOT / "node_modules" / ".cache" / "node"
 TOGETHER = 3
 TRANSLATIONS = HERE / "translations.test.js"
 SITE_LESSON = HERE / "site_lesson.test.js"
-OTHERS = sorted({*HERE.glob("*.test.js")} - {TRANSLATIONS, SITE_LESSON})
+PROTOCOLS = HERE / "protocols.test.js"
+OTHERS = sorted({*HERE.glob("*.test.js")} - {TRANSLATIONS, SITE_LESSON, PROTOCOLS})
 GROUPS = [[TRANSLATIONS], *(OTHERS[first : first + TOGETHER] for first in range(0, len(OTHERS), TOGETHER))]
 SCRIPTS = pytest.mark.parametrize(
     "scripts", GROUPS, ids=lambda scripts: " ".join(script.name.removesuffix(".test.js") for script in scripts)
@@ -43,6 +45,11 @@ def test_page_for_long(request: pytest.FixtureRequest, scripts: list[Path]) -> N
     """Run the tests whose names end in "(long)"."""
     # Node also applies the pattern to the parents of a test: its file (run.js) and the root. These must still run.
     run(request, scripts, r"--test-skip-pattern=/(?<!\(long\)|\.test\.js|<root>|^)$/")
+
+
+def test_protocols_from_files(tmp_path: Path) -> None:
+    with Server(tmp_path, QUORUMSCOPE_PROTOCOLS=BOTH) as server:
+        run_with(server, [PROTOCOLS])
 
 
 @pytest.mark.long

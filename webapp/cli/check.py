@@ -12,7 +12,7 @@ from engine.checks import History, HistoryError, Verdict
 from engine.checks.history import WriteId
 from engine.checks.history_json import op_json
 from engine.outcomes import Refused
-from webapp.cli.console import Progress
+from webapp.cli.console import Progress, loads_protocols
 from webapp.histories import Found, parse_value, read_file, verdicts
 from webapp.i18n.catalog import explain, sentence
 
@@ -26,6 +26,7 @@ STDIN = "-"
 @click.option("--initial", metavar="VALUE", default="", help="The value that all keys begin with: a number, or text.")
 @click.option("--json", "as_json", is_flag=True, help="Print JSON lines.")
 @click.option("--exit-code", is_flag=True, help="Exit with status 1 unless all histories are ok, for CI.")
+@loads_protocols
 def check(files: tuple[str, ...], initial: str, as_json: bool, exit_code: bool) -> None:
     """Check whether histories are linearizable.
 

@@ -5,6 +5,8 @@ import sys
 import time
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack
+from functools import partial
+from pathlib import Path
 from typing import NoReturn, TypeVar
 
 import click
@@ -38,6 +40,36 @@ def settings_or_fail(**options: str | int | None) -> ServerSettings:
         return read_settings(os.environ | {name: str(value) for name, value in options.items() if value is not None})
     except SettingError as error:
         fail(str(error))
+
+
+protocol_files = partial(
+    click.option,
+    "--protocol",
+    "protocols",
+    metavar="FILE",
+    multiple=True,
+    type=click.Path(exists=True, dir_okay=False, path_type=Path),
+    help="Load a protocol that you wrote. You can use this several times. [default: QUORUMSCOPE_PROTOCOLS]",
+)
+
+
+def protocols_or_fail(files: Iterable[Path]) -> list[str]:
+    """Load protocols, and return their names. If a file can't be used, exit with an error message."""
+    # Imported here, because the server first has to patch the standard library.
+    from webapp.server.plugins import BadProtocol, load_protocols
+
+    try:
+        return load_protocols(files)
+    except BadProtocol as error:
+        fail(f"cannot use the protocol {error}")
+
+
+# For commands that need no other settings.
+loads_protocols = protocol_files(
+    envvar="QUORUMSCOPE_PROTOCOLS",
+    expose_value=False,
+    callback=lambda _context, _option, files: protocols_or_fail(files),
+)
 
 
 class Progress(ExitStack):

@@ -23,7 +23,7 @@ from engine.guarantees import GUARANTEES, Guarantee
 from engine.outcomes import Refused
 from engine.settings import NODES_MAX
 from engine.simulation import SEED_MAX
-from webapp.cli.console import Progress, fail, settings_or_fail
+from webapp.cli.console import Progress, fail, loads_protocols, settings_or_fail
 from webapp.histories import facts_of_stop
 from webapp.histories.jepsen import write_edn
 from webapp.histories.shiviz import write_shiviz
@@ -46,6 +46,7 @@ from webapp.store.log_store import Entry, RoomRow
 @click.option("--json", "as_json", is_flag=True, help="Print all changes as JSON lines.")
 @click.option("--edn", "export", flag_value="edn", help="Print the history of operations for Jepsen.")
 @click.option("--shiviz", "export", flag_value="shiviz", help="Print all messages for ShiViz.")
+@loads_protocols
 def run(
     what: str,
     until: float | None,
@@ -173,6 +174,7 @@ COUNT = click.IntRange(1, NODES_MAX)
 @click.option("--log", type=click.Path(dir_okay=False, path_type=Path), help="Save the counterexample's log.")
 @click.option("--json", "as_json", is_flag=True, help="Print a JSON object.")
 @click.option("--exit-code", is_flag=True, help="Exit with status 1 for a counterexample, or 3 at the limit of runs.")
+@loads_protocols
 def find(
     nodes: int | None,
     settings: tuple[str, ...],

@@ -3,10 +3,11 @@
 import gc
 import os
 import re
+from pathlib import Path
 
 import click
 
-from webapp.cli.console import fail, settings_or_fail
+from webapp.cli.console import fail, protocol_files, protocols_or_fail, settings_or_fail
 from webapp.server.backend import Backend, CannotServe
 from webapp.settings import ServerSettings
 
@@ -20,7 +21,8 @@ from webapp.settings import ServerSettings
     help="The port to listen on. 0 picks a free one. [default: PORT, or 8000]",
 )
 @click.option("--open", "opens", is_flag=True, help="Open the site in your browser.")
-def serve(host: str | None, port: int | None, opens: bool) -> None:
+@protocol_files()
+def serve(host: str | None, port: int | None, opens: bool, protocols: tuple[Path, ...]) -> None:
     """Start the server.
 
     Its other settings come from environment variables and /etc/quorumscope/quorumscope.env, such as QUORUMSCOPE_DATA
@@ -38,10 +40,16 @@ def serve(host: str | None, port: int | None, opens: bool) -> None:
     from webapp.lessons.experiment import BrokenLesson
     from webapp.server.lifecycle import run
 
+    strategies = protocols_or_fail(protocols or settings.protocols or ())
+
     def announce(address: str) -> None:
         click.echo(f"Quorumscope is at {address}  (press Ctrl+C to stop)")
+        home = f"{settings.site}/" if settings.site else address
+        sandboxes = [f"{home}sandbox?strategy={name}" for name in strategies]
+        for sandbox in sandboxes:
+            click.echo(f"Try your protocol at {sandbox}")
         if opens:
-            _open_browser(f"{settings.site}/" if settings.site else address)
+            _open_browser([*sandboxes, home][0])
 
     try:
         run(settings, backend, create_app, announce)

@@ -1,13 +1,15 @@
 """The result of a log: a cluster, its comparison cluster, if any, and the pace. It needs no store and no real clock."""
 
+import logging
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
+from contextlib import contextmanager, suppress
+from typing import TypeVar
 
 import msgspec
 from msgspec import Struct, structs
 
 from engine import Scenario, Simulation
-from engine.changes import Change, MessageState
+from engine.changes import Change, MessageState, NoteState
 from engine.checks.goal_tracker import LiveGoals
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.stale_reads import LiveStaleReads
@@ -18,6 +20,7 @@ from engine.snapshot import fork, without
 from engine.units import Us
 from webapp.rooms.commands import Compare, Pace, PaceCommand, Pause, RoomCommand, RunClock, Step
 from webapp.rooms.scenarios import scenario_of, with_settings
+from webapp.server.plugins import SOURCES, where
 from webapp.store.log_store import Entry, RoomRow
 
 # Limit for the events or changes in a slice of work: about a millisecond. With many patterns to match, there are fewer.
@@ -28,6 +31,7 @@ PATTERNS_PER_SLICE = 10
 MATCHES_PER_CHANGE = 4
 
 
+T = TypeVar("T")
 Route = tuple[str, str, str, str | None]
 
 # A log of this length replays in a few seconds. No one clicks this often in one room.
@@ -40,6 +44,8 @@ CATCH_UPS = 3
 
 _decoder: msgspec.json.Decoder[RoomCommand] = msgspec.json.Decoder(RoomCommand)
 
+_log = logging.getLogger(__name__)
+
 
 def route(simulation: Simulation, command: object) -> Route | None:
     """Return the type, source, target, and operation of the message that a command names, or None if there is none."""
@@ -47,6 +53,72 @@ def route(simulation: Simulation, command: object) -> Route | None:
     if not isinstance(message, MessageState):
         return None
     return message.type, message.source, message.target, message.operation
+
+
+@contextmanager
+def _refusing(*expected: type[Exception]) -> Iterator[None]:
+    """Log an unexpected error, and raise Refused("protocol_failed"). Visitors don't get its message."""
+    try:
+        yield
+    except (MemoryError, *expected):
+        raise
+    except (Exception, SystemExit) as error:
+        _log.exception("a protocol failed")
+        raise Refused(
+            "protocol_failed", error=" in ".join(filter(None, (type(error).__name__, where(error))))
+        ) from None
+
+
+class GuardedSimulation(Simulation):
+    """A simulation that an error in a protocol stops forever, with a note.
+
+    That's part of the run, so a replay stops at the same event, and you can still step back, branch, and share it.
+    """
+
+    _failure: dict[str, str | int] | None = None
+
+    @property
+    def next_event_us(self) -> Us | None:
+        # If ``expects`` fails here, it fails again when its timer is due.
+        with suppress(Exception):
+            return super().next_event_us
+        return self._schedule.next_us()
+
+    def check(self, command: Command) -> None:
+        if self._failure:
+            raise Refused("protocol_failed", None, **self._failure)
+        with _refusing(Refused):
+            super().check(command)
+
+    def _dispatch(self, event: object) -> None:
+        self._guard(super()._dispatch, event)
+
+    def _execute(self, command: Command) -> None:
+        self._guard(super()._execute, command)
+
+    def _guard(self, step: Callable[[T], None], subject: T) -> None:
+        lines = self._journal.lines
+        before = len(lines)
+        try:
+            with _refusing():
+                step(subject)
+                # The journal would only fail later, on a value that JSON doesn't have.
+                for _, entity, content in lines[before:]:
+                    msgspec.json.encode(content if isinstance(entity, str) else entity.state(content))  # type: ignore[arg-type]
+        except Refused as failed:
+            self._failure = failed.facts
+            del lines[before:]
+            self._journal.show(self.now_us, "", NoteState("protocol_failed", failed.facts))
+            while self._schedule.peek() is not None:
+                self._schedule.discard()
+
+
+def _simulation(scenario: Scenario, seed: int) -> Simulation:
+    """Create a simulation. It's only guarded if the operator has loaded protocols, because that takes time."""
+    if not SOURCES:
+        return Simulation(scenario, seed)
+    with _refusing(Refused):
+        return GuardedSimulation(scenario, seed)
 
 
 class MonitoredCluster:
@@ -119,7 +191,7 @@ class Comparison(MonitoredCluster):
             raise Refused("nothing_to_change", "settings")
         self._fixed: dict[str, None] = dict.fromkeys(named(settings))
         try:
-            super().__init__(Simulation(self._of(first.scenario, settings), first.seed))
+            super().__init__(_simulation(self._of(first.scenario, settings), first.seed))
         except Refused as refused:
             field = f"settings.{refused.field}" if refused.field else "settings"
             raise Refused(refused.code, field, **refused.facts) from None
@@ -174,7 +246,7 @@ class Run:
             Refused: other_engine, unknown_scenario, or a problem with the scenario or the settings.
         """
         scenario = with_settings(scenario_of(room.scenario, room.engine_version), settings or Configure())
-        self.first = MonitoredCluster(Simulation(scenario, room.seed))
+        self.first = MonitoredCluster(_simulation(scenario, room.seed))
         self.comparison: Comparison | None = None
         self.pace = Pace()
         self.work = 0

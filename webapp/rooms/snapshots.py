@@ -16,6 +16,7 @@ import msgspec
 from msgspec import Struct
 
 import engine
+from engine.cluster import PROTOCOLS
 from engine.snapshot import TooLarge, deserialize, serialize
 from webapp.rooms.commands import Pace
 from webapp.rooms.run import Run
@@ -78,8 +79,9 @@ def snapshot(run: Run, key: bytes) -> bytes | None:
 
 def restored(state: bytes, key: bytes, row: RoomRow, entries: Sequence[Entry]) -> Run | None:
     """Restore a run from a snapshot. Return None if it is damaged, has another key, or doesn't fit the log."""
+    modules = (*_MODULES, *(protocol.__module__ for protocol in PROTOCOLS.values()))
     try:
-        run = deserialize(zlib.decompressobj().decompress(state, SNAPSHOT_BYTES_MAX), key, _MODULES)
+        run = deserialize(zlib.decompressobj().decompress(state, SNAPSHOT_BYTES_MAX), key, modules)
         # A process that had lost the room may have continued it for a moment, without the commands of the new owner.
         later = entries[run.seq].at_us if run.seq < len(entries) else row.clock_us
     except Exception as error:

@@ -1,8 +1,49 @@
-"""The protocols of this process, as the pages see them."""
+"""Protocols from the operator's files (docs/WRITE_A_PROTOCOL.md). No code ever comes from a visitor."""
 
+import hashlib
+import sys
+import traceback
+from collections.abc import Iterable
+from pathlib import Path
+from types import ModuleType
 from typing import Any
 
 from engine.cluster import PROTOCOLS
+
+# The code of each loaded file, by its path. Child processes get this, because the file may have changed by then.
+SOURCES: dict[str, str] = {}
+
+
+class BadProtocol(Exception):
+    """A protocol's file can't be used. The message says where, and why."""
+
+
+def load_protocols(files: Iterable[Path]) -> list[str]:
+    """Run some files, and return the names of the protocols that they register. Raises BadProtocol."""
+    before = len(PROTOCOLS)
+    for file in map(str, dict.fromkeys(map(Path.resolve, files))):
+        known = len(PROTOCOLS)
+        try:
+            run_source(file, Path(file).read_text(encoding="utf-8"))
+        except (Exception, SystemExit) as error:
+            raise BadProtocol(f"{where(error) or file}: {type(error).__name__}: {error}") from error
+        if len(PROTOCOLS) == known:
+            raise BadProtocol(f"{file}: it registers no protocol. Put @register_protocol above its class.")
+    return list(PROTOCOLS)[before:]
+
+
+def run_source(file: str, source: str) -> None:
+    """Run a file's code as a module. Its name changes with the code, so a snapshot of older code doesn't fit."""
+    name = f"protocol_{hashlib.sha256(source.encode()).hexdigest()[:16]}"
+    module = sys.modules[name] = ModuleType(name)
+    module.__file__, SOURCES[file] = file, source
+    exec(compile(source, file, "exec"), vars(module))
+
+
+def where(error: BaseException) -> str:
+    """Return the last line of a loaded file that led to an error, such as "chain.py, line 7", or ""."""
+    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename in SOURCES]
+    return f"{Path(frames[-1].filename).name}, line {frames[-1].lineno}" if frames else ""
 
 
 def described_protocols() -> list[dict[str, Any]]:

@@ -16,6 +16,7 @@ from msgspec import Struct
 
 from engine.outcomes import Refused
 from webapp.server.jobs import Failure, Job, first
+from webapp.server.plugins import SOURCES
 from webapp.server.scheduling import CHECK_EVERY_S, FairQueue, Sender, Turn
 
 # How many long jobs can run at a time. Short ones have their own places, and one more. So an address can run two kinds
@@ -80,6 +81,7 @@ class Child:
         assert self._process.stdout is not None
         self._in: IO[bytes] = self._process.stdin
         self._out: IO[bytes] = self._process.stdout
+        self._preamble = msgspec.json.encode(SOURCES) + b"\n"
 
     @property
     def pid(self) -> int:
@@ -92,7 +94,8 @@ class Child:
     def lines(self, job: Job) -> Iterator[bytes]:
         """Send a job, and yield the lines of its output. If the process ends, so does the output."""
         with contextlib.suppress(BrokenPipeError):
-            self._in.write(job.encode() + b"\n")
+            self._in.write(self._preamble + job.encode() + b"\n")
+            self._preamble = b""
             self._in.flush()
         bytes_max = self._limits.line_megabytes * 1_000_000
         while (line := self._out.readline(bytes_max)).endswith(b"\n"):

@@ -11,7 +11,7 @@ from werkzeug.exceptions import HTTPException
 
 from engine.outcomes import Refused
 from webapp import __version__
-from webapp.i18n.catalog import Language, sentence
+from webapp.i18n.catalog import Language, all_words, sentence
 from webapp.i18n.languages import current_language
 from webapp.server.endpoints import NDJSON, error_body, translated
 from webapp.server.jobs import first
@@ -33,7 +33,7 @@ def page(name: str, boot: Mapping[str, Any] = {}, *, script: str | None = None, 
         script: The script is static/js/SCRIPT_page.js. By default, it has the page's name.
     """
     template, entry = f"{name}.html", f"js/{script or name}_page.js"
-    words, serverless = current_language().words, request.environ.get(SERVERLESS)
+    words, serverless = all_words(current_language()), request.environ.get(SERVERLESS)
     # Without a server, all pages share one script that has the words.
     topics = () if serverless else assets.topics(entry) | site().topics
     boot = {

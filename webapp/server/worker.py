@@ -1,4 +1,4 @@
-"""The child process. It reads jobs from stdin, and writes JSON lines to stdout.
+"""The child process. It reads the code of the protocols and then jobs from stdin, and writes JSON lines to stdout.
 
 ``python -m webapp.server.worker LIFELINE MEGABYTES SECONDS`` starts it with the limits for each job. The first field
 of a job's last line is ``done`` or ``error``.
@@ -20,6 +20,7 @@ from contextlib import suppress
 import msgspec
 
 from webapp.server.jobs import Answer, last_line
+from webapp.server.plugins import run_source
 from webapp.server.pool import OUT_OF_MEMORY
 
 # A lower priority than the server's, because frames are more urgent.
@@ -47,6 +48,8 @@ def main(lifeline: int, megabytes: int, processor_s: int) -> None:
             os._exit(0)
 
     try:
+        for file, source in msgspec.json.decode(sys.stdin.buffer.readline() or b"{}").items():
+            run_source(file, source)
         for line in sys.stdin.buffer:
             # The kernel counts from the start of the process.
             _limit(resource.RLIMIT_CPU, math.ceil(time.process_time()) + processor_s)

@@ -77,7 +77,7 @@ export class Messages {
     this.batches.begin(layout.dot);
     for (const { id, versions, until_us } of flights) {
       const version = until_us > at_us ? versionAt(versions, at_us) : null;
-      const dot = version?.fields && (this.dots.get(id) ?? this.enter(id, version.fields, places));
+      const dot = version?.fields && (this.dots.get(id) ?? this.enter(id, version.fields, places, timeline));
       if (!dot || !(isLaidOut || pathOf(dot.state, places))) continue;
       dot.round = this.round;
       if (dot.state !== version.fields) {
@@ -113,15 +113,15 @@ export class Messages {
     drawn.dot.setAttribute("transform", place);
   }
 
-  /** @param {string} id @param {MessageState} state @param {Places} places */
-  enter(id, state, places) {
+  /** @param {string} id @param {MessageState} state @param {Places} places @param {Picture["timeline"]} timeline */
+  enter(id, state, places, timeline) {
     if (!places.has(state.source) || !places.has(state.target)) return null;
     const origin = { x: 0, y: 0 };
     /** @type {Dot} */
     const dot = {
       id,
       state,
-      family: familyOf(state, places),
+      family: familyOf(state, places, timeline),
       from: origin,
       to: origin,
       at: { x: 0, y: 0 },
@@ -355,9 +355,14 @@ function shapeOf({ operation }, radius, width) {
   });
 }
 
-/** Return whose color a message has: its client's, or gossip's. @param {MessageState} state @param {Places} places */
-function familyOf({ operation, source, target }, places) {
-  return operation ? `client-${places.get(source)?.colorIndex ?? places.get(target)?.colorIndex ?? 0}` : "gossip";
+/**
+ * Return whose color a message has: its client's, even between two nodes, or gossip's.
+ * @param {MessageState} state @param {Places} places @param {Picture["timeline"]} timeline
+ */
+function familyOf({ operation, source, target }, places, timeline) {
+  if (!operation) return "gossip";
+  const client = timeline.at("operation", operation, Infinity)?.client ?? source;
+  return `client-${places.get(client)?.colorIndex ?? places.get(target)?.colorIndex ?? 0}`;
 }
 
 /** Return the text in a dot. @param {MessageState} state */

@@ -267,7 +267,7 @@ export function drawBadges(layers, badgesOf, radius, withText, isOutside) {
       return group;
     });
   const wide = (/** @type {Badge} */ badge) =>
-    (badge.mark ? 19 : 0) + (withText || !badge.mark ? badge.text.length * LETTER : 0) + 8;
+    (badge.mark ? 19 : badge.name === "role" ? 8 : 0) + (withText || !badge.mark ? badge.text.length * LETTER : 0) + 8;
   groups.attr("transform", (badge) => {
     const edge = onRing({ x: 0, y: 0 }, radius, badge.turn);
     const x = edge.x + (isOutside ? Math.sign(Math.round(edge.x)) * Math.max(0, wide(badge) / 2 - 9) : 0);

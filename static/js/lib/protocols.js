@@ -13,11 +13,11 @@
  */
 
 /** The default comes first. @type {Protocol[]} */
-export let protocols = [];
+export const protocols = [];
 
 /** @param {Protocol[]} all */
 export function useProtocols(all) {
-  protocols = all;
+  protocols.splice(0, protocols.length, ...all);
 }
 
 /** @param {Settings} cluster */
@@ -44,7 +44,7 @@ export function hasLeaderQuorum(cluster) {
   return protocolOf(cluster).has_leader && uses(cluster, "w");
 }
 
-/** Return true if a key can have several values at once, whose versions have no order. @param {Settings} cluster */
+/** Return true if a key can have several concurrent values, whose versions have no order. @param {Settings} cluster */
 export function hasSiblings(cluster) {
   return cluster?.versions === "vector" && uses(cluster, "versions");
 }

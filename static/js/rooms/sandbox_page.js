@@ -11,7 +11,11 @@ import { Scenarios } from "./settings/scenarios.js";
 /** @type {import("../app.js").Boot} */
 const boot = readBoot();
 
+// A new room can start with another protocol. The server prints such an address for each one that it loads.
+const strategy = boot.room || boot.run ? null : new URLSearchParams(location.search).get("strategy");
+
 const app = openPage(boot, boot, ({ joined }, { room, title }) => {
+  if (joined === null && strategy) void app.actions.configure({ strategy });
   addRecentRoom({ id: room, title });
   const path = `r/${room}`;
   if (joined === null) history.replaceState(null, "", withCurrentLanguage(path));

@@ -41,6 +41,7 @@ WRONG: list[tuple[str, str, str]] = [
     ("QUORUMSCOPE_WORKER", "ab", "one letter or digit"),
     ("QUORUMSCOPE_WORKER", "-", "one letter or digit"),
     ("QUORUMSCOPE_LESSONS", "/nowhere/at/all", "an existing folder"),
+    ("QUORUMSCOPE_PROTOCOLS", "/nowhere/at/all.py", "existing files"),
     ("QUORUMSCOPE_TRANSLATIONS", "/nowhere/at/all", "LC_MESSAGES"),
     ("QUORUMSCOPE_UNLOAD_AFTER", "0", "from 1 to 86400"),
     ("QUORUMSCOPE_KEEP_ROOMS", "for ever", "whole number"),
