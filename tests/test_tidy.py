@@ -130,17 +130,13 @@ def test_only_the_connection_uses_socket_io_and_drawings_do_not_use_the_connecti
 
 
 def test_scripts_only_import_from_their_own_and_lower_layers() -> None:
+    """Imports of types in JSDoc comments count, too. The generated protocol.d.ts imports nothing."""
+    relative = re.compile(r'(?:from |import |import\()"(\.[^"]+)(?<!/protocol\.js)"')
     imports = {
-        path: {
-            (path.parent / found).resolve()
-            for found in re.findall(
-                r'(?:from |import |import\()"(\.[^"]+)"', re.sub(r"/\*.*?\*/", "", path.read_text(), flags=re.S)
-            )
-        }
-        for path in SCRIPTS
+        path: {(path.parent / found).resolve() for found in relative.findall(path.read_text())} for path in SCRIPTS
     }
     for path, found in imports.items():
-        assert all(_layer(other) <= _layer(path) for other in found), path
+        assert [other for other in found if _layer(other) > _layer(path)] == [], path
     # Raises CycleError, which names the cycle.
     TopologicalSorter(imports).prepare()
 

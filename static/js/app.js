@@ -4,8 +4,8 @@
  * Parts draw what a view contains, and act only through `actions`. They know the app, but not each other.
  *
  * @import { Actions } from "./actions.js"
- * @import { Classroom } from "./classroom/classroom.js"
  * @import { Connection } from "./connection.js"
+ * @import { Classroom } from "./model/classroom.js"
  * @import { Playhead } from "./model/playhead.js"
  * @import { Scene } from "./model/scene.js"
  * @import { Selection } from "./model/selection.js"

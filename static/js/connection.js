@@ -1,7 +1,7 @@
 /**
  * The connection to the server: requests with their answers, and frames in order. No other file uses Socket.IO.
  *
- * @import { Classroom } from "./classroom/classroom.js"
+ * @import { Classroom } from "./model/classroom.js"
  * @import { Reconnect, Branches, Error as Refusal, Frame, Joined, RoomCommand } from "./protocol.js"
  */
 import { io } from "socket.io-client";
@@ -80,7 +80,7 @@ export class Connection {
     this.socket.on("branches", (/** @type {Branches} */ branches) => this.listeners.onBranches(branches));
     const { classroom } = this.where;
     if (classroom) {
-      classroom.line = this;
+      classroom.connection = this;
       for (const what of /** @type {const} */ ([
         "class",
         "own_view",
@@ -89,7 +89,7 @@ export class Connection {
         "agenda",
         "access_ended",
       ]))
-        this.socket.on(what, (/** @type {any} */ value) => classroom.take(what, value));
+        this.socket.on(what, (/** @type {any} */ value) => classroom.receive(what, value));
     }
     this.socket.on("error", (/** @type {Refusal} */ refusal) => this.listeners.onRefused(refusal));
   }
@@ -126,8 +126,8 @@ export class Connection {
   async enterClass(classroom) {
     const { room } = this;
     const answer = await this.call("enter", { token: classroom.token }, SHUT);
-    if (answer?.accepted) classroom.take("entered", answer);
-    if (SHUT.has(answer?.error?.code)) classroom.take("access_ended", answer.error);
+    if (answer?.accepted) classroom.receive("entered", answer);
+    if (SHUT.has(answer?.error?.code)) classroom.receive("access_ended", answer.error);
     // An update of the class may have led to another room before this answer.
     else if (answer && !answer.error && this.room && this.room === room)
       await this.join("join", { room: this.room }, ELSEWHERE);

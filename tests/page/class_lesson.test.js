@@ -256,7 +256,7 @@ test("the progress summary is accurate", () => {
   ];
   for (const [text, reached, finished] of cases) {
     const rows = [...reached.map((step) => row(step)), ...Array.from({ length: finished }, () => row(7, true))];
-    classroom.take("roster", { rows });
+    classroom.receive("roster", { rows });
     assert.equal(teacher.text("#progress-said"), text);
   }
 });

@@ -143,7 +143,7 @@ test("in a large class, only the rows of changed members are redrawn", () => {
   const { classroom } = page.app;
   const [row] = classroom.rows;
   const rows = Array.from({ length: 300 }, (_, i) => ({ ...row, id: `m${i}`, name: `Student ${i}` }));
-  classroom.take("roster", { rows });
+  classroom.receive("roster", { rows });
   const observer = new page.window.MutationObserver(() => {});
   observer.observe(page.one("#members-list"), {
     attributes: true,
@@ -151,7 +151,7 @@ test("in a large class, only the rows of changed members are redrawn", () => {
     childList: true,
     subtree: true,
   });
-  classroom.take("roster", { rows: rows.map((one) => (one.id === "m7" ? { ...one, here: !one.here } : one)) });
+  classroom.receive("roster", { rows: rows.map((one) => (one.id === "m7" ? { ...one, here: !one.here } : one)) });
   const changed = observer
     .takeRecords()
     .map(
@@ -172,7 +172,7 @@ test("a new code can also remove everyone who joined at the same time", async ()
     joined_ms: last.joined_ms - 240_000,
   }));
   const bots = Array.from({ length: 25 }, (_, i) => ({ ...last, id: i ? `m${900 + i}` : last.id }));
-  classroom.take("roster", { rows: [...earlier, ...bots] });
+  classroom.receive("roster", { rows: [...earlier, ...bots] });
   page.document.querySelector("[data-new-code]").click();
   const [none, jump, all, ...others] = page.texts("#prompt-choice option");
   assert.equal(none, "No one");

@@ -15,8 +15,8 @@ WEBAPP = ROOT / "webapp"
 
 @pytest.fixture(scope="module")
 def imports() -> dict[str, set[str]]:
-    """What each module imports, even if only for types or inside a function."""
-    graph = grimp.build_graph("webapp", cache_dir=None)
+    """What each module of the project imports, even if only for types or inside a function."""
+    graph = grimp.build_graph("engine", "quorumscope", "webapp", cache_dir=None)
     return {module: graph.find_modules_directly_imported_by(module) for module in graph.modules}
 
 
@@ -43,7 +43,7 @@ def test_there_are_few_layers_and_everything_is_in_one() -> None:
     assert not any(":" in layer for layer in contract["layers"])
 
 
-@pytest.mark.parametrize("depth", [2, 3, 9], ids=["packages", "subpackages", "modules"])
+@pytest.mark.parametrize("depth", [1, 2, 3, 9], ids=["roots", "packages", "subpackages", "modules"])
 def test_no_packages_or_modules_import_each_other(imports: dict[str, set[str]], depth: int) -> None:
     # Raises CycleError, which names the cycle.
     TopologicalSorter(between(imports, depth)).prepare()

@@ -2,8 +2,7 @@
  * Break it: the run pauses at each choice point, and the learner picks faults on the stage or with buttons. After each
  * pick, the engine plays the whole run again, so the picture shows what the fault really does.
  *
- * @import { Board, Game } from "./game.js"
- * @import { AttackResult, BreakChallenge, Fault } from "./model.js"
+ * @import { AttackResult, Board, BoardHost, BreakChallenge, Fault } from "./model.js"
  */
 import { html, nothing } from "lit";
 import { Playback } from "../draw/playback.js";
@@ -22,7 +21,7 @@ const SPARE_FAULTS = 2;
 
 /** @implements {Board} */
 export class AttackBoard {
-  /** @param {Game} game @param {BreakChallenge} challenge */
+  /** @param {BoardHost} game @param {BreakChallenge} challenge */
   constructor(game, challenge) {
     this.game = game;
     this.challenge = challenge;

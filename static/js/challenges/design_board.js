@@ -1,8 +1,7 @@
 /**
  * Build it: the learner buys settings, and then watches the search attack them.
  *
- * @import { Board, Game } from "./game.js"
- * @import { BuildChallenge, Design, Requirement } from "./model.js"
+ * @import { Board, BoardHost, BuildChallenge, Design, Requirement } from "./model.js"
  */
 import { html, live } from "lit";
 import { t } from "../lib/words.js";
@@ -15,7 +14,7 @@ const QUORUMS = ["w", "r"];
 
 /** @implements {Board} */
 export class DesignBoard {
-  /** @param {Game} game @param {BuildChallenge} challenge */
+  /** @param {BoardHost} game @param {BuildChallenge} challenge */
   constructor(game, challenge) {
     this.game = game;
     this.challenge = challenge;
@@ -46,7 +45,7 @@ export class DesignBoard {
     this.isTesting = true;
     game.draw();
     const result = await judge(this.challenge, design).finally(() => (this.isTesting = false));
-    await game.review(game.finish(design, result));
+    await game.replay(game.finish(design, result));
     game.focus(".challenge-result");
   }
 

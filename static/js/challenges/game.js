@@ -1,16 +1,7 @@
 /**
  * One challenge: its goal, the attempts, and how a solution compares with the best. The moves are up to its board.
  *
- * @import { Challenge, Result, Solution } from "./model.js"
- *
- * @typedef {{ whose: "yours" | "shared" | "best", solution: Solution, result: Result }} Attempt
- *
- * @typedef {object} Board where the learner makes an attempt. It passes it to `Game.finish`
- * @property {() => Promise<void>} start begins an attempt
- * @property {() => unknown} rules a template below the goal
- * @property {() => unknown} picture
- * @property {() => unknown} controls
- * @property {(solution: any, result: any) => string[]} moves a solution in words
+ * @import { Attempt, Board, Challenge, Result, Solution } from "./model.js"
  */
 import { html, nothing } from "lit";
 import { createElement, toast } from "../lib/dom.js";
@@ -49,7 +40,7 @@ export class Game {
     if (!challenge.slug && !(await judge(challenge, challenge.best)).won)
       throw new Error("the best solution doesn't win");
     await this.board.start();
-    if (solution) await this.review({ whose: "shared", solution, result: await judge(challenge, solution) });
+    if (solution) await this.replay({ whose: "shared", solution, result: await judge(challenge, solution) });
     this.draw();
   }
 
@@ -79,7 +70,7 @@ export class Game {
   }
 
   /** Replay an attempt step by step. @param {Attempt} attempt */
-  async review(attempt) {
+  async replay(attempt) {
     this.shown = attempt;
     if (!this.compared.includes(attempt)) this.compared = attempt.result.won ? [attempt] : [];
     this.isReplaying = true;
@@ -93,7 +84,7 @@ export class Game {
     /** @type {Attempt} */
     const best = { whose: "best", solution, result: await judge(this.challenge, solution) };
     this.compared = [...this.compared.filter(({ whose }) => whose !== "best"), best];
-    await this.review(best);
+    await this.replay(best);
   }
 
   async retry() {
@@ -156,7 +147,7 @@ export class Game {
       <h2>${t(`challenges.whose.${attempt.whose}`)}</h2>
       <p class="soft">${this.scoreText(attempt)}</p>
       <ul>${this.board.moves(attempt.solution, attempt.result).map((move) => html`<li>${move}</li>`)}</ul>
-      ${this.button("challenges.replay", () => this.review(attempt))}
+      ${this.button("challenges.replay", () => this.replay(attempt))}
     </div>`;
     return html`<div class="card">
       <div class="challenge-solutions">${this.compared.map(side)}</div>
@@ -170,7 +161,7 @@ export class Game {
     const hint = textOf(this.challenge, "hint");
     const row = (/** @type {Attempt} */ attempt) => html`<li data-won=${attempt.result.won}>
       <p><strong>${attempt.result.won ? "✓" : "✗"} ${this.scoreText(attempt)}</strong> <span class="soft">${this.board.moves(attempt.solution, attempt.result).join(" · ")}</span></p>
-      ${this.button("challenges.replay", () => this.review(attempt), "quiet")}
+      ${this.button("challenges.replay", () => this.replay(attempt), "quiet")}
     </li>`;
     return html`<div class="card">
       <h2>${t("challenges.attempts")}</h2>

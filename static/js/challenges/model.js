@@ -22,6 +22,24 @@
  * @typedef {{ won: boolean, score: number, feedback: Sentence, walkthrough: Walkthrough }} Result
  * @typedef {{ at_us: number, turn: number, options: Fault[] }} ChoicePoint
  * @typedef {Result & { points: ChoicePoint[], changes: Change[], ends_us: number }} AttackResult
+ *
+ * @typedef {{ whose: "yours" | "shared" | "best", solution: Solution, result: Result }} Attempt
+ *
+ * @typedef {object} Board where the learner makes an attempt. It passes it to `BoardHost.finish`
+ * @property {() => Promise<void>} start begins an attempt
+ * @property {() => unknown} rules a template below the goal
+ * @property {() => unknown} picture
+ * @property {() => unknown} controls
+ * @property {(solution: any, result: any) => string[]} moves a solution in words
+ *
+ * @typedef {object} BoardHost what a board needs of its game
+ * @property {Attempt | null} shown the finished attempt on screen; null: the learner is playing
+ * @property {(action: () => unknown) => void} act handles input in order, and then draws
+ * @property {(code: string, action: () => unknown, style?: string) => unknown} button returns a template
+ * @property {(solution: Solution, result: Result) => Attempt} finish records an attempt, and shows its result
+ * @property {(attempt: Attempt) => Promise<void>} replay
+ * @property {(selector: string) => void} focus
+ * @property {() => void} draw
  */
 import { send } from "../lib/http.js";
 import { readStored, writeStored } from "../lib/storage.js";

@@ -3,8 +3,8 @@
  * they're paused, and what the projector shows.
  *
  * @import { App } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  * @import { Prompt } from "./prompt.js"
  */
 import { closePops } from "../lib/dialogs.js";

@@ -2,13 +2,12 @@
  * What all class pages start with: the access token, the class, and an app that shows the class's room.
  *
  * @import { App, Boot } from "../app.js"
- * @import { Connection } from "../connection.js"
- * @import { AgendaItem, ClassCommand, ClassView, Error as Refusal, OwnView, Roster, TeacherView } from "../protocol.js"
  * @import { Held, Role } from "./access_tokens.js"
  *
- * @typedef {"class" | "own_view" | "teacher_view" | "roster" | "agenda" | "entered" | "access_ended"} News
+ * @typedef {{ label: string, go: (() => unknown) | null }} Move a button of the teacher's; go null: wait
  */
 import { withCurrentLanguage } from "../lib/http.js";
+import { Classroom } from "../model/classroom.js";
 import { openPage } from "../page.js";
 import { knownClasses, storeToken, tokenFor, tokenInAddress } from "./access_tokens.js";
 
@@ -88,70 +87,3 @@ export const TYPED = new Set([
   "few_choices",
   "not_a_number",
 ]);
-
-/** The class, as the server last described it. Other parts listen for its changes. */
-export class Classroom {
-  /**
-   * @param {string} id
-   * @param {string} token the access token
-   * @param {boolean} isAudience whether any worker of the site can serve it
-   */
-  constructor(id, token, isAudience) {
-    this.id = id;
-    this.token = token;
-    this.isAudience = isAudience;
-    /** @type {Connection | null} */
-    this.line = null;
-    /** @type {ClassView | null} */
-    this.classView = null;
-    /** @type {OwnView | null} */
-    this.ownView = null;
-    /** @type {TeacherView | null} */
-    this.teacherView = null;
-    /** The members. Only the teacher and assistants get them. @type {Roster["rows"]} */
-    this.rows = [];
-    /** @type {Roster | null} */
-    this.roster = null;
-    /** The plan. Only staff get it. @type {AgendaItem[]} */
-    this.agenda = [];
-    /** The page's own clock, in ms. */
-    this.clock = () => 0;
-    /** How far the server's clock is ahead of it. @type {number | null} */
-    this.offset_ms = null;
-    /** Why the page was removed from the class; null: it wasn't. @type {Refusal | null} */
-    this.accessError = null;
-    /** @type {{ kinds: News[], listener: (what: News) => void }[]} */
-    this.listeners = [];
-  }
-
-  /** @param {News} what @param {any} value */
-  take(what, value) {
-    if (what === "class") this.classView = value;
-    else if (what === "own_view") this.ownView = value;
-    else if (what === "teacher_view") this.teacherView = value;
-    else if (what === "roster") [this.roster, this.rows] = [value, value.rows];
-    else if (what === "agenda") this.agenda = value.items;
-    else if (what === "entered") this.offset_ms = value.now_ms - this.clock();
-    else this.accessError = value;
-    for (const { kinds, listener } of this.listeners) if (kinds.includes(what)) listener(what);
-  }
-
-  /** Return the server's time in ms since 1970, or 0 until the page has entered the class. */
-  now_ms() {
-    return this.offset_ms === null ? 0 : this.offset_ms + this.clock();
-  }
-
-  /** @param {News[]} kinds @param {(what: News) => void} listener */
-  on(kinds, listener) {
-    this.listeners.push({ kinds, listener });
-  }
-
-  /**
-   * Send a command. Its effect arrives with the next update, and the page shows refusals.
-   * @param {ClassCommand} command
-   * @returns {Promise<any>} null: no answer
-   */
-  do(command) {
-    return this.line ? this.line.call("class", { command }) : Promise.resolve(null);
-  }
-}

@@ -5,8 +5,8 @@
  * frames, so a hidden page requests nothing.
  *
  * @import { App, Part } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { Frame, RosterRow } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  * @import { StudentCluster, Visiting } from "./student_clusters.js"
  */
 import { html, nothing, repeat } from "lit";

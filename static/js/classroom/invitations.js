@@ -2,7 +2,7 @@
  * Invitations to a class: the join code, and access links for assistants, for the projector, and for the owner's other
  * devices.
  *
- * @import { Classroom } from "./classroom.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { Prompt } from "./prompt.js"
  */
 import { startDialog } from "../lib/dialogs.js";

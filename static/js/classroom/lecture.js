@@ -3,11 +3,10 @@
  * comes next.
  *
  * @import { App, Part } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { AgendaItem, ClassCommand, ClassView } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
+ * @import { Move } from "./classroom.js"
  * @import { TaughtLesson } from "./lesson_teaching.js"
- *
- * @typedef {{ label: string, go: (() => unknown) | null }} Move a button; go null: wait
  */
 import { html, nothing, render } from "lit";
 import { byId, setText } from "../lib/dom.js";

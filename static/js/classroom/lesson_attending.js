@@ -4,8 +4,8 @@
  *
  * @import { App, LessonPlan, LessonStep, Part } from "../app.js"
  * @import { Known } from "../lessons/progress.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { Joined, OwnView, PollView } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  * @import { OwnAnswer } from "./own_answer.js"
  */
 import { Course } from "../lessons/course.js";

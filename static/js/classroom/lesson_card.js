@@ -1,7 +1,7 @@
 /**
  * The lesson's card in a class. The teacher sets the step for everyone.
  *
- * @import { Classroom } from "./classroom.js"
+ * @import { Classroom } from "../model/classroom.js"
  */
 import { Card } from "../lessons/card.js";
 import { setText } from "../lib/dom.js";

@@ -2,8 +2,8 @@
  * Teach a lesson: the card sets the class's step, and the class cluster is the lesson's.
  *
  * @import { App, LessonPlan, LessonSummary, Part } from "../app.js"
- * @import { Classroom } from "./classroom.js"
- * @import { Move } from "./lecture.js"
+ * @import { Classroom } from "../model/classroom.js"
+ * @import { Move } from "./classroom.js"
  */
 import { html, render } from "lit";
 import { Course } from "../lessons/course.js";

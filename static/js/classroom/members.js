@@ -2,8 +2,8 @@
  * The members: who is here, whose hand is raised, where they are, and what the teacher can do for them.
  *
  * @import { App } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView, Roster } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  * @import { Prompt } from "./prompt.js"
  *
  * @typedef {Roster["rows"][number]} Row

@@ -1,8 +1,8 @@
 /**
  * The class at a glance: one square per student, and a list of only the students who need the teacher.
  *
+ * @import { Classroom } from "../model/classroom.js"
  * @import { PendingJoin, StudentNeed, RosterRow } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  */
 import { html, nothing, repeat } from "lit";
 import { byId, setText } from "../lib/dom.js";

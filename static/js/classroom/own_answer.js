@@ -2,8 +2,8 @@
  * A student's answers. The browser stores each one until the server has it, so it survives a lost connection and a
  * reload.
  *
+ * @import { Classroom } from "../model/classroom.js"
  * @import { AnswerQuestion } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  */
 import { readStored, writeStored } from "../lib/storage.js";
 import { t } from "../lib/words.js";
@@ -99,7 +99,7 @@ export class OwnAnswer {
     if (this.isSending || !command || this.classroom.accessError) return;
     clearTimeout(this.retry);
     this.isSending = true;
-    const answer = await this.classroom.line?.call("class", { command }, EXPECTED);
+    const answer = await this.classroom.connection?.call("class", { command }, EXPECTED);
     this.isSending = false;
     const error = answer?.error;
     this.hasFailed = !answer || Boolean(error?.retry_s) || TEMPORARY.has(error?.code);

@@ -2,8 +2,8 @@
  * A student answers the teacher's question, and sees the results.
  *
  * @import { App, Part } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { PollView } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  * @import { OwnAnswer } from "./own_answer.js"
  * @import { PollTexts } from "./poll_results.js"
  */

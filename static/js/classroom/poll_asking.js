@@ -2,9 +2,9 @@
  * The teacher's card for the current question: its steps, the answers so far, some advice, and what comes next.
  *
  * @import { App, Part } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { ClassCommand, PollView, PollTally } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
- * @import { Move } from "./lecture.js"
+ * @import { Move } from "./classroom.js"
  * @import { Proposal, Since } from "./poll_questions.js"
  */
 import { html, nothing, render } from "lit";

@@ -2,8 +2,8 @@
  * The dialog for asking during class: the teacher's own question, or one that fits the current run, with one click.
  *
  * @import { App } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { AskQuestion } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  * @import { Question } from "./poll_questions.js"
  */
 import { html, keyed, render } from "lit";

@@ -1,8 +1,8 @@
 /**
  * What all pages of a class show about a question: its step, its timer, and its answer in the picture.
  *
+ * @import { Classroom } from "../model/classroom.js"
  * @import { PollView } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  */
 import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";

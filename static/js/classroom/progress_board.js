@@ -3,8 +3,8 @@
  * together.
  *
  * @import { App } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView, RosterRow } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  */
 import { html, nothing, render, repeat } from "lit";
 import { startDialog } from "../lib/dialogs.js";

@@ -3,9 +3,9 @@
  * The current question is next to it.
  *
  * @import { App, Part, View } from "../app.js"
- * @import { SpaceTime } from "../rooms/time/spacetime.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
+ * @import { SpaceTime } from "../rooms/time/spacetime.js"
  */
 import { html, render } from "lit";
 import { ELSEWHERE } from "../connection.js";

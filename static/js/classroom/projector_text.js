@@ -2,8 +2,8 @@
  * The words on the projector: what the class is looking at, and the question, the lesson's step, or the plan's note.
  *
  * @import { App, Part } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView, PollView } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  */
 import { html, nothing, render } from "lit";
 import { showNumbers } from "../lessons/experiment.js";

@@ -2,8 +2,8 @@
  * A dialog that asks for a line of text, a choice, or confirmation. Refusals appear under the field.
  *
  * @import { App } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { ClassCommand } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  *
  * @typedef {object} Question
  * @property {string} title
@@ -86,7 +86,7 @@ export class Prompt {
     const { question } = this;
     if (!question || this.go.disabled) return;
     this.go.disabled = true;
-    const answer = await this.classroom.line?.call(
+    const answer = await this.classroom.connection?.call(
       "class",
       { command: question.command(this.field.value, this.choice.value) },
       TYPED,

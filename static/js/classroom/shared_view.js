@@ -3,8 +3,8 @@
  * it, and the students' and the projector's pages follow.
  *
  * @import { App, Part } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { Joined, ShareView, TeacherView as Shared } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  */
 /** Shortest time between two reports of what the teacher looks at. */
 const REPORT_EVERY_MS = 100;

@@ -2,8 +2,8 @@
  * The students' clusters, and the bar above one that the teacher has opened: whose it is, and what to do with it.
  *
  * @import { App, Part } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView, RosterRow } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  * @import { Prompt } from "./prompt.js"
  * @import { TeacherView } from "./shared_view.js"
  *

@@ -4,8 +4,8 @@
  * The server enforces the rules (webapp/classroom/permissions.py). The page follows them to offer only what works.
  *
  * @import { App, Part, Permission } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView, OwnView } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  */
 import { byId } from "../lib/dom.js";
 import { t } from "../lib/words.js";
@@ -58,7 +58,7 @@ export class AssignedRoom {
       return true;
     }
     if (ownView.room === null) {
-      const answer = await classroom.line?.call("class", { command: { type: "request_place" } }, ELSEWHERE);
+      const answer = await classroom.connection?.call("class", { command: { type: "request_place" } }, ELSEWHERE);
       this.retryUnless(Boolean(answer && !answer.error), ownView, answer?.error?.retry_s);
     } else if (ownView.room !== app.connection.room) {
       const { connection } = app;

@@ -3,8 +3,8 @@
  * to see, it says why, and where to go next.
  *
  * @import { App, Part } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView, OwnView } from "../protocol.js"
- * @import { Classroom } from "./classroom.js"
  */
 import { startDialog } from "../lib/dialogs.js";
 import { byId, setText, toast } from "../lib/dom.js";
@@ -132,7 +132,11 @@ function startOwnName(app, classroom) {
   });
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
-    const answer = await classroom.line?.call("class", { command: { type: "change_name", name: field.value } }, TYPED);
+    const answer = await classroom.connection?.call(
+      "class",
+      { command: { type: "change_name", name: field.value } },
+      TYPED,
+    );
     if (answer && !answer.error) dialog.close();
     else showProblem(answer?.error.sentence ?? t("classroom.no_answer"));
   });
@@ -164,7 +168,7 @@ function startDeviceForm(classroom) {
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
     const number = Number(byId("device-number", HTMLInputElement).value);
-    const answer = await classroom.line?.call("class", { command: { type: "confirm_device", number } }, TYPED);
+    const answer = await classroom.connection?.call("class", { command: { type: "confirm_device", number } }, TYPED);
     setText(byId("device-problem", HTMLElement), answer ? (answer.error?.sentence ?? "") : t("classroom.no_answer"));
     if (!answer?.accepted) return;
     form.reset();

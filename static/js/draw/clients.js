@@ -3,7 +3,7 @@
  *
  * @import { Selection } from "../model/selection.js"
  * @import { Layout, Point } from "./geometry.js"
- * @import { Mark } from "./stage.js"
+ * @import { Mark } from "./stage_types.js"
  * @import { Selection as Drawn } from "d3-selection"
  *
  * @typedef {import("../model/scene.js").SceneClient & { word: string }} SceneClient word: the outcome to show

@@ -3,7 +3,7 @@
  *
  * @import { LinkState } from "../protocol.js"
  * @import { Point } from "./geometry.js"
- * @import { Mark, Picture } from "./stage.js"
+ * @import { Mark, Picture } from "./stage_types.js"
  *
  * @typedef {object} Line
  * @property {string} id

@@ -8,7 +8,7 @@
  * @import { Flight, Version } from "../model/timeline.js"
  * @import { MessageState } from "../protocol.js"
  * @import { Point } from "./geometry.js"
- * @import { Picture, Places } from "./stage.js"
+ * @import { Picture, Places } from "./stage_types.js"
  *
  * @typedef {object} Dot a message in flight
  * @property {string} id

@@ -5,7 +5,7 @@
  * @import { SceneNode } from "../model/scene.js"
  * @import { Selection } from "../model/selection.js"
  * @import { Layout, Point } from "./geometry.js"
- * @import { Mark } from "./stage.js"
+ * @import { Mark } from "./stage_types.js"
  * @import { Selection as Drawn } from "d3-selection"
  *
  * @typedef {object} Badge

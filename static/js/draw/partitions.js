@@ -3,7 +3,7 @@
  * links that are cut.
  *
  * @import { Layout, Point } from "./geometry.js"
- * @import { Layer, Mark, Place, Places } from "./stage.js"
+ * @import { Layer, Mark, Place, Places } from "./stage_types.js"
  */
 import { t } from "../lib/words.js";
 import { around, between, distance, footOn, hull } from "./geometry.js";

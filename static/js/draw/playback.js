@@ -2,7 +2,7 @@
  * A stage that plays parts of a finished run, at a steady number of events per second.
  *
  * @import { Timeline } from "../model/timeline.js"
- * @import { Handlers } from "./stage.js"
+ * @import { Handlers } from "./stage_types.js"
  */
 import { sceneAt } from "../model/scene.js";
 import { Selection } from "../model/selection.js";

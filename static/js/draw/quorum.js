@@ -3,7 +3,7 @@
  * returned.
  *
  * @import { Part } from "../model/quorums.js"
- * @import { Mark, Picture, Place } from "./stage.js"
+ * @import { Mark, Picture, Place } from "./stage_types.js"
  */
 import { t } from "../lib/words.js";
 import { partsIn } from "../model/quorums.js";

@@ -5,9 +5,13 @@
  *
  * @import { Kind } from "../model/selection.js"
  * @import { Point } from "./geometry.js"
- * @import { Handlers, Places, Stage } from "./stage.js"
+ * @import { Messages } from "./messages.js"
+ * @import { Handlers, Places } from "./stage_types.js"
  *
  * @typedef {{ kind: Kind, id: string }} Thing
+ *
+ * @typedef {{ svg: SVGSVGElement, messages: Messages, places: Places, times: number }} Surface what input needs of
+ *   the stage. times: pixels per unit of the drawing
  */
 import { cross, distance } from "./geometry.js";
 import { mark } from "./svg.js";
@@ -20,7 +24,7 @@ const REACH = { mouse: 5, finger: 12 };
 const THINGS = "[data-message], [data-node], [data-client], [data-link], [data-why]";
 
 export class StageInput {
-  /** @param {Stage} stage @param {Handlers} handlers */
+  /** @param {Surface} stage @param {Handlers} handlers */
   constructor(stage, handlers) {
     this.stage = stage;
     this.handlers = handlers;

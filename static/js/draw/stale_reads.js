@@ -4,7 +4,7 @@
  *
  * @import { Entry } from "../model/quorums.js"
  * @import { Point } from "./geometry.js"
- * @import { Mark, Picture, Place } from "./stage.js"
+ * @import { Mark, Picture, Place } from "./stage_types.js"
  */
 import { t } from "../lib/words.js";
 import { outcomeOf, staleText } from "../model/descriptions.js";

@@ -1,8 +1,8 @@
 /**
  * A small picture of another room's current state.
  *
- * @import { App, View } from "../app.js"
  * @import { Frame } from "../protocol.js"
+ * @import { Shown } from "./stage_types.js"
  */
 import { createElement } from "../lib/dom.js";
 import { sceneAt } from "../model/scene.js";
@@ -11,12 +11,12 @@ import { Timeline } from "../model/timeline.js";
 import { Stage } from "./stage.js";
 
 export class Thumbnail {
-  /** @param {App} app */
+  /** @param {{ key: string }} app it has the key that the picture is about */
   constructor(app) {
     this.app = app;
     this.box = createElement("div", "thumbnail");
     this.box.setAttribute("aria-hidden", "true");
-    /** @type {View | null} */
+    /** @type {Shown | null} */
     this.view = null;
     this.stage = new Stage(this.box, { onResize: () => this.draw() }, { isSmall: true });
   }
@@ -27,13 +27,13 @@ export class Thumbnail {
     this.draw();
   }
 
-  /** @param {Frame} frame @returns {View | null} */
+  /** @param {Frame} frame @returns {Shown | null} */
   viewOf(frame) {
     const timeline = new Timeline();
     const at_us = frame.now_us;
     timeline.begin(frame.changes, at_us);
     const scene = sceneAt(timeline, at_us, this.app.key);
-    return scene && { at_us, isLive: false, isMoving: false, timeline, scene, other: null, selection: new Selection() };
+    return scene && { at_us, isMoving: false, timeline, scene, selection: new Selection() };
   }
 
   draw() {

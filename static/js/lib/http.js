@@ -12,7 +12,10 @@ export function useToken(accessToken) {
   token = accessToken;
 }
 
-/** If set, it answers instead of the server. @type {import("../local/engine.js").LocalEngine | null} */
+/**
+ * If set, it answers instead of the server (local/engine.js).
+ * @type {{ fetch(path: string, request?: RequestInit): Promise<Response>, socket(): object } | null}
+ */
 export let engine = null;
 
 /** @param {typeof engine} local */

@@ -74,7 +74,7 @@ export class Stages {
   constructor(app) {
     this.app = app;
     this.row = byId("stages", HTMLElement);
-    /** @type {import("../draw/stage.js").Handlers} */
+    /** @type {import("../draw/stage_types.js").Handlers} */
     this.handlers = {
       onSelect: (kind, id) => app.selection.select(kind, id),
       onNothing: () => app.selection.clear(),

@@ -1,7 +1,7 @@
 /**
  * Show the class's activity in the element #activity. Its views are loaded when the first activity starts.
  *
- * @import { Classroom } from "../classroom.js"
+ * @import { Classroom } from "../../model/classroom.js"
  * @typedef {"phone" | "teacher" | "projector"} Screen
  */
 import { nothing } from "lit";

@@ -1,8 +1,8 @@
 /**
  * An activity on a student's phone, on the teacher's page, and on the projector.
  *
+ * @import { Classroom } from "../../model/classroom.js"
  * @import { ActivityView, GroupView } from "../../protocol.js"
- * @import { Classroom } from "../classroom.js"
  * @import { Overview, Send } from "./pieces.js"
  */
 import { html, nothing } from "lit";

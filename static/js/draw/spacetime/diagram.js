@@ -2,24 +2,10 @@
  * The space-time diagram of a cluster: a lane for each client and node, with time from left to right. It draws only a
  * window of the run.
  *
- * @import { Thing } from "../../model/selection.js"
  * @import { Timeline } from "../../model/timeline.js"
  * @import { VerdictState } from "../../protocol.js"
  * @import { Event } from "./causality.js"
- * @import { Lanes } from "./layout.js"
- *
- * @typedef {object} Window what to draw, and where
- * @property {TimeScale} scale
- * @property {Lanes} lanes
- * @property {number} from the left edge, in pixels of the scale
- * @property {number} to the right edge
- * @property {number} visibleFrom where the visible part starts. The text of earlier events starts there, too
- * @property {number} now_us where events without an end stop
- * @property {string} of the key that the picture is about
- * @property {Thing | null} selected
- * @property {readonly string[]} witness the operations that prove a violation
- * @property {(operation: string) => string | undefined} clientOf
- * @property {string} key identifies the window: if it's the same, so is the window
+ * @import { Lanes, Window } from "./layout.js"
  */
 import { t } from "../../lib/words.js";
 import { mark, px } from "../svg.js";

@@ -4,8 +4,7 @@
  *
  * @import { Timeline } from "../../model/timeline.js"
  * @import { LinkState, NodeState } from "../../protocol.js"
- * @import { Window } from "./diagram.js"
- * @import { Lane } from "./layout.js"
+ * @import { Lane, Window } from "./layout.js"
  *
  * @typedef {[tag: "path" | "rect" | "text", attributes: Record<string, string | number>, text?: string]} Shape
  *

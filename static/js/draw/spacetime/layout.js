@@ -2,6 +2,7 @@
  * The layout of the space-time diagram: moments from left to right, and a lane for each client and node from top to
  * bottom, including nodes that have left.
  *
+ * @import { Thing } from "../../model/selection.js"
  * @import { Timeline } from "../../model/timeline.js"
  *
  * @typedef {object} Lane
@@ -18,6 +19,19 @@
  * @property {number} top
  * @property {number} bottom
  * @property {string} key identifies the layout: if it's the same, so are the lanes
+ *
+ * @typedef {object} Window what to draw, and where
+ * @property {TimeScale} scale
+ * @property {Lanes} lanes
+ * @property {number} from the left edge, in pixels of the scale
+ * @property {number} to the right edge
+ * @property {number} visibleFrom where the visible part starts. The text of earlier events starts there, too
+ * @property {number} now_us where events without an end stop
+ * @property {string} of the key that the picture is about
+ * @property {Thing | null} selected
+ * @property {readonly string[]} witness the operations that prove a violation
+ * @property {(operation: string) => string | undefined} clientOf
+ * @property {string} key identifies the window: if it's the same, so is the window
  */
 import { countUntil } from "../../model/timeline.js";
 

@@ -6,8 +6,7 @@
  * @import { Flight } from "../../model/timeline.js"
  * @import { MessageState } from "../../protocol.js"
  * @import { Ending, Turn } from "./causality.js"
- * @import { Window } from "./diagram.js"
- * @import { Lane } from "./layout.js"
+ * @import { Lane, Window } from "./layout.js"
  *
  * @typedef {{ x: number, y: number }} Point
  */

@@ -4,8 +4,7 @@
  *
  * @import { Timeline, Version } from "../../model/timeline.js"
  * @import { OperationState } from "../../protocol.js"
- * @import { Window } from "./diagram.js"
- * @import { Lane } from "./layout.js"
+ * @import { Lane, Window } from "./layout.js"
  *
  * @typedef {object} Box
  * @property {string} id

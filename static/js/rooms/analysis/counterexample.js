@@ -3,9 +3,9 @@
  *
  * @import { App } from "../../app.js"
  * @import { ClusterState } from "../../protocol.js"
- * @import { Row } from "../settings/guarantees.js"
  * @import { Walkthrough } from "./walkthrough.js"
  *
+ * @typedef {{ name: string, holds: "yes" | "no" | "unproven", reason: string, count: number }} Row a guarantee
  * @typedef {{ settings: Partial<ClusterState>, price: Row[], run: Walkthrough }} Fix
  */
 import { html, nothing } from "lit";

@@ -41,11 +41,7 @@ export class Inspector {
      * @type {Set<string>}
      */
     this.open = new Set();
-    /**
-     * What the user is doing with this thing: the disabled button whose explanation they're reading, and for a link,
-     * the direction that the sliders apply to, and the slider that they're moving.
-     * @type {{ explained?: string, way?: string, slider?: { fault: string, percent: string } }}
-     */
+    /** @type {import("./inspector_things.js").CardInput} */
     this.input = {};
     /**
      * Whether to keep the card closed, because the user is working with the list of deliveries and the card would push

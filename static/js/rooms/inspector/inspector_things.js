@@ -4,10 +4,20 @@
  * @import { App, View } from "../../app.js"
  * @import { Thing } from "../../model/selection.js"
  * @import { Inspection, NodeState, RecordState } from "../../protocol.js"
- * @import { Inspector } from "./inspector.js"
  * @import { Action } from "./thing_actions.js"
  *
  * @typedef {{ summary: string, body?: unknown }} Details
+ *
+ * @typedef {{ explained?: string, way?: string, slider?: { fault: string, percent: string } }} CardInput what the user
+ *   is doing with a thing: the disabled button whose explanation they're reading, and for a link, the direction that
+ *   the sliders apply to, and the slider that they're moving
+ *
+ * @typedef {object} Card what the details need of the inspector
+ * @property {App} app
+ * @property {Set<string>} open the names of the expanded sections
+ * @property {CardInput} input
+ * @property {() => void} redraw
+ * @property {() => Promise<void>} enter moves the focus into the card
  */
 
 import { html, keyed, live, nothing, repeat } from "lit";
@@ -27,11 +37,11 @@ const FAULTS = /** @type {const} */ (["loss", "duplicate", "reorder"]);
 
 /**
  * Return a thing's details; null: it doesn't exist at this moment.
- * @type {Record<Thing["kind"], (card: Inspector, view: View, thing: Thing) => Details | null>}
+ * @type {Record<Thing["kind"], (card: Card, view: View, thing: Thing) => Details | null>}
  */
 export const THINGS = { node, client, message, link, operation };
 
-/** @param {Inspector} card @param {View} view @param {Thing} thing */
+/** @param {Card} card @param {View} view @param {Thing} thing */
 function node(card, view, thing) {
   const { id } = thing;
   const { scene } = view;
@@ -57,7 +67,7 @@ function node(card, view, thing) {
   };
 }
 
-/** @param {Inspector} card @param {View} view @param {Thing} thing */
+/** @param {Card} card @param {View} view @param {Thing} thing */
 function client(card, view, thing) {
   const { id } = thing;
   const found = view.scene.clients.find((one) => one.id === id);
@@ -81,7 +91,7 @@ function client(card, view, thing) {
   };
 }
 
-/** @param {Inspector} card @param {View} view @param {Thing} thing */
+/** @param {Card} card @param {View} view @param {Thing} thing */
 function message(card, view, thing) {
   const { timeline, at_us, selection } = view;
   const state = timeline.at("message", thing.id, at_us);
@@ -111,7 +121,7 @@ function message(card, view, thing) {
   };
 }
 
-/** @param {Inspector} card @param {View} view @param {Thing} thing */
+/** @param {Card} card @param {View} view @param {Thing} thing */
 function link(card, view, thing) {
   const [source, target] = endsOf(thing.id);
   const actors = actorsOf(view.scene);
@@ -134,7 +144,7 @@ function link(card, view, thing) {
   };
 }
 
-/** Quorums explain an operation, in why.js. @param {Inspector} _card @param {View} view @param {Thing} thing */
+/** Quorums explain an operation, in why.js. @param {Card} _card @param {View} view @param {Thing} thing */
 function operation(_card, { timeline, at_us }, { id }) {
   const state = timeline.at("operation", id, at_us);
   return state && { summary: what(state) };
@@ -143,7 +153,7 @@ function operation(_card, { timeline, at_us }, { id }) {
 /**
  * A thing's actions as buttons: the common ones in a row, the others in an expandable section with other settings.
  * Disabled buttons stay focusable, so that everyone can find out why they're disabled.
- * @param {Inspector} card @param {View} view @param {Thing} thing @param {unknown} [settings]
+ * @param {Card} card @param {View} view @param {Thing} thing @param {unknown} [settings]
  */
 function actions(card, view, thing, settings = nothing) {
   const { app, input } = card;
@@ -219,7 +229,7 @@ function clockForm(app, actor, skew_us) {
   );
 }
 
-/** The probabilities of a link's faults. @param {Inspector} card @param {View} view @param {string} id */
+/** The probabilities of a link's faults. @param {Card} card @param {View} view @param {string} id */
 function faultSliders(card, { scene }, id) {
   const { input } = card;
   const [source, target] = endsOf(id);
@@ -228,7 +238,7 @@ function faultSliders(card, { scene }, id) {
     { from: target, to: source },
   ];
   const ways = both.filter(({ from }) => (input.way ?? from) === from);
-  const change = (/** @type {Partial<Inspector["input"]>} */ changed) => {
+  const change = (/** @type {CardInput} */ changed) => {
     Object.assign(input, changed);
     card.redraw();
   };
@@ -266,7 +276,7 @@ function faultSliders(card, { scene }, id) {
 
 /**
  * The links of a node or client. Each row shows a link's faults and opens its card.
- * @param {Inspector} card
+ * @param {Card} card
  * @param {View} view
  * @param {string} id
  */

@@ -3,9 +3,8 @@
  *
  * @import { App } from "../../app.js"
  * @import { ClusterState } from "../../protocol.js"
- * @import { CounterexampleDialog } from "../analysis/counterexample.js"
+ * @import { CounterexampleDialog, Row } from "../analysis/counterexample.js"
  *
- * @typedef {{ name: string, holds: "yes" | "no" | "unproven", reason: string, count: number }} Row
  * @typedef {{ promises: Row[], replies: number }} Answer
  */
 import { html, keyed, nothing } from "lit";
