@@ -220,10 +220,10 @@ def test_the_module_is_also_the_command(tmp_path: Path) -> None:
 def test_a_module_that_hides_ours_is_named_and_not_run(tmp_path: Path, file: str) -> None:
     (tmp_path / file).parent.mkdir(exist_ok=True)
     (tmp_path / file).write_text("print('my own code')")
-    says = f"{tmp_path / Path(file).parts[0]} hides a part of Quorumscope"
+    expected = f"{tmp_path / Path(file).parts[0]} hides a part of Quorumscope"
     imported = run(sys.executable, "-c", "import quorumscope", cwd=tmp_path)
-    assert imported.stdout == "" and imported.stderr.splitlines()[-1].startswith(f"ImportError: {says}")
+    assert imported.stdout == "" and imported.stderr.splitlines()[-1].startswith(f"ImportError: {expected}")
     for command in ((sys.executable, "-m", "quorumscope"), ("env", f"PYTHONPATH={tmp_path}", CONSOLE)):
         done = run(*command, "scenarios", cwd=tmp_path)
         assert (done.returncode, done.stdout, done.stderr.count("\n")) == (1, "", 1)
-        assert done.stderr.startswith(f"quorumscope: {says}")
+        assert done.stderr.startswith(f"quorumscope: {expected}")

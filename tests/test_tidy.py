@@ -226,8 +226,8 @@ def test_the_catalog_has_exactly_the_messages_that_are_used() -> None:
     templates = "\n".join(path.read_text() for path in (ROOT / "templates").rglob("*.html"))
     python = "\n".join(path.read_text() for path in PYTHON)
     in_templates = re.findall(r"(?:words\[|\bsay\()'([\w.]+)'[\],)]", templates)
-    asked = set(in_templates)
-    asked |= set(re.findall(r'"((?:\w+\.)+\w+)"', scripts + python)) & set(words)
+    used = set(in_templates)
+    used |= set(re.findall(r'"((?:\w+\.)+\w+)"', scripts + python)) & set(words)
     for literal in [*re.findall(r'\bt\("([\w.]+)"', scripts), *in_templates]:
         assert literal in words, literal
     # Some codes are built from a fixed prefix: `note.${code}`, words['views.' ~ view].
@@ -237,5 +237,5 @@ def test_the_catalog_has_exactly_the_messages_that_are_used() -> None:
     for prefix in re.findall(r"\bt\(`((?:\w+\.)+)\$\{", scripts):
         assert any(key.startswith(prefix) for key in words), prefix
     # Variants belong to their code.
-    unused = {key for key in words if VARIANT.sub("", key) not in asked and not key.startswith(tuple(begun))}
+    unused = {key for key in words if VARIANT.sub("", key) not in used and not key.startswith(tuple(begun))}
     assert unused == set()

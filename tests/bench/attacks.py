@@ -159,8 +159,11 @@ class Lecture:
     async def begin(self) -> None:
         item = {"kind": "cluster", "title": "Prepared", "cluster": {"packed": packed(100_000, 1_000)}}
         plan = {"quorumscope_plan": 1, "title": "Plan", "items": [item, item]}
-        told = json.loads(call(self.server, "POST", "classes", {"title": "Quorums", "plan": plan}).content)
-        one, crowd = Class(self.server, told["class_id"], told["code"], told["token"]), Crowd(self.server.address)
+        created = json.loads(call(self.server, "POST", "classes", {"title": "Quorums", "plan": plan}).content)
+        one, crowd = (
+            Class(self.server, created["class_id"], created["code"], created["token"]),
+            Crowd(self.server.address),
+        )
         self.token = one.token
         self.teacher = await crowd.member(one.token)
         self.students: list[Line] = await gathered(STUDENTS, lambda n: crowd.member(one.join(f"Student {n}")))
@@ -175,14 +178,16 @@ class Lecture:
             await self._timed("hand", self.students[0].asks("raise_hand", up=True))
             await self.students[0].asks("raise_hand", up=False)
             await self._timed("history", request(self.server, f"r/{self.teacher.room}/history", token=self.token))
-            await self._timed("embed", request(self.server, "figure", b'{"options":{"scenario":"sleeping-node"}}'))
+            await self._timed(
+                "embed", request(self.server, "embed-history", b'{"options":{"scenario":"sleeping-node"}}')
+            )
             await self._watch_frames()
 
     async def _next_item(self) -> None:
         teacher = self.teacher
         await teacher.asks("go_to_item", place=0, again=True)
-        await teacher.until(lambda: teacher.told("class")["stage"] != teacher.room)
-        await teacher.goes("join", room=teacher.told("class")["stage"])
+        await teacher.until(lambda: teacher.latest("class")["stage"] != teacher.room)
+        await teacher.switch_room("join", room=teacher.latest("class")["stage"])
         await teacher.does("set_speed", speed=0.1)
 
     async def _watch_frames(self) -> None:
@@ -290,20 +295,20 @@ async def measure(server: Server, name: str, count: int, seconds: float) -> tupl
 
 
 def main() -> None:
-    asking = argparse.ArgumentParser(description=__doc__)
-    asking.add_argument("names", nargs="*", default=["none", *ATTACKS], help=", ".join(ATTACKS))
-    asking.add_argument("--count", type=int, default=300)
-    asking.add_argument("--seconds", type=float, default=10)
-    asking.add_argument("--backend", choices=("eventlet", "gevent"), default="eventlet")
-    asked = asking.parse_args()
-    if unknown := set(asked.names) - {"none", *ATTACKS}:
-        asking.error(f"unknown attacks: {', '.join(unknown)}")
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("names", nargs="*", default=["none", *ATTACKS], help=", ".join(ATTACKS))
+    parser.add_argument("--count", type=int, default=300)
+    parser.add_argument("--seconds", type=float, default=10)
+    parser.add_argument("--backend", choices=("eventlet", "gevent"), default="eventlet")
+    args = parser.parse_args()
+    if unknown := set(args.names) - {"none", *ATTACKS}:
+        parser.error(f"unknown attacks: {', '.join(unknown)}")
     # It warns whenever an attacker sends faster than the server reads.
     logging.getLogger("picows").setLevel(logging.ERROR)
     rows, problems = [], []
-    for name in asked.names:
-        with tempfile.TemporaryDirectory() as data, Server(Path(data), QUORUMSCOPE_ASYNC=asked.backend) as server:
-            row, found = asyncio.run(measure(server, name, asked.count, asked.seconds))
+    for name in args.names:
+        with tempfile.TemporaryDirectory() as data, Server(Path(data), QUORUMSCOPE_ASYNC=args.backend) as server:
+            row, found = asyncio.run(measure(server, name, args.count, args.seconds))
         rows.append(row)
         problems += [f"{name}: {one}" for one in found]
     heads = ["attack", "server MB", "child MB", *(f"{one} s" for one in WAITS), "idle after s", "survivors", "answers"]

@@ -117,7 +117,7 @@ class Student:
 
     @property
     def is_in(self) -> bool:
-        return self.line is not None and not self.line.told("access_ended") and not self.line.is_closed
+        return self.line is not None and not self.line.latest("access_ended") and not self.line.is_closed
 
     async def stay(self) -> None:
         while True:
@@ -168,18 +168,18 @@ async def attack(server: Server, students_count: int, bots_count: int, phase_s: 
     tasks += [asyncio.create_task(attack.bot(number)) for number in range(bots_count)]
     tasks += [asyncio.create_task(student.stay()) for student in students[len(early) :]]
     gaps_s.append(await longest_gap_s(early, phase_s))
-    await teacher.until(lambda: len(teacher.told("roster")["rows"]) > len(early))
+    await teacher.until(lambda: len(teacher.latest("roster")["rows"]) > len(early))
 
-    first = teacher.told("roster")["rows"][len(early)]["id"]
+    first = teacher.latest("roster")["rows"][len(early)]["id"]
     began_s = time.monotonic()
     await teacher.asks("replace_code", first=first)
     attack.tries.clear()
-    await teacher.until(lambda: teacher.told("class")["code"] != one.code)
-    codes.append(teacher.told("class")["code"])
+    await teacher.until(lambda: teacher.latest("class")["code"] != one.code)
+    codes.append(teacher.latest("class")["code"])
     gap = asyncio.create_task(longest_gap_s(early, phase_s))
     names = {student.name for student in students}
     async with asyncio.timeout(ALL_IN_WITHIN_S):
-        while {(row["name"], row["here"]) for row in teacher.told("roster")["rows"]} != {
+        while {(row["name"], row["here"]) for row in teacher.latest("roster")["rows"]} != {
             (name, True) for name in names
         }:
             await asyncio.sleep(0.05)
@@ -188,20 +188,20 @@ async def attack(server: Server, students_count: int, bots_count: int, phase_s: 
     for task in tasks:
         task.cancel()
     await asyncio.gather(*tasks, return_exceptions=True)
-    outcome = Outcome(gaps_s, all_in_s, {row["name"] for row in teacher.told("roster")["rows"]}, attack.tries)
+    outcome = Outcome(gaps_s, all_in_s, {row["name"] for row in teacher.latest("roster")["rows"]}, attack.tries)
     for line in (teacher, *(student.line for student in students)):
         if line is not None:
             line.drop()
     return outcome
 
 
-async def run(asked: argparse.Namespace, data: Path) -> None:
+async def run(args: argparse.Namespace, data: Path) -> None:
     with serving(data) as server:
         async with spending(server.pid) as spent:
-            outcome = await attack(server, asked.students, asked.bots, asked.seconds)
+            outcome = await attack(server, args.students, args.bots, args.seconds)
     before, during, after = (round(1000 * gap_s) for gap_s in outcome.gaps_s)
     bots = sum(name.startswith("Bot") for name in outcome.names)
-    print(f"{asked.students} students and {asked.bots} bots from one address; {cores()}")
+    print(f"{args.students} students and {args.bots} bots from one address; {cores()}")
     print(
         f"longest gap between frames: {before} ms before, {during} ms during the attack, {after} ms after the new code"
     )

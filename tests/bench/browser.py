@@ -14,7 +14,7 @@ from typing import Any
 from playwright.sync_api import CDPSession, Page, sync_playwright
 
 from tests.support.browser.chromium import launch
-from tests.support.browser.waiting import look_without_eval
+from tests.support.browser.waiting import poll_without_eval
 from tests.support.server import Server
 
 SLOWED = 4
@@ -38,7 +38,7 @@ def main() -> None:
     options = argparse.ArgumentParser(description=__doc__)
     options.add_argument("--minutes", type=float, default=10, help="how long the memory is watched [10]")
     minutes = options.parse_args().minutes
-    look_without_eval()
+    poll_without_eval()
     with tempfile.TemporaryDirectory() as data, Server(Path(data)) as server, sync_playwright() as playwright:
         browser, _ = launch(playwright.chromium)
 
@@ -90,12 +90,12 @@ def click_to_dot(page: Page, clicks: int = 40) -> None:
           button.addEventListener("click", () => {
             const began = performance.now();
             const known = new Set([...document.querySelectorAll("#stage g.message")].map((g) => g.dataset.message));
-            const look = () => {
+            const poll = () => {
               const dot = [...document.querySelectorAll("#stage g.message")].find((g) => !known.has(g.dataset.message));
               if (dot) window.delays.push(performance.now() - began);
-              else requestAnimationFrame(look);
+              else requestAnimationFrame(poll);
             };
-            requestAnimationFrame(look);
+            requestAnimationFrame(poll);
           }, true);
         }"""
     )
@@ -197,9 +197,9 @@ def memory(page: Page, cdp: CDPSession, address: str, minutes: float) -> None:
         page.wait_for_timeout(60_000)
         cdp.send("HeapProfiler.collectGarbage")
         heaps.append(cdp.send("Runtime.getHeapUsage")["usedSize"] / 1e6)
-    told = " ".join(f"{heap:.1f}" for heap in heaps)
+    sizes = " ".join(f"{heap:.1f}" for heap in heaps)
     rate = (sent(page) - began) / (60 * len(heaps))
-    print(f"heap after each of {len(heaps)} minutes at {rate:.0f} messages a second: {told} MB")
+    print(f"heap after each of {len(heaps)} minutes at {rate:.0f} messages a second: {sizes} MB")
 
 
 # Helpers
@@ -212,8 +212,8 @@ def open_room(page: Page, address: str) -> None:
     page.wait_for_selector("form[data-client=A] [data-do=write]", timeout=60_000)
 
 
-def command(page: Page, **asked: Any) -> None:
-    answer = page.evaluate("command => window.quorumscope.connection.command(command)", asked)
+def command(page: Page, **fields: Any) -> None:
+    answer = page.evaluate("command => window.quorumscope.connection.command(command)", fields)
     assert answer and answer["accepted"], answer
 
 

@@ -150,7 +150,7 @@ class Line(WSListener):
         self.is_connected = asyncio.Event()
         self.is_closed = False
         # The last message of each event, except frames.
-        self._told: dict[str, bytes] = {}
+        self._latest: dict[str, bytes] = {}
         self._news = asyncio.Event()
         self._crowd = crowd
         self.epoch, self.number = "", 0
@@ -184,7 +184,7 @@ class Line(WSListener):
             self._take(_heard(packet), wall_s)
         elif packet.startswith(b'42["request_seen"'):
             if self._crowd.acknowledges:
-                self.tell("seen", epoch=self.epoch, number=self.number)
+                self.emit("seen", epoch=self.epoch, number=self.number)
         elif packet == b"2":
             self.send("3")
         elif packet.startswith(b"43"):
@@ -193,7 +193,7 @@ class Line(WSListener):
             if answer is not None and not answer.done():
                 answer.set_result(msgspec.json.decode(packet[begin:])[0])
         elif packet.startswith(b"42"):
-            self._told[packet[4 : packet.index(b'"', 4)].decode()] = packet
+            self._latest[packet[4 : packet.index(b'"', 4)].decode()] = packet
             self._news.set()
         elif packet.startswith(b"40"):
             self.is_connected.set()
@@ -208,7 +208,7 @@ class Line(WSListener):
             self._news.set()
         elif frame.epoch != self.epoch or frame.number > self.number + 1:
             self.gaps += 1
-            self.tell("resync")
+            self.emit("resync")
         elif frame.number > self.number:
             self.number = frame.number
             if frame.pace.running and frame.changes and self._watched is not None:
@@ -226,7 +226,7 @@ class Line(WSListener):
     def send(self, text: str) -> None:
         self.transport.send(WSMsgType.TEXT, text.encode())
 
-    def tell(self, event: str, /, **fields: Any) -> None:
+    def emit(self, event: str, /, **fields: Any) -> None:
         """Send an event without waiting for an answer."""
         self.transport.send(WSMsgType.TEXT, b"42" + msgspec.json.encode([event, fields]))
 
@@ -237,8 +237,8 @@ class Line(WSListener):
         self.transport.send(WSMsgType.TEXT, f"42{self._ids}".encode() + msgspec.json.encode([event, fields]))
         # Not wait_for: in Python 3.11, it misses a cancellation if the answer comes at the same moment.
         async with asyncio.timeout(ANSWER_WITHIN_S):
-            told: dict[str, Any] = await answer
-            return told
+            response: dict[str, Any] = await answer
+            return response
 
     async def must(self, event: str, /, **fields: Any) -> dict[str, Any]:
         """Send a request, and repeat it if the server says to try later. Return the answer.
@@ -261,7 +261,7 @@ class Line(WSListener):
         """Send a command to the class."""
         return await self.must("class", command={"type": kind, **fields})
 
-    async def goes(self, event: str, /, **fields: Any) -> dict[str, Any]:
+    async def switch_room(self, event: str, /, **fields: Any) -> dict[str, Any]:
         """Enter another room. Return the answer once the keyframe is here."""
         before = self.wholes
         answer = await self.must(event, **fields)
@@ -271,18 +271,18 @@ class Line(WSListener):
     async def come(self, token: str) -> None:
         """Join the class and enter its cluster."""
         await self.must("enter", token=token)
-        await self.until(lambda: "class" in self._told)
-        await self.goes("join", room=self.told("class")["stage"])
+        await self.until(lambda: "class" in self._latest)
+        await self.switch_room("join", room=self.latest("class")["stage"])
 
     async def go_home(self) -> None:
         """Return to the cluster where the class expects you, as the page does."""
         await self.asks("request_place")
-        await self.until(lambda: bool(self.told("own_view").get("room")))
-        await self.goes("join", room=self.told("own_view")["room"])
+        await self.until(lambda: bool(self.latest("own_view").get("room")))
+        await self.switch_room("join", room=self.latest("own_view")["room"])
 
-    def told(self, event: str) -> dict[str, Any]:
+    def latest(self, event: str) -> dict[str, Any]:
         """Return the last message of an event, or {}."""
-        packet = self._told.get(event)
+        packet = self._latest.get(event)
         return {} if packet is None else msgspec.json.decode(packet[2:])[1]
 
     async def until(self, holds: Callable[[], bool]) -> None:

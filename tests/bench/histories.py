@@ -57,14 +57,14 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("files", type=Path, nargs="*")
     parser.add_argument("--against", type=Path, help="another checkout")
-    asked = parser.parse_args()
-    if not asked.files:
+    args = parser.parse_args()
+    if not args.files:
         with ProcessPoolExecutor(1, max_tasks_per_child=1) as pool:
             for line in pool.map(attack, ATTACKS):
                 print(line)
         return
-    for checkout in filter(None, (Path(), asked.against)):
-        read_s, check_s, whole_s = map(min, zip(*(costs_s(checkout, asked.files) for _ in range(3)), strict=True))
+    for checkout in filter(None, (Path(), args.against)):
+        read_s, check_s, whole_s = map(min, zip(*(costs_s(checkout, args.files) for _ in range(3)), strict=True))
         print(f"{checkout}: reading {read_s:.3f} s, checking {check_s:.3f} s, `quorumscope check` {whole_s:.3f} s")
 
 

@@ -23,7 +23,7 @@ from webapp.lessons.lesson import SHIPPED, Lesson, Library, built_in
 STAY_S_MAX = 15.0
 
 # Then they write, and read the result.
-LOOK_S = 2.0
+POLL_S = 2.0
 ACTS = 2
 
 
@@ -47,7 +47,7 @@ async def learn(crowd: Crowd, lesson: Lesson, first: int, until_s: float) -> Lea
         step = steps[first % len(steps)]
         first += 1
         began_s = time.monotonic()
-        await line.goes("lesson", slug=lesson.slug, step=step.id, show=True)
+        await line.switch_room("lesson", slug=lesson.slug, step=step.id, show=True)
         learnt.waited_ms.append(1000 * (time.monotonic() - began_s))
         room = str(line.room)
         await _stay(min(STAY_S_MAX, step.lasts_ms / 1000 / experiment.speed), until_s)
@@ -60,11 +60,11 @@ async def learn(crowd: Crowd, lesson: Lesson, first: int, until_s: float) -> Lea
 
 
 async def _write_and_read(crowd: Crowd, line: Line, client: str, until_s: float) -> list[float]:
-    acting = asyncio.create_task(act(crowd, line, client, LOOK_S))
-    await _stay(ACTS * LOOK_S - LOOK_S / 2, until_s)
+    acting = asyncio.create_task(act(crowd, line, client, POLL_S))
+    await _stay(ACTS * POLL_S - POLL_S / 2, until_s)
     acting.cancel()
     waited_ms = await acting
-    await _stay(LOOK_S / 2, until_s)
+    await _stay(POLL_S / 2, until_s)
     return waited_ms
 
 
@@ -76,13 +76,13 @@ def main() -> None:
     options = argparse.ArgumentParser(description=__doc__)
     options.add_argument("--learners", type=int, default=100, help="how many [100]")
     options.add_argument("--seconds", type=float, default=60, help="for how long [60]")
-    asked = options.parse_args()
+    args = options.parse_args()
     with tempfile.TemporaryDirectory() as name:
         own, data = Path(name) / "lessons", Path(name) / "data"
-        copy_lessons(own, asked.learners)
-        lessons = list(Library(SHIPPED, own))[: asked.learners]
+        copy_lessons(own, args.learners)
+        lessons = list(Library(SHIPPED, own))[: args.learners]
         with serving(data, QUORUMSCOPE_LESSONS=str(own)) as server:
-            asyncio.run(measure(server, lessons, asked.seconds))
+            asyncio.run(measure(server, lessons, args.seconds))
 
 
 def copy_lessons(folder: Path, count: int) -> None:

@@ -111,7 +111,7 @@ class Load:
 
         async def play_alone(number: int) -> Line:
             line = await self.crowd.line()
-            await line.goes("open")
+            await line.switch_room("open")
             first_s = ALONE_EVERY_S * number / alone
             self._tasks.append(asyncio.create_task(act(self.crowd, line, "A", ALONE_EVERY_S, first_s)))
             return line
@@ -218,15 +218,15 @@ async def stop_reading(load: Load, seconds: float) -> list[str]:
         held_s |= {port: now_s - began_s for port in held_s if port in there}
         await asyncio.sleep(1)
     after_mb = process.memory_info().rss / 1e6
-    told = [
+    report_lines = [
         f"Two of {len(load.viewers) + 2} stop reading for {seconds:.0f} s: server {before_mb:.1f} MB before, at most"
         f" {most_mb:.1f}, {after_mb:.1f} after. The others' changes late by {percentiles(load.stage.late_ms())};"
         f" before: {percentiles(calm.late_ms)}"
     ]
     for who, line, port in stalled:
         fate = f"was let go after {held_s[port]:.0f} s" if held_s[port] < seconds - 3 else "was held all the time"
-        told.append(f"  The one that {who} {fate}. {await _read_again(load, line)}")
-    return told
+        report_lines.append(f"  The one that {who} {fate}. {await _read_again(load, line)}")
+    return report_lines
 
 
 def _small_socket(_address: object) -> socket.socket:
@@ -262,51 +262,51 @@ def recorded(load: Load, begins_s: float, ends_s: float) -> list[Sent]:
     return sorted(sent, key=lambda one: one.at_s)
 
 
-async def _put_to_the_test(load: Load, asked: argparse.Namespace) -> list[str]:
-    told = []
-    if asked.reconnects:
-        told.append(await reconnect(load, min(asked.reconnects, asked.viewers)))
-    if asked.stall:
-        told += await stop_reading(load, asked.stall)
-    return told
+async def _put_to_the_test(load: Load, args: argparse.Namespace) -> list[str]:
+    report_lines = []
+    if args.reconnects:
+        report_lines.append(await reconnect(load, min(args.reconnects, args.viewers)))
+    if args.stall:
+        report_lines += await stop_reading(load, args.stall)
+    return report_lines
 
 
-async def run(asked: argparse.Namespace, folder: Path) -> None:
+async def run(args: argparse.Namespace, folder: Path) -> None:
     with serving(folder / "data") as server:
-        load = Load(server, Crowd(server.address, acknowledges=asked.acknowledge))
-        await load.begin(asked.sandboxes, asked.rate)
-        steps, told = [], []
-        for count in sorted({0, *(round(asked.viewers * share) for share in (0.1, 0.3, 1))}):
+        load = Load(server, Crowd(server.address, acknowledges=args.acknowledge))
+        await load.begin(args.sandboxes, args.rate)
+        steps, report_lines = [], []
+        for count in sorted({0, *(round(args.viewers * share) for share in (0.1, 0.3, 1))}):
             await load.bring(count)
-            if count == asked.viewers:
-                told = await _put_to_the_test(load, asked)
+            if count == args.viewers:
+                report_lines = await _put_to_the_test(load, args)
                 for line in (load.viewers[0], *load.alone):
                     line.keeps = []
-            steps.append(await load.measure(asked.seconds))
+            steps.append(await load.measure(args.seconds))
             print(f"  measured with {count} viewers", flush=True)
         ends_s = time.monotonic()
-        record = recorded(load, ends_s - asked.seconds, ends_s)
+        record = recorded(load, ends_s - args.seconds, ends_s)
         gaps = sum(line.gaps for line in load.viewers)
         await load.end()
-    print(f"{asked.sandboxes} play alone, each acts every {ALONE_EVERY_S:.0f} s; {cores()}")
+    print(f"{args.sandboxes} play alone, each acts every {ALONE_EVERY_S:.0f} s; {cores()}")
     print(table(HEADS, [step.row() for step in steps]))
-    print(*told, sep="\n")
+    print(*report_lines, sep="\n")
     refused = dict(load.crowd.refused) or "none"
     print(
         f"gaps in what viewers got: {gaps}; told to wait: {load.crowd.waits}; operations refused: {refused}", flush=True
     )
-    everything = {"class": asked.viewers, **{f"alone-{number}": 1 for number in range(asked.sandboxes)}}
+    everything = {"class": args.viewers, **{f"alone-{number}": 1 for number in range(args.sandboxes)}}
     spent, took_ms = await floor(record, everything, folder / "record.json")
     print(
         f"The same bytes by a bare WebSocket server: {spent.server:.0f} % of one core, late by {percentiles(took_ms)}."
         f" The server takes {steps[-1].spent.server / spent.server:.1f} times that"
     )
     class_only = [sent for sent in record if sent.to == "class"]
-    spent, took_ms = await floor(class_only, {"class": asked.viewers}, folder / "record.json")
+    spent, took_ms = await floor(class_only, {"class": args.viewers}, folder / "record.json")
     added = steps[-1].spent.server - steps[0].spent.server
     print(
         f"Those of the class alone: {spent.server:.0f} %, late by {percentiles(took_ms)}."
-        f" What {asked.viewers} viewers add to the server's {steps[0].spent.server:.0f} % is {added / spent.server:.1f}"
+        f" What {args.viewers} viewers add to the server's {steps[0].spent.server:.0f} % is {added / spent.server:.1f}"
         " times that"
     )
 

@@ -107,7 +107,7 @@ class Soak:
     def __init__(self, server: Server, seed: int, members: int, alone: int) -> None:
         self.server = server
         self.crowd = Crowd(server.address)
-        self.luck = random.Random(seed)
+        self.rng = random.Random(seed)
         self.members, self.alone = members, alone
         self.done: Counter[str] = Counter()
         self.refused: Counter[str] = Counter()
@@ -142,7 +142,7 @@ class Soak:
 
     async def _again_and_again(self, visit: Callable[[], Awaitable[None]]) -> None:
         while True:
-            await asyncio.sleep(self.luck.uniform(*AWAY_S))
+            await asyncio.sleep(self.rng.uniform(*AWAY_S))
             try:
                 await visit()
             except NotAccepted as refused:
@@ -162,7 +162,7 @@ class Soak:
         finally:
             await self.lively.wait()
             if not line.is_closed:
-                line.transport.disconnect(graceful=self.luck.random() < 0.5)
+                line.transport.disconnect(graceful=self.rng.random() < 0.5)
             self.done["visits"] += 1
 
     async def _ask(self, line: Line, event: str, **fields: object) -> bool:
@@ -195,32 +195,32 @@ class Soak:
                 while time.monotonic() < ends_s:
                     await self._operate(line, "A")
                     await self._ask(line, "class", command={"type": "share_view", "key": "x"})
-                    await asyncio.sleep(self.luck.uniform(*ACT_EVERY_S))
+                    await asyncio.sleep(self.rng.uniform(*ACT_EVERY_S))
 
     async def _attend(self, token: str) -> None:
         async with self._visit() as line:
             await line.come(token)
-            ends_s = time.monotonic() + self.luck.uniform(*STAY_S)
+            ends_s = time.monotonic() + self.rng.uniform(*STAY_S)
             while time.monotonic() < ends_s:
-                await asyncio.sleep(self.luck.uniform(*ACT_EVERY_S))
-                own = line.told("own_view")
+                await asyncio.sleep(self.rng.uniform(*ACT_EVERY_S))
+                own = line.latest("own_view")
                 if own["room"] is None:
                     await self._ask(line, "class", command={"type": "request_place"})
                 elif own["room"] != line.room:
                     await self._ask(line, "join", room=own["room"])
                 elif own["mode"] != "watch":
                     await self._operate(line, own["client"] or "A")
-                if (poll := line.told("class")["poll"]) is not None and own["answer"] is None:
-                    answer = {"type": "answer_question", "poll": poll["id"], "choice": self.luck.randrange(2)}
+                if (poll := line.latest("class")["poll"]) is not None and own["answer"] is None:
+                    answer = {"type": "answer_question", "poll": poll["id"], "choice": self.rng.randrange(2)}
                     await self._ask(line, "class", command=answer)
 
     async def _play_alone(self) -> None:
         async with self._visit() as line:
-            await line.goes("open")
-            ends_s = time.monotonic() + self.luck.uniform(*ALONE_STAY_S)
+            await line.switch_room("open")
+            ends_s = time.monotonic() + self.rng.uniform(*ALONE_STAY_S)
             while time.monotonic() < ends_s:
                 await self._operate(line, "A")
-                await asyncio.sleep(self.luck.uniform(*ACT_EVERY_S))
+                await asyncio.sleep(self.rng.uniform(*ACT_EVERY_S))
             await self._ask(line, "fork", at_us=0)
             await self._ask(line, "branches")
 
@@ -230,16 +230,14 @@ class Soak:
         try:
             async with self._visit() as line:
                 await line.come(await asyncio.to_thread(one.join, "Alone"))
-                await asyncio.sleep(self.luck.uniform(0, SMALL_CLASS_EVERY_S))
+                await asyncio.sleep(self.rng.uniform(0, SMALL_CLASS_EVERY_S))
         finally:
             answer = await asyncio.to_thread(call, self.server, "DELETE", f"classes/{one.id}", None, one.token)
             self.done["classes deleted"] += answer.status < 300
 
     async def _operate(self, line: Line, client: str) -> None:
-        kind = (
-            {"type": "read"} if self.luck.random() < 0.5 else {"type": "write", "value": f"v{self.luck.randrange(99)}"}
-        )
-        await self._ask(line, "command", command={**kind, "client": client, "key": self.luck.choice("xyz")})
+        kind = {"type": "read"} if self.rng.random() < 0.5 else {"type": "write", "value": f"v{self.rng.randrange(99)}"}
+        await self._ask(line, "command", command={**kind, "client": client, "key": self.rng.choice("xyz")})
 
     def _late_ms(self) -> float:
         """Return the 99th percentile since the last call."""
@@ -280,7 +278,7 @@ def verdict(grows: float, give_or_take: float, bound: float) -> str:
     """Return "flat" if growth is surely within the bound, "grows" if it's significant and above the bound."""
     if grows + give_or_take <= bound:
         return "flat"
-    return "grows" if grows > max(bound, give_or_take) else "cannot be told"
+    return "grows" if grows > max(bound, give_or_take) else "inconclusive"
 
 
 def judge(samples: list[Sample], warm_up_minutes: float) -> dict[str, str]:
@@ -295,15 +293,15 @@ def judge(samples: list[Sample], warm_up_minutes: float) -> dict[str, str]:
     return verdicts
 
 
-async def soak(asked: argparse.Namespace, data: Path) -> int:
+async def soak(args: argparse.Namespace, data: Path) -> int:
     with serving(data, QUORUMSCOPE_METRICS="on") as server:
-        this = Soak(server, asked.seed, asked.members, asked.alone)
-        samples = await this.run(asked.minutes, asked.every)
-    print(f"{asked.members} members, {asked.alone} alone, {asked.minutes:g} minutes, seed {asked.seed}; {cores()}")
+        this = Soak(server, args.seed, args.members, args.alone)
+        samples = await this.run(args.minutes, args.every)
+    print(f"{args.members} members, {args.alone} alone, {args.minutes:g} minutes, seed {args.seed}; {cores()}")
     print(f"done: {dict(this.done)}; refused: {dict(this.refused)}; failed: {dict(this.failed)}")
     if faults := [line for line in server.errors.splitlines() if " info " not in line]:
         print("the server said:", *faults, sep="\n")
-    verdicts = judge(samples, WARM_UP * asked.minutes)
+    verdicts = judge(samples, WARM_UP * args.minutes)
     return 0 if set(verdicts.values()) == {"flat"} and not this.failed else 1
 
 

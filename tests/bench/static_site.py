@@ -89,15 +89,15 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--slower", type=float, default=4)
     parser.add_argument("--page", default="sandbox/")
-    asked = parser.parse_args()
-    size = sum(len(gzipped(file)) for file in asked.folder.rglob("*") if file.is_file())
+    args = parser.parse_args()
+    size = sum(len(gzipped(file)) for file in args.folder.rglob("*") if file.is_file())
     print(f"The whole site: {size / 1e6:.1f} MB, gzipped")
     times: dict[str, list[list[float]]] = {cache: [] for cache in CLICK_S_MAX}
-    with sync_playwright() as playwright, StaticHost(asked.folder, bits_per_s=20_000_000) as host:
-        for _ in range(asked.rounds):
+    with sync_playwright() as playwright, StaticHost(args.folder, bits_per_s=20_000_000) as host:
+        for _ in range(args.rounds):
             with tempfile.TemporaryDirectory() as profile:
                 for visits in times.values():
-                    visits.append(visit(playwright.chromium, profile, host.address + asked.page, asked.slower))
+                    visits.append(visit(playwright.chromium, profile, host.address + args.page, args.slower))
     is_slow = False
     for cache, visits in times.items():
         recording_s, frame_s, click_s = map(statistics.median, zip(*visits, strict=True))

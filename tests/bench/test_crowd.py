@@ -41,7 +41,7 @@ async def a_lesson(server: Server) -> None:
         await students[0].does("read", client="A", key="x")
     students[0].drop()
     again = await crowd.line()
-    await again.goes("open")
+    await again.switch_room("open")
     assert again.room != teacher.room
     for line in (again, teacher, students[1]):
         line.drop()
@@ -66,4 +66,4 @@ def test_growth_is_distinguished_from_stable_values_and_noise() -> None:
     leak = slope(minutes, [100 + minute + one for minute, one in zip(minutes, noise, strict=True)])
     loud = slope(minutes[:8], [100 + 30 * one for one in noise[:8]])
     assert math.isclose(leak[0], 60, rel_tol=0.1)
-    assert [verdict(*each, bound=20) for each in (flat, leak, loud)] == ["flat", "grows", "cannot be told"]
+    assert [verdict(*each, bound=20) for each in (flat, leak, loud)] == ["flat", "grows", "inconclusive"]

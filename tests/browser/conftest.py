@@ -14,7 +14,7 @@ from tests.support.browser.pages import (
     mistakes,
     watch,
 )
-from tests.support.browser.waiting import look_without_eval
+from tests.support.browser.waiting import poll_without_eval
 from tests.support.server import UNLIMITED, Server
 from tests.support.static_host import StaticHost
 
@@ -23,7 +23,7 @@ EXPECT_WITHIN_S = 30.0
 expect.set_options(timeout=EXPECT_WITHIN_S * 1000)
 
 
-look_without_eval()
+poll_without_eval()
 
 
 @pytest.fixture(scope="package")

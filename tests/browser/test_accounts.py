@@ -73,8 +73,8 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
 ) -> None:
     page = device(browser, contexts)
     link = invite(site)
-    asked: list[str] = []
-    page.on("request", lambda request: asked.append(request.url))
+    requested: list[str] = []
+    page.on("request", lambda request: requested.append(request.url))
     page.goto(link)
     # The code is only in the form. It's not in the address bar or in a request.
     expect(page.locator("[name=invitation]")).to_be_hidden()
@@ -86,7 +86,7 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
     page.keyboard.insert_text(PASSWORD)
     page.keyboard.press("Enter")
     page.wait_for_url("**/teach")
-    assert not [url for url in asked if link.rpartition("#")[2] in url]
+    assert not [url for url in requested if link.rpartition("#")[2] in url]
     page.locator("#teach-name").fill("Monday")
     page.keyboard.press("Enter")
     page.wait_for_url(re.compile(r"/teach/[\w-]+$"))

@@ -35,10 +35,10 @@ def until_known(page: Page) -> None:
     page.wait_for_function("!quorumscope.run.waiting && quorumscope.timeline.from_us === 0")
 
 
-def be_in(page: Page, wanted: str) -> None:
+def be_in(page: Page, expected: str) -> None:
     """Wait until the page is in this room, and its address says so."""
-    page.wait_for_function("(wanted) => quorumscope.joined.room === wanted", arg=wanted)
-    assert room(page) == wanted
+    page.wait_for_function("(wanted) => quorumscope.joined.room === wanted", arg=expected)
+    assert room(page) == expected
 
 
 @pytest.mark.long

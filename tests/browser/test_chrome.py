@@ -18,17 +18,17 @@ def test_a_toast_does_not_cover_the_time_bar_and_selections_are_visible(
 ) -> None:
     page = open_page(server.sandbox, viewport=viewport)
     page.evaluate("quorumscope.actions.send({ type: 'crash', node: 'n99' })")
-    said = page.locator(".toast").bounding_box()
+    toast = page.locator(".toast").bounding_box()
     bar = page.locator(".time").bounding_box()
-    assert said["y"] + said["height"] <= bar["y"]
-    assert said["x"] >= 0
-    assert said["x"] + said["width"] <= viewport["width"]
+    assert toast["y"] + toast["height"] <= bar["y"]
+    assert toast["x"] >= 0
+    assert toast["x"] + toast["width"] <= viewport["width"]
 
     page.emulate_media(forced_colors="active")
     settled(page)
     for chosen, other in (("#tab-act", "#tab-story"), (".view:has(:checked)", ".view:not(:has(:checked))")):
-        looks = [
+        styles = [
             page.locator(each).first.evaluate("(it) => getComputedStyle(it).backgroundColor")
             for each in (chosen, other)
         ]
-        assert looks[0] != looks[1]
+        assert styles[0] != styles[1]

@@ -9,11 +9,16 @@ from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 
-LOOKS = [(PHONE, "dark", "both"), *((DESKTOP, "light", view) for view in ("stage", "both")), (PHONE, "dark", "stage")]
+VARIANTS = [
+    (PHONE, "dark", "both"),
+    *((DESKTOP, "light", view) for view in ("stage", "both")),
+    (PHONE, "dark", "stage"),
+]
 
 
 @pytest.mark.parametrize(
-    ("viewport", "scheme", "view"), [LOOKS[0], *(pytest.param(*look, marks=pytest.mark.long) for look in LOOKS[1:])]
+    ("viewport", "scheme", "view"),
+    [VARIANTS[0], *(pytest.param(*variant, marks=pytest.mark.long) for variant in VARIANTS[1:])],
 )
 def test_it_fits_is_accessible_and_respects_reduced_motion(
     server: Server, open_page: Open, viewport: dict, scheme: str, view: str

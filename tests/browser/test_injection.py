@@ -165,30 +165,30 @@ def test_in_an_address(server: Server, page: Page) -> None:
     """Anything in a link, before and after the #."""
     week = new_class(server)
     for text in (IMAGE, SCRIPT):
-        said = quote(text, safe="")
+        quoted = quote(text, safe="")
         for path in (
-            f"join/{said}",
-            f"scenario/{said}",
-            f"r/{said}",
-            f"?lang={said}",
-            f"scenario/five-masters?seed={said}",
+            f"join/{quoted}",
+            f"scenario/{quoted}",
+            f"r/{quoted}",
+            f"?lang={quoted}",
+            f"scenario/five-masters?seed={quoted}",
         ):
             page.goto(f"{server.address}{path}")
             untouched(page)
-    said = quote(DATA, safe="")
+    quoted = quote(DATA, safe="")
     for path in (
-        f"run#{said}",
-        f"embed#{said}",
-        f"embed#scenario=overlap&goal=stale_read&task={said}",
-        f"embed#{said}=1",
-        f"embed?view={said}",
-        f"lessons/one-leader#{said}",
-        f"lessons/quiz#{said}",
-        f"class/{week.id}#student={said}",
-        f"teach/{week.id}#owner={said}",
-        f"class/{week.id}/board#viewer={said}",
-        f"teach#{said}",
-        f"class-run/{said}",
+        f"run#{quoted}",
+        f"embed#{quoted}",
+        f"embed#scenario=overlap&goal=stale_read&task={quoted}",
+        f"embed#{quoted}=1",
+        f"embed?view={quoted}",
+        f"lessons/one-leader#{quoted}",
+        f"lessons/quiz#{quoted}",
+        f"class/{week.id}#student={quoted}",
+        f"teach/{week.id}#owner={quoted}",
+        f"class/{week.id}/board#viewer={quoted}",
+        f"teach#{quoted}",
+        f"class-run/{quoted}",
     ):
         page.goto("about:blank")
         page.goto(f"{server.address}{path}")
@@ -202,14 +202,20 @@ def test_in_a_progress_file(server: Server, page: Page, tmp_path: Path) -> None:
     page.goto(f"{server.address}lessons")
     for text in EVERY:
         record = {"step": text, "reached": 1, "room": text, "answers": {text: text}, "done": [text], "finished": False}
-        for told in ({"version": 1, "lessons": {text: record, "one-leader": record}}, {"version": text}, {text: text}):
-            file.write_text(json.dumps(told))
+        for imported in (
+            {"version": 1, "lessons": {text: record, "one-leader": record}},
+            {"version": text},
+            {text: text},
+        ):
+            file.write_text(json.dumps(imported))
             page.set_input_files("#progress-file", file)
             # The page resets the field after reading the file.
             page.wait_for_function("() => document.getElementById('progress-file').value === ''")
             untouched(page)
-    kept = ("progress", "quiz", "classes", "rooms", "account", "wanted", "word", "class")
-    hostile = {f"quorumscope.{name}": json.dumps([[IMAGE, {"title": IMAGE, "owner": SCRIPT}], SCRIPT]) for name in kept}
+    storage_keys = ("progress", "quiz", "classes", "rooms", "account", "wanted", "word", "class")
+    hostile = {
+        f"quorumscope.{name}": json.dumps([[IMAGE, {"title": IMAGE, "owner": SCRIPT}], SCRIPT]) for name in storage_keys
+    }
     page.evaluate("(kept) => Object.assign(localStorage, kept)", hostile)
     for path in ("", "lessons", "teach", "join", "lessons/one-leader"):
         page.goto(f"{server.address}{path}")

@@ -98,7 +98,7 @@ def test_with_typical_mistakes(learn: Callable[..., Learner], slug: str, screen:
 
 def check_step(learner: Learner) -> None:
     learner.check_place()
-    learner.check_said()
+    learner.check_feedback()
     if not learner.step.tasks:
         learner.check_evidence()
     assert learner.page.evaluate("document.documentElement.scrollWidth") <= learner.page.viewport_size["width"]

@@ -26,7 +26,7 @@ def link(server: Server) -> str:
     return f"{server.address}linearizability#{urlencode({'text': STALE})}"
 
 
-def says(page: Page, word: str = "violated") -> None:
+def expect_verdict(page: Page, word: str = "violated") -> None:
     expect(page.locator(".history-word")).to_have_attribute("data-word", word)
 
 
@@ -41,7 +41,7 @@ def point(page: Page, lane: int, column: float) -> dict[str, float]:
 
 
 def test_with_a_mouse_the_verdict_changes_during_the_drag(server: Server, open_page: Open) -> None:
-    page = open_page(link(server), ready=says)
+    page = open_page(link(server), ready=expect_verdict)
     expect(page.locator(".chart-before")).to_have_text(["2 before 1", "1 before 2"])
     page.mouse.move(**point(page, 1, 24))
     page.mouse.down()
@@ -50,7 +50,7 @@ def test_with_a_mouse_the_verdict_changes_during_the_drag(server: Server, open_p
     page.context.set_offline(True)
     for column, word in ((20, "ok"), (21, "violated"), (10, "ok")):
         page.mouse.move(**point(page, 1, column))
-        says(page, word)
+        expect_verdict(page, word)
     page.mouse.up()
     expect(page.locator(".history-order li")).to_have_text(["A: write 1", "B: read 1", "A: write 2"])
     page.keyboard.press("2")
@@ -59,7 +59,7 @@ def test_with_a_mouse_the_verdict_changes_during_the_drag(server: Server, open_p
         expect(page.locator("#answer")).to_contain_text("The server didn’t answer.")
         page.context.set_offline(False)
         page.get_by_role("button", name="Try again").click()
-    says(page, "ok")
+    expect_verdict(page, "ok")
     page.dblclick("#undo")
     expect(page.locator("#history-text")).to_have_value(STALE)
 
@@ -77,7 +77,7 @@ def test_with_a_mouse_the_verdict_changes_during_the_drag(server: Server, open_p
 
 
 def test_the_keyboard_is_enough(server: Server, open_page: Open) -> None:
-    page = open_page(link(server), ready=says)
+    page = open_page(link(server), ready=expect_verdict)
     page.focus("#answer")
     for keys, label, word in (
         ("Tab Tab Tab", "read 1, client B, from 20 to 28", "violated"),
@@ -90,10 +90,10 @@ def test_the_keyboard_is_enough(server: Server, open_page: Open) -> None:
         for key in keys.split():
             page.keyboard.press(key)
         has_selected(page, label)
-        says(page, word)
+        expect_verdict(page, word)
     page.press("#add-bar", "Enter")
     has_selected(page, "read 2, client A, from 18 to 24")
-    says(page)
+    expect_verdict(page)
     check_accessible(page)
 
 
@@ -102,7 +102,7 @@ def test_a_finger_drags_draws_and_scrolls(server: Server, browser: Browser, cont
     page = contexts[-1].new_page()
     watch(page)
     page.goto(link(server))
-    says(page)
+    expect_verdict(page)
     screen = page.context.new_cdp_session(page)
 
     def swipe(*places: tuple[int, float], word: str) -> None:
@@ -110,7 +110,7 @@ def test_a_finger_drags_draws_and_scrolls(server: Server, browser: Browser, cont
             screen.send(
                 "Input.dispatchTouchEvent", {"type": "touchMove" if step else "touchStart", "touchPoints": [at]}
             )
-        says(page, word)
+        expect_verdict(page, word)
         screen.send("Input.dispatchTouchEvent", {"type": "touchEnd", "touchPoints": []})
 
     swipe((1, 24), (1, 21), (1, 19), word="ok")
@@ -119,7 +119,7 @@ def test_a_finger_drags_draws_and_scrolls(server: Server, browser: Browser, cont
     has_selected(page, "read 2, client C, from 4 to 12")
     check_accessible(page)
     page.get_by_role("button", name="1", exact=True).tap()
-    says(page, "ok")
+    expect_verdict(page, "ok")
     assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
     text = page.input_value("#history-text")
     swipe((3, 28), (2, 28), (1, 28), word="ok")
@@ -130,12 +130,12 @@ def test_a_finger_drags_draws_and_scrolls(server: Server, browser: Browser, cont
 def test_every_drawing_of_a_file_gets_its_verdict(server: Server, open_page: Open) -> None:
     text = (DATA / "drawings.txt").read_text()
     words = re.findall(r"^# \S+ (\w+)", text, re.M)
-    page = open_page(f"{server.address}linearizability", ready=says)
+    page = open_page(f"{server.address}linearizability", ready=expect_verdict)
     page.fill("#history-text", text)
     expect(page.locator("#choices li")).to_have_count(len(words))
     for number, word in enumerate(words):
         page.locator("#choices li button").nth(number).click()
-        says(page, word)
+        expect_verdict(page, word)
         expect(page.locator(".chart-before")).to_have_count(0 if word == "ok" else 2)
         expect(page.locator(".chart-point")).to_have_count(page.locator(".chart-bar").count() if word == "ok" else 0)
 
@@ -144,7 +144,7 @@ def test_every_drawing_of_a_file_gets_its_verdict(server: Server, open_page: Ope
 def test_a_link_carries_a_large_file(server: Server, open_page: Open) -> None:
     steps = [step for value in range(300) for step in (f"put('k', '{value}')", f"get('k') -> '{value}'")]
     large = picture(*steps[:400], "get('k') -> '7'", *steps[400:])
-    page = open_page(f"{server.address}linearizability", ready=says)
+    page = open_page(f"{server.address}linearizability", ready=expect_verdict)
     for content, where, sentence in (
         (b" " * 5_000_000, "#toasts", "larger than 1 MB"),
         (large.encode(), "#tools", "around the first violation"),
@@ -153,7 +153,7 @@ def test_a_link_carries_a_large_file(server: Server, open_page: Open) -> None:
         page.set_input_files("#history-file", file)
         expect(page.locator(where)).to_contain_text(sentence)
     page.wait_for_function("() => location.hash.startsWith('#gzip=')")
-    other = open_page(address_of(page), ready=says)
+    other = open_page(address_of(page), ready=expect_verdict)
     assert other.input_value("#history-text") == page.input_value("#history-text")
     expect(other.locator("[data-proof]").first).to_be_in_viewport()
     check_accessible(other)
@@ -165,7 +165,7 @@ def test_a_link_carries_a_large_file(server: Server, open_page: Open) -> None:
 def test_no_damaged_history_gets_a_yes_without_a_warning(tmp_path: Path, open_page: Open) -> None:
     # This waits for each response, so it needs a server even if the other tests use a site without one.
     with Server(tmp_path, **UNLIMITED) as server:
-        page = open_page(f"{server.address}linearizability", ready=says)
+        page = open_page(f"{server.address}linearizability", ready=expect_verdict)
         for name, text in damaged():
             with page.expect_response(re.compile("linearizability/check")):
                 page.set_input_files("#history-file", {"name": "it", "mimeType": "text/plain", "buffer": text.encode()})

@@ -15,11 +15,11 @@ pytestmark = pytest.mark.browser
 COLLECT = f"""() => {{
   const sample = {SAMPLE};
   window.samples = [];
-  const look = () => {{
+  const poll = () => {{
     window.samples.push(...sample());
-    requestAnimationFrame(look);
+    requestAnimationFrame(poll);
   }};
-  look();
+  poll();
 }}"""
 
 

@@ -14,7 +14,7 @@ pytestmark = pytest.mark.browser
 SMALL = {"width": 320, "height": 640}
 
 
-def told(page: Page, what: str) -> Any:
+def scene_value(page: Page, what: str) -> Any:
     """Return a value of the current scene."""
     return page.evaluate(f"quorumscope.view.scene.{what}")
 

@@ -289,8 +289,8 @@ def save(page: Page, file: Path) -> None:
 def test_the_gallery_has_exactly_these_screenshots() -> None:
     named = {f"{state}-{screen}.png" for state, screen in APPROVED.items()}
     assert {path.name for path in GALLERY.glob("*.png")} == named
-    told = (GALLERY / "README.md").read_text()
-    assert {name for name in named if name not in told} == set()
+    readme = (GALLERY / "README.md").read_text()
+    assert {name for name in named if name not in readme} == set()
 
 
 def difference(one: Path, other: Path) -> float:

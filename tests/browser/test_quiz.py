@@ -13,7 +13,7 @@ pytestmark = pytest.mark.browser
 SEED = 5
 
 
-def is_asked(page: Page) -> None:
+def expect_question(page: Page) -> None:
     expect(page.locator("#choices input").first).to_be_enabled()
 
 
@@ -23,7 +23,7 @@ def is_asked(page: Page) -> None:
     ids=["desktop", "phone"],
 )
 def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict, scheme: str) -> None:
-    page = open_page(f"{server.address}lessons/quiz?seed={SEED}", viewport, scheme, is_asked)
+    page = open_page(f"{server.address}lessons/quiz?seed={SEED}", viewport, scheme, expect_question)
     check_accessible(page)
     page.focus("#choices input >> nth=0")
     page.keyboard.press("Space")

@@ -19,7 +19,7 @@ pytestmark = pytest.mark.browser
 SVG = "{http://www.w3.org/2000/svg}"
 
 # The size of an image, its number of frames, and the number of colors in the first.
-LOOK_AT = """async ([bytes, type]) => {
+INSPECT_PICTURE = """async ([bytes, type]) => {
   const data = Uint8Array.from(atob(bytes), (letter) => letter.charCodeAt(0));
   const decoder = new ImageDecoder({ data, type });
   await decoder.tracks.ready;
@@ -51,8 +51,8 @@ def content(download: Download) -> bytes:
     return Path(download.path()).read_bytes()
 
 
-def look_at(page: Page, picture: bytes, kind: str) -> dict:
-    return page.evaluate(LOOK_AT, [base64.b64encode(picture).decode(), f"image/{kind}"])
+def inspect_picture(page: Page, picture: bytes, kind: str) -> dict:
+    return page.evaluate(INSPECT_PICTURE, [base64.b64encode(picture).decode(), f"image/{kind}"])
 
 
 def texts(svg: ElementTree.Element) -> set[str]:
@@ -74,21 +74,21 @@ def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme
     assert not {
         name for element in svg.iter() for name in element.attrib if name in ("class", "style", "tabindex", "role")
     }
-    picture = look_at(page, content(take(page, "[data-export=stage-png]")), "png")
+    picture = inspect_picture(page, content(take(page, "[data-export=stage-png]")), "png")
     assert [picture["width"], picture["height"]] == [2 * side for side in size]
     assert picture["colours"] > 20
 
     svg = ElementTree.fromstring(content(take(page, "[data-export=spacetime-svg]")))
     assert {"A", "B", "n1", "n5"} <= texts(svg)
     assert any(text.startswith("w x=apple") for text in texts(svg))
-    picture = look_at(page, content(take(page, "[data-export=spacetime-png]")), "png")
+    picture = inspect_picture(page, content(take(page, "[data-export=spacetime-png]")), "png")
     assert picture["width"] == round(2 * float(svg.get("width", "0")))
     assert picture["colours"] > 20
 
     page.keyboard.press("Escape")
     faster(page)
     page.click("#share")
-    film = look_at(page, content(take(page, "[data-export=gif]")), "gif")
+    film = inspect_picture(page, content(take(page, "[data-export=gif]")), "gif")
     assert (film["width"], film["height"]) == (640, 440)
     assert film["frames"] > 10
     assert film["colours"] > 10

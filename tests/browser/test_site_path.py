@@ -18,7 +18,7 @@ def test_a_sandbox_a_lesson_and_a_class_below_a_path(below_path: Server, open_pa
     errors: list[str] = []
     page = open_page("about:blank", ready=lambda _: None)
     # The browser also reports each file that it can't load.
-    page.context.on("console", lambda said: errors.append(said.text) if said.type == "error" else None)
+    page.context.on("console", lambda message: errors.append(message.text) if message.type == "error" else None)
     page.goto(below_path.sandbox)
     live(page)
     expect(page).to_have_url(re.compile(f"{own}r/[^/]+"))

@@ -38,14 +38,14 @@ def test_the_main_story(server: Server, open_page: Open) -> None:
     expect(card(page, "op1")).to_have_attribute("data-outcome", "ok")
     expect(card(page, "op1").locator(".count")).to_have_text("3 of 3 acks")
     expect(page.locator("g.client[data-client=A] .outcome")).to_have_text("✓ OK")
-    said = log(page)
-    outcome = said.index("A’s write is OK: 3 nodes acknowledged x = apple (v1).")
-    assert re.fullmatch(r"A got an acknowledgment from n\d \(3 of 3\)\.", said[outcome - 1])
-    assert sum("A got an acknowledgment from " in line for line in said[:outcome]) == 3
+    log_lines = log(page)
+    outcome = log_lines.index("A’s write is OK: 3 nodes acknowledged x = apple (v1).")
+    assert re.fullmatch(r"A got an acknowledgment from n\d \(3 of 3\)\.", log_lines[outcome - 1])
+    assert sum("A got an acknowledgment from " in line for line in log_lines[:outcome]) == 3
     # First, A asked for the newest version.
-    sent = said.index("A writes x = apple (v1) to 5 nodes and needs 3 acknowledgments.")
-    assert said[0] == "A asks 5 nodes for their version of x. It needs 3 replies to pick a newer one."
-    assert sum(": no value (" in line for line in said[:sent]) == 3
+    sent = log_lines.index("A writes x = apple (v1) to 5 nodes and needs 3 acknowledgments.")
+    assert log_lines[0] == "A asks 5 nodes for their version of x. It needs 3 replies to pick a newer one."
+    assert sum(": no value (" in line for line in log_lines[:sent]) == 3
     until_versions(page, 1, 1, 1, 1, 1)
     expect(card(page, "op1").locator(".answer.ack")).to_have_count(5)
 

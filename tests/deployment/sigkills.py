@@ -46,7 +46,7 @@ def check_file(folder: Path) -> None:
 
 
 def run(folder: Path, kills: int, seed: int) -> None:
-    luck = random.Random(seed)
+    rng = random.Random(seed)
     with Server(folder) as server:
         one = new_class(server)
         site = Plain(server)
@@ -65,7 +65,7 @@ def run(folder: Path, kills: int, seed: int) -> None:
         until_heard(visitors, 0.0)
         worst_s = 0.0
         for kill in range(1, kills + 1):
-            time.sleep(luck.uniform(0.1, 1.0))
+            time.sleep(rng.uniform(0.1, 1.0))
             server.kill()
             check_file(folder)
             server.start()
@@ -101,9 +101,9 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--kills", type=int, default=100)
     parser.add_argument("--seed", type=int, default=1)
-    asked = parser.parse_args()
+    args = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder:
-        run(Path(folder), asked.kills, asked.seed)
+        run(Path(folder), args.kills, args.seed)
 
 
 if __name__ == "__main__":

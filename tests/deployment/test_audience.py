@@ -53,14 +53,14 @@ class Person:
     """A connection in a class, with the latest messages and all frames. Frames must have no gaps."""
 
     def __init__(self, server: Server, at: str, token: str) -> None:
-        self.told: dict[str, Any] = {}
+        self.latest: dict[str, Any] = {}
         self.frames: list[dict[str, Any]] = []
         self.gaps = 0
         self.line = Line(Reached(server), at, self.hear)
         self.entered = self.line.ask("enter", {"token": token})
 
     def hear(self, event: str, value: dict[str, Any]) -> None:
-        self.told[event] = value
+        self.latest[event] = value
         if event == "frame":
             before = self.frames[-1] if self.frames else None
             follows = before and before["epoch"] == value["epoch"] and before["number"] + 1 == value["number"]
@@ -68,7 +68,7 @@ class Person:
             self.frames.append(value)
         elif event == "request_seen":
             last = self.frames[-1]
-            self.line.say("seen", {"epoch": last["epoch"], "number": last["number"]})
+            self.line.emit("seen", {"epoch": last["epoch"], "number": last["number"]})
 
     @property
     def stands(self) -> tuple[str, str, int] | None:
@@ -80,7 +80,7 @@ class Person:
 def until(people: list[Person], holds: Callable[[], object]) -> None:
     deadline = time.monotonic() + WITHIN_S
     while not holds():
-        assert time.monotonic() < deadline, [(one.told, len(one.frames)) for one in people]
+        assert time.monotonic() < deadline, [(one.latest, len(one.frames)) for one in people]
         for one in people:
             one.line.listen(0.01)
 
@@ -100,13 +100,13 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     class_id = made.id
     assert class_id[0] == "a"
     teacher = Person(site.a, class_id, made.token)
-    stage = teacher.told["class"]["stage"]
+    stage = teacher.latest["class"]["stage"]
 
-    def command(asked: dict[str, Any]) -> dict[str, Any]:
-        return teacher.line.ask("command", {"command": asked})
+    def command(fields: dict[str, Any]) -> dict[str, Any]:
+        return teacher.line.ask("command", {"command": fields})
 
-    def in_class(asked: dict[str, Any]) -> dict[str, Any]:
-        return teacher.line.ask("class", {"command": asked})
+    def in_class(fields: dict[str, Any]) -> dict[str, Any]:
+        return teacher.line.ask("class", {"command": fields})
 
     assert teacher.line.ask("join", {"room": stage})["accepted"]
     token = in_class({"type": "invite", "link": "viewer"})["token"]
@@ -119,7 +119,7 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     # They see the current state: the class, their role, and the class cluster.
     assert {one.entered["role"] for one in viewers} == {"viewer"}
     until(people, lambda: all(one.frames for one in viewers))
-    assert all(one.frames[0]["is_keyframe"] and one.told["own_view"]["role"] == "viewer" for one in viewers)
+    assert all(one.frames[0]["is_keyframe"] and one.latest["own_view"]["role"] == "viewer" for one in viewers)
     joined = [one.line.ask("join", {"room": stage}) for one in viewers]
     assert {(one["room"], one["scenario"]) for one in joined} == {(stage, "five-masters")}
     owners = site.owners()
@@ -130,7 +130,7 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
         assert command({"type": "write", "client": "A", "key": "k", "value": value})["accepted"]
     assert in_class({"type": "share_view", "key": "k"})["accepted"]
     assert in_class({"type": "lock_class", "on": True})["accepted"]
-    until(people, lambda: all(one.told["class"]["locked"] and "teacher_view" in one.told for one in people))
+    until(people, lambda: all(one.latest["class"]["locked"] and "teacher_view" in one.latest for one in people))
     until(people, all_stand_with_the_teacher)
     assert sum(one.gaps for one in viewers) == 0
     refused = viewers[0].line.ask("command", {"command": {"type": "write", "client": "A", "key": "k", "value": "w"}})
@@ -138,7 +138,7 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     assert viewers[0].line.ask("peek", {"room": stage})["error"]["code"] == "wrong_worker"
 
     other = teacher.line.ask("open", {"seed": 1})["room"]
-    until(people, lambda: all(one.told["class"]["stage"] == other for one in people))
+    until(people, lambda: all(one.latest["class"]["stage"] == other for one in people))
     assert all(one.line.ask("join", {"room": other})["accepted"] for one in viewers)
     until(people, lambda: all(one.frames[-1]["room"] == other for one in viewers))
     assert viewers[0].line.ask("join", {"room": stage})["error"]["code"] == "not_your_room"
@@ -149,18 +149,18 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     before = [len(one.frames) for one in viewers]
     site.redis.restart()
     assert in_class({"type": "lock_class", "on": False})["accepted"]
-    until(people, lambda: all(not one.told["class"]["locked"] for one in viewers))
+    until(people, lambda: all(not one.latest["class"]["locked"] for one in viewers))
     until(people, lambda: all(len(one.frames) > n for one, n in zip(viewers, before, strict=True)))
     until(people, all_stand_with_the_teacher)
-    assert not any("reconnect" in one.told for one in viewers)
+    assert not any("reconnect" in one.latest for one in viewers)
 
     # Worker b owns nothing.
     mine = dict(owners)[class_id]
     assert {owner for _, owner in site.owners()} == {mine}
 
     assert in_class({"type": "revoke", "link": "viewer"})["accepted"]
-    until(people, lambda: all("access_ended" in one.told for one in viewers))
-    assert {one.told["access_ended"]["code"] for one in viewers} == {"revoked"}
+    until(people, lambda: all("access_ended" in one.latest for one in viewers))
+    assert {one.latest["access_ended"]["code"] for one in viewers} == {"revoked"}
     ended = [len(one.frames) for one in viewers]
     assert command({"type": "write", "client": "A", "key": "k", "value": "y"})["accepted"]
     until(people, lambda: teacher.frames[-1]["seq"] == 2)
@@ -178,12 +178,12 @@ def test_if_the_worker_of_the_class_is_down_its_viewers_move(site: RelayedSite) 
     viewer = Person(site.b, "", token)
     until([viewer], lambda: viewer.frames)
     site.a.kill()
-    until([viewer], lambda: "reconnect" in viewer.told)
+    until([viewer], lambda: "reconnect" in viewer.latest)
     # The proxy uses this to route. If worker a doesn't answer, b takes over its classes.
-    assert viewer.told["reconnect"]["at"] == made.id
+    assert viewer.latest["reconnect"]["at"] == made.id
     back = Person(site.b, made.id, token)
     assert back.entered["role"] == "viewer"
-    assert back.line.ask("join", {"room": back.told["class"]["stage"]})["accepted"]
+    assert back.line.ask("join", {"room": back.latest["class"]["stage"]})["accepted"]
     assert back.frames[0]["is_keyframe"]
     site.a.start()
     for one in (teacher, viewer, back):

@@ -105,8 +105,8 @@ def test_the_log_contains_no_rooms_or_people(site: OneProcess) -> None:
     assert line.ask("join", {"room": room})["accepted"]
     line.close()
     site.caddy.stop()
-    said = site.caddy.log
+    log = site.caddy.log
     site.caddy.start()
-    assert "connection refused" in said
+    assert "connection refused" in log
     for secret in (room, "secret", "Somebody", "remote_ip"):
-        assert secret not in said
+        assert secret not in log

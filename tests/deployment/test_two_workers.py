@@ -41,8 +41,8 @@ def test_rooms_and_classes_stay_with_the_worker_in_their_id(site: TwoWorkers) ->
     for number, one in enumerate(begun[:4]):
         found = site.ask("POST", "classes/find", {"code": one["code"]}, User_Agent=f"other {number}")
         assert found == {"class_id": one["class_id"]}
-        asked = {"code": one["code"], "name": "Anna"}
-        assert site.ask("POST", f"classes/{one['class_id']}/members", asked)["class_id"] == one["class_id"]
+        body = {"code": one["code"], "name": "Anna"}
+        assert site.ask("POST", f"classes/{one['class_id']}/members", body)["class_id"] == one["class_id"]
 
 
 def test_the_doctor_finds_no_problems(site: TwoWorkers) -> None:

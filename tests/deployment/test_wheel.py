@@ -195,6 +195,6 @@ def test_the_locks_match_what_is_declared() -> None:
     for file, texts in ("site", site), ("build", build):
         lock = (ROOT / "requirements" / f"{file}.txt").read_text()
         locked = dict(re.findall(r"^([\w.-]+)==(\S+)", lock, re.M))
-        for wanted in texts:
-            name = canonicalize_name(wanted.name)
-            assert name == "quorumscope" or wanted.specifier.contains(locked[name]), wanted
+        for expected in texts:
+            name = canonicalize_name(expected.name)
+            assert name == "quorumscope" or expected.specifier.contains(locked[name]), expected

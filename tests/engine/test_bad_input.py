@@ -307,8 +307,8 @@ def _is_taken(kind: type, fields: dict[str, Any]) -> bool:
 def test_logged_commands_omit_defaults(command: Command, text: str) -> None:
     assert msgspec.json.encode(command).decode() == text
     long = msgspec.structs.asdict(command) | {"type": msgspec.to_builtins(command)["type"]}
-    for told in (text.encode(), msgspec.json.encode(long)):
-        assert msgspec.json.decode(told, type=Command) == command
+    for encoded in (text.encode(), msgspec.json.encode(long)):
+        assert msgspec.json.decode(encoded, type=Command) == command
 
 
 def test_the_union_has_every_command(story: Story) -> None:

@@ -25,8 +25,8 @@ def test_if_a_peer_is_down_another_one_is_asked(story: Story) -> None:
     story.do(Crash("n1"), Crash("n3"), Crash("n4"), Gossip("n2"))
     story.wait(10)
     assert story.versions()[1] == 1
-    asked = len(story.notes("gossip_asks"))
-    assert len(story.notes("gossip_refused")) == asked - 1
+    rounds = len(story.notes("gossip_asks"))
+    assert len(story.notes("gossip_refused")) == rounds - 1
 
 
 def test_without_other_nodes_gossip_ends(story: Story) -> None:

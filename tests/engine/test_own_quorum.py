@@ -47,8 +47,8 @@ def test_a_coordinator_gets_the_quorum_of_the_operation() -> None:
     story.do(Crash("n4"), Crash("n5"))
     story.do(Write("A", "x", "apple", via="n1", w=4), Write("B", "y", "pear", via="n2"), Read("A", "z", via="n3", r=1))
     story.wait(10)
-    told = [story.state("coordination", name) for name in ("op1@n1", "op2@n2", "op3@n3")]
-    assert [(state.needed, state.outcome) for state in told] == [(4, "fail"), (3, "ok"), (1, "ok")]
+    coordinations = [story.state("coordination", name) for name in ("op1@n1", "op2@n2", "op3@n3")]
+    assert [(state.needed, state.outcome) for state in coordinations] == [(4, "fail"), (3, "ok"), (1, "ok")]
     assert story.state("operation", "op1").code == "quorum_impossible"
 
 
@@ -60,8 +60,8 @@ def test_a_coordinator_remembers_the_quorum_for_a_retry() -> None:
     story.wait(1)
     story.do(Crash("n1"))
     story.wait(100)
-    asked = {change.id: change.fields for change in story.sim.snapshot() if change.kind == "coordination"}
-    assert [state.needed for state in asked.values()] == [1]
+    states = {change.id: change.fields for change in story.sim.snapshot() if change.kind == "coordination"}
+    assert [state.needed for state in states.values()] == [1]
     assert story.state("operation", "op1").outcome == "ok"
 
 

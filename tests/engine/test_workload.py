@@ -86,9 +86,9 @@ def test_operations_of_a_busy_client_are_skipped_and_counted(story: Story) -> No
     story.do(Workload(0))
     story.changes += story.sim.take_changes()
     assert len(operations(story.changes)) == 40
-    said = next(c.fields.facts for c in story.changes if c.kind == "note" and c.fields.code == "workload_stops")
-    assert said["invoked"] == 40
-    assert 100 < said["invoked"] + said["skipped"] < 300
+    facts = next(c.fields.facts for c in story.changes if c.kind == "note" and c.fields.code == "workload_stops")
+    assert facts["invoked"] == 40
+    assert 100 < facts["invoked"] + facts["skipped"] < 300
 
 
 def test_start_times_do_not_depend_on_the_operations_or_the_cluster() -> None:

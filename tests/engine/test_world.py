@@ -10,7 +10,7 @@ from engine.journal import OPERATIONS_KEPT
 from engine.outcomes import Refused
 
 
-def kept(sim: Simulation) -> dict[str, str]:
+def retained(sim: Simulation) -> dict[str, str]:
     """Return the outcome of each operation in the snapshot."""
     return {change.id: change.fields.outcome for change in sim.snapshot() if isinstance(change.fields, OperationState)}
 
@@ -20,16 +20,16 @@ def test_only_the_oldest_finished_operations_are_forgotten() -> None:
     clients = ["A", "B", *(chr(ord("C") + number) for number in range(8))]
     for _ in clients[2:]:
         sim.apply(AddClient())
-    luck = Random(3)
+    rng = Random(3)
     outcomes: dict[str, str] = {}
     expected: list[str] = []
     crowded = 0
     for _ in range(50):
         # Alternate between more and fewer operations than can end in that time.
-        for _ in range(luck.choice((0, 5, 60))):
+        for _ in range(rng.choice((0, 5, 60))):
             with suppress(Refused):
-                sim.apply(Read(luck.choice(clients), luck.choice("xyz")))
-        sim.run_until(sim.now_us + luck.choice((200, 5_000)))
+                sim.apply(Read(rng.choice(clients), rng.choice("xyz")))
+        sim.run_until(sim.now_us + rng.choice((200, 5_000)))
         for change in sim.take_changes():
             if isinstance(change.fields, OperationState):
                 if change.id not in expected:
@@ -38,7 +38,7 @@ def test_only_the_oldest_finished_operations_are_forgotten() -> None:
                 ended = [operation for operation in expected if outcomes[operation] != "pending"]
                 if ended and len(expected) > OPERATIONS_KEPT:
                     expected.remove(ended[0])
-        assert kept(sim) == {operation: outcomes[operation] for operation in expected}
+        assert retained(sim) == {operation: outcomes[operation] for operation in expected}
         crowded = max(crowded, sum(outcomes[operation] == "pending" for operation in expected))
         sim = sim.fork()
     assert len(outcomes) > 5 * OPERATIONS_KEPT

@@ -10,14 +10,14 @@ test("a write in the past creates a branch, and the tree leads back", async () =
   const viewer = await openPage(`r/${page.app.joined.room}`);
   const first = page.app.joined.room;
   await page.fill("#scrub", "0");
-  await page.says("#where", "In the past");
+  await page.shows("#where", "In the past");
   await page.fill("form[data-client=B] input", "pear");
   await page.press("form[data-client=B] [data-do=write]");
   await until(() => page.app.joined.room !== first);
   await until(() => value(page) === "pear");
-  await page.says("#where", /^Live$/);
+  await page.shows("#where", /^Live$/);
   // Other viewers see the new branch, but stay where they are.
-  await viewer.says("#branch-count", "2");
+  await viewer.shows("#branch-count", "2");
   assert.equal(viewer.app.joined.room, first);
 
   const here = page.app.joined.room;
@@ -48,7 +48,7 @@ test("the user can branch without a change", async () => {
   const page = await written();
   const { room } = page.app.joined;
   page.key("Home");
-  await page.says("#where", "In the past");
+  await page.shows("#where", "In the past");
   page.key("b");
   await page.press("#branch-off", "Branch at 0.00 ms");
   await until(() => page.app.joined.room !== room && page.scene.operations.length === 0);

@@ -24,32 +24,32 @@ async function attempt(page, ...targets) {
 test("a learner fails, learns why, wins, compares, and shares", async () => {
   const page = await open("challenges#play=two_against_four");
   await attempt(page, "n1");
-  await page.says(RESULT, "The cluster held B got pear from n2.");
+  await page.shows(RESULT, "The cluster held B got pear from n2.");
   await page.press("button", "Try again");
   for (const node of ["n1", "n3", "n2", "n3"]) await page.press(OPTION, node);
   await page.press("button", "Continue");
-  await page.says(".caption", "Next: B reads");
+  await page.shows(".caption", "Next: B reads");
   await attempt(page, "n4");
-  await page.says(RESULT, "Solved, 1 over par");
+  await page.shows(RESULT, "Solved, 1 over par");
   await page.press("button", "Compare with the best");
-  await page.says(".challenge-solutions", /Your solution 3 faults.*Crash n4 during step 2.*Best solution 2 faults/);
-  await page.says(".walkthrough .caption", "A writes apple");
+  await page.shows(".challenge-solutions", /Your solution 3 faults.*Crash n4 during step 2.*Best solution 2 faults/);
+  await page.shows(".walkthrough .caption", "A writes apple");
 
   const friend = await open(page.one("#challenge-link").value);
-  await friend.says(".challenge-solutions", "Shared solution 3 faults");
+  await friend.shows(".challenge-solutions", "Shared solution 3 faults");
   assert.equal(friend.localStorage.length, 0);
-  await (await open("challenges", page)).says("[data-challenge=two_against_four]", "yours 3, par 2");
+  await (await open("challenges", page)).shows("[data-challenge=two_against_four]", "yours 3, par 2");
 });
 
 test("faults run out, and going back returns them", async () => {
   const page = await open("challenges#play=two_against_four");
   for (const node of ["n1", "n2", "n3"]) await page.press(OPTION, node);
   await page.press("button", "Continue");
-  await page.says(".caption", "Next: B reads");
+  await page.shows(".caption", "Next: B reads");
   for (const node of ["n1", "n2"]) await page.press(OPTION, node);
-  await page.says(".toast", "used all your faults");
+  await page.shows(".toast", "used all your faults");
   await page.press("button", "Back");
-  await page.says(".challenge-budget", "1 fault left");
+  await page.shows(".challenge-budget", "1 fault left");
   assert.deepEqual(page.texts(`${OPTION}[aria-pressed=true]`), ["n1", "n2", "n3"]);
 });
 
@@ -57,19 +57,19 @@ test("a design is attacked until it holds", async () => {
   const page = await open("challenges#play=front_page");
   await page.press("[name=w][value='4']");
   await page.press("button", "Test cluster");
-  await page.says("[data-state=failed]", "A read never misses");
-  await page.says(".walkthrough .caption", "A writes");
+  await page.shows("[data-state=failed]", "A read never misses");
+  await page.shows(".walkthrough .caption", "A writes");
   await page.press("button", "Try again");
   await page.press("[name=r][value='2']");
-  await page.says(".challenge-budget", "10 coins");
+  await page.shows(".challenge-budget", "10 coins");
   await page.press("button", "Test cluster");
-  await page.says(RESULT, "Solved at par");
+  await page.shows(RESULT, "Solved at par");
 });
 
 test("a failed design names the replicas that differ", async () => {
   const page = await open("challenges#play=night_shift");
   await page.press("button", "Test cluster");
-  await page.says(RESULT, /have no data: n\d\. The newest version is on n\d/);
+  await page.shows(RESULT, /have no data: n\d\. The newest version is on n\d/);
 });
 
 test("a teacher makes a challenge from a sandbox, and a student solves it", async () => {
@@ -77,14 +77,14 @@ test("a teacher makes a challenge from a sandbox, and a student solves it", asyn
   await page.command({ type: "configure", w: 2, r: 1 });
   await until(() => page.scene.cluster.r === 1);
   page.document.getElementById("make-challenge").click();
-  await page.says(".cluster-chips", "w = 2");
+  await page.shows(".cluster-chips", "w = 2");
   await page.fill("[name=title]", "<b>Größe</b>");
   await page.press("[value=loss]");
   await page.press("button", "Create link");
-  await page.says("[role=status]", "There’s no solution");
+  await page.shows("[role=status]", "There’s no solution");
   await page.press("[value=crash]");
   await page.press("button", "Create link");
-  await page.says("[role=status]", "the par is 1");
+  await page.shows("[role=status]", "the par is 1");
 
   const student = await open(page.one("#challenge-link").value);
   assert.equal(student.text("h1"), "<b>Größe</b>");
@@ -95,16 +95,16 @@ test("a teacher makes a challenge from a sandbox, and a student solves it", asyn
     const forged = await open(
       `challenges#custom=${encodeURIComponent(Buffer.from(JSON.stringify({ ...made, best })).toString("base64"))}`,
     );
-    await forged.says(".problem", "Couldn’t open");
+    await forged.shows(".problem", "Couldn’t open");
   }
   await attempt(student, "n2");
-  await student.says(RESULT, "Solved at par B read apple");
+  await student.shows(RESULT, "Solved at par B read apple");
 });
 
 test("a damaged link leads to the list", async () => {
   for (const fragment of ["play=unknown", "custom=e30", "play=slow_mail&solution=WzFd"]) {
     const page = await open(`challenges#${fragment}`);
-    await page.says(".problem", "Couldn’t open");
+    await page.shows(".problem", "Couldn’t open");
     assert.equal(page.one(".challenge-next a").href, `${SERVER}challenges#play=slow_mail`);
   }
 });

@@ -18,7 +18,7 @@ async function start(title) {
   await does(teacher, "end_activity");
   await teacher.press("#activity-shortcuts button", title);
   await until(() => teacher.all("#activity-shortcuts button").length === 0);
-  await board.says("#activity", title);
+  await board.shows("#activity", title);
 }
 
 const next = (/** @type {string} */ label) => teacher.press("#lecture-next[aria-disabled=false]", label);
@@ -26,48 +26,49 @@ const tap = (/** @type {string} */ label) => mia.press("#activity button", label
 
 test("a node that lies meets the consequence one message later", async () => {
   await start("Be the node");
-  await mia.says("#activity", "You are n1");
+  await mia.shows("#activity", "You are n1");
   assert.deepEqual(mia.texts(".node-team span"), ["You", "Tom", "Lea", "Algorithm", "Algorithm"]);
   await next("Send first message");
-  await teacher.says("#lecture-next[aria-disabled=true]", "Students are answering");
+  await teacher.shows("#lecture-next[aria-disabled=true]", "Students are answering");
   await tap("Say OK, but keep apple");
-  await mia.says(".node-inbox", "She thinks you have pear, but you still have apple.");
+  await mia.shows(".node-inbox", "She thinks you have pear, but you still have apple.");
   assert.match(mia.text(".node-tally"), /needs 2 more/);
   for (const other of others) await other.does("answer_message", { step: 1, reply: "silent" });
-  await board.says("#activity", "OK: 1 group");
+  await board.shows("#activity", "OK: 1 group");
   await does(teacher, "advance_activity");
   for (const other of others) await other.does("answer_message", { step: 2, reply: "correct" });
   await tap("Say apple, v1");
-  await mia.says(
+  await mia.shows(
     ".node-inbox",
     "Ben reads apple. That’s stale. He heard from Tom, Lea, and you, and no one said pear.",
   );
   for (let step = 2; step < 7; step++) await does(teacher, "advance_activity");
-  await mia.says(".node-inbox", "agreed on 1 of 2 answers");
-  await board.says("#activity", "Ben got a stale read in 1 group.");
+  await mia.shows(".node-inbox", "agreed on 1 of 2 answers");
+  await board.shows("#activity", "Ben got a stale read in 1 group.");
   await teacher.press(".activity-tiles button");
-  await board.says("#activity", "What happened in group 1");
+  await board.shows("#activity", "What happened in group 1");
   await until(() => [teacher, board, mia].every((page) => page.app.joined?.title === "Be the node"));
   await mia.gone("#activity");
 });
 
 test("the winner of Break it is replayed", async () => {
   await start("Break it");
-  await teacher.says("#class-does", "Students play the activity");
-  await teacher.says("#lecture-next[aria-disabled=true]", "No group has won yet");
+  await teacher.shows("#class-does", "Students play the activity");
+  await teacher.shows("#lecture-next[aria-disabled=true]", "No group has won yet");
   await mia.press("#activity [aria-label=n2] button", "Cut from Ada");
-  await mia.says("#activity", "1 fault left");
+  await mia.shows("#activity", "1 fault left");
   await mia.press("#activity [aria-label=n5] button", "Cut from Ada");
-  await mia.says("#activity", "No faults left");
+  await mia.shows("#activity", "No faults left");
   assert.ok(mia.one("#activity [aria-label=n1] button", "Crash").disabled);
   await tap("Write pear");
-  await mia.says("#activity", "Ada’s pear is OK.");
+  await mia.shows("#activity", "Ada’s pear is OK.");
   await tap("Read (Ben)");
-  await mia.says("#activity", "Your group wins!");
+  await mia.shows("#activity", "Your group wins!");
   await next("Show replay");
-  await board.says("#activity", "Group 1 wins.");
-  for (const page of [board, teacher]) await page.says("#activity", "Slow from the start, in every group: n1, n3, n4.");
-  await teacher.says("#lecture-next[aria-disabled=true]", "Watch the cluster");
+  await board.shows("#activity", "Group 1 wins.");
+  for (const page of [board, teacher])
+    await page.shows("#activity", "Slow from the start, in every group: n1, n3, n4.");
+  await teacher.shows("#lecture-next[aria-disabled=true]", "Watch the cluster");
 });
 
 test("a group shares its design, and sees which need it missed", async () => {
@@ -76,10 +77,10 @@ test("a group shares its design, and sees which need it missed", async () => {
   await others[0]?.does("choose_design", { r: 2 });
   await until(() => mia.texts("#activity [aria-pressed=true]").join() === "1,2,Off");
   await does(teacher, "send_comment", { text: "One more minute" });
-  await mia.says("#activity", "One more minute");
+  await mia.shows("#activity", "One more minute");
   await next("Show results");
-  await mia.says("#activity", "Your customer isn’t happy.");
-  await board.says(".design-table", "w = 1, r = 2");
+  await mia.shows("#activity", "Your customer isn’t happy.");
+  await board.shows(".design-table", "w = 1, r = 2");
   assert.equal(board.texts(".design-table [data-bad]")[0], "2 ✗");
 });
 

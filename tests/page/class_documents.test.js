@@ -133,7 +133,7 @@ test("the list shows a teacher's classes and rooms, and deletes them permanently
   assert.match(list.text("#delete-title"), new RegExp(title));
   assert.match(list.text("#delete-list"), /1 student/);
   await list.press("#delete-yes");
-  await list.says("#teach-note", `Deleted “${title}”.`);
+  await list.shows("#teach-note", `Deleted “${title}”.`);
   assert.deepEqual(list.all(".class-card"), []);
   assert.equal(list.localStorage.getItem("quorumscope.classes"), null);
   await until(() => [page, student].every(({ app }) => app.classroom.accessError?.code === "unknown_class"));

@@ -31,7 +31,7 @@ test("the teacher opens a copy, shows it to the class, and brings a student back
   const [anna, ben] = [await week.student("Anna"), await week.student("Ben")];
   assert.deepEqual(teacher.all("#gallery-choice"), []);
   await does(teacher, "set_mode", { mode: "solo" });
-  await teacher.says("#show-gallery", "All copies · 2");
+  await teacher.shows("#show-gallery", "All copies · 2");
   await until(() => ![stage, ""].includes(anna.app.run.room) && anna.app.run.room === anna.app.classroom.ownView.room);
   const copy = anna.app.run.room;
   assert.deepEqual(requested, []);
@@ -47,23 +47,23 @@ test("the teacher opens a copy, shows it to the class, and brings a student back
   // Messages keep moving between two requests.
   assert.ok((await positions(tile("Anna"))) > 2);
   await teacher.press(`${tile("Ben")} .tile-call`);
-  await teacher.says(`${tile("Ben")} .tile-state`, "brought back");
+  await teacher.shows(`${tile("Ben")} .tile-state`, "brought back");
   await isIn(ben, stage);
 
   await teacher.press(`${tile("Anna")} .tile-open`);
-  await teacher.says("#visit-where", "You’re looking at Anna’s copy");
+  await teacher.shows("#visit-where", "You’re looking at Anna’s copy");
   await isIn(teacher, copy);
   await until(() => teacher.document.activeElement.id === "visit-back");
   await teacher.app.actions.crash("n1");
   await until(() => anna.one("#stage [data-node=n1]").dataset.status === "down");
   await teacher.press("#visit-put-on");
   await isIn(ben, copy);
-  await anna.says("#attend-hint", "Your teacher is showing it to the class.");
+  await anna.shows("#attend-hint", "Your teacher is showing it to the class.");
   await teacher.press("#visit-word");
   await teacher.fill("#prompt-field", "Look at n1");
   await teacher.press("#prompt-go");
   await until(() => anna.app.classroom.ownView.comment?.text === "Look at n1");
-  await teacher.says("#visit-where", "The class sees Anna’s copy");
+  await teacher.shows("#visit-where", "The class sees Anna’s copy");
   await teacher.press("#visit-take-off");
   await isIn(ben, stage);
 
@@ -78,7 +78,7 @@ test("the teacher opens a copy, shows it to the class, and brings a student back
   await teacher.press("#class-people");
   await teacher.press(`[data-member="${ben.app.classroom.ownView.member}"] .member-name`);
   await teacher.press(`[data-member="${ben.app.classroom.ownView.member}"] [data-act=open]`);
-  await teacher.says("#visit-where", "You’re looking at Ben’s copy");
+  await teacher.shows("#visit-where", "You’re looking at Ben’s copy");
   await teacher.press("#visit-call");
   await until(() => ben.app.classroom.ownView.mode === "solo");
   await does(teacher, "set_mode", { mode: "watch" });
@@ -133,6 +133,6 @@ test("pictures are requested in turns, and groups have one tile each", async () 
     () => teacher.texts(".tile-state").join(", ").split(", ").sort().join() === "Anna,Ben,Chidi,Dana,Ela,Finn",
   );
   await teacher.press("[data-tile=group-1] .tile-open");
-  await teacher.says("#visit-where", "You’re looking at group 1");
+  await teacher.shows("#visit-where", "You’re looking at group 1");
   assert.deepEqual(teacher.all("#visit-call"), []);
 });

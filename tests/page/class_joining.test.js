@@ -31,12 +31,12 @@ test("a student continues on another device, after confirming its number", async
   const laptop = await scan("anna");
   await laptop.press("#join-again");
   const number = await until(() => laptop.text("#join-number"));
-  await teacher.says("#overview li", `Already online, so this may be someone else. Check for number ${number}.`);
+  await teacher.shows("#overview li", `Already online, so this may be someone else. Check for number ${number}.`);
   await laptop.goto(`join/${week.code}`, (page) => page.text("#join-number") === number);
   await anna.press("#me");
   await anna.fill("#device-number", "000");
   await anna.press("#device-form button");
-  await anna.says("#device-problem", "No device with this number");
+  await anna.shows("#device-problem", "No device with this number");
   await anna.fill("#device-number", number);
   await anna.press("#device-form button");
   await isAnna(laptop);
@@ -48,9 +48,9 @@ test("a removed student can't come back under a new name, but the teacher can le
   const [ben, cleo] = [await scan("Not Ben"), await scan("Cleo")];
   await teacher.press("#overview [aria-label='Decline: Not Ben']");
   await teacher.press("#overview [aria-label='Let in: Cleo']");
-  await ben.says("#join-problem", "didn’t let you in");
+  await ben.shows("#join-problem", "didn’t let you in");
   await until(() => isInClass(cleo));
-  await teacher.says("#overview-sum", "2 of 2 here");
+  await teacher.shows("#overview-sum", "2 of 2 here");
   await teacher.press("#class-people");
   await teacher.press("#waiting-room");
   await until(() => !teacher.app.classroom.classView.waiting_room);

@@ -42,33 +42,33 @@ test("the class takes a lesson together", async () => {
   // Choosing an option in the lesson answers the class's question. The right answer appears only after the reveal.
   teacher.one("[data-dot=guess]").click();
   await isAt(anna, "guess");
-  await anna.says("#lesson-with", "Choose an answer.");
+  await anna.shows("#lesson-with", "Choose an answer.");
   // Not even the page's source has the right answer.
   assert.equal(anna.app.boot.lesson.steps.find((/** @type {any} */ { id }) => id === "guess").right, undefined);
   const feedback = anna.document.querySelector('[data-feedback="guess:old"]');
   assert.equal(feedback.textContent, "");
   await anna.press("[data-step=guess] input[value=new]");
-  await anna.says("#lesson-with", "Your answer is in. You can still change it.");
+  await anna.shows("#lesson-with", "Your answer is in. You can still change it.");
   anna.app.connection.socket.disconnect();
   await anna.press("[data-step=guess] input[value=old]");
-  await anna.says("#lesson-with", "Sending your answer…");
+  await anna.shows("#lesson-with", "Sending your answer…");
   anna.app.connection.socket.connect();
-  await anna.says("#lesson-with", "Your answer is in. You can still change it.");
+  await anna.shows("#lesson-with", "Your answer is in. You can still change it.");
   await teacher.press("#class-progress");
-  await teacher.says("#progress-said", "Everyone is at step 4 of 10. 1 of 2 has answered.");
+  await teacher.shows("#progress-said", "Everyone is at step 4 of 10. 1 of 2 has answered.");
   assert.deepEqual(teacher.texts("#progress-rows .progress-words"), ["Answered", "Not answered yet"]);
   await teacher.press("#progress-board [data-close]");
   assert.equal(judged(anna, "old"), "");
   await does(teacher, "show_answer");
   await until(() => judged(anna, "old") === "right" && judged(anna, "new") === "");
-  await anna.says("#lesson-with", "Answers are closed. This was your prediction.");
+  await anna.shows("#lesson-with", "Answers are closed. This was your prediction.");
 
   // A student who looks back returns when they want, or with the next step.
   await teacher.press("#lesson-next");
   await isAt(anna, "count");
   await until(() => feedback.textContent && !feedback.hidden);
   // Skipped tasks were done in a new class cluster.
-  await anna.says("[data-number=current]", "4");
+  await anna.shows("[data-number=current]", "4");
   await anna.press("#lesson-back");
   await isAt(anna, "guess");
   assert.ok(anna.one("[data-step=guess] input[value=old]").checked);
@@ -118,7 +118,7 @@ test("students take a lesson at their own pace", async () => {
   assert.notEqual(teacher.app.classroom.classView.poll?.phase, "open");
 
   await teacher.press("#class-progress");
-  await teacher.says("#progress-said", "No one has finished yet. 2 are at steps 1 to 4.");
+  await teacher.shows("#progress-said", "No one has finished yet. 2 are at steps 1 to 4.");
   const rows = () => ["name", "words"].map((part) => teacher.texts(`#progress-rows .progress-${part}`).join());
   assert.deepEqual(rows(), ["Ben,Anna", "Step 4 of 10,Step 1 of 10"]);
   for (const step of ["count", "ask", "change", "price", "why", "puzzle"]) {
@@ -132,13 +132,13 @@ test("students take a lesson at their own pace", async () => {
       ben.app.classroom.ownView.progress.place === 9 && ben.app.run.timeline.at("node", "n2", Infinity).status === "up",
   );
   const laptop = await week.open(`class/${week.id}/lesson/${LESSON}#student=${ben.app.classroom.token}`);
-  await laptop.says(".slots", "Restart n2");
+  await laptop.shows(".slots", "Restart n2");
   laptop.close();
   await ben.goto(`class/${week.id}/lesson/${LESSON}`, isInClass);
-  await ben.says(".slots", "Restart n2");
+  await ben.shows(".slots", "Restart n2");
   await ben.press(".options [aria-label='Write “pear” as A']");
-  await ben.says("#lesson-with", "You’ve finished the lesson.");
-  await teacher.says("#progress-said", "1 of 2 has finished. 1 has reached step 1.");
+  await ben.shows("#lesson-with", "You’ve finished the lesson.");
+  await teacher.shows("#progress-said", "1 of 2 has finished. 1 has reached step 1.");
   assert.deepEqual(rows(), ["Ben,Anna", "Finished,Step 1 of 10"]);
 
   // A student who is brought back keeps their place in the lesson.
@@ -147,7 +147,7 @@ test("students take a lesson at their own pace", async () => {
   await isAt(ben, "claim");
   await does(teacher, "bring_back_member", { member, on: false });
   await isAt(ben, "puzzle");
-  await ben.says(".solved", "Solved!");
+  await ben.shows(".solved", "Solved!");
 });
 
 test("watching the teacher's solution doesn't finish the lesson", async () => {
@@ -160,9 +160,9 @@ test("watching the teacher's solution doesn't finish the lesson", async () => {
   await until(() => anna.app.joined.room !== story && anna.app.joined.room === teacher.app.joined.room);
   await teacher.press("#lecture-next", "Let students try");
   await anna.press(".options [aria-label='Write “nut” as A']");
-  await anna.says(".slots", "nut");
+  await anna.shows(".slots", "nut");
   await teacher.press("#lecture-next[aria-disabled=false]", "Show solution");
-  await anna.says(".solved", "The solution");
+  await anna.shows(".solved", "The solution");
   assert.deepEqual(anna.texts(".slot"), []);
   // The server answers in order, so it has any report of hers now.
   await does(anna, "raise_hand", { up: true });
@@ -174,15 +174,15 @@ test("watching the teacher's solution doesn't finish the lesson", async () => {
       .join(),
     "Ben",
   );
-  await teacher.says("#progress-rows", "Watched the solution");
+  await teacher.shows("#progress-rows", "Watched the solution");
 
   // Nor does a copy of the solved cluster, also after a reload.
   await does(teacher, "set_mode", { mode: "solo" });
   await until(() => anna.app.classroom.ownView.mode === "solo" && anna.app.classroom.ownView.room);
   await anna.goto(`class/${week.id}/lesson/${LESSON}`, isInClass);
-  await anna.says(".solved", "The solution");
+  await anna.shows(".solved", "The solution");
   assert.deepEqual(await results(anna), ["Finished", "Watched the solution"]);
-  await teacher.says("#progress-said", "1 of 2 has finished. 1 has reached step 10. Watched the solution: 1.");
+  await teacher.shows("#progress-said", "1 of 2 has finished. 1 has reached step 10. Watched the solution: 1.");
 });
 
 /**
@@ -211,23 +211,23 @@ test("“Show me” doesn't finish the lesson, and the report says who solved th
   const cleo = await lab.open(`${path}#student=${await lab.join("Cleo")}`);
   await until(() => cleo.all(".options button").length && cleo.app.joined.scenario === `lesson-${LESSON}`);
   await cleo.press("#lesson-show");
-  await cleo.says(".solved", "The solution");
+  await cleo.shows(".solved", "The solution");
   await cleo.goto(path, isInClass);
-  await cleo.says(".solved", "The solution");
+  await cleo.shows(".solved", "The solution");
   assert.equal(cleo.text("#lesson-with"), "");
   await until(() => cleo.app.classroom.ownView.progress.watched);
   const report = await lab.open(`teach/${lab.id}/lesson/${LESSON}#owner=${lab.token}`);
   await report.goto(`teach/${lab.id}/report`, (page) => page.all("#report-members td").length);
-  await report.says("#report-members", "Watched the solution");
+  await report.shows("#report-members", "Watched the solution");
 
   await cleo.press("#lesson-again");
   await cleo.press(".options [aria-label='Restart n2']");
   await until(() => cleo.app.run.timeline.at("node", "n2", Infinity).status === "up");
   await cleo.press(".options [aria-label='Write “pear” as A']");
-  await cleo.says(".solved", "Solved!");
+  await cleo.shows(".solved", "Solved!");
   await until(() => cleo.app.classroom.ownView.progress.finished);
   await report.goto(`teach/${lab.id}/report`, (page) => page.all("#report-members td").length);
-  await report.says("#report-members", "Finished after watching the solution");
+  await report.shows("#report-members", "Finished after watching the solution");
 });
 
 test("the progress summary is accurate", () => {

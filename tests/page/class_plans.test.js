@@ -24,17 +24,17 @@ test("a plan is saved while you edit it, and its copy leads through a class", as
   await page.press("#plan-start");
   await until(() => isInClass(page));
   await page.press("#lecture-next", "Start: Welcome");
-  await page.says("#lecture-notes", "Smile.");
+  await page.shows("#lecture-notes", "Smile.");
   assert.equal(page.text("#lecture-pace"), "On time");
   page.app.classroom.offset_ms += 5.5 * 60_000;
-  await page.says("#lecture-pace", "3 min behind");
+  await page.shows("#lecture-pace", "3 min behind");
   for (const label of ["Next: Five equal nodes", "Let time run"]) {
-    await page.says("#lecture-next[aria-disabled=false]", label);
+    await page.shows("#lecture-next[aria-disabled=false]", label);
     page.key("PageDown");
   }
-  await page.says("#lecture-next", "End class");
+  await page.shows("#lecture-next", "End class");
   await page.press("#agenda-again");
-  await page.says("#lecture-next", "Let time run");
+  await page.shows("#lecture-next", "Let time run");
   await page.goto(`teach/${page.app.classroom.id}/report`, (one) => one.all("#report-timeline li").length);
   assert.deepEqual(page.texts("#report-timeline li span:last-child").slice(1, 3), [
     "Item 1 of the plan: Welcome",

@@ -79,36 +79,36 @@ test("the class predicts a read, and the run settles it", async () => {
   await copies("apple");
   await teacher.press("#poll-ask");
   await teacher.press("#poll-quick button", "What will the next read of x return?");
-  await anna.says("#poll-said", "New question: What will the next read of x return?");
+  await anna.shows("#poll-said", "New question: What will the next read of x return?");
   assert.deepEqual(anna.texts("#poll-choices label"), ["“apple”", "It fails"]);
-  await anna.says("#poll-facts", /w = \d.*r = \d/);
-  await teacher.says("#poll-count", "None of 2 answered yet");
-  await teacher.says("#lecture-next[aria-disabled=true]", "No answers yet");
+  await anna.shows("#poll-facts", /w = \d.*r = \d/);
+  await teacher.shows("#poll-count", "None of 2 answered yet");
+  await teacher.shows("#lecture-next[aria-disabled=true]", "No answers yet");
 
   // Students can change their answer while the question is open, also without a connection, and then reload.
   await choose(anna, 0);
-  await anna.says("#poll-note", "Your answer is in. You can still change it.");
+  await anna.shows("#poll-note", "Your answer is in. You can still change it.");
   await choose(ben, 0);
-  await teacher.says("#poll-count", "2 of 2 answered");
+  await teacher.shows("#poll-count", "2 of 2 answered");
   ben.app.connection.socket.disconnect();
   await choose(ben, 1);
-  await ben.says("#poll-note", "Your answer is saved here");
+  await ben.shows("#poll-note", "Your answer is saved here");
   await ben.goto(`class/${week.id}`, isInClass);
-  await ben.says("#poll-note", "Your answer is in. You can still change it.");
+  await ben.shows("#poll-note", "Your answer is in. You can still change it.");
 
   // Only the teacher has the counts before the results, and the right answer is another step.
-  await teacher.says(".poll-number", "1 · 50%");
+  await teacher.shows(".poll-number", "1 · 50%");
   for (const page of [anna, ben])
     assert.deepEqual([page.app.classroom.classView.poll.tally, page.app.classroom.roster], [null, null]);
   await next("Show results");
   await anna.gone("#poll-choices input");
   await next("Run it");
-  await ben.says("#poll-note", "Answers are closed. Now see what happens.");
-  await teacher.says("#poll-advice", "The read of x: “apple”");
+  await ben.shows("#poll-note", "Answers are closed. Now see what happens.");
+  await teacher.shows("#poll-advice", "The read of x: “apple”");
   assert.deepEqual(anna.texts(".poll-mark"), ["Your answer"]);
   await next("Show answer");
-  await anna.says("#poll-note", "You called it.");
-  await ben.says("#poll-note", "Not this time.");
+  await anna.shows("#poll-note", "You called it.");
+  await ben.shows("#poll-note", "Not this time.");
   assert.deepEqual(ben.all("#stage [data-answer=right]"), []);
   assert.deepEqual(await results(teacher), [
     ["“apple”", "Right", "1 · 50%"],
@@ -136,16 +136,16 @@ test("the teacher asks their own question, and marks the right answer later", as
   // Empty choices don't count.
   await teacher.fill("[name=choices]", "Yes\n\n<b>No</b>\n");
   await teacher.press("#poll-form [type=submit]");
-  await anna.says("#poll-asked-question", "<img src=x> Why?");
+  await anna.shows("#poll-asked-question", "<img src=x> Why?");
   assert.deepEqual(anna.texts("#poll-choices label"), ["Yes", "<b>No</b>"]);
   await choose(anna, 1);
-  await teacher.says("#poll-count", "1 of 3 answered");
+  await teacher.shows("#poll-count", "1 of 3 answered");
   await next("Show results");
   await teacher.press("#lecture-other[aria-disabled=false]", "Show answer");
-  await teacher.says("#lecture-next", "Dismiss");
-  await anna.says("#poll-note", "Here’s what the class answered.");
+  await teacher.shows("#lecture-next", "Dismiss");
+  await anna.shows("#poll-note", "Here’s what the class answered.");
   await teacher.fill("#poll-judge select", "Yes");
-  await anna.says("#poll-note", "Not this time.");
+  await anna.shows("#poll-note", "Not this time.");
   await next("Dismiss");
 });
 
@@ -153,28 +153,28 @@ test("students vote twice on a number, and learn if an answer came too late", as
   const type = async (/** @type {Page} */ page, /** @type {string} */ text, /** @type {string} */ note) => {
     await page.fill("#poll-typed", text);
     await page.press(".poll-typed button");
-    await page.says("#poll-note", note);
+    await page.shows("#poll-note", note);
   };
   await does(teacher, "ask_question", { question: "How many?", kind: "number", right: "3", second_vote: true });
   await type(anna, "two", "Enter a number");
   await type(anna, "2", "Your answer is in");
   await type(ben, "3", "Your answer is in");
-  await teacher.says("#poll-advice", "50% are right so far. That’s worth a discussion.");
+  await teacher.shows("#poll-advice", "50% are right so far. That’s worth a discussion.");
   await next("End vote");
-  await anna.says(".poll-talk", "You chose “2”");
+  await anna.shows(".poll-talk", "You chose “2”");
   await next("Vote again");
-  await ben.says("#poll-picture", "Your first vote: 3");
+  await ben.shows("#poll-picture", "Your first vote: 3");
   await type(anna, "3.0", "Your answer is in");
   ben.app.connection.socket.disconnect();
   await type(ben, "4", "saved here");
   await next("Compare votes");
-  await anna.says("#poll-answering-title", "Both votes");
+  await anna.shows("#poll-answering-title", "Both votes");
   ben.app.connection.socket.connect();
-  await ben.says("#poll-note", "it doesn’t count");
+  await ben.shows("#poll-note", "it doesn’t count");
   assert.deepEqual(ben.texts(".poll-number"), ["50% → 0%", "50% → 100%"]);
 
   await does(teacher, "ask_question", { question: "Quick?", choices: ["Yes", "No"], seconds: 1 });
-  await anna.says("#poll-timer", "Time’s up");
+  await anna.shows("#poll-timer", "Time’s up");
   assert.deepEqual(
     anna.all("#poll-choices input").map(({ disabled }) => disabled),
     [true, true],
@@ -193,7 +193,7 @@ test("a page that opened after the question suggests no answer", async () => {
   await until(() => teacher.app.classroom.classView.poll.phase === "open");
   await teacher.command({ type: "run" });
   await actions.write("A", "x", "pear");
-  await teacher.says("#poll-advice", "The write of x: OK");
+  await teacher.shows("#poll-advice", "The write of x: OK");
   const later = await week.teacher();
   await until(() => later.app.run.timeline.invoked.length);
   assert.deepEqual([later.all("[data-judged=right]").length, later.text("#poll-advice")], [0, ""]);
@@ -204,15 +204,15 @@ test("a lesson asks its own question (long)", async () => {
   void teacher.app.classroom.do({ type: "go_to_step", slug: "read-by-majority", step: "guess" });
   for (const page of [teacher, anna])
     await until(() => page.window.location.pathname.endsWith("/lesson/read-by-majority") && isInClass(page));
-  await teacher.says("#poll-count", /^None of \d answered yet$/);
+  await teacher.shows("#poll-count", /^None of \d answered yet$/);
   assert.deepEqual(anna.all("#poll-answers"), []);
   await anna.press("#prose [data-step=guess] input[value=old]");
-  await anna.says("#poll-count", "One answer so far");
+  await anna.shows("#poll-count", "One answer so far");
   // The page doesn't ask the teacher for the right answer.
   await next("Show results");
   await teacher.press("#lecture-other[aria-disabled=false]", "Show answer");
   assert.equal(teacher.all("#poll-judge select").length, 0);
-  await anna.says("#poll-note", "Not this time.");
+  await anna.shows("#poll-note", "Not this time.");
   assert.equal(anna.text("#poll-picture .poll-question"), "Which cake goes in the van?");
   assert.deepEqual(await results(anna), [
     ["Nut. Too few pears are left.", "Your answer", "1 · 100%"],

@@ -14,7 +14,7 @@ const board = await openPage(`class/${week.id}/board#viewer=${token}`, {
 test("the join page shows errors next to their field", async () => {
   assert.equal(board.text("#code-letters"), week.code);
   assert.equal(`http://${board.text("#code-address")}`, `${SERVER}join`);
-  await board.says("#code-count", "No one here");
+  await board.shows("#code-count", "No one here");
   const home = await openPage();
   home.one("#class-entry").open = true;
   await home.fill("#class-join-code", "qqq-qqq");
@@ -26,7 +26,7 @@ test("the join page shows errors next to their field", async () => {
   await home.fill("#join-name", "Anna");
   assert.equal(home.text("#join-name-problem"), "");
   await home.press("#join-go");
-  await home.says("#join-code-problem", "No class has this code");
+  await home.shows("#join-code-problem", "No class has this code");
   assert.equal(home.document.activeElement.id, "join-code");
   assert.equal(home.one("#join-code").getAttribute("aria-invalid"), "true");
 
@@ -37,13 +37,13 @@ test("the join page shows errors next to their field", async () => {
   await does(teacher, "lock_class", { on: true });
   await home.fill("#join-name", "Anna");
   await home.press("#join-go");
-  await home.says("#join-problem", "locked");
+  await home.shows("#join-problem", "locked");
   await does(teacher, "lock_class", { on: false });
   // A double click still adds only one member.
   home.one("#join-go").click();
   home.one("#join-go").click();
   await until(() => home.window.location.href === `${SERVER}class/${week.id}` && isInClass(home));
-  await board.says("#code-count", "1 here");
+  await board.shows("#code-count", "1 here");
   await until(() => teacher.app.classroom.rows.map((/** @type {any} */ { name }) => name).join() === "Anna");
   await home.goto("join", (page) => page.all("#join-known-list a").length === 1);
 });
@@ -56,11 +56,11 @@ test("the projector follows the teacher in every mode, and after a lost connecti
   teacher.one("#views [value=both]").click();
   teacher.app.playhead.seek(1000);
   teacher.app.selection.select("node", "n1");
-  await board.says("#board-past", "In the past, at 1");
+  await board.shows("#board-past", "In the past, at 1");
   await until(() => board.all("g.node.selected").some(({ dataset }) => dataset.node === "n1"));
   await until(() => board.all("#frame-spacetime").length);
   await does(teacher, "set_mode", { mode: "together", groups: 2 });
-  await board.says("#board-mode", "Working in 2 groups");
+  await board.shows("#board-mode", "Working in 2 groups");
   teacher.app.playhead.goLive();
   await until(() => !board.all("#board-past").length);
   const { room } = await teacher.app.connection.join("open", { scenario: "just-misses" });
@@ -70,32 +70,32 @@ test("the projector follows the teacher in every mode, and after a lost connecti
   await does(teacher, "set_mode", { mode: "solo" });
   await does(teacher, "pause_students", { on: true });
   board.app.connection.socket.connect();
-  await board.says("#board-mode", "Eyes on the teacher, please");
+  await board.shows("#board-mode", "Eyes on the teacher, please");
   await does(teacher, "pause_students", { on: false });
-  await board.says("#board-mode", "Everyone has their own copy");
+  await board.shows("#board-mode", "Everyone has their own copy");
 });
 
 test("the projector says what the class is looking at, and why", async () => {
-  await board.says("#board-stage", "4 nodes. A write waits for w = 2 of n = 4 copies, a read for r = 2.");
-  await board.says("#board-stage", "With w + r = n, all replies to a read can come from nodes that");
+  await board.shows("#board-stage", "4 nodes. A write waits for w = 2 of n = 4 copies, a read for r = 2.");
+  await board.shows("#board-stage", "With w + r = n, all replies to a read can come from nodes that");
 });
 
 test("a question appears next to the cluster, also a lesson's", async () => {
   const hostile = "<img src=x onerror=alert(1)>";
   await does(teacher, "ask_question", { question: hostile, choices: ["apple", "pear"] });
-  await board.says("#board-poll", hostile);
+  await board.shows("#board-poll", hostile);
   assert.doesNotMatch(board.text("#board-stage"), /w \+ r = n/, "that would give the answer away");
   const ben = await week.member("Ben");
   await ben.does("answer_question", { poll: await until(() => teacher.app.classroom.classView.poll.id), choice: 0 });
-  await board.says("#board-poll", "One answer");
+  await board.shows("#board-poll", "One answer");
   assert.deepEqual(board.all(".poll-number"), []);
   await does(teacher, "show_answer", { right: 0 });
-  await board.says(".poll-number", "100");
+  await board.shows(".poll-number", "100");
   await does(teacher, "set_mode", { mode: "watch" });
   void teacher.app.classroom.do({ type: "go_to_step", slug: "one-random-node", step: "guess" });
-  await board.says("#board-lesson", "One random node");
-  await board.says("#board-poll", "Ben asks one random node. How often is it wrong?");
-  await board.says("#board-poll", "About 10. It takes bad timing.");
+  await board.shows("#board-lesson", "One random node");
+  await board.shows("#board-poll", "Ben asks one random node. How often is it wrong?");
+  await board.shows("#board-poll", "About 10. It takes bad timing.");
   await until(() => teacher.window.location.pathname.endsWith("/one-random-node") && isInClass(teacher));
 
   await does(teacher, "revoke", { link: "viewer" });

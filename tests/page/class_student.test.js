@@ -29,11 +29,11 @@ test("students see what the teacher sees, until they explore on their own", asyn
   teacher.one("#views input[value=both]").click();
   for (const page of [anna, ben]) {
     await follows(page);
-    await page.says("#inspector-title", "n2");
+    await page.shows("#inspector-title", "n2");
     await until(() => page.one(".world").dataset.view === "both");
   }
   await anna.press("#where");
-  await anna.says("#attend-title", "You’re exploring on your own");
+  await anna.shows("#attend-title", "You’re exploring on your own");
   await teacher.press("#back");
   await follows(ben);
   assert.equal(pastOf(anna), null);
@@ -51,12 +51,12 @@ test("a student can raise their hand, change their name, and dismiss a message",
   await anna.press("#me");
   await anna.fill("#me-field", "ben");
   await anna.press("#me-form button");
-  await anna.says("#me-problem", "That name is taken. Try adding an initial.");
+  await anna.shows("#me-problem", "That name is taken. Try adding an initial.");
   await anna.fill("#me-field", "Anna B");
   await anna.press("#me-form button");
-  await anna.says("#me-name", "Anna B");
+  await anna.shows("#me-name", "Anna B");
   await does(teacher, "send_comment", { text: "<b>Look at n3</b>", member: memberOf(anna) });
-  await anna.says("#attend-text", "<b>Look at n3</b>");
+  await anna.shows("#attend-text", "<b>Look at n3</b>");
   await anna.press("#attend-dismiss");
   assert.deepEqual(anna.all("#attend-word"), []);
   await anna.goto(`class/${week.id}`, isInClass);
@@ -66,7 +66,7 @@ test("a student can raise their hand, change their name, and dismiss a message",
 test("students who work together have one client each, and wait while the class is paused", async () => {
   await does(teacher, "set_mode", { mode: "together", groups: 2, control: "clients" });
   for (const page of [anna, ben]) {
-    await page.says("#attend-title", /^You’re client \w in group \d$/);
+    await page.shows("#attend-title", /^You’re client \w in group \d$/);
     await until(() => isInClass(page) && page.all("#clients > *").length === 1);
     assert.equal(pastOf(page), null);
   }
@@ -76,17 +76,17 @@ test("students who work together have one client each, and wait while the class 
   await holds(anna, "pear");
   assert.equal((await anna.app.actions.crash("n1")).error.code, "clients_only");
   await does(teacher, "pause_students", { on: true });
-  await anna.says("#attend-title", "Eyes on the teacher, please");
+  await anna.shows("#attend-title", "Eyes on the teacher, please");
   await until(() => anna.one("#clients [data-do=write]").disabled);
   await does(teacher, "pause_students", { on: false });
   await until(() => !anna.one("#clients [data-do=write]").disabled);
   await does(teacher, "set_mode", { mode: "together", groups: 1, control: "nodes" });
-  await anna.says("#attend-title", /^You’re client \w$/);
+  await anna.shows("#attend-title", /^You’re client \w$/);
   await until(() => isInClass(anna) && isInClass(ben));
   // In one cluster, they get different suggested values.
   await until(() => anna.one("#clients input").value !== ben.one("#clients input").value);
   await anna.app.actions.crash("n1");
-  await anna.says("#conditions-list", "n1");
+  await anna.shows("#conditions-list", "n1");
 });
 
 test("after a lost connection, students see the current state and count once", async () => {
@@ -113,7 +113,7 @@ test("after a lost connection, students see the current state and count once", a
   );
   const copy = anna.app.run.room;
   await does(teacher, "bring_back_member", { member: memberOf(anna), on: true });
-  await anna.says("#attend-title", "Your teacher brought you back");
+  await anna.shows("#attend-title", "Your teacher brought you back");
   for (const page of [anna, tab]) await follows(page);
   await does(teacher, "bring_back_member", { member: memberOf(anna), on: false });
   await until(() => anna.app.run.room === copy);
@@ -148,6 +148,6 @@ test("students without access learn why", async () => {
   assert.match(clara.text("#join-removed"), /removed you from this class.*enter the current code/);
   assert.equal(clara.one("#join-name").value, "Clara");
   await does(teacher, "end_class");
-  await ben.says("#attend-title", "This class is over");
+  await ben.shows("#attend-title", "This class is over");
   assert.deepEqual(ben.all("#hand"), []);
 });

@@ -20,13 +20,13 @@ const row = (name) =>
 
 test("the header names the class and counts who is here", async () => {
   await page.reads("#class-code", week.code);
-  await page.says("#class-here", "1 here");
+  await page.shows("#class-here", "1 here");
   assert.ok(!page.window.location.href.includes(week.token));
   await page.press("#class-title");
   await answerPrompt("\u202e");
-  await page.says("#prompt-problem", "can’t be shown");
+  await page.shows("#prompt-problem", "can’t be shown");
   await answerPrompt("Week 3");
-  await page.says("#class-title", "Week 3");
+  await page.shows("#class-title", "Week 3");
   assert.equal(page.document.title, "Week 3 · Quorumscope");
   assert.equal(JSON.parse(page.localStorage.getItem("quorumscope.classes") ?? "")[0][1].title, "Week 3");
 });
@@ -44,7 +44,7 @@ test("a mode has options, and starts for all students together", async () => {
   await page.fill("#plan-control", "nodes");
   await page.press("#plan-go");
   await isIn("together");
-  await page.says("#class-does", /2 groups/);
+  await page.shows("#class-does", /2 groups/);
   for (const each of [anna, ben]) await each.does("request_place");
   await until(
     () =>
@@ -85,14 +85,14 @@ test("a mode has options, and starts for all students together", async () => {
 test("members can be found, messaged, renamed, and removed", async () => {
   const chiara = await week.member("Chiara");
   await chiara.does("raise_hand", { up: true });
-  await page.says("#class-hands-count", "1");
-  await page.says("#class-said", "Chiara raised their hand.");
+  await page.shows("#class-hands-count", "1");
+  await page.shows("#class-said", "Chiara raised their hand.");
   await anna.does("raise_hand", { up: true });
-  await page.says("#class-hands-count", "2");
+  await page.shows("#class-hands-count", "2");
   await page.press("#class-people");
   const names = () => page.texts("#members-list .member-name");
   assert.deepEqual(names(), ["Chiara", "Anna", "Ben"]);
-  await page.says(row("Chiara"), /First hand up/);
+  await page.shows(row("Chiara"), /First hand up/);
 
   // Rows are moved, not replaced.
   const rows = page.all("#members-list .member");
@@ -113,7 +113,7 @@ test("members can be found, messaged, renamed, and removed", async () => {
 
   // A student who lost the connection is still a member.
   chiara.close();
-  await page.says(row("Chiara"), "offline");
+  await page.shows(row("Chiara"), "offline");
   await page.reads("#members-sum", "2 here, 1 offline");
   await page.fill("#members-find", "an");
   assert.deepEqual(names(), ["Anna"]);
@@ -124,11 +124,11 @@ test("members can be found, messaged, renamed, and removed", async () => {
   await page.press(`${row("Anna")} .member-name`);
   await page.press(`${row("Anna")} [data-act=rename]`);
   await answerPrompt("CHIARA");
-  await page.says("#prompt-problem", "That name is taken");
+  await page.shows("#prompt-problem", "That name is taken");
   await answerPrompt("<b>Anne</b>");
-  await page.says("#prompt-problem", "letters, digits, and spaces");
+  await page.shows("#prompt-problem", "letters, digits, and spaces");
   await answerPrompt("Anne");
-  await page.says("#members-list", "Anne");
+  await page.shows("#members-list", "Anne");
   await page.press(`${row("Anne")} [data-act=say]`);
   await page.reads("#prompt-title", "Message Anne");
   await answerPrompt("Look at n3.");
@@ -195,7 +195,7 @@ test("a new code can also remove everyone who joined at the same time", async ()
 
 test("assistants join with a link that the owner can replace", async () => {
   await page.press("#class-code");
-  await page.says("#invite-loopback", /HOST=0.0.0.0/);
+  await page.shows("#invite-loopback", /HOST=0.0.0.0/);
   assert.equal(page.one("#invite-link").value, `${SERVER}join/${week.code}`);
   assert.equal(page.one("#invite-qr").src, `${SERVER}join/${week.code}/qr.svg`);
   const field = page.document.getElementById("invite-assistant");
@@ -210,7 +210,7 @@ test("assistants join with a link that the owner can replace", async () => {
   await assistant.press("#class-code");
   assert.deepEqual(assistant.all("#invite-staff"), []);
   await assistant.press("#class-lock");
-  await page.says("#invite-locked", "locked");
+  await page.shows("#invite-locked", "locked");
 
   // An invalid link, or someone else's, doesn't replace the assistant's token.
   const key = assistant.app.classroom.token;
@@ -225,7 +225,7 @@ test("assistants join with a link that the owner can replace", async () => {
   page.document.querySelector("[data-replace=assistant]").click();
   await page.press("#prompt-go");
   await until(() => field.value !== link);
-  await assistant.says("#class-out", "This link has been replaced. Ask the owner of the class for the new one.");
+  await assistant.shows("#class-out", "This link has been replaced. Ask the owner of the class for the new one.");
   assert.equal(assistant.localStorage.getItem("quorumscope.classes"), null);
 });
 

@@ -44,26 +44,26 @@ test("a mistake gets an answer until the task is done, and the fields suggest wh
   await until(() => page.one("#clients [data-client=A] input").value === "plum");
   await page.gone(".near");
   await act(page, read("B"));
-  await page.says(".near", "Too early");
+  await page.shows(".near", "Too early");
   await act(page, write("A", "fig"));
-  await page.says(".near", "not what Cleo ordered");
+  await page.shows(".near", "not what Cleo ordered");
   assert.equal(page.all(".near").length, 1);
   await act(page, write("A", "plum"));
   await act(page, read("B"));
-  await page.says("#lesson-next", "Next");
+  await page.shows("#lesson-next", "Next");
   await page.gone(".near");
 });
 
 test("any other command gets an answer, too, and the next step starts with the story's cluster", async () => {
   const page = await openAt("slow", 1);
   await act(page, { type: "slow", node: "n3", factor: 10 });
-  await page.says("#lesson-detour", "Slow down n3: that isn’t what the highlighted task asks for.");
+  await page.shows("#lesson-detour", "Slow down n3: that isn’t what the highlighted task asks for.");
   await act(page, write("A", "plum"));
   await page.gone(".near");
   await act(page, read("B"));
-  await page.says("#lesson-next", "Next");
+  await page.shows("#lesson-next", "Next");
   await begin(page, "#lesson-next");
-  await page.says("#lesson-detour", "back where the story needs it");
+  await page.shows("#lesson-detour", "back where the story needs it");
   assert.equal(page.app.run.timeline.at("node", "n3", Infinity).slow, 1);
 });
 
@@ -76,15 +76,15 @@ test("time stops for the prediction, and the text tells the result only after th
   await page.press("#lesson-do", "Read as B");
   await until(() => !page.app.playhead.pace.running);
   await page.press("#lesson-next", "Next");
-  await page.says(".step h2", "What does Ben read this time?");
+  await page.shows(".step h2", "What does Ben read this time?");
   assert.equal(outcome(), "pending");
   assert.equal(await page.app.actions.crash("n1"), null);
-  await page.says("#toasts", "The lesson has stopped time.");
+  await page.shows("#toasts", "The lesson has stopped time.");
   page.one(".step input[value=old]").click();
   await page.press("#lesson-next", "Find out");
   assert.deepEqual(page.texts(".step, #lesson-waiting"), ["Watch the cluster…"]);
   await page.command({ type: "set_speed", speed: 0.1 });
-  await page.says(".step h2", "Stop the printer!");
+  await page.shows(".step h2", "Stop the printer!");
   assert.equal(outcome(), "ok");
 });
 
@@ -98,15 +98,15 @@ test("if time stopped too late, the question gets a cluster that doesn't show th
 
 test("a puzzle allows only some actions, and can start over", async () => {
   const page = await openAt("puzzle", 8);
-  await page.says(".puzzle", "4 actions left");
+  await page.shows(".puzzle", "4 actions left");
   assert.equal(await page.app.actions.crash("n1"), null);
-  await page.says("#toasts", "This puzzle doesn’t allow that.");
+  await page.shows("#toasts", "This puzzle doesn’t allow that.");
   for (let i = 0; i < 4; i++) assert((await act(page, read("B"))).accepted);
-  await page.says(".puzzle", "No actions left");
+  await page.shows(".puzzle", "No actions left");
   assert.equal(await page.app.actions.send(read("B")), null);
-  await page.says("#lesson-do", "Try again");
+  await page.shows("#lesson-do", "Try again");
   await begin(page, "#lesson-do");
-  await page.says(".puzzle", "4 actions left");
+  await page.shows(".puzzle", "4 actions left");
   await page.gone(".won");
   // One Enter too many on “Hint” doesn't reach “Show me”.
   page.one("#lesson-hint").focus();
@@ -114,9 +114,9 @@ test("a puzzle allows only some actions, and can start over", async () => {
   assert.equal(page.document.activeElement, page.all(".hint").at(-1));
   await begin(page, "#lesson-show");
   await pass(page.app, 20);
-  await page.says(".won", "Not one crash!");
-  await page.says(".next", "the wind is picking up");
-  await page.says(".solved", "The solution Press “Start over” to solve it yourself.");
+  await page.shows(".won", "Not one crash!");
+  await page.shows(".next", "the wind is picking up");
+  await page.shows(".solved", "The solution Press “Start over” to solve it yourself.");
   assert.deepEqual(
     Object.values(JSON.parse(page.localStorage.getItem("quorumscope.progress")).lessons).map(
       ({ finished, watched }) => [finished, watched],
@@ -139,7 +139,7 @@ const isMet = (page, goal) => page.app.run.timeline.at("goal", goal, Infinity).d
 
 test("after a workload, the picture shows the read that the text is about", async () => {
   const page = await openAt("count", 3, "tune-w-r-n");
-  await page.says("#caption", "Stale read");
+  await page.shows("#caption", "Stale read");
   const { playhead, selection, timeline } = page.app;
   assert.equal(playhead.now(), timeline.at("operation", selection.thing.id, Infinity).responded_us);
   await page.gone(".time[data-in]");
@@ -163,7 +163,7 @@ test("time continues after a prediction that was made without a connection (long
     await page.press("#lesson-next", "Find out");
     await new Promise((move) => page.app.add({ move }));
   });
-  await page.says(".step h2", "Stop the printer!");
+  await page.shows(".step h2", "Stop the printer!");
 });
 
 test("a workload stops while the learner rereads an earlier step (long)", async () => {
@@ -190,8 +190,8 @@ test("a lost puzzle doesn't ask the learner to wait for the end of a workload (l
   const page = await openAt("puzzle", 20, "one-random-node");
   await act(page, { type: "configure", w: 4 });
   await act(page, { type: "workload", rate: 1000, read_share: 0.8 });
-  await page.says("#lesson-do", "Try again");
-  await page.says(".puzzle", "No actions left");
+  await page.shows("#lesson-do", "Try again");
+  await page.shows(".puzzle", "No actions left");
 });
 
 test("a reload doesn't return to the room of a tab at an earlier step (long)", async () => {

@@ -41,7 +41,7 @@ test("each lesson shows your progress, and the list says where to continue", asy
   ])) {
     page.localStorage.setItem("quorumscope.progress", file({ "five-masters": progress }));
     page.window.dispatchEvent(new page.window.Event("storage"));
-    await page.says(STATE, state);
+    await page.shows(STATE, state);
     await page.reads("#go", go);
   }
 });
@@ -56,22 +56,22 @@ test("progress can be exported, reset, and imported", async () => {
   const exported = [];
   page.window.URL.createObjectURL = (/** @type {Blob} */ blob) => `#${exported.push(blob)}`;
   page.one("#progress-export").click();
-  await page.says("#progress-status", "Saved as quorumscope-progress.json.");
+  await page.shows("#progress-status", "Saved as quorumscope-progress.json.");
   page.one("#progress-forget").click();
   page.one("#forget [data-close]").click();
   await page.reads(STATE, "Done");
   page.one("#progress-forget").click();
   page.one("#forget-yes").click();
-  await page.says("#progress-status", "Your progress was reset.");
+  await page.shows("#progress-status", "Your progress was reset.");
   await page.reads(STATE, "Not started");
   assert.equal(page.localStorage.getItem("quorumscope.quiz"), null);
 
   importFile(page, await /** @type {Blob} */ (exported[0]).text());
-  await page.says("#progress-status", "Imported your progress in one lesson.");
+  await page.shows("#progress-status", "Imported your progress in one lesson.");
   await page.reads(STATE, "Done");
   assert.deepEqual(JSON.parse(page.localStorage.getItem("quorumscope.quiz") ?? ""), quiz);
   importFile(page, file({ "five-masters": { ...FIVE, answers: { guess: "no" } } }));
-  await page.says("#progress-status", "Your lessons are already up to date with this file.");
+  await page.shows("#progress-status", "Your lessons are already up to date with this file.");
   await page.reads(STATE, "Done");
 });
 
@@ -100,7 +100,7 @@ test("an invalid file changes nothing", async () => {
     page.one("#progress-forget").click();
     page.one("#forget [data-close]").click();
     importFile(page, text);
-    await page.says("#progress-problem", reason);
+    await page.shows("#progress-problem", reason);
     importFile(page, file({}));
     await until(() => page.text("#progress-problem") === "");
   }
@@ -136,14 +136,14 @@ const localDay = (now = new Date()) => Date.UTC(now.getFullYear(), now.getMonth(
 
 /** Answer a question of quiz 5 correctly, and continue. @param {Page} page @param {number} number */
 async function solve(page, number) {
-  await page.says("#place", new RegExp(`uestion ${number} `));
+  await page.shows("#place", new RegExp(`uestion ${number} `));
   const choice = page.all("#choices input")[0].value;
   const { correct } = await (
     await fetch(`${SERVER}lessons/quiz/answer?seed=5&number=${number}&choice=${choice}`)
   ).json();
   page.one(`#choices input[value="${correct}"]`).click();
   page.one("#go").click();
-  await page.says(".quiz-verdict", "That’s right.");
+  await page.shows(".quiz-verdict", "That’s right.");
   page.one("#go").click();
 }
 
@@ -159,7 +159,7 @@ test("a quiz: ten questions, their answers, and the score", async () => {
     assert(page.one("#go").disabled);
     page.all("#choices input")[0].click();
     page.one("#go").click();
-    await page.says(".quiz-verdict", /right\.|Not quite\./);
+    await page.shows(".quiz-verdict", /right\.|Not quite\./);
     right += Number(page.text(".quiz-verdict").includes("right."));
     assert.equal(page.all("#choices [data-judged=right]").length, 1);
     if (number === 1) {
@@ -168,7 +168,7 @@ test("a quiz: ten questions, their answers, and the score", async () => {
       assert.equal(page.all("#marks [data-judged=right], #marks [data-judged=wrong]").length, 1);
     } else page.one("#go").click();
   }
-  await page.says("#score", `You got ${right} of 10 right`);
+  await page.shows("#score", `You got ${right} of 10 right`);
   assert.equal(page.texts(".quiz-statistics dd")[2], `${right}/10`);
   assert.equal(page.all(".quiz-row[data-judged=wrong]").length, 10 - right);
   // A finished quiz counts once, even after a reload.
@@ -186,7 +186,7 @@ test("streaks grow, the result is ready to share, and a second try doesn't chang
   await solve(page, 9);
   await page.reads("#streak", "3 in a row");
   await solve(page, 10);
-  await page.says("#duel", "You beat");
+  await page.shows("#duel", "You beat");
   assert.deepEqual(page.texts(".quiz-statistics dd"), ["4", "5", "8/10", "3/16"]);
   assert.deepEqual(page.one("#shared").value.split("\n").slice(1), [
     "✓✗✓✓✓✗✓✓✓✓",
@@ -196,7 +196,7 @@ test("streaks grow, the result is ready to share, and a second try doesn't chang
   page.one("#missed").click();
   await solve(page, 2);
   await solve(page, 6);
-  await page.says("#score", "8 of 10");
+  await page.shows("#score", "8 of 10");
   assert.deepEqual(resultsOf(page), before);
 });
 
@@ -217,7 +217,7 @@ test("a day counts once, and a day without a quiz ends the streak (long)", async
 
 test("after today's quiz, you see its result and get other questions", async () => {
   const page = await openQuiz("", { recent: [{ seed: localDay(), given: answers("++++++++++") }] });
-  await page.says("#badges", "Today’s quiz");
+  await page.shows("#badges", "Today’s quiz");
   assert.match(page.one("#another").href, /quiz\?seed=\d+$/);
 });
 
@@ -231,7 +231,7 @@ test("without an answer from the server, you can try again, and it counts once",
   page.window.fetch = fetch;
   page.one("#retry").click();
   page.one("form").requestSubmit();
-  await page.says(".quiz-verdict", /./);
+  await page.shows(".quiz-verdict", /./);
   await page.gone("#trouble");
   assert.equal(resultsOf(page).recent[0].given.length, 1);
 });

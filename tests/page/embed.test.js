@@ -18,28 +18,28 @@ test("a reader gets only the author's controls, solves the task, and starts over
   await page.fill("#controls > label select", "5");
   await page.press("#controls button", "Crash");
   await page.press("#controls button", "Write");
-  await page.says("#task-state", "(done)");
+  await page.shows("#task-state", "(done)");
   assert.deepEqual(page.texts("#controls button"), ["Write “pear” as A", "Restart"]);
   await page.press("#again");
-  await page.says("#task-state", "(not done yet)");
+  await page.shows("#task-state", "(not done yet)");
   assert.deepEqual(page.texts("#controls button"), ["Write “apple” as A", "Crash"]);
 });
 
 test("a command in the past replaces the later ones", async () => {
   const page = await openEmbed({ controls: "time write crash" });
   await page.press("#controls button", "Write");
-  await page.says("#clock", "4.00 ms");
+  await page.shows("#clock", "4.00 ms");
   await page.press("#controls button", "Crash");
-  await page.says(".node-controls button", "Restart");
+  await page.shows(".node-controls button", "Restart");
   await page.fill("#scrub", "3500");
   await page.press("#controls button", "Write");
-  await page.says("#clock", "7.50 ms");
+  await page.shows("#clock", "7.50 ms");
   assert.equal(page.text(".node-controls button"), "Crash");
 });
 
 test("the player skips five minutes in which nothing happens (long)", async () => {
   const page = await openEmbed({ scenario: "sleeping-node", speed: "0.001", from: "5", to: "300" });
-  await page.says("#clock", "300.0 ms");
+  await page.shows("#clock", "300.0 ms");
 });
 
 test("a wrong option is named", async () => {

@@ -11,9 +11,9 @@ const CAPTION = "#counterexample .caption";
 test("Show me plays a stale read, then the same faults with a fix that the room can take over", async () => {
   await page.press(`${FRESH} button`, "Show me");
   await page.press(".walkthrough-next");
-  await page.says(CAPTION, "A writes pear. The message to n2 is delayed (write request).");
+  await page.shows(CAPTION, "A writes pear. The message to n2 is delayed (write request).");
   await page.press(".walkthrough-dots :last-child");
-  await page.says(CAPTION, "That read is stale");
+  await page.shows(CAPTION, "That read is stale");
   // All replies arrive in the same moment, but only the first one counts.
   await until(
     () =>
@@ -28,10 +28,10 @@ test("Show me plays a stale read, then the same faults with a fix that the room 
   await until(() => room.app.timeline.at("stale_read", "op3", Infinity));
   await page.press(".walkthrough-ending button", "Fix it: w = 2, r = 2");
   await page.press(".walkthrough-dots :last-child");
-  await page.says(CAPTION, "Same faults, but now the read isn’t stale.");
+  await page.shows(CAPTION, "Same faults, but now the read isn’t stale.");
   assert.equal(page.scene.cluster.w, 1);
   await page.press(".walkthrough-ending button", "Use these settings");
-  await page.says(FRESH, "Reads see the newest version A read and a write share at least 1 node.");
+  await page.shows(FRESH, "Reads see the newest version A read and a write share at least 1 node.");
   assert.equal(page.all("#overlap .both").length, 1);
 });
 
@@ -39,7 +39,7 @@ test("the card follows a slider before it's released", async () => {
   const slider = page.one("#set-w");
   slider.value = "3";
   slider.dispatchEvent(new page.window.Event("input"));
-  await page.says("[data-promise=available]", "Writes can’t spare a node.");
+  await page.shows("[data-promise=available]", "Writes can’t spare a node.");
   assert.equal(page.scene.cluster.w, 2);
 });
 
@@ -57,9 +57,9 @@ test("a lesson withholds the card during its puzzle", async () => {
   const lesson = await openPage("lessons/tune-w-r-n", {
     saved: { "quorumscope.progress": JSON.stringify({ version: 1, lessons: { "tune-w-r-n": progress } }) },
   });
-  await lesson.says(FRESH, "Reads");
+  await lesson.shows(FRESH, "Reads");
   await lesson.press("#lesson-next");
-  await lesson.says("#guarantees", "hidden for now");
+  await lesson.shows("#guarantees", "hidden for now");
   await lesson.gone(FRESH);
 });
 
@@ -68,9 +68,9 @@ test("a class withholds the card until the answers are revealed", async () => {
   const { classroom } = (await week.teacher()).app;
   await classroom.do({ type: "set_mode", mode: "solo" });
   const anna = await week.student("Anna");
-  await anna.says(FRESH, "Reads see");
+  await anna.shows(FRESH, "Reads see");
   await classroom.do({ type: "ask_question", question: "Can a read be stale?", choices: ["Yes", "No"] });
-  await anna.says("#guarantees", "hidden for now");
+  await anna.shows("#guarantees", "hidden for now");
   await classroom.do({ type: "show_answer" });
-  await anna.says(FRESH, "Reads see");
+  await anna.shows(FRESH, "Reads see");
 });

@@ -73,7 +73,7 @@ test("a past that the page has dropped is loaded again, or stays unknown", async
   await until(() => page.app.playhead.now() === 120_000 && page.scene.at_us === 120_000);
   assert.deepEqual(versions(), [1, 1, 1, 1, 1]);
   page.app.selection.select("operation", "op9");
-  await page.says("#inspector-summary", "Doesn’t exist at this time.");
+  await page.shows("#inspector-summary", "Doesn’t exist at this time.");
   assert.equal(page.all("#why").length, 0);
 });
 
@@ -90,7 +90,7 @@ test("two quick clicks in the past start one branch", async () => {
       .map(([, { client }]) => client)
       .join("");
   await until(() => page.app.joined?.room !== room && /^A+B$/.test(clients()));
-  await page.says("#branch-count", /^2$/);
+  await page.shows("#branch-count", /^2$/);
 });
 
 test("a new branch doesn’t interrupt renaming", async () => {
@@ -103,7 +103,7 @@ test("a new branch doesn’t interrupt renaming", async () => {
   field.value = "half a na";
   other.one("#branches").click();
   await other.press("#branch-off");
-  await page.says("#branch-count", /^2$/);
+  await page.shows("#branch-count", /^2$/);
   assert.equal(page.document.activeElement, field);
   assert.equal(field.value, "half a na");
   await page.fill("#branch-tree input", "half a name");
@@ -121,7 +121,7 @@ test("a link without a run says so, and you can still leave the page", async () 
     [`#${"A".repeat(70_000)}`, "Invalid request"],
   ]) {
     const page = await openPage(`run${packed}`, { isReady: (opened) => opened.texts("#link").includes("Unavailable") });
-    await page.says("#caption", reason ?? "");
+    await page.shows("#caption", reason ?? "");
     if (packed) continue;
     await page.press("#scenario");
     await page.press("[data-scenario=five-masters]");
@@ -138,7 +138,7 @@ test("a part that fails doesn’t stop the page", async () => {
     },
   });
   await page.command({ type: "crash", node: "n1" });
-  await page.says("#conditions-list button", "n1 is down");
+  await page.shows("#conditions-list button", "n1 is down");
   await until(() => page.errors.length);
   assert.ok(page.errors.splice(0).every((error) => error.includes("on purpose")));
   page.app.parts.pop();
@@ -154,6 +154,6 @@ test("a history that's over a limit isn't requested again, and the page says why
   };
   await page.command({ type: "pause" });
   await page.app.connection.resync();
-  await page.says("#toasts", "Couldn’t load the earlier part of this run. This needed more than 480 MB.");
+  await page.shows("#toasts", "Couldn’t load the earlier part of this run. This needed more than 480 MB.");
   assert.equal(requests, 1);
 });

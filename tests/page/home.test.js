@@ -72,7 +72,7 @@ test("learners continue the lesson that they worked on last", async () => {
   page.window.dispatchEvent(new page.window.Event("storage"));
   await page.reads("h1", "Welcome back");
   await page.reads("#resume .button", "Continue lesson 4");
-  await page.says("#resume", page.app.boot.lessons[3].title);
+  await page.shows("#resume", page.app.boot.lessons[3].title);
   await page.reads("#about-lessons", "1 of 16 finished");
   assert.deepEqual(links("#resume a"), ["lessons/sleeping-node", "r/mine"]);
 });
@@ -100,6 +100,6 @@ async function finish(page, node, reads) {
   for (const { id, state, record } of page.scene.nodes)
     assert.deepEqual([state.status, record.value], ["up", id === node ? read.value : "plum"]);
   await page.press(NEXT, "Why?");
-  await page.says("#caption", `${node} missed the new order`);
+  await page.shows("#caption", `${node} missed the new order`);
   assert.deepEqual(page.texts(".toast"), []);
 }

@@ -14,7 +14,7 @@ const sandbox = await openPage();
  */
 async function select(page, kind, id, title = id) {
   page.app.selection.select(kind, id);
-  await page.says("#inspector-title", title);
+  await page.shows("#inspector-title", title);
 }
 
 /**
@@ -38,16 +38,16 @@ test("a node shows its records, hints, traffic, and Merkle tree", async () => {
   await page.reads(SUMMARY, "up");
   assert.deepEqual(page.texts("#inspector tbody tr > *"), ["x", "pear", "v2·A", "newest"]);
   await expand(page, "Messages sent and received");
-  await page.says("#inspector tbody tr", /^write request02$/);
+  await page.shows("#inspector tbody tr", /^write request02$/);
   await expand(page, "Merkle tree");
-  await page.says("#inspector .facts div", /^Root[0-9a-f]{12}$/);
+  await page.shows("#inspector .facts div", /^Root[0-9a-f]{12}$/);
 
   // The sections stay open for the next node. It has another tree.
   const root = page.text("#inspector .facts div:first-child:not(:only-child)");
   await select(page, "node", "n3");
-  await page.says("#inspector-body", "No records yet.");
+  await page.shows("#inspector-body", "No records yet.");
   await expand(page, "Hints for other nodes: 1");
-  await page.says("#inspector tbody tr", /^x for n2pearv2·A$/);
+  await page.shows("#inspector tbody tr", /^x for n2pearv2·A$/);
   await until(() => page.text("#inspector .facts div:first-child:not(:only-child)") !== root);
 
   await select(page, "node", "n9");
@@ -64,26 +64,26 @@ test("a node can be frozen, slowed down, wiped, and crashed", async () => {
     [],
   );
   await act(page, "freeze");
-  await page.says(SUMMARY, "frozen: incoming messages wait");
+  await page.shows(SUMMARY, "frozen: incoming messages wait");
   // A disabled button keeps the focus, and says why it's disabled.
   gossip.focus();
-  await page.says(".why-not", "n2 is frozen. Unfreeze it first.");
+  await page.shows(".why-not", "n2 is frozen. Unfreeze it first.");
   gossip.click();
-  await page.says(".toast", "n2 is frozen. Unfreeze it first.");
+  await page.shows(".toast", "n2 is frozen. Unfreeze it first.");
   await act(page, "thaw");
-  await page.says(SUMMARY, /^up$/);
+  await page.shows(SUMMARY, /^up$/);
   await page.reads(".why-not", "");
 
   await expand(page, "More actions");
   await act(page, "slow_10");
-  await page.says(SUMMARY, "up · 10 times slower");
+  await page.shows(SUMMARY, "up · 10 times slower");
   assert.equal(page.one("[data-action=slow_10]").getAttribute("aria-pressed"), "true");
 
   // Crash turns into its opposite, but it's the same button. So the focus stays.
   const crash = page.one("[data-action=crash]");
   crash.focus();
   crash.click();
-  await page.says(SUMMARY, "down · 10 times slower");
+  await page.shows(SUMMARY, "down · 10 times slower");
   assert.equal(page.one("[data-action=restart]"), crash);
   assert.equal(page.document.activeElement, crash);
 });
@@ -96,7 +96,7 @@ test("a clock that someone else sets doesn’t change the number that you’re t
   field.focus();
   field.value = "-5";
   await page.command({ type: "skew", actor: "n1", skew_us: 7000 });
-  await page.says("#inspector .facts", "7 ms ahead");
+  await page.shows("#inspector .facts", "7 ms ahead");
   assert.equal(field.value, "-5");
   // On the way to the button, the number doesn’t change either.
   page.one(".skew button").focus();
@@ -104,7 +104,7 @@ test("a clock that someone else sets doesn’t change the number that you’re t
   await until(() => page.app.drawn.changes >= 0 && !page.app.due.size);
   assert.equal(field.value, "-5");
   page.one(".skew button").click();
-  await page.says("#inspector .facts", "5 ms behind");
+  await page.shows("#inspector .facts", "5 ms behind");
   // A number that isn’t sent disappears when you leave the form, and when you select another node.
   field.focus();
   field.value = "12";
@@ -124,15 +124,15 @@ test("a node leaves the cluster only if enough others stay", async () => {
   assert.equal(page.one("[data-action=remove]").title, "The cluster needs at least 5 nodes.");
   await page.command({ type: "configure", n: 3, w: 2, r: 2 });
   await act(page, "remove");
-  await page.says(SUMMARY, "Doesn’t exist at this time.");
+  await page.shows(SUMMARY, "Doesn’t exist at this time.");
 });
 
 test("a follower can be promoted to leader", async () => {
   const page = await openPage("scenario/semi-synchronous?seed=1");
   await select(page, "node", "n2");
-  await page.says(SUMMARY, /follower, term/);
+  await page.shows(SUMMARY, /follower, term/);
   await act(page, "promote");
-  await page.says(SUMMARY, "leader, term");
+  await page.shows(SUMMARY, "leader, term");
   assert.equal(page.one("[data-action=promote]").title, "n2 is already the leader.");
 });
 
@@ -140,22 +140,22 @@ test("a message can be held, duplicated, delivered, and dropped", async () => {
   const page = await openPage(await runAt(0.1, [[0, { type: "write", client: "A", key: "x", value: "pear" }]]));
   const [first, last] = page.all("#stage g.message").map((message) => message.dataset.message);
   await select(page, "message", first);
-  await page.says(SUMMARY, /^write request, A → n\d · in flight$/);
+  await page.shows(SUMMARY, /^write request, A → n\d · in flight$/);
   assert.deepEqual(page.texts("#inspector dt"), ["Contents", "Sent", "Due", "Size", "Operation"]);
-  await page.says("#inspector .facts", /x = pear v1·A/);
+  await page.shows("#inspector .facts", /x = pear v1·A/);
   await act(page, "hold");
-  await page.says(SUMMARY, "held");
-  await page.says("#conditions-list button", "1 message held");
+  await page.shows(SUMMARY, "held");
+  await page.shows("#conditions-list button", "1 message held");
   await act(page, "duplicate");
   await until(() => page.all("#stage g.message").length === 6);
   await act(page, "release");
-  await page.says(SUMMARY, "in flight");
+  await page.shows(SUMMARY, "in flight");
   await act(page, "deliver");
-  await page.says(SUMMARY, /delivered to n\d/);
+  await page.shows(SUMMARY, /delivered to n\d/);
   assert.equal(page.one("[data-action=drop]").title, "This message is no longer in flight.");
   await select(page, "message", last);
   await act(page, "drop");
-  await page.says(SUMMARY, "lost");
+  await page.shows(SUMMARY, "lost");
 });
 
 test("a message that was held still says when it was sent", async () => {
@@ -164,10 +164,10 @@ test("a message that was held still says when it was sent", async () => {
   const sent = () => textOf(page.one("#inspector .facts div", "Sent"));
   const before = sent();
   await act(page, "hold");
-  await page.says(SUMMARY, "held");
+  await page.shows(SUMMARY, "held");
   await pass(page.app, 50);
   await act(page, "release");
-  await page.says(SUMMARY, "in flight");
+  await page.shows(SUMMARY, "in flight");
   assert.equal(sent(), before);
 });
 
@@ -176,7 +176,7 @@ test("a clock goes on while nothing happens", async () => {
   await select(page, "node", "n1");
   for (const ms of [10, 20]) {
     page.app.playhead.seek(ms * 1000);
-    await page.says("#inspector .facts", `${ms}.0 ms`);
+    await page.shows("#inspector .facts", `${ms}.0 ms`);
   }
 });
 
@@ -185,9 +185,9 @@ test("a client leads to its latest operation", async () => {
   await select(page, "client", "B", "Client B");
   await page.reads(SUMMARY, "OK");
   await page.press("#inspector .to", "B writes x = pear: OK");
-  await page.says("#inspector-title", "op1");
+  await page.shows("#inspector-title", "op1");
   await page.reads(SUMMARY, "B writes x = pear");
-  await page.says("#why", "No client has read this record since.");
+  await page.shows("#why", "No client has read this record since.");
 });
 
 test("a link can be cut one way, and be made lossy", async () => {
@@ -195,25 +195,25 @@ test("a link can be cut one way, and be made lossy", async () => {
   await select(page, "node", "n1");
   await expand(page, "Links: all 6 work");
   await page.press("#inspector [data-to=n2]");
-  await page.says("#inspector-title", "Link n1 ⇄ n2");
+  await page.shows("#inspector-title", "Link n1 ⇄ n2");
   assert.equal(page.document.activeElement, page.one("#inspector-title"));
   await act(page, "cut_there");
-  await page.says("#inspector .facts", "n1 → n2cutn2 → n1no faults");
-  await page.says("#conditions-list button", "n1 → n2: cut");
+  await page.shows("#inspector .facts", "n1 → n2cutn2 → n1no faults");
+  await page.shows("#conditions-list button", "n1 → n2: cut");
 
   await expand(page, "More actions");
   await page.fill("[data-fault=duplicate]", "40");
-  await page.says("#inspector .facts", "n1 → n2cut, duplicates 40%n2 → n1duplicates 40%");
+  await page.shows("#inspector .facts", "n1 → n2cut, duplicates 40%n2 → n1duplicates 40%");
   await page.fill(".way select", "n2");
   await page.fill("[data-fault=loss]", "10");
-  await page.says("#inspector .facts", "n1 → n2cut, duplicates 40%n2 → n1loses 10%, duplicates 40%");
+  await page.shows("#inspector .facts", "n1 → n2cut, duplicates 40%n2 → n1loses 10%, duplicates 40%");
 
   // Changes by others don’t move a slider that you’re moving.
   const slider = page.one("[data-fault=loss]");
   slider.value = "75";
   slider.dispatchEvent(new page.window.Event("input", { bubbles: true }));
   await page.command({ type: "link", source: "n2", target: "n1", loss: 0.2 });
-  await page.says("#inspector .facts", "loses 20%");
+  await page.shows("#inspector .facts", "loses 20%");
   assert.equal(slider.value, "75");
   assert.match(textOf(slider.closest("label")), /75%$/);
 
@@ -223,7 +223,7 @@ test("a link can be cut one way, and be made lossy", async () => {
   assert.equal(page.one("[data-fault=loss]").value, "0");
   await select(page, "link", "n1>n2", "n1 ⇄ n2");
   await act(page, "whole");
-  await page.says(SUMMARY, "no faults");
+  await page.shows(SUMMARY, "no faults");
 });
 
 test("links that a partition cuts stay cut until it heals", async () => {
@@ -231,10 +231,10 @@ test("links that a partition cuts stay cut until it heals", async () => {
   await select(page, "node", "n2");
   await act(page, "cut_off");
   await page.press("#conditions-list button", "network cut: n1 n3 n4 n5 A B | n2");
-  await page.says(SUMMARY, "cut by a partition");
+  await page.shows(SUMMARY, "cut by a partition");
   assert.equal(page.one("[data-action=cut_both]").title, "This link is cut by a partition. Heal the partition first.");
   await act(page, "unite");
-  await page.says(SUMMARY, "no faults");
+  await page.shows(SUMMARY, "no faults");
 });
 
 test("an action in the past starts a branch", async () => {
@@ -242,7 +242,7 @@ test("an action in the past starts a branch", async () => {
   const { room } = page.app.joined;
   await page.fill("#scrub", "0");
   await select(page, "node", "n3");
-  await page.says("#inspector-past", "starts a new branch");
+  await page.shows("#inspector-past", "starts a new branch");
   await act(page, "freeze");
   await until(() => page.app.joined?.room !== room && page.scene.nodes[2].state.status === "frozen");
   await until(() => !page.all("#inspector-past").length);

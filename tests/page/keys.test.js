@@ -33,24 +33,24 @@ test("a node can be controlled with the keyboard", async () => {
   pressOn("node", "n4", "f");
   await nodeIs("n4", "up");
   pressOn("node", "n4", "s");
-  await page.says(conditions, "n4 is 3 times slower");
+  await page.shows(conditions, "n4 is 3 times slower");
   pressOn("node", "n4", "s");
-  await page.says(conditions, "n4 is 10 times slower");
+  await page.shows(conditions, "n4 is 10 times slower");
   pressOn("node", "n4", "s");
   await until(() => !page.all(conditions).length);
 });
 
 test("more than one node can be cut off", async () => {
   pressOn("node", "n1", "o");
-  await page.says(conditions, "network cut: n1 | n2 n3 n4 n5 A B");
+  await page.shows(conditions, "network cut: n1 | n2 n3 n4 n5 A B");
   pressOn("node", "n2", "o");
-  await page.says(conditions, "network cut: n1 | n2 | n3 n4 n5 A B");
+  await page.shows(conditions, "network cut: n1 | n2 | n3 n4 n5 A B");
   pressOn("node", "n1", "o");
-  await page.says(conditions, "network cut: n1 n3 n4 n5 A B | n2");
+  await page.shows(conditions, "network cut: n1 n3 n4 n5 A B | n2");
   // A message that n1 sends to n2 is lost already. So only its other links are cut.
   pressOn("node", "n1", "m");
   await page.press("#thing-menu [data-action=cut_out]");
-  await page.says(conditions, "n1 → n3: cut");
+  await page.shows(conditions, "n1 → n3: cut");
   assert.ok(!page.texts(conditions).includes("n1 → n2: cut"));
   await page.press("#heal");
   await until(() => !page.all(conditions).length);
@@ -66,7 +66,7 @@ test("a client writes and reads", async () => {
 test("the context menu offers the same actions", async () => {
   const node = page.one("#stage g.node[data-node=n2]");
   pressOn("node", "n2", "m");
-  await page.says("#thing-menu .menu-title", "n2");
+  await page.shows("#thing-menu .menu-title", "n2");
   const focused = () => page.document.activeElement.dataset.action;
   assert.equal(focused(), "crash");
   const moves = { ArrowDown: "freeze", End: "remove", ArrowUp: "wipe", Home: "crash", g: "gossip", c: "cut_off" };
@@ -104,11 +104,11 @@ test("the help lists the shortcuts of the page and of every thing", async () => 
   const write = { type: "write", client: "A", key: "x", value: "pear" };
   const page = await openPage(await runAt(0.1, [[0, write]], { scenario: "semi-synchronous" }));
   page.key("?");
-  await page.says("#keys-body section", /^Everywhere.*Space ?Run or pause.*Shift\+→ or Page down ?Next operation/);
+  await page.shows("#keys-body section", /^Everywhere.*Space ?Run or pause.*Shift\+→ or Page down ?Next operation/);
   const things = { node: "n1", client: "A", message: page.all("#stage g.message")[0].dataset.message, link: "n1>n2" };
   for (const [kind, id] of Object.entries(things)) {
     page.document.dispatchEvent(new page.window.CustomEvent("menu", { detail: { kind, id, at: { x: 0, y: 0 } } }));
-    await page.says("#thing-menu .menu-title", kind === "link" ? "n1 ⇄ n2" : id);
+    await page.shows("#thing-menu .menu-title", kind === "link" ? "n1 ⇄ n2" : id);
     const listed = [...page.one("#keys-body section", `Selected ${kind}`).querySelectorAll("kbd")].map(textOf);
     assert.deepEqual(page.texts("#thing-menu kbd").sort(), listed.sort(), kind);
   }
@@ -118,12 +118,12 @@ test("single-key shortcuts can be turned off", async () => {
   const page = await openPage();
   page.one("#more > summary").click();
   await page.press("#open-keys");
-  await page.says("#keys-body", "Everywhere");
+  await page.shows("#keys-body", "Everywhere");
   page.one("#single-keys").click();
   page.one("#keys-dialog [data-close]").click();
   page.key("3");
   page.key(" ");
-  await page.says("#run", "Run");
+  await page.shows("#run", "Run");
   assert.equal(page.one("[role=tab][aria-selected=true]").id, "tab-act");
   const next = await openPage("sandbox", { profile: page });
   assert.equal(next.document.documentElement.dataset.keys, "off");

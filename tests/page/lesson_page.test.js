@@ -61,11 +61,11 @@ test("a lesson introduces its steps and controls one by one, and continues where
   assert(isIntroduced("#clients"));
   page.one("#lesson-hint").click();
   await act(page, { type: "write", client: "A", key: "x", value: "apple" });
-  await page.says("#lesson-status", "Done: Write apple as client A.");
+  await page.shows("#lesson-status", "Done: Write apple as client A.");
   const { room } = saved(page);
   await page.goto(LESSON);
   assert.deepEqual([step(page), page.app.joined.room, page.all(".hint").length], ["write", room, 1]);
-  await page.says("[data-task=first] [data-state]", "(done)");
+  await page.shows("[data-task=first] [data-state]", "(done)");
   next(page);
   next(page, "unsure");
   page.one("#lesson-back").click();
@@ -97,18 +97,18 @@ test("a learner can always continue, whatever they did to the cluster", async ()
   await until(() => seen(page, "n1").includes("no value"));
   ({ room } = page.app.joined);
   page.one("#lesson-show").click();
-  await page.says("#lesson-status", "The step is playing from the start.");
+  await page.shows("#lesson-status", "The step is playing from the start.");
   await anotherRoom(page, room);
   await pass(page.app, 20);
-  await page.says("#lesson-next", "Next");
+  await page.shows("#lesson-next", "Next");
   next(page);
   next(page, "reads");
-  await page.says("[data-number=acks]", "3");
+  await page.shows("[data-number=acks]", "3");
   next(page);
   ({ room } = page.app.joined);
   // They skip tasks that the next step needs, so the page does them.
   next(page);
-  await page.says("[data-number=copies]", "3");
+  await page.shows("[data-number=copies]", "3");
   await anotherRoom(page, room);
 
   // Without a connection, that happens later.
@@ -116,7 +116,7 @@ test("a learner can always continue, whatever they did to the cluster", async ()
   page.one("#lesson-dots [data-dot=write]").click();
   page.one("#lesson-again").click();
   await anotherRoom(page, page.app.joined.room);
-  await page.says("#lesson-next", "Skip");
+  await page.shows("#lesson-next", "Skip");
   ({ room } = page.app.joined);
   socket.disconnect();
   next(page);
@@ -132,7 +132,7 @@ test("changing the past starts a branch of the lesson", async () => {
   const { room } = saved(page);
   page.key("Home");
   // The page shows the way back to live, even if the lesson hasn't introduced time travel.
-  await page.says("#where", "In the past");
+  await page.shows("#where", "In the past");
   await page.press("form[data-client=B] [data-do=write]");
   await until(() => page.app.joined.room !== room);
   assert.equal(page.window.location.href.split(/[?#]/)[0], `${SERVER}${LESSON}`);
@@ -204,7 +204,7 @@ test("a term's definition opens in place", async () => {
   const page = await openPage(LESSON);
   const term = page.one(".step [data-term=leaderless]");
   term.click();
-  await page.says(".term-note", "There’s no leader, so every replica takes writes.");
+  await page.shows(".term-note", "There’s no leader, so every replica takes writes.");
   assert.equal(term.getAttribute("aria-expanded"), "true");
   page.one(".term-note a").focus();
   page.key("Escape");
@@ -213,7 +213,7 @@ test("a term's definition opens in place", async () => {
   term.click();
   next(page);
   page.all(".step [data-term=acknowledgement]")[0].click();
-  await page.says(".term-note", "acknowledgment");
+  await page.shows(".term-note", "acknowledgment");
   assert.equal(page.one(".term-note a").href, `${SERVER}glossary#acknowledgement`);
 });
 
@@ -240,7 +240,7 @@ test("a slider does a task just like its button, and goes back when the step sta
   });
   await page.reads("#show-r", "3");
   await page.fill("#set-r", "1");
-  await page.says("#lesson-do", "Read as B");
+  await page.shows("#lesson-do", "Read as B");
   await pass(page.app, 0);
   // After a detour, the room wouldn't be saved.
   assert.equal(JSON.parse(page.localStorage.getItem(KEY) ?? "").lessons["version-numbers"].room, page.app.joined.room);

@@ -17,15 +17,15 @@ test("pasted JSON can be edited as a drawing, and Undo brings it back", async ()
     ],
   });
   await page.fill(TEXT, json);
-  await page.says("#answer", "Client 1 read x and got nothing");
+  await page.shows("#answer", "Client 1 read x and got nothing");
   await page.press(".chart-bar", "read nothing");
   await page.press("#tools button", "7");
-  await page.says("#answer", "Yes.");
+  await page.shows("#answer", "Yes.");
   assert.equal(page.one(TEXT).value, "# mine\n0:  |--Wx7--|\n1:            |----Rx7-----|\n");
   await page.press("#undo");
   assert.equal(page.one(TEXT).value, json);
   await page.fill(TEXT, "A: |--Q--|");
-  await page.says("#answer", "|--Q--| isn’t an operation");
+  await page.shows("#answer", "|--Q--| isn’t an operation");
   await page.gone(".chart-bar");
 });
 
@@ -39,41 +39,41 @@ test("a teacher's link hides each verdict until the student has guessed", async 
 
   const page = await open(teacher.window.location.hash);
   for (const feedback of ["Not what you guessed.", "You called it."]) {
-    await page.says("#answer", "What do you think?");
+    await page.shows("#answer", "What do you think?");
     await page.gone("[data-word], [data-proof], [data-faded], .chart-point, .chart-before, .chart-copy p");
     await page.press("#answer button", "Yes");
-    await page.says("#answer", feedback);
+    await page.shows("#answer", feedback);
     page.all("#answer button")[0]?.click();
   }
-  await page.says("#choices", "Right so far: 1 of 2");
+  await page.shows("#choices", "Right so far: 1 of 2");
 });
 
 test("the initial value is suggested, stays in the link, and applies to edits", async () => {
   const first = await open();
-  await first.says("#remark", "With the initial value 2,");
+  await first.shows("#remark", "With the initial value 2,");
   await first.fill(TEXT, "A: |--Rx0--|  |--Wx1--|");
-  await first.says("#answer", "With the initial value 0,");
+  await first.shows("#answer", "With the initial value 0,");
   await first.press("#answer button", "Start with 0");
-  await first.says("#answer", "Yes.");
+  await first.shows("#answer", "Yes.");
   await until(() => first.window.location.hash.includes("initial=0"));
 
   const page = await open(first.window.location.hash);
   assert.equal(page.one("#history-initial").value, "0");
   await page.press(".chart-bar", "write 1");
   await page.press("#tools button", "2");
-  await page.says("#answer .history-order", "write 2");
+  await page.shows("#answer .history-order", "write 2");
   await page.fill("#history-initial", "5");
-  await page.says("#answer", "No.");
+  await page.shows("#answer", "No.");
 });
 
 test("the answer says what wasn't checked, and an error comes once", async () => {
   const page = await open();
   await page.fill(TEXT, "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n");
-  await page.says("#answer", "The invocation in line 3 has no completion");
-  await page.says("#answer", "2 operations checked. 1 of them got no answer.");
+  await page.shows("#answer", "The invocation in line 3 has no completion");
+  await page.shows("#answer", "2 operations checked. 1 of them got no answer.");
   await page.fill(TEXT, "#\n|-Wx1-|\n#\n|-Q-|\n#\n|-P-|");
-  await page.says("#answer", "Part of the text wasn’t checked. Line 4: |-Q-| isn’t an operation.");
-  await page.says("#problems", "This error occurs 2 times.");
+  await page.shows("#answer", "Part of the text wasn’t checked. Line 4: |-Q-| isn’t an operation.");
+  await page.shows("#problems", "This error occurs 2 times.");
   await page.fill(TEXT, "0 :invoke :write 1\n0 :fail :write 1\n");
-  await page.says("#answer", "No operation succeeded");
+  await page.shows("#answer", "No operation succeeded");
 });

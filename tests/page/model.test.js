@@ -183,7 +183,7 @@ test("totals and quorums agree with the operations", () => {
     assert.equal(tally.messages, timeline.flights.filter(({ from_us }) => from_us <= at_us).length);
     for (const [id, state] of operations)
       assert.equal(
-        counted(requestOf(timeline, id, state, at_us), typeOf(state.type).says).length >= state.needed,
+        counted(requestOf(timeline, id, state, at_us), typeOf(state.type).reply_kind).length >= state.needed,
         state.outcome === "ok",
       );
   }

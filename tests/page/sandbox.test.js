@@ -13,7 +13,7 @@ test("a scenario can be found and opened", async () => {
   await page.reads("#scenario-list", "No scenarios found.");
   await page.fill("#scenario-find", "Hint");
   await page.press("[data-scenario=hint-lost]");
-  await page.says("#about-title", "A lost hint");
+  await page.shows("#about-title", "A lost hint");
   await page.reads("#scenario", "A lost hint");
 
   await page.press("#scenario");
@@ -21,7 +21,7 @@ test("a scenario can be found and opened", async () => {
   await page.fill("#scenario-find", "leader");
   for (const key of ["ArrowDown", "ArrowDown"]) page.key(key);
   page.document.activeElement.click();
-  await page.says("#about-title", "Wait for one follower");
+  await page.shows("#about-title", "Wait for one follower");
 });
 
 test("everyone with a room's address sees the same, and other sandboxes are independent", async () => {
@@ -36,7 +36,7 @@ test("everyone with a room's address sees the same, and other sandboxes are inde
   await second.press("form[data-client=B] [data-do=read]");
   await until(() => first.scene.operations[0]?.[1].type === "read");
   await second.press("#run");
-  await first.says("#link", "Paused");
+  await first.shows("#link", "Paused");
   await first.press("form[data-client=A] [data-do=write]");
   await first.press("#step");
   const latecomer = await openPage(path);
@@ -48,7 +48,7 @@ test("everyone with a room's address sees the same, and other sandboxes are inde
 
 test("an unknown room has a way out", async () => {
   const page = await openPage("r/no-such-room", { isReady: (page) => page.document.querySelector("main") });
-  await page.says("main", "This page doesn’t exist");
+  await page.shows("main", "This page doesn’t exist");
   await page.goto(page.one("main a.button").getAttribute("href"), showsRoom);
 });
 
@@ -83,6 +83,6 @@ test("a delete is among the further controls, and leaves a tombstone", async () 
   await page.press("#how [data-do=delete]", "Delete x as A");
   await until(() => page.texts("#stage .node .value").join("") === "∅∅∅∅∅");
   await page.press("form[data-client=B] [data-do=read]");
-  await page.says("#caption", "B read x and got nothing.");
+  await page.shows("#caption", "B read x and got nothing.");
   assert.equal(page.scene.verdict?.word, "ok");
 });

@@ -9,17 +9,17 @@ const { cluster } = page.scene;
 assert.deepEqual([cluster.n, cluster.w, cluster.r], [5, 3, 3]);
 
 test("n, w, and r say what they guarantee, and can be reset", async () => {
-  await page.says("#overlap", "3 + 3 > 5");
+  await page.shows("#overlap", "3 + 3 > 5");
   await page.gone("#quorum-was");
   await page.fill("#set-r", "2");
-  await page.says("#guarantees", /3 \+ 2 ≤ 5.*can miss/);
+  await page.shows("#guarantees", /3 \+ 2 ≤ 5.*can miss/);
   await page.fill("#set-n", "2");
-  await page.says("#caption", "Now n = 2, w = 2, and r = 2, so w + r = 4.");
+  await page.shows("#caption", "Now n = 2, w = 2, and r = 2, so w + r = 4.");
   await page.fill("#set-w", "4");
-  await page.says("#caption", "Now n = 4, w = 4, and r = 2, so w + r = 6.");
-  await page.says("#show-n", "4");
+  await page.shows("#caption", "Now n = 4, w = 4, and r = 2, so w + r = 6.");
+  await page.shows("#show-n", "4");
   await page.press("#quorum-was", "Back to n = 5, w = 3, r = 3");
-  await page.says("#overlap", "3 + 3 > 5");
+  await page.shows("#overlap", "3 + 3 > 5");
   await page.gone("#quorum-was");
 });
 
@@ -27,13 +27,13 @@ test("the guarantee depends on other settings", async () => {
   await page.press("#more-settings > summary");
   await setting("sloppy", true);
   await page.command({ type: "configure", write_to: "exact" });
-  await page.says("#guarantees", "Reads might be stale Fallback nodes count, too.");
+  await page.shows("#guarantees", "Reads might be stale Fallback nodes count, too.");
   await page.command({ type: "configure", write_to: "all" });
   await setting("sloppy", false);
   await setting("read_from", "one");
-  await page.says("#overlap", "3 + 1 ≤ 5");
+  await page.shows("#overlap", "3 + 1 ≤ 5");
   await setting("strategy", "leader");
-  await page.says("#guarantees", "The same leader handles every operation");
+  await page.shows("#guarantees", "The same leader handles every operation");
   await page.gone("#set-r, #setting-sloppy");
   page.one("#setting-follower_reads");
   await setting("strategy", "client");
@@ -41,9 +41,9 @@ test("the guarantee depends on other settings", async () => {
 });
 
 test("each setting explains its value, and goes back to its first one", async () => {
-  await page.says(".more-setting", "A read doesn’t update any replicas.");
+  await page.shows(".more-setting", "A read doesn’t update any replicas.");
   await setting("read_repair", "blocking");
-  await page.says(".more-setting", "A read answers only when enough replicas have its value");
+  await page.shows(".more-setting", "A read answers only when enough replicas have its value");
   await page.press(".more-setting button", "Back to: off");
   await until(() => page.scene.cluster.read_repair === "off");
   await page.gone(".more-setting button");
@@ -63,7 +63,7 @@ test("an invalid value is explained and reset", async () => {
   for (const typed of ["99", "2.5", ""]) {
     await page.fill("#setting-retries", typed);
     await until(() => page.one("#setting-retries").value === "0");
-    await page.says(".toast", /^Retries: ./);
+    await page.shows(".toast", /^Retries: ./);
     for (const toast of page.all(".toast")) toast.remove();
   }
 });
@@ -77,14 +77,14 @@ test("automatic gossip updates a node that missed a write", async () => {
   await page.command({ type: "restart", node: "n5" });
   assert.equal(versions(), "11110");
   await page.press("#gossip-run");
-  await page.says("#gossip-every", "20");
+  await page.shows("#gossip-every", "20");
   await until(() => versions() === "11111");
   await page.press("#gossip-run");
 });
 
 test("nodes and clients can be added", async () => {
   await page.press("#add-node");
-  await page.says("#how-many-nodes", "6 nodes");
+  await page.shows("#how-many-nodes", "6 nodes");
   await page.press("#how > summary");
   await page.press("#add-client");
   await page.press("form[data-client=C] [data-do=write]");
@@ -106,7 +106,7 @@ test("an operation can have its own quorum, and its own coordinator", async () =
 test("a change of how data is stored starts a branch", async () => {
   const { room } = page.app.joined;
   await setting("versions", "counter");
-  await page.says(".toast", "a new branch from the start");
+  await page.shows(".toast", "a new branch from the start");
   await until(() => page.app.joined.room !== room && page.scene.operations.length === 0);
   assert.equal(page.one("#setting-versions").value, "counter");
   await fast();
@@ -115,10 +115,10 @@ test("a change of how data is stored starts a branch", async () => {
 test("a workload runs until it's stopped", async () => {
   await page.press("#workload > summary");
   await page.fill("#load-rate", "3");
-  await page.says("#show-rate", "1 ms");
+  await page.shows("#show-rate", "1 ms");
   await page.fill("#load-reads", "100");
   await page.press("#load-run", "Start");
-  await page.says("#load-state", "Running: one operation every 1 ms, 100% reads.");
+  await page.shows("#load-state", "Running: one operation every 1 ms, 100% reads.");
   await until(() => page.scene.operations.length > 3);
   assert.ok(page.scene.operations.every(([, { type }]) => type === "read"));
   await page.fill("#load-reads", "0");

@@ -37,7 +37,7 @@ test("a copy has the same run in a new room", async () => {
   const before = await digest(page);
   await share(page);
   await page.press("#share-remix");
-  await page.says(".toast", "This is your own copy.");
+  await page.shows(".toast", "This is your own copy.");
   assert.notEqual(page.app.joined.room, room);
   assert.equal(await digest(page), before);
 });
@@ -50,7 +50,7 @@ test("a long run is stored, because it doesn't fit into a link (long)", async ()
     await page.command({ type: "write", client: "AB"[i % 2], key: value.slice(32), value });
   }
   await page.press("#run");
-  await page.says("#link", "Paused");
+  await page.shows("#link", "Paused");
   await share(page);
   assert.equal(page.one("#share-run").value.includes("#"), false);
   assert.equal(await digest(await openPage(page.one("#share-run").value)), page.text("#share-digest"));
@@ -68,7 +68,7 @@ test("the embed code follows its fields, and plays a part of the run (long)", as
   const player = await openPlayer(code.match(/src="([^"]+)"/)[1].replaceAll("&amp;", "&"));
   await until(() => player.all("#spacetime svg").length > 0);
   assert.equal(player.all("#stage g.node").length, 5);
-  await player.says("#clock", "4.00 ms");
+  await player.shows("#clock", "4.00 ms");
   await until(() => player.one("g.node[data-node=n1]").getAttribute("aria-label").includes("apple"));
   await page.fill("#embed-to", "0.5");
   assert.doesNotMatch(page.one("#share-embed").value, /to=/);
@@ -76,16 +76,16 @@ test("the embed code follows its fields, and plays a part of the run (long)", as
 
 test("a player plays, pauses, and travels, and opens a copy", async () => {
   const player = await openPlayer("embed/scenario/partition?speed=0.01&from=2&to=9");
-  await player.says("#play", "Pause");
-  await player.says("#clock", "9.00 ms");
-  await player.says("#play", "Play");
+  await player.shows("#play", "Pause");
+  await player.shows("#clock", "9.00 ms");
+  await player.shows("#play", "Play");
   assert.notEqual(player.text("#caption"), "");
   await player.press("#again");
-  await player.says("#play", "Pause");
+  await player.shows("#play", "Pause");
   await player.press("#play");
-  await player.says("#play", "Play");
+  await player.shows("#play", "Play");
   await player.fill("#scrub", "5000");
-  await player.says("#clock", "5.00 ms");
+  await player.shows("#clock", "5.00 ms");
   assert.equal(player.one("#scrub").getAttribute("aria-valuetext"), "5.00 ms");
   const moments = [5];
   for (const key of ["ArrowRight", "ArrowLeft", "ArrowLeft"]) {
@@ -125,7 +125,7 @@ async function written() {
 /** Open the dialog, and wait for the link. @param {Page} page */
 async function share(page) {
   await page.press("#share");
-  await page.says("#share-digest", /^[0-9a-f]{32}$/);
+  await page.shows("#share-digest", /^[0-9a-f]{32}$/);
 }
 
 /** The server's digest of a page's run. @param {Page} page @returns {Promise<string>} */

@@ -215,7 +215,7 @@ test("home replicas, long versions, a message to oneself, and titles of a compar
     [4.5, { ...WRITE, via: "n1" }],
   ]);
   await until(() => page.texts(".stage-title").join() === "Last write wins,Version vectors");
-  await page.says("#caption", /^First cluster · /);
+  await page.shows("#caption", /^First cluster · /);
   const homes = page
     .all("#stage .node")
     .filter((node) => node.querySelector(".home") && /home replica/.test(description(node)));
@@ -247,7 +247,7 @@ test("a client shows the value of another run that differs in nothing else (long
 test("with Merkle gossip, a selected node shows its tree (long)", async () => {
   const page = await openStage(21, [], { scenario: "merkle-tree" });
   page.app.selection.select("node", "n1");
-  await page.says(".merkle", "If x changes");
+  await page.shows(".merkle", "If x changes");
   const hashes = page.texts(".merkle .hash");
   assert.equal(hashes.length, 4);
   // n2 missed a write of x.

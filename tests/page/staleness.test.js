@@ -8,9 +8,9 @@ await page.command({ type: "set_speed", speed: 0.1 });
 await page.press("#tab-lab");
 
 test("the curve can be read at any time after a write, and as a table", async () => {
-  await page.says("#staleness-about", /^n = 5, r = 3, w = 3, latency profile LNKD-DISK.$/);
-  await page.says("#staleness-sum", "99.9% of reads are fresh");
-  await page.says("#staleness-reading", "after 0 ms: 100%");
+  await page.shows("#staleness-about", /^n = 5, r = 3, w = 3, latency profile LNKD-DISK.$/);
+  await page.shows("#staleness-sum", "99.9% of reads are fresh");
+  await page.shows("#staleness-reading", "after 0 ms: 100%");
   await page.fill("#staleness-at", "39");
   assert.ok(page.one("#staleness-at").getAttribute("aria-valuetext").startsWith("after "));
   await page.press("#staleness summary");
@@ -18,7 +18,7 @@ test("the curve can be read at any time after a write, and as a table", async ()
 });
 
 test("the cluster's reads appear on the curve", async () => {
-  await page.says("#staleness-measured", "No reads to measure yet");
+  await page.shows("#staleness-measured", "No reads to measure yet");
   for (const [client, action] of [
     ["A", "write"],
     ["B", "read"],
@@ -32,7 +32,7 @@ test("the cluster's reads appear on the curve", async () => {
     );
   }
   await page.press("#staleness-again");
-  await page.says("#staleness-measured", "In this cluster, 2 of 2 reads were fresh.");
+  await page.shows("#staleness-measured", "In this cluster, 2 of 2 reads were fresh.");
   assert.ok(page.all("#staleness-chart .measured").length > 0);
 });
 
@@ -42,8 +42,8 @@ test("a cell of the map sets r and w", async () => {
   assert.ok(cell(3, 3).classList.contains("overlaps") && cell(1, 2).classList.contains("partial"));
   assert.match(textOf(cell(1, 5)), /100%/);
   cell(1, 2).click();
-  await page.says("#caption", "Now n = 5, w = 2, and r = 1, so w + r = 3.");
-  await page.says("#staleness-about", "r = 1, w = 2");
+  await page.shows("#caption", "Now n = 5, w = 2, and r = 1, so w + r = 3.");
+  await page.shows("#staleness-about", "r = 1, w = 2");
   await until(() => cell(1, 2).getAttribute("aria-current") === "true");
   cell(1, 2).focus();
   page.key("ArrowDown");

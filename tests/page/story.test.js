@@ -27,14 +27,14 @@ function textIn(page, id, part) {
 test("a stale read is explained by its quorums", async () => {
   const page = await ended("just-misses");
   await page.press("#operations [data-operation=op3] .what");
-  await page.says("#why p", "The read missed this write");
+  await page.shows("#why p", "The read missed this write");
   await until(() => page.all("#operations [aria-pressed=true]").length);
   assert.equal(page.one("#operations [aria-pressed=true]"), page.one("[data-operation=op3] .what"));
-  await page.says("#why p", "No node is in both");
+  await page.shows("#why p", "No node is in both");
   assert.equal(page.all("#why .both-word").length, 0);
   // Compare the read with a write that it did see.
   await page.fill("#why select", "op1");
-  await page.says("#why p", "The read saw this write");
+  await page.shows("#why p", "The read saw this write");
   await until(() => page.all("#why .won").length === 1);
   assert.equal(page.one("#why select").value, "op1");
   page.one("#operations [data-operation=op3]").click();
@@ -44,7 +44,7 @@ test("a stale read is explained by its quorums", async () => {
 test("a read that had to see a write says why", async () => {
   const page = await ended("overlap");
   await page.press("#operations [data-operation=op2] .what");
-  await page.says("#why p", /had to do both, because w \+ r = \d \+ \d > \d/);
+  await page.shows("#why p", /had to do both, because w \+ r = \d \+ \d > \d/);
   assert.equal(textOf(page.all("#why .both-word")[0]), "in both");
   assert.match(page.one("#why svg").getAttribute("aria-label"), /In both: n\d/);
 });
@@ -66,7 +66,7 @@ test("an operation shows its cost, its siblings, and its rounds", async () => {
   // One round trip between client and node, and one between that node and three replicas.
   assert.equal(textIn(page, "op1", ".cost"), "8 messages · 2 round trips · 4.00 ms");
   assert.deepEqual(page.texts("[data-operation=op3] .siblings li"), ["apple v1·n1", "pear v1·n2"]);
-  await page.says("#verdict", /No verdict/);
+  await page.shows("#verdict", /No verdict/);
   const repaired = await ended("write-back");
   assert.match(textIn(repaired, "op3", ".cost"), /8 messages · 2 round trips/);
   assert.equal(textIn(repaired, "op3", ".count"), "writing back: 2 of 2 have it");
@@ -75,24 +75,24 @@ test("an operation shows its cost, its siblings, and its rounds", async () => {
 test("a violation is announced, and leads to the operations that prove it", async () => {
   const page = await openPage(await runAt(6, [], { scenario: "stale-follower" }));
   const { room } = page.app.joined;
-  await page.says("#verdict", "Consistent so far");
+  await page.shows("#verdict", "Consistent so far");
   await page.fill("#speed", "-1");
   await page.press("#run");
-  await page.says("#verdict", "Not linearizable");
+  await page.shows("#verdict", "Not linearizable");
   assert.ok(page.one("#verdict").classList.contains("new"));
-  await page.says("#verdict-status", /client A had already replaced it with pear/);
+  await page.shows("#verdict-status", /client A had already replaced it with pear/);
   assert.equal(page.all("#verdict-why [data-witness]").length, 3);
   page.one("[data-witness=op2]").click();
-  await page.says("#inspector-title", "op2");
+  await page.shows("#inspector-title", "op2");
   page.one("#verdict-go").click();
-  await page.says("#inspector-title", "op3");
+  await page.shows("#inspector-title", "op3");
   assert.equal(page.document.activeElement.id, "tab-story");
-  await page.says("#why p", "The read missed this write");
+  await page.shows("#why p", "The read missed this write");
   await until(() => page.all("#operations .operation").length === 3);
   // Later events don’t count for an earlier moment.
   page.all("#log .line")[0].click();
-  await page.says("#verdict", "Consistent so far");
-  await page.says("#verdict-why .soft", /./);
+  await page.shows("#verdict", "Consistent so far");
+  await page.shows("#verdict-why .soft", /./);
 
   // A violation in another room is announced, too. It stays marked when the page has dropped its history.
   await page.press("#scenario");
@@ -144,20 +144,20 @@ test("a joining node is shown everywhere, also as tables", async () => {
   );
   assert.match(page.one("#stage g.node[data-node=n6]").getAttribute("aria-description"), /^n6 is joining/);
   await page.press("#conditions-list button", "n6 is joining");
-  await page.says("#inspector-summary", "joining: gets its data before it answers reads");
+  await page.shows("#inspector-summary", "joining: gets its data before it answers reads");
   page.one("#more > summary").click();
   await page.press("#open-tables");
-  await page.says("#tables tr", /^n6 ?joining/);
+  await page.shows("#tables tr", /^n6 ?joining/);
   assert.deepEqual(page.texts("#tables caption").slice(0, 2), ["Nodes, for key x", "Operations, newest first"]);
-  await page.says("#tables tr", /^op1 ?A writes x = apple ?OK/);
+  await page.shows("#tables tr", /^op1 ?A writes x = apple ?OK/);
   page.one("#tables [data-close]").click();
   await page.fill("#speed", "-1");
   await page.press("#run");
-  await page.says("#inspector-summary", /^up$/);
+  await page.shows("#inspector-summary", /^up$/);
   await page.press("#tab-story");
-  await page.says("#log li", "n6 has its data and can answer reads now.");
+  await page.shows("#log li", "n6 has its data and can answer reads now.");
   // Only important messages are announced.
-  await page.says("#narration-status", /./);
+  await page.shows("#narration-status", /./);
 });
 
 test("a stale read is marked everywhere, with a way to its explanation", async () => {
@@ -168,17 +168,17 @@ test("a stale read is marked everywhere, with a way to its explanation", async (
   await page.fill("#speed", "-1");
   await page.press("#run");
   await page.reads("#caption", `${sentence} Why?`);
-  await page.says("#narration-status", sentence);
+  await page.shows("#narration-status", sentence);
   assert.match(page.one("#stage [data-client=B]").getAttribute("aria-label"), /Stale: apple/);
   page.one("#stage [data-why=op3]").focus();
   page.key("Enter");
-  await page.says("#why p", "pear was written later and got OK, but it’s lost.");
+  await page.shows("#why p", "pear was written later and got OK, but it’s lost.");
   await until(() => page.document.activeElement.id === "inspector-title");
   // The verdict names only the first one.
   await page.command({ type: "read", client: "A", key: "x" });
   await page.press("#tab-story");
   await page.press("[data-operation=op4] .why-button");
-  await page.says("#why .missed", "A got x = apple");
+  await page.shows("#why .missed", "A got x = apple");
   assert.deepEqual(page.texts("#operations .outcome"), ["Stale", "Stale", "OK", "OK"]);
   assert.equal(page.all("#stage .stale-frame").length, 2);
 
@@ -186,14 +186,14 @@ test("a stale read is marked everywhere, with a way to its explanation", async (
   await page.command({ type: "workload", rate: 200, read_share: 1, keys: 1 });
   await until(() => page.scene.workload && page.all("#operations.rushing").length);
   await page.command({ type: "read", client: "A", key: "x" });
-  await page.says("#stage .stale-tag", "Was stale");
+  await page.shows("#stage .stale-tag", "Was stale");
   await page.gone("#stage .stale-frame, #caption button");
 });
 
 test("the explanation fits what happened (long)", async () => {
   const explained = async (page, id, text) => {
     page.app.explain(id);
-    await page.says("#why p", text);
+    await page.shows("#why p", text);
     return page;
   };
   await explained(
@@ -228,7 +228,7 @@ test("the explanation fits what happened (long)", async () => {
   await explained(page, "op2", "That doesn’t remove it from the nodes that stored it");
   assert.match(page.text("[data-quorum=n1]"), /★/);
   await page.command({ type: "wipe", node: "n1" });
-  await page.says("#why p", "n1 had fig when it replied, but no longer does.");
+  await page.shows("#why p", "n1 had fig when it replied, but no longer does.");
   assert.doesNotMatch(page.text("[data-quorum=n1]"), /★/);
 });
 
@@ -241,10 +241,10 @@ test("a stale read of the comparison cluster is explained by that cluster (long)
     [200, { type: "read", client: "B", key: "x" }],
   ]);
   assert.equal(page.all("#stage [data-why]").length, 0);
-  await page.says("[role=status]", "Last write wins. Stale read: B got x = apple");
+  await page.shows("[role=status]", "Last write wins. Stale read: B got x = apple");
   page.one("#stage-other [data-why]").focus();
   page.key("Enter");
-  await page.says("#why .missed", "B got x = apple");
+  await page.shows("#why .missed", "B got x = apple");
 });
 
 /**
@@ -254,7 +254,7 @@ test("a stale read of the comparison cluster is explained by that cluster (long)
  */
 async function whyOf(page, id) {
   page.app.explain(id);
-  await page.says("#inspector-title", id);
+  await page.shows("#inspector-title", id);
   return page.texts("#why .why-text p").join(" ");
 }
 
@@ -278,7 +278,7 @@ test("concurrent writes can cause a stale read in a linearizable run", async () 
     [9, { type: "read", client: "A", key: "x" }],
   ]);
   assert.equal(textIn(page, "op3", ".outcome"), "Stale");
-  await page.says("#verdict", "Still linearizable");
+  await page.shows("#verdict", "Still linearizable");
   assert.match(await whyOf(page, "op3"), /^The read missed .* in either order/);
   assert.match(
     await whyOf(page, "op1"),
@@ -305,7 +305,7 @@ test("with a leader, the page doesn't talk about read quorums (long)", async () 
     [100, { type: "configure", w: 2 }],
     [101, FIG],
   ]);
-  await page.says("#log li", "The leader now waits until 2 nodes have a write");
+  await page.shows("#log li", "The leader now waits until 2 nodes have a write");
   assert.match(page.one("#stage [data-node=n1]").getAttribute("aria-label"), /leader$/);
   assert.match(
     await whyOf(page, page.scene.operations.find(([, { value }]) => value === "fig")[0]),
@@ -316,7 +316,7 @@ test("with a leader, the page doesn't talk about read quorums (long)", async () 
 test("a read that went back isn't called stale (long)", async () => {
   const page = await ended("new-old-inversion");
   assert.equal(textIn(page, "op4", ".outcome"), "Went back");
-  await page.says("#stage .stale-tag", "Went back");
+  await page.shows("#stage .stale-tag", "Went back");
   const workload = [0, { type: "workload", rate: 500, read_share: 0.8, keys: 1 }];
   const busy = await ended("five-masters", [
     [0, { type: "configure", w: 1, r: 1, versions: "clock", latency: "LNKD-DISK" }],

@@ -12,7 +12,7 @@ const page = await openPage(await runAt(100, TWO_WRITES));
 await until(() => page.app.run.starts_us === 0 && !page.app.run.waiting);
 
 test("steps lead to events and operations, and back to live", async () => {
-  await page.says("#where", /^Live$/);
+  await page.shows("#where", /^Live$/);
   const visited = [];
   for (const button of ["#turn-back", "#back", "#step", "#turn-back", "#turn-back", "#turn-on"]) {
     await page.press(button);
@@ -24,23 +24,23 @@ test("steps lead to events and operations, and back to live", async () => {
   assert.equal(page.scene.operations[0][1].outcome, "pending");
   await page.press("#turn-on");
   await page.press("#turn-on");
-  await page.says("#where", /^Live$/);
+  await page.shows("#where", /^Live$/);
   await page.press("#back");
   await until(() => page.one("#where").getAttribute("aria-label") === "In the past: back to live");
   await page.press("#where");
-  await page.says("#where", /^Live$/);
+  await page.shows("#where", /^Live$/);
 });
 
 test("the scrubber covers the whole run, and its end is live", async () => {
   const scrub = page.one("#scrub");
   assert.deepEqual([scrub.min, scrub.max], ["0", "100000"]);
   await page.fill("#scrub", "50000");
-  await page.says("#where", "In the past");
+  await page.shows("#where", "In the past");
   await until(() => scrub.getAttribute("aria-valuetext") === "50.0 ms, in the past");
   await page.reads("#clock", "50.0 ms");
   // Sliders round their value.
   await page.fill("#scrub", "99999.9");
-  await page.says("#where", /^Live$/);
+  await page.shows("#where", /^Live$/);
 });
 
 test("keys travel and play, without a command to the room", async () => {
@@ -61,14 +61,14 @@ test("keys travel and play, without a command to the room", async () => {
 
   const speed = page.text("#reading");
   for (const key of ["-", "-", "+", "+"]) page.key(key);
-  await page.says("#reading", speed);
+  await page.shows("#reading", speed);
   page.key(" ");
-  await page.says("#run", "Pause");
+  await page.shows("#run", "Pause");
   await until(() => page.app.playhead.now() > 0);
   page.key(" ");
-  await page.says("#run", "Run");
+  await page.shows("#run", "Run");
   page.key("End");
-  await page.says("#where", /^Live$/);
+  await page.shows("#where", /^Live$/);
   await page.reads("#branch-count", "1");
 });
 
@@ -76,8 +76,8 @@ test("playing the past to its end goes live", async () => {
   await page.fill("#scrub", "90000");
   await page.fill("#speed", "-1");
   await page.press("#run");
-  await page.says("#where", /^Live$/);
-  await page.says("#run", "Run");
+  await page.shows("#where", /^Live$/);
+  await page.shows("#run", "Run");
 });
 
 test("the speed says how long a millisecond takes", async () => {
@@ -88,7 +88,7 @@ test("the speed says how long a millisecond takes", async () => {
     ["0", "real time"],
   ]) {
     await page.fill("#speed", /** @type {string} */ (log10));
-    await page.says("#reading", /** @type {string} */ (text));
+    await page.shows("#reading", /** @type {string} */ (text));
   }
 });
 
@@ -96,7 +96,7 @@ test("a paused room takes single steps, and is shown at its exact time", async (
   const other = await openPage(await runAt(0));
   await other.command({ type: "set_speed", speed: 0.1 });
   await other.press("#step");
-  await other.says(".toast", "No messages in flight. Write, read, or gossip to send some.");
+  await other.shows(".toast", "No messages in flight. Write, read, or gossip to send some.");
   await other.press("form[data-client=A] [data-do=write]");
   await until(() => other.all("g.message").length === 5);
   for (let step = 1; other.all("g.message").length > 0; step++) {
@@ -126,7 +126,7 @@ test("shortcuts are off while the user types, and can be turned off", async () =
 
   field.blur();
   page.key("?");
-  await page.says("#keys-dialog dd", "Back to live");
+  await page.shows("#keys-dialog dd", "Back to live");
   for (const text of ["Run or pause", "Next operation", "Show shortcuts"]) page.one("#keys-dialog dd", text);
   page.one("#single-keys").click();
   await page.press("#keys-dialog [data-close]");
@@ -154,7 +154,7 @@ test("an idle picture requests no frames, and resumes when something happens", a
   await until(() => app.resting !== null);
   await other.goto(`r/${app.joined.room}`);
   await other.command({ type: "crash", node: "n3" });
-  for (const each of [one, other]) await each.says("#conditions", "n3");
+  for (const each of [one, other]) await each.shows("#conditions", "n3");
 });
 
 /** Return the moment on screen in µs, once it's drawn. */
@@ -167,8 +167,8 @@ async function now() {
 test("the time bar doesn't say Live while the connection is lost", async () => {
   const page = await openPage("sandbox");
   await page.command({ type: "pause" });
-  await page.says("#where", /^Live$/);
+  await page.shows("#where", /^Live$/);
   page.app.connection.socket.io.engine.close();
-  await page.says("#where", /^Offline$/);
-  await page.says("#where", /^Live$/);
+  await page.shows("#where", /^Offline$/);
+  await page.shows("#where", /^Live$/);
 });

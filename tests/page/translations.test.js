@@ -134,7 +134,7 @@ test("the sandbox is translated in every state (long)", async () => {
     page.document.querySelector("dialog[open]")?.close();
   }
   await page.command({ type: "thaw", node: "n5" });
-  await page.says(".toast", "⟦");
+  await page.shows(".toast", "⟦");
   await page.command({ type: "compare", settings: { type: "configure", w: 1 } });
   await until(() => page.document.querySelectorAll("#stages .stage").length === 2);
   await check("refused, and side by side");
@@ -142,7 +142,7 @@ test("the sandbox is translated in every state (long)", async () => {
 
 test("a scenario and its verdict are translated", async () => {
   const page = await openPage(inTestLanguage(await runAt(26, [], { scenario: "new-old-inversion" })));
-  await page.says("#about-title", "⟦");
+  await page.shows("#about-title", "⟦");
   await page.press("#verdict");
   await until(() => page.all("#verdict-why").length);
   assertTranslated(page.document, "verdict");

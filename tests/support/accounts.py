@@ -71,8 +71,8 @@ class Person:
     def start_class(self, title: str = "Monday") -> dict[str, Any]:
         answer = self.ask("/classes", "POST", title=title)
         assert answer.status_code == 200, answer.text
-        told: dict[str, Any] = answer.json
-        return told
+        body: dict[str, Any] = answer.json
+        return body
 
     def classes(self) -> dict[str, str]:
         """The account's classes: IDs and owner tokens."""
@@ -84,10 +84,10 @@ class Person:
         """Create an account and its session directly, without the cost of a password."""
         row = AccountRow(account_id or new_account_id(), name, HASHED)
         self.client.application.extensions["site"][Accounts]._store.add_account(row, lookalike_key(name))
-        with self.client.application.test_request_context(), self.client.session_transaction() as kept:
+        with self.client.application.test_request_context(), self.client.session_transaction() as stored:
             begin_session(row)
-            kept.update(session)
-            kept.permanent = True
+            stored.update(session)
+            stored.permanent = True
         return self
 
 

@@ -13,7 +13,7 @@ State = tuple[object, int]
 def explained(history: Sequence[Operation]) -> bool:
     """Return True if some order of all completed operations, and some pending writes, explains every answer."""
     left = tuple(op for op in history if op.kind not in ("read", "refused") or op.end_us is not None)
-    return all(_goes_on(tuple(op for op in left if op.key == key), (None, 0)) for key in {op.key for op in left})
+    return all(_can_continue(tuple(op for op in left if op.key == key), (None, 0)) for key in {op.key for op in left})
 
 
 def is_linearization(order: Sequence[Operation], history: Sequence[Operation]) -> bool:
@@ -27,7 +27,7 @@ def is_linearization(order: Sequence[Operation], history: Sequence[Operation]) -
     return len(set(order)) == len(order) and {op for op in history if op.end_us is not None} <= set(order)
 
 
-def _goes_on(left: tuple[Operation, ...], state: State) -> bool:
+def _can_continue(left: tuple[Operation, ...], state: State) -> bool:
     """Return True if the remaining operations can follow from this state."""
     if all(op.end_us is None for op in left):
         return True
@@ -35,7 +35,7 @@ def _goes_on(left: tuple[Operation, ...], state: State) -> bool:
         if any(other.end_us is not None and other.end_us < op.start_us for other in left):
             continue
         after = _after(op, state)
-        if after is not None and _goes_on(tuple(other for other in left if other is not op), after):
+        if after is not None and _can_continue(tuple(other for other in left if other is not op), after):
             return True
     return False
 

@@ -20,8 +20,8 @@ Entity = tuple[str, str]
 
 def too_long_for_a_link() -> list[str]:
     """Return random values. After writing all of them, a room's log no longer fits into a link."""
-    luck = random.Random(4)
-    return ["".join(chr(luck.randrange(0x4E00, 0x9FFF)) for _ in range(64)) for _ in range(50)]
+    rng = random.Random(4)
+    return ["".join(chr(rng.randrange(0x4E00, 0x9FFF)) for _ in range(64)) for _ in range(50)]
 
 
 class _InOrder(engineio.Client):

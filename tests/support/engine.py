@@ -63,8 +63,8 @@ class Story:
     def notes(self, *codes: str) -> list[tuple[float, str]]:
         """Return (ms, code) of all notes, or only of those with these codes."""
         self.changes += self.sim.take_changes()
-        told = [(c.at_us / MS, c.fields.code) for c in self.changes if isinstance(c.fields, NoteState)]
-        return [(at, code) for at, code in told if not codes or code in codes]
+        notes = [(c.at_us / MS, c.fields.code) for c in self.changes if isinstance(c.fields, NoteState)]
+        return [(at, code) for at, code in notes if not codes or code in codes]
 
 
 def story_of(nodes: int, **settings: Any) -> Story:

@@ -58,7 +58,7 @@ def export(server: Server, room: str) -> bytes:
     return done.stdout
 
 
-def told_log(server: Server, room: str) -> bytes:
+def exported_log(server: Server, room: str) -> bytes:
     """Download the same log over HTTP, which doesn't need a new process."""
     with urllib.request.urlopen(f"{server.address}r/{room}/log.jsonl", timeout=20) as answer:
         log: bytes = answer.read()

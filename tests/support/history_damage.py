@@ -16,14 +16,14 @@ class Op(NamedTuple):
 
 def operations(seed: int) -> list[Op]:
     """Return operations that follow each other. Only the last one is wrong, so losing it hides the violation."""
-    luck = random.Random(seed)
+    rng = random.Random(seed)
     keys = "ab" if seed % 2 else "x"
     ops: list[Op] = []
-    for value in range(1, luck.randint(3, 5)):
-        key = luck.choice(keys)
-        ops += [Op(luck.randrange(3), "write", key, value), Op(luck.randrange(3), "read", key, value)]
+    for value in range(1, rng.randint(3, 5)):
+        key = rng.choice(keys)
+        ops += [Op(rng.randrange(3), "write", key, value), Op(rng.randrange(3), "read", key, value)]
     older = [op.value for op in ops if op.key == ops[-1].key and op.value != ops[-1].value]
-    return [*ops, Op(3, "read", ops[-1].key, luck.choice([None, *older]))]
+    return [*ops, Op(3, "read", ops[-1].key, rng.choice([None, *older]))]
 
 
 def _events(ops: list[Op]) -> Iterator[dict[str, object]]:

@@ -62,5 +62,5 @@ def fetch(server: Server, path: str, body: bytes | None = None, accept: str = "g
 def boot(text: str) -> dict[str, Any]:
     found = re.search(r'<script type="application/json" id="boot">(.*?)</script>', text, re.S)
     assert found, text[:2000]
-    told: dict[str, Any] = json.loads(found[1])
-    return told
+    data: dict[str, Any] = json.loads(found[1])
+    return data

@@ -95,7 +95,7 @@ class Maker:
     """Generate packets. ``known`` has values that exist on the server, by field name."""
 
     def __init__(self, seed: int) -> None:
-        self.luck = random.Random(seed)
+        self.rng = random.Random(seed)
         self.known: dict[str, list[str]] = {
             "scenario": list(SCENARIOS),
             "latency": list(PROFILES),
@@ -111,7 +111,7 @@ class Maker:
 
     def packet(self, number: int) -> Packet:
         """Return an event with this number, or bytes that look like one."""
-        way = self.luck.random()
+        way = self.rng.random()
         if way < 0.8:
             return self._whole(number, self._request)
         if way < 0.88:
@@ -119,8 +119,8 @@ class Maker:
         if way < 0.96:
             return self._mangled(self._event(number, self._request))
         if way < 0.98:
-            return Packet(self.luck.randbytes(self.luck.choice((0, 1, 7, 300))), False, True)
-        layer = self.luck.choice(ENDING if self.luck.random() < 0.1 else LAYERS)
+            return Packet(self.rng.randbytes(self.rng.choice((0, 1, 7, 300))), False, True)
+        layer = self.rng.choice(ENDING if self.rng.random() < 0.1 else LAYERS)
         return Packet(layer, False, True)
 
     def _whole(self, number: int, make: Callable[[], tuple[str, list[Any]]]) -> Packet:
@@ -132,29 +132,29 @@ class Maker:
         return f"42{number}{msgspec.json.encode([event, *arguments]).decode(errors='replace')}"
 
     def _request(self) -> tuple[str, list[Any]]:
-        event = self.luck.choice(EVENTS if self.luck.random() < 0.4 else ("command", "class"))
+        event = self.rng.choice(EVENTS if self.rng.random() < 0.4 else ("command", "class"))
         made = self.valid(SHAPES[event])
-        if self.luck.random() < 0.55:
+        if self.rng.random() < 0.55:
             made = self.spoilt(made)
         return event, [made]
 
     def _no_request(self) -> tuple[str, list[Any]]:
-        event = self.luck.choice((*NO_EVENTS, *EVENTS))
-        arguments = [self.odd() for _ in range(self.luck.choice((0, 1, 1, 2, 5)))]
+        event = self.rng.choice((*NO_EVENTS, *EVENTS))
+        arguments = [self.odd() for _ in range(self.rng.choice((0, 1, 1, 2, 5)))]
         # Some events accept an empty object, so send a list instead.
         return event, arguments if event in NO_EVENTS or len(arguments) != 1 else [Raw(b"[]")]
 
     def _mangled(self, text: str) -> Packet:
-        place = self.luck.randrange(len(text))
-        match self.luck.randrange(5):
+        place = self.rng.randrange(len(text))
+        match self.rng.randrange(5):
             case 0:
                 text = text[:place]
             case 1:
-                text = text[:place] + self.luck.choice('[]{}",:0\\x\u0000é') + text[place + 1 :]
+                text = text[:place] + self.rng.choice('[]{}",:0\\x\u0000é') + text[place + 1 :]
             case 2:
                 text = text[:place] + text[place:] * 2
             case 3:
-                text = self.luck.choice(("43", "45", "4", "42/x,", "420x", "421-", "46", "b", " ")) + text[2:]
+                text = self.rng.choice(("43", "45", "4", "42/x,", "420x", "421-", "46", "b", " ")) + text[2:]
             case 4:
                 # Leave out the number.
                 text = "42" + text[2:].lstrip("0123456789")
@@ -162,59 +162,59 @@ class Maker:
 
     def valid(self, shape: shapes.Type, name: str = "") -> Any:
         """Return a valid value of this type. The server may still refuse it in its current state."""
-        luck = self.luck
+        rng = self.rng
         match shape:
             case shapes.Metadata(type=inner):
                 return self.valid(inner, name)
             case shapes.StructType(fields=fields, tag_field=tag_field, tag=tag):
                 made = {} if tag_field is None else {tag_field: tag}
-                asked = [field for field in fields if field.required or luck.random() < 0.5]
-                return made | {field.encode_name: self.valid(field.type, field.encode_name) for field in asked}
+                chosen = [field for field in fields if field.required or rng.random() < 0.5]
+                return made | {field.encode_name: self.valid(field.type, field.encode_name) for field in chosen}
             case shapes.UnionType(types=types):
-                return self.valid(luck.choice(types), name)
+                return self.valid(rng.choice(types), name)
             case shapes.LiteralType(values=values):
-                return luck.choice(values)
+                return rng.choice(values)
             case shapes.StrType(min_length=least, max_length=most):
-                if name in self.known and luck.random() < 0.85:
-                    return luck.choice(self.known[name])
-                letters = luck.choices("abcXYZ019 -_.é✓", k=luck.randint(least or 0, min(most or 20, 20)))
+                if name in self.known and rng.random() < 0.85:
+                    return rng.choice(self.known[name])
+                letters = rng.choices("abcXYZ019 -_.é✓", k=rng.randint(least or 0, min(most or 20, 20)))
                 return "".join(letters)
             case shapes.IntType(ge=least, le=most):
                 low, high = int(least or 0), int(most if most is not None else 2**53)
-                return luck.choice((low, high, luck.randint(low, min(high, low + 10)), luck.randint(low, high)))
+                return rng.choice((low, high, rng.randint(low, min(high, low + 10)), rng.randint(low, high)))
             case shapes.FloatType(ge=least, le=most):
-                return luck.uniform(least or 0.0, most if most is not None else 10.0)
+                return rng.uniform(least or 0.0, most if most is not None else 10.0)
             case shapes.BoolType():
-                return luck.random() < 0.5
+                return rng.random() < 0.5
             case shapes.VarTupleType(item_type=item) | shapes.ListType(item_type=item):
-                return [self.valid(item, name) for _ in range(luck.randint(0, 3))]
+                return [self.valid(item, name) for _ in range(rng.randint(0, 3))]
             case shapes.TupleType(item_types=items):
                 return [self.valid(item, name) for item in items]
             case shapes.DictType(key_type=key, value_type=value):
-                return {str(self.valid(key, name)): self.valid(value) for _ in range(luck.randint(0, 3))}
+                return {str(self.valid(key, name)): self.valid(value) for _ in range(rng.randint(0, 3))}
             case shapes.NoneType():
                 return None
         raise TypeError(f"nothing is made of {shape}")
 
     def spoilt(self, made: Any) -> Any:
         """Return the value with one error somewhere in it."""
-        if isinstance(made, dict) and made and self.luck.random() < 0.85:
-            name = self.luck.choice(list(made))
-            match self.luck.randrange(5):
+        if isinstance(made, dict) and made and self.rng.random() < 0.85:
+            name = self.rng.choice(list(made))
+            match self.rng.randrange(5):
                 case 0:
                     return {other: value for other, value in made.items() if other != name}
                 case 1:
-                    return made | {self.luck.choice(("more", "", "type", "room", "__proto__", "x" * 200)): self.odd()}
+                    return made | {self.rng.choice(("more", "", "type", "room", "__proto__", "x" * 200)): self.odd()}
                 case 2:
                     return {f"{other} " if other == name else other: value for other, value in made.items()}
                 case _:
                     return made | {name: self.spoilt(made[name])}
-        if isinstance(made, list) and made and self.luck.random() < 0.5:
-            return [*made[:-1], self.spoilt(made[-1])] if self.luck.random() < 0.7 else made * 500
+        if isinstance(made, list) and made and self.rng.random() < 0.5:
+            return [*made[:-1], self.spoilt(made[-1])] if self.rng.random() < 0.7 else made * 500
         return self.odd()
 
     def odd(self) -> Raw:
-        return Raw(self.luck.choice(RARE if self.luck.random() < 0.01 else ODD))
+        return Raw(self.rng.choice(RARE if self.rng.random() < 0.01 else ODD))
 
     def knows(self, name: str, values: Sequence[str]) -> None:
         """Remember the last few values of a field."""

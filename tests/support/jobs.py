@@ -39,7 +39,7 @@ def wait_until(holds: Callable[[], bool]) -> None:
         time.sleep(0.02)
 
 
-def told(pool: Pool, job: Job) -> list[dict[str, Any]]:
+def results_of(pool: Pool, job: Job) -> list[dict[str, Any]]:
     return [msgspec.json.decode(line) for line in pool.run(lambda: job)]
 
 

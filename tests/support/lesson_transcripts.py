@@ -36,14 +36,14 @@ def _steps(lesson: Lesson, run: ScriptRun, side: str) -> list[str]:
     lines: list[str] = []
     for place, step in enumerate(lesson.experiment.steps):
         from_us, until_us = (begins_us(lesson.experiment, place + more) for more in (0, 1))
-        said = [
-            told
+        change_lines = [
+            formatted
             for change in run.changes
-            if from_us <= change.at_us < until_us and (told := _line(change.at_us, change.id, change.fields))
+            if from_us <= change.at_us < until_us and (formatted := _line(change.at_us, change.id, change.fields))
         ]
-        lines += ["", f"== {side}{step.id} ({step.kind})", *said[:LINES_MAX]]
-        if len(said) > LINES_MAX:
-            lines.append(f"          ... and {len(said) - LINES_MAX} lines more")
+        lines += ["", f"== {side}{step.id} ({step.kind})", *change_lines[:LINES_MAX]]
+        if len(change_lines) > LINES_MAX:
+            lines.append(f"          ... and {len(change_lines) - LINES_MAX} lines more")
         for number in step.numbers:
             lines.append(f"   {number.id} = {shown(run.results[place + 1].measures[number.id].value)}")
     return lines

@@ -67,14 +67,14 @@ class User:
 class Code:
     """An authorization code, which works once."""
 
-    def __init__(self, code: str, asked: Any) -> None:
-        told = asked.payload.data
+    def __init__(self, code: str, oauth_request: Any) -> None:
+        parameters = oauth_request.payload.data
         self.code = code
-        self.user = asked.user
-        self.redirect_uri = told["redirect_uri"]
-        self.nonce = told.get("nonce")
-        self.code_challenge = told["code_challenge"]
-        self.code_challenge_method = told["code_challenge_method"]
+        self.user = oauth_request.user
+        self.redirect_uri = parameters["redirect_uri"]
+        self.nonce = parameters.get("nonce")
+        self.code_challenge = parameters["code_challenge"]
+        self.code_challenge_method = parameters["code_challenge_method"]
 
     def get_redirect_uri(self) -> str:
         return self.redirect_uri
@@ -103,8 +103,8 @@ metadata: dict[str, Any] = {}
 class CodeGrant(grants.AuthorizationCodeGrant):
     TOKEN_ENDPOINT_AUTH_METHODS = ("client_secret_basic",)
 
-    def save_authorization_code(self, code: str, asked: Any) -> None:
-        codes[code] = Code(code, asked)
+    def save_authorization_code(self, code: str, oauth_request: Any) -> None:
+        codes[code] = Code(code, oauth_request)
 
     def query_authorization_code(self, code: str, _client: Client) -> Code | None:
         return codes.get(code)
@@ -118,17 +118,17 @@ class CodeGrant(grants.AuthorizationCodeGrant):
 
 
 class IdToken(OpenIDCode):
-    def exists_nonce(self, nonce: str, _asked: Any) -> bool:
+    def exists_nonce(self, nonce: str, _request: Any) -> bool:
         return any(code.nonce == nonce for code in codes.values())
 
     def generate_user_info(self, user: User, _scope: str) -> UserInfo:
         return UserInfo(sub=user.get_user_id(), preferred_username=user.name)
 
-    def encode_id_token(self, token: dict[str, Any], asked: Any) -> str:
+    def encode_id_token(self, token: dict[str, Any], oauth_request: Any) -> str:
         now_s = int(time.time())
         claims = {"iss": metadata["issuer"], "aud": [CLIENT], "iat": now_s, "exp": now_s + 300}
-        claims |= self.get_authorization_code_claims(asked.authorization_code)
-        claims |= self.generate_user_info(asked.user, token["scope"]) | wrong.get("claims", {})
+        claims |= self.get_authorization_code_claims(oauth_request.authorization_code)
+        claims |= self.generate_user_info(oauth_request.user, token["scope"]) | wrong.get("claims", {})
         for name in wrong.get("forget", ()):
             claims.pop(name, None)
         alg, key = {
@@ -142,7 +142,7 @@ class IdToken(OpenIDCode):
 
 app = Flask(__name__)
 app.secret_key = "of the provider"
-server = AuthorizationServer(app, query_client=lambda _id: Client(), save_token=lambda _token, _asked: None)
+server = AuthorizationServer(app, query_client=lambda _id: Client(), save_token=lambda _token, _request: None)
 server.register_grant(CodeGrant, [CodeChallenge(), IdToken(require_nonce=True)])
 
 

@@ -104,7 +104,7 @@ def document() -> dict[str, Any]:
 
 def _endpoint(endpoint: Endpoint, path: str) -> dict[str, Any]:
     refused = {"description": "Refused.", "content": {_JSON: {"schema": {"$ref": _REFS.format(name="Failed")}}}}
-    told: dict[str, Any] = {
+    description: dict[str, Any] = {
         "parameters": [*_in_path(path), *_in_query(endpoint.arguments)],
         "responses": {
             "200": {"description": "Done.", "content": {endpoint.answer: {"schema": {}}}},
@@ -112,13 +112,13 @@ def _endpoint(endpoint: Endpoint, path: str) -> dict[str, Any]:
         },
     }
     if endpoint.body == "text":
-        told["requestBody"] = {"required": True, "content": {"text/plain": {"schema": {"type": "string"}}}}
+        description["requestBody"] = {"required": True, "content": {"text/plain": {"schema": {"type": "string"}}}}
     elif endpoint.body is not None:
         schema = {"$ref": _REFS.format(name=endpoint.body.__name__)}
-        told["requestBody"] = {"required": True, "content": {_JSON: {"schema": schema}}}
+        description["requestBody"] = {"required": True, "content": {_JSON: {"schema": schema}}}
     if endpoint.with_key:
-        told["security"] = [{"key": []}]
-    return told
+        description["security"] = [{"key": []}]
+    return description
 
 
 def _in_path(path: str) -> list[dict[str, Any]]:
@@ -130,12 +130,12 @@ def _in_query(arguments: type[Struct] | None) -> list[dict[str, Any]]:
     if arguments is None:
         return []
     (_,), schemas = msgspec.json.schema_components([arguments], ref_template=_REFS)
-    told = schemas[arguments.__name__]
-    required = told.get("required", ())
+    model = schemas[arguments.__name__]
+    required = model.get("required", ())
     return [
         # Optional parameters are omitted, because a URL can't contain null.
         {"name": name, "in": "query", "required": name in required, "schema": _without_null(schema)}
-        for name, schema in told["properties"].items()
+        for name, schema in model["properties"].items()
     ]
 
 

@@ -21,18 +21,20 @@ _ACCENTS = str.maketrans(
 )
 
 # Don't change facts, tags, entities, and the text in tags that hold data.
-_KEPT = re.compile(r"(\{\w+\}|<(?P<mark>q-node|q-client|q-value|q-key|code)\b[^>]*>.*?</(?P=mark)>|<[^>]*>|&#?\w+;)")
+_UNTRANSLATED = re.compile(
+    r"(\{\w+\}|<(?P<mark>q-node|q-client|q-value|q-key|code)\b[^>]*>.*?</(?P=mark)>|<[^>]*>|&#?\w+;)"
+)
 
 
 def pseudo(text: str) -> str:
     """Translate a text into the test language."""
-    parts = _KEPT.split(text)
+    parts = _UNTRANSLATED.split(text)
     # split() repeats three parts: text, something to keep, and the name of its tag.
-    told = "".join(
+    accented = "".join(
         part.translate(_ACCENTS) if place % 3 == 0 else part for place, part in enumerate(parts) if place % 3 < 2
     )
     letters = sum(len(part) for part in parts[::3])
-    return f"⟦{told}{_padding(math.ceil(0.4 * letters))}⟧"
+    return f"⟦{accented}{_padding(math.ceil(0.4 * letters))}⟧"
 
 
 def _padding(length: int) -> str:
@@ -42,11 +44,11 @@ def _padding(length: int) -> str:
 
 def write_translation(folder: Path) -> None:
     """Write this language into a folder for QUORUMSCOPE_TRANSLATIONS."""
-    told = Catalog(charset="utf-8")
+    translation = Catalog(charset="utf-8")
     for entry in read_po(io.StringIO(template())):
         if entry.id:
             forms = tuple(map(pseudo, entry.id)) if isinstance(entry.id, tuple) else pseudo(entry.id)
-            told.add(entry.id, forms, context=entry.context)
+            translation.add(entry.id, forms, context=entry.context)
     path = folder / TAG / "LC_MESSAGES" / "messages.po"
     path.parent.mkdir(parents=True)
     with path.open("wb") as file:
@@ -54,4 +56,4 @@ def write_translation(folder: Path) -> None:
             b'msgid ""\nmsgstr ""\n"Content-Type: text/plain; charset=UTF-8\\n"\n'
             b'"Plural-Forms: nplurals=2; plural=(n != 1);\\n"\n\n'
         )
-        write_po(file, told, width=0, omit_header=True)
+        write_po(file, translation, width=0, omit_header=True)

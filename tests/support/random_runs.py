@@ -49,22 +49,22 @@ SETTINGS: dict[str, Sequence[Any]] = {
 }
 
 
-def scenario(rule: Rule, luck: random.Random, without: str | None = None) -> Scenario:
+def scenario(rule: Rule, rng: random.Random, without: str | None = None) -> Scenario:
     """Draw a cluster that has everything a rule needs, except for ``without``."""
-    n = luck.choice((1, 2, 2, 3, 3, 3, 4, 5, 5))
+    n = rng.choice((1, 2, 2, 3, 3, 3, 4, 5, 5))
     while True:
-        settings = {name: luck.choice(values) for name, values in SETTINGS.items()}
+        settings = {name: rng.choice(values) for name, values in SETTINGS.items()}
         # Quorums that are only just large enough leave no room for mistakes.
-        w = luck.choice((majority(n), luck.randint(1, n)))
-        r = luck.choice((n - w + 1, luck.randint(1, n)))
-        settings |= {"strategy": luck.choice(rule.strategies), "n": n, "w": w, "r": r}
-        nodes = n if settings["strategy"] == "leader" else n + luck.randint(0, 2)
+        w = rng.choice((majority(n), rng.randint(1, n)))
+        r = rng.choice((n - w + 1, rng.randint(1, n)))
+        settings |= {"strategy": rng.choice(rule.strategies), "n": n, "w": w, "r": r}
+        nodes = n if settings["strategy"] == "leader" else n + rng.randint(0, 2)
         drawn = Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(**settings))
         unmet = missing(rule, first_settings(drawn))
         if unmet == ((without,) if without else ()):
             return drawn
         if without and not unmet:
-            n = luck.randint(1, 5)  # A single replica can't lack an overlap, for example.
+            n = rng.randint(1, 5)  # A single replica can't lack an overlap, for example.
 
 
 class Run:
@@ -84,9 +84,9 @@ class Run:
     def __init__(
         self, rule: Rule, seed: int, without: str | None = None, fault: str | None = None, skipped: Iterable[int] = ()
     ) -> None:
-        self.luck = luck = random.Random(seed)
+        self.rng = rng = random.Random(seed)
         self.rule, self.faults = rule, {*rule.faults, fault}
-        self.scenario = scenario(rule, luck, without)
+        self.scenario = scenario(rule, rng, without)
         self.sim = Simulation(self.scenario, seed)
         self.deletes = random.Random(f"deletes {seed}")
         self.delete_share = self.deletes.choice((0, 0.2, 0.5))
@@ -99,25 +99,25 @@ class Run:
         self.was_at_risk = False
         self.settings: ClusterState
         self.wait(0)
-        share = luck.choice((0.1, 0.2, 0.5))
+        share = rng.choice((0.1, 0.2, 0.5))
         moves = [
             move
             for needed, move in dict.fromkeys(MOVES.values())
-            if needed in self.faults | {None} and (luck.random() < share or needed == fault is not None)
+            if needed in self.faults | {None} and (rng.random() < share or needed == fault is not None)
         ]
         # A later write hides that an earlier one was lost, so some runs have few.
-        usual = luck.choice(((_write, _read), (_write, *[_read] * 7)))
-        pauses = luck.choice(((0, 500, MS, 3 * MS), (0, MS, 3 * MS, 10 * MS, 60 * MS)))
-        self.steps = luck.randint(10, 50)
-        self.own_share = luck.choice((0, 0, 0.5))
+        usual = rng.choice(((_write, _read), (_write, *[_read] * 7)))
+        pauses = rng.choice(((0, 500, MS, 3 * MS), (0, MS, 3 * MS, 10 * MS, 60 * MS)))
+        self.steps = rng.randint(10, 50)
+        self.own_share = rng.choice((0, 0, 0.5))
         for step in sorted(set(range(self.steps)).difference(skipped)):
             # Each step has its own random numbers, so leaving one out changes the others as little as possible.
-            self.luck = luck = random.Random(seed * 100 + step)
+            self.rng = rng = random.Random(seed * 100 + step)
             self.deletes.seed(f"deletes {seed} {step}")
-            for part in luck.choice(moves if moves and luck.random() < 0.5 else usual)(self):
+            for part in rng.choice(moves if moves and rng.random() < 0.5 else usual)(self):
                 self.do(part)
-            self.wait(luck.choice(pauses))
-        self.luck = random.Random(-seed)
+            self.wait(rng.choice(pauses))
+        self.rng = random.Random(-seed)
 
     def do(self, *steps: Command | int) -> None:
         """Apply commands, unless they're refused. A number is a pause in microseconds."""
@@ -193,10 +193,10 @@ class Run:
     def node(self, *statuses: str) -> str:
         """Choose a node: if possible, one with such a status. Otherwise, a leader is more likely than the others."""
         fitting = [node for node, state in self.nodes.items() if state.status in statuses]
-        return self.luck.choice(fitting or [*self.nodes, *self.leaders])
+        return self.rng.choice(fitting or [*self.nodes, *self.leaders])
 
     def actor(self) -> str:
-        return self.luck.choice([*self.clients, *self.nodes])
+        return self.rng.choice([*self.clients, *self.nodes])
 
     def flying(self, *types: str) -> list[str]:
         """Return the messages in flight, or those of some types."""
@@ -205,9 +205,9 @@ class Run:
 
     def message(self, *types: str) -> str:
         """Choose a message in flight. Often, start a write first, to choose one from its middle."""
-        if not self.messages or self.luck.random() < 0.5:
-            self.do(*_write(self), self.luck.choice((0, 0, MS, 2 * MS, 3 * MS)))
-        return self.luck.choice(self.flying(*types) or ["m0"])
+        if not self.messages or self.rng.random() < 0.5:
+            self.do(*_write(self), self.rng.choice((0, 0, MS, 2 * MS, 3 * MS)))
+        return self.rng.choice(self.flying(*types) or ["m0"])
 
     def keeps_needs(self, **changed: Any) -> bool:
         """Return True if other settings lack the same needs, and can do without the same ones."""
@@ -223,9 +223,9 @@ Steps: TypeAlias = Iterator[Command | int]
 
 def _operation(run: Run, quorum: int) -> tuple[str, str, str | None, int | None]:
     """Choose a client, a key, a node to go through, and sometimes an own quorum. A smaller one would change the row."""
-    luck = run.luck
-    own = luck.randint(quorum, run.settings.n) if luck.random() < run.own_share else None
-    return luck.choice(run.clients), luck.choice("xxxy"), luck.choice((run.node(), None)), own
+    rng = run.rng
+    own = rng.randint(quorum, run.settings.n) if rng.random() < run.own_share else None
+    return rng.choice(run.clients), rng.choice("xxxy"), rng.choice((run.node(), None)), own
 
 
 def _write(run: Run) -> Steps:
@@ -241,7 +241,7 @@ def _read(run: Run) -> Steps:
 
 def _workload(run: Run) -> Steps:
     """Run a few operations, or hundreds if that makes a held message very late."""
-    is_late = any(run.messages[name].type == "client_request" for name in run.held) or run.luck.random() < 0.1
+    is_late = any(run.messages[name].type == "client_request" for name in run.held) or run.rng.random() < 0.1
     count = 400 if is_late and run.held and len(run.changes) < 3_000 else 5
     yield from (commands.Workload(2_000, read_share=0.1), count * MS // 2, commands.Workload(0))
 
@@ -254,30 +254,30 @@ def _add_client(run: Run) -> Steps:
 
 def _crash(run: Run) -> Steps:
     node = run.node()
-    yield commands.Crash(node, run.luck.choice(("kept", "lost")) if "lost_disks" in run.faults else "kept")
-    if run.luck.random() < 0.5:
-        yield from (run.luck.choice((0, 2 * MS, 10 * MS)), commands.Restart(node))
+    yield commands.Crash(node, run.rng.choice(("kept", "lost")) if "lost_disks" in run.faults else "kept")
+    if run.rng.random() < 0.5:
+        yield from (run.rng.choice((0, 2 * MS, 10 * MS)), commands.Restart(node))
 
 
 def _partition(run: Run) -> Steps:
     """Split the cluster anywhere, or cut off as many followers or replicas as a write can do without."""
-    luck = run.luck
-    actors = (*run.clients[: luck.randint(0, 4)], *run.nodes)
+    rng = run.rng
+    actors = (*run.clients[: rng.randint(0, 4)], *run.nodes)
     spare = [node for node in run.sim.replicas_of("x") if node in run.nodes and node not in run.leaders]
-    luck.shuffle(spare)
-    cut = luck.choice(([actor for actor in actors if luck.random() < 0.5], spare[: run.settings.n - run.settings.w]))
+    rng.shuffle(spare)
+    cut = rng.choice(([actor for actor in actors if rng.random() < 0.5], spare[: run.settings.n - run.settings.w]))
     yield commands.Partition((tuple(cut), tuple(actor for actor in actors if actor not in cut)))
 
 
 def _link(run: Run) -> Steps:
-    fault = run.luck.choice(({"cut": True}, {"cut": True}, {"loss": 0.5}, {"duplicate": 1.0}, {"reorder": 1.0}))
-    source, *targets = run.luck.choice(((run.actor(), run.actor()), (run.node(), *run.nodes)))
-    yield from (commands.Link(source, target, **fault) for target in targets if run.luck.random() < 0.8)
+    fault = run.rng.choice(({"cut": True}, {"cut": True}, {"loss": 0.5}, {"duplicate": 1.0}, {"reorder": 1.0}))
+    source, *targets = run.rng.choice(((run.actor(), run.actor()), (run.node(), *run.nodes)))
+    yield from (commands.Link(source, target, **fault) for target in targets if run.rng.random() < 0.8)
 
 
 def _drop(run: Run) -> Steps:
     """Drop any message, or let a write reach only one replica, and read right afterward."""
-    if run.luck.random() < 0.5 or run.settings.strategy == "leader":
+    if run.rng.random() < 0.5 or run.settings.strategy == "leader":
         yield commands.Drop(run.message())
         return
     run.do(*_write(run))
@@ -292,30 +292,30 @@ def _duplicate(run: Run) -> Steps:
     """Duplicate a message, and often hold the original, so that it arrives long after its copy."""
     message = run.message()
     yield commands.Duplicate(message)
-    if run.luck.random() < 0.7:
+    if run.rng.random() < 0.7:
         yield commands.Hold(message)
 
 
 def _mishandle(run: Run) -> Steps:
-    mistake = run.luck.choice(("skip_write", "overwrite", "hide_record"))
+    mistake = run.rng.choice(("skip_write", "overwrite", "hide_record"))
     yield commands.Mishandle(run.message("get_request" if mistake == "hide_record" else "put_request"), mistake)
 
 
 def _change_members(run: Run, changes: Iterable[Command]) -> Steps:
     """Change the members: often while some nodes lack the last write, and with a read right afterward."""
-    if run.luck.random() < 0.7:
-        yield from run.luck.choice((_link, _partition, _drop))(run)
-        yield from (*run.luck.choice((_write, _write, _read))(run), 5 * MS)
+    if run.rng.random() < 0.7:
+        yield from run.rng.choice((_link, _partition, _drop))(run)
+        yield from (*run.rng.choice((_write, _write, _read))(run), 5 * MS)
     for change in changes:
         nodes = run.settings.nodes + {commands.AddNode: 1, commands.RemoveNode: -1}.get(type(change), 0)
         if run.keeps_needs(nodes=nodes, n=nodes if run.settings.strategy == "leader" else run.settings.n):
             yield change
-    yield from (run.luck.choice((0, 0, 3 * MS, 100 * MS)), *_read(run))
+    yield from (run.rng.choice((0, 0, 3 * MS, 100 * MS)), *_read(run))
 
 
 def _add_node(run: Run) -> Steps:
     if len(run.nodes) < NODES_MAX:
-        yield from _change_members(run, [commands.AddNode()] * run.luck.randint(1, 2))
+        yield from _change_members(run, [commands.AddNode()] * run.rng.randint(1, 2))
 
 
 def _remove_node(run: Run) -> Steps:
@@ -324,25 +324,25 @@ def _remove_node(run: Run) -> Steps:
     def victims() -> Iterator[Command]:
         records = {node: run.sim.get("record", f"{node}/x") for node in run.nodes}
         counters = {node: record.version.counter if record else 0 for node, record in records.items()}
-        nodes = sorted(run.nodes, key=lambda node: -counters[node] + run.luck.gauss(0, 0.3))
-        yield from map(commands.RemoveNode, nodes[: run.luck.randint(1, 3)])
+        nodes = sorted(run.nodes, key=lambda node: -counters[node] + run.rng.gauss(0, 0.3))
+        yield from map(commands.RemoveNode, nodes[: run.rng.randint(1, 3)])
 
     yield from _change_members(run, victims())
 
 
 def _configure(run: Run) -> Steps:
     """Change n with w and r, or another setting. The table doesn't cover other quorums for the same n."""
-    luck, n = run.luck, run.luck.randint(1, run.settings.nodes)
+    rng, n = run.rng, run.rng.randint(1, run.settings.nodes)
     changes_n = "member_changes" in run.faults and n != run.settings.n and run.settings.strategy != "leader"
     if changes_n:
         options = [{"n": n, "w": w, "r": r} for w in range(1, n + 1) for r in range(1, n + 1)]
     else:
-        name = luck.choice([name for name in SETTINGS if name not in FIXED_SETTINGS])
+        name = rng.choice([name for name in SETTINGS if name not in FIXED_SETTINGS])
         # Without failover, a cluster that has just lost its leader would never get one.
         is_stuck = name == "failover_us" and run.settings.failover_us
         options = [{name: value} for value in SETTINGS[name] if value or not is_stuck]
     if allowed := [option for option in options if run.keeps_needs(**option)]:
-        change = Configure(**luck.choice(allowed))
+        change = Configure(**rng.choice(allowed))
         yield from _change_members(run, [change]) if changes_n else [change]
 
 
@@ -355,18 +355,18 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.Read: (None, _read),
     commands.Workload: (None, _workload),
     commands.AddClient: (None, _add_client),
-    commands.Gossip: (None, lambda run: [commands.Gossip(run.luck.choice((None, run.node())))]),
+    commands.Gossip: (None, lambda run: [commands.Gossip(run.rng.choice((None, run.node())))]),
     commands.Configure: (None, _configure),
     commands.Crash: ("crashes", _crash),
     commands.Restart: ("restarts", lambda run: [commands.Restart(run.node("down"))]),
     commands.Wipe: ("lost_disks", lambda run: [commands.Wipe(run.node())]),
     commands.Freeze: ("delays", lambda run: [commands.Freeze(run.node())]),
     commands.Thaw: ("delays", lambda run: [commands.Thaw(run.node("frozen"))]),
-    commands.Slow: ("delays", lambda run: [commands.Slow(run.node(), run.luck.choice((1, 10, 50)))]),
+    commands.Slow: ("delays", lambda run: [commands.Slow(run.node(), run.rng.choice((1, 10, 50)))]),
     commands.Hold: ("delays", lambda run: [commands.Hold(run.message())]),
-    commands.Release: ("delays", lambda run: [commands.Release(run.luck.choice(run.held or ["m0"]))]),
-    commands.Deliver: ("delays", lambda run: [commands.Deliver(run.luck.choice([run.message(), *run.held]))]),
-    commands.Skew: ("clock_skew", lambda run: [commands.Skew(run.actor(), run.luck.randint(-50 * MS, 50 * MS))]),
+    commands.Release: ("delays", lambda run: [commands.Release(run.rng.choice(run.held or ["m0"]))]),
+    commands.Deliver: ("delays", lambda run: [commands.Deliver(run.rng.choice([run.message(), *run.held]))]),
+    commands.Skew: ("clock_skew", lambda run: [commands.Skew(run.actor(), run.rng.randint(-50 * MS, 50 * MS))]),
     commands.Partition: ("partitions", _partition),
     commands.Link: ("partitions", _link),
     commands.Drop: ("partitions", _drop),

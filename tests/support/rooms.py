@@ -26,10 +26,12 @@ class Site:
         self.store = SqlLogStore(open_file(self.path))
         self.wall_s = 0.0
         self.frames: list[Frame] = []
-        self.told: list[tuple[list[str], Branches]] = []
+        self.branch_updates: list[tuple[list[str], Branches]] = []
         self.rooms = Rooms(self.store, self.frames.append, lambda: self.wall_s)
         self.ticker = RoomTicker(self.rooms)
-        self.branch_trees = BranchTrees(self.rooms, lambda rooms, branches: self.told.append((rooms, branches)))
+        self.branch_trees = BranchTrees(
+            self.rooms, lambda rooms, branches: self.branch_updates.append((rooms, branches))
+        )
         self.sharing = Sharing(self.rooms)
 
     def count(self, table: str) -> int:
@@ -54,21 +56,21 @@ class Site:
 
 def busy_room(site: Site) -> str:
     """A room with a lot of activity at irregular times."""
-    luck = random.Random(11)
+    rng = random.Random(11)
     room = site.rooms.open("five-masters", 42)
     site.rooms.join(room, lambda frame: None)
     site.rooms.submit(room, "t", SetSpeed(0.1))
     for number in range(120):
-        node = f"n{luck.randint(1, 5)}"
-        command = luck.choice(
+        node = f"n{rng.randint(1, 5)}"
+        command = rng.choice(
             [
-                Write(luck.choice("AB"), luck.choice("xyz"), f"v{number}"),
-                Read(luck.choice("AB"), "x"),
+                Write(rng.choice("AB"), rng.choice("xyz"), f"v{number}"),
+                Read(rng.choice("AB"), "x"),
                 Crash(node),
                 Restart(node),
                 Gossip(),
-                Configure(w=luck.randint(1, 5)),
-                Configure(gossip_every_us=luck.choice([0, 7000])),
+                Configure(w=rng.randint(1, 5)),
+                Configure(gossip_every_us=rng.choice([0, 7000])),
                 Pause(),
                 RunClock(),
                 Step(),
@@ -76,5 +78,5 @@ def busy_room(site: Site) -> str:
         )
         with contextlib.suppress(Refused):
             site.rooms.submit(room, "t", command)
-        site.pass_time(luck.random() * 0.4, tick_s=0.013)
+        site.pass_time(rng.random() * 0.4, tick_s=0.013)
     return room

@@ -85,7 +85,7 @@ class Server:
         """The errors without the usual messages about starting and stopping."""
         return "".join(line for line in self._errors if not re.match(r"\S+Z info ", line))
 
-    def until_it_says(self, word: str) -> None:
+    def wait_for_log(self, word: str) -> None:
         """Wait for this text in the log since the last start."""
         give_up_s = time.monotonic() + STOP_WITHIN_S
         while word not in self.errors.rpartition("info started")[2]:

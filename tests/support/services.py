@@ -165,8 +165,8 @@ class Postgres(Service):
         )  # fmt: skip
 
     def is_ready(self) -> bool:
-        asked = [program("pg_isready"), "-q", "-h", "127.0.0.1", "-p", str(self.port), "-U", "quorumscope"]
-        return subprocess.run(asked, check=False).returncode == 0
+        command = [program("pg_isready"), "-q", "-h", "127.0.0.1", "-p", str(self.port), "-U", "quorumscope"]
+        return subprocess.run(command, check=False).returncode == 0
 
     @property
     def url(self) -> str:

@@ -74,7 +74,7 @@ class ClusterMachine(RuleBasedStateMachine):
 
     # For subclasses
 
-    def look(self) -> None:
+    def observe(self) -> None:
         """Take the changes since the last call."""
         for change in self.sim.take_changes():
             self.changes.append(change)
@@ -123,7 +123,7 @@ class ClusterMachine(RuleBasedStateMachine):
     @rule(us=st.integers(1, 8000))
     def pause(self, us: int) -> None:
         self.sim.run_until(self.sim.now_us + us)
-        self.look()
+        self.observe()
 
     @rule(us=st.integers(10_000, 400_000))
     def long_pause(self, us: int) -> None:

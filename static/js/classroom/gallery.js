@@ -242,6 +242,7 @@ class GalleryPicture extends Thumbnail {
   /** @param {App} app */
   constructor(app) {
     super(app);
+    this.reducedMotion = app.reducedMotion;
     this.playhead = new Playhead();
     this.epoch = "";
     /** A room without viewers is paused, whatever its speed. */
@@ -266,7 +267,7 @@ class GalleryPicture extends Thumbnail {
       flight.until_us = state.due_us;
       this.ends_us = Math.max(this.ends_us, state.due_us);
     }
-    this.view.isMoving = frame.pace.running && !this.isStill && !this.app.reducedMotion.matches;
+    this.view.isMoving = frame.pace.running && !this.isStill && !this.reducedMotion.matches;
     if (this.view.isMoving) this.view.at_us = playhead.present();
     this.draw();
   }

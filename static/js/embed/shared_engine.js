@@ -2,8 +2,8 @@
  * Without a server, the first player on a page lends its engine to the others. Frames of the same origin can reach each
  * other, even if the page around them has another one.
  *
- * @import { LocalEngine } from "../local/engine.js"
- * @typedef {Window & { lentEngine?: LocalEngine }} Lender
+ * @import { Engine } from "../lib/http.js"
+ * @typedef {Window & { lentEngine?: Engine }} Lender
  */
 import { engine, useEngine } from "../lib/http.js";
 

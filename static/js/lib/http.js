@@ -1,6 +1,12 @@
 /**
  * Requests and links to the server, with the page's language and, in a class, the access token. All of them take a path
  * of the site (urls.js).
+ *
+ * @typedef {object} Engine what the page needs of an engine in the browser (local/engine.js)
+ * @property {(path: string, request?: RequestInit) => Promise<Response>} fetch
+ * @property {() => object} socket
+ * @property {string} runtime
+ * @property {string} language
  */
 import { urlOf } from "./urls.js";
 
@@ -12,10 +18,7 @@ export function useToken(accessToken) {
   token = accessToken;
 }
 
-/**
- * If set, it answers instead of the server (local/engine.js).
- * @type {{ fetch(path: string, request?: RequestInit): Promise<Response>, socket(): object } | null}
- */
+/** If set, it answers instead of the server. @type {Engine | null} */
 export let engine = null;
 
 /** @param {typeof engine} local */

@@ -72,10 +72,10 @@ def test_stale_agrees_with_the_checker(seed: int) -> None:
     sim.apply(Restart("n1"))
     sim.run_until(1_200_000)
     changes = sim.take_changes()
-    told = {read.read: read.versions for read in read_staleness(from_changes(changes))}
+    versions_behind = {read.read: read.versions for read in read_staleness(from_changes(changes))}
     found = {op: values[-1] for op, values in derived(changes, "stale").items() if values[-1] is not None}
-    assert found == told
-    assert max(told.values()) > 1
+    assert found == versions_behind
+    assert max(versions_behind.values()) > 1
     assert all(len(values) <= 2 for values in derived(changes, "stale").values()), "late answers change nothing"
 
 

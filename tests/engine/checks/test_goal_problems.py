@@ -49,7 +49,7 @@ def test_valid_goals_have_no_problems() -> None:
 
 
 @pytest.mark.parametrize(
-    ("given", "path", "says"),
+    ("given", "path", "expected"),
     [
         ([NODE | {"where": {"stat": "up"}}], "goals[0].where.stat", "no field stat"),
         ([NODE | {"where": {"acks": 1}}], "goals[0].where.acks", "no field acks"),
@@ -73,14 +73,14 @@ def test_valid_goals_have_no_problems() -> None:
         ([NODE, NODE | {"id": "g0"}], "goals[1].id", "the ID g0 is used twice"),
     ],
 )
-def test_meaningless_goals(given: list[dict[str, object]], path: str, says: str) -> None:
+def test_meaningless_goals(given: list[dict[str, object]], path: str, expected: str) -> None:
     found = problems(goals(*given), ())
     assert path in [where for where, _ in found]
-    assert says in dict(found)[path]
+    assert expected in dict(found)[path]
 
 
 @pytest.mark.parametrize(
-    ("given", "path", "says"),
+    ("given", "path", "expected"),
     [
         (OPERATION | {"what": "mean"}, "measures[0].of", "everything else needs it"),
         (OPERATION | {"what": "count", "of": "acks"}, "measures[0].of", "can't have `of`"),
@@ -94,10 +94,10 @@ def test_meaningless_goals(given: list[dict[str, object]], path: str, says: str)
         (OPERATION | {"what": "count", "after": "m0"}, "measures[0].after", "unknown goal m0"),
     ],
 )
-def test_meaningless_measures(given: dict[str, object], path: str, says: str) -> None:
+def test_meaningless_measures(given: dict[str, object], path: str, expected: str) -> None:
     found = problems((), measures(given))
     assert path in [where for where, _ in found]
-    assert says in dict(found)[path]
+    assert expected in dict(found)[path]
 
 
 def test_the_number_of_goals_is_limited() -> None:

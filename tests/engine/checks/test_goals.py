@@ -43,7 +43,7 @@ def note(at_us: int, number: int, code: str) -> Change:
     return Change(at_us, "note", f"note{number}", NoteState(code, {"node": "n1", "records": number}))
 
 
-def told(changes: list[Change], entity: str) -> list[tuple[int, State | None]]:
+def states_of(changes: list[Change], entity: str) -> list[tuple[int, State | None]]:
     return [(change.at_us, change.fields) for change in changes if change.id == entity]
 
 
@@ -82,12 +82,12 @@ def test_changes_begin_with_all_goals_and_updates_follow_their_cause() -> None:
         (9, "measure", "m"),
         (9, "measure", "s"),
     ]
-    assert [state for _, state in told(watched, "g")] == [
+    assert [state for _, state in states_of(watched, "g")] == [
         GoalState(None, None, 0, 2),
         GoalState(None, None, 1, 2),
         GoalState(9, "n2", 2, 2),
     ]
-    assert [state for _, state in told(watched, "s")] == [
+    assert [state for _, state in states_of(watched, "s")] == [
         MeasureState(None, 0),
         MeasureState(1, 1),
         MeasureState(2, 2),
@@ -111,20 +111,20 @@ def test_a_scenario_without_goals_costs_nothing() -> None:
 def test_a_goal_stays_met_and_is_no_longer_checked() -> None:
     live = watching(goal(where={"status": "down"}, together=True))
     live.watch([node(1, "n1", "down")])
-    looked = live.comparisons
+    comparisons_before = live.comparisons
     assert live.watch([node(2, "n1", "up"), node(3, "n2", "down")]) == [node(2, "n1", "up"), node(3, "n2", "down")]
     assert done(final(live, "g")) == (1, "n1")
-    assert live.comparisons == looked
+    assert live.comparisons == comparisons_before
 
 
-ASKED: list[Goal | Measure] = [
+PENDING: list[Goal | Measure] = [
     goal(id="ok", kind="operation", where={"type": "write", "outcome": "ok"}, at_least=3),
     goal(id="then", kind="operation", where={"type": "read", "outcome": ["ok", "fail"]}, after="ok"),
     goal(id="everywhere", kind="record", where={"version.counter": {"min": 2}}, together=True, at_least=3),
     goal(id="spread", kind="operation", where={"copies": {"min": 3}}),
     goal(id="old", kind="operation", where={"stale": {"min": 1}}, until="then"),
     goal(id="broken", kind="verdict", where={"word": {"not": "ok"}}),
-    goal(id="told", kind="note", where={"code": "ack"}, at_least=7),
+    goal(id="acks-noted", kind="note", where={"code": "ack"}, at_least=7),
     measure(id="acks", kind="operation", where={"type": "write"}, what="last", of="acks"),
     measure(id="mean", kind="operation", where={"outcome": "ok"}, what="mean", of="took_ms"),
     measure(id="flying", kind="message", where={"fate": "in_flight"}, together=True),
@@ -145,11 +145,11 @@ def busy(name: str) -> list[Change]:
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_batches_of_changes_make_no_difference(name: str) -> None:
     changes = busy(name)
-    whole, single, pieces = watching(*ASKED), watching(*ASKED), watching(*ASKED)
+    whole, single, pieces = watching(*PENDING), watching(*PENDING), watching(*PENDING)
     watched = whole.watch(changes)
     assert [change for change in watched if change.kind not in ("goal", "measure")] == changes
-    assert watched == [told for change in changes for told in single.watch([change])]
-    assert watched == [told for at in range(0, len(changes), 37) for told in pieces.watch(changes[at : at + 37])]
+    assert watched == [emitted for change in changes for emitted in single.watch([change])]
+    assert watched == [emitted for at in range(0, len(changes), 37) for emitted in pieces.watch(changes[at : at + 37])]
     assert whole.present() == single.present() == pieces.present()
     last = {change.id: change for change in watched if change.kind in ("goal", "measure")}
     assert {change.id: change for change in whole.present()} == last
@@ -157,7 +157,7 @@ def test_batches_of_changes_make_no_difference(name: str) -> None:
 
 def test_goals_do_not_affect_the_run() -> None:
     bare = msgspec.structs.replace(EMPTY, settings=Configure(w=1, r=1))
-    goals = tuple(one for one in ASKED if isinstance(one, Goal))
+    goals = tuple(one for one in PENDING if isinstance(one, Goal))
     digests = set()
     for scenario in (bare, msgspec.structs.replace(bare, goals=goals)):
         sim = Simulation(scenario, seed=4)
@@ -301,18 +301,18 @@ def test_a_goal_after_an_unknown_one_is_never_met() -> None:
 
 
 def test_every_kind_of_measure() -> None:
-    asked = [measure(id=what, what=what, of="slow") for what in ("last", "mean", "max", "min", "sum")]
-    asked += [
+    measures = [measure(id=what, what=what, of="slow") for what in ("last", "mean", "max", "min", "sum")]
+    measures += [
         measure(id="among", what="share", where={"status": "down"}, among={"slow": {"min": 2}}),
         measure(id="lasting", what="share", where={"status": "down"}, among={"slow": {"min": 2}}, together=True),
         measure(id="text", what="last", of="status"),
         measure(id="truth", what="last", of="role"),
         measure(id="nobody", what="mean", of="slow", where={"id": "n9"}),
     ]
-    live = watching(*asked)
+    live = watching(*measures)
 
     def values() -> list[float | str | None]:
-        return [number(final(live, one.id)) for one in asked]
+        return [number(final(live, one.id)) for one in measures]
 
     live.watch([node(0, "n1", slow=4)])
     assert values() == [4, 4, 4, 4, 4, 0, 0, "up", None, None]
@@ -339,9 +339,9 @@ def test_measures_agree_with_a_new_count(seed: int) -> None:
     changes = sim.take_changes()
     flying = {"kind": "message", "where": {"fate": "in_flight"}, "together": True, "of": "due_us"}
     ever = {"kind": "message", "of": "due_us"}
-    asked = [measure(id=f"now-{what}", what=what, **flying) for what in ("mean", "max", "min", "sum")]
-    asked += [measure(id=f"ever-{what}", what=what, **ever) for what in ("mean", "max", "min", "sum")]
-    live = watching(*asked)
+    measures = [measure(id=f"now-{what}", what=what, **flying) for what in ("mean", "max", "min", "sum")]
+    measures += [measure(id=f"ever-{what}", what=what, **ever) for what in ("mean", "max", "min", "sum")]
+    live = watching(*measures)
     last: dict[str, State | None] = {}
     for place, change in enumerate(changes):
         live.watch([change])

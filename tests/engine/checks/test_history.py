@@ -143,7 +143,7 @@ def test_a_line_of_json() -> None:
 
 
 @pytest.mark.parametrize(
-    ("line", "told"),
+    ("line", "expected"),
     [
         (b"", "This isn’t valid JSON. It may be cut off."),
         (b"[]", "This isn’t a history. "),
@@ -185,13 +185,13 @@ def test_a_line_of_json() -> None:
         (OP.replace(b": 1,", b": [1],"), "ops[0].value must be [old, new] for cas, "),
     ],
 )
-def test_an_invalid_line(line: bytes, told: str) -> None:
+def test_an_invalid_line(line: bytes, expected: str) -> None:
     if line.startswith(b'{"client"'):
         line = b'{"id": "h", "ops": [' + line + b"]}"
     with pytest.raises(HistoryError) as refused:
         from_json(line)
-    said = sentence(f"check.refused.{refused.value.code}", refused.value.facts)
-    assert said.startswith(told) if told.endswith(" ") else said == told
+    text = sentence(f"check.refused.{refused.value.code}", refused.value.facts)
+    assert text.startswith(expected) if expected.endswith(" ") else text == expected
 
 
 def test_every_reason_has_a_sentence_with_exactly_its_facts() -> None:
@@ -231,13 +231,13 @@ def test_the_verdict_is_the_same_after_export_and_import(settings: Configure) ->
     sim.apply(Crash("n2"))
     sim.run_until(200_000)
     sim.apply(Write("A", "x", "last"))
-    told = from_changes(sim.take_changes())
-    back = from_json(to_json(3, told))
+    history = from_changes(sim.take_changes())
+    back = from_json(to_json(3, history))
     assert back.id == 3
-    plain = [msgspec.structs.replace(one, id=f"ops[{place}]", version=None) for place, one in enumerate(told)]
+    plain = [msgspec.structs.replace(one, id=f"ops[{place}]", version=None) for place, one in enumerate(history)]
     assert back.operations == plain
     assert {one.end_us is None for one in plain} == {True, False}
-    verdict, again = linearizable(told), linearizable(back.operations)
+    verdict, again = linearizable(history), linearizable(back.operations)
     assert (verdict.word, verdict.code, verdict.facts) == (again.word, again.code, again.facts)
 
 
@@ -251,8 +251,8 @@ def test_equal_values_from_two_writes_stay_two_writes() -> None:
 
 def line(*ops: str, rest: str = "") -> bytes:
     """A history of operations, each invoked after the previous one."""
-    told = (f'{{"client": "A", "start": {2 * at}, "end": {2 * at + 1}, {op}}}' for at, op in enumerate(ops))
-    return f'{{"id": 1, "ops": [{", ".join(told)}]{rest}}}'.encode()
+    lines = (f'{{"client": "A", "start": {2 * at}, "end": {2 * at + 1}, {op}}}' for at, op in enumerate(ops))
+    return f'{{"id": 1, "ops": [{", ".join(lines)}]{rest}}}'.encode()
 
 
 WRITE_1, WRITE_2, READ_1, READ_2, READ_NOTHING = (

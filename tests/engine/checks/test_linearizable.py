@@ -113,11 +113,11 @@ def test_linearizable_histories(name: str) -> None:
 
 @pytest.mark.parametrize("name", ILLEGAL)
 def test_violations(name: str) -> None:
-    history, code, witness, told = ILLEGAL[name]
+    history, code, witness, expected = ILLEGAL[name]
     verdict = linearizable(history)
     assert (verdict.word, verdict.code) == ("violated", code)
     assert "".join(verdict.witness) == witness
-    assert told in ("", sentence(f"check.{verdict.code}", verdict.facts))
+    assert expected in ("", sentence(f"check.{verdict.code}", verdict.facts))
 
 
 def test_the_first_unexplained_response_is_named() -> None:

@@ -46,8 +46,8 @@ def test_it_agrees_with_the_checker() -> None:
     live.watch(STALE)
     present, verdict = live.present(), linearizable(from_changes(STALE))
     assert present is not None and isinstance(present.fields, VerdictState)
-    told = present.fields
-    assert (told.word, told.code, told.facts, told.witness) == (
+    state = present.fields
+    assert (state.word, state.code, state.facts, state.witness) == (
         verdict.word,
         verdict.code,
         verdict.facts,

@@ -40,7 +40,7 @@ Step = tuple[str, str, int | str | None, int | None]
 
 
 @pytest.mark.parametrize(
-    ("steps", "told"),
+    ("steps", "explanation"),
     [
         (
             [("A", "write", 1, None), ("A", "write", 2, None), ("A", "write", 1, None), ("B", "read", 2, None)],
@@ -76,14 +76,14 @@ Step = tuple[str, str, int | str | None, int | None]
         ),
     ],
 )
-def test_a_violation_is_explained(steps: list[Step], told: str) -> None:
+def test_a_violation_is_explained(steps: list[Step], explanation: str) -> None:
     """Each step starts after the previous one has ended."""
     history = [
         Operation(str(at), client, kind, "x", value, 2 * at, 2 * at + 1, expected=expected)
         for at, (client, kind, value, expected) in enumerate(steps)
     ]
     verdict = linearizable(history)
-    assert sentence(f"check.{verdict.code}", verdict.facts) == told
+    assert sentence(f"check.{verdict.code}", verdict.facts) == explanation
 
 
 def test_too_many_orders_are_unknown() -> None:

@@ -73,14 +73,14 @@ def test_valid_sessions(name: str) -> None:
 
 @pytest.mark.parametrize("name", ILLEGAL)
 def test_violations(name: str) -> None:
-    history, code, witness, told = ILLEGAL[name]
+    history, code, witness, expected = ILLEGAL[name]
     found = sessions(history)
     for guarantee in ALL:
         verdict = found[guarantee]
         assert verdict.word == ("violated" if code.startswith(guarantee) else "ok")
         if verdict.word == "violated":
             assert (verdict.code, "".join(verdict.witness), verdict.kind) == (code, witness, guarantee)
-            assert sentence(f"check.{verdict.code}", verdict.facts) == told
+            assert sentence(f"check.{verdict.code}", verdict.facts) == expected
             assert set(verdict.facts) == set(REASONS[code])
 
 

@@ -54,7 +54,7 @@ def seeds(short: int, long: int) -> list[Any]:
     return [*range(short), *(pytest.param(seed, marks=pytest.mark.long) for seed in range(short, long))]
 
 
-def told(run: Walkthrough) -> list[str]:
+def sentences_of(run: Walkthrough) -> list[str]:
     return [
         " ".join(
             sentence(one.code, {"nodes": ", ".join(one.nodes), "reason": "…"} | one.facts) for one in step.sentences
@@ -70,8 +70,8 @@ def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int)
         assert {f"guarantees.{promise.holds}.{name}", f"guarantees.why.{promise.reason}"} <= ENGLISH.words.keys()
         if promise.holds == "no":
             answer = break_promise(name, settings, print)
-            assert answer["broken"] and told(answer["broken"]), promise
-            assert settings.nodes < 3 or told(answer["fix"]["run"])[-1].startswith("Same "), promise
+            assert answer["broken"] and sentences_of(answer["broken"]), promise
+            assert settings.nodes < 3 or sentences_of(answer["fix"]["run"])[-1].startswith("Same "), promise
 
 
 @pytest.mark.parametrize("seed", seeds(3, 100))
@@ -150,7 +150,7 @@ def test_with_overlapping_quorums_misordered_versions_count_as_lost_writes(versi
 
 def test_a_stale_read_is_narrated_step_by_step_and_then_fixed() -> None:
     answer = break_promise("fresh", cluster(w=1, r=1), print)
-    assert told(answer["broken"]) == [
+    assert sentences_of(answer["broken"]) == [
         "A writes apple. n2 acknowledges apple. That’s enough: A sees OK.",
         "A writes pear. The message to n2 is delayed (put_request).",
         "n1 acknowledges pear. That’s enough: A sees OK.",
@@ -158,7 +158,7 @@ def test_a_stale_read_is_narrated_step_by_step_and_then_fixed() -> None:
         "That read is stale: pear was already OK when B asked.",
     ]
     assert (answer["fix"]["settings"], answer["fix"]["price"]) == ({"w": 2, "r": 2}, ())
-    assert told(answer["fix"]["run"])[1:4] == [
+    assert sentences_of(answer["fix"]["run"])[1:4] == [
         "A writes pear. The message to n2 is delayed (put_request).",
         "n1, n3 acknowledge pear. That’s enough: A sees OK.",
         "B reads. n2, n1 reply first, and B gets pear.",
@@ -167,18 +167,18 @@ def test_a_stale_read_is_narrated_step_by_step_and_then_fixed() -> None:
 
 def test_a_lost_write_is_explained_and_survives_the_fix() -> None:
     answer = break_promise("durable", cluster(5, w=2, r=2), print)
-    assert told(answer["broken"])[-2].startswith("B reads. To check every copy, this read uses r = 5.")
-    assert told(answer["broken"])[-2].endswith("The later pear loses, because it got a lower version.")
-    assert told(answer["fix"]["run"])[-1] == "Same faults, but now the write survives."
+    assert sentences_of(answer["broken"])[-2].startswith("B reads. To check every copy, this read uses r = 5.")
+    assert sentences_of(answer["broken"])[-2].endswith("The later pear loses, because it got a lower version.")
+    assert sentences_of(answer["fix"]["run"])[-1] == "Same faults, but now the write survives."
 
 
 def test_a_write_with_one_copy_gets_no_ok_after_the_fix() -> None:
-    assert "A sees FAIL: …." in told(break_promise("durable", cluster(w=1, r=3), print)["fix"]["run"])
+    assert "A sees FAIL: …." in sentences_of(break_promise("durable", cluster(w=1, r=3), print)["fix"]["run"])
 
 
 def test_a_wiped_leader_is_not_said_to_be_back_with_its_data() -> None:
     answer = break_promise("durable", cluster(strategy="leader", w=1), print)
-    assert told(answer["broken"])[-2] == "n1 crashed and lost everything on its disk."
+    assert sentences_of(answer["broken"])[-2] == "n1 crashed and lost everything on its disk."
 
 
 def test_the_largest_cluster_needs_no_search() -> None:
@@ -189,8 +189,8 @@ def test_the_largest_cluster_needs_no_search() -> None:
 def test_the_search_takes_over_if_no_known_violation_works() -> None:
     # Operations time out before a silent replica is replaced, so it takes a crash to get a fallback.
     answer = break_promise("fresh", cluster(2, n=1, sloppy=True, suspect_after_us=900_000), print)
-    assert "crashed" in told(answer["broken"])[0]
-    assert told(answer["fix"]["run"])[-1].startswith("Same faults")
+    assert "crashed" in sentences_of(answer["broken"])[0]
+    assert sentences_of(answer["fix"]["run"])[-1].startswith("Same faults")
 
 
 def test_the_plan_of_a_found_run_breaks_the_promise_again() -> None:

@@ -48,7 +48,7 @@ class StrictQuorums(ClusterMachine):
     @invariant()
     def is_linearizable(self) -> None:
         if hasattr(self, "sim"):
-            self.look()
+            self.observe()
             assert self.monitor.verdict.word == "ok", (self.monitor.verdict, self.start, self.trace)
 
     def teardown(self) -> None:
@@ -120,7 +120,7 @@ class AnyQuorums(ClusterMachine):
         self.wait(2_000)
         self.do(Configure(gossip_every_us=5_000, gossip_fanout=2))
         self.wait(1_000)
-        self.look()
+        self.observe()
         story = (self.start, self.trace)
         snapshot = self.sim.snapshot()
         verdict = converged(snapshot, self.sim.replicas_of)
@@ -213,7 +213,7 @@ class OneLeader(ClusterMachine):
             return
         self.quiet()
         self.wait(3_000)
-        self.look()
+        self.observe()
         story = (self.start, self.trace)
         snapshot = self.sim.snapshot()
         assert [state.role for state in self.state("node").values()].count("leader") == 1, story
@@ -247,7 +247,7 @@ class PromotedLeaders(ClusterMachine):
         assert self.state("node")["n3"].role == "leader"
         self.do(Gossip())
         self.wait(1_000)
-        self.look()
+        self.observe()
         verdict = converged(self.sim.snapshot(), self.sim.replicas_of)
         assert verdict.word == "ok", (verdict, self.start, self.trace)
 

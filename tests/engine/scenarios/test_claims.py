@@ -311,9 +311,9 @@ def test_stale_follower(run: Run) -> None:
 
 
 def test_frozen_node(run: Run) -> None:
-    asked, wrote = run.op(2), run.op(3)
+    first_round, wrote = run.op(2), run.op(3)
     assert run.values(2, 3, 4) == ["apple", "pear", "pear"]
-    assert asked.invoked_us < wrote.invoked_us and wrote.responded_us < asked.responded_us
+    assert first_round.invoked_us < wrote.invoked_us and wrote.responded_us < first_round.responded_us
     assert run.took_ms(2) > 10, "an answer usually takes 2 ms"
     assert run.linearizable() == "linearizable", "the read began before the write: late, but not wrong"
 

@@ -66,8 +66,8 @@ def test_scenarios_end_when_everything_is_settled(name: str) -> None:
 def test_transcripts_have_not_changed(name: str) -> None:
     golden = transcript_of(name)
     assert golden.exists(), f"there is no transcript of {name}: {RENEW}"
-    told = Run(name).transcript()
-    assert told.splitlines() == golden.read_text().splitlines(), f"{name} tells something else now: {RENEW}"
+    transcript = Run(name).transcript()
+    assert transcript.splitlines() == golden.read_text().splitlines(), f"{name} tells something else now: {RENEW}"
 
 
 def test_digests_are_the_same_in_every_process() -> None:

@@ -151,8 +151,8 @@ class Learner:
         names = {name for step in self.steps[: self.place + 1] for name in step.controls}
         names |= {"settings" for name in names if name.startswith("settings:")}
         for of, is_in, is_visible in self.page.evaluate(CONTROLS):
-            wanted = bool(names.intersection(of))
-            assert is_in == wanted, f"{self.step.id}: {of} is {'' if is_in else 'not '}on the page"
+            is_required = bool(names.intersection(of))
+            assert is_in == is_required, f"{self.step.id}: {of} is {'' if is_in else 'not '}on the page"
             assert is_in or not is_visible, f"{self.step.id}: {of} is to be seen"
         for name in names - {"nodes", "inspector"} if self.step.kind != "puzzle" else ():
             if setting := re.fullmatch("settings:(.+)", name):
@@ -169,7 +169,7 @@ class Learner:
     def wrong(self) -> str:
         return next(choice for choice in self.step.choices if choice != self.step.right)
 
-    def check_said(self) -> None:
+    def check_feedback(self) -> None:
         """Check that only the feedback for this learner's choice is shown."""
         for feedback in self.section.locator("[data-feedback]").all():
             answers = [one.split(":") for one in (feedback.get_attribute("data-feedback") or "").split()]
@@ -243,8 +243,10 @@ class Learner:
 
     def _is_offered(self, cue: Cue) -> bool:
         """Return True if only the task's button can give this command."""
-        is_asked = any(cue.command == one.command for one in self.step.script)
-        return is_asked and (isinstance(cue.command, Workload | Heal) or getattr(cue.command, "via", None) is not None)
+        is_question = any(cue.command == one.command for one in self.step.script)
+        return is_question and (
+            isinstance(cue.command, Workload | Heal) or getattr(cue.command, "via", None) is not None
+        )
 
     def start_over(self) -> None:
         """Restart the step in a new room."""

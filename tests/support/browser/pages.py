@@ -28,14 +28,14 @@ def watch(page: Page) -> None:
     The test fails only at its end. Otherwise Playwright would lose its browser.
     """
     page.on("pageerror", lambda error: mistakes.append(f"{page.url}: {error.stack or error}"))
-    page.on("console", lambda said: mistakes.append(f"{page.url}: {said.text}") if _is_mistake(said) else None)
+    page.on("console", lambda message: mistakes.append(f"{page.url}: {message.text}") if _is_mistake(message) else None)
     # This includes the windows that the page opens.
     page.context.add_init_script(_FEWER_FRAMES)
     strain(page)
 
 
-def _is_mistake(said: ConsoleMessage) -> bool:
-    return said.type == "error" and ("Content Security Policy" in said.text or "Missing text" in said.text)
+def _is_mistake(message: ConsoleMessage) -> bool:
+    return message.type == "error" and ("Content Security Policy" in message.text or "Missing text" in message.text)
 
 
 def live(page: Page) -> None:

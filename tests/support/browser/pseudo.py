@@ -3,7 +3,7 @@
 from playwright.sync_api import Page
 
 # Content that's wider than its container: the page, elements with text, and drawings.
-MISFITS = """(allowed) => {
+FIND_OVERFLOWS = """(allowed) => {
   const found = [];
   const shown = (element) => element.checkVisibility() && element.getBoundingClientRect().width > 0;
   const named = (element) => `${element.tagName} #${element.id} .${element.className}: ${element.textContent.trim()}`;
@@ -32,5 +32,5 @@ MISFITS = """(allowed) => {
 
 def assert_fits(page: Page, allowed: str = "") -> None:
     """Check that all text fits. ``allowed`` is a selector for elements that are cut off on purpose."""
-    blocking_problems = page.evaluate(MISFITS, allowed)
+    blocking_problems = page.evaluate(FIND_OVERFLOWS, allowed)
     assert not blocking_problems, "\n".join(blocking_problems)

@@ -28,12 +28,12 @@ def card(page: Page, operation: str):
     return page.locator(f"[data-operation={operation}]")
 
 
-def until_versions(page: Page, *wanted: int) -> None:
+def until_versions(page: Page, *expected: int) -> None:
     page.wait_for_function(
         """wanted => JSON.stringify(wanted) === JSON.stringify(
           [...document.querySelectorAll('#stages g.node')].map((node) => Number(node.dataset.version))
         )""",
-        arg=list(wanted),
+        arg=list(expected),
     )
 
 

@@ -14,13 +14,13 @@ WITHIN_MS = 30_000.0
 NO_PAGE_YET_S = 0.05
 
 # Keep the text outside of the inner function, so that it sees only the page's names.
-_LOOK = """(wait_for_function_with) => ((told, [arg, everyMs, withinMs]) => new Promise((done, fail) => {
+_POLL = """(wait_for_function_with) => ((condition, [arg, everyMs, withinMs]) => new Promise((done, fail) => {
   const late = setTimeout(() => fail(new Error("did not come to hold")), withinMs);
-  const next = everyMs === null ? requestAnimationFrame : (look) => setTimeout(look, everyMs);
-  const look = async () => {
+  const next = everyMs === null ? requestAnimationFrame : (poll) => setTimeout(poll, everyMs);
+  const poll = async () => {
     try {
-      const holds = told();
-      if (!(typeof holds === "function" ? await holds(arg) : await holds)) return void next(look);
+      const holds = condition();
+      if (!(typeof holds === "function" ? await holds(arg) : await holds)) return void next(poll);
       clearTimeout(late);
       done();
     } catch (error) {
@@ -28,7 +28,7 @@ _LOOK = """(wait_for_function_with) => ((told, [arg, everyMs, withinMs]) => new 
       fail(error);
     }
   };
-  void look();
+  void poll();
 }))(() => (%s), wait_for_function_with)"""
 
 # The page navigated while we waited, so ask the new one.
@@ -43,7 +43,7 @@ def wait_for_function(
     while True:
         left_ms = (ends_s - time.monotonic()) * 1000
         try:
-            page.evaluate(_LOOK % expression, [arg, polling, max(1, left_ms)])
+            page.evaluate(_POLL % expression, [arg, polling, max(1, left_ms)])
             return
         except Error as error:
             if "did not come to hold" in str(error):
@@ -53,6 +53,6 @@ def wait_for_function(
         page.wait_for_timeout(NO_PAGE_YET_S * 1000)
 
 
-def look_without_eval() -> None:
+def poll_without_eval() -> None:
     """Use this for all pages."""
     Page.wait_for_function = wait_for_function

@@ -35,7 +35,7 @@ class Line:
 
     def __init__(self, site: Reached, at: str, hear: Callable[..., None] = lambda *_: None) -> None:
         self._hear = hear
-        self._asked = 0
+        self._request_count = 0
         self._answers: dict[int, dict[str, Any]] = {}
         self._socket = websocket.create_connection(
             f"{site.address.replace('http', 'ws', 1)}socket.io/?EIO=4&transport=websocket&at={at}",
@@ -49,19 +49,19 @@ class Line:
                 self.close()
                 raise Closed
 
-    def say(self, event: str, told: dict[str, Any]) -> None:
+    def emit(self, event: str, payload: dict[str, Any]) -> None:
         """Send an event without waiting for an answer."""
-        self._socket.send(f"42{json.dumps([event, told])}")
+        self._socket.send(f"42{json.dumps([event, payload])}")
 
-    def ask(self, event: str, asked: dict[str, Any]) -> dict[str, Any]:
-        self._asked += 1
-        self._socket.send(f"42{self._asked}{json.dumps([event, asked])}")
+    def ask(self, event: str, payload: dict[str, Any]) -> dict[str, Any]:
+        self._request_count += 1
+        self._socket.send(f"42{self._request_count}{json.dumps([event, payload])}")
         until = time.monotonic() + ANSWER_WITHIN_S
-        while self._asked not in self._answers:
+        while self._request_count not in self._answers:
             if time.monotonic() > until:
                 raise TimeoutError(event)
             self.listen(0.05)
-        return self._answers.pop(self._asked)
+        return self._answers.pop(self._request_count)
 
     def listen(self, for_s: float) -> None:
         """Handle the next message, if one arrives in time."""
@@ -91,8 +91,8 @@ def new_room(site: Reached, at: str, seed: int, token: str | None = None) -> str
     """Create a room on the worker that ``at`` is routed to, and return its ID."""
     line = Line(site, at)
     try:
-        for event, asked in ([("enter", {"token": token})] if token else []) + [("open", {"seed": seed})]:
-            answer = line.ask(event, asked)
+        for event, payload in ([("enter", {"token": token})] if token else []) + [("open", {"seed": seed})]:
+            answer = line.ask(event, payload)
             assert answer["accepted"], answer
         return str(answer["room"])
     finally:

@@ -57,9 +57,9 @@ def check_rooms(store: LogStore, visitors: Iterable[Visitor], late: Iterable[Pro
             assert log[promise.seq - 1] == (promise.at_us, typed(promise.command)), promise
         assert len({promise.seq for promise in promises}) == len(promises), "two commands were promised one place"
         doubtful = [typed(command) for visitor in there for command in visitor.doubtful]
-        kept = {promise.seq for promise in promises}
+        promised_seqs = {promise.seq for promise in promises}
         for entry, (_, command) in zip(entries, log, strict=True):
-            assert entry.seq in kept or command in doubtful, f"no one sent {command}"
+            assert entry.seq in promised_seqs or command in doubtful, f"no one sent {command}"
         # Visitors who came earlier may know more than new ones. All of it must be true.
         ever: dict[Entity, dict[str, Any]] = {}
         run = Run(row)

@@ -29,8 +29,8 @@ ENVIRONMENT = {
 
 def debian(root: Path, suite: str, *packages: str) -> None:
     """Install a minimal Debian into the folder."""
-    wanted = ",".join(("ca-certificates", *packages))
-    run("mmdebstrap", "--quiet", "--variant=minbase", f"--include={wanted}", suite, str(root))
+    included = ",".join(("ca-certificates", *packages))
+    run("mmdebstrap", "--quiet", "--variant=minbase", f"--include={included}", suite, str(root))
     for name in NETWORK_FILES:
         if Path("/", name).exists():
             shutil.copy(Path("/", name), root / name)
@@ -75,8 +75,8 @@ class Machine:
         if not children:
             return False
         self.pid = children[0]
-        asked = self.inside("systemctl", "is-system-running")
-        return subprocess.run(asked, capture_output=True, text=True, check=False).stdout in ("running\n", "degraded\n")
+        result = self.inside("systemctl", "is-system-running")
+        return subprocess.run(result, capture_output=True, text=True, check=False).stdout in ("running\n", "degraded\n")
 
     def inside(self, *command: str) -> list[str]:
         return [

@@ -72,7 +72,7 @@ class Visitor(threading.Thread):
         self._last: dict[str, Any] | None = None
         self._every_s = acts_every_s
         self._next_s = 0.0
-        self._luck = random.Random(f"{room} {token} {commands is None}")
+        self._rng = random.Random(f"{room} {token} {commands is None}")
         self._leave = threading.Event()
         self._line: Line | None = None
         self._frame: tuple[str, int] = ("", 0)
@@ -89,8 +89,8 @@ class Visitor(threading.Thread):
 
     def silence_s(self, since: float, until: float) -> float:
         """Return the longest time without a frame in this period."""
-        told = [since, *(moment for moment in self.heard if since < moment < until), until]
-        return max(later - earlier for earlier, later in itertools.pairwise(told))
+        moments = [since, *(moment for moment in self.heard if since < moment < until), until]
+        return max(later - earlier for earlier, later in itertools.pairwise(moments))
 
     def run(self) -> None:
         tries, in_s, at = 0, 0.0, self._home
@@ -104,7 +104,7 @@ class Visitor(threading.Thread):
             except Closed:
                 in_s = CLOSED_S
             except (websocket.WebSocketException, OSError):
-                in_s = DELAYS_S[min(tries, len(DELAYS_S) - 1)] * self._luck.uniform(1 - SPREAD, 1 + SPREAD)
+                in_s = DELAYS_S[min(tries, len(DELAYS_S) - 1)] * self._rng.uniform(1 - SPREAD, 1 + SPREAD)
                 tries += 1
             except Exception as fault:
                 self.faults.append(repr(fault))
@@ -121,10 +121,10 @@ class Visitor(threading.Thread):
             self._must("enter", {"token": self.token})
         self._must("join", {"room": self.room})
 
-    def _must(self, event: str, asked: dict[str, Any]) -> None:
+    def _must(self, event: str, payload: dict[str, Any]) -> None:
         """Send a request that the page sends when it connects. If the server refuses it for now, reconnect."""
         assert self._line is not None
-        answer = self._line.ask(event, asked)
+        answer = self._line.ask(event, payload)
         if not answer["accepted"]:
             self.refusals[answer["error"]["code"]] += 1
             raise _Anew(CLOSED_S)
@@ -153,16 +153,16 @@ class Visitor(threading.Thread):
             self.doubtful.pop()
         return False
 
-    def _hear(self, event: str, *told: Any) -> None:
+    def _hear(self, event: str, *payloads: Any) -> None:
         if event == "reconnect":
-            raise _Anew(told[0]["in_ms"] / 1000, told[0].get("at"))
+            raise _Anew(payloads[0]["in_ms"] / 1000, payloads[0].get("at"))
         if event == "request_seen":
             assert self._line is not None
-            self._line.say("seen", {"epoch": self._frame[0], "number": self._frame[1]})
+            self._line.emit("seen", {"epoch": self._frame[0], "number": self._frame[1]})
         elif event == "access_ended":
-            self.faults.append(f"put out: {told[0]['code']}")
-        elif event == "frame" and told[0]["room"] == self.room:
-            self._take(told[0])
+            self.faults.append(f"put out: {payloads[0]['code']}")
+        elif event == "frame" and payloads[0]["room"] == self.room:
+            self._take(payloads[0])
 
     def _take(self, frame: dict[str, Any]) -> None:
         epoch, number = frame["epoch"], frame["number"]

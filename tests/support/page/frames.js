@@ -18,11 +18,11 @@ export function drawLessOften(window, every_ms, next) {
       playhead.wall_ms() - changed_ms > 200
     );
   };
-  const look = (/** @type {number} */ skips) => {
-    if (skips > 0 && isIdle()) window.setTimeout(() => look(skips - 1), every_ms);
+  const poll = (/** @type {number} */ skips) => {
+    if (skips > 0 && isIdle()) window.setTimeout(() => poll(skips - 1), every_ms);
     else for (const draw of waiting.splice(0)) next(draw);
   };
   window.requestAnimationFrame = (/** @type {FrameRequestCallback} */ draw) => {
-    if (waiting.push(draw) === 1) window.setTimeout(() => look(9), every_ms);
+    if (waiting.push(draw) === 1) window.setTimeout(() => poll(9), every_ms);
   };
 }

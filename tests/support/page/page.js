@@ -64,21 +64,21 @@ export function showsRoom(page) {
 /**
  * Wait until something holds, and return it. An error means that it doesn't hold yet.
  * @template T
- * @param {() => T} look
+ * @param {() => T} condition
  * @returns {Promise<NonNullable<Awaited<T>>>}
  */
-export async function until(look) {
+export async function until(condition) {
   const late_ms = Date.now() + WITHIN_MS;
   for (;;) {
     /** @type {unknown} */
     let cause;
     try {
-      const found = await look();
+      const found = await condition();
       if (found) return found;
     } catch (error) {
       cause = error;
     }
-    if (Date.now() > late_ms) throw new Error(`it never happened: ${look}`, { cause });
+    if (Date.now() > late_ms) throw new Error(`it never happened: ${condition}`, { cause });
     await new Promise((done) => setTimeout(done, LOOK_MS));
   }
 }
@@ -176,12 +176,12 @@ export class Page {
   }
 
   /** Wait until a visible element has a text. @param {string} selector @param {string | RegExp} text a part of it */
-  async says(selector, text) {
+  async shows(selector, text) {
     const has = (/** @type {string} */ one) => (typeof text === "string" ? one.includes(text) : text.test(one));
     try {
       await until(() => this.texts(selector).some(has));
     } catch {
-      assert.fail(`${selector} never said “${text}”, but ${JSON.stringify(this.texts(selector))}`);
+      assert.fail(`${selector} never showed “${text}”, but ${JSON.stringify(this.texts(selector))}`);
     }
   }
 

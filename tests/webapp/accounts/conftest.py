@@ -19,9 +19,9 @@ def make_site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[MakeSite]:
     with ExitStack() as made:
 
         def make(folder: Path | None = None, **settings: Any) -> Flask:
-            told = {"accounts": "password", "sign_up": "open"} | settings
+            merged = {"accounts": "password", "sign_up": "open"} | settings
             app, running = create_app(
-                ServerSettings(data_dir=folder or tmp_path_factory.mktemp("data"), **told), "threading"
+                ServerSettings(data_dir=folder or tmp_path_factory.mktemp("data"), **merged), "threading"
             )
             made.callback(running.close)
             return app

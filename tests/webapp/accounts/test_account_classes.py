@@ -15,13 +15,13 @@ def owner_sees(person: Person, token: str) -> dict:
 
 
 def test_only_signed_in_teachers_can_start_a_class(site: Flask) -> None:
-    stranger = Person(site)
-    answer = stranger.ask("/classes", "POST", title="Monday")
+    visitor = Person(site)
+    answer = visitor.ask("/classes", "POST", title="Monday")
     assert answer.status_code == 403
     assert answer.json["error"]["code"] == "sign_in_first"
     assert site.extensions["site"][Classes].store.all_classes() == []
-    assert stranger.ask("/account/classes").json["error"]["code"] == "sign_in_first"
-    assert stranger.enter("Starter").start_class()["token"]
+    assert visitor.ask("/account/classes").json["error"]["code"] == "sign_in_first"
+    assert visitor.enter("Starter").start_class()["token"]
 
 
 def test_students_need_no_account(site: Flask) -> None:
@@ -77,8 +77,8 @@ def test_a_class_from_this_browser_can_be_added_to_the_account(make_site: MakeSi
     site = make_site(tmp_path)
     path, known = f"/classes/{before['class_id']}/account", site.extensions["site"][Classes]
     assistant = known.tokens.sign(Access(before["class_id"], "assistant"))
-    stranger, mine = Person(site), Person(site).enter("Adopter")
-    assert stranger.ask(path, "POST", before["token"]).json["error"]["code"] == "sign_in_first"
+    visitor, mine = Person(site), Person(site).enter("Adopter")
+    assert visitor.ask(path, "POST", before["token"]).json["error"]["code"] == "sign_in_first"
     assert mine.ask(path, "POST").json["error"]["code"] == "not_in_class"
     assert mine.ask(path, "POST", "forged").json["error"]["code"] == "bad_token"
     assert mine.ask(path, "POST", assistant).json["error"]["code"] == "owner_only"

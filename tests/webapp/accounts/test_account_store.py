@@ -108,12 +108,14 @@ def test_a_class_has_one_account_until_it_is_deleted(store: AccountStore, databa
     for class_id, events in (("x", ["owner", "assistant", "owner"]), ("y", [])):
         classes.create_class(ClassRow(class_id, class_id * 6))
         classes.claim(class_id)
-        told = [f'{{"type":"links_revoked","link":"{link}"}}' for link in events]
-        said = [
+        revocations = [f'{{"type":"links_revoked","link":"{link}"}}' for link in events]
+        stored_events = [
             '{"type":"class_opened","title":"{\\"type\\":\\"links_revoked\\",\\"link\\":\\"owner\\"}","room":"r"}',
-            *told,
+            *revocations,
         ]
-        classes.append_to_class(class_id, [ClassEntry(n, n, "owner", "r", 0, one) for n, one in enumerate(said, 1)])
+        classes.append_to_class(
+            class_id, [ClassEntry(n, n, "owner", "r", 0, one) for n, one in enumerate(stored_events, 1)]
+        )
     store.add_account(ADA, "ada")
     store.add_account(GRACE, "grace")
     store.add_class("1", "x")

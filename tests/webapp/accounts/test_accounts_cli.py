@@ -25,8 +25,12 @@ def site(make_site: MakeSite, folder: Path) -> Flask:
 
 
 def accounts(folder: Path, *arguments: str, **environment: str) -> Result:
-    told = {"QUORUMSCOPE_DATA": str(folder), "QUORUMSCOPE_ACCOUNTS": "password", "QUORUMSCOPE_SITE": SITE} | environment
-    return CliRunner().invoke(main, ["accounts", *arguments], env=told)
+    variables = {
+        "QUORUMSCOPE_DATA": str(folder),
+        "QUORUMSCOPE_ACCOUNTS": "password",
+        "QUORUMSCOPE_SITE": SITE,
+    } | environment
+    return CliRunner().invoke(main, ["accounts", *arguments], env=variables)
 
 
 def test_printed_links_work(site: Flask, folder: Path) -> None:
@@ -36,8 +40,8 @@ def test_printed_links_work(site: Flask, folder: Path) -> None:
     person = Person(site)
     assert person.sign_up("Ada", invitation=token).status_code == 303
     person.start_class()
-    [told] = json.loads(accounts(folder, "list", "--json").stdout)
-    assert (told["name"], told["signs_in"], told["classes"], told["closed"]) == ("Ada", "password", 1, False)
+    [listed] = json.loads(accounts(folder, "list", "--json").stdout)
+    assert (listed["name"], listed["signs_in"], listed["classes"], listed["closed"]) == ("Ada", "password", 1, False)
     assert "Ada" in accounts(folder, "list").stdout
 
     address, _, token = accounts(folder, "reset", "ADA").stdout.strip().partition("#")

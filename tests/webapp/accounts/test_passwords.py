@@ -34,13 +34,13 @@ def test_after_signing_up_you_are_signed_in_and_can_return(site: Flask) -> None:
     # Case and spaces are easy to forget, so they don't matter.
     assert ada.sign_in("  ada   LOVELACE ").status_code == 303
     assert ada.name == "Ada Lovelace"
-    kept = row(site, "Ada Lovelace").password
-    assert kept.startswith("$argon2id$")
-    assert HASHER.verify(kept, PASSWORD)
+    stored = row(site, "Ada Lovelace").password
+    assert stored.startswith("$argon2id$")
+    assert HASHER.verify(stored, PASSWORD)
 
 
 @pytest.mark.parametrize(
-    ("name", "password", "said"),
+    ("name", "password", "expected"),
     [
         ("Short", "ninechars", "at least 10 characters"),
         ("Long", "x" * 201, "at most 200 characters"),
@@ -50,13 +50,13 @@ def test_after_signing_up_you_are_signed_in_and_can_return(site: Flask) -> None:
     ],
 )
 def test_invalid_input_is_explained_in_the_form_and_creates_no_account(
-    site: Flask, name: str, password: str, said: str
+    site: Flask, name: str, password: str, expected: str
 ) -> None:
     person = Person(site, "10.0.0.2")
     before = len(accounts(site)._store.all_accounts())
     answer = person.sign_up(name, password)
     assert answer.status_code == 400
-    assert said in person.problem
+    assert expected in person.problem
     # The form keeps the name, but not the password.
     assert f'value="{name}"' in person.page
     assert password not in person.page
@@ -138,13 +138,13 @@ def test_guesses_of_many_addresses_lock_out_new_browsers_but_not_the_owners(site
     for n in range(100):
         throttle.count(Visitor(f"10.1.1.{n}"), account)
     # The attacker has another account in this browser.
-    stranger = Person(site, "10.1.0.1").enter("Mallory")
-    assert stranger.name == "Mallory"
-    assert stranger.post("/account/sign-out").status_code == 303
-    answer = stranger.sign_in("Alan")
+    visitor = Person(site, "10.1.0.1").enter("Mallory")
+    assert visitor.name == "Mallory"
+    assert visitor.post("/account/sign-out").status_code == 303
+    answer = visitor.sign_in("Alan")
     assert answer.status_code == 429
     assert 1 <= int(answer.headers["Retry-After"]) <= 3601
-    assert f"in {answer.headers['Retry-After']} s" in stranger.problem
+    assert f"in {answer.headers['Retry-After']} s" in visitor.problem
     assert owner.sign_in("Alan", "a typo in it").status_code == 403
     assert owner.sign_in("Alan").status_code == 303
 
@@ -216,8 +216,8 @@ def test_invitations_and_reset_links_are_not_interchangeable(make_site: MakeSite
         create_link_token(store, now_ms, 2, row(site, "Margaret").id),
         create_link_token(store, now_ms, 7),
     )
-    stranger = Person(site)
-    assert stranger.sign_up("Mallory", invitation=reset).status_code == 403
-    stranger.get("/account/new-password")
-    assert stranger.post("/account/new-password", invitation=invitation, password=PASSWORD).status_code == 403
+    visitor = Person(site)
+    assert visitor.sign_up("Mallory", invitation=reset).status_code == 403
+    visitor.get("/account/new-password")
+    assert visitor.post("/account/new-password", invitation=invitation, password=PASSWORD).status_code == 403
     assert one.name == "Margaret"

@@ -43,8 +43,8 @@ def provider() -> Iterator[str]:
 @pytest.fixture(scope="module")
 def oidc(make_site: MakeSite, provider: str) -> MakeSite:
     def make(**settings: Any) -> Flask:
-        told = {"oidc_issuer": provider, "oidc_client_id": CLIENT, "oidc_client_secret": SECRET}
-        return make_site(accounts="oidc", **told | settings)
+        oidc_settings = {"oidc_issuer": provider, "oidc_client_id": CLIENT, "oidc_client_secret": SECRET}
+        return make_site(accounts="oidc", **oidc_settings | settings)
 
     return make
 
@@ -63,10 +63,10 @@ def sent(person: Person, then: str = "") -> str:
     """Go to the provider. Return the URL that it redirects to."""
     answer = person.get(f"/account/oidc?then={then}")
     assert answer.status_code == 302, person.problem
-    asked = parse_qs(urlsplit(answer.location).query)
-    assert asked["code_challenge_method"] == ["S256"]
-    assert asked["nonce"] and asked["state"]
-    assert "account" in asked["redirect_uri"][0]
+    query = parse_qs(urlsplit(answer.location).query)
+    assert query["code_challenge_method"] == ["S256"]
+    assert query["nonce"] and query["state"]
+    assert "account" in query["redirect_uri"][0]
     back = requests.get(answer.location, allow_redirects=False, timeout=WITHIN_S)
     assert back.status_code in (302, 303), back.text
     return back.headers["Location"].removeprefix("http://localhost")
@@ -135,10 +135,10 @@ def test_an_answer_works_once_and_only_in_the_browser_that_asked(site: Flask, pr
     # Replay it, with the old session and without.
     assert attacker.get(theirs).status_code == 403
     back = sent(victim)
-    kept = victim.client.get_cookie("quorumscope_session")
+    cookie = victim.client.get_cookie("quorumscope_session")
     assert victim.get(back).status_code == 303
     thief = Person(site)
-    thief.client.set_cookie("quorumscope_session", kept.value)
+    thief.client.set_cookie("quorumscope_session", cookie.value)
     assert thief.get(back).status_code == 403
     assert thief.name is None
 

@@ -55,8 +55,8 @@ def test_the_cookie_is_hidden_from_scripts_other_sites_and_plain_http(
 ) -> None:
     visitor = make_site(**settings).test_client()
     answer = visitor.get("/account", base_url=base)
-    [told] = answer.headers.getlist("Set-Cookie")
-    flags = {part.strip().partition("=")[0]: part.strip().partition("=")[2] for part in told.split(";")[1:]}
+    [header] = answer.headers.getlist("Set-Cookie")
+    flags = {part.strip().partition("=")[0]: part.strip().partition("=")[2] for part in header.split(";")[1:]}
     assert flags["SameSite"] == "Lax"
     assert "HttpOnly" in flags
     assert ("Secure" in flags) is secure
@@ -131,8 +131,8 @@ def test_a_forged_or_damaged_cookie_signs_no_one_in(site: Flask, make_site: Make
     foreign = Person(make_site())
     foreign.enter("Forger", account_id=accounts(site)._store.account_named("forger").id)
     # Change the first letter: only some bits of the last one count.
-    said, _, signature = good.rpartition(".")
-    forged = f"{said}.{'A' if signature[0] != 'A' else 'B'}{signature[1:]}"
+    payload, _, signature = good.rpartition(".")
+    forged = f"{payload}.{'A' if signature[0] != 'A' else 'B'}{signature[1:]}"
     for bad in (forged, good[: len(good) // 2], "", "x.y.z", cookie(foreign)):
         person = Person(site)
         person.client.set_cookie(COOKIE, bad or "")
@@ -177,17 +177,17 @@ def test_deactivated_and_deleted_accounts_are_signed_out_immediately(site: Flask
     store.set_deactivated(account_id, deactivated=True)
     assert person.name is None
     assert Person(site).sign_in("Closed", "some other password").status_code == 403
-    told = Person(site)
-    assert told.sign_in("Closed").status_code == 403
-    assert "has been deactivated" in told.problem
+    other = Person(site)
+    assert other.sign_in("Closed").status_code == 403
+    assert "has been deactivated" in other.problem
     store.set_deactivated(account_id, deactivated=False)
-    assert told.sign_in("Closed").status_code == 303
+    assert other.sign_in("Closed").status_code == 303
     store.delete_account(account_id)
-    assert told.name is None
+    assert other.name is None
 
 
 @pytest.mark.parametrize(
-    ("address", "kept"),
+    ("address", "is_allowed"),
     [
         ("/teach", True),
         ("/r/a?lang=de#x", True),
@@ -200,5 +200,5 @@ def test_deactivated_and_deleted_accounts_are_signed_out_immediately(site: Flask
         (None, False),
     ],
 )
-def test_after_signing_in_you_stay_on_this_site(address: str | None, kept: bool) -> None:
-    assert local(address) == (address if kept else None)
+def test_after_signing_in_you_stay_on_this_site(address: str | None, is_allowed: bool) -> None:
+    assert local(address) == (address if is_allowed else None)

@@ -52,8 +52,10 @@ def designs(challenge: BuildChallenge) -> Iterator[Design]:
 
 
 def test_each_challenge_has_its_texts() -> None:
-    wanted = {f"challenge.{one.slug}.{part}" for one in BREAK + BUILD for part in ("title", "goal", "hint", "takeaway")}
-    assert {code for code in ENGLISH.words if code.startswith("challenge.")} == wanted
+    required = {
+        f"challenge.{one.slug}.{part}" for one in BREAK + BUILD for part in ("title", "goal", "hint", "takeaway")
+    }
+    assert {code for code in ENGLISH.words if code.startswith("challenge.")} == required
     names = {need.name for one in BUILD for need in one.requirements if isinstance(need, Safety)}
     assert {f"challenges.requirement.{name}" for name in names} <= ENGLISH.words.keys()
 
@@ -93,7 +95,7 @@ def test_the_best_attack_wins_and_its_log_replays_the_same_run(challenge: BreakC
 
 
 @pytest.mark.parametrize(
-    ("slug", "moves", "says"),
+    ("slug", "moves", "expected"),
     [
         ("two_against_four", ["crash n1 0"], "B got pear from n2."),
         ("two_against_four", ["crash n1 1"], "B got pear from n2 and n4."),
@@ -105,10 +107,10 @@ def test_the_best_attack_wins_and_its_log_replays_the_same_run(challenge: BreakC
         ("now_you_see_it", ["crash n1 0", "crash n2 0"], "it had never read pear before"),
     ],
 )
-def test_a_wrong_attack_learns_what_stood_in_its_way(slug: str, moves: list[str], says: str) -> None:
+def test_a_wrong_attack_learns_what_stood_in_its_way(slug: str, moves: list[str], expected: str) -> None:
     result = attack(SPACES[slug], faults(*moves))
     assert not result.won
-    assert says in text(result.feedback)
+    assert expected in text(result.feedback)
 
 
 @pytest.mark.parametrize("moves", [["crash n1 0"], ["delay m99 1"], ["delay m7 0"], ["delay m7 1", "delay m7 2"]])

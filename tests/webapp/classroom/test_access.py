@@ -57,20 +57,20 @@ def reads(server: Server, path: str, token: str | None) -> str:
 
 
 def test_reading_a_room_over_http_needs_the_right_token(server: Server, rooms: dict[str, str]) -> None:
-    stranger = new_class(server)
-    other = stranger.join("Anna")
+    visitor = new_class(server)
+    other = visitor.join("Anna")
     for place in ("stage", "copy", "branch"):
         for path in TELLING:
-            asked = path.format(room=rooms[place])
-            for nobody in (None, other, stranger.token):
-                assert reads(server, asked, nobody) == "not_in_class", (asked, nobody)
-            assert reads(server, asked, "garbage") == "bad_token"
+            url = path.format(room=rooms[place])
+            for nobody in (None, other, visitor.token):
+                assert reads(server, url, nobody) == "not_in_class", (url, nobody)
+            assert reads(server, url, "garbage") == "bad_token"
         # All paths use the same check, so test the rest with the cheapest one.
-        asked = f"r/{rooms[place]}/log.jsonl"
-        assert reads(server, asked, rooms["owner"]) == ""
-        assert reads(server, asked, rooms["anna"]) == ""
+        url = f"r/{rooms[place]}/log.jsonl"
+        assert reads(server, url, rooms["owner"]) == ""
+        assert reads(server, url, rooms["anna"]) == ""
         for who in ("ben", "viewer"):
-            assert reads(server, asked, rooms[who]) == ("" if place == "stage" else "not_your_room")
+            assert reads(server, url, rooms[who]) == ("" if place == "stage" else "not_your_room")
     for path in TELLING:
         assert reads(server, path.format(room=rooms["stage"]), rooms["ben"]) == "", path
 
@@ -90,8 +90,8 @@ def test_pages_contain_nothing_from_a_room(server: Server, rooms: dict[str, str]
 
 
 def test_outsiders_cannot_enter_over_the_socket(server: Server, person: Make, rooms: dict[str, str]) -> None:
-    stranger = new_class(server)
-    for outsider in (person(), person(stranger.token), person(stranger.join("Anna"))):
+    visitor = new_class(server)
+    for outsider in (person(), person(visitor.token), person(visitor.join("Anna"))):
         for place in ("stage", "copy", "branch"):
             for event in ("join", "peek", "copy"):
                 assert code_of(outsider.ask(event, {"room": rooms[place]})) == "not_in_class"
@@ -102,7 +102,7 @@ def test_outsiders_cannot_enter_over_the_socket(server: Server, person: Make, ro
         assert code_of(free.ask(event, {"room": rooms["stage"]})) == "not_in_class"
     # You can only see a branch tree from inside.
     assert code_of(free.ask("rename", {"room": rooms["branch"], "name": "x"})) == "other_branch_tree"
-    owner = person(stranger.token)
+    owner = person(visitor.token)
     assert code_of(owner.asks("set_stage", room=rooms["stage"])) == "other_class"
     assert code_of(owner.asks("set_stage", room=free.room)) == "other_class"
 
@@ -148,11 +148,11 @@ def test_a_shared_recording_is_public(server: Server, person: Make, rooms: dict[
         owner.do("link", source="n1", target="n2", **noise)
     run = owner.ask("share", {})["run"]
     assert run is not None
-    stranger = person()
-    assert stranger.ask("peek", {"room": run})["accepted"]
-    assert stranger.enter("copy", room=run)["room"] not in (run, stage)
+    visitor = person()
+    assert visitor.ask("peek", {"room": run})["accepted"]
+    assert visitor.enter("copy", room=run)["room"] not in (run, stage)
     assert reads(server, f"r/{run}/log.jsonl", None) == ""
-    assert code_of(stranger.ask("join", {"room": run})) == "is_recording"
+    assert code_of(visitor.ask("join", {"room": run})) == "is_recording"
     # Members of this class and of others can see it, too.
     for token in (rooms["ben"], rooms["viewer"], new_class(server).token):
         assert person(token).ask("peek", {"room": run})["accepted"]

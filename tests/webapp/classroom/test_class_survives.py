@@ -86,12 +86,14 @@ def test_accepted_answers_are_stored_exactly_once(server: Server) -> None:
         server.start()
         log = answers_of(server, one.id)
         for member, student in students.items():
-            kept = [choice for who, choice in log if who == member]
+            stored = [choice for who, choice in log if who == member]
             received = accepted[member] + student.accepted
             # At most one stored answer wasn't acknowledged. Repeated answers aren't stored.
             possible = [received, [*received, student.under_way]]
-            assert kept in [[one for at, one in enumerate(each) if at == 0 or each[at - 1] != one] for each in possible]
-            accepted[member] = kept
+            assert stored in [
+                [one for at, one in enumerate(each) if at == 0 or each[at - 1] != one] for each in possible
+            ]
+            accepted[member] = stored
     last = Counter(choices[-1] for choices in accepted.values() if choices)
     with Person(server, one.token) as owner:
         assert owner.view["poll"]["answers"] == sum(last.values())
@@ -184,12 +186,12 @@ def test_deleted_data_is_erased_from_the_file(tmp_path: Path) -> None:
     school = School(tmp_path)
     class_id, _, code = school.open()
     school.classes.join(code, "Wilhelmina")
-    kept, _, _ = school.open()
+    survivor, _, _ = school.open()
     school.classes.delete(class_id)
     tables = ("classes", "class_log", "class_replays", "rooms", "log")
     left = {table: school.site.count(table) for table in tables}
     assert left == {"classes": 1, "class_log": 1, "class_replays": 0, "rooms": 1, "log": 0}
     for file in tmp_path.iterdir():
         assert b"Wilhelmina" not in file.read_bytes(), file
-    assert school.classes.state(kept).title == "Quorums"
+    assert school.classes.state(survivor).title == "Quorums"
     school.close()

@@ -63,7 +63,7 @@ class FinishedClass:
     def mine(self, *tokens: str) -> Any:
         return json.loads(self.ask("/classes/mine", method="POST", json={"tokens": tokens}).text)
 
-    def bytes_kept(self) -> bytes:
+    def stored_bytes(self) -> bytes:
         return b"".join(path.read_bytes() for path in self.folder.iterdir())
 
 
@@ -224,9 +224,9 @@ def test_a_students_data_can_be_exported_and_erased(busy: FinishedClass) -> None
     assert busy.ask(f"/classes/{busy.id}/members/m1", assistant, "DELETE").status_code == 403
     assert busy.ask(f"/classes/{busy.id}/members/m9", busy.owner, "DELETE").status_code == 400
     assert busy.fetch_json("members/m1", method="DELETE") == {"deleted": "m1"}
-    kept = busy.bytes_kept()
+    stored = busy.stored_bytes()
     for text in (NAME, NAME.casefold(), "a secret", "was here", "do better", anna.copy or ""):
-        assert text.encode() not in kept, text
+        assert text.encode() not in stored, text
     after = busy.fetch_json("report.json")
     assert [one["counts"] for one in after["questions"]] == [one["counts"] for one in before["questions"]] == [[1, 1]]
     assert after["questions"][0]["question"] == "What will student-1 read?"
@@ -253,14 +253,14 @@ def events_of(site: FinishedClass) -> list[dict[str, Any]]:
 def test_deleted_data_is_erased_from_the_file(busy: FinishedClass) -> None:
     run = busy.fetch_json("replay", method="POST")["id"]
     _, other = busy.classes.create("Another", "five-masters")
-    assert NAME.encode() in busy.bytes_kept()
-    assert VALUE.encode() in busy.bytes_kept()
+    assert NAME.encode() in busy.stored_bytes()
+    assert VALUE.encode() in busy.stored_bytes()
     out: list[str] = []
     busy.classes.on_access_ended = lambda sid, access, refused: out.append(f"{sid}: {refused.code}")
     busy.classes.arrive(busy.access_of(busy.owner), "sid")
     assert busy.fetch_json("", method="DELETE") == {"deleted": busy.id}
     for gone in (NAME, VALUE, busy.id, run):
-        assert gone.encode() not in busy.bytes_kept(), gone
+        assert gone.encode() not in busy.stored_bytes(), gone
     assert out == ["sid: unknown_class"]
     for path in (f"/teach/{busy.id}", f"/teach/{busy.id}/report", f"/class/{busy.id}", f"/class-run/{run}"):
         assert busy.http.get(path).status_code == 404, path

@@ -40,9 +40,9 @@ def test_the_qr_code_contains_the_join_link(server: Server) -> None:
     answer = fetch(server, "/join/kdm-4tr/qr.svg")
     assert (answer.status, answer.headers["content-type"].split(";")[0]) == (200, "image/svg+xml")
     matrix = segno.make(f"{server.address}join/KDM4TR", error="m", micro=False).matrix
-    wanted = {(x + 2, y + 2) for y, row in enumerate(matrix) for x, is_dark in enumerate(row) if is_dark}
+    expected = {(x + 2, y + 2) for y, row in enumerate(matrix) for x, is_dark in enumerate(row) if is_dark}
     shown = dark(answer.text.split('<path fill="#fff"')[-1].split("/>", 1)[-1])
-    assert shown == wanted
+    assert shown == expected
 
 
 @pytest.mark.parametrize("typed", HOSTILE)
@@ -76,13 +76,13 @@ def test_a_code_finds_its_class_and_lets_you_join_only_that_one(server: Server) 
     joined = call(server, "POST", f"classes/{one.id}/members", {"code": one.code, "name": "Anna"})
     assert joined.status == 200
     assert json.loads(joined.content)["class_id"] == one.id
-    for path, asked in (
+    for path, body in (
         ("classes/find", {"code": "222222"}),
         (f"classes/{one.id}/members", {"code": other.code, "name": "Ben"}),
         (f"classes/{one.id}/members", {"code": "", "name": "Ben"}),
         ("classes/no-such-class/members", {"code": one.code, "name": "Ben"}),
     ):
-        answer = call(server, "POST", path, asked)
+        answer = call(server, "POST", path, body)
         assert (answer.status, answer.error["code"], answer.error["field"]) == (404, "unknown_code", "code"), path
     assert (
         len(json.loads(call(server, "GET", f"classes/{one.id}/report.json", token=one.token).content)["members"]) == 1

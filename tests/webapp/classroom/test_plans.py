@@ -110,18 +110,18 @@ def test_a_lesson_that_starts_over_asks_again_and_the_report_has_only_finished_v
 ) -> None:
     week = start(server, plan=plan_of({"kind": "lesson", "title": "Quorums", "slug": "tune-w-r-n"}))
     owner, anna = person(week.token), person(week.join("Anna"))
-    asked: list[str] = []
+    requested: list[str] = []
     for choice in range(3):
         owner.does("go_to_item", place=0, again=True)
         owner.does("go_to_step", slug="tune-w-r-n", step="guess")
-        anna.until(lambda: anna.view["poll"] and anna.view["poll"]["id"] not in asked)
-        asked.append(anna.view["poll"]["id"])
-        anna.does("answer_question", poll=asked[-1], choice=choice)
+        anna.until(lambda: anna.view["poll"] and anna.view["poll"]["id"] not in requested)
+        requested.append(anna.view["poll"]["id"])
+        anna.does("answer_question", poll=requested[-1], choice=choice)
         if choice:
             owner.does("show_answer")
     report = json.loads(call(server, "GET", f"classes/{week.id}/report.json", token=week.token).content)
     assert [one["counts"] for one in report["questions"]] == [[0, 1, 0, 0], [0, 0, 1, 0]]
-    assert {one["event"].get("poll") for one in report["timeline"]} == {None, *asked[1:]}
+    assert {one["event"].get("poll") for one in report["timeline"]} == {None, *requested[1:]}
 
 
 @pytest.mark.parametrize(

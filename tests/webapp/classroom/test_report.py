@@ -156,8 +156,8 @@ def two_votes(first: str, second: str) -> Report:
         for vote, choices in ((1, first), (2, second))
     ]
     joined = [MemberJoined(f"m{i}", f"Student {i}") for i in range(10)]
-    asked = QuestionAsked("l/s", ("a", "b", "c", "unsure"), "", "l", "s")
-    return report_of(CLASS[0], *joined, asked, *votes[0], SecondVoteStarted("l/s"), *votes[1], AnswerShown("l/s", 0))
+    question = QuestionAsked("l/s", ("a", "b", "c", "unsure"), "", "l", "s")
+    return report_of(CLASS[0], *joined, question, *votes[0], SecondVoteStarted("l/s"), *votes[1], AnswerShown("l/s", 0))
 
 
 @pytest.mark.parametrize(
@@ -257,8 +257,8 @@ def test_names_in_values_are_replaced_and_other_values_stay() -> None:
         return made.command
 
     assert '"I am student-1!"' in entry(Write("A", "x", "I am ROBIN!"))
-    for kept in (Write("A", "x", "Robinson"), Write("A", "x", "apple"), Read("A", "x")):
-        assert entry(kept) == msgspec.json.encode(kept).decode()
+    for logged in (Write("A", "x", "Robinson"), Write("A", "x", "apple"), Read("A", "x")):
+        assert entry(logged) == msgspec.json.encode(logged).decode()
     # Without members, there are no names to replace.
     assert NameFilter(log(CLASS[0])).replace("Robin") == "Robin"
 

@@ -128,10 +128,10 @@ CODES = {
 
 def test_the_table_covers_every_request() -> None:
     # Position reports aren't requests.
-    asked = {event for event in REQUESTS if event not in ("enter", "class", "command", "seen")}
-    asked |= {f"command.{one.__struct_config__.tag}" for one in ROOM_COMMANDS}
-    asked |= {f"class.{one.__struct_config__.tag}" for one in CLASS_COMMANDS}
-    assert set(TABLE) == asked | set(OVER_HTTP)
+    events = {event for event in REQUESTS if event not in ("enter", "class", "command", "seen")}
+    events |= {f"command.{one.__struct_config__.tag}" for one in ROOM_COMMANDS}
+    events |= {f"class.{one.__struct_config__.tag}" for one in CLASS_COMMANDS}
+    assert set(TABLE) == events | set(OVER_HTTP)
     assert all(set(rules) == set(get_args(Role)) for rules in TABLE.values())
     assert set(ALL_REFUSALS) >= CODES
 
@@ -142,13 +142,13 @@ def test_these_tests_cover_every_request() -> None:
 
 
 def test_outsiders_can_do_nothing_in_a_class() -> None:
-    assert {why_not("anonymous", asked, Situation()) for asked in TABLE} == {"not_in_class"}
+    assert {why_not("anonymous", action, Situation()) for action in TABLE} == {"not_in_class"}
 
 
 def test_pausing_students_does_not_affect_staff() -> None:
     for role in ("owner", "assistant"):
-        for asked in TABLE:
-            assert why_not(role, asked, Situation(paused=True)) == why_not(role, asked, Situation()), asked
+        for action in TABLE:
+            assert why_not(role, action, Situation(paused=True)) == why_not(role, action, Situation()), action
 
 
 class Place(Struct):
@@ -166,15 +166,15 @@ class Trial:
         self.role, self.now, self.rooms = role, now, rooms
         self.tried = 0
 
-    def check(self, asked: str, answer: dict[str, Any], **more: Any) -> None:
+    def check(self, action: str, answer: dict[str, Any], **more: Any) -> None:
         self.tried += 1
         now = Situation(**{name: getattr(self.now, name) for name in Situation.__struct_fields__} | more)
-        expected = why_not(self.role, asked, now)
+        expected = why_not(self.role, action, now)
         got = YES if answer["accepted"] else answer["error"]["code"]
         if expected == YES:
-            assert got not in CODES | {"invalid", "internal"}, (self.role, asked, now, got)
+            assert got not in CODES | {"invalid", "internal"}, (self.role, action, now, got)
         else:
-            assert got == expected, (self.role, asked, now, got)
+            assert got == expected, (self.role, action, now, got)
 
     def inside(self, place: Place, client: str | None) -> None:
         for event, arguments in INSIDE.items():
@@ -191,10 +191,10 @@ class Trial:
 
     def of_the_class(self, person: Person) -> None:
         for kind, fields in CLASS_ASKS.items():
-            asked = f"class.{kind}"
-            if asked in CHANGING and why_not(self.role, asked, self.now) == YES:
+            action = f"class.{kind}"
+            if action in CHANGING and why_not(self.role, action, self.now) == YES:
                 continue
-            self.check(asked, person.asks(kind, **fields))
+            self.check(action, person.asks(kind, **fields))
 
     def elsewhere(self, person: Person, token: str | None) -> None:
         for where, room in self.rooms.items():
@@ -328,17 +328,17 @@ def test_after_the_end_students_can_only_look_around(server: Server, person: Mak
 def test_outside_rooms_cannot_affect_a_class(server: Server, person: Make) -> None:
     one = new_class(server)
     stage = person(one.token).view["stage"]
-    stranger = person()
+    visitor = person()
     trial = Trial("anonymous", Situation(), {"stage": stage})
-    trial.elsewhere(stranger, None)
-    trial.check("copy", stranger.ask("copy", {"room": stage}))
-    trial.of_the_class(stranger)
+    trial.elsewhere(visitor, None)
+    trial.check("copy", visitor.ask("copy", {"room": stage}))
+    trial.of_the_class(visitor)
     # People who can't join a class's room can't act in it, either.
     for event, arguments in INSIDE.items():
         if event not in ("open", "lesson", "unpack"):
-            assert stranger.ask(event, arguments)["error"]["code"] == "not_in_a_room"
+            assert visitor.ask(event, arguments)["error"]["code"] == "not_in_a_room"
     for kind, fields in ROOM_ASKS.items():
-        assert stranger.command(kind, **fields)["error"]["code"] == "not_in_a_room"
+        assert visitor.command(kind, **fields)["error"]["code"] == "not_in_a_room"
 
 
 def test_only_the_owner_can_end_a_class_and_replace_its_links(server: Server, person: Make) -> None:
@@ -368,14 +368,14 @@ def test_records_of_a_class_are_available_to_the_roles_in_the_table(server: Serv
         # The owner comes last, because the class is deleted then.
         "delete": [("DELETE", "")],
     }
-    for asked, paths in ways.items():
+    for action, paths in ways.items():
         for role in reversed(get_args(Role)):
             for method, path in paths:
                 address = f"classes/{one.id}/{path}".rstrip("/")
                 answer = call(server, method, address, {} if method == "POST" else None, token=tokens[role])
-                expected = why_not(role, asked, Situation())
+                expected = why_not(role, action, Situation())
                 got = YES if answer.status == 200 else answer.error["code"]
                 assert answer.status in (200, 403)
-                assert got == expected, (role, asked, path)
+                assert got == expected, (role, action, path)
     owner.until(lambda: bool(owner.access_errors))
     assert code_of(owner.enter_class(one.token)) == "unknown_class"

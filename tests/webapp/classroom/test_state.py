@@ -284,7 +284,7 @@ def test_an_event_that_cannot_be_stored_does_not_happen(school: School, monkeypa
         raise StoreFailed("database or disk is full")
 
     monkeypatch.setattr(SqlClassStore, "append_to_class", fails)
-    for seated, command in (
+    for sender, command in (
         (access, c.AnswerQuestion("q1", 0)),
         (access, c.RaiseHand(True)),
         (owner, c.SetMode("solo")),
@@ -292,7 +292,7 @@ def test_an_event_that_cannot_be_stored_does_not_happen(school: School, monkeypa
         (owner, c.EndClass()),
     ):
         with pytest.raises(StoreFailed):
-            school.classes.do(seated, command)
+            school.classes.do(sender, command)
     with pytest.raises(StoreFailed):
         school.classes.join(code, "Ben")
     assert everything(school.classes.state(class_id)) == before
@@ -495,12 +495,12 @@ def test_a_dead_connection_does_not_keep_updates_from_others(school: School, mon
     found = school.classes.read(owner.class_id)
     heard: list[str] = []
 
-    def tell(event: str, _value: object, to: str) -> None:
+    def emit(event: str, _value: object, to: str) -> None:
         if event == "own_view":
             heard.append(to)
             school.classes.depart(accesses["Anna"], "Anna")
 
-    monkeypatch.setattr(found, "_emit", tell)
+    monkeypatch.setattr(found, "_emit", emit)
     school.site.wall_s = 1.0
     school.classes.tick()
     assert {"Ben", "Cleo"} <= set(heard)

@@ -50,11 +50,11 @@ def test_a_violation_comes_with_the_operations_that_prove_it(file: Path) -> None
 
 def test_a_read_of_a_failed_write(file: Path) -> None:
     file.write_text(VIOLATED.replace('"end": 5', '"end": 5, "type": "fail"').replace("null", "7"))
-    told = "Client 1 read x = 7, but client 0’s write of 7 had failed, so it should never have taken effect."
+    expected = "Client 1 read x = 7, but client 0’s write of 7 had failed, so it should never have taken effect."
     table = "    0 – 5  client 0  write x = 7: failed\n    6 – 9  client 1  read x = 7\n"
     first = "2: violated (2 operations checked, including 1 failed)"
     hint = "With the initial value 7, the operations on x would be linearizable. To check that, add --initial 7"
-    assert run(file).stdout == f"{first}\n  {hint}\n\n  {told}\n{table}"
+    assert run(file).stdout == f"{first}\n  {hint}\n\n  {expected}\n{table}"
 
 
 def test_large_times_count_from_the_first_operation(file: Path) -> None:
@@ -107,7 +107,7 @@ def test_compressed_files_are_recognized_by_content(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "told"),
+    ("text", "expected"),
     [
         (OK + "{\n" + VIOLATED, "line 2: This isn’t valid JSON. It may be cut off."),
         ("{\n" + OK + VIOLATED, "line 1: This isn’t valid JSON. It may be cut off."),
@@ -118,15 +118,15 @@ def test_compressed_files_are_recognized_by_content(tmp_path: Path) -> None:
         (OK.replace("0,", "true,", 1) + OK + VIOLATED, "line 1: ops[0].client must be a whole number or text."),
     ],
 )
-def test_histories_after_a_bad_line_are_still_checked(file: Path, text: str, told: str) -> None:
+def test_histories_after_a_bad_line_are_still_checked(file: Path, text: str, expected: str) -> None:
     file.write_text(text)
     result = run(file)
-    assert (result.exit_code, result.stderr, result.stdout) == (2, f"quorumscope: {file}, {told}\n", ANSWER)
+    assert (result.exit_code, result.stderr, result.stdout) == (2, f"quorumscope: {file}, {expected}\n", ANSWER)
 
 
 def test_a_file_without_histories_is_an_error(tmp_path: Path) -> None:
     whole = gzip.compress((OK * 50).encode())
-    for name, content, told in (
+    for name, content, expected in (
         ("a", b"", "The file is empty."),
         ("b", b"\n \n", "The file is empty."),
         ("c", b"Dear diary,\n", "Unknown format."),
@@ -147,7 +147,7 @@ def test_a_file_without_histories_is_an_error(tmp_path: Path) -> None:
         result = run(tmp_path / name, tmp_path / "good")
         assert result.exit_code == 2, name
         assert result.stderr.startswith(f"quorumscope: {tmp_path / name}, line ")
-        assert told.lower() in result.stderr.lower()
+        assert expected.lower() in result.stderr.lower()
         assert result.stdout.endswith("h1: ok (1 operation checked)\n")
 
 
@@ -162,7 +162,7 @@ def test_the_log_of_a_room(file: Path) -> None:
         (0, {"type": "write", "client": "A", "key": "x", "value": "apple"}),
         (900_000, {"type": "read", "client": "B", "key": "x"}),
     ]
-    entries = [Entry(seq, at_us, "u", json.dumps(said)) for seq, (at_us, said) in enumerate(commands, start=1)]
+    entries = [Entry(seq, at_us, "u", json.dumps(command)) for seq, (at_us, command) in enumerate(commands, start=1)]
     row = RoomRow("r", ENGINE_VERSION, "five-masters", 1, 2_000_000)
     file.write_bytes(b"".join(write_log(row, entries)))
     result = run(file)

@@ -15,17 +15,17 @@ def shell(*arguments: str) -> subprocess.CompletedProcess[str]:
 
 
 def test_scenarios_are_listed_as_json() -> None:
-    told = json.loads(shell("scenarios", "--json").stdout)
-    assert len(told) >= 20
-    assert [one["name"] for one in told] == list(SCENARIOS)
-    assert all(set(one) == {"name", "title", "claim"} and all(one.values()) for one in told)
+    output = json.loads(shell("scenarios", "--json").stdout)
+    assert len(output) >= 20
+    assert [one["name"] for one in output] == list(SCENARIOS)
+    assert all(set(one) == {"name", "title", "claim"} and all(one.values()) for one in output)
     assert "leader-dies" in shell("scenarios").stdout
 
 
 def test_a_run_prints_sentences_changes_or_a_digest() -> None:
-    told = shell("run", "sleeping-node").stdout
-    assert "n2 crashed" in told
-    assert "n2 pulled the records it missed" in told
+    output = shell("run", "sleeping-node").stdout
+    assert "n2 crashed" in output
+    assert "n2 pulled the records it missed" in output
     changes = [json.loads(line) for line in shell("run", "sleeping-node", "--json").stdout.splitlines()]
     assert {"cluster", "node", "client", "message", "operation", "record", "note"} <= {c["kind"] for c in changes}
     short = shell("run", "sleeping-node", "--until", "299", "--json").stdout.splitlines()
@@ -62,18 +62,18 @@ def test_set_changes_the_settings_before_the_run() -> None:
 
 def test_staleness_repeats_its_arguments() -> None:
     arguments = ("staleness", "--profile", "LNKD-SSD", "-n", "3", "-r", "1", "-w", "1", "--trials", "20000")
-    told = json.loads(shell(*arguments, "--at", "0, 1.50", "--json").stdout)
-    assert list(told["consistent_at"]) == ["0", "1.50"]
-    assert 0.4 < told["consistent_at"]["0"] < told["consistent_at"]["1.50"] <= 1
-    assert told["t_visibility_ms"] > 0
-    assert told["read_ms"] > 0
-    assert told["write_ms"] > 0
-    assert told["k_staleness"]["1"] == pytest.approx(1 / 3)
+    output = json.loads(shell(*arguments, "--at", "0, 1.50", "--json").stdout)
+    assert list(output["consistent_at"]) == ["0", "1.50"]
+    assert 0.4 < output["consistent_at"]["0"] < output["consistent_at"]["1.50"] <= 1
+    assert output["t_visibility_ms"] > 0
+    assert output["read_ms"] > 0
+    assert output["write_ms"] > 0
+    assert output["k_staleness"]["1"] == pytest.approx(1 / 3)
     assert "20,000 trials" in shell(*arguments).stdout
 
 
 @pytest.mark.parametrize(
-    ("arguments", "says"),
+    ("arguments", "expected"),
     [
         (["run"], "SCENARIO|LOG"),
         (["run", "nothing"], "neither a scenario"),
@@ -108,7 +108,7 @@ def test_staleness_repeats_its_arguments() -> None:
     ],
 )
 def test_invalid_input_is_a_one_line_error_with_exit_code_2(
-    arguments: list[str], says: str, capsys: pytest.CaptureFixture[str]
+    arguments: list[str], expected: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     with pytest.raises(SystemExit) as done:
         quorumscope(arguments)
@@ -116,7 +116,7 @@ def test_invalid_input_is_a_one_line_error_with_exit_code_2(
     assert (done.value.code, printed) == (2, "")
     assert error.startswith("quorumscope: ")
     assert error.count("\n") == 1, error
-    assert says in error
+    assert expected in error
 
 
 @pytest.mark.parametrize("command", ["run", "scenarios", "check", "staleness", "export", "serve"])

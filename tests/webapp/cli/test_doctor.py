@@ -110,7 +110,7 @@ def test_a_healthy_site_has_no_problems(proxy: Proxy, doctor: Callable[..., list
 
 
 @pytest.mark.parametrize(
-    ("edit", "says"),
+    ("edit", "expected"),
     [
         (lambda head: re.sub(r"Host: [^\r]*", "Host: localhost:1", head), "changes the Host header to localhost:1"),
         (lambda head: re.sub("X-Forwarded-For: .*\n", "", head), "doesn't send the visitor's address"),
@@ -120,11 +120,11 @@ def test_a_healthy_site_has_no_problems(proxy: Proxy, doctor: Callable[..., list
         (lambda head: appending(head.replace("GET /quorumscope", "GET ")), "redirects visitors"),
     ],
 )
-def test_faults_of_the_proxy(proxy: Proxy, doctor: Callable[..., list[str]], edit: Edit, says: str) -> None:
+def test_faults_of_the_proxy(proxy: Proxy, doctor: Callable[..., list[str]], edit: Edit, expected: str) -> None:
     proxy.edit = edit
     [line] = doctor()
     assert line.startswith("PROBLEM")
-    assert says in line
+    assert expected in line
 
 
 def test_the_server_behind_the_site_may_be_another_one(proxy: Proxy, doctor: Callable[..., list[str]]) -> None:
@@ -188,17 +188,17 @@ def test_strangers_get_no_answer(server: Server) -> None:
 
 
 @pytest.mark.parametrize(
-    ("settings", "says"),
+    ("settings", "expected"),
     [
         (ServerSettings(accounts="password"), "Set QUORUMSCOPE_SITE to an address that starts with https://."),
         (ServerSettings(accounts="oidc", site="http://q.example.org"), "QUORUMSCOPE_ACCOUNTS is oidc, but"),
         (ServerSettings(worker="a"), "Set DATABASE_URL."),
     ],
 )
-def test_settings_that_contradict_each_other(settings: ServerSettings, says: str) -> None:
+def test_settings_that_contradict_each_other(settings: ServerSettings, expected: str) -> None:
     [finding] = check_settings(settings)
     assert finding.state == "PROBLEM"
-    assert says in finding.sentence
+    assert expected in finding.sentence
 
 
 def test_passwords_that_everyone_can_read(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

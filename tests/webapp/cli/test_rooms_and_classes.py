@@ -22,7 +22,7 @@ DAY_NS = 24 * 3_600 * 1_000_000_000
 Command = Callable[..., Result]
 
 
-class Kept:
+class StoredSite:
     """A database that's a few days old."""
 
     def __init__(self, folder: Path, days: int) -> None:
@@ -52,10 +52,10 @@ def _room(room_id: str, *, is_recording: bool = False, class_id: str | None = No
 
 
 @pytest.fixture
-def kept(tmp_path: Path) -> Iterator[Kept]:
-    kept = Kept(tmp_path, days=10)
-    yield kept
-    kept.logs.close()
+def stored(tmp_path: Path) -> Iterator[StoredSite]:
+    stored = StoredSite(tmp_path, days=10)
+    yield stored
+    stored.logs.close()
 
 
 @pytest.fixture
@@ -67,46 +67,46 @@ def command(tmp_path: Path) -> Command:
     return run
 
 
-def test_commands_find_the_database_through_the_settings_file(kept: Kept, tmp_path: Path) -> None:
+def test_commands_find_the_database_through_the_settings_file(stored: StoredSite, tmp_path: Path) -> None:
     (tmp_path / "site.env").write_text(f"QUORUMSCOPE_DATA={tmp_path}\n")
     environment = {"QUORUMSCOPE_SETTINGS": str(tmp_path / "site.env"), "QUORUMSCOPE_DATA": None, "DATABASE_URL": None}
     done = CliRunner().invoke(main, ["rooms", "list"], env=environment)
-    assert [line.split()[0] for line in done.output.splitlines()] == kept.ids
+    assert [line.split()[0] for line in done.output.splitlines()] == stored.ids
 
 
-def test_rooms_are_listed_and_shown(kept: Kept, command: Command) -> None:
-    told = json.loads(command("rooms", "list", "--json").output)
-    assert [(one["id"], one["kind"], one["entries"]) for one in told] == [
+def test_rooms_are_listed_and_shown(stored: StoredSite, command: Command) -> None:
+    listed = json.loads(command("rooms", "list", "--json").output)
+    assert [(one["id"], one["kind"], one["entries"]) for one in listed] == [
         ("old", "room", 1),
         ("run", "shared run", 0),
         ("stage", "room of a class", 0),
     ]
-    assert [line.split()[0] for line in command("rooms", "list").output.splitlines()] == kept.ids
-    assert json.loads(command("rooms", "show", "old", "--json").output) == told[0]
-    assert told[0]["scenario"] in command("rooms", "show", "old").output
+    assert [line.split()[0] for line in command("rooms", "list").output.splitlines()] == stored.ids
+    assert json.loads(command("rooms", "show", "old", "--json").output) == listed[0]
+    assert listed[0]["scenario"] in command("rooms", "show", "old").output
 
 
-def test_classes_are_listed_and_shown_without_names(kept: Kept, command: Command) -> None:
-    told = json.loads(command("classes", "list", "--json").output)
-    assert [(one["id"], one["code"], one["rooms"], one["runs"]) for one in told] == [("klas", "ABC234", 1, 0)]
+def test_classes_are_listed_and_shown_without_names(stored: StoredSite, command: Command) -> None:
+    listed = json.loads(command("classes", "list", "--json").output)
+    assert [(one["id"], one["code"], one["rooms"], one["runs"]) for one in listed] == [("klas", "ABC234", 1, 0)]
     assert "klas" in command("classes", "list").output
     shown = json.loads(command("classes", "show", "klas", "--json").output)
     assert (shown["title"], shown["members"], shown["events"]) == ("Quorums", 1, 2)
     assert "Zwaantje" not in command("classes", "show", "klas").output
 
 
-def test_deleting_asks_for_confirmation(kept: Kept, command: Command) -> None:
+def test_deleting_asks_for_confirmation(stored: StoredSite, command: Command) -> None:
     no = command("rooms", "delete", "old", typed="n\n")
     assert no.exit_code == 130
-    assert kept.ids == ["old", "run", "stage"]
+    assert stored.ids == ["old", "run", "stage"]
     yes = command("rooms", "delete", "old", "run", typed="y\n")
     assert "Rooms: 2, in memory: 0. Permanently delete them?" in yes.output
-    assert kept.ids == ["stage"]
+    assert stored.ids == ["stage"]
     assert command("classes", "delete", "klas", typed="n\n").exit_code == 130
-    assert kept.classes.class_row("klas") is not None
+    assert stored.classes.class_row("klas") is not None
     assert "Deleted classes: 1" in command("classes", "delete", "klas", "--yes").output
-    assert kept.ids == []
-    assert kept.classes.class_row("klas") is None
+    assert stored.ids == []
+    assert stored.classes.class_row("klas") is None
 
 
 @pytest.mark.parametrize(
@@ -119,25 +119,25 @@ def test_deleting_asks_for_confirmation(kept: Kept, command: Command) -> None:
     ],
 )
 def test_an_unknown_id_is_a_one_line_error_and_deletes_nothing(
-    kept: Kept, command: Command, arguments: tuple[str, ...]
+    stored: StoredSite, command: Command, arguments: tuple[str, ...]
 ) -> None:
     done = command(*arguments)
     assert done.exit_code == 1
     kind = {"rooms": "room", "classes": "class"}[arguments[0]]
     assert done.output == f"quorumscope: there is no {kind} nothing\n"
-    assert kept.classes.class_row("klas") is not None
-    assert kept.ids == ["old", "run", "stage"]
+    assert stored.classes.class_row("klas") is not None
+    assert stored.ids == ["old", "run", "stage"]
 
 
-def test_one_students_data_is_exported_and_deleted(kept: Kept, command: Command) -> None:
+def test_one_students_data_is_exported_and_deleted(stored: StoredSite, command: Command) -> None:
     exported = json.loads(command("classes", "export-student", "klas", "zwaantje").output)
     assert [line["event"]["name"] for line in exported["log"]] == ["Zwaantje"]
     assert "the class has no student Zwaan\n" in command("classes", "delete-student", "klas", "Zwaan").output
     assert "Deleted the data of m1" in command("classes", "delete-student", "klas", "Zwaantje", typed="y\n").output
-    assert "Zwaantje" not in str(kept.classes.class_entries("klas"))
+    assert "Zwaantje" not in str(stored.classes.class_entries("klas"))
 
 
-def test_sweep_deletes_unused_rooms(kept: Kept, command: Command) -> None:
+def test_sweep_deletes_unused_rooms(stored: StoredSite, command: Command) -> None:
     forever = {"QUORUMSCOPE_KEEP_ROOMS": "0", "QUORUMSCOPE_KEEP_RECORDINGS": "0"}
     assert command("rooms", "sweep", **forever).exit_code == 2, "nothing expires"
     assert "Deleted rooms and recordings: 0" in command("rooms", "sweep", QUORUMSCOPE_KEEP_ROOMS="11").output
@@ -145,19 +145,19 @@ def test_sweep_deletes_unused_rooms(kept: Kept, command: Command) -> None:
         "Rooms and recordings: 1. Permanently delete them?"
         in command("rooms", "sweep", typed="n\n", QUORUMSCOPE_KEEP_RECORDINGS="9").output
     )
-    assert kept.ids == ["old", "run", "stage"]
+    assert stored.ids == ["old", "run", "stage"]
     assert (
         "Deleted rooms and recordings: 1" in command("rooms", "sweep", "--yes", QUORUMSCOPE_KEEP_RECORDINGS="9").output
     )
-    assert kept.ids == ["old", "stage"]
+    assert stored.ids == ["old", "stage"]
     assert "Deleted rooms and recordings: 1" in command("rooms", "sweep", "--yes", "--days", "9").output
-    assert kept.ids == ["stage"], "rooms of a class stay with it"
+    assert stored.ids == ["stage"], "rooms of a class stay with it"
 
 
-def test_sweep_skips_rooms_that_a_server_has_loaded(kept: Kept, command: Command) -> None:
-    assert SqlLogStore(kept.logs.database).claim("old")
+def test_sweep_skips_rooms_that_a_server_has_loaded(stored: StoredSite, command: Command) -> None:
+    assert SqlLogStore(stored.logs.database).claim("old")
     assert "Deleted rooms and recordings: 1" in command("rooms", "sweep", "--yes", "--days", "9").output
-    assert kept.ids == ["old", "stage"]
+    assert stored.ids == ["old", "stage"]
 
 
 def test_no_command_creates_a_database(tmp_path: Path, command: Command) -> None:
@@ -173,7 +173,7 @@ def test_no_command_creates_a_database(tmp_path: Path, command: Command) -> None
 
 
 def test_a_database_of_another_user_is_a_one_line_error(
-    kept: Kept, command: Command, monkeypatch: pytest.MonkeyPatch
+    stored: StoredSite, command: Command, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # Tests may run as root, who can open every file.
     monkeypatch.setattr("webapp.store.opening.os.access", lambda *_: False)

@@ -23,6 +23,6 @@ def test_options_win_over_the_environment_and_the_browser_gets_the_page(tmp_path
     server.command += ["--host", "127.0.0.1", "--port", str(port), "--open"]
     with server:
         assert server.address == f"http://127.0.0.1:{port}/"
-        server.until_it_says(f"opened {server.address} 200")
+        server.wait_for_log(f"opened {server.address} 200")
         assert fetch(server, "healthz").status == 200
         assert server.stop() == 0

@@ -84,13 +84,15 @@ ANYTHING = {
 }
 
 
-@pytest.mark.parametrize(("variable", "value", "says"), WRONG)
-def test_an_invalid_setting_is_refused_and_the_error_says_what_is_allowed(variable: str, value: str, says: str) -> None:
+@pytest.mark.parametrize(("variable", "value", "expected"), WRONG)
+def test_an_invalid_setting_is_refused_and_the_error_says_what_is_allowed(
+    variable: str, value: str, expected: str
+) -> None:
     with pytest.raises(SettingError) as refused:
         from_environment({variable: value})
     line = str(refused.value)
     assert line.startswith(f"{variable} must be ")
-    assert says in line
+    assert expected in line
     assert repr(value) in line
     assert "\n" not in line
 
@@ -182,7 +184,7 @@ def test_openid_needs_all_of_its_settings() -> None:
 
 
 @pytest.mark.parametrize(
-    ("variable", "says"),
+    ("variable", "expected"),
     [
         ("QUORUMSCOPE_ACOUNTS", "Did you mean QUORUMSCOPE_ACCOUNTS?"),
         ("QUORUMSCOPE_HOST", "Did you mean HOST?"),
@@ -191,10 +193,10 @@ def test_openid_needs_all_of_its_settings() -> None:
         ("QUORUMSCOPE_XYZZY", "docs/OPERATION.md lists all settings."),
     ],
 )
-def test_a_misspelled_variable_is_refused_with_the_right_name(variable: str, says: str) -> None:
+def test_a_misspelled_variable_is_refused_with_the_right_name(variable: str, expected: str) -> None:
     with pytest.raises(SettingError) as refused:
         from_environment({variable: "1"})
-    assert str(refused.value) == f"There is no setting {variable}. {says}"
+    assert str(refused.value) == f"There is no setting {variable}. {expected}"
 
 
 def test_variables_that_kubernetes_sets_are_ignored() -> None:
@@ -271,11 +273,11 @@ def _serve(**settings: str) -> subprocess.CompletedProcess[str]:
     )
 
 
-def _is_one_line(done: subprocess.CompletedProcess[str], *says: str) -> None:
+def _is_one_line(done: subprocess.CompletedProcess[str], *expected: str) -> None:
     assert (done.returncode, done.stdout) == (2, ""), done.stderr
     assert done.stderr.startswith("quorumscope: "), done.stderr
     assert done.stderr.count("\n") == 1, done.stderr
-    for word in says:
+    for word in expected:
         assert word in done.stderr
 
 

@@ -85,7 +85,7 @@ def test_compare_and_set_with_a_key(cas: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("events", "told"),
+    ("events", "expected"),
     [
         (["0 invoke txn [[:r 1 nil]]", "0 ok txn [[:r 1 2]]"], "line 1: :f is :txn, so this history isn’t about"),
         ([*READ_NIL, ":a invoke enqueue 1"], "line 3: :f is :enqueue, so"),
@@ -102,8 +102,8 @@ def test_compare_and_set_with_a_key(cas: str) -> None:
         (["0 invoke read [1 nil]", "0 ok read [2 nil]"], "line 2: Process 0 completes a different operation"),
     ],
 )
-def test_a_refusal_names_the_line_and_the_reason(events: list[str], told: str) -> None:
-    assert refusal(edn(*events)).startswith(told)
+def test_a_refusal_names_the_line_and_the_reason(events: list[str], expected: str) -> None:
+    assert refusal(edn(*events)).startswith(expected)
 
 
 @pytest.mark.parametrize("text", ["[]", "; nothing\n", '{"id": 1, "ops": []}', "INFO jepsen.core - Run complete\n"])

@@ -73,7 +73,7 @@ def test_too_much_memory_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize("count", [1500, pytest.param(100_000, marks=pytest.mark.long)])
 def test_random_changes_give_a_verdict_or_a_sentence(count: int) -> None:
-    luck = random.Random(count)
+    rng = random.Random(count)
     texts = [text_of(name, lines) for name, lines in histories()]
     texts.append("\n".join([*(PREFIXES[0] + event for event in EVENTS), *CRASH, *ANALYSIS]))
     texts.append("\n".join(json.dumps({"logger_name": "jepsen.util", "message": event}) for event in EVENTS))
@@ -84,7 +84,7 @@ def test_random_changes_give_a_verdict_or_a_sentence(count: int) -> None:
 
     def attempt(text: str) -> None:
         nonlocal checked
-        charts, problems = charts_of(text, luck.choice([None, None, 0, "1"]))
+        charts, problems = charts_of(text, rng.choice([None, None, 0, "1"]))
         assert (charts or problems) and len(msgspec.json.encode([charts, problems])) < 20 * len(text) + 2000
         for problem in problems:
             assert set(problem.facts) == set(REFUSED[problem.code])
@@ -95,10 +95,10 @@ def test_random_changes_give_a_verdict_or_a_sentence(count: int) -> None:
         checked += bool(charts)
 
     for number in range(count):
-        parts = list(luck.choice(words))
-        for _ in range(luck.choice([1, 1, 2, 5])):
-            place = luck.randrange(len(parts))
-            parts[place : place + luck.choice([0, 1, 1, 3])] = [luck.choice([luck.choice(ODD), luck.choice(parts), ""])]
+        parts = list(rng.choice(words))
+        for _ in range(rng.choice([1, 1, 2, 5])):
+            place = rng.randrange(len(parts))
+            parts[place : place + rng.choice([0, 1, 1, 3])] = [rng.choice([rng.choice(ODD), rng.choice(parts), ""])]
         text = "".join(parts)
         # Tracing is slow, so only some are traced.
         if number % 20:

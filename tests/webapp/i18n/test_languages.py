@@ -98,8 +98,8 @@ def test_every_code_is_in_the_template_once_and_plurals_are_one_message() -> Non
 
 
 def test_numbers_have_plural_forms_and_zero_has_its_own_sentence(polish: Translation) -> None:
-    said = [sentence("cost.messages", {"count": count}, polish.language) for count in (1, 2, 5, 22)]
-    assert said == ["jedna wiadomość", "2 wiadomości (2–4)", "5 wiadomości", "22 wiadomości (2–4)"]
+    sentences = [sentence("cost.messages", {"count": count}, polish.language) for count in (1, 2, 5, 22)]
+    assert sentences == ["jedna wiadomość", "2 wiadomości (2–4)", "5 wiadomości", "22 wiadomości (2–4)"]
     assert sentence("operation.copies", {"count": 0}, polish.language) == "żaden węzeł go nie ma"
     # There's no translation, so it's in English.
     assert [sentence("cost.trips", {"count": count}, polish.language) for count in (1, 2)] == [
@@ -129,7 +129,7 @@ def test_unfinished_and_invalid_translations_are_reported_and_shown_in_english(p
 
 
 @pytest.mark.parametrize(
-    ("context", "english", "told", "reason"),
+    ("context", "english", "translated", "reason"),
     [
         ("x", ("{a} of {b}",), ("{b}: {a}",), None),
         ("x", ("{a} of {b}",), ("{a}",), "{b} is missing"),
@@ -148,9 +148,9 @@ def test_unfinished_and_invalid_translations_are_reported_and_shown_in_english(p
     ],
 )
 def test_faults_in_a_translation_are_found(
-    context: str, english: tuple[str, ...], told: tuple[str, ...], reason: str | None
+    context: str, english: tuple[str, ...], translated: tuple[str, ...], reason: str | None
 ) -> None:
-    assert fault(context, english, told) == reason
+    assert fault(context, english, translated) == reason
 
 
 def test_a_language_has_its_own_name_and_direction(tmp_path: Path) -> None:

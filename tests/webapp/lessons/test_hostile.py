@@ -128,11 +128,11 @@ def test_a_translation_cannot_add_markup(tmp_path: Path) -> None:
     bad = ["<script>alert(1)</script>", "<img src='x' onerror='alert(1)'/>", "<em>", "a & b", "&x;", "<q-node/>"]
     bad += ["<a href='javascript:alert(1)'>x</a>", "<x:script xmlns:x='http://www.w3.org/1999/xhtml'/>"]
     harmless = ["&lt;script&gt;alert(3)", "<!-- <script>alert(3) -->", "<![CDATA[<script>alert(3)]]>"]
-    told = dict(zip(plain, [*bad, *harmless], strict=False))
-    assert len(told) == len(bad) + len(harmless)
+    replacements = dict(zip(plain, [*bad, *harmless], strict=False))
+    assert len(replacements) == len(bad) + len(harmless)
     entries = [
-        f"msgctxt {json.dumps(lesson.context)}\nmsgid {json.dumps(text)}\nmsgstr {json.dumps(told[text])}\n"
-        for text in told
+        f"msgctxt {json.dumps(lesson.context)}\nmsgid {json.dumps(text)}\nmsgstr {json.dumps(replacements[text])}\n"
+        for text in replacements
     ]
     write(tmp_path, "de", 'msgid ""\nmsgstr "Content-Type: text/plain; charset=UTF-8\\n"\n\n' + "\n".join(entries))
     (german,) = read_all(tmp_path)
@@ -186,7 +186,7 @@ def test_a_slug_without_a_valid_url_is_refused(tmp_path: Path, slug: str) -> Non
 
 
 @pytest.mark.parametrize(
-    ("files", "told"),
+    ("files", "expected"),
     [
         ({"17-half.html": PROSE}, "17-half.yaml:1: cannot be read: No such file or directory."),
         pytest.param(
@@ -201,7 +201,7 @@ def test_a_slug_without_a_valid_url_is_refused(tmp_path: Path, slug: str) -> Non
         ),
     ],
 )
-def test_the_server_does_not_start_with_a_broken_lesson(tmp_path: Path, files: dict[str, str], told: str) -> None:
+def test_the_server_does_not_start_with_a_broken_lesson(tmp_path: Path, files: dict[str, str], expected: str) -> None:
     folder = tmp_path / "lessons"
     folder.mkdir()
     for name, text in files.items():
@@ -213,4 +213,4 @@ def test_the_server_does_not_start_with_a_broken_lesson(tmp_path: Path, files: d
     assert done.returncode == 2
     assert "Traceback" not in done.stderr
     (line,) = [line for line in done.stderr.splitlines() if line.startswith("quorumscope:")]
-    assert line.startswith(f"quorumscope: cannot use the lesson {told}")
+    assert line.startswith(f"quorumscope: cannot use the lesson {expected}")

@@ -101,7 +101,7 @@ def fact(question: Question, name: str) -> str:
     return str(question.asks.facts[name])
 
 
-def says(question: Question) -> str:
+def answer_of(question: Question) -> str:
     """Return the right choice as text."""
     right = question.choices[question.right]
     return sentence(right.code, right.facts)
@@ -110,7 +110,7 @@ def says(question: Question) -> str:
 def a_read(question: Question, seen: Seen) -> bool:
     read = seen.last()
     assert read.type == "read"
-    return says(question) == (read.value if read.outcome == "ok" else sentence("quiz.choice.read_fails"))
+    return answer_of(question) == (read.value if read.outcome == "ok" else sentence("quiz.choice.read_fails"))
 
 
 def a_write(question: Question, seen: Seen) -> bool:
@@ -122,7 +122,7 @@ def a_write(question: Question, seen: Seen) -> bool:
 
 def holds(question: Question, seen: Seen) -> bool:
     held = seen.held(fact(question, "node"))
-    return says(question) == (held[0] if held else sentence("quiz.choice.holds_nothing"))
+    return answer_of(question) == (held[0] if held else sentence("quiz.choice.holds_nothing"))
 
 
 def writers(question: Question, seen: Seen) -> bool:
@@ -133,7 +133,7 @@ def writers(question: Question, seen: Seen) -> bool:
 def takes(question: Question, seen: Seen) -> bool:
     operation = seen.last()
     assert operation.responded_us is not None
-    return says(question) == f"{round((operation.responded_us - operation.invoked_us) / MS)} ms"
+    return answer_of(question) == f"{round((operation.responded_us - operation.invoked_us) / MS)} ms"
 
 
 def crashes(question: Question, seen: Seen) -> bool:
@@ -147,7 +147,7 @@ def one_of(question: Question, seen: Seen) -> bool:
     """Each read returns the value of the one node that it asks."""
     reads = [operation for operation in seen.operations() if operation.type == "read"]
     assert all([seen.held(node) for node in read.asked] == [(read.value,)] for read in reads)
-    return says(question) == f"{seen.holding(fact(question, 'old'))} in {question.start.scenario.nodes}"
+    return answer_of(question) == f"{seen.holding(fact(question, 'old'))} in {question.start.scenario.nodes}"
 
 
 def commit(question: Question, seen: Seen) -> bool:
@@ -169,8 +169,8 @@ def keys(question: Question, seen: Seen) -> bool:
 
 def both_ways(question: Question, seen: Seen) -> bool:
     words = seen.last().outcome == "ok", seen.last(comparison=True).outcome == "ok"
-    told = {(True, True): "both", (True, False): "leader", (False, True): "leaderless", (False, False): "neither"}
-    return question.right == told[words]
+    expected = {(True, True): "both", (True, False): "leader", (False, True): "leaderless", (False, False): "neither"}
+    return question.right == expected[words]
 
 
 TRUE: dict[str, Callable[[Question, Seen], bool]] = {
@@ -245,11 +245,11 @@ def test_no_command_of_the_script_is_refused(drawn: dict[Key, Question]) -> None
     """Scenarios skip commands that are refused. Then the question's story would be wrong."""
     for key, question in drawn.items():
         script = [one.command for one in question.start.scenario.script]
-        asked_for = sum(isinstance(command, Write | Read) for command in script)
-        assert len(Seen(packed(question)).operations()) == asked_for, key
+        required = sum(isinstance(command, Write | Read) for command in script)
+        assert len(Seen(packed(question)).operations()) == required, key
 
 
-def said(seed: int, number: int, question: Question) -> Iterator[Sentence]:
+def sentences_of(seed: int, number: int, question: Question) -> Iterator[Sentence]:
     page = card(seed, number)
     yield from (page.asks, question.why, *page.picture.rules)
     yield from (choice.sentence for choice in page.choices)
@@ -258,7 +258,7 @@ def said(seed: int, number: int, question: Question) -> Iterator[Sentence]:
 
 def test_every_sentence_is_in_the_catalog_with_all_its_facts(drawn: dict[Key, Question]) -> None:
     for key, question in drawn.items():
-        for one in said(*key, question):
+        for one in sentences_of(*key, question):
             assert "{" not in sentence(one.code, one.facts), key
 
 
@@ -286,7 +286,7 @@ def test_every_sentence_is_used(many: dict[str, list[Made]]) -> None:
 
 def test_choices_are_different_and_few(drawn: dict[Key, Question]) -> None:
     for key, question in drawn.items():
-        texts = [sentence(says.code, says.facts) for says in question.choices.values()]
+        texts = [sentence(label.code, label.facts) for label in question.choices.values()]
         assert 3 <= len(texts) <= 5, key
         assert len(set(texts)) == len(texts), key
         assert question.right in question.choices, key

@@ -18,7 +18,7 @@ def test_each_visit_offers_another_quiz_to_play_next(server: Server) -> None:
 
 def test_the_right_choice_is_revealed_only_after_an_answer(server: Server) -> None:
     question = fetch(server, "/lessons/quiz/question?seed=5&number=3")
-    told = question_of(5, 3)
+    shown = question_of(5, 3)
     assert set(question.lines[0]) == {
         "number",
         "lesson",
@@ -29,15 +29,15 @@ def test_the_right_choice_is_revealed_only_after_an_answer(server: Server) -> No
         "asks",
         "choices",
     }
-    assert [set(choice) for choice in question.lines[0]["choices"]] == [{"id", "sentence"}] * len(told.choices)
-    for choice in told.choices:
+    assert [set(choice) for choice in question.lines[0]["choices"]] == [{"id", "sentence"}] * len(shown.choices)
+    for choice in shown.choices:
         answer = fetch(server, f"/lessons/quiz/answer?seed=5&number=3&choice={choice}").lines[0]
-        assert answer["right"] == (choice == told.right)
-        assert answer["correct"] == told.right
-        assert answer["why"]["code"] == told.why.code
+        assert answer["right"] == (choice == shown.right)
+        assert answer["correct"] == shown.right
+        assert answer["why"]["code"] == shown.why.code
     last = fetch(server, "/history", answer["packed"].encode()).lines[-1]
     assert last["done"]
-    assert answer["from_us"] < answer["to_us"] <= last["at_us"] == told.start.scenario.ends_us
+    assert answer["from_us"] < answer["to_us"] <= last["at_us"] == shown.start.scenario.ends_us
 
 
 @pytest.mark.parametrize(

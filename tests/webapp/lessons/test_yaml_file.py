@@ -108,8 +108,8 @@ def test_a_file_is_read(text: str, data: Any) -> None:
     ],
 )
 def test_every_error_has_a_line(text: str, line: int, reason: str) -> None:
-    found, said = refused(text)
-    assert (found, reason in said) == (line, True), said
+    found, message = refused(text)
+    assert (found, reason in message) == (line, True), message
 
 
 @pytest.mark.parametrize("part", ["[", "[\n", "{a: ", "- ", "? ", "{? "])

@@ -7,7 +7,7 @@ import pytest
 from engine.commands import Configure, Crash, Read, Write
 from engine.outcomes import Refused
 from tests.support.clients import Client, fold, lasting
-from tests.support.fixtures import entries, told_log
+from tests.support.fixtures import entries, exported_log
 from tests.support.rooms import Site, busy_room
 from webapp.rooms.commands import Compare, Pause, RoomCommand, SetSpeed, Step
 from webapp.rooms.registry import BRANCHES_MAX
@@ -53,14 +53,14 @@ def test_a_branch_of_a_branch_is_in_the_same_tree(site: Site) -> None:
     first = site.branch_trees.fork(room, "t", 1_000, name="one")
     second = site.branch_trees.fork(first, "t", 500, name="two")
     other = site.rooms.open("five-masters", 1)
-    told = site.branch_trees.branches(first).branches
-    assert [(one.room, one.parent, one.name, one.forked_us) for one in told] == [
+    branches = site.branch_trees.branches(first).branches
+    assert [(one.room, one.parent, one.name, one.forked_us) for one in branches] == [
         (room, None, None, None),
         (first, room, "one", 1_000),
         (second, first, "two", 500),
     ]
-    assert [one.entries for one in told] == [len(site.store.entries(one.room)) for one in told]
-    assert told[0].clock_us == site.keyframe(room).now_us
+    assert [one.entries for one in branches] == [len(site.store.entries(one.room)) for one in branches]
+    assert branches[0].clock_us == site.keyframe(room).now_us
     assert [one.room for one in site.branch_trees.branches(other).branches] == [other]
 
 
@@ -151,7 +151,7 @@ def _ready(client: Make) -> tuple[Client, Client, str]:
 
 def test_only_the_person_who_branches_moves_to_the_branch(client: Make) -> None:
     first, second, room = _ready(client)
-    before, log = second.resync(), told_log(second.server, room)
+    before, log = second.resync(), exported_log(second.server, room)
     digest_before = second.ask("digest", {})
     whole = first.enter("fork", at_us=before["now_us"], command={"type": "crash", "node": "n1"}, name="n1 down")
     assert whole["room"] != room
@@ -162,14 +162,14 @@ def test_only_the_person_who_branches_moves_to_the_branch(client: Make) -> None:
     first.until(lambda: len(first.operations()) == 2)
     assert lasting(fold([second.resync()])) == lasting(fold([before]))
     assert second.ask("digest", {}) == digest_before
-    assert entries(told_log(second.server, room)) == entries(log)
+    assert entries(exported_log(second.server, room)) == entries(log)
     assert {frame["room"] for frame in second.frames} == {room}
 
 
 def test_everyone_in_the_tree_gets_new_branches_and_names(client: Make) -> None:
     first, second, _ = _ready(client)
-    stranger = client()
-    stranger.open()
+    visitor = client()
+    visitor.open()
     branch = first.enter("fork", at_us=0, running=False, name="one")["room"]
     for viewer in (first, second):
         viewer.until(lambda viewer=viewer: len(viewer.branches) == 1)
@@ -179,15 +179,15 @@ def test_everyone_in_the_tree_gets_new_branches_and_names(client: Make) -> None:
     for viewer in (first, second):
         viewer.until(lambda viewer=viewer: len(viewer.branches) == 2)
         assert viewer.branches[1] == viewer.ask("branches", {}) == answer
-    assert second.ask("rename", {"room": stranger.room, "name": "mine"})["error"] == {
+    assert second.ask("rename", {"room": visitor.room, "name": "mine"})["error"] == {
         "code": "other_branch_tree",
         "sentence": "That sandbox isn’t a branch of this one.",
         "field": "room",
         "retry_s": None,
     }
-    assert stranger.ask("rename", {"room": "nosuchroom", "name": "x"})["error"]["code"] == "unknown_room"
-    assert stranger.branches == []
-    assert stranger.ask("branches", {})["branches"][0]["name"] is None
+    assert visitor.ask("rename", {"room": "nosuchroom", "name": "x"})["error"]["code"] == "unknown_room"
+    assert visitor.branches == []
+    assert visitor.ask("branches", {})["branches"][0]["name"] is None
 
 
 def test_after_a_refused_branch_everyone_stays(client: Make) -> None:
@@ -202,27 +202,27 @@ def test_after_a_refused_branch_everyone_stays(client: Make) -> None:
 
 def test_peeking_is_not_joining(client: Make) -> None:
     first, second, room = _ready(client)
-    stranger = client()
+    visitor = client()
     for _ in range(2):
-        frame = stranger.ask("peek", {"room": room})["frame"]
+        frame = visitor.ask("peek", {"room": room})["frame"]
         assert frame["is_keyframe"]
         assert frame == first.resync()
-    own = stranger.open()
-    frames = len(stranger.frames)
+    own = visitor.open()
+    frames = len(visitor.frames)
     first.do("write", client="A", key="x", value="two")
     first.do("step")
     second.until(lambda: second.frames[-1]["seq"] == first.resync()["seq"])
-    assert {frame["room"] for frame in stranger.frames[frames:]} <= {own}
-    assert stranger.ask("peek", {"room": "nosuchroom"})["error"]["code"] == "unknown_room"
+    assert {frame["room"] for frame in visitor.frames[frames:]} <= {own}
+    assert visitor.ask("peek", {"room": "nosuchroom"})["error"]["code"] == "unknown_room"
 
 
 def test_peeking_does_not_start_the_clock(client: Make) -> None:
-    viewer, stranger = client(), client()
+    viewer, visitor = client(), client()
     room = viewer.open()
     viewer.do("set_speed", speed=1.0)
     viewer.close()
-    stranger.until(lambda: True)
-    clocks = [stranger.ask("peek", {"room": room})["frame"]["now_us"]]
-    stranger.open()
-    clocks.append(stranger.ask("peek", {"room": room})["frame"]["now_us"])
+    visitor.until(lambda: True)
+    clocks = [visitor.ask("peek", {"room": room})["frame"]["now_us"]]
+    visitor.open()
+    clocks.append(visitor.ask("peek", {"room": room})["frame"]["now_us"])
     assert clocks[1] - clocks[0] < 400_000

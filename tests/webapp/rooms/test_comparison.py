@@ -36,15 +36,15 @@ def do(site: Site, room: str, *commands: Command | Compare) -> None:
 
 def comparisons(frames: Iterable[Frame]) -> list[list[Change]]:
     """Return the changes of each comparison cluster."""
-    told: list[list[Change]] = []
+    emitted: list[list[Change]] = []
     before = None
     for frame in frames:
         if frame.comparison is not None:
             if before is None:
-                told.append([])
-            told[-1].extend(frame.comparison)
+                emitted.append([])
+            emitted[-1].extend(frame.comparison)
         before = frame.comparison
-    return told
+    return emitted
 
 
 def history(row: RoomRow, entries: list[Entry], settings: Configure | None = None) -> list[Change]:
@@ -60,12 +60,12 @@ def test_it_is_a_new_run_with_these_settings(site: Site) -> None:
     room = begun(site)
     do(site, room, Write("A", "x", "one"), Crash("n2"), Write("B", "x", "two"), Read("A", "x"))
     do(site, room, Compare(OTHERS), Write("A", "x", "three"), Restart("n2"), Gossip(), AddNode(), Read("B", "x"))
-    (told,) = comparisons(site.frames)
+    (emitted,) = comparisons(site.frames)
     row, entries = site.rooms.log(room)
     fresh = history(row, [one for one in entries if "compare" not in one.command], OTHERS)
-    assert told == fresh
-    assert told != history(row, entries)
-    assert told[0].at_us == 0
+    assert emitted == fresh
+    assert emitted != history(row, entries)
+    assert emitted[0].at_us == 0
 
 
 def test_the_first_cluster_is_not_affected(site: Site) -> None:
@@ -119,8 +119,8 @@ def test_settings_from_the_script_do_not_change_the_compared_ones(site: Site) ->
         site.rooms.submit(room, "t", Compare(Configure(w=other)))
         site.rooms.submit(room, "t", SetSpeed(1.0))
         site.pass_time(SCENARIOS[name].ends_us / 1e6)
-        told = [f.comparison for f in site.frames if f.room == room and f.comparison]
-        states = [change.fields for changes in told for change in changes if isinstance(change.fields, ClusterState)]
+        emitted = [f.comparison for f in site.frames if f.room == room and f.comparison]
+        states = [change.fields for changes in emitted for change in changes if isinstance(change.fields, ClusterState)]
         assert {state.w for state in states} == {other}
 
 
@@ -135,7 +135,7 @@ def test_a_new_comparison_replaces_the_old_one_and_null_ends_it(site: Site) -> N
     assert site.frames[-1].comparison is None
     first, second = comparisons(site.frames[count:])
     assert first[0].at_us == second[0].at_us == 0
-    assert [told[1].fields.w for told in (first, second)] == [1, 5]
+    assert [emitted[1].fields.w for emitted in (first, second)] == [1, 5]
     assert site.keyframe(room).comparison is None
     assert [frame.number for frame in site.frames] == list(range(1, len(site.frames) + 1))
 
@@ -145,11 +145,11 @@ def test_latecomers_see_its_current_state(site: Site) -> None:
     do(site, room, Write("A", "x", "one"), Compare(OTHERS), Crash("n1"), Write("B", "y", "two"))
     whole = site.keyframe(room)
     assert whole.comparison is not None
-    told = fold(
+    emitted = fold(
         [{"is_keyframe": True, "epoch": "", "number": 0, "changes": msgspec.to_builtins(comparisons(site.frames)[0])}]
     )
     seen = fold([{"is_keyframe": True, "epoch": "", "number": 0, "changes": msgspec.to_builtins(whole.comparison)}])
-    assert lasting(seen) == lasting(told)
+    assert lasting(seen) == lasting(emitted)
     assert ("verdict", "verdict") in seen
 
 
@@ -242,15 +242,15 @@ def test_the_history_of_a_log_matches_the_frames(site: Site) -> None:
     assert max(len(changes) for changes, _ in batches) <= BATCH
     assert max(len(comparison or ()) for _, comparison in batches) <= BATCH
     assert [change for changes, _ in batches for change in changes] == list(stream(row, entries))
-    told: list[list[Change]] = []
+    emitted: list[list[Change]] = []
     before = None
     for _, comparison in batches:
         if comparison is not None:
             if before is None:
-                told.append([])
-            told[-1].extend(comparison)
+                emitted.append([])
+            emitted[-1].extend(comparison)
         before = comparison
-    assert told == comparisons(site.frames)
+    assert emitted == comparisons(site.frames)
     assert batches[-1][1] is None
 
 

@@ -100,9 +100,9 @@ def test_the_command_line_reads_the_exported_log(tmp_path: Path) -> None:
     file.write_bytes(b"".join(write_log(row, [])))
     again, _ = read_log(io.BytesIO(file.read_bytes()), "room")
     assert again == row
-    told = CliRunner().invoke(main, ["run", str(file), "--json"])
-    assert told.exit_code == 0, told.output
-    kinds = {json.loads(line)["kind"] for line in told.stdout.splitlines()}
+    result = CliRunner().invoke(main, ["run", str(file), "--json"])
+    assert result.exit_code == 0, result.output
+    kinds = {json.loads(line)["kind"] for line in result.stdout.splitlines()}
     assert "operation" in kinds
     assert not kinds & {"goal", "measure", "verdict"}
     assert CliRunner().invoke(main, ["run", str(file)]).exit_code == 0
@@ -220,12 +220,12 @@ def test_many_goals_over_a_long_run_are_too_much_work(site: Site) -> None:
 
 
 def test_random_damage_is_refused_or_harmless() -> None:
-    luck, taken, refused = random.Random(5), 0, 0
+    rng, taken, refused = random.Random(5), 0, 0
     whole = text_of(OWN)
     for _ in range(600):
         text = list(whole)
-        for _ in range(luck.randint(1, 3)):
-            text[luck.randrange(1, len(text))] = luck.choice('{}[]",:0129-.xen \\\u00e9')
+        for _ in range(rng.randint(1, 3)):
+            text[rng.randrange(1, len(text))] = rng.choice('{}[]",:0129-.xen \\\u00e9')
         try:
             scenario = scenario_of("".join(text))
             replay.replay(RoomRow("room", ENGINE_VERSION, "".join(text), 1, 50_000), [])

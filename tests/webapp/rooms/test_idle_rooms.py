@@ -57,7 +57,7 @@ def test_the_clock_stops_without_viewers_and_while_paused(site: Site) -> None:
 
 
 def test_skipping_a_room_does_not_change_what_it_shows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    def told(frame: Frame) -> tuple[Us, Us | None, int, object]:
+    def summary(frame: Frame) -> tuple[Us, Us | None, int, object]:
         return frame.now_us, frame.quiet_until_us, frame.seq, frame.changes
 
     (tmp_path / "rests").mkdir()
@@ -67,5 +67,5 @@ def test_skipping_a_room_does_not_change_what_it_shows(tmp_path: Path, monkeypat
     with monkeypatch.context() as awake:
         awake.setattr(Room, "skip", lambda room: None)
         other = busy_room(never)
-    assert [told(frame) for frame in rests.frames] == [told(frame) for frame in never.frames]
+    assert [summary(frame) for frame in rests.frames] == [summary(frame) for frame in never.frames]
     assert rests.rooms.digest(room) == never.rooms.digest(other)

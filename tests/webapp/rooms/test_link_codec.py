@@ -136,19 +136,19 @@ def test_idle_time_costs_nothing(site: Site) -> None:
 
 
 def test_random_damage_is_refused_or_harmless(site: Site) -> None:
-    luck, codes = random.Random(9), set()
+    rng, codes = random.Random(9), set()
     row, entries = site.rooms.log(busy_room(site))
     whole = pack(row, entries) or ""
     plain = zlib.decompress(base64.urlsafe_b64decode(whole + "=" * (-len(whole) % 4)))
     for _ in range(150):
-        if luck.random() < 0.3:
+        if rng.random() < 0.3:
             text = list(whole)
-            text[luck.randrange(len(text))] = luck.choice("AZaz09-_=/+ é")
+            text[rng.randrange(len(text))] = rng.choice("AZaz09-_=/+ é")
             damaged = "".join(text)
         else:
             data = bytearray(plain)
-            for _ in range(luck.randint(1, 3)):
-                data[luck.randrange(len(data))] = luck.choice(b'{}[]",:0129xn\n\xff')
+            for _ in range(rng.randint(1, 3)):
+                data[rng.randrange(len(data))] = rng.choice(b'{}[]",:0129xn\n\xff')
             damaged = packed(bytes(data))
         try:
             site.sharing.unpack(damaged, "guest")

@@ -74,13 +74,13 @@ def test_a_closing_process_releases_its_rooms(tmp_path: Path) -> None:
 
 def test_a_process_notices_a_lost_room_within_a_second(two: Two) -> None:
     join(two.one, two.room)
-    kept = two.one.rooms.open("five-masters", 2)
-    join(two.one, kept)
+    retained = two.one.rooms.open("five-masters", 2)
+    join(two.one, retained)
     join(two.other, two.room)
     assert two.owner() == two.other.store.owner
     two.one.pass_time(SAVE_EVERY_S + 0.1)
     assert two.lost == [two.room]
-    assert (two.one.rooms.is_loaded(two.room), two.one.rooms.is_loaded(kept)) == (False, True)
+    assert (two.one.rooms.is_loaded(two.room), two.one.rooms.is_loaded(retained)) == (False, True)
     # Its viewers leave then, and that isn't an error.
     two.one.rooms.leave(two.room)
     two.one.pass_time(SAVE_EVERY_S + 0.1)
@@ -135,8 +135,8 @@ def test_a_stale_owner_of_an_idle_log_is_refused_too(two: Two) -> None:
 def test_reading_a_room_does_not_take_it(two: Two) -> None:
     join(two.one, two.room)
     two.one.rooms.submit(two.room, "t", Write("A", "x", "one"))
-    looked = two.other.rooms.peek(two.room)
-    assert looked.seq == 1
+    peeked = two.other.rooms.peek(two.room)
+    assert peeked.seq == 1
     two.other.rooms.log(two.room)
     two.other.sharing.copy(two.room, None, "guest")
     two.other.sharing.share(two.room, None)

@@ -47,7 +47,7 @@ for scenario in SCENARIOS:
 @pytest.fixture(scope="module")
 def digests() -> list[dict[str, str]]:
     """The digests of all scenarios from several processes."""
-    told = []
+    outputs = []
     for seed in HASH_SEEDS:
         done = subprocess.run(
             [sys.executable, "-c", DIGESTS],
@@ -57,13 +57,13 @@ def digests() -> list[dict[str, str]]:
             timeout=120,
             check=True,
         )
-        told.append(dict(line.split() for line in done.stdout.splitlines()))
-    return told
+        outputs.append(dict(line.split() for line in done.stdout.splitlines()))
+    return outputs
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_a_scenario_has_the_same_digest_in_every_process(digests: list[dict[str, str]], scenario: str) -> None:
-    found = {told[scenario] for told in digests}
+    found = {by_scenario[scenario] for by_scenario in digests}
     assert len(found) == 1
     assert len(found.pop()) == 32
 
@@ -96,10 +96,10 @@ def test_frames_have_no_gaps_and_say_when_something_happens_next(site: Site) -> 
     assert [frame.number for frame in site.frames] == list(range(1, len(site.frames) + 1))
     assert not any(frame.is_keyframe for frame in site.frames)
     for frame, following in zip(site.frames, site.frames[1:], strict=False):
-        asked = [change for change in following.changes if change.at_us > frame.now_us]
-        if frame.quiet_until_us is None or not asked:
+        later_changes = [change for change in following.changes if change.at_us > frame.now_us]
+        if frame.quiet_until_us is None or not later_changes:
             continue
-        happened_by_itself = min(change.at_us for change in asked)
+        happened_by_itself = min(change.at_us for change in later_changes)
         assert happened_by_itself >= min(frame.quiet_until_us, following.now_us)
 
 
@@ -151,7 +151,7 @@ def test_an_owner_is_refused_if_another_process_has_continued_the_log(site: Site
 
 
 @pytest.mark.parametrize(
-    ("arguments", "says"),
+    ("arguments", "expected"),
     [
         (["run", "nothing"], "neither a scenario"),
         (["run", "sleeping-node", "--until", "-1"], "--until"),
@@ -160,10 +160,12 @@ def test_an_owner_is_refused_if_another_process_has_continued_the_log(site: Site
         (["nonsense"], "No such command"),
     ],
 )
-def test_invalid_input_is_a_one_line_error_with_exit_code_2(tmp_path: Path, arguments: list[str], says: str) -> None:
+def test_invalid_input_is_a_one_line_error_with_exit_code_2(
+    tmp_path: Path, arguments: list[str], expected: str
+) -> None:
     done = shell(*arguments, data=tmp_path / "none")
     assert done.returncode == 2
-    assert says in done.stderr.splitlines()[-1]
+    assert expected in done.stderr.splitlines()[-1]
     assert "Traceback" not in done.stderr
 
 

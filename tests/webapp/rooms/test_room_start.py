@@ -94,7 +94,7 @@ def learner(lessons: Server) -> Iterator[Client]:
         yield client
 
 
-def asked(frame: dict[str, Any]) -> dict[str, Any]:
+def values_of(frame: dict[str, Any]) -> dict[str, Any]:
     return {
         change["id"]: change["fields"].get("done_us", change["fields"].get("value"))
         for change in frame["changes"]
@@ -109,12 +109,19 @@ def start(learner: Client, step: str, **more: bool) -> dict[str, Any]:
 def test_a_step_starts_with_all_earlier_steps_done(learner: Client) -> None:
     first = start(learner, "claim")
     assert (first["now_us"], first["seq"]) == (0, 0)
-    assert asked(first) == {"down": None, "written": None, "two-down": None, "failed": None, "acks": None, "early": 0}
+    assert values_of(first) == {
+        "down": None,
+        "written": None,
+        "two-down": None,
+        "failed": None,
+        "acks": None,
+        "early": 0,
+    }
     later = start(learner, "change")
     assert later["room"] != first["room"]
     assert later["now_us"] == 5_400
     assert later["pace"] == {"running": True, "speed": SPEED_DEFAULT}
-    assert asked(later) == {"down": 400, "written": 3_400, "two-down": None, "failed": None, "acks": 2, "early": 0}
+    assert values_of(later) == {"down": 400, "written": 3_400, "two-down": None, "failed": None, "acks": 2, "early": 0}
     joined = learner.ask("resync", {})
     assert joined["title"] == "A majority is enough"
     assert joined["scenario"] == "lesson-of-the-test"
@@ -174,11 +181,11 @@ def test_its_room_survives_a_restart_of_the_server(tmp_path: Path, lessons: Serv
         server.start()
         with Client(server) as learner:
             after = learner.join(str(room))
-        assert (after["now_us"], asked(after)) == (before["now_us"], asked(before))
+        assert (after["now_us"], values_of(after)) == (before["now_us"], values_of(before))
 
 
 def test_others_can_join_it(learner: Client, lessons: Server) -> None:
     room = start(learner, "change")["room"]
     with Client(lessons) as guest:
         whole = guest.join(str(room))
-        assert asked(whole)["written"] == 3_400
+        assert values_of(whole)["written"] == 3_400

@@ -27,7 +27,7 @@ def often(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(snapshots, "CHANGES_PER_SNAPSHOT", 500)
 
 
-def kept(site: Site, room: str) -> Run:
+def snapshot_of(site: Site, room: str) -> Run:
     """Return the run from its snapshot."""
     state = site.store.snapshot(room, CODE_HASH)
     assert state is not None
@@ -50,7 +50,7 @@ def test_after_a_crash_a_room_continues_from_its_snapshot(site: Site) -> None:
     for number in range(20):
         site.rooms.submit(room, "t", Write("A", "x", f"w{number}"))
         site.pass_time(0.2)
-    before = kept(site, room)
+    before = snapshot_of(site, room)
     assert before.comparison is not None
     assert 0 < before.seq < len(site.store.entries(room))
     # Don't close anything, as after a kill.
@@ -97,7 +97,7 @@ def test_a_snapshot_that_contradicts_the_log_is_ignored(site: Site) -> None:
     room = busy_room(site)
     state, entries = site.store.snapshot(room, CODE_HASH), site.store.entries(room)
     assert state is not None
-    row, run = site.store.room(room), kept(site, room)
+    row, run = site.store.room(room), snapshot_of(site, room)
     elsewhere = Entry(run.seq + 1, run.now_us - 1, "t", '{"type":"gossip"}')
     assert restored(state, site.rooms.snapshot_key, row, [*entries[: run.seq], elsewhere]) is None
     assert restored(state, site.rooms.snapshot_key, row, entries[: run.seq - 1]) is None
@@ -155,7 +155,7 @@ def test_every_copy_gets_a_snapshot(site: Site) -> None:
     played: list[int] = []
     again.rooms.yield_control = lambda: played.append(1)
     for copy in (*copies, *alone):
-        assert kept(again, copy).seq >= len(entries)
+        assert snapshot_of(again, copy).seq >= len(entries)
         again.rooms.join(copy, lambda frame: None)
     assert len(played) < len(entries)
     for copy in (*copies, *alone):

@@ -32,18 +32,18 @@ SETTINGS = UNLIMITED
 
 
 def test_the_sandbox_gets_its_initial_data(server: Server) -> None:
-    told = boot(fetch(server, "/sandbox").text)
-    assert [told[name] for name in ("room", "scenario", "seed", "run")] == [None, "five-masters", None, None]
-    assert [one["name"] for one in told["scenarios"]] == list(SCENARIOS)
-    assert set(told["scenarios"][0]) == {"name", "title", "claim", "text", "ends_us"}
-    assert "LNKD-DISK" in next(one["choices"] for one in told["settings"] if one["name"] == "latency")
-    assert told["words"]["app.name"] == "Quorumscope"
-    assert [one["name"] for one in told["settings"]] == [*Settings.__struct_fields__]
+    data = boot(fetch(server, "/sandbox").text)
+    assert [data[name] for name in ("room", "scenario", "seed", "run")] == [None, "five-masters", None, None]
+    assert [one["name"] for one in data["scenarios"]] == list(SCENARIOS)
+    assert set(data["scenarios"][0]) == {"name", "title", "claim", "text", "ends_us"}
+    assert "LNKD-DISK" in next(one["choices"] for one in data["settings"] if one["name"] == "latency")
+    assert data["words"]["app.name"] == "Quorumscope"
+    assert [one["name"] for one in data["settings"]] == [*Settings.__struct_fields__]
 
 
 def test_a_link_to_the_home_page_with_a_scenario_opens_it(server: Server) -> None:
-    told = boot(fetch(server, "/?scenario=overlap&seed=7&lang=en").text)
-    assert (told["scenario"], told["seed"]) == ("overlap", 7)
+    data = boot(fetch(server, "/?scenario=overlap&seed=7&lang=en").text)
+    assert (data["scenario"], data["seed"]) == ("overlap", 7)
 
 
 def test_every_setting_has_a_control_in_the_order_of_the_source() -> None:
@@ -65,21 +65,21 @@ def test_the_privacy_page_fits_the_settings(tmp_path: Path) -> None:
         site.close()
         return shown
 
-    told = text()
-    assert "after 180 days without a visitor" in told
-    assert "after 400 days without activity" in told
-    assert "account" not in told
-    assert "in front of this one" not in told
-    told = text(keep_classes_days=0, accounts="password", proxies=1, contact="office@school.example")
-    assert "A class stays until its owner" in told
-    assert "a hash of its password" in told
-    assert "in front of this one" in told
-    assert 'href="mailto:office@school.example"' in told
+    notice = text()
+    assert "after 180 days without a visitor" in notice
+    assert "after 400 days without activity" in notice
+    assert "account" not in notice
+    assert "in front of this one" not in notice
+    notice = text(keep_classes_days=0, accounts="password", proxies=1, contact="office@school.example")
+    assert "A class stays until its owner" in notice
+    assert "a hash of its password" in notice
+    assert "in front of this one" in notice
+    assert 'href="mailto:office@school.example"' in notice
 
 
 def test_a_scenario_has_an_address(server: Server) -> None:
-    told = boot(fetch(server, "/scenario/sleeping-node?seed=12").text)
-    assert (told["room"], told["scenario"], told["seed"]) == (None, "sleeping-node", 12)
+    data = boot(fetch(server, "/scenario/sleeping-node?seed=12").text)
+    assert (data["room"], data["scenario"], data["seed"]) == (None, "sleeping-node", 12)
 
 
 def test_a_recording_has_an_address_but_cannot_be_joined(server: Server, client: Make) -> None:
@@ -105,16 +105,16 @@ def test_a_missing_page_shows_an_error_page(server: Server, path: str) -> None:
 
 def test_an_embedded_player_gets_its_parameters(server: Server, client: Make) -> None:
     room = client().open()
-    asked = "speed=0.01&from=2.5&to=40&loop=1&view=both"
+    query = "speed=0.01&from=2.5&to=40&loop=1&view=both"
     shown = {"speed": 0.01, "from": 2.5, "to": 40, "loop": True, "view": "both"}
     for path, names in {
         f"/embed/{room}": {"room": room, "scenario": None, "run": None},
         "/embed/scenario/overlap": {"room": None, "scenario": "overlap", "run": None},
         "/embed": {"room": None, "scenario": None, "run": "packed"},
     }.items():
-        told = boot(fetch(server, f"{path}?{asked}").text)
-        assert {name: told[name] for name in names} == names
-        assert {name: told["embed"][name] for name in shown} == shown
+        data = boot(fetch(server, f"{path}?{query}").text)
+        assert {name: data[name] for name in names} == names
+        assert {name: data["embed"][name] for name in shown} == shown
     usual = boot(fetch(server, "/embed").text)["embed"]
     assert [usual[name] for name in shown] == [0.001, 0, None, False, "stage"]
     assert "can only be watched" in fetch(server, f"/embed/{room}?controls=write").text
@@ -153,9 +153,9 @@ def test_a_first_visit_is_small_and_loads_all_modules_in_parallel(server: Server
     page = fetch(server, address, accept="gzip")
     (importmap,) = re.findall(r'<script type="importmap">(.*?)</script>', page.text)
     libraries = json.loads(importmap)["imports"]
-    asked = {html.unescape(found) for found in re.findall(r'(?:href|src)="(/static/[^"]+)"', page.text)}
+    requested = {html.unescape(found) for found in re.findall(r'(?:href|src)="(/static/[^"]+)"', page.text)}
     preloaded = set(re.findall(r'rel="modulepreload" href="([^"]+)"', page.text))
-    total, left, seen = len(page.body), sorted(asked), set[str]()
+    total, left, seen = len(page.body), sorted(requested), set[str]()
     while left:
         path = left.pop()
         if path in seen:
@@ -188,13 +188,13 @@ def test_pages_have_the_words_of_all_sentences_that_the_server_picks(server: Ser
 
 def test_versioned_files_are_cached_forever_and_others_are_not(server: Server) -> None:
     (path,) = re.findall(r'href="(/static/[^"]+/css/tokens.css)"', fetch(server, "/").text)
-    kept = fetch(server, path)
-    assert kept.headers["cache-control"] == "public, max-age=31536000, immutable"
-    assert kept.headers["content-encoding"] == "br"
-    assert fetch(server, path, accept="identity").content == kept.content
+    cached = fetch(server, path)
+    assert cached.headers["cache-control"] == "public, max-age=31536000, immutable"
+    assert cached.headers["content-encoding"] == "br"
+    assert fetch(server, path, accept="identity").content == cached.content
     other = fetch(server, re.sub("/static/[^/]+", "/static/older", path))
     assert other.headers["cache-control"] == "no-cache"
-    assert other.content == kept.content
+    assert other.content == cached.content
 
 
 def test_changed_files_get_new_addresses_and_modules_are_found_by_imports(tmp_path: Path) -> None:
@@ -219,19 +219,19 @@ def test_changed_files_get_new_addresses_and_modules_are_found_by_imports(tmp_pa
 class Answering:
     """The application behind the cache of static files. It counts the requests that reach it."""
 
-    def __init__(self, kept: str) -> None:
-        self.asked: list[str] = []
-        self._kept = kept
+    def __init__(self, cached: str) -> None:
+        self.requested: list[str] = []
+        self._cached = cached
 
     def __call__(self, environ: dict, start_response: Callable) -> list[bytes]:
-        self.asked.append(environ["PATH_INFO"])
-        start_response("200 OK", [("Cache-Control", self._kept), ("ETag", str(len(self.asked)))])
+        self.requested.append(environ["PATH_INFO"])
+        start_response("200 OK", [("Cache-Control", self._cached), ("ETag", str(len(self.requested)))])
         return [environ["PATH_INFO"].encode(), b"!"]
 
 
 def got(ready: StaticCache, path: str, **headers: str) -> tuple[bytes, str]:
-    body, _, told = run_wsgi_app(ready, create_environ(path, headers=headers))
-    return b"".join(body), told["ETag"]
+    body, _, response_headers = run_wsgi_app(ready, create_environ(path, headers=headers))
+    return b"".join(body), response_headers["ETag"]
 
 
 def test_cached_files_are_served_whatever_the_spelling_of_the_path(tmp_path: Path) -> None:

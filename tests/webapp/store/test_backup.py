@@ -163,7 +163,7 @@ def test_an_incomplete_backup_is_refused_and_nothing_is_restored(whole: bytes, t
         (gzip.compress(whole + b"\n"), "there is more data after the last line"),
         (edited(whole, b'"quorumscope_backup":1', b'"quorumscope_backup":2'), "backup format 2 is not supported"),
         (edited(whole, b'"schema":"00', b'"schema":"99'), "the backup has schema 99"),
-        (edited(whole, b'"seed"', b'"luck"'), "expected the table rooms with its columns"),
+        (edited(whole, b'"seed"', b'"salt"'), "expected the table rooms with its columns"),
         (edited(whole, b'"five-masters",5', b'"five-masters","5"'), "seed must be a whole number"),
         (edited(whole, b'"five-masters",5', b'"five-masters",9223372036854775808'), "seed must be a whole number"),
         (edited(whole, b'"five-masters"', b"null"), "scenario must be text"),
@@ -173,8 +173,8 @@ def test_an_incomplete_backup_is_refused_and_nothing_is_restored(whole: bytes, t
         (edited(whole, b'"log":1', b'"log":2'), "expected {"),
         (edited(whole, b'["one",1,0', b'["one",1,0]["one",2,0'), "not a row"),
     ]
-    for packed, says in wrong:
-        with pytest.raises((BackupError, StoreFailed), match=says):
+    for packed, expected in wrong:
+        with pytest.raises((BackupError, StoreFailed), match=expected):
             read_backup(database, unpack(io.BytesIO(packed)))
     assert read_backup(database, unpack(io.BytesIO(gzip.compress(whole))))["rooms"] == 1
 
@@ -224,14 +224,14 @@ def test_a_backup_says_what_it_saved_and_replaces_a_file_only_if_forced(whole: b
         code, output = call("backup", str(existing))
         assert code == 2 and "already exists, and nothing was changed" in output and "--force" in output
     assert file.read_text() == "my thesis"
-    for name, says in (
+    for name, expected in (
         ("site", "a folder"),
         ("new/", "a folder"),
         ("site/rooms.sqlite3", "the site's database"),
         ("site/../site/rooms.sqlite3-wal", "the site's database"),
     ):
         code, output = call("backup", "--force", f"{tmp_path}/{name}")
-        assert code == 2 and f"it's {says}" in output
+        assert code == 2 and f"it's {expected}" in output
     assert call("backup", "--force", str(file))[0] == 0
     assert lines_of(gzip.decompress(file.read_bytes()))[1:] == lines_of(whole)[1:]
     assert {path.name for path in tmp_path.iterdir()} == {"backup.gz", "link", "site"}
@@ -243,10 +243,10 @@ def test_a_failed_backup_leaves_the_previous_one(whole: bytes, tmp_path: Path) -
     nothing = place.call("backup", str(tmp_path / "backup.gz"))
     assert (nothing.returncode, nothing.stderr.count(b"\n")) == (2, 1)
     assert b"there is no database" in nothing.stderr
-    for code, says in ((0, b"Restored 1 room, 0 classes, "), (2, b"this site already has rooms")):
+    for code, expected in ((0, b"Restored 1 room, 0 classes, "), (2, b"this site already has rooms")):
         done = place.call("restore", "-", given=gzip.compress(whole))
         assert (done.returncode, (done.stdout + done.stderr).count(b"\n")) == (code, 1)
-        assert says in done.stdout + done.stderr
+        assert expected in done.stdout + done.stderr
     assert place.call("backup", str(tmp_path / "backup.gz")).returncode == 0
     before = (tmp_path / "backup.gz").read_bytes()
     done = place.call("backup", str(tmp_path / "nowhere" / "backup.gz"))

@@ -111,8 +111,8 @@ def test_with_a_full_disk_commands_are_refused_until_there_is_space(disk: Any, t
             assert line.ask("command", {"command": {"type": "pause"}})["accepted"]
             if isinstance(disk, NoSpace):
                 disk.fill(server, leave=1_500_000)
-                for event, asked in (("open", {}), ("copy", {"room": name}), ("fork", {"at_us": 0})):
-                    assert line.ask(event, asked)["error"]["code"] == "disk_low"
+                for event, payload in (("open", {}), ("copy", {"room": name}), ("fork", {"at_us": 0})):
+                    assert line.ask(event, payload)["error"]["code"] == "disk_low"
                 assert line.ask("command", GOSSIP)["accepted"], "the reserve is for existing rooms"
                 assert ready(server) == (200, [])
             before = line.ask("digest", {})["seq"]

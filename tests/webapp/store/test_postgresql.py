@@ -60,19 +60,19 @@ def test_two_processes_that_compete_for_a_room_write_one_history(url: str, logs:
     accepted: list[tuple[int, str]] = []
     faults = list[BaseException]()
 
-    def goes_on() -> bool:
+    def has_recovered() -> bool:
         """Return True until both processes have owned the room, or something else failed."""
         return not faults and (len(accepted) < 90 or len({name for _, name in accepted}) < 3)
 
     def race(name: str) -> None:
         mine = SqlLogStore(Database(url))
         try:
-            while goes_on():
+            while has_recovered():
                 mine.claim("a")
                 # Read after taking the room. New entries are this process's own until the other takes it.
                 seq = len(mine.entries("a"))
                 with suppress(SeqTaken):
-                    while goes_on():
+                    while has_recovered():
                         seq += 1
                         mine.append("a", entry(seq, actor=name))
                         accepted.append((seq, name))
@@ -256,8 +256,8 @@ def test_two_processes_can_start_together_on_an_empty_database(postgres: Postgre
         assert process.stdin is not None
         process.stdin.write("now\n")
         process.stdin.flush()
-    said = [process.communicate(timeout=60)[1] for process in starting]
-    assert [process.returncode for process in starting] == [0, 0], said
+    errors = [process.communicate(timeout=60)[1] for process in starting]
+    assert [process.returncode for process in starting] == [0, 0], errors
     database = Database(url)
     with database.connect() as connection:
         assert connection.exec_driver_sql("SELECT version_num FROM alembic_version").scalars().all() == [
@@ -267,14 +267,14 @@ def test_two_processes_can_start_together_on_an_empty_database(postgres: Postgre
 
 
 @pytest.mark.parametrize(
-    ("url", "says"),
+    ("url", "expected"),
     [
         ("postgresql://user:hidden@host:port/name", "cannot be read"),
         ("postgresql://user:hidden@127.0.0.1:1/name?sslmod=require", "sslmod"),
         ("postgresql://user:hidden@127.0.0.1:1/name", "^the database cannot be reached$"),
     ],
 )
-def test_an_invalid_address_is_refused_without_showing_the_password(url: str, says: str) -> None:
-    with pytest.raises(StoreFailed, match=says) as failed:
+def test_an_invalid_address_is_refused_without_showing_the_password(url: str, expected: str) -> None:
+    with pytest.raises(StoreFailed, match=expected) as failed:
         migrate(Database(url))
     assert "hidden" not in str(failed.value)

@@ -17,7 +17,7 @@ from engine import SCENARIOS
 from engine.changes import Change
 from engine.checks import from_changes, to_json
 from engine.outcomes import Refused
-from tests.support.jobs import ENTRIES, LONG, ROW, WITHIN_S, children_of, is_there, told, wait_until
+from tests.support.jobs import ENTRIES, LONG, ROW, WITHIN_S, children_of, is_there, results_of, wait_until
 from tests.support.server import Server
 from webapp.rooms import replay
 from webapp.rooms.jobs import ExportOperations, InspectNode, PredictStaleness, StreamHistory
@@ -42,7 +42,7 @@ def as_sent(changes: Iterable[Change]) -> list[dict[str, Any]]:
 
 
 def test_a_history_ends_with_the_digest_of_the_run(pool: Pool) -> None:
-    *lines, last = told(pool, StreamHistory(ROW, ENTRIES))
+    *lines, last = results_of(pool, StreamHistory(ROW, ENTRIES))
     changes = [change for line in lines for change in line["changes"]]
     assert changes == as_sent(replay.stream(ROW, ENTRIES))
     assert {line["comparison"] for line in lines} == {None}
@@ -60,26 +60,26 @@ def test_a_history_ends_with_the_digest_of_the_run(pool: Pool) -> None:
 
 
 def test_a_history_can_stop_at_a_log_entry(pool: Pool) -> None:
-    *_, last = told(pool, StreamHistory(ROW, ENTRIES, seq=1))
+    *_, last = results_of(pool, StreamHistory(ROW, ENTRIES, seq=1))
     assert last["digest"] == replay.replay(ROW, ENTRIES[:1]).digest()
 
 
 def test_a_node_can_be_inspected_at_any_time(pool: Pool) -> None:
-    (before,) = told(pool, InspectNode(msgspec.structs.replace(ROW, clock_us=399_999), [], "n1"))
-    (after,) = told(pool, InspectNode(ROW, ENTRIES, "n1"))
+    (before,) = results_of(pool, InspectNode(msgspec.structs.replace(ROW, clock_us=399_999), [], "n1"))
+    (after,) = results_of(pool, InspectNode(ROW, ENTRIES, "n1"))
     assert (before["inspection"]["at_us"], before["inspection"]["keys"]) == (399_999, 1)
     assert (after["inspection"]["at_us"], after["inspection"]["keys"]) == (900_000, 2)
 
 
 def test_operations_are_one_line_for_the_checker(pool: Pool) -> None:
-    (line,) = told(pool, ExportOperations(ROW, ENTRIES))
+    (line,) = results_of(pool, ExportOperations(ROW, ENTRIES))
     history = msgspec.json.decode(line["history"])
     assert history["id"] == "room"
     assert [op["op"] for op in history["ops"]] == ["w", "w", "w", "r", "r"]
 
 
 def test_staleness_returns_a_map_a_curve_and_measurements(pool: Pool) -> None:
-    lines = told(pool, PredictStaleness("LNKD-DISK", 3, 1, 1, 20_000, 1, ROW, ENTRIES))
+    lines = results_of(pool, PredictStaleness("LNKD-DISK", 3, 1, 1, 20_000, 1, ROW, ENTRIES))
     progress = [line["progress"] for line in lines if "progress" in line]
     assert progress == sorted(progress)
     assert progress[-1] == 1
@@ -114,7 +114,7 @@ def _operations() -> list[dict[str, Any]]:
 def test_a_refused_job_leaves_the_process_running(pool: Pool, job: Job, code: str, field: str) -> None:
     pool.warm()
     before = pool.pids
-    *_, last = told(pool, job)
+    *_, last = results_of(pool, job)
     assert (last["error"]["code"], last["error"]["field"]) == (code, field)
     assert pool.pids == before
 
@@ -127,7 +127,7 @@ def test_a_job_stops_when_the_client_disconnects(pool: Pool) -> None:
     run.close()
     assert len(pool.pids) == 2
     assert len(pool.pids & before) == 1
-    assert told(pool, ExportOperations(ROW, ENTRIES))[-1]["done"]
+    assert results_of(pool, ExportOperations(ROW, ENTRIES))[-1]["done"]
 
 
 def test_a_crashed_process_is_an_error_and_is_replaced(pool: Pool) -> None:
@@ -140,14 +140,14 @@ def test_a_crashed_process_is_an_error_and_is_replaced(pool: Pool) -> None:
     *_, last = [msgspec.json.decode(line) for line in run]
     assert last["error"]["code"] == "internal"
     # The other process died while idle, which the pool notices when it needs it.
-    assert told(pool, ExportOperations(ROW, ENTRIES))[-1]["done"]
-    assert told(pool, ExportOperations(ROW, ENTRIES))[-1]["done"]
+    assert results_of(pool, ExportOperations(ROW, ENTRIES))[-1]["done"]
+    assert results_of(pool, ExportOperations(ROW, ENTRIES))[-1]["done"]
 
 
 def test_slow_jobs_are_stopped() -> None:
     pool = Pool(children=1, limits=JobLimits(0.5))
     try:
-        *_, last = told(pool, LONG)
+        *_, last = results_of(pool, LONG)
         assert last["error"]["code"] == "took_too_long"
         assert last["error"]["facts"] == {"seconds": "0.5"}
     finally:
@@ -159,7 +159,7 @@ def test_a_client_that_does_not_read_blocks_no_process() -> None:
     try:
         stalled = pool.run(lambda: LONG)
         next(stalled)
-        assert told(pool, InspectNode(ROW, [], "n1"))[-1]["done"]
+        assert results_of(pool, InspectNode(ROW, [], "n1"))[-1]["done"]
         (inspecting,) = pool.pids
         *_, last = [msgspec.json.decode(line) for line in stalled]
         assert last["error"]["code"] == "took_too_long"
@@ -173,7 +173,7 @@ def test_the_queue_is_limited(pool: Pool) -> None:
     for run in working:
         next(run)
     answers: list[dict[str, Any]] = []
-    waiting = threading.Thread(target=lambda: answers.extend(told(pool, ExportOperations(ROW, ENTRIES))))
+    waiting = threading.Thread(target=lambda: answers.extend(results_of(pool, ExportOperations(ROW, ENTRIES))))
     waiting.start()
     wait_until(lambda: pool.waiting == 1)
     with pytest.raises(Refused) as busy:

@@ -12,7 +12,7 @@ import psutil
 import pytest
 
 from tests.support.http_client import fetch
-from tests.support.jobs import ENTRIES, LONG, ROW, is_there, told, wait_until
+from tests.support.jobs import ENTRIES, LONG, ROW, is_there, results_of, wait_until
 from tests.support.programs import needs_linux
 from tests.support.server import Server
 from webapp.rooms.jobs import ExportOperations, InspectNode
@@ -47,13 +47,13 @@ def test_a_job_over_a_limit_is_refused_and_the_next_one_runs(
     limits: JobLimits, job: Job, code: str, facts: dict[str, object]
 ) -> None:
     with closing(Pool(children=1, limits=limits)) as pool:
-        assert told(pool, job)[-1]["error"] == {"code": code, "facts": facts, "field": None}
-        assert told(pool, CHEAP)[-1]["done"]
+        assert results_of(pool, job)[-1]["error"] == {"code": code, "facts": facts, "field": None}
+        assert results_of(pool, CHEAP)[-1]["done"]
 
 
 def test_the_server_does_not_read_a_line_of_any_length() -> None:
     with closing(Pool(children=1, limits=JobLimits(line_megabytes=1))) as pool:
-        (line,) = told(pool, ExportOperations(msgspec.structs.replace(ROW, id="x" * 1_000_000), []))
+        (line,) = results_of(pool, ExportOperations(msgspec.structs.replace(ROW, id="x" * 1_000_000), []))
         assert (line["error"]["code"], line["error"]["facts"]) == ("too_much_memory", {"megabytes": 1})
 
 

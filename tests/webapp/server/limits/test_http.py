@@ -161,15 +161,15 @@ def test_too_many_new_rooms_are_refused_and_you_stay_in_your_room(
     assert "limit is 4 in" in error["sentence"]
     assert lines[0].ask("digest", {})["accepted"]
     # The limit also applies to other ways of creating rooms.
-    for event, asked in (
+    for event, payload in (
         ("copy", {"room": made[0]}),
         ("fork", {"at_us": 0}),
         ("lesson", {"slug": "one-leader", "step": "one-write"}),
     ):
-        refusal = lines[0].ask(event, asked)["error"]
+        refusal = lines[0].ask(event, payload)["error"]
         assert refusal["code"] == "too_many_rooms", event
-    told = here.request("POST", "/classes", {"title": "One more"})
-    assert (told.status, told.error["code"]) == (429, "too_many_rooms")
+    response = here.request("POST", "/classes", {"title": "One more"})
+    assert (response.status, response.error["code"]) == (429, "too_many_rooms")
     assert network().line().ask("open", {})["accepted"]
     wait(error["retry_s"])
     assert lines[0].ask("open", {})["accepted"]
@@ -189,27 +189,27 @@ def test_each_address_has_a_limit_of_connections(server: Server, network: Callab
     lines = [here.line() for _ in range(5)]
     late = Raw(server, connect=False, header=here.header)
     here.lines.append(late)
-    told = knock(late)
-    assert told.startswith("44")
-    error = json.loads(told[2:])["data"]
+    packet = knock(late)
+    assert packet.startswith("44")
+    error = json.loads(packet[2:])["data"]
     assert (error["code"], error["retry_s"]) == ("too_many_connections", 10)
     assert "5 open pages" in error["sentence"]
     assert lines[0].ask("open", {})["accepted"]
     assert network().line().ask("open", {})["accepted"]
     lines.pop().close()
     deadline = time.monotonic() + ANSWER_WITHIN_S
-    while told.startswith("44"):
+    while packet.startswith("44"):
         assert time.monotonic() < deadline
-        told = knock(late)
+        packet = knock(late)
     assert late.ask("open", {})["accepted"]
 
 
 def knock(line: Raw) -> str:
     """Try to connect, and return the packet that accepts or refuses it."""
     line.send("40")
-    while not (told := str(line.socket.recv())).startswith(("40", "44")):
+    while not (packet := str(line.socket.recv())).startswith(("40", "44")):
         pass
-    return told
+    return packet
 
 
 def test_connections_without_a_session_count(server: Server, network: Callable[[], Network]) -> None:
@@ -247,14 +247,14 @@ def test_pages_get_an_error_page_and_programs_get_json(network: Callable[[], Net
     assert page.status == 429
     retry_s = int(page.headers["retry-after"])
     assert f"Try again in {retry_s} s" in page.text
-    told = here.request("GET", "/r/nosuchroom/history")
-    assert (told.status, told.error["code"]) == (429, "too_many_requests")
-    assert told.error["retry_s"] == int(told.headers["retry-after"])
+    response = here.request("GET", "/r/nosuchroom/history")
+    assert (response.status, response.error["code"]) == (429, "too_many_requests")
+    assert response.error["retry_s"] == int(response.headers["retry-after"])
     assert network().request("GET", "/glossary").status == 200
     # Static files and the operator's pages have no limit.
     style = page.text.partition('rel="stylesheet" href="')[2].partition('"')[0]
     assert here.request("GET", style).status == 200
-    wait(told.error["retry_s"])
+    wait(response.error["retry_s"])
     assert here.request("GET", "/glossary").status == 200
 
 
@@ -265,8 +265,8 @@ def test_a_replaced_code_does_not_use_up_the_limits_of_the_network(network: Call
     assert teacher.ask("enter", {"token": one["token"]})["accepted"]
     assert teacher.ask("class", {"command": {"type": "replace_code"}})["accepted"]
     for _ in range(12):
-        told = here.request("POST", "/classes/find", {"code": one["code"]})
-        assert (told.status, told.error["code"]) == (410, "old_code")
+        response = here.request("POST", "/classes/find", {"code": one["code"]})
+        assert (response.status, response.error["code"]) == (410, "old_code")
     assert here.request("GET", "/join").status == 200
     assert here.request("POST", "/classes/find", {"code": "222222"}).error["code"] == "unknown_code"
 
@@ -304,12 +304,12 @@ def test_join_codes_cannot_be_guessed_for_long(network: Callable[[], Network]) -
         wrong = guesser.request("POST", "/classes/find", {"code": "XXXXXX"})
         assert (wrong.status, wrong.error["code"]) == (404, "unknown_code")
     # Now even the right code is refused.
-    told = guesser.request("POST", "/classes/find", right)
-    assert (told.status, told.error["code"]) == (429, "too_many_guesses")
+    response = guesser.request("POST", "/classes/find", right)
+    assert (response.status, response.error["code"]) == (429, "too_many_guesses")
     joining = guesser.request("POST", f"/classes/{one['class_id']}/members", right | {"name": "Ada"})
     assert joining.status == 429
     assert teacher.request("POST", "/classes/find", right).status == 200
-    wait(told.error["retry_s"])
+    wait(response.error["retry_s"])
     assert guesser.request("POST", "/classes/find", right).status == 200
 
 

@@ -8,11 +8,11 @@ class CheckedStore:
     def __init__(self) -> None:
         self.now_s = 100.0
         self.fault: StoreFailed | None = None
-        self.asked = 0
+        self.checks = 0
         self.health = Health(self._ask, lambda: self.now_s)
 
     def _ask(self) -> None:
-        self.asked += 1
+        self.checks += 1
         if self.fault:
             raise self.fault
 
@@ -51,7 +51,7 @@ def test_the_store_is_checked_at_most_once_a_second() -> None:
     site = CheckedStore()
     for _ in range(1_000):
         site.after(CHECK_STORE_EVERY_S / 500)
-    assert site.asked in (2, 3)
+    assert site.checks in (2, 3)
 
 
 def test_a_stopping_server_says_so_with_its_other_faults() -> None:

@@ -54,7 +54,7 @@ class Proxy(threading.Thread):
                     connection.close()
 
 
-class UnderWay:
+class PendingRequest:
     """A request without its body yet. When this is created, the server is already reading it."""
 
     _BODY = b'{"title": "Kept"}'
@@ -73,11 +73,11 @@ class UnderWay:
 
     def answer(self) -> bytes:
         """Return the answer, or b"" if the server has stopped."""
-        told = b""
+        response = b""
         with self._socket, contextlib.suppress(ConnectionError):
             while more := self._socket.recv(4096):
-                told += more
-        return told
+                response += more
+        return response
 
 
 def test_viewers_find_their_room_unchanged(server: Server) -> None:
@@ -89,17 +89,17 @@ def test_viewers_find_their_room_unchanged(server: Server) -> None:
     watchers[0].do("write", client="A", key="x", value="kept")
     for watcher in watchers:
         watcher.until(lambda watcher=watcher: any(o["outcome"] == "ok" for o in watcher.operations()))
-    asked = UnderWay(server)
+    pending = PendingRequest(server)
     proxy = Proxy(server)
     now_us = watchers[0].resync()["now_us"]
 
     os.kill(server.pid, signal.SIGTERM)
-    server.until_it_says("stopping")
-    told = asked.finish()
+    server.wait_for_log("stopping")
+    response = pending.finish()
     assert server.end() == 0
 
     # Requests in progress got their full answer.
-    assert told.startswith(b"HTTP/1.1 200"), told
+    assert response.startswith(b"HTTP/1.1 200"), response
     # Viewers learn when to reconnect, each at another time.
     for watcher in watchers:
         assert len(watcher.again) == 1
@@ -129,9 +129,9 @@ def test_viewers_find_their_room_unchanged(server: Server) -> None:
 def test_a_second_signal_stops_the_server_immediately(server: Server) -> None:
     if not server.is_running:
         server.start()
-    asked = UnderWay(server)
+    pending = PendingRequest(server)
     os.kill(server.pid, signal.SIGTERM)
-    server.until_it_says("stopping")
+    server.wait_for_log("stopping")
     os.kill(server.pid, signal.SIGTERM)
     assert server.end() == 128 + signal.SIGTERM
-    assert asked.answer() == b""
+    assert pending.answer() == b""

@@ -135,8 +135,8 @@ def test_the_log_contains_no_personal_data(server: Server) -> None:
     rooms = _act(server, taught)
     token = taught.join(NAME + "2")
     # Guess codes until the rate limit stops it.
-    told = [call(server, "POST", "classes/find", {"code": f"{n}"}).status for n in range(9)]
-    assert 429 in told
+    statuses = [call(server, "POST", "classes/find", {"code": f"{n}"}).status for n in range(9)]
+    assert 429 in statuses
     # Another site's page tries to open a socket.
     address = server.address.replace("http://", "ws://") + f"socket.io/?EIO=4&transport=websocket&at={rooms[0]}"
     with pytest.raises(websocket.WebSocketBadStatusException):

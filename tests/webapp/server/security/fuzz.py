@@ -88,7 +88,7 @@ class Fuzz:
         for number in range(messages):
             if number % MESSAGES_OF_ONE == 0:
                 self._begin()
-            role = self.maker.luck.choice(ROLES)
+            role = self.maker.rng.choice(ROLES)
             packet = self.maker.packet(self._next())
             try:
                 self._send(role, packet)
@@ -124,7 +124,7 @@ class Fuzz:
 
     def _send(self, role: str, packet: Packet) -> None:
         sender = self._senders[role]
-        asked = self._number
+        number = self._number
         try:
             if isinstance(packet.data, bytes):
                 sender.send_binary(packet.data)
@@ -135,7 +135,7 @@ class Fuzz:
                 self._count("left")
                 self._connect(role)
             elif packet.asks:
-                self._check(sender.answer(asked))
+                self._check(sender.answer(number))
             else:
                 # Whatever it was, the server still answers the next request.
                 self._count("no event")
@@ -191,10 +191,10 @@ def memory_mb(server: Server) -> float:
 
 
 def main() -> int:
-    asked = argparse.ArgumentParser(description=__doc__)
-    asked.add_argument("--messages", type=int, default=100_000)
-    asked.add_argument("--seed", type=int, default=1)
-    options = asked.parse_args()
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--messages", type=int, default=100_000)
+    parser.add_argument("--seed", type=int, default=1)
+    options = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder, Server(Path(folder), **WITHOUT_LIMITS) as server:
         fuzz = Fuzz(server, options.seed)
         begun_s = time.monotonic()

@@ -73,9 +73,9 @@ def test_files_of_another_user_are_logged(old: Path, tmp_path: Path) -> None:
     for file in (database, backup):
         file.chmod(0o666)
         os.chown(file, 65534, 65534)
-    told = run(f"quorumscope backup - > {backup}", old, as_owner_only=True)
-    assert f"warning database_exposed file={database} mode=0666\n" in told
-    assert "quorumscope: other users of this computer can read the backup" in told
+    output = run(f"quorumscope backup - > {backup}", old, as_owner_only=True)
+    assert f"warning database_exposed file={database} mode=0666\n" in output
+    assert "quorumscope: other users of this computer can read the backup" in output
 
 
 @pytest.mark.deploy

@@ -51,8 +51,8 @@ DATA = "application/json"
 
 
 def policy(answer: Answer) -> dict[str, list[str]]:
-    told = (part.split() for part in answer.headers["content-security-policy"].split(";"))
-    return {name: allowed for name, *allowed in told}
+    directives = (part.split() for part in answer.headers["content-security-policy"].split(";"))
+    return {name: allowed for name, *allowed in directives}
 
 
 def check_policy(answer: Answer) -> html.HtmlElement:
@@ -66,8 +66,8 @@ def check_policy(answer: Answer) -> html.HtmlElement:
     for name in ("style-src", "connect-src", "frame-src", "form-action"):
         assert allowed[name] == ["'self'"]
     assert allowed["img-src"] == ["'self'", "data:", "blob:"]
-    told = " ".join(word for words in allowed.values() for word in words)
-    assert not re.search(r"unsafe|nonce|\*|http|strict", told)
+    sources = " ".join(word for words in allowed.values() for word in words)
+    assert not re.search(r"unsafe|nonce|\*|http|strict", sources)
     return page
 
 
@@ -115,14 +115,14 @@ def test_other_responses_can_load_nothing(server: Server) -> None:
 def test_every_response_has_security_headers(server: Server, known: Server) -> None:
     for path in ("", "nothing", "join/kdm4tr/qr.svg", "classes/x/report.json", "scenarios/five-masters/history"):
         for place, host in ((server, {}), (known, {"Host": HOST})):
-            told = ask(place, path, **host).headers
-            assert told["x-content-type-options"] == "nosniff"
-            assert told["referrer-policy"] == "same-origin"
-            assert told["cross-origin-opener-policy"] == "same-origin"
-            assert "microphone=()" in told["permissions-policy"]
-            assert "access-control-allow-origin" not in told
+            headers = ask(place, path, **host).headers
+            assert headers["x-content-type-options"] == "nosniff"
+            assert headers["referrer-policy"] == "same-origin"
+            assert headers["cross-origin-opener-policy"] == "same-origin"
+            assert "microphone=()" in headers["permissions-policy"]
+            assert "access-control-allow-origin" not in headers
             # Only if the site's address is known and uses https.
-            assert ("strict-transport-security" in told) == (place is known)
+            assert ("strict-transport-security" in headers) == (place is known)
 
 
 @pytest.mark.parametrize(("site", "secure"), [(None, False), ("http://quorum.example.org", False), (SITE, True)])

@@ -66,8 +66,10 @@ def test_every_response_matches_the_openapi_document(endpoint: Endpoint, server:
 
 def test_the_document_has_every_endpoint_that_is_not_a_page(tmp_path: Path) -> None:
     app, _ = create_app(ServerSettings(data_dir=tmp_path), "threading")
-    told = {(endpoint.method.upper(), endpoint.path) for endpoint in ENDPOINTS}
+    described = {(endpoint.method.upper(), endpoint.path) for endpoint in ENDPOINTS}
     there = {(method, rule.rule) for rule in app.url_map.iter_rules() for method in rule.methods or ()}
-    assert told <= there
+    assert described <= there
     rules = [rule for rule in app.url_map.iter_rules() if "account" not in rule.rule]
-    assert {(method, rule.rule) for rule in rules for method in (rule.methods or set()) & {"POST", "DELETE"}} <= told
+    assert {
+        (method, rule.rule) for rule in rules for method in (rule.methods or set()) & {"POST", "DELETE"}
+    } <= described

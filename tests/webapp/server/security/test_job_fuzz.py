@@ -37,8 +37,8 @@ ODD_TEXTS = [*(odd.decode() for odd in ODD if len(odd) < 500), "nil", "#{1}", "1
 def settings(maker: Maker) -> dict[str, Any]:
     """Return a few settings, because many would almost always conflict."""
     # Any text has the type of a strategy, but random ones would all be refused before the job starts.
-    made = maker.valid(type_info(Configure)) | {"strategy": maker.luck.choice(list(PROTOCOLS))}
-    return {name: one for name, one in made.items() if name != "type" and one is not None and maker.luck.random() < 0.3}
+    made = maker.valid(type_info(Configure)) | {"strategy": maker.rng.choice(list(PROTOCOLS))}
+    return {name: one for name, one in made.items() if name != "type" and one is not None and maker.rng.random() < 0.3}
 
 
 def search(maker: Maker) -> Job:
@@ -52,33 +52,33 @@ def promise(maker: Maker) -> Job:
 
 
 def attack(maker: Maker) -> Job:
-    space = msgspec.to_builtins(maker.luck.choice(BREAK).space)
+    space = msgspec.to_builtins(maker.rng.choice(BREAK).space)
     space["settings"] |= settings(maker)
-    space |= {name: one for name, one in maker.valid(type_info(SearchSpace)).items() if maker.luck.random() < 0.3}
-    fault = InjectedFault(maker.luck.choice(space["faults"] or ["loss"]), maker.luck.choice(("n1", "m1", "m4")), 0)
-    return PlayAttack(msgspec.convert(space, SearchSpace), (fault,) * maker.luck.randrange(2))
+    space |= {name: one for name, one in maker.valid(type_info(SearchSpace)).items() if maker.rng.random() < 0.3}
+    fault = InjectedFault(maker.rng.choice(space["faults"] or ["loss"]), maker.rng.choice(("n1", "m1", "m4")), 0)
+    return PlayAttack(msgspec.convert(space, SearchSpace), (fault,) * maker.rng.randrange(2))
 
 
 def design(maker: Maker) -> Job:
-    challenge = maker.luck.choice(BUILD)
-    return AssessDesign(challenge.slug, {name: maker.luck.choice(of)[0] for name, of in challenge.prices.items()})
+    challenge = maker.rng.choice(BUILD)
+    return AssessDesign(challenge.slug, {name: maker.rng.choice(of)[0] for name, of in challenge.prices.items()})
 
 
 def embedded(maker: Maker) -> Job:
-    luck = maker.luck
+    rng = maker.rng
     pairs = " ".join(f"{name}={json.dumps(value)}" for name, value in settings(maker).items())
-    options = {"scenario": luck.choice(list(SCENARIOS)), "to": "10", "settings": pairs}
-    if luck.random() < 0.3:
-        options |= {"task": "Try it", "goal": f"operation {luck.choice(('value', 'round'))}={luck.choice(ODD_TEXTS)}"}
+    options = {"scenario": rng.choice(list(SCENARIOS)), "to": "10", "settings": pairs}
+    if rng.random() < 0.3:
+        options |= {"task": "Try it", "goal": f"operation {rng.choice(('value', 'round'))}={rng.choice(ODD_TEXTS)}"}
     maker.known["message"] = ["m1", "m2"]
-    commands = [msgspec.to_builtins(READ), maker.valid(type_info(luck.choice((Command, Mishandle))))]
-    moves = [{"at_us": 0, "command": command} for command in commands[: luck.randrange(3)]]
+    commands = [msgspec.to_builtins(READ), maker.valid(type_info(rng.choice((Command, Mishandle))))]
+    moves = [{"at_us": 0, "command": command} for command in commands[: rng.randrange(3)]]
     return msgspec.convert({"request": {"options": options, "moves": moves}}, StreamEmbed)
 
 
 def history(maker: Maker) -> Job:
-    words = re.findall(r":?\w+|\W", maker.luck.choice(HISTORIES))
-    words[maker.luck.randrange(len(words))] = maker.luck.choice(ODD_TEXTS)
+    words = re.findall(r":?\w+|\W", maker.rng.choice(HISTORIES))
+    words[maker.rng.randrange(len(words))] = maker.rng.choice(ODD_TEXTS)
     return CheckHistories("".join(words))
 
 

@@ -79,14 +79,14 @@ def test_pages_of_other_sites_cannot_continue_a_connection(server: Server) -> No
 
 
 def test_a_site_with_an_address_accepts_only_its_own_origin(known: Server) -> None:
-    said = {"Host": HOST, "X_Forwarded_Proto": "https"}
+    forwarded = {"Host": HOST, "X_Forwarded_Proto": "https"}
     for headers in foreign_of(SITE):
-        assert shake_hands(known, **(said | headers)) == 403, headers
-        assert ask(known, POLLING, **(said | headers)).status == 403, headers
+        assert shake_hands(known, **(forwarded | headers)) == 403, headers
+        assert ask(known, POLLING, **(forwarded | headers)).status == 403, headers
     for origin in (own_of(known), SITE.replace("https", "http"), f"{SITE}:8000"):
-        assert shake_hands(known, **said, Origin=origin) == 403, origin
-    assert shake_hands(known, **said, Origin=SITE) == 101
-    assert shake_hands(known, **said) == 101
+        assert shake_hands(known, **forwarded, Origin=origin) == 403, origin
+    assert shake_hands(known, **forwarded, Origin=SITE) == 101
+    assert shake_hands(known, **forwarded) == 101
 
 
 def changes(server: Server, **headers: str) -> int:
@@ -154,8 +154,8 @@ def test_a_site_with_an_address_refuses_other_hosts(known: Server) -> None:
 
 @pytest.mark.parametrize("proto", ["http", "https", "javascript"])
 def test_the_qr_code_leads_to_the_site(server: Server, known: Server, proto: str) -> None:
-    said = {"X_Forwarded_Proto": proto, "X_Forwarded_Host": "evil.example", "X_Forwarded_Prefix": "/evil"}
+    forwarded = {"X_Forwarded_Proto": proto, "X_Forwarded_Host": "evil.example", "X_Forwarded_Prefix": "/evil"}
     title: Callable[[str], list[str]] = lambda svg: re.findall(r"<title>(.*?)</title>", svg)  # noqa: E731
-    assert title(ask(known, "join/kdm-4tr/qr.svg", Host=HOST, **said).text) == [f"{SITE}/join/KDM4TR"]
+    assert title(ask(known, "join/kdm-4tr/qr.svg", Host=HOST, **forwarded).text) == [f"{SITE}/join/KDM4TR"]
     # Without a configured proxy, these headers come from the client and are ignored.
-    assert title(ask(server, "join/kdm-4tr/qr.svg", **said).text) == [f"{server.address}join/KDM4TR"]
+    assert title(ask(server, "join/kdm-4tr/qr.svg", **forwarded).text) == [f"{server.address}join/KDM4TR"]

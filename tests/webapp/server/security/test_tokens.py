@@ -51,8 +51,8 @@ def payload(token: str) -> Any:
     return json.loads(base64.urlsafe_b64decode(text + "=" * (-len(text) % 4)))
 
 
-def with_payload(token: str, told: Any) -> str:
-    text = base64.urlsafe_b64encode(json.dumps(told, separators=(",", ":")).encode()).decode().rstrip("=")
+def with_payload(token: str, claims: Any) -> str:
+    text = base64.urlsafe_b64encode(json.dumps(claims, separators=(",", ":")).encode()).decode().rstrip("=")
     return f"{text}.{token.rpartition('.')[2]}"
 
 
@@ -61,9 +61,15 @@ def forged(school: School) -> Iterator[str]:
     tokens, here = school.tokens, school.one.id
     student, owner = tokens["student"], tokens["owner"]
     # Change a student's token into that of another student, an assistant, the owner, or a member of another class.
-    for told in ([here, "m", "m3"], [here, "o", 0], [here, "a", 1], [school.other.id, "m", "m1"], [here, "m", "owner"]):
-        assert told != payload(student)
-        yield with_payload(student, told)
+    for claims in (
+        [here, "m", "m3"],
+        [here, "o", 0],
+        [here, "a", 1],
+        [school.other.id, "m", "m1"],
+        [here, "m", "owner"],
+    ):
+        assert claims != payload(student)
+        yield with_payload(student, claims)
     yield with_payload(tokens["assistant"], [here, "a", 0])
     yield with_payload(tokens["viewer"], [here, "o", 0])
     # Combine one token's payload with another's signature.
@@ -166,6 +172,6 @@ def test_tokens_are_never_stored(server: Server, school: School) -> None:
         call(server, "POST", "classes/mine", {"tokens": [token], "more": 1})
     assert not [token for token in secrets if token in server.errors]
     # The database says who is in which class, but has no tokens. The server computes them each time.
-    kept = b"".join(path.read_bytes() for path in Path(server.data_dir).iterdir() if path.is_file())
-    assert kept
-    assert not [token for token in secrets if token.rpartition(".")[2].encode() in kept]
+    stored = b"".join(path.read_bytes() for path in Path(server.data_dir).iterdir() if path.is_file())
+    assert stored
+    assert not [token for token in secrets if token.rpartition(".")[2].encode() in stored]

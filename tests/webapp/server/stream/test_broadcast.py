@@ -38,7 +38,7 @@ class Line:
 
     def read(self) -> tuple[list[int], list[int]]:
         """Return the numbers of the frames, and the last number before each request for the viewer's position."""
-        frames, asked = [], []
+        frames, seen_requests = [], []
         for _ in range(self.queue.qsize()):
             event, value = json.loads(self.queue.get().data[1:])
             if event == "frame":
@@ -46,8 +46,8 @@ class Line:
                 frames.append(self.last)
             else:
                 assert event == "request_seen"
-                asked.append(self.last)
-        return frames, asked
+                seen_requests.append(self.last)
+        return frames, seen_requests
 
 
 def frame(number: int, is_keyframe: bool = False, weight: int = 0) -> Frame:
@@ -69,17 +69,17 @@ def test_a_viewer_who_does_not_read_has_a_limited_backlog_and_later_gets_a_keyfr
     got = []
     for number in range(1, 3 * BACKLOG_FRAMES):
         feeds.publish(frame(number))
-        frames, asked = other.read()
+        frames, seen_requests = other.read()
         got += frames
-        assert not any(feeds.seen(quick, "epoch", far) for far in asked)
+        assert not any(feeds.seen(quick, "epoch", far) for far in seen_requests)
     assert got == list(range(3 * BACKLOG_FRAMES))
-    read, asked = its.read()
+    read, seen_requests = its.read()
     assert read == list(range(BACKLOG_FRAMES + 1))
     assert (metrics.registry.get_sample_value("quorumscope_fell_behind_total"), feeds.behind) == (1, 1)
     # A viewer can't have read frames that weren't sent.
     assert not feeds.seen(slow, "epoch", 3 * BACKLOG_FRAMES)
     # It has read only some of them, or reports a position from before the room was reloaded.
-    assert [feeds.seen(slow, "epoch", far) for far in asked] == [False] * (len(asked) - 1) + [True]
+    assert [feeds.seen(slow, "epoch", far) for far in seen_requests] == [False] * (len(seen_requests) - 1) + [True]
     assert not feeds.seen(slow, "other", read[-1])
     feeds.join(slow, frame(500, is_keyframe=True))
     assert feeds.behind == 0
@@ -92,10 +92,10 @@ def test_large_frames_count_toward_the_backlog_but_one_is_always_sent() -> None:
     slow, its = watching(feeds, "slow")
     for number in range(1, 6):
         feeds.publish(frame(number, weight=BACKLOG_BYTES * 2 // 3))
-    read, asked = its.read()
+    read, seen_requests = its.read()
     assert read == [0, 1]
     # However few frames it got, the server asks again, so the viewer can catch up.
-    assert asked[-1] == 1
+    assert seen_requests[-1] == 1
     assert feeds.seen(slow, slow.epoch, 1)
     feeds.join(slow, frame(5, is_keyframe=True))
     feeds.publish(frame(6, weight=BACKLOG_BYTES * 2))
@@ -117,9 +117,9 @@ def test_viewers_who_join_together_are_asked_at_different_times() -> None:
     people = [watching(feeds, str(number)) for number in range(100)]
     for number in range(1, POLL_FRAMES + 2):
         feeds.publish(frame(number))
-    asked = [its.read()[1] for _, its in people]
-    assert {len(times) for times in asked} == {1}
-    assert max(Counter(time for [time] in asked).values()) <= 100 // 7
+    seen_requests = [its.read()[1] for _, its in people]
+    assert {len(times) for times in seen_requests} == {1}
+    assert max(Counter(time for [time] in seen_requests).values()) <= 100 // 7
 
 
 def test_viewers_who_left_get_no_more_frames() -> None:
@@ -154,10 +154,10 @@ def measured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
 
 
 def metric(server: Server, name: str) -> float:
-    with urllib.request.urlopen(f"{server.address}metrics") as told:
+    with urllib.request.urlopen(f"{server.address}metrics") as response:
         return sum(
             float(line.rpartition(" ")[2])
-            for line in told.read().decode().splitlines()
+            for line in response.read().decode().splitlines()
             if line.startswith((f"{name} ", f"{name}{{"))
         )
 
@@ -202,18 +202,18 @@ def test_only_the_viewer_who_stops_reading_falls_behind(measured: Server) -> Non
         fell = metric(measured, "quorumscope_fell_behind_total")
         count = len(other.frames)
         # One viewer reads nothing. The other still gets every frame.
-        for wanted in range(count, count + 2 * BACKLOG_FRAMES + 25, 25):
-            other.until(lambda wanted=wanted: len(other.frames) > wanted, 60)
+        for target in range(count, count + 2 * BACKLOG_FRAMES + 25, 25):
+            other.until(lambda target=target: len(other.frames) > target, 60)
             # Without pongs, the server would close the connection after 20 s. On a busy machine, this takes longer.
             slow.send("3")
         other.world()
         assert metric(measured, "quorumscope_fell_behind_total") >= fell + 1
         frames = drained(slow)
-        numbers = [told["number"] for told in frames]
+        numbers = [received["number"] for received in frames]
         assert numbers == list(range(numbers[0], numbers[0] + len(numbers)))
         assert len(numbers) <= BACKLOG_FRAMES + 1
         slow.send("42" + json.dumps(["seen", {"epoch": frames[-1]["epoch"], "number": numbers[-1]}]))
-        found = next(told for told in frames_of(slow) if told["number"] > numbers[-1])
+        found = next(received for received in frames_of(slow) if received["number"] > numbers[-1])
         assert found["is_keyframe"]
         assert found["number"] > numbers[-1] + BACKLOG_FRAMES // 2
 

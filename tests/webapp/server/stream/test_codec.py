@@ -23,7 +23,7 @@ def left_to_collections() -> Iterator[list[int]]:
     """Record how many nested calls are left when garbage collection starts, because finalizers run there."""
     left: list[int] = []
 
-    def heed(phase: str, _told: dict[str, int]) -> None:
+    def heed(phase: str, _info: dict[str, int]) -> None:
         if phase == "start":
             left.append(depth_left())
 

@@ -25,7 +25,7 @@ def on_gevent() -> Iterator[None]:
 
 
 def test_the_server_runs_on_gevent(server: Server) -> None:
-    server.until_it_says("async_mode=gevent")
+    server.wait_for_log("async_mode=gevent")
 
 
 def test_a_long_message_gets_an_answer(server: Server) -> None:

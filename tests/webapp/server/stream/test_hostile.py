@@ -15,7 +15,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from tests.support.clients import Client, Raw, lasting
-from tests.support.fixtures import entries, told_log
+from tests.support.fixtures import entries, exported_log
 from tests.support.server import UNLIMITED, Server
 from webapp.app import ALL_REFUSALS, REQUESTS
 
@@ -224,17 +224,17 @@ def bystander(server: Server) -> Iterator[Client]:
         viewer.do("pause")
         viewer.do("write", client="A", key="x", value="1")
         viewer.do("crash", node="n2")
-        before, world = entries(told_log(server, room)), lasting(viewer.world())
+        before, world = entries(exported_log(server, room)), lasting(viewer.world())
         count = len(viewer.resync()["changes"]), len(viewer.frames)
         yield viewer
         assert server.is_running
         assert "Traceback" not in server.errors
-        assert entries(told_log(server, room)) == before
+        assert entries(exported_log(server, room)) == before
         assert len(viewer.frames) == count[1]
         assert viewer.errors == []
         assert lasting(viewer.world()) == world
         viewer.do("step")
-        assert len(entries(told_log(server, room))) == len(before) + 1
+        assert len(entries(exported_log(server, room))) == len(before) + 1
 
 
 @pytest.mark.parametrize("event", EVENTS)
@@ -247,7 +247,7 @@ def test_invalid_arguments_for_every_event(server: Server, event: str, in_a_room
         for arguments in _arguments(event):
             _check_refusal(socket.ask_raw(f'["{event}"{arguments}]'), f"{event}{arguments[:120]}")
         if room:
-            assert len(entries(told_log(server, room))) == 1
+            assert len(entries(exported_log(server, room))) == 1
             assert socket.ask("resync", {})["room"] == room, "it is still in its room"
             assert socket.ask("command", {"command": {"type": "run"}})["seq"] == 2
         else:
@@ -380,7 +380,7 @@ def test_invalid_packets_get_an_error(server: Server) -> None:
             _check_error(error, text[:80])
             assert error["code"] == "malformed", text[:80]
             assert socket.ask("resync", {})["room"] == room, text[:80]
-        assert entries(told_log(server, room)) == []
+        assert entries(exported_log(server, room)) == []
 
 
 @pytest.mark.parametrize(
@@ -537,18 +537,18 @@ def test_random_json(server: Server) -> None:
 
         send()
         assert accepted > 0
-        assert len(entries(told_log(server, room))) == accepted
+        assert len(entries(exported_log(server, room))) == accepted
 
 
 def test_random_damage_to_packets(server: Server) -> None:
-    luck = random.Random(5)
+    rng = random.Random(5)
     with Raw(server) as socket:
         room = socket.ask("open", {})["room"]
         whole = '42["command",{"command":{"type":"crash","node":"n9"}}]'
         for _ in range(300):
             text = list(whole)
-            for _ in range(luck.randint(1, 4)):
-                text[luck.randrange(2, len(text))] = luck.choice('[]{}",:\\0 é🙂\u0000-/')
+            for _ in range(rng.randint(1, 4)):
+                text[rng.randrange(2, len(text))] = rng.choice('[]{}",:\\0 é🙂\u0000-/')
             socket.send("".join(text))
         assert socket.ask("resync", {})["room"] == room
-        assert entries(told_log(server, room)) == []
+        assert entries(exported_log(server, room)) == []

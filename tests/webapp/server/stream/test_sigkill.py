@@ -15,7 +15,7 @@ import pytest
 import websocket
 
 from tests.support.clients import Client, Raw, fold, lasting
-from tests.support.fixtures import entries, export, told_log
+from tests.support.fixtures import entries, export, exported_log
 from tests.support.server import CONSOLE, Server
 from webapp.rooms.commands import RoomCommand
 
@@ -25,26 +25,26 @@ SEED = 20_261_124
 ACCEPTED_WITHIN_S = 120.0
 
 
-def _commands(luck: random.Random) -> Iterator[dict[str, Any]]:
+def _commands(rng: random.Random) -> Iterator[dict[str, Any]]:
     """Yield commands of all kinds. Most of them are accepted in any state."""
     while True:
-        node, client, key = f"n{luck.randint(1, 5)}", luck.choice("AB"), luck.choice("xyz")
-        yield luck.choice(
+        node, client, key = f"n{rng.randint(1, 5)}", rng.choice("AB"), rng.choice("xyz")
+        yield rng.choice(
             [
-                {"type": "write", "client": client, "key": key, "value": f"v{luck.randint(0, 999)}"},
+                {"type": "write", "client": client, "key": key, "value": f"v{rng.randint(0, 999)}"},
                 {"type": "write", "client": client, "key": key, "value": "Grüße, 世界 \"'\\ 🙂"},
                 {"type": "read", "client": client, "key": key},
                 {"type": "crash", "node": node},
                 {"type": "restart", "node": node},
                 {"type": "gossip"},
                 {"type": "gossip", "node": node},
-                {"type": "configure", "w": luck.randint(1, 5), "r": luck.randint(1, 5)},
-                {"type": "configure", "timeout_us": luck.randint(1_000, 200_000)},
+                {"type": "configure", "w": rng.randint(1, 5), "r": rng.randint(1, 5)},
+                {"type": "configure", "timeout_us": rng.randint(1_000, 200_000)},
                 {"type": "run"},
                 {"type": "pause"},
                 {"type": "step"},
-                {"type": "set_speed", "speed": luck.choice([0.001, 0.1, 1.0])},
-                {"type": "compare", "settings": luck.choice([None, {"w": luck.randint(1, 5)}])},
+                {"type": "set_speed", "speed": rng.choice([0.001, 0.1, 1.0])},
+                {"type": "compare", "settings": rng.choice([None, {"w": rng.randint(1, 5)}])},
             ]
         )
 
@@ -52,10 +52,10 @@ def _commands(luck: random.Random) -> Iterator[dict[str, Any]]:
 class _Stream(threading.Thread):
     """Send commands one after another until the connection breaks."""
 
-    def __init__(self, socket: Raw, luck: random.Random) -> None:
+    def __init__(self, socket: Raw, rng: random.Random) -> None:
         super().__init__(daemon=True)
         self.accepted: list[tuple[int, int, dict[str, Any]]] = []
-        self._socket, self._luck = socket, luck
+        self._socket, self._rng = socket, rng
 
     def wait_for(self, count: int) -> None:
         deadline = time.monotonic() + ACCEPTED_WITHIN_S
@@ -65,7 +65,7 @@ class _Stream(threading.Thread):
 
     def run(self) -> None:
         with suppress(websocket.WebSocketException, OSError):
-            for command in _commands(self._luck):
+            for command in _commands(self._rng):
                 answer = self._socket.ask("command", {"command": command})
                 if answer["accepted"]:
                     self.accepted.append((answer["seq"], answer["at_us"], command))
@@ -105,7 +105,7 @@ def server(tmp_path: Path) -> Iterator[Server]:
 
 @pytest.mark.parametrize("kills", [3, pytest.param(100, marks=pytest.mark.long)])
 def test_no_accepted_command_is_lost(server: Server, kills: int) -> None:
-    luck = random.Random(SEED)
+    rng = random.Random(SEED)
     accepted: list[tuple[int, int, dict[str, Any]]] = []
     room = ""
     for kill in range(1, kills + 1):
@@ -113,9 +113,9 @@ def test_no_accepted_command_is_lost(server: Server, kills: int) -> None:
             joined = socket.ask("join", {"room": room}) if room else socket.ask("open", {"seed": SEED})
             assert joined["accepted"], joined
             room = joined["room"]
-            stream = _Stream(socket, luck)
+            stream = _Stream(socket, rng)
             stream.start()
-            after_s = luck.uniform(0.05, 0.4)
+            after_s = rng.uniform(0.05, 0.4)
             time.sleep(after_s)
             stream.wait_for(LEAST)
             server.kill()
@@ -126,7 +126,7 @@ def test_no_accepted_command_is_lost(server: Server, kills: int) -> None:
         server.start()
         _check_database(server)
         if kill % 3:
-            exported = told_log(server, room)
+            exported = exported_log(server, room)
         else:
             # The server has replayed the log after each kill. Otherwise it couldn't be joined.
             exported = export(server, room)

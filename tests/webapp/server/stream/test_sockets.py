@@ -14,7 +14,7 @@ import pytest
 import websocket
 
 from tests.support.clients import Client, Raw, fold, lasting
-from tests.support.fixtures import entries, serve, told_log
+from tests.support.fixtures import entries, exported_log, serve
 from tests.support.server import Server
 
 Make = Callable[..., Client]
@@ -64,7 +64,7 @@ def test_a_write_is_accepted_and_shown_until_it_is_ok(client: Make) -> None:
     _wait_for_ok(viewer)  # this also checks that the frames have no gap
     (operation,) = viewer.operations()
     assert operation["value"] == "hello"
-    assert sum(told["reply_kind"] == "ack" for told in operation["answers"]) >= operation["needed"] == 3
+    assert sum(reply["reply_kind"] == "ack" for reply in operation["answers"]) >= operation["needed"] == 3
     assert {f["room"] for f in viewer.frames} == {viewer.room}
 
 
@@ -99,17 +99,17 @@ def test_two_viewers_of_a_room_see_the_same_in_the_same_order(client: Make) -> N
     for viewer in (first, second):
         viewer.until(lambda viewer=viewer: not viewer.frames[-1]["pace"]["running"])
     joined = next(f for f in second.frames if f["is_keyframe"])
-    told = [
+    received = [
         [f for f in viewer.frames if not f["is_keyframe"] and f["number"] > joined["number"]]
         for viewer in (first, second)
     ]
-    assert told[0] == told[1] != []
+    assert received[0] == received[1] != []
     seqs = [entry["seq"] for entry in entries(log_of(first))]
     assert seqs == [1, 2, 3, 4, 5, 6]
 
 
 def log_of(viewer: Client) -> bytes:
-    return told_log(viewer.server, viewer.room)
+    return exported_log(viewer.server, viewer.room)
 
 
 def test_both_viewers_are_named_in_the_log(client: Make) -> None:
@@ -147,7 +147,7 @@ def test_after_changing_rooms_no_frames_come_from_the_old_one(client: Make) -> N
     mover.do("pause")
     mover.until(lambda: not mover.frames[-1]["pace"]["running"])
     assert {f["room"] for f in mover.frames[count:]} == {new}
-    assert [e["command"]["type"] for e in entries(told_log(mover.server, old))] == ["crash"]
+    assert [e["command"]["type"] for e in entries(exported_log(mover.server, old))] == ["crash"]
 
 
 def test_a_latecomer_sees_the_same_as_the_first_viewer(client: Make) -> None:
