@@ -225,7 +225,7 @@ def test_the_catalog_has_exactly_the_messages_that_are_used() -> None:
     scripts = "\n".join(path.read_text() for path in SCRIPTS)
     templates = "\n".join(path.read_text() for path in (ROOT / "templates").rglob("*.html"))
     python = "\n".join(path.read_text() for path in PYTHON)
-    in_templates = re.findall(r"(?:words\[|\bsay\()'([\w.]+)'[\],)]", templates)
+    in_templates = re.findall(r"(?:words\[|\bt\()'([\w.]+)'[\],)]", templates)
     used = set(in_templates)
     used |= set(re.findall(r'"((?:\w+\.)+\w+)"', scripts + python)) & set(words)
     for literal in [*re.findall(r'\bt\("([\w.]+)"', scripts), *in_templates]:

@@ -55,7 +55,7 @@ steps:
       - {id: leader-down, kind: node, where: {id: n1, status: down}, together: true, after: promised}
       - {id: back, kind: node, where: {id: [n2, n3], status: up}, together: true, at_least: 2, after: leader-down}
       - {id: replaced, kind: node, where: {id: n2, role: leader, status: up}, together: true, after: back}
-      - {id: asked, kind: operation, where: {type: read, client: B, outcome: pending}, after: replaced}
+      - {id: invoked, kind: operation, where: {type: read, client: B, outcome: pending}, after: replaced}
     near:
       - {id: back-early, kind: node, where: {id: [n2, n3], status: up}, after: promised, until: leader-down,
          example: [{command: {type: restart, node: n2}}]}
@@ -69,7 +69,7 @@ steps:
       - {at_ms: 1, task: back, command: {type: restart, node: n2}}
       - {at_ms: 1, task: back, command: {type: restart, node: n3}}
       - {at_ms: 4, task: replaced, command: {type: promote, node: n2}}
-      - {at_ms: 7, task: asked, command: {type: read, client: B, key: x}}
+      - {at_ms: 7, task: invoked, command: {type: read, client: B, key: x}}
     lasts_ms: 7
     stops: true
 
@@ -98,7 +98,7 @@ steps:
       - {id: safe, kind: operation, where: {type: write, client: A, value: fig, outcome: ok}, after: w-two}
       - {id: next-down, kind: node, where: {id: n2, status: down}, together: true, after: safe}
       - {id: heir, kind: node, where: {id: n3, role: leader, status: up}, together: true, after: next-down}
-      - {id: kept, kind: operation, where: {type: read, client: B, outcome: ok, value: fig}, after: heir}
+      - {id: survived, kind: operation, where: {type: read, client: B, outcome: ok, value: fig}, after: heir}
     near:
       - {id: w-three, kind: cluster, where: {w: 3}, together: true, until: safe,
          example: [{command: {type: configure, w: 3}}]}
@@ -111,17 +111,17 @@ steps:
       - {at_ms: 1, task: safe, command: {type: write, client: A, key: x, value: fig}}
       - {at_ms: 8, task: next-down, command: {type: crash, node: n2}}
       - {at_ms: 9, task: heir, command: {type: promote, node: n3}}
-      - {at_ms: 11, task: kept, command: {type: read, client: B, key: x}}
+      - {at_ms: 11, task: survived, command: {type: read, client: B, key: x}}
     lasts_ms: 16
 
   - id: price
     kind: do
     tasks:
-      - {id: no-ok, kind: operation, where: {type: write, client: B, value: grape, outcome: fail}, after: kept}
+      - {id: no-ok, kind: operation, where: {type: write, client: B, value: grape, outcome: fail}, after: survived}
     numbers:
       - {id: have-it, kind: coordination, where: {type: write, outcome: ok}, after: w-two, until: safe, what: last, of: acks, is: 2}
     near:
-      - {id: company, kind: node, where: {id: [n1, n2], status: up}, together: true, after: kept, until: no-ok,
+      - {id: company, kind: node, where: {id: [n1, n2], status: up}, together: true, after: survived, until: no-ok,
          example: [{command: {type: restart, node: n2}}]}
     script:
       - {at_ms: 0, task: no-ok, command: {type: write, client: B, key: x, value: grape}}

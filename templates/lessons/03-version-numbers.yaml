@@ -35,18 +35,18 @@ steps:
     kind: do
     tasks:
       - {id: back, kind: node, where: {status: up}, together: true, at_least: 3, after: pear}
-      - {id: asked, kind: operation, where: {type: read, client: B, outcome: pending}, after: back}
+      - {id: invoked, kind: operation, where: {type: read, client: B, outcome: pending}, after: back}
     near:
       - {id: still-down, kind: operation, where: {type: read}, after: pear, until: back,
          example: [{command: {type: read, client: B, key: x}}]}
-      - {id: ada-reads, kind: operation, where: {type: read, client: A}, after: back, until: asked,
+      - {id: ada-reads, kind: operation, where: {type: read, client: A}, after: back, until: invoked,
          example: [{command: {type: restart, node: n1}},
                    {command: {type: restart, node: n2}},
                    {at_ms: 1, command: {type: read, client: A, key: x}}]}
     script:
       - {at_ms: 0, task: back, command: {type: restart, node: n1}}
       - {at_ms: 0, task: back, command: {type: restart, node: n2}}
-      - {at_ms: 1, task: asked, command: {type: read, client: B, key: x}}
+      - {at_ms: 1, task: invoked, command: {type: read, client: B, key: x}}
     lasts_ms: 1
     stops: true
 
@@ -128,8 +128,8 @@ steps:
     # Replies count only once a node has plum. That leaves no action for a second read.
     tasks:
       - {id: stored, kind: record, where: {value: plum}}
-      - {id: says-apple, kind: message, where: {type: get_reply, value: apple, fate: in_flight}, after: stored}
-      - {id: says-pear, kind: message, where: {type: get_reply, value: pear, fate: in_flight}, after: stored}
+      - {id: apple-reply, kind: message, where: {type: get_reply, value: apple, fate: in_flight}, after: stored}
+      - {id: pear-reply, kind: message, where: {type: get_reply, value: pear, fate: in_flight}, after: stored}
       - {id: won, kind: operation, where: {type: read, outcome: ok, value: plum}}
     near:
       - {id: no-apple, kind: record, where: {node: n1, value: plum},

@@ -30,19 +30,19 @@ steps:
     kind: do
     tasks:
       - {id: awake, kind: node, where: {id: n2, status: up}, together: true, after: missed}
-      - {id: asked, kind: operation, where: {type: read, client: B, outcome: pending}, after: awake}
+      - {id: invoked, kind: operation, where: {type: read, client: B, outcome: pending}, after: awake}
     near:
       - {id: still-down, kind: operation, where: {type: read}, after: missed, until: awake,
          example: [{command: {type: read, client: B, key: x}}]}
     script:
       - {at_ms: 0, task: awake, command: {type: restart, node: n2}}
-      - {at_ms: 1, task: asked, command: {type: read, client: B, key: x}}
+      - {at_ms: 1, task: invoked, command: {type: read, client: B, key: x}}
     lasts_ms: 1
     stops: true
 
   - id: guess
     kind: predict
-    choices: [new, told, old]
+    choices: [new, corrected, old]
     right: old
     proof: behind
     lasts_ms: 3
@@ -51,8 +51,8 @@ steps:
     kind: number
     select: awake
     proofs:
-      - {id: looked, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, after: awake}
-      - {id: behind, kind: record, where: {node: n2, value: nut}, together: true, after: looked}
+      - {id: read-ok, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, after: awake}
+      - {id: behind, kind: record, where: {node: n2, value: nut}, together: true, after: read-ok}
     numbers:
       - {id: current, kind: record, where: {value: pear}, together: true, until: behind, what: count, is: 4}
 
@@ -137,7 +137,7 @@ steps:
       - {id: won, kind: record, where: {value: pear}, together: true, at_least: 5}
     # The prepared writes count, too, so a mistake is the second of its kind.
     near:
-      - {id: just-looking, kind: operation, where: {type: read},
+      - {id: only-reading, kind: operation, where: {type: read},
          example: [{command: {type: restart, node: n2}}, {at_ms: 1, command: {type: read, client: B, key: x}}]}
       - {id: nuts, kind: operation, where: {type: write, value: nut}, at_least: 2,
          example: [{command: {type: write, client: A, key: x, value: nut}}]}

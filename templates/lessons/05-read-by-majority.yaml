@@ -34,9 +34,9 @@ steps:
     tasks:
       - {id: back, kind: node, where: {id: [n4, n5], status: up}, together: true, at_least: 2, after: second}
       - {id: others-down, kind: node, where: {id: [n1, n2], status: down}, together: true, at_least: 2, after: back}
-      - {id: asked, kind: operation, where: {type: read, client: B, outcome: pending}, after: others-down}
+      - {id: invoked, kind: operation, where: {type: read, client: B, outcome: pending}, after: others-down}
     near:
-      - {id: not-yet, kind: node, where: {id: n3, status: down}, together: true, after: second, until: asked,
+      - {id: not-yet, kind: node, where: {id: n3, status: down}, together: true, after: second, until: invoked,
          example: [{command: {type: crash, node: n3}}]}
       - {id: too-kind, kind: operation, where: {type: read}, after: second, until: others-down,
          example: [{command: {type: read, client: B, key: x}}]}
@@ -45,13 +45,13 @@ steps:
       - {at_ms: 0, task: back, command: {type: restart, node: n5}}
       - {at_ms: 1, task: others-down, command: {type: crash, node: n1}}
       - {at_ms: 1, task: others-down, command: {type: crash, node: n2}}
-      - {at_ms: 2, task: asked, command: {type: read, client: B, key: x}}
+      - {at_ms: 2, task: invoked, command: {type: read, client: B, key: x}}
     lasts_ms: 2
     stops: true
 
   - id: guess
     kind: predict
-    choices: [old, new, luck]
+    choices: [old, new, fastest]
     right: new
     proof: met
     lasts_ms: 3

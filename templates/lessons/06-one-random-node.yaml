@@ -34,7 +34,7 @@ steps:
     kind: number
     select: some-old
     numbers:
-      - {id: asked, kind: operation, where: {type: read, outcome: ok}, until: reads, what: mean, of: asked.count, is: 1, comparison: 5}
+      - {id: requests-per-read, kind: operation, where: {type: read, outcome: ok}, until: reads, what: mean, of: asked.count, is: 1, comparison: 5}
 
   - id: change
     kind: change
@@ -101,4 +101,4 @@ stated:
   two: [general, actions]
   three: [w, comparison.r]
   four: general
-  five: [nodes, comparison.asked]
+  five: [nodes, comparison.requests-per-read]

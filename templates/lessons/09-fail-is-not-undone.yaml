@@ -31,16 +31,16 @@ steps:
     kind: do
     tasks:
       - {id: light, kind: node, where: {status: up}, together: true, at_least: 3, after: failed}
-      - {id: asked, kind: operation, where: {type: read, client: B, outcome: pending}, after: light}
+      - {id: invoked, kind: operation, where: {type: read, client: B, outcome: pending}, after: light}
     near:
       - {id: still-dark, kind: operation, where: {type: read, client: B}, after: failed, until: light,
          example: [{command: {type: read, client: B, key: x}}]}
-      - {id: ada-reads, kind: operation, where: {type: read, client: A}, after: failed, until: asked,
+      - {id: ada-reads, kind: operation, where: {type: read, client: A}, after: failed, until: invoked,
          example: [{command: {type: read, client: A, key: x}}]}
     script:
       - {at_ms: 0, task: light, command: {type: restart, node: n2}}
       - {at_ms: 0, task: light, command: {type: restart, node: n3}}
-      - {at_ms: 1, task: asked, command: {type: read, client: B, key: x}}
+      - {at_ms: 1, task: invoked, command: {type: read, client: B, key: x}}
     lasts_ms: 1.1
     stops: true
 
@@ -85,7 +85,7 @@ steps:
       - {id: third-try, kind: operation, where: {type: write, client: A, value: sugar, outcome: ok}, after: second-try}
       - {id: once, kind: operation, where: {type: read, client: B, outcome: ok, value: sugar}, after: third-try}
     near:
-      - {id: impatient, kind: operation, where: {type: write, outcome: fail}, after: second-try, until: third-try,
+      - {id: failed-again, kind: operation, where: {type: write, outcome: fail}, after: second-try, until: third-try,
          example: [{command: {type: write, client: A, key: x, value: sugar}}]}
       - {id: peeks, kind: operation, where: {type: read}, after: second-try, until: third-try,
          example: [{command: {type: read, client: B, key: x}}]}

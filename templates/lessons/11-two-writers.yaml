@@ -29,7 +29,7 @@ steps:
     kind: predict
     choices: [ok, fail, wait]
     right: ok
-    proof: told
+    proof: both-ok
     lasts_ms: 3
 
   - id: count
@@ -37,38 +37,38 @@ steps:
     select: overwritten
     proofs:
       - {id: ada-ok, kind: operation, where: {type: write, client: A, value: plum, outcome: ok}}
-      - {id: told, kind: operation, where: {type: write, outcome: ok}, at_least: 2}
+      - {id: both-ok, kind: operation, where: {type: write, outcome: ok}, at_least: 2}
       - {id: overwritten, kind: operation, where: {type: write, client: A, value: plum, outcome: ok, copies: 0}}
     numbers:
-      - {id: oks, kind: operation, where: {type: write, outcome: ok}, until: told, what: count, is: 2}
-      - {id: copies, kind: operation, where: {type: write, client: A, value: plum}, until: told, what: last, of: copies, is: 0, comparison: 3}
+      - {id: oks, kind: operation, where: {type: write, outcome: ok}, until: both-ok, what: count, is: 2}
+      - {id: copies, kind: operation, where: {type: write, client: A, value: plum}, until: both-ok, what: last, of: copies, is: 0, comparison: 3}
 
   - id: change
     kind: change
     tasks:
-      - {id: look, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, after: told}
+      - {id: ben-reads, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, after: both-ok}
     near:
-      - {id: ada-looks, kind: operation, where: {type: read, client: A}, after: told, until: look,
+      - {id: ada-reads, kind: operation, where: {type: read, client: A}, after: both-ok, until: ben-reads,
          example: [{command: {type: read, client: A, key: x}}]}
-      - {id: blind, kind: operation, where: {type: write}, after: told, until: look,
+      - {id: blind, kind: operation, where: {type: write}, after: both-ok, until: ben-reads,
          example: [{command: {type: write, client: B, key: x, value: fig}}]}
     script:
-      - {at_ms: 0, task: look, command: {type: read, client: B, key: x}}
+      - {at_ms: 0, task: ben-reads, command: {type: read, client: B, key: x}}
     lasts_ms: 3
 
   - id: merge
     kind: do
     tasks:
-      - {id: merged, kind: operation, where: {type: write, client: B, value: plum and pear, outcome: ok}, after: look}
+      - {id: merged, kind: operation, where: {type: write, client: B, value: plum and pear, outcome: ok}, after: ben-reads}
       - {id: one, kind: operation, where: {type: read, client: A, value: plum and pear, outcome: ok}, after: merged}
     numbers:
-      - {id: values, kind: operation, where: {type: read, client: B, outcome: ok}, until: look, what: last, of: siblings.count, is: 0, comparison: 2}
+      - {id: values, kind: operation, where: {type: read, client: B, outcome: ok}, until: ben-reads, what: last, of: siblings.count, is: 0, comparison: 2}
     near:
-      - {id: not-both, kind: operation, where: {type: write, client: B, value: {not: plum and pear}}, after: look, until: merged,
+      - {id: not-both, kind: operation, where: {type: write, client: B, value: {not: plum and pear}}, after: ben-reads, until: merged,
          example: [{command: {type: write, client: B, key: x, value: fig}}]}
-      - {id: ada-merges, kind: operation, where: {type: write, client: A}, after: look, until: one,
+      - {id: ada-merges, kind: operation, where: {type: write, client: A}, after: ben-reads, until: one,
          example: [{command: {type: write, client: A, key: x, value: plum and pear}}]}
-      - {id: too-early, kind: operation, where: {type: read}, after: look, until: merged,
+      - {id: too-early, kind: operation, where: {type: read}, after: ben-reads, until: merged,
          example: [{command: {type: read, client: A, key: x}}]}
     script:
       - {at_ms: 0, task: merged, command: {type: write, client: B, key: x, value: plum and pear}}

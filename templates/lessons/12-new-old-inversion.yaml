@@ -36,17 +36,17 @@ steps:
     controls: [nodes]
     tasks:
       - {id: down, kind: node, where: {id: n2, status: down}, together: true, after: newer}
-      - {id: asked, kind: operation, where: {type: read, client: B, outcome: pending}, after: others-up}
+      - {id: invoked, kind: operation, where: {type: read, client: B, outcome: pending}, after: others-up}
     proofs:
       - {id: others-up, kind: node, where: {id: [n1, n3], status: up}, together: true, at_least: 2, after: down}
     near:
-      - {id: wrong-node, kind: node, where: {id: [n1, n3], status: down}, together: true, after: newer, until: asked,
+      - {id: wrong-node, kind: node, where: {id: [n1, n3], status: down}, together: true, after: newer, until: invoked,
          example: [{command: {type: crash, node: n1}}]}
       - {id: still-up, kind: operation, where: {type: read, client: B, outcome: ok}, after: newer, until: down,
          example: [{command: {type: read, client: B, key: x}}]}
     script:
       - {at_ms: 0, task: down, command: {type: crash, node: n2}}
-      - {at_ms: 1, task: asked, command: {type: read, client: B, key: x}}
+      - {at_ms: 1, task: invoked, command: {type: read, client: B, key: x}}
     lasts_ms: 1
     stops: true
 

@@ -14,17 +14,17 @@ steps:
     controls: [clients]
     tasks:
       - {id: buns, kind: operation, where: {type: write, client: B, value: buns, outcome: ok}}
-      - {id: asked, kind: operation, where: {type: write, client: A, value: soup, outcome: pending}, after: buns}
+      - {id: invoked, kind: operation, where: {type: write, client: A, value: soup, outcome: pending}, after: buns}
     near:
       - {id: ada-first, kind: operation, where: {type: write, client: A}, until: buns,
          example: [{command: {type: write, client: A, key: x, value: soup}}]}
       - {id: not-buns, kind: operation, where: {type: write, client: B, value: {not: buns}}, until: buns,
          example: [{command: {type: write, client: B, key: x, value: fig}}]}
-      - {id: not-soup, kind: operation, where: {type: write, client: A, value: {not: soup}}, after: buns, until: asked,
+      - {id: not-soup, kind: operation, where: {type: write, client: A, value: {not: soup}}, after: buns, until: invoked,
          example: [{command: {type: write, client: B, key: x, value: buns}}, {at_ms: 3, command: {type: write, client: A, key: x, value: fig}}]}
     script:
       - {at_ms: 0, task: buns, command: {type: write, client: B, key: x, value: buns}}
-      - {at_ms: 3, task: asked, command: {type: write, client: A, key: x, value: soup}}
+      - {at_ms: 3, task: invoked, command: {type: write, client: A, key: x, value: soup}}
     lasts_ms: 3.1
     stops: true
 

@@ -17,7 +17,7 @@ steps:
   - id: claim
     kind: claim
 
-  - id: tell
+  - id: first-write
     kind: do
     controls: [clients]
     tasks:

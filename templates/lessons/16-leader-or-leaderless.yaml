@@ -12,45 +12,45 @@ steps:
     controls: [clients]
     tasks:
       - {id: both, kind: operation, where: {type: write, client: B, value: pear, outcome: ok}, after: plums}
-      - {id: looked, kind: operation, where: {type: read, client: A, outcome: ok, value: pear}, after: both}
+      - {id: ada-reads, kind: operation, where: {type: read, client: A, outcome: ok, value: pear}, after: both}
     proofs:
       - {id: plums, kind: operation, where: {type: write, client: A, value: plum}}
     near:
       - {id: too-early, kind: operation, where: {type: read}, until: both,
          example: [{command: {type: read, client: A, key: x}}]}
-      - {id: other-cake, kind: operation, where: {type: write, client: A, value: {not: plum}}, until: looked,
+      - {id: other-cake, kind: operation, where: {type: write, client: A, value: {not: plum}}, until: ada-reads,
          example: [{command: {type: write, client: A, key: x, value: fig}}]}
-      - {id: ben-first, kind: record, where: {node: n1, value: plum, version.counter: {min: 2}}, together: true, until: looked,
+      - {id: ben-first, kind: record, where: {node: n1, value: plum, version.counter: {min: 2}}, together: true, until: ada-reads,
          example: [{command: {type: write, client: B, key: x, value: pear}}, {at_ms: 7, command: {type: write, client: A, key: x, value: plum}}]}
     script:
       - {at_ms: 0, task: both, command: {type: write, client: A, key: x, value: plum, via: n1}}
       - {at_ms: 0, task: both, command: {type: write, client: B, key: x, value: pear, via: n1}}
-      - {at_ms: 5, task: looked, command: {type: read, client: A, key: x}}
+      - {at_ms: 5, task: ada-reads, command: {type: read, client: A, key: x}}
     lasts_ms: 8
 
   - id: answers
     kind: number
-    select: looked
+    select: ada-reads
     numbers:
-      - {id: last, kind: operation, where: {type: read, client: A, outcome: ok}, until: looked, what: last, of: value, is: pear}
-      - {id: values, kind: operation, where: {type: read, client: A, outcome: ok}, until: looked, what: last, of: siblings.count, is: 0, comparison: 2}
+      - {id: last, kind: operation, where: {type: read, client: A, outcome: ok}, until: ada-reads, what: last, of: value, is: pear}
+      - {id: values, kind: operation, where: {type: read, client: A, outcome: ok}, until: ada-reads, what: last, of: siblings.count, is: 0, comparison: 2}
 
   - id: fuse
     kind: do
     controls: [nodes]
     tasks:
-      - {id: down, kind: node, where: {id: n1, status: down}, together: true, after: looked}
-      - {id: asked, kind: operation, where: {type: write, client: A, value: plum, outcome: pending}, after: down}
+      - {id: down, kind: node, where: {id: n1, status: down}, together: true, after: ada-reads}
+      - {id: invoked, kind: operation, where: {type: write, client: A, value: plum, outcome: pending}, after: down}
     near:
-      - {id: wrong-node, kind: node, where: {id: [n2, n3], status: down}, together: true, until: asked,
+      - {id: wrong-node, kind: node, where: {id: [n2, n3], status: down}, together: true, until: invoked,
          example: [{command: {type: crash, node: n2}}]}
-      - {id: still-up, kind: operation, where: {type: write}, after: looked, until: down,
+      - {id: still-up, kind: operation, where: {type: write}, after: ada-reads, until: down,
          example: [{command: {type: write, client: A, key: x, value: plum}}]}
-      - {id: not-plum, kind: operation, where: {type: write, value: {not: plum}}, after: down, until: asked,
+      - {id: not-plum, kind: operation, where: {type: write, value: {not: plum}}, after: down, until: invoked,
          example: [{command: {type: crash, node: n1}}, {at_ms: 1, command: {type: write, client: A, key: x, value: pear}}]}
     script:
       - {at_ms: 0, task: down, command: {type: crash, node: n1}}
-      - {at_ms: 1, task: asked, command: {type: write, client: A, key: x, value: plum}}
+      - {at_ms: 1, task: invoked, command: {type: write, client: A, key: x, value: plum}}
     lasts_ms: 1.1
     stops: true
 

@@ -212,11 +212,11 @@ def test_in_a_progress_file(server: Server, page: Page, tmp_path: Path) -> None:
             # The page resets the field after reading the file.
             page.wait_for_function("() => document.getElementById('progress-file').value === ''")
             untouched(page)
-    storage_keys = ("progress", "quiz", "classes", "rooms", "account", "wanted", "word", "class")
+    storage_keys = ("progress", "quiz", "classes", "rooms", "account", "after_sign_in", "word", "class")
     hostile = {
         f"quorumscope.{name}": json.dumps([[IMAGE, {"title": IMAGE, "owner": SCRIPT}], SCRIPT]) for name in storage_keys
     }
-    page.evaluate("(kept) => Object.assign(localStorage, kept)", hostile)
+    page.evaluate("(items) => Object.assign(localStorage, items)", hostile)
     for path in ("", "lessons", "teach", "join", "lessons/one-leader"):
         page.goto(f"{server.address}{path}")
         untouched(page)

@@ -55,7 +55,7 @@ test("the class takes a lesson together", async () => {
   anna.app.connection.socket.connect();
   await anna.shows("#lesson-with", "Your answer is in. You can still change it.");
   await teacher.press("#class-progress");
-  await teacher.shows("#progress-said", "Everyone is at step 4 of 10. 1 of 2 has answered.");
+  await teacher.shows("#progress-summary", "Everyone is at step 4 of 10. 1 of 2 has answered.");
   assert.deepEqual(teacher.texts("#progress-rows .progress-words"), ["Answered", "Not answered yet"]);
   await teacher.press("#progress-board [data-close]");
   assert.equal(judged(anna, "old"), "");
@@ -118,7 +118,7 @@ test("students take a lesson at their own pace", async () => {
   assert.notEqual(teacher.app.classroom.classView.poll?.phase, "open");
 
   await teacher.press("#class-progress");
-  await teacher.shows("#progress-said", "No one has finished yet. 2 are at steps 1 to 4.");
+  await teacher.shows("#progress-summary", "No one has finished yet. 2 are at steps 1 to 4.");
   const rows = () => ["name", "words"].map((part) => teacher.texts(`#progress-rows .progress-${part}`).join());
   assert.deepEqual(rows(), ["Ben,Anna", "Step 4 of 10,Step 1 of 10"]);
   for (const step of ["count", "ask", "change", "price", "why", "puzzle"]) {
@@ -138,7 +138,7 @@ test("students take a lesson at their own pace", async () => {
   await ben.shows(".slots", "Restart n2");
   await ben.press(".options [aria-label='Write “pear” as A']");
   await ben.shows("#lesson-with", "You’ve finished the lesson.");
-  await teacher.shows("#progress-said", "1 of 2 has finished. 1 has reached step 1.");
+  await teacher.shows("#progress-summary", "1 of 2 has finished. 1 has reached step 1.");
   assert.deepEqual(rows(), ["Ben,Anna", "Finished,Step 1 of 10"]);
 
   // A student who is brought back keeps their place in the lesson.
@@ -182,7 +182,7 @@ test("watching the teacher's solution doesn't finish the lesson", async () => {
   await anna.goto(`class/${week.id}/lesson/${LESSON}`, isInClass);
   await anna.shows(".solved", "The solution");
   assert.deepEqual(await results(anna), ["Finished", "Watched the solution"]);
-  await teacher.shows("#progress-said", "1 of 2 has finished. 1 has reached step 10. Watched the solution: 1.");
+  await teacher.shows("#progress-summary", "1 of 2 has finished. 1 has reached step 10. Watched the solution: 1.");
 });
 
 /**
@@ -257,7 +257,7 @@ test("the progress summary is accurate", () => {
   for (const [text, reached, finished] of cases) {
     const rows = [...reached.map((step) => row(step)), ...Array.from({ length: finished }, () => row(7, true))];
     classroom.receive("roster", { rows });
-    assert.equal(teacher.text("#progress-said"), text);
+    assert.equal(teacher.text("#progress-summary"), text);
   }
 });
 

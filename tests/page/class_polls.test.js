@@ -62,16 +62,18 @@ async function offeredFor(count) {
   }));
   teacher.app.view = { ...view, scene: { ...scene, nodes, records: [], operations: [] } };
   await teacher.press("#poll-ask");
-  const asked = teacher.all("#poll-quick button").map((button) => ({
+  const proposals = teacher.all("#poll-quick button").map((button) => ({
     question: textOf(button.querySelector("strong")),
     choices: textOf(button.querySelector("span")).split(" · "),
   }));
   await teacher.press("#poll-dialog [data-close]");
   teacher.app.view = view;
   assert.ok(
-    asked.every(({ question, choices }) => question.includes("Which node") || choices.length <= boot.limits.choices),
+    proposals.every(
+      ({ question, choices }) => question.includes("Which node") || choices.length <= boot.limits.choices,
+    ),
   );
-  return asked;
+  return proposals;
 }
 
 test("the class predicts a read, and the run settles it", async () => {
@@ -79,7 +81,7 @@ test("the class predicts a read, and the run settles it", async () => {
   await copies("apple");
   await teacher.press("#poll-ask");
   await teacher.press("#poll-quick button", "What will the next read of x return?");
-  await anna.shows("#poll-said", "New question: What will the next read of x return?");
+  await anna.shows("#poll-announcement", "New question: What will the next read of x return?");
   assert.deepEqual(anna.texts("#poll-choices label"), ["“apple”", "It fails"]);
   await anna.shows("#poll-facts", /w = \d.*r = \d/);
   await teacher.shows("#poll-count", "None of 2 answered yet");
@@ -120,9 +122,9 @@ test("the class predicts a read, and the run settles it", async () => {
   ]);
   const cleo = await week.student("Cleo");
   assert.deepEqual((await results(cleo))[0], ["“apple”", "Right", "1 · 50%"]);
-  await until(() => teacher.all("#poll-put-away").length);
-  teacher.one("#poll-put-away").focus();
-  await teacher.press("#poll-put-away");
+  await until(() => teacher.all("#poll-hide").length);
+  teacher.one("#poll-hide").focus();
+  await teacher.press("#poll-hide");
   await until(() => !ben.all("#poll-answering").length);
   assert.equal(teacher.document.activeElement.id, "poll-ask");
 });
@@ -136,7 +138,7 @@ test("the teacher asks their own question, and marks the right answer later", as
   // Empty choices don't count.
   await teacher.fill("[name=choices]", "Yes\n\n<b>No</b>\n");
   await teacher.press("#poll-form [type=submit]");
-  await anna.shows("#poll-asked-question", "<img src=x> Why?");
+  await anna.shows("#poll-open-question", "<img src=x> Why?");
   assert.deepEqual(anna.texts("#poll-choices label"), ["Yes", "<b>No</b>"]);
   await choose(anna, 1);
   await teacher.shows("#poll-count", "1 of 3 answered");
@@ -179,7 +181,7 @@ test("students vote twice on a number, and learn if an answer came too late", as
     anna.all("#poll-choices input").map(({ disabled }) => disabled),
     [true, true],
   );
-  await teacher.press("#poll-put-away");
+  await teacher.press("#poll-hide");
   await teacher.gone("#poll-asking");
 });
 
@@ -197,7 +199,7 @@ test("a page that opened after the question suggests no answer", async () => {
   const later = await week.teacher();
   await until(() => later.app.run.timeline.invoked.length);
   assert.deepEqual([later.all("[data-judged=right]").length, later.text("#poll-advice")], [0, ""]);
-  await teacher.press("#poll-put-away");
+  await teacher.press("#poll-hide");
 });
 
 test("a lesson asks its own question (long)", async () => {

@@ -86,7 +86,7 @@ test("members can be found, messaged, renamed, and removed", async () => {
   const chiara = await week.member("Chiara");
   await chiara.does("raise_hand", { up: true });
   await page.shows("#class-hands-count", "1");
-  await page.shows("#class-said", "Chiara raised their hand.");
+  await page.shows("#class-announcement", "Chiara raised their hand.");
   await anna.does("raise_hand", { up: true });
   await page.shows("#class-hands-count", "2");
   await page.press("#class-people");
@@ -129,7 +129,7 @@ test("members can be found, messaged, renamed, and removed", async () => {
   await page.shows("#prompt-problem", "letters, digits, and spaces");
   await answerPrompt("Anne");
   await page.shows("#members-list", "Anne");
-  await page.press(`${row("Anne")} [data-act=say]`);
+  await page.press(`${row("Anne")} [data-act=message]`);
   await page.reads("#prompt-title", "Message Anne");
   await answerPrompt("Look at n3.");
   await until(() => anna.ownView.comment?.text === "Look at n3.");

@@ -61,7 +61,7 @@ class Client:
         self._socket.on(event, take)
         return heard
 
-    def _send_seen(self, _asked: object) -> None:
+    def _send_seen(self, _request: object) -> None:
         last = self.frames[-1]
         self._socket.emit("seen", {"epoch": last["epoch"], "number": last["number"]})
 

@@ -63,7 +63,7 @@ def add_languages(app: Flask, languages: Languages) -> None:
 
     @app.context_processor
     def template_values() -> dict[str, object]:
-        return {"language": current_language(), "languages": languages, "say": _translate, "in_language": _in_language}
+        return {"language": current_language(), "languages": languages, "t": _translate, "in_language": _in_language}
 
     @app.after_request
     def remember_choice(response: Response) -> Response:

@@ -1,7 +1,7 @@
 /**
  * The account pages. Their forms work without JavaScript. This adds links with a code, and the browser's access tokens.
  */
-import { keepAccountTokens, removeAccountTokens } from "../classroom/access_tokens.js";
+import { removeAccountTokens, storeAccountTokens } from "../classroom/access_tokens.js";
 import { byId, setText } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
@@ -24,7 +24,7 @@ function fillInCode() {
   field.value = code;
   // Show the field only if something is wrong with the code.
   /** @type {HTMLElement} */ (field.parentElement).hidden = true;
-  if (field.form?.hasAttribute("data-go-on")) field.form.submit();
+  if (field.form?.hasAttribute("data-auto-submit")) field.form.submit();
 }
 
 /**
@@ -45,7 +45,7 @@ function before(form, act) {
 
 /** Keep the access tokens of the account's classes in this browser when the account is deleted. */
 async function keepsAll() {
-  const areHere = await keepAccountTokens();
+  const areHere = await storeAccountTokens();
   setText(byId("delete-problem", HTMLElement), areHere ? "" : t("account.keys_not_here"));
   return areHere;
 }

@@ -78,19 +78,19 @@ function write(all) {
 
 /**
  * Create a class and open it. If the user has to sign in, do that first, then return to this page.
- * @param {{ title: string, room?: string, plan?: object }} wanted
+ * @param {{ title: string, room?: string, plan?: object }} request
  * @returns {Promise<{ sentence?: string } | null>} why it failed; null: the page is leaving
  */
-export async function createClass(wanted) {
-  const answer = await send("classes", wanted);
+export async function createClass(request) {
+  const answer = await send("classes", request);
   if (answer.error?.code === "sign_in_first") {
-    writeStored(AFTER_SIGN_IN, wanted.title, true);
+    writeStored(AFTER_SIGN_IN, request.title, true);
     location.assign(withCurrentLanguage(`account?then=${encodeURIComponent(location.pathname + location.search)}`));
     return null;
   }
   if ("error" in answer) return answer.error ?? {};
   const { class_id, token, account } = answer;
-  storeToken(class_id, "owner", token, wanted.title);
+  storeToken(class_id, "owner", token, request.title);
   if (account) {
     const before = fromAccount();
     writeStored(
@@ -103,10 +103,10 @@ export async function createClass(wanted) {
 }
 
 /** Return the title of the class that the user wanted to start before signing in, and forget it. */
-export function wantedBefore() {
-  const wanted = readStored(AFTER_SIGN_IN, true);
+export function popPendingTitle() {
+  const title = readStored(AFTER_SIGN_IN, true);
   writeStored(AFTER_SIGN_IN, null, true);
-  return wanted;
+  return title;
 }
 
 /** The classes of the signed-in account. */
@@ -125,7 +125,7 @@ export class AccountClasses {
     const answer = this.isSignedIn ? await fetchTokens() : { error: { code: "sign_in_first" } };
     if ("account" in answer) {
       this.ids = new Set(answer.classes.map((/** @type {{ id: string }} */ { id }) => id));
-      keepTokens(answer);
+      storeTokens(answer);
     } else if (answer.error?.code === "sign_in_first") {
       this.isSignedIn = false;
       this.ids.clear();
@@ -142,7 +142,7 @@ export class AccountClasses {
 /** Remove the account's access tokens when the user signs out. */
 export async function removeAccountTokens() {
   const answer = await fetchTokens();
-  if ("account" in answer) keepTokens(answer);
+  if ("account" in answer) storeTokens(answer);
   forgetTokens();
 }
 
@@ -150,10 +150,10 @@ export async function removeAccountTokens() {
  * Keep the account's access tokens in this browser permanently, because the account will be deleted.
  * @returns {Promise<boolean>} whether they're stored
  */
-export async function keepAccountTokens() {
+export async function storeAccountTokens() {
   const answer = await fetchTokens();
   if (!("account" in answer)) return false;
-  keepTokens(answer);
+  storeTokens(answer);
   writeStored(FROM_ACCOUNT, null);
   return answer.classes.every(
     (/** @type {{ id: string, token: string }} */ { id, token }) => tokenFor(id, ["owner"])?.token === token,
@@ -166,7 +166,7 @@ function fetchTokens() {
 }
 
 /** @param {AccountTokens} tokens */
-function keepTokens({ account, classes }) {
+function storeTokens({ account, classes }) {
   const before = fromAccount();
   const ids = classes.map(({ id }) => id);
   // Remove classes of the previous account, and deleted ones.

@@ -18,7 +18,7 @@ import { askForNewCode } from "./new_code.js";
 export function startControls(app, classroom, prompt) {
   startHeader(app, classroom, prompt);
   new ModeCard(app, classroom);
-  byId("class-say", HTMLButtonElement).addEventListener("click", () => prompt.write(null));
+  byId("class-message", HTMLButtonElement).addEventListener("click", () => prompt.write(null));
   const newCode = /** @type {NodeListOf<HTMLButtonElement>} */ (document.querySelectorAll("[data-new-code]"));
   for (const button of newCode) button.addEventListener("click", () => askForNewCode(classroom, prompt));
   classroom.on(["class"], () => {
@@ -101,7 +101,10 @@ function startHeader(app, classroom, prompt) {
     const news = rows.filter(({ id }) => raised && !raised.has(id));
     raised = new Set(rows.map(({ id }) => id));
     if (news.length)
-      setText(byId("class-said", HTMLElement), news.map(({ name }) => t("classroom.hand_rose", { name })).join(" "));
+      setText(
+        byId("class-announcement", HTMLElement),
+        news.map(({ name }) => t("classroom.hand_rose", { name })).join(" "),
+      );
   });
 }
 

@@ -6,7 +6,7 @@
 import { byId, toast } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { t } from "../lib/words.js";
-import { createClass, wantedBefore } from "./access_tokens.js";
+import { createClass, popPendingTitle } from "./access_tokens.js";
 
 let isStarting = false;
 // After returning with the back button, the page still has its old state.
@@ -25,8 +25,8 @@ export async function startClass(app) {
 }
 
 /** Open the class menu again for users who had to sign in first. */
-export function goOn() {
-  wantedBefore();
+export function resumeAfterSignIn() {
+  popPendingTitle();
   byId("class-entry", HTMLDetailsElement).open = true;
   byId("class-start", HTMLButtonElement).focus();
 }

@@ -213,7 +213,7 @@ function factsOf({ code, ended, here, members, opened_ms, last_ms, kept_until_ms
     t("teach.members", { here }, members),
     t("teach.opened", { when: moment(opened_ms) }),
     t("teach.last", { when: moment(last_ms) }),
-    ...(kept_until_ms === null ? [] : [t("teach.kept", { when: day(kept_until_ms) })]),
+    ...(kept_until_ms === null ? [] : [t("teach.stored_until", { when: day(kept_until_ms) })]),
     t(`teach.role.${role}`),
     ...(isInAccount ? [t("account.holds")] : []),
   ];

@@ -37,7 +37,7 @@ export class Invitations {
     if (!isOwner) return;
     for (const link of LINKS) {
       const answer = await this.classroom.do({ type: "invite", link });
-      if (answer?.token) this.take(link, answer.token);
+      if (answer?.token) this.storeLink(link, answer.token);
     }
   }
 
@@ -54,7 +54,7 @@ export class Invitations {
   }
 
   /** @param {"assistant" | "viewer" | "owner"} link @param {string} token */
-  take(link, token) {
+  storeLink(link, token) {
     byId(`invite-${link}`, HTMLInputElement).value = urlOf(accessPath(this.classroom.id, link, token));
     if (link === "viewer") this.projector.use(token);
   }
@@ -66,7 +66,7 @@ export class Invitations {
       hint: t("invite.replace_hint"),
       go: t("invite.replace_go"),
       command: () => ({ type: "revoke", link }),
-      onDone: ({ token }) => token && this.take(link, token),
+      onDone: ({ token }) => token && this.storeLink(link, token),
     });
   }
 }

@@ -68,8 +68,8 @@ async function resume() {
 /** @param {boolean} returning whether the student has joined under this name on another device */
 async function join(returning) {
   const isComplete = [
-    judge(name, name.value.trim() ? "" : t("join.name_wanted")),
-    judge(code, code.value.trim() ? "" : t("join.code_wanted")),
+    judge(name, name.value.trim() ? "" : t("join.name_required")),
+    judge(code, code.value.trim() ? "" : t("join.code_required")),
   ];
   if (isAsking || isComplete.includes(false)) return;
   // A second request would add a second member.

@@ -56,7 +56,7 @@ export class TaughtLesson {
           go: coach.button.getAttribute("aria-disabled") === "true" ? null : () => coach.press(),
         };
     }
-    return { label: t("lecture.next_step"), go: () => card.take(course.place + 1) };
+    return { label: t("lecture.next_step"), go: () => card.goToStep(course.place + 1) };
   }
 
   /** Students try an unsolved puzzle, and then watch its solution. @returns {Move | undefined} */
@@ -89,7 +89,9 @@ export class TaughtLesson {
   /** @returns {Move | undefined} */
   get back() {
     const { card, course } = this;
-    return card && course.place > 0 ? { label: t("lesson.back"), go: () => card.take(course.place - 1) } : undefined;
+    return card && course.place > 0
+      ? { label: t("lesson.back"), go: () => card.goToStep(course.place - 1) }
+      : undefined;
   }
 
   /** Whether the class has seen how a prediction turns out. @param {string | null} step */
@@ -159,11 +161,11 @@ class TaughtCourse extends Course {
 class TeachingCard extends ClassCard {
   /** @override @param {number} place */
   go(place) {
-    void this.take(place);
+    void this.goToStep(place);
   }
 
   /** Take the class to a step. @param {number} place */
-  async take(place) {
+  async goToStep(place) {
     const { course, classroom } = this;
     const step = course.steps[place];
     const from = course.place;
@@ -204,11 +206,15 @@ class TeachingCard extends ClassCard {
     this.next.disabled = classView?.ended === true;
     this.on.hidden = true;
     if (!this.mayBegin) this.help.row.hidden = true;
-    const isAsked =
+    const isQuestionOpen =
       classView?.poll?.slug === this.course.slug && classView.poll.step === step.id && classView.poll.phase === "open";
     const isAlone = classView?.mode === "solo";
     this.noteWith(
-      step.kind === "predict" && isAlone ? t("class_lesson.each_alone") : isAsked ? t("class_lesson.asked") : "",
+      step.kind === "predict" && isAlone
+        ? t("class_lesson.each_alone")
+        : isQuestionOpen
+          ? t("class_lesson.question_open")
+          : "",
     );
     setText(byId("lesson-with", HTMLElement), place === steps.length - 1 ? t("class_lesson.last") : "");
   }

@@ -57,9 +57,9 @@ export class Members {
   draw() {
     const { rows, classView } = this.classroom;
     if (!classView) return;
-    const wanted = this.find.value.trim().toLowerCase();
+    const query = this.find.value.trim().toLowerCase();
     const all = inOrder(rows);
-    const found = all.filter(({ name }) => name.toLowerCase().includes(wanted));
+    const found = all.filter(({ name }) => name.toLowerCase().includes(query));
     const here = rows.filter((row) => row.here).length;
     setText(byId("members-sum", HTMLElement), rows.length ? t("members.sum", { here, away: rows.length - here }) : "");
     setText(
@@ -144,7 +144,7 @@ export class Members {
       });
     /** @type {[isOffered: boolean, ...Action][]} */
     const all = [
-      [true, "say", t("members.say"), () => prompt.write({ name, members: [id] })],
+      [true, "message", t("members.message"), () => prompt.write({ name, members: [id] })],
       [hasCopy || (mode === "together" && groups > 1 && row.room !== null), "open", t("members.open"), visit],
       [
         hasCopy,

@@ -38,7 +38,10 @@ export class Overview {
       byId("overview-sum", HTMLElement),
       t(`overview.${counted}`, { some: rows.filter(isFilled).length, of: rows.length }),
     );
-    setText(byId("overview-said", HTMLElement), waiting.length ? t("overview.waiting", {}, waiting.length) : "");
+    setText(
+      byId("overview-announcement", HTMLElement),
+      waiting.length ? t("overview.waiting", {}, waiting.length) : "",
+    );
     const kinds = new Map(needs.map(({ member, kind }) => [member, kind]));
     const members = new Map(rows.map((row) => [row.id, row]));
     const square = (/** @type {RosterRow} */ row) => {

@@ -74,7 +74,7 @@ export class OwnAnswer {
   /** @param {number | string} choice an answer to the open question */
   choose(choice) {
     const poll = this.classroom.classView?.poll;
-    if (!poll || !isOpen(this.classroom)) return this.tell();
+    if (!poll || !isOpen(this.classroom)) return this.notify();
     this.refused = null;
     this.store([
       ...this.unsent.filter((one) => !this.isCurrent(one)),
@@ -86,11 +86,11 @@ export class OwnAnswer {
   store(unsent) {
     this.unsent = unsent;
     writeStored(this.name, unsent.length ? JSON.stringify(unsent) : null);
-    this.tell();
+    this.notify();
     void this.send();
   }
 
-  tell() {
+  notify() {
     for (const listener of this.listeners) listener();
   }
 
@@ -105,7 +105,7 @@ export class OwnAnswer {
     this.hasFailed = !answer || Boolean(error?.retry_s) || TEMPORARY.has(error?.code);
     if (this.hasFailed) {
       this.retry = setTimeout(() => void this.send(), 1000 * (error?.retry_s ?? AGAIN_S));
-      return this.tell();
+      return this.notify();
     }
     // If only the confirmation was lost, the answer has counted.
     const { answer: latest, first_answer } = this.classroom.ownView ?? {};

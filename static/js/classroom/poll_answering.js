@@ -25,7 +25,7 @@ export class PollAnswering {
     this.announced = "";
     answer.listeners.push(() => this.show());
     classroom.on(["class", "own_view"], () => this.show());
-    startTimer(classroom, () => answer.tell());
+    startTimer(classroom, () => answer.notify());
     for (const type of ["click", "keydown"])
       byId("stage", HTMLElement).addEventListener(type, (event) => this.pickNode(event), true);
   }
@@ -117,11 +117,11 @@ export class PollAnswering {
     };
     const typed = html`<form class="poll-typed" @submit=${submit}>
       <input id="poll-typed" required autocomplete="off" enterkeyhint="send" inputmode=${poll.kind === "number" ? "decimal" : "text"} maxlength=${this.app.boot.limits?.answer}
-        aria-labelledby="poll-asked-question" placeholder=${t(`polls.kind.${poll.kind}`)} value=${answer.final ?? ""} ?disabled=${isClosed}>
+        aria-labelledby="poll-open-question" placeholder=${t(`polls.kind.${poll.kind}`)} value=${answer.final ?? ""} ?disabled=${isClosed}>
       <button class="button primary" ?disabled=${isClosed}>${t("classroom.send")}</button>
     </form>`;
     return html`<fieldset class="poll-answers" id="poll-answers" data-kind=${poll.kind}>
-      <legend id="poll-asked-question">${question}</legend>
+      <legend id="poll-open-question">${question}</legend>
       ${isTyped(poll) ? typed : html`<div class="choices" id="poll-choices">${choices.map(choice)}</div>`}
     </fieldset>`;
   }
@@ -151,11 +151,11 @@ export class PollAnswering {
     const step = stepOf(poll);
     if (`${poll.id} ${step}` === this.announced) return;
     this.announced = `${poll.id} ${step}`;
-    const said =
-      poll.phase === "open" ? t(`polls.said.${step}`, { question }) : step === "discuss" ? t("polls.talk") : "";
-    setText(byId("poll-said", HTMLElement), said);
+    const announcement =
+      poll.phase === "open" ? t(`polls.announcement.${step}`, { question }) : step === "discuss" ? t("polls.talk") : "";
+    setText(byId("poll-announcement", HTMLElement), announcement);
     // On a phone, the details of a node would cover the choices.
-    if (said && !this.app.selection.thing?.isOffered) this.app.selection.clear();
+    if (announcement && !this.app.selection.thing?.isOffered) this.app.selection.clear();
     if (step !== "run") this.card.scrollIntoView({ block: "nearest" });
   }
 }

@@ -38,7 +38,7 @@ export class PollCard {
     this.latest = null;
     /** Whether the operation that answers the question is in progress. */
     this.isPending = false;
-    byId("poll-put-away", HTMLElement).addEventListener("click", () => {
+    byId("poll-hide", HTMLElement).addEventListener("click", () => {
       byId("poll-ask", HTMLElement).focus();
       void classroom.do({ type: "hide_question" });
     });
@@ -151,7 +151,7 @@ export class PollCard {
       : nothing;
     render(
       [pollResults({ ...poll, ...judged }, texts, sees, null, poll.kind === "text" ? hide : undefined), unhide],
-      byId("poll-asked-picture", HTMLElement),
+      byId("poll-open-picture", HTMLElement),
     );
     setText(byId("poll-count", HTMLElement), this.count(poll));
     const { sentence = "", choice } = this.proposed ?? {};

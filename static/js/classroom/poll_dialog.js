@@ -23,7 +23,7 @@ export class PollDialog {
     this.problem = byId("poll-problem", HTMLElement);
     /** @type {AskQuestion} */
     this.draft = { type: "ask_question", question: "" };
-    this.asked = 0;
+    this.questionCount = 0;
     this.isAsking = false;
     this.dialog = startDialog("poll-dialog", "poll-ask", () => {
       this.edit(this.draft);
@@ -60,7 +60,7 @@ export class PollDialog {
     };
     render(
       keyed(
-        this.asked,
+        this.questionCount,
         questionFields(draft, context, (changed) => this.edit(changed)),
       ),
       byId("poll-fields", HTMLElement),
@@ -94,7 +94,7 @@ export class PollDialog {
     const answer = await connection.call("class", { command }, TYPED);
     this.isAsking = false;
     if (answer?.accepted) {
-      this.asked += 1;
+      this.questionCount += 1;
       this.draft = this.blank;
       this.dialog.close();
       byId("lecture-next", HTMLElement).focus();

@@ -161,7 +161,7 @@ function word({ outcome }) {
  * @param {string} text
  */
 function placeOf({ choices }, text) {
-  const kept = text.normalize("NFC").trim().split(/\s+/).join(" ");
-  const place = choices.indexOf(kept);
+  const normalized = text.normalize("NFC").trim().split(/\s+/).join(" ");
+  const place = choices.indexOf(normalized);
   return place < 0 ? null : place;
 }

@@ -102,7 +102,7 @@ export class ProgressBoard {
     if (!classView || !this.steps.length) return;
     const isAlone = classView.mode === "solo";
     const all = isAlone ? standings(rows, classView.slug) : rows.map((row) => standing(row, classView.slug));
-    setText(byId("progress-said", HTMLElement), isAlone ? summary(all) : this.together(classView, all));
+    setText(byId("progress-summary", HTMLElement), isAlone ? summary(all) : this.together(classView, all));
     byId("progress-key", HTMLElement).hidden = !isAlone || !all.length;
     const poll = pollOf(classView);
     render(

@@ -70,7 +70,7 @@ export class Prompt {
     const [first = null, ...others] = to?.members ?? [];
     let text = "";
     this.ask({
-      title: to ? t("classroom.say_one", { name: to.name }) : t("classroom.say_all"),
+      title: to ? t("classroom.message_one", { name: to.name }) : t("classroom.message_all"),
       hint: t("classroom.word_hint"),
       field: { label: t("classroom.word"), value: "", max: this.app.boot.limits?.comment ?? 0 },
       go: t("classroom.send"),

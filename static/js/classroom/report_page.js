@@ -174,7 +174,7 @@ function article(question, members) {
       ? t("report.right_share", { percent: Math.round(100 * right_share) })
       : right !== null
         ? ""
-        : t(phase === "revealed" ? "report.nobody_said" : "report.not_revealed");
+        : t(phase === "revealed" ? "report.no_right_answer" : "report.not_revealed");
   // Large classes have many answers, and few readers open them. Make the table on demand.
   const open = (/** @type {{ target: HTMLDetailsElement }} */ { target }) =>
     render(answerTable(question, members), /** @type {HTMLElement} */ (target.lastElementChild));
@@ -227,7 +227,7 @@ function activityResults({ kind, variant, groups, winner }, members) {
 
 /** @param {Member[]} members */
 function memberTable(members) {
-  const taken = new Map(
+  const lessonTitles = new Map(
     members.flatMap(({ lesson_progress }) => lesson_progress.map(({ lesson, title }) => [lesson, title])),
   );
   const heads = [
@@ -237,13 +237,13 @@ function memberTable(members) {
     t("report.reads"),
     t("report.writes"),
     t("report.others"),
-    ...taken.values(),
+    ...lessonTitles.values(),
     ...(isOwner ? [t("report.data")] : []),
   ];
   const rows = members.map(({ id: member, name, removed, right, judged, answered, commands, lesson_progress }) => {
     const { read = 0, write = 0 } = commands;
     const others = Object.values(commands).reduce((sum, count) => sum + count, 0) - read - write;
-    const progress = [...taken.keys()].map((lesson) => {
+    const progress = [...lessonTitles.keys()].map((lesson) => {
       const lessonProgress = lesson_progress.find((one) => one.lesson === lesson);
       if (!lessonProgress) return "–";
       return (
@@ -267,7 +267,7 @@ function memberTable(members) {
   });
   return [
     table(t("report.members_table"), heads, rows),
-    taken.size ? html`<p class="soft">${t("report.self_reported")}</p>` : nothing,
+    lessonTitles.size ? html`<p class="soft">${t("report.self_reported")}</p>` : nothing,
   ];
 }
 
@@ -300,7 +300,7 @@ function table(label, heads, rows) {
 
 /** Students who joined in a row share one entry. @param {Report} report */
 function eventsOf({ timeline, questions, plan }) {
-  const asked = new Map(questions.map(({ id, question }) => [id, question]));
+  const questionTexts = new Map(questions.map(({ id, question }) => [id, question]));
   /** Current names of the members. They can change during the class. @type {Map<string, string>} */
   const names = new Map();
   /** @type {{ at_ms: number, text: string, joined?: string[] }[]} */
@@ -312,7 +312,7 @@ function eventsOf({ timeline, questions, plan }) {
         text: t("report.event.item_started", { number: event.place + 1, title: plan[event.place] ?? "" }),
       });
     else if (event.type !== "member_joined")
-      events.push({ at_ms, text: sentence(event, names.get(event.member) ?? "", asked) });
+      events.push({ at_ms, text: sentence(event, names.get(event.member) ?? "", questionTexts) });
     else {
       if (!events.at(-1)?.joined) events.push({ at_ms, text: "", joined: [] });
       events.at(-1)?.joined?.push(event.name);
@@ -386,7 +386,7 @@ replay.addEventListener("click", async () => {
   byId("report-address", HTMLInputElement).value = urlOf(path);
   byId("report-open", HTMLAnchorElement).href = withCurrentLanguage(path);
   byId("report-shared", HTMLElement).hidden = false;
-  setText(byId("report-shared-said", HTMLElement), t("report.shared"));
+  setText(byId("report-shared-announcement", HTMLElement), t("report.shared"));
 });
 
 byId("report-shared", HTMLElement).addEventListener("click", (event) => {

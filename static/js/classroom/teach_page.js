@@ -3,7 +3,7 @@
 import { byId, setText } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
-import { AccountClasses, createClass, wantedBefore } from "./access_tokens.js";
+import { AccountClasses, createClass, popPendingTitle } from "./access_tokens.js";
 import { ClassList, drawRooms } from "./class_list.js";
 import { PlanList } from "./plans.js";
 
@@ -14,9 +14,9 @@ const list = new ClassList(account);
 const plans = new PlanList(boot.example, boot.title_max);
 const name = byId("teach-name", HTMLInputElement);
 const start = byId("teach-start", HTMLButtonElement);
-const wanted = wantedBefore();
-if (wanted) {
-  name.value = wanted;
+const pendingTitle = popPendingTitle();
+if (pendingTitle) {
+  name.value = pendingTitle;
   start.focus();
 }
 

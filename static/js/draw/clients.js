@@ -39,9 +39,9 @@ export function drawClients(layer, { scene, timeline, layout, selection }) {
       group.append("g").attr("class", "badges").attr("aria-hidden", "true");
       return group;
     });
-  const seats = [layout.client, layout.meter, layout.narrow];
+  const geometry = [layout.client, layout.meter, layout.narrow];
   const moved = changed(groups, ({ id, state }) => [
-    seats,
+    geometry,
     state,
     selection.is("client", id),
     layout.clients[state.place],
@@ -51,7 +51,7 @@ export function drawClients(layer, { scene, timeline, layout, selection }) {
   const progressed = changed(
     groups,
     (client) => [
-      seats,
+      geometry,
       layout.width,
       what(client),
       outcome(client),

@@ -44,8 +44,8 @@ export function drawNodes(layer, { scene, layout, selection }) {
       group.append("g").attr("class", "badges").attr("aria-hidden", "true");
       return group;
     });
-  const seats = [scene.nodes.length, layout.node, layout.ring, layout.center];
-  const others = changed(groups, ({ id, ...node }) => [node, selection.is("node", id), seats]);
+  const geometry = [scene.nodes.length, layout.node, layout.ring, layout.center];
+  const others = changed(groups, ({ id, ...node }) => [node, selection.is("node", id), geometry]);
   if (!others.empty()) update(others, layout, selection);
 }
 

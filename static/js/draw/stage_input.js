@@ -39,7 +39,7 @@ export class StageInput {
     /** Ignore the click that follows a drawn line or a long press. */
     this.isSpent = false;
     /** The menu was opened with a key or a long press. Ignore the browser's own event for it. */
-    this.isAsked = false;
+    this.isMenuRequested = false;
     this.escape = (/** @type {KeyboardEvent} */ event) => {
       if (event.key !== "Escape") return;
       event.preventDefault();
@@ -102,7 +102,7 @@ export class StageInput {
     const thing = this.thingAt(event);
     if (!thing) return;
     event.preventDefault();
-    if (this.isAsked) this.isAsked = false;
+    if (this.isMenuRequested) this.isMenuRequested = false;
     else this.handlers.onMenu?.(thing.kind, thing.id, { x: event.clientX, y: event.clientY });
     this.cancel();
   }
@@ -122,7 +122,7 @@ export class StageInput {
       this.choose(thing);
     } else if (event.key === "ContextMenu" || (event.key === "F10" && event.shiftKey)) {
       event.preventDefault();
-      this.isAsked = true;
+      this.isMenuRequested = true;
       const { left, top, width, height } = element.getBoundingClientRect();
       this.handlers.onMenu?.(thing.kind, thing.id, { x: left + width / 2, y: top + height / 2 });
     } else if ((event.key === "ArrowDown" || event.key === "ArrowUp") && !event.shiftKey) {
@@ -148,7 +148,7 @@ export class StageInput {
   /** @param {PointerEvent} event */
   down(event) {
     this.isSpent = false;
-    this.isAsked = false;
+    this.isMenuRequested = false;
     if (!event.isPrimary || event.button !== 0) return this.cancel();
     const thing = this.thingAt(event);
     const from = this.point(event);
@@ -159,7 +159,7 @@ export class StageInput {
       const timer = setTimeout(() => {
         this.press = null;
         this.isSpent = true;
-        this.isAsked = true;
+        this.isMenuRequested = true;
         this.handlers.onMenu?.(thing.kind, thing.id, at);
       }, LONG_PRESS_MS);
       this.press = { timer, from };

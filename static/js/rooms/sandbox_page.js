@@ -36,7 +36,7 @@ const classEntry = () => import("../classroom/class_entry.js");
 document
   .getElementById("class-start")
   ?.addEventListener("click", () => void classEntry().then(({ startClass }) => startClass(app)));
-if (readStored(AFTER_SIGN_IN, true) !== null) void classEntry().then(({ goOn }) => goOn());
+if (readStored(AFTER_SIGN_IN, true) !== null) void classEntry().then(({ resumeAfterSignIn }) => resumeAfterSignIn());
 document.getElementById("class-join")?.addEventListener("submit", (event) => {
   event.preventDefault();
   void classEntry().then(({ joinClass }) => joinClass());

@@ -117,7 +117,7 @@ def test_a_goal_stays_met_and_is_no_longer_checked() -> None:
     assert live.comparisons == comparisons_before
 
 
-PENDING: list[Goal | Measure] = [
+GOALS_AND_MEASURES: list[Goal | Measure] = [
     goal(id="ok", kind="operation", where={"type": "write", "outcome": "ok"}, at_least=3),
     goal(id="then", kind="operation", where={"type": "read", "outcome": ["ok", "fail"]}, after="ok"),
     goal(id="everywhere", kind="record", where={"version.counter": {"min": 2}}, together=True, at_least=3),
@@ -145,7 +145,7 @@ def busy(name: str) -> list[Change]:
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_batches_of_changes_make_no_difference(name: str) -> None:
     changes = busy(name)
-    whole, single, pieces = watching(*PENDING), watching(*PENDING), watching(*PENDING)
+    whole, single, pieces = watching(*GOALS_AND_MEASURES), watching(*GOALS_AND_MEASURES), watching(*GOALS_AND_MEASURES)
     watched = whole.watch(changes)
     assert [change for change in watched if change.kind not in ("goal", "measure")] == changes
     assert watched == [emitted for change in changes for emitted in single.watch([change])]
@@ -157,7 +157,7 @@ def test_batches_of_changes_make_no_difference(name: str) -> None:
 
 def test_goals_do_not_affect_the_run() -> None:
     bare = msgspec.structs.replace(EMPTY, settings=Configure(w=1, r=1))
-    goals = tuple(one for one in PENDING if isinstance(one, Goal))
+    goals = tuple(one for one in GOALS_AND_MEASURES if isinstance(one, Goal))
     digests = set()
     for scenario in (bare, msgspec.structs.replace(bare, goals=goals)):
         sim = Simulation(scenario, seed=4)

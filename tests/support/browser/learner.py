@@ -243,8 +243,8 @@ class Learner:
 
     def _is_offered(self, cue: Cue) -> bool:
         """Return True if only the task's button can give this command."""
-        is_question = any(cue.command == one.command for one in self.step.script)
-        return is_question and (
+        is_scripted = any(cue.command == one.command for one in self.step.script)
+        return is_scripted and (
             isinstance(cue.command, Workload | Heal) or getattr(cue.command, "via", None) is not None
         )
 

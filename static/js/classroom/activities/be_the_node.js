@@ -108,7 +108,7 @@ function consequence(message, own) {
   if (message.oldest_first && operation?.status === "pending") return { title: words("held"), text: words("held_why") };
   if (operation) return writes(operation.type) ? afterWrite(operation, own.play) : afterRead(operation, own);
   const code =
-    record.version < had.version ? "overwritten" : had.version === message.record?.version ? "unchanged" : "kept";
+    record.version < had.version ? "overwritten" : had.version === message.record?.version ? "unchanged" : "safe";
   return { title: words(code, { ...had }), text: words(`${code}_why`, { ...had }), isBad: code === "overwritten" };
 }
 

@@ -230,7 +230,7 @@ function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, pro
   if (shifted) return t(both.length ? "why.shifted_both" : "why.shifted_none", facts);
   if (!promised) return t(both.length ? "why.unpromised_both" : "why.unpromised_none", facts);
   const least = w + r - n;
-  if (both.length) return least > 0 ? t("why.had_to", facts, least) : t("why.lucky", facts);
+  if (both.length) return least > 0 ? t("why.had_to", facts, least) : t("why.overlap_by_chance", facts);
   return t(least > 0 ? "why.not_yet" : "why.none", facts);
 }
 
