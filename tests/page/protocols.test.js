@@ -6,64 +6,64 @@ import { openPage, until } from "../support/page/page.js";
 const chain = await sandbox("chain");
 
 test("the page only offers what a protocol has", async () => {
-  await chain.says("#guarantees", "This protocol states no guarantees.");
+  await chain.shows("#guarantees", "This protocol states no guarantees.");
   await chain.press("#how > summary");
   await chain.press("#more-settings > summary");
-  await chain.says("#means-strategy", "Writes pass from the head");
-  await chain.says("#how-many-nodes", "nodes can’t join or leave");
+  await chain.shows("#means-strategy", "Writes pass from the head");
+  await chain.shows("#how-many-nodes", "nodes can’t join or leave");
   await chain.gone("#set-n, #set-w, #set-r, #how-w, #how-r, #gossip, #add-node");
   assert.deepEqual(
     chain.all("#settings-list :is(input, select)").map(({ id }) => id),
     ["setting-strategy", "setting-timeout_us", "setting-retries", "setting-latency"],
   );
   chain.app.selection.select("node", "n5");
-  await chain.says("#inspector", /\btail\b/);
+  await chain.shows("#inspector", /\btail\b/);
   await chain.gone("[data-action=gossip], [data-action=promote]");
   assert.doesNotMatch(chain.text("#inspector"), /Merkle/);
   chain.app.selection.clear();
   await chain.press("#tab-lab");
-  await chain.says("#panel-lab", "can only be predicted for quorums");
+  await chain.shows("#panel-lab", "can only be predicted for quorums");
   await chain.gone("#staleness, #staleness-map");
 });
 
 test("explanations name the node that answered, and no quorums", async () => {
   await operate(chain, { type: "write", value: "apple" });
-  await chain.says("#caption", "A got OK from n5");
+  await chain.shows("#caption", "A got OK from n5");
   await operate(chain, { type: "read" });
   chain.app.explain("op1");
-  await chain.says("#why", /The write is OK because n5 confirmed it\..*It got apple from n5\./);
+  await chain.shows("#why", /The write is OK because n5 confirmed it\..*It got apple from n5\./);
   assert.doesNotMatch(chain.text("#why"), /quorum|w \+ r|leader/);
   await chain.gone(".why-picture");
   await chain.press("#tab-story");
-  await chain.says("#log-lines", "n1 passes the write of x on to n2.");
-  await chain.says("[data-operation=op1]", /n5 ✓.*through n1.*10 messages · [\d.]+ ms/);
+  await chain.shows("#log-lines", "n1 passes the write of x on to n2.");
+  await chain.shows("[data-operation=op1]", /n5 ✓.*through n1.*10 messages · [\d.]+ ms/);
   assert.deepEqual(chain.texts("#stage .badge-mark.role"), ["head", "middle", "middle", "middle", "tail"]);
 });
 
 test("a comparison offers every other protocol, and names both", async () => {
   await chain.press("#more > summary");
   await chain.press("#open-compare");
-  await chain.says("#compare-presets", "Strategy: rumor mill");
+  await chain.shows("#compare-presets", "Strategy: rumor mill");
   await chain.gone("[data-preset=w]");
   await chain.press("#compare-presets button", "Strategy: single leader");
-  await chain.says("#sides h2", "Replication strategy: single leader");
-  await chain.says("#sides h2", "Replication strategy: chain replication");
+  await chain.shows("#sides h2", "Replication strategy: single leader");
+  await chain.shows("#sides h2", "Replication strategy: chain replication");
 });
 
 test("a protocol without words gets names from its code, and a bug gets a notice", async () => {
   const page = await sandbox("rumor_mill");
-  await page.says("#stage .badge-mark.role", "eager peer");
+  await page.shows("#stage .badge-mark.role", "eager peer");
   await operate(page, { type: "write", value: "apple", via: "n2" });
   await page.press("#tab-story");
-  await page.says("#log-lines", "Rumor starts: node n2, key x, after 1.5 ms.");
+  await page.shows("#log-lines", "Rumor starts: node n2, key x, after 1.5 ms.");
   const [id] = page.app.view.timeline
     .flightsBetween(0, Infinity)
     .flatMap(({ id, versions }) => (versions[0].fields.type === "spread_rumor" ? id : []));
   page.app.selection.select("message", id);
-  await page.says("#inspector", "spread rumor, n2 →");
+  await page.shows("#inspector", "spread rumor, n2 →");
   await page.command({ type: "write", client: "A", key: "x", value: "raise" });
   for (const where of ["#toasts", "#caption"])
-    await page.says(where, /has stopped.*KeyError in rumor_mill\.py, line \d+/);
+    await page.shows(where, /has stopped.*KeyError in rumor_mill\.py, line \d+/);
 });
 
 test("a new setting appears in its group, even without words", async () => {
@@ -72,7 +72,7 @@ test("a new setting appears in its group, even without words", async () => {
   page.app.boot.protocols.find(({ name }) => name === "rumor_mill").settings.push("lease_us");
   page.scene.cluster.lease_us = 2000;
   await page.press("#more-settings > summary");
-  await page.says(".setting-group", /^Leases Lease \(ms\)/);
+  await page.shows(".setting-group", /^Leases Lease \(ms\)/);
   assert.equal(page.one("#setting-lease_us").value, "2");
 });
 
