@@ -92,11 +92,9 @@ def _is_postgres(value: str) -> bool:
 
 def _is_redis(value: str) -> bool:
     url = urlsplit(value)
-    return (
-        bool(url.path)
-        if url.scheme == "unix"
-        else url.scheme in ("redis", "rediss") and bool(url.hostname and url.port != 0)
-    )
+    if url.scheme == "unix":
+        return bool(url.path)
+    return url.scheme in ("redis", "rediss") and bool(url.hostname and url.port != 0)
 
 
 def _is_rate(value: str) -> object:
@@ -117,6 +115,7 @@ _FILES = _if(
     lambda value: tuple(map(Path, value.split(os.pathsep))),
 )
 _CONTACT = _matching(r"[^\s@/]+@[^\s@/]+|https?://\S+", "an e-mail address, or the URL of a page")
+_ISSUER = _matching(r"https?://.+", "the address of an OpenID provider")
 _DOMAIN = _matching(r"[^\s@/]+\.[^\s@/]+", "the part of an e-mail address after the @, such as school.example")
 _CLAIM = _matching(r"[^\s=]+=\S.*", "a claim and its value, such as groups=teachers")
 _SITE = _if(
@@ -155,9 +154,7 @@ class ServerSettings(Struct, frozen=True):
     contact: Annotated[str | None, Setting("QUORUMSCOPE_CONTACT", _CONTACT)] = None
     accounts: Annotated[Accounts, Setting("QUORUMSCOPE_ACCOUNTS", _one_of(Accounts))] = "none"
     sign_up: Annotated[SignUp, Setting("QUORUMSCOPE_SIGN_UP", _one_of(SignUp))] = "invited"
-    oidc_issuer: Annotated[
-        str | None, Setting("QUORUMSCOPE_OIDC_ISSUER", _matching(r"https?://.+", "the address of an OpenID provider"))
-    ] = None
+    oidc_issuer: Annotated[str | None, Setting("QUORUMSCOPE_OIDC_ISSUER", _ISSUER)] = None
     oidc_client_id: Annotated[str | None, Setting("QUORUMSCOPE_OIDC_CLIENT_ID")] = None
     oidc_client_secret: Annotated[str | None, Setting("QUORUMSCOPE_OIDC_CLIENT_SECRET", secret=True)] = None
     allowed_domain: Annotated[str | None, Setting("QUORUMSCOPE_OIDC_DOMAIN", _DOMAIN)] = None
@@ -245,10 +242,9 @@ def from_environment(environ: Mapping[str, str]) -> ServerSettings:
                 shown = "" if setting.secret else f", not {value!r}"
                 raise SettingError(f"{setting.variable} must be {expected}{shown}.") from None
     settings = ServerSettings(**given)
-    if settings.accounts == "oidc":
-        for field, setting in SETTINGS.items():
-            if field.startswith("oidc_") and getattr(settings, field) is None:
-                raise SettingError(f"QUORUMSCOPE_ACCOUNTS is oidc: {setting.variable} must be set.")
+    for field, setting in SETTINGS.items():
+        if settings.accounts == "oidc" and field.startswith("oidc_") and field not in given:
+            raise SettingError(f"QUORUMSCOPE_ACCOUNTS is oidc: {setting.variable} must be set.")
     _require_extras(settings)
     return settings
 

@@ -83,7 +83,7 @@ class Person:
     def enter(self, name: str, account_id: str | None = None) -> "Person":
         """Create an account and its session directly, without the cost of a password."""
         row = AccountRow(account_id or new_account_id(), name, HASHED)
-        self.client.application.extensions["site"][Accounts]._store.add_account(row, lookalike_key(name))
+        self.client.application.extensions["site"][Accounts].store.add_account(row, lookalike_key(name))
         with self.client.application.test_request_context(), self.client.session_transaction() as stored:
             begin_session(row)
             stored.update(session)

@@ -2,31 +2,29 @@
 
 import hashlib
 import secrets
-from collections.abc import Callable
-from contextlib import AbstractContextManager
-from typing import TypeVar
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager
 
 from engine.outcomes import Refused
 from webapp.accounts.login_throttle import LoginThrottle, Visitor
 from webapp.accounts.passwords import Passwords
 from webapp.i18n.text_validation import line, lookalike_key
+from webapp.server.monitoring import decorated
 from webapp.server.protocol import register_status
+from webapp.server.retention import DAY_MS, wall_ms
 from webapp.settings import SignUp
-from webapp.store.account_store import AccountRow, AccountStore, ClassTaken, NameTaken, NotInvited
+from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.log_store import StoreFailed
 
 NAME_MAX = 80
 
 # 256 random bits, so an invitation or reset link can't be guessed.
 _TOKEN_BYTES = 32
-DAY_MS = 24 * 3600 * 1000
 INVITED_DAYS = 7
 RESET_DAYS = 2
 
 # How many numbers to try if a name from an OpenID provider is taken: “Ada”, “Ada 2”, and so on.
 _SAME_NAMES_MAX = 1_000
-
-T = TypeVar("T")
 
 
 register_status(403, "sign_in_first", "wrong_password", "not_your_password", "account_deactivated", "stale_form")
@@ -37,25 +35,12 @@ register_status(503, "provider_unavailable")
 
 
 class Accounts:
-    """All accounts of a site.
+    """All accounts of a site. The methods of its ``store`` hold ``lock``, which guards the database."""
 
-    Args:
-        wall_ms: Returns the time of day in ms since 1970.
-        lock: The lock that guards the database.
-    """
-
-    def __init__(
-        self,
-        store: AccountStore,
-        sign_up: SignUp,
-        wall_ms: Callable[[], int],
-        lock: AbstractContextManager[object],
-    ) -> None:
+    def __init__(self, store: AccountStore, sign_up: SignUp, lock: AbstractContextManager[object]) -> None:
         self.sign_up_mode = sign_up
         self.passwords = Passwords()
-        self._store = store
-        self._wall_ms = wall_ms
-        self._lock = lock
+        self.store = decorated(store, _guard(lock))
         self._throttle = LoginThrottle()
 
     # With a password
@@ -70,10 +55,10 @@ class Accounts:
         shown = line(name, "name", NAME_MAX)
         digest = self._check_invitation(invitation)
         # The store would notice, too, but only after hashing the password, and that's expensive.
-        if self._stored(lambda: self._store.account_named(lookalike_key(shown))):
+        if self.store.account_named(lookalike_key(shown)):
             raise Refused("account_taken", "name")
-        row = AccountRow(new_account_id(), shown, self.passwords.hashed(password), created_ms=self._wall_ms())
-        self._stored(lambda: self._store.add_account(row, lookalike_key(shown), digest, self._wall_ms()))
+        row = AccountRow(new_account_id(), shown, self.passwords.hashed(password), created_ms=wall_ms())
+        self.store.add_account(row, lookalike_key(shown), digest, wall_ms())
         return row
 
     def sign_in(self, name: str, password: str, visitor: Visitor) -> AccountRow:
@@ -83,7 +68,7 @@ class Accounts:
             Refused: wrong_password (also if the account doesn't exist), account_deactivated, too_many_tries, or busy.
         """
         folded = lookalike_key(" ".join(name.split())[:NAME_MAX])
-        row = self._stored(lambda: self._store.account_named(folded))
+        row = self.store.account_named(folded)
         self._throttle.count(visitor, folded if row is None else row.id)
         matches, rehashed = self.passwords.check(password, None if row is None else row.password)
         if row is None or not matches:
@@ -91,7 +76,7 @@ class Accounts:
         if row.deactivated:
             raise Refused("account_deactivated")
         if rehashed is not None:
-            self._stored(lambda: self._store.set_password(row.id, rehashed))
+            self.store.set_password(row.id, rehashed)
         return row
 
     def change_password(self, row: AccountRow, password: str, new: str, visitor: Visitor) -> int:
@@ -105,7 +90,7 @@ class Accounts:
         """
         self.check_password(row, password, visitor)
         hashed = self.passwords.hashed(new, "new")
-        return self._stored(lambda: self._store.end_sessions(row.id, hashed))
+        return self.store.end_sessions(row.id, hashed)
 
     def check_password(self, row: AccountRow, password: str, visitor: Visitor) -> None:
         """Ask for the password again before something that can't be undone. Raises Refused."""
@@ -121,12 +106,10 @@ class Accounts:
         """
         self._throttle.count(visitor)
         digest = _digest(token.strip())
-        if not self._stored(lambda: self._store.is_valid(digest, self._wall_ms(), resets=True)):
+        if not self.store.is_valid(digest, wall_ms(), resets=True):
             raise Refused("invalid_reset_link", "invitation")
         hashed = self.passwords.hashed(new)
-        row = self._stored(
-            lambda: self._store.reset_password(digest, hashed, self._wall_ms()), code_if_used="invalid_reset_link"
-        )
+        row = self.store.reset_password(digest, hashed, wall_ms())
         if row.deactivated:
             raise Refused("account_deactivated")
         return row
@@ -135,7 +118,7 @@ class Accounts:
 
     def sign_in_with_provider(self, issuer: str, subject: str, name: str, invitation: str) -> AccountRow:
         """Sign in a user from an OpenID provider. Create an account on the first visit. Raises Refused."""
-        row = self._stored(lambda: self._store.account_of_subject(issuer, subject))
+        row = self.store.account_of_subject(issuer, subject)
         if row is None:
             row = self._sign_up_with_provider(issuer, subject, name, self._check_invitation(invitation))
         if row.deactivated:
@@ -150,14 +133,14 @@ class Accounts:
             preferred = account_id
         for number in range(1, _SAME_NAMES_MAX):
             shown = preferred if number == 1 else f"{preferred} {number}"
-            row = AccountRow(account_id, shown, None, issuer, subject, created_ms=self._wall_ms())
+            row = AccountRow(account_id, shown, None, issuer, subject, created_ms=wall_ms())
             try:
-                self._stored(lambda: self._store.add_account(row, lookalike_key(row.name), digest, self._wall_ms()))  # noqa: B023
+                self.store.add_account(row, lookalike_key(row.name), digest, wall_ms())
             except Refused as refused:
                 if refused.code != "account_taken":
                     raise
                 # The same person may have been faster in another tab.
-                if found := self._stored(lambda: self._store.account_of_subject(issuer, subject)):
+                if found := self.store.account_of_subject(issuer, subject):
                     return found
             else:
                 return row
@@ -167,48 +150,26 @@ class Accounts:
 
     def signed_in(self, account_id: str, generation: int) -> AccountRow | None:
         """Return a session's account, or None if the session has ended. Raises Refused("not_stored")."""
-        row = self._stored(lambda: self._store.account(account_id))
+        row = self.store.account(account_id)
         return row if row is not None and row.generation == generation and not row.deactivated else None
-
-    def end_sessions(self, row: AccountRow) -> None:
-        self._stored(lambda: self._store.end_sessions(row.id))
-
-    def delete(self, row: AccountRow) -> None:
-        """Delete the account. Its classes remain, and their access tokens still work."""
-        self._stored(lambda: self._store.delete_account(row.id))
-
-    # Classes
-
-    def add_class(self, row: AccountRow, class_id: str) -> None:
-        """Make the account the owner of a class. Raises Refused("class_has_account")."""
-        self._stored(lambda: self._store.add_class(row.id, class_id))
-
-    def classes_of(self, row: AccountRow) -> list[tuple[str, int]]:
-        """Return each class's ID and the generation of its owner's access token, newest first."""
-        return self._stored(lambda: self._store.classes_of(row.id))
 
     def _check_invitation(self, invitation: str) -> str | None:
         """Return the digest of a valid invitation, or None if anyone can sign up. Raises Refused("not_invited")."""
         if self.sign_up_mode == "open":
             return None
         digest = _digest(invitation.strip())
-        if not self._stored(lambda: self._store.is_valid(digest, self._wall_ms())):
+        if not self.store.is_valid(digest, wall_ms()):
             raise Refused("not_invited", "invitation")
         return digest
 
-    def _stored(self, action: Callable[[], T], code_if_used: str = "not_invited") -> T:
-        try:
-            with self._lock:
-                return action()
-        except NameTaken:
-            raise Refused("account_taken", "name") from None
-        except NotInvited:
-            # Someone else has used it in the meantime.
-            raise Refused(code_if_used, "invitation") from None
-        except ClassTaken:
-            raise Refused("class_has_account") from None
-        except StoreFailed as failed:
-            raise Refused("not_stored", reason=str(failed)) from failed
+
+@contextmanager
+def _guard(lock: AbstractContextManager[object]) -> Iterator[None]:
+    try:
+        with lock:
+            yield
+    except StoreFailed as failed:
+        raise Refused("not_stored", reason=str(failed)) from failed
 
 
 def new_account_id() -> str:

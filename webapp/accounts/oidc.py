@@ -48,10 +48,9 @@ class Provider:
         forget_states()
         try:
             self._check_metadata()
-            response: Response = self._client.authorize_redirect(callback_url)
+            return self._client.authorize_redirect(callback_url)
         except (AuthlibBaseError, RequestException, RuntimeError, ValueError) as error:
             raise _refused("provider_unavailable", error) from error
-        return response
 
     def identify(self) -> tuple[str, str, str]:
         """Return the issuer, subject, and name of a user who returns from the provider.
@@ -75,12 +74,14 @@ class Provider:
         finally:
             forget_states()
         claims: dict[str, Any] = token.get("userinfo") or {}
-        match claims.get("sub"):
-            case str(subject) if subject:
-                if not is_allowed(claims, self._settings.allowed_domain, self._settings.allowed_claim):
-                    raise Refused("user_not_allowed")
-                return (str(metadata["issuer"]), subject, _name(claims) or subject)
-        raise Refused("provider_refused")
+        subject = claims.get("sub")
+        if not subject or not isinstance(subject, str):
+            raise Refused("provider_refused")
+        if not is_allowed(claims, self._settings.allowed_domain, self._settings.allowed_claim):
+            raise Refused("user_not_allowed")
+        names = (claims.get(claim) for claim in ("preferred_username", "name", "email"))
+        name = next((name for name in names if isinstance(name, str) and name.strip()), subject)
+        return str(metadata["issuer"]), subject, name
 
     def _check_metadata(self) -> dict[str, Any]:
         """Load the provider's metadata, without symmetric signing algorithms. Raises ValueError if it's another's."""
@@ -96,7 +97,7 @@ class Provider:
 
 
 def is_allowed(claims: dict[str, Any], domain: str | None, claim: str | None) -> bool:
-    """Tell whether the claims of an ID token meet the site's conditions.
+    """Return True if the claims of an ID token meet the site's conditions.
 
     Args:
         domain: Only accept people with a confirmed e-mail address in this domain.
@@ -123,8 +124,3 @@ def _refused(code: str, error: Exception) -> Refused:
 def forget_states() -> None:
     for name in [name for name in session if name.startswith(_STATES)]:
         del session[name]
-
-
-def _name(claims: dict[str, Any]) -> str | None:
-    names = (claims.get(claim) for claim in ("preferred_username", "name", "email"))
-    return next((claim for claim in names if isinstance(claim, str) and claim.strip()), None)

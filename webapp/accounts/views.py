@@ -28,7 +28,6 @@ from webapp.server import responses
 from webapp.server.feature import Feature
 from webapp.server.protocol import http_status
 from webapp.server.responses import page
-from webapp.server.retention import wall_ms
 from webapp.server.security import address
 from webapp.server.site import Site, site
 from webapp.store.account_store import AccountRow, AccountStore
@@ -44,8 +43,7 @@ FORM_TOKEN = "form_token"
 # other people's guesses don't keep its owner out (webapp/accounts/login_throttle.py).
 BROWSER = "browser"
 
-
-# Session fields that remember what the visitor wanted while they're at the provider.
+# Session fields that remember the next page and the invitation while the visitor is at the provider.
 _THEN = "then"
 _INVITATION = "invitation"
 
@@ -74,8 +72,7 @@ def _set_up(site: Site) -> None:
     app.jinja_env.globals["has_accounts"] = settings.accounts != "none"  # type: ignore[assignment]
     if settings.accounts == "none":
         return
-    store = AccountStore(site.store.database)
-    site.add(Accounts(store, settings.sign_up, wall_ms, site[Rooms].lock))
+    site.add(Accounts(AccountStore(site.store.database), settings.sign_up, site[Rooms].lock))
     site.closing.callback(site[Accounts].passwords.pool.close)
     app.register_blueprint(account_pages)
     app.register_blueprint(password_pages if settings.accounts == "password" else provider_pages)
@@ -98,21 +95,13 @@ def _set_up(site: Site) -> None:
 
 def signed_in() -> AccountRow | None:
     """Return the account that is signed in, if any. Raises Refused("not_stored")."""
-    if "account" not in g:
-        g.account = _signed_in()
-    found: AccountRow | None = g.account
-    return found
-
-
-def _signed_in() -> AccountRow | None:
-    if Accounts not in site() or "generation" not in session:
-        return None
-    row = accounts().signed_in(session["account"], session["generation"])
-    if row is None:
-        end_session()
-    elif session.get("day") != _today():
-        session["day"] = _today()
-    return row
+    if "account" not in g and Accounts in site() and "generation" in session:
+        g.account = accounts().signed_in(session["account"], session["generation"])
+        if g.account is None:
+            end_session()
+        elif session.get("day") != _today():
+            session["day"] = _today()
+    return g.get("account")
 
 
 def require_account() -> AccountRow:
@@ -126,9 +115,7 @@ def begin_session(row: AccountRow, generation: int | None = None) -> None:
     """Start a new session. Clear the old one, because it may contain data that someone else has planted."""
     session.clear()
     session.permanent = True
-    session["account"] = row.id
-    session["generation"] = generation or row.generation
-    session["day"] = _today()
+    session.update(account=row.id, generation=generation or row.generation, day=_today())
     session[BROWSER] = row.id, secrets.token_urlsafe(12)
     g.account = row
 
@@ -138,20 +125,6 @@ def end_session() -> None:
     session.clear()
     session.update(remaining)
     g.account = None
-
-
-def form_token() -> str:
-    """Return the token that this browser's forms must send."""
-    if FORM_TOKEN not in session:
-        session[FORM_TOKEN] = secrets.token_urlsafe(24)
-    return str(session[FORM_TOKEN])
-
-
-def check_form() -> None:
-    """Raise Refused("stale_form") if the form comes from another session or another site."""
-    known = str(session.get(FORM_TOKEN, ""))
-    if not known or not hmac.compare_digest(known.encode(), request.form.get(FORM_TOKEN, "").encode()):
-        raise Refused("stale_form")
 
 
 def local(address: str | None) -> str | None:
@@ -194,8 +167,10 @@ def form(show_again: Callable[[Refused], str]) -> Callable[[View], View]:
     def decorate(view: View) -> View:
         @wraps(view)
         def checked() -> AnyResponse:
+            expected, sent = str(session.get(FORM_TOKEN, "")), _field(FORM_TOKEN)
             try:
-                check_form()
+                if not expected or not hmac.compare_digest(expected.encode(), sent.encode()):
+                    raise Refused("stale_form")
                 return view()
             except Refused as refused:
                 return make_response(show_again(refused), http_status(refused.code), responses.retry_after(refused))
@@ -218,7 +193,7 @@ def show(template: str, refused: Refused | None = None, at: str = "", **values: 
         template,
         script="accounts/account",
         token_field=FORM_TOKEN,
-        form_token=form_token(),
+        form_token=session.setdefault(FORM_TOKEN, secrets.token_urlsafe(24)),
         problem=problem,
         then=next_page(),
         typed=_field("name"),
@@ -230,12 +205,12 @@ def show(template: str, refused: Refused | None = None, at: str = "", **values: 
 
 
 def next_page() -> str | None:
-    """Return the page that the visitor wanted before signing in."""
+    """Return the page that the visitor requested before signing in."""
     return local(request.form.get("then") or request.args.get("then"))
 
 
 def _sign_in_and_continue(row: AccountRow, then: str | None) -> AnyResponse:
-    """Sign in, and continue to the page that the visitor wanted, or to the list of classes."""
+    """Sign in, and continue to the page that the visitor requested, or to the list of classes."""
     begin_session(row)
     return redirect(then or url_for("classroom.mine"), 303)
 
@@ -268,8 +243,8 @@ def account_page(refused: Refused | None = None, at: str = "") -> str:
     row = signed_in()
     if row is None:
         return sign_in_page(refused)
-    held = len(accounts().classes_of(row))
-    return show("accounts/account", refused, at, account=row, held=held, changed="changed" in request.args)
+    classes = accounts().store.classes_of(row.id)
+    return show("accounts/account", refused, at, account=row, classes=classes, changed="changed" in request.args)
 
 
 def _sign_up_page(refused: Refused | None = None) -> str:
@@ -297,7 +272,7 @@ def sign_out() -> AnyResponse:
 @account_pages.post("/sign-out-everywhere")
 @form(account_page)
 def sign_out_everywhere() -> AnyResponse:
-    accounts().end_sessions(require_account())
+    accounts().store.end_sessions(require_account().id)
     return sign_out()
 
 
@@ -309,7 +284,7 @@ def delete() -> AnyResponse:
         accounts().check_password(row, _field("password"), _visitor())
     elif "sure" not in request.form:
         raise Refused("empty_text", "sure")
-    accounts().delete(row)
+    accounts().store.delete_account(row.id)
     return sign_out()
 
 
@@ -345,9 +320,8 @@ def new_password_page(refused: Refused | None = None) -> str:
 @password_pages.post("/new-password")
 @form(new_password_page)
 def new_password() -> AnyResponse:
-    return _sign_in_and_continue(
-        accounts().reset_password(_field("invitation"), _field("password"), _visitor()), next_page()
-    )
+    row = accounts().reset_password(_field("invitation"), _field("password"), _visitor())
+    return _sign_in_and_continue(row, next_page())
 
 
 # An OpenID provider
@@ -357,7 +331,7 @@ def new_password() -> AnyResponse:
 @form(_sign_up_page)
 def store_invitation() -> AnyResponse:
     """Store an invitation until the visitor returns from the provider."""
-    session[_INVITATION] = request.form.get("invitation", "").strip()[:100]
+    session[_INVITATION] = _field("invitation").strip()[:100]
     return redirect(url_for("account.sign_up_page"), 303)
 
 
@@ -386,7 +360,6 @@ def privacy() -> str:
     contact = settings.contact
     return page(
         "accounts/privacy",
-        {},
         script="lessons/glossary",
         settings=settings,
         provider=urlsplit(settings.oidc_issuer or "").hostname,

@@ -644,7 +644,7 @@ def account_classes() -> Response:
     known, row, tokens = accounts(), require_account(), site()[Classes].tokens
     classes = [
         {"id": class_id, "token": tokens.sign(Access(class_id, "owner", None, generation))}
-        for class_id, generation in known.classes_of(row)
+        for class_id, generation in known.store.classes_of(row.id)
     ]
     return responses.json({"account": {"id": row.id, "name": row.name}, "classes": classes})
 
@@ -657,7 +657,7 @@ def add_to_account(class_id: str) -> Response:
         raise Refused("bad_token", "token")
     if access.role != "owner":
         raise Refused("owner_only")
-    known.add_class(row, class_id)
+    known.store.add_class(row.id, class_id)
     return responses.json({"id": class_id})
 
 
@@ -676,7 +676,7 @@ def start_class(title: str, scenario: str, source: str | None, plan: ClassPlan |
     row = require_account()
     created, token = classes.create(title, scenario, worker, source, plan)
     try:
-        accounts().add_class(row, created.id)
+        accounts().store.add_class(row.id, created.id)
     except Refused:
         classes.delete(created.id)
         raise

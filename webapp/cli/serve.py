@@ -3,6 +3,7 @@
 import gc
 import os
 import re
+from importlib import import_module
 from pathlib import Path
 
 import click
@@ -63,16 +64,10 @@ def serve(host: str | None, port: int | None, opens: bool, protocols: tuple[Path
 
 def _backend(settings: ServerSettings) -> Backend:
     """Start eventlet or gevent, which no other command needs."""
-    if settings.async_mode == "gevent":
-        from webapp.server.gevent_backend import GeventBackend
-
-        return GeventBackend()
     if not any((settings.database_url, settings.redis_url, settings.oidc_issuer)):
         # eventlet's own DNS resolver is slow to load, and without other servers, there are no names to look up.
         os.environ.setdefault("EVENTLET_NO_GREENDNS", "yes")
-    from webapp.server.eventlet_backend import EventletBackend
-
-    return EventletBackend()
+    return import_module(f"webapp.server.{settings.async_mode}_backend").serve
 
 
 def _open_browser(address: str) -> None:

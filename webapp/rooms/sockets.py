@@ -36,7 +36,7 @@ from webapp.server.codec import PlainPacket
 from webapp.server.monitoring import Metrics
 from webapp.server.protocol import Done
 from webapp.server.site import Site
-from webapp.server.sockets import Connection, DirectSocket
+from webapp.server.sockets import Connection
 
 # A viewer falls behind when it has more unread frames or bytes than this: a few seconds of a busy cluster.
 BACKLOG_FRAMES = 225
@@ -210,7 +210,7 @@ class EncodedEvent:
     def send(self, viewer: Viewer) -> bool:
         """Send the event by the fastest route. Return True if it went directly to the socket."""
         socket = viewer.socket
-        direct: DirectSocket | None = getattr(socket, "direct", None)
+        direct = getattr(socket, "direct", None)
         # Writing directly would overtake messages that are still in the queue.
         if direct is not None and socket.upgraded and not socket.closed and socket.queue.empty() and direct.is_free:
             direct.write(self._framed)

@@ -4,7 +4,7 @@ import socket
 import time
 from collections.abc import Callable
 from contextlib import AbstractContextManager
-from typing import Any, Protocol, TypeAlias
+from typing import Any, TypeAlias
 from wsgiref.types import WSGIApplication, WSGIEnvironment
 
 from engine.outcomes import Refused
@@ -13,25 +13,16 @@ from webapp.server import BUFFER
 # A context manager that's entered with the client's address and socket while the connection is handled.
 Opened: TypeAlias = Callable[[tuple[Any, ...], Any], AbstractContextManager[None]]
 
+# ``serve`` in the module for a library, whose import patches the standard library. It gets the listener, the app, and
+# Flask-SocketIO's server, and accepts connections in the background. It returns a function that refuses new ones.
+Backend: TypeAlias = Callable[[socket.socket, WSGIApplication, Any, Opened], Callable[[], None]]
+
 BACKLOG = 1_024
 CONNECTIONS_MAX = 10_000
 
 
 class CannotServe(Exception):
     """The server can't start. The message says why in one line."""
-
-
-class Backend(Protocol):
-    """A library for green threads. Importing its module patches the standard library."""
-
-    def prepare(self, socketio: Any) -> None:
-        """Set up direct writes to WebSockets if the library supports them. Call this before the first connection."""
-
-    def accept(self, listener: socket.socket, app: WSGIApplication, opened: Opened) -> None:
-        """Start to accept connections in the background."""
-
-    def stop_accepting(self) -> None:
-        """Refuse new connections. Existing ones stay open."""
 
 
 def listen(host: str, port: int, unread_s: int) -> socket.socket:

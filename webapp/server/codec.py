@@ -79,12 +79,8 @@ class PlainPacket(packet.Packet):
         return 0
 
     def _is_answerable(self) -> bool:
-        if self.packet_type == packet.EVENT:
-            # There's only one namespace. The library silently drops events for others.
-            return (
-                self.namespace in (None, "/")
-                and isinstance(self.data, list)
-                and bool(self.data)
-                and isinstance(self.data[0], str)
-            )
-        return self.packet_type in (packet.CONNECT, packet.DISCONNECT, packet.ACK)
+        if self.packet_type != packet.EVENT:
+            return self.packet_type in (packet.CONNECT, packet.DISCONNECT, packet.ACK)
+        has_name = isinstance(self.data, list) and bool(self.data) and isinstance(self.data[0], str)
+        # There's only one namespace. The library silently drops events for others.
+        return has_name and self.namespace in (None, "/")

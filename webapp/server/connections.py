@@ -10,7 +10,7 @@ import sys
 import time
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from itertools import islice, takewhile
 from typing import Any, TypeAlias
@@ -138,8 +138,9 @@ class RequestTracker:
         if "HTTP_SEC_WEBSOCKET_VERSION" not in environ:
             environ.pop("HTTP_UPGRADE", None)
         path = environ.get("PATH_INFO", "")
+        continues_session = path.startswith(SOCKETS) and "sid=" in environ.get("QUERY_STRING", "")
         # Monitoring shows that the server is stopping.
-        if self.stopping and path not in MONITORING and not self._continues_session(path, environ):
+        if self.stopping and path not in MONITORING and not continues_session:
             start_response("503 Service Unavailable", [("Content-Length", "0"), ("Retry-After", "1")])
             return []
         # Neither library yields between two requests of a connection if the second one is already there.
@@ -155,19 +156,14 @@ class RequestTracker:
             self._connections.idle(peer)
 
         self.in_progress += counts
-        try:
-            answer = self._answer(environ, start_response, peer, buffer)
-        except BaseException:
-            done()
-            raise
-        return ClosingIterator(answer, done)
+        with ExitStack() as cleanup:
+            cleanup.callback(done)
+            return ClosingIterator(self._answer(environ, start_response, peer), cleanup.pop_all().close)
 
-    def _answer(
-        self, environ: WSGIEnvironment, start_response: StartResponse, peer: Peer, buffer: Buffer
-    ) -> Iterable[bytes]:
+    def _answer(self, environ: WSGIEnvironment, start_response: StartResponse, peer: Peer) -> Iterable[bytes]:
         try:
             # The connection stays idle while the client sends the body.
-            _read_body(environ, buffer)
+            _read_body(environ, environ[BUFFER])
         except Refused as refused:
             return responses.refusal(refused, ENGLISH)(environ, start_response)
         except OSError:
@@ -180,11 +176,6 @@ class RequestTracker:
         """Return the client's address. Behind proxies, the app only restores it after the body has been read."""
         forwarded = environ.get("HTTP_X_FORWARDED_FOR", "").split(",")
         return forwarded[-self._proxies].strip() if 0 < self._proxies <= len(forwarded) else environ["REMOTE_ADDR"]
-
-    @staticmethod
-    def _continues_session(path: str, environ: WSGIEnvironment) -> bool:
-        """Return True if the request belongs to an existing Socket.IO session."""
-        return path.startswith(SOCKETS) and "sid=" in environ.get("QUERY_STRING", "")
 
 
 def _read_body(environ: WSGIEnvironment, buffer: Buffer) -> None:

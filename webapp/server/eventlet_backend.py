@@ -3,7 +3,7 @@
 import errno
 import logging
 import warnings
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
 from socket import MSG_PEEK, SHUT_RDWR
@@ -54,37 +54,34 @@ _CONTROL = 8
 _TOO_BIG = 1009
 
 
-class EventletBackend:
-    def prepare(self, socketio: SocketIO) -> None:
-        _connect_directly(socketio)
+def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opened) -> Callable[[], None]:
+    """The ``Backend`` for eventlet. It also sets up direct writes to WebSockets."""
+    _connect_directly(socketio)
 
-    def accept(self, listener: Any, app: WSGIApplication, opened: Opened) -> None:
-        class Handler(eventlet.wsgi.HttpProtocol):
-            def __init__(self, connection: Any, server: Any) -> None:
-                address, socket, _ = connection
-                with opened(address, socket):
-                    # Wait for data before creating buffers. This halves the memory of idle connections.
-                    with suppress(OSError):
-                        if not socket.recv(1, MSG_PEEK):
-                            return
-                    super().__init__(connection, server)
+    class Handler(eventlet.wsgi.HttpProtocol):
+        def __init__(self, connection: Any, server: Any) -> None:
+            address, socket, _ = connection
+            with opened(address, socket):
+                # Wait for data before creating buffers. This halves the memory of idle connections.
+                with suppress(OSError):
+                    if not socket.recv(1, MSG_PEEK):
+                        return
+                super().__init__(connection, server)
 
-        self._server = eventlet.spawn(
-            eventlet.wsgi.server,
-            _Listener(listener),
-            app,
-            protocol=Handler,
-            # Its log messages contain IP addresses.
-            log=logging.getLogger("eventlet.wsgi"),
-            log_output=False,
-            custom_pool=eventlet.GreenPool(CONNECTIONS_MAX),
-            # Send each line of a stream immediately, however short it is.
-            minimum_chunk_size=1,
-            debug=False,
-        )
-
-    def stop_accepting(self) -> None:
-        self._server.kill()
+    server = eventlet.spawn(
+        eventlet.wsgi.server,
+        _Listener(listener),
+        app,
+        protocol=Handler,
+        # Its log messages contain IP addresses.
+        log=logging.getLogger("eventlet.wsgi"),
+        log_output=False,
+        custom_pool=eventlet.GreenPool(CONNECTIONS_MAX),
+        # Send each line of a stream immediately, however short it is.
+        minimum_chunk_size=1,
+        debug=False,
+    )
+    return server.kill
 
 
 class _Listener:
@@ -112,7 +109,7 @@ class _Listener:
 
 
 class _DirectSocket:
-    """A WebSocket with the interface ``webapp.server.sockets.DirectSocket``."""
+    """A WebSocket. Direct writes overtake the messages in the connection's queue."""
 
     def __init__(self, websocket: RFC6455WebSocket) -> None:
         self._websocket = websocket
@@ -122,9 +119,14 @@ class _DirectSocket:
 
     @property
     def is_free(self) -> bool:
+        """Whether the socket has taken all earlier messages."""
         return not self._lock.locked()
 
     def write(self, message: bytes) -> None:
+        """Send a WebSocket message, as ``framed`` returns it. Only call this while ``is_free`` is true.
+
+        If the socket can't take the whole message, the rest follows automatically before anything else.
+        """
         try:
             sent = self._send(message)
         except BlockingIOError:
@@ -136,6 +138,7 @@ class _DirectSocket:
             eventlet.spawn(self._finish, message[sent:])
 
     def abort(self) -> None:
+        """Shut down the socket, which stops everyone who is reading from it or writing to it."""
         with suppress(OSError):
             self._websocket.socket.fd.shutdown(SHUT_RDWR)
 

@@ -5,6 +5,7 @@ from functools import partial, update_wrapper
 from typing import TypeAlias
 
 from flask import Blueprint, Flask, Response, request
+from werkzeug.exceptions import HTTPException
 
 from engine.outcomes import Refused
 from webapp.i18n.languages import Languages, add_languages, current_language
@@ -15,7 +16,6 @@ from webapp.server.endpoints import NDJSON, ApiCall, Attachment, Endpoints, JobS
 from webapp.server.jobs import Answer
 from webapp.server.protocol import SocketRequest
 from webapp.server.request_limits import limit_requests
-from webapp.server.responses import add_error_pages
 from webapp.server.scheduling import visitor
 from webapp.server.security import guard_all, guard_pages
 from webapp.server.site import Site, bearer_token, site
@@ -43,9 +43,8 @@ class Feature(Blueprint):
         api = Blueprint("api", self.import_name)
         api.register_error_handler(Refused, responses.refusal)
         for route in self.routes:
-            api.add_url_rule(
-                route.path, None, update_wrapper(partial(_serve, route), route.handler), methods=[route.method]
-            )
+            view = update_wrapper(partial(_serve, route), route.handler)
+            api.add_url_rule(route.path, view_func=view, methods=[route.method])
         self.register_blueprint(api)
         self.setup(lambda site: site.sockets.requests.update(self.requests))
 
@@ -81,7 +80,8 @@ def assemble(features: Iterable[Feature], settings: ServerSettings, async_mode: 
     guard_all(app, settings)
     app.wsgi_app = StaticCache(app.wsgi_app, assets)  # type: ignore[method-assign]
     views.count_refusals(app, new_site.metrics)
-    add_error_pages(app)
+    app.register_error_handler(HTTPException, responses.failed_page)
+    app.register_error_handler(Refused, responses.refused_page)
     for blueprint in (views.blueprint, *features):
         app.register_blueprint(blueprint)
     return app, new_site

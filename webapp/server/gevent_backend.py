@@ -5,12 +5,12 @@ import gevent.monkey
 gevent.monkey.patch_all()
 
 import logging  # noqa: E402
+from collections.abc import Callable  # noqa: E402
 from typing import Any  # noqa: E402
 from wsgiref.types import WSGIApplication  # noqa: E402
 
 import gevent  # noqa: E402
 import gevent.pywsgi  # noqa: E402
-from flask_socketio import SocketIO  # noqa: E402
 from geventwebsocket import handler as library  # noqa: E402
 from geventwebsocket.exceptions import WebSocketError  # noqa: E402
 from geventwebsocket.websocket import Header, WebSocket  # noqa: E402
@@ -19,26 +19,22 @@ from webapp.server.backend import Opened, reserve, unmasked  # noqa: E402
 from webapp.server.codec import PACKET_BYTES_MAX  # noqa: E402
 
 
-class GeventBackend:
-    def prepare(self, socketio: SocketIO) -> None:
-        """Do nothing: on gevent, all messages go through Engine.IO's queues."""
+def serve(listener: Any, app: WSGIApplication, _socketio: object, opened: Opened) -> Callable[[], None]:
+    """The ``Backend`` for gevent. Here, all messages go through Engine.IO's queues."""
 
-    def accept(self, listener: Any, app: WSGIApplication, opened: Opened) -> None:
-        class Server(gevent.pywsgi.WSGIServer):
-            # Accept only a few connections at a time, so that the stream continues and old connections can close.
-            max_accept = 16
+    class Server(gevent.pywsgi.WSGIServer):
+        # Accept only a few connections at a time, so that the stream continues and old connections can close.
+        max_accept = 16
 
-            def handle(self, socket: Any, address: Any) -> None:
-                with opened(address, socket):
-                    super().handle(socket, address)
+        def handle(self, socket: Any, address: Any) -> None:
+            with opened(address, socket):
+                super().handle(socket, address)
 
-        # The library's log messages contain IP addresses.
-        self._server = Server(listener, app, handler_class=library.WebSocketHandler, log=None, error_log=None)
-        self._server.logger = logging.getLogger("geventwebsocket")
-        self._server.start()
-
-    def stop_accepting(self) -> None:
-        self._server.close()
+    # The library's log messages contain IP addresses.
+    server = Server(listener, app, handler_class=library.WebSocketHandler, log=None, error_log=None)
+    server.logger = logging.getLogger("geventwebsocket")
+    server.start()
+    return server.close
 
 
 class _WebSocket(WebSocket):

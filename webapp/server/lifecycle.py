@@ -54,7 +54,6 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
     except StoreFailed as error:
         where = "the database" if settings.database_url else f"the data directory {settings.data_dir}"
         raise CannotServe(f"cannot use {where}: {error}") from error
-    backend.prepare(site.socketio)
     site.start()
     # Everything created so far stays in memory, so exclude it from garbage collection.
     gc.collect()
@@ -65,18 +64,18 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
     connections = Connections(settings, min(CONNECTIONS_MAX, files) - OTHER_FILES)
     site.socketio.start_background_task(connections.close_forever, site.socketio.sleep)
     requests = RequestTracker(app, connections, settings.proxies)
-    backend.accept(listener, below_path(requests, settings.path), connections.open)
+    stop_accepting = backend(listener, below_path(requests, settings.path), site.socketio, connections.open)
     host, port = listener.getsockname()[:2]
     announce(f"http://{f'[{host}]' if ':' in host else host}:{port}{settings.path}/")
     logs.emit(_log, "started", port=port, **logs.changed_settings(settings))
     while not signals:
         site.socketio.sleep(CHECK_EVERY_S)
-    _stop(site, backend, requests)
+    _stop(site, stop_accepting, requests)
     listener.close()
     logs.emit(_log, "stopped")
 
 
-def _stop(site: Site, backend: Backend, requests: RequestTracker) -> None:
+def _stop(site: Site, stop_accepting: Callable[[], None], requests: RequestTracker) -> None:
     """Ask viewers to reconnect, finish the requests in progress, and close the site."""
     logs.emit(_log, "stopping", in_progress=requests.in_progress)
     requests.stopping = site.health.stopping = True
@@ -84,7 +83,7 @@ def _stop(site: Site, backend: Backend, requests: RequestTracker) -> None:
     # Without viewers and proxies, no one needs this time.
     if site.sockets.connections or site.settings.proxies:
         site.socketio.sleep(LINGER_S)
-    backend.stop_accepting()
+    stop_accepting()
     deadline_s = time.monotonic() + FINISH_S
     while requests.in_progress and time.monotonic() < deadline_s:
         site.socketio.sleep(CHECK_EVERY_S)

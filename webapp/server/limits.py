@@ -12,7 +12,7 @@ from collections.abc import Callable
 from functools import lru_cache
 from itertools import islice
 from math import ceil
-from typing import ParamSpec, TypeVar
+from typing import TypeVar
 
 from limits import parse_many
 from limits.errors import StorageError
@@ -42,7 +42,6 @@ ENTRIES_MAX = 60_000
 ANSWER_WITHIN_S = 0.5
 WITHOUT_REDIS_S = 5.0
 
-P = ParamSpec("P")
 T = TypeVar("T")
 
 _log = logging.getLogger(__name__)
@@ -115,18 +114,15 @@ class SharedCounters(Counters):
     def get_expiry(self, key: str) -> float:
         return self._count(self._redis.get_expiry, super().get_expiry, key)
 
-    def _count(self, shared: Callable[P, T], local: Callable[P, T], *args: P.args, **options: P.kwargs) -> T:
+    def _count(self, shared: Callable[..., T], local: Callable[..., T], *args: str | int) -> T:
         if time.monotonic() >= self._retry_at_s:
             try:
-                return shared(*args, **options)
+                return shared(*args)
             except StorageError as error:
-                _log.warning(
-                    "Redis failed, so this worker counts alone for %g s: %s",
-                    WITHOUT_REDIS_S,
-                    type(error.__cause__).__name__,
-                )
+                cause = type(error.__cause__).__name__
+                _log.warning("Redis failed, so this worker counts alone for %g s: %s", WITHOUT_REDIS_S, cause)
                 self._retry_at_s = time.monotonic() + WITHOUT_REDIS_S
-        return local(*args, **options)
+        return local(*args)
 
 
 class RateLimit:
@@ -275,12 +271,9 @@ class Limits:
 def network(address: str) -> str:
     """Return the network that an address counts for. In IPv6, a single household or server has a whole /64."""
     try:
-        read = ipaddress.ip_address(address)
+        parsed = ipaddress.ip_address(address)
     except ValueError:
         # Unix sockets have no IP address. Limit the length in any case.
         return address[:64]
-    if isinstance(read, ipaddress.IPv4Address):
-        return str(read)
-    if read.ipv4_mapped is not None:
-        return str(read.ipv4_mapped)
-    return f"{ipaddress.IPv6Address(read.packed[:8] + bytes(8))}/64"
+    ipv4 = parsed if isinstance(parsed, ipaddress.IPv4Address) else parsed.ipv4_mapped
+    return str(ipv4) if ipv4 is not None else f"{ipaddress.IPv6Address(parsed.packed[:8] + bytes(8))}/64"

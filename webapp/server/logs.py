@@ -21,15 +21,7 @@ EVERY_S = 60.0
 
 # Python creates the messages of these exceptions from types and names in the code. Other messages may contain user
 # input.
-_WITHOUT_USER_INPUT = (
-    ArithmeticError,
-    AttributeError,
-    ImportError,
-    MemoryError,
-    NameError,
-    RecursionError,
-    TypeError,
-)
+_SAFE_ERRORS = (ArithmeticError, AttributeError, ImportError, MemoryError, NameError, RecursionError, TypeError)
 
 _OURS = ("webapp", "engine")
 
@@ -102,9 +94,7 @@ def _traceback(error: BaseException) -> Iterator[str]:
         yield "\nwhich led to:\n\n"
     yield "Traceback (most recent call last):\n"
     yield from traceback.format_tb(error.__traceback__)
-    message = (
-        error.strerror if isinstance(error, OSError) else error if isinstance(error, _WITHOUT_USER_INPUT) else None
-    )
+    message = error.strerror if isinstance(error, OSError) else error if isinstance(error, _SAFE_ERRORS) else None
     yield f"{type(error).__name__}: {message}\n" if message else f"{type(error).__name__}\n"
 
 

@@ -9,17 +9,9 @@ from collections.abc import Callable
 from functools import wraps
 from typing import Any, Literal, ParamSpec, TypeAlias, TypeVar, cast
 
+import prometheus_client as prometheus
 from itsdangerous import TimestampSigner
 from msgspec import Struct
-from prometheus_client import (
-    CollectorRegistry,
-    Counter,
-    Gauge,
-    GCCollector,
-    Histogram,
-    ProcessCollector,
-    disable_created_metrics,
-)
 
 from webapp.server import logs
 from webapp.server.logs import Throttled
@@ -124,28 +116,28 @@ def doctor_signer(secret: bytes) -> TimestampSigner:
 
 
 # Skip the creation time of each metric, which would double the output.
-disable_created_metrics()
+prometheus.disable_created_metrics()
 
 
 class Metrics:
     """The metrics of a site. Each part creates its own here. Updating one takes a microsecond or two."""
 
     def __init__(self) -> None:
-        self.registry = CollectorRegistry()
-        ProcessCollector(registry=self.registry)
-        GCCollector(registry=self.registry)
+        self.registry = prometheus.CollectorRegistry()
+        prometheus.ProcessCollector(registry=self.registry)
+        prometheus.GCCollector(registry=self.registry)
         self._refused = self.counter("requests_refused", "Refused requests, by error code.", "code")
         self._limited = self.counter("limits_hit", "Requests over a limit, by error code.", "code")
         self._refusal_log = Throttled(_log, "refused")
 
     def gauge(self, name: str, meaning: str, measure: Callable[[], float]) -> None:
-        Gauge(PREFIX + name, meaning, registry=self.registry).set_function(measure)
+        prometheus.Gauge(PREFIX + name, meaning, registry=self.registry).set_function(measure)
 
-    def counter(self, name: str, meaning: str, *labels: str) -> Counter:
-        return Counter(PREFIX + name, meaning, labels, registry=self.registry)
+    def counter(self, name: str, meaning: str, *labels: str) -> prometheus.Counter:
+        return prometheus.Counter(PREFIX + name, meaning, labels, registry=self.registry)
 
-    def histogram(self, name: str, meaning: str, buckets: tuple[float, ...]) -> Histogram:
-        return Histogram(PREFIX + name, meaning, buckets=buckets, registry=self.registry)
+    def histogram(self, name: str, meaning: str, buckets: tuple[float, ...]) -> prometheus.Histogram:
+        return prometheus.Histogram(PREFIX + name, meaning, buckets=buckets, registry=self.registry)
 
     def refused(self, code: str) -> None:
         self._refused.labels(code).inc()
@@ -160,7 +152,7 @@ def is_limit(code: str) -> bool:
 
 
 class StoreMonitor:
-    """The monitor of a database. All stores that use the database share it."""
+    """A decorator that monitors the methods of stores. All stores that use the same database share it."""
 
     def __init__(self, metrics: Metrics) -> None:
         self._append = metrics.histogram(
@@ -169,11 +161,7 @@ class StoreMonitor:
         self._failures = metrics.counter("store_failures", "Failed database operations.")
         self._failed_s: float | None = None
 
-    def over(self, store: T) -> T:
-        """Return the store with monitoring."""
-        return cast(T, _Monitored(store, self._monitored))
-
-    def _monitored(self, method: Callable[P, T]) -> Callable[P, T]:
+    def __call__(self, method: Callable[P, T]) -> Callable[P, T]:
         @wraps(method)
         def call(*args: P.args, **options: P.kwargs) -> T:
             began_s = time.monotonic()
@@ -195,15 +183,15 @@ class StoreMonitor:
         return call
 
 
-class _Monitored:
-    def __init__(self, store: object, monitored: Callable[[Callable[..., Any]], Callable[..., Any]]) -> None:
-        self._store = store
-        self._monitored = monitored
+def decorated(store: T, decorator: Callable[[Any], Any]) -> T:
+    """Return a proxy for a store that applies a decorator to each of its methods."""
 
-    def __getattr__(self, name: str) -> Any:
-        found = getattr(self._store, name)
-        if not callable(found):
+    class Proxy:
+        def __getattr__(self, name: str) -> Any:
+            found = getattr(store, name)
+            if callable(found):
+                # Next time, Python finds the attribute without calling ``__getattr__``.
+                found = self.__dict__[name] = decorator(found)
             return found
-        # Next time, Python finds the attribute without calling ``__getattr__``.
-        method = self.__dict__[name] = self._monitored(found)
-        return method
+
+    return cast(T, Proxy())

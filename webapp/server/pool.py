@@ -9,13 +9,13 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Generator, Iterator
-from typing import IO, Any
+from typing import IO, cast
 
 import msgspec
 from msgspec import Struct
 
 from engine.outcomes import Refused
-from webapp.server.jobs import Failure, Job, first
+from webapp.server.jobs import Answer, Failure, Job, first
 from webapp.server.plugins import SOURCES
 from webapp.server.scheduling import CHECK_EVERY_S, FairQueue, Sender, Turn
 
@@ -66,7 +66,7 @@ class Child:
         self._lifeline = os.fdopen(lifeline, "wb")
         arguments = map(str, (theirs, limits.megabytes, limits.processor_s))
         try:
-            self._process = subprocess.Popen(
+            self.process = subprocess.Popen(
                 # -P keeps modules in the current folder from replacing installed ones.
                 [sys.executable, "-P", "-m", "webapp.server.worker", *arguments],
                 stdin=subprocess.PIPE,
@@ -77,19 +77,8 @@ class Child:
             )
         finally:
             os.close(theirs)
-        assert self._process.stdin is not None
-        assert self._process.stdout is not None
-        self._in: IO[bytes] = self._process.stdin
-        self._out: IO[bytes] = self._process.stdout
+        self._in, self._out = cast(tuple[IO[bytes], IO[bytes]], (self.process.stdin, self.process.stdout))
         self._preamble = msgspec.json.encode(SOURCES) + b"\n"
-
-    @property
-    def pid(self) -> int:
-        return self._process.pid
-
-    @property
-    def is_running(self) -> bool:
-        return self._process.poll() is None
 
     def lines(self, job: Job) -> Iterator[bytes]:
         """Send a job, and yield the lines of its output. If the process ends, so does the output."""
@@ -103,13 +92,14 @@ class Child:
         if len(line) == bytes_max:
             self.stop(Failure("too_much_memory", {"megabytes": self._limits.line_megabytes}))
 
-    def stop(self, reason: Failure) -> None:
+    def stop(self, reason: Failure | None = None) -> None:
         self.stopped = self.stopped or reason
-        self._kill()
+        with contextlib.suppress(ProcessLookupError):
+            self.process.kill()
 
     def failure(self) -> Failure:
         """Wait for the process to end, and return why its output has ended early."""
-        code = self._process.wait()
+        code = self.process.wait()
         if self.stopped:
             return self.stopped
         if code == OUT_OF_MEMORY:
@@ -119,14 +109,10 @@ class Child:
         _log.error("a child process ended during a job, with code %d", code)
         return Failure("internal", {})
 
-    def _kill(self) -> None:
-        with contextlib.suppress(ProcessLookupError):
-            self._process.kill()
-
     def end(self) -> None:
         """Kill the process, and clean up."""
-        self._kill()
-        self._process.wait()
+        self.stop()
+        self.process.wait()
         for pipe in (self._in, self._out, self._lifeline):
             # Ignore data that couldn't be written.
             with contextlib.suppress(OSError):
@@ -152,7 +138,7 @@ class Pool:
     def pids(self) -> set[int]:
         """The IDs of all current processes."""
         with self._lock:
-            return {child.pid for child in (*self._idle, *self._working)}
+            return {child.process.pid for child in (*self._idle, *self._working)}
 
     @property
     def waiting(self) -> int:
@@ -203,9 +189,7 @@ class Pool:
             self._release(child, usable=ended and not child.stopped)
             queue.end(turn)
 
-    def result(
-        self, make_job: Callable[[], Job], visitor: Sender | None = None, *, is_short: bool = False
-    ) -> dict[str, Any]:
+    def result(self, make_job: Callable[[], Job], visitor: Sender | None = None, *, is_short: bool = False) -> Answer:
         """Run a job whose output is a single line, and return it. Raises Refused."""
         with contextlib.closing(self.run(make_job, visitor, is_short=is_short)) as lines:
             return msgspec.json.decode(first(lines))
@@ -215,7 +199,7 @@ class Pool:
             if self._closed:
                 raise Refused("busy")
             child = self._idle.pop() if self._idle else Child(self._limits)
-            if not child.is_running:
+            if child.process.poll() is not None:
                 child.end()
                 child = Child(self._limits)
             self._working.add(child)

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from contextlib import ExitStack
 from urllib.parse import parse_qs
-from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
+from wsgiref.types import StartResponse, WSGIEnvironment
 
 from flask import Flask, Response, g, request
 from werkzeug.wsgi import ClosingIterator
@@ -12,7 +12,7 @@ from engine.outcomes import Refused
 from webapp.i18n.catalog import ENGLISH
 from webapp.server import BUFFER, HAS_LEFT, MONITORING, SOCKETS, responses
 from webapp.server.endpoints import Cost
-from webapp.server.limits import Limits, network
+from webapp.server.limits import network
 from webapp.server.scheduling import Sender, visitor
 from webapp.server.site import Site, bearer_token
 
@@ -22,7 +22,25 @@ def limit_requests(app: Flask, site: Site) -> None:
 
     Its sockets must already be in place. Behind a proxy, the client's address must be restored before this runs.
     """
-    app.wsgi_app = _OpenRequests(app.wsgi_app, site.limits)  # type: ignore[method-assign]
+    inner = app.wsgi_app
+
+    def limit_open(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        """Limit open requests, including WebSockets, and new sessions of clients that use long polling."""
+        path, address = environ.get("PATH_INFO"), environ.get("REMOTE_ADDR") or ""
+        if path in MONITORING:
+            return inner(environ, start_response)
+        is_polling = path == SOCKETS and "HTTP_UPGRADE" not in environ
+        try:
+            if is_polling and "sid" not in parse_qs(environ.get("QUERY_STRING", "")):
+                site.limits.count_polling(address)
+            site.limits.requests.acquire(address)
+        except Refused as refused:
+            return responses.refusal(refused, ENGLISH)(environ, start_response)
+        with ExitStack() as cleanup:
+            cleanup.callback(site.limits.requests.release, address)
+            return ClosingIterator(inner(environ, start_response), cleanup.pop_all().close)
+
+    app.wsgi_app = limit_open  # type: ignore[method-assign]
 
     def cost() -> Cost:
         return getattr(app.view_functions.get(request.endpoint or ""), "cost", Cost(0))
@@ -57,34 +75,3 @@ def limit_requests(app: Flask, site: Site) -> None:
             except Refused as refused:
                 return responses.refusal(refused)
         return response
-
-
-class _OpenRequests:
-    """Middleware that limits open requests, including WebSockets, and new sessions of clients that use long polling."""
-
-    def __init__(self, app: WSGIApplication, limits: Limits) -> None:
-        self._app = app
-        self._limits = limits
-
-    def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
-        if environ.get("PATH_INFO") in MONITORING:
-            return self._app(environ, start_response)
-        address = environ.get("REMOTE_ADDR") or ""
-        try:
-            if _starts_polling(environ):
-                self._limits.count_polling(address)
-            self._limits.requests.acquire(address)
-        except Refused as refused:
-            return responses.refusal(refused, ENGLISH)(environ, start_response)
-        try:
-            answer = self._app(environ, start_response)
-        except BaseException:
-            self._limits.requests.release(address)
-            raise
-        return ClosingIterator(answer, lambda: self._limits.requests.release(address))
-
-
-def _starts_polling(environ: WSGIEnvironment) -> bool:
-    if environ.get("PATH_INFO") != SOCKETS or "HTTP_UPGRADE" in environ:
-        return False
-    return "sid" not in parse_qs(environ.get("QUERY_STRING", ""))

@@ -6,7 +6,7 @@ from itertools import chain
 from typing import Any
 
 import msgspec
-from flask import Flask, Response, render_template, request
+from flask import Response, render_template, request
 from werkzeug.exceptions import HTTPException
 
 from engine.outcomes import Refused
@@ -51,12 +51,7 @@ def page(name: str, boot: Mapping[str, Any] = {}, *, script: str | None = None, 
     )
 
 
-def add_error_pages(app: Flask) -> None:
-    app.register_error_handler(HTTPException, _failed)
-    app.register_error_handler(Refused, refused_page)
-
-
-def _failed(error: HTTPException) -> tuple[str, int]:
+def failed_page(error: HTTPException) -> tuple[str, int]:
     code = error.code or 500
     known = current_language().words.get(f"page.{code}")
     return _message(known or sentence("page.other", {"code": code}, current_language()), code)

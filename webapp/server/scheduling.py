@@ -6,11 +6,10 @@ process. That's mostly replaying a log.
 
 import threading
 import time
-from collections import Counter, deque
+from collections import Counter, OrderedDict, deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import TypeVar
 
 from msgspec import Struct
 
@@ -21,9 +20,6 @@ RETRY_S = 2
 
 # How often to check whether a visitor is still waiting.
 CHECK_EVERY_S = 0.5
-
-K = TypeVar("K")
-V = TypeVar("V")
 
 # Waiting for the first turn needs no memory, so there's room for a large class that opens a lesson.
 PLACES = 4
@@ -77,7 +73,7 @@ class FairQueue:
         self._lock = threading.Lock()
         self._running: set[Turn] = set()
         # The waiting jobs by address and group. Whichever has waited longest for its turn comes first.
-        self._waiting: dict[str, dict[str, deque[Turn]]] = {}
+        self._waiting: OrderedDict[str, OrderedDict[str, deque[Turn]]] = OrderedDict()
         self._closed = False
         self.waiting = 0
 
@@ -91,7 +87,7 @@ class FairQueue:
         """
         turn = Turn(visitor)
         with self._lock:
-            self._waiting.setdefault(visitor.address, {}).setdefault(visitor.group, deque()).append(turn)
+            self._waiting.setdefault(visitor.address, OrderedDict()).setdefault(visitor.group, deque()).append(turn)
             self.waiting += 1
             self._start_next()
             if self._closed or self.waiting > self._waiting_max:
@@ -122,8 +118,8 @@ class FairQueue:
 
     def _start_next(self) -> None:
         while not self._closed and len(self._running) < self._places and (turn := self._next()):
-            _move_to_end(self._waiting[turn.visitor.address], turn.visitor.group)
-            _move_to_end(self._waiting, turn.visitor.address)
+            self._waiting[turn.visitor.address].move_to_end(turn.visitor.group)
+            self._waiting.move_to_end(turn.visitor.address)
             self._running.add(turn)
             self._decide(turn)
 
@@ -155,10 +151,6 @@ class FairQueue:
             del self._waiting[address]
         self.waiting -= 1
         turn.decided.set()
-
-
-def _move_to_end(ordered: dict[K, V], key: K) -> None:
-    ordered[key] = ordered.pop(key)
 
 
 # The sender of the request that this task answers. The server's own tasks have no visitor, and never wait.
@@ -200,16 +192,14 @@ def visitor_address() -> str:
     return (visitor.get() or Sender()).address
 
 
-class _Work:
+class _Work(Struct):
     """The work for one request, and its turn."""
 
-    def __init__(self, requester: Sender, queue: FairQueue, can_stop: bool) -> None:
-        self.visitor = requester
-        self.can_stop = can_stop
-        self.queue = queue
-        self.turn = queue.wait(requester)
-        self.spent_s = 0.0
-        self.resumed_s = 0.0
+    queue: FairQueue
+    turn: Turn
+    can_stop: bool
+    resumed_s: float
+    spent_s: float = 0.0
 
 
 _current: ContextVar[_Work | None] = ContextVar("work", default=None)
@@ -243,9 +233,8 @@ class LongWork:
         if requester is None or _current.get() is not None:
             yield
             return
-        work = _Work(requester, self._quick, can_stop)
+        work = _Work(self._quick, self._quick.wait(requester), can_stop, self._clock())
         _current.set(work)
-        work.resumed_s = self._clock()
         try:
             yield
         finally:
@@ -268,9 +257,9 @@ class LongWork:
         self._time_slice()
         if work.can_stop and work.spent_s > PROCESSOR_S_MAX:
             raise Refused("took_too_long", seconds=f"{PROCESSOR_S_MAX:g}")
-        if work.can_stop and work.visitor.has_left():
+        if work.can_stop and work.turn.visitor.has_left():
             raise Refused("canceled")
         if work.spent_s > SLOW_AFTER_S and work.queue is self._quick:
             self._quick.end(work.turn)
-            work.turn, work.queue = self._slow.wait(work.visitor), self._slow
+            work.turn, work.queue = self._slow.wait(work.turn.visitor), self._slow
         work.resumed_s = self._clock()

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from hashlib import sha256
 from typing import Any
 from urllib.parse import urlsplit
-from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
+from wsgiref.types import StartResponse, WSGIEnvironment
 
 from flask import Flask, Response, g, request, url_for
 from markupsafe import Markup
@@ -80,43 +80,34 @@ def guard_pages(app: Flask, settings: ServerSettings) -> None:
 
 
 def guard_all(app: Flask, settings: ServerSettings) -> None:
-    """Add the gate in front of the pages and the sockets, which must already be in place."""
-    gate: WSGIApplication = Gate(app.wsgi_app, Flask.wsgi_app.__get__(app), settings.site)
-    if settings.proxies:
-        # Proxies pass on the original Host. Don't trust X-Forwarded-Host: if the proxy doesn't set it, the client can.
-        gate = ProxyFix(gate, x_for=settings.proxies, x_proto=settings.proxies, x_host=0, x_port=0, x_prefix=0)
-    app.wsgi_app = gate  # type: ignore[method-assign, assignment]
+    """Add a gate in front of the pages and the sockets, which must already be in place.
 
-
-class Gate:
-    """Middleware that refuses requests for other hosts, and connections to the sockets from other sites.
-
-    The reason is shown by ``pages``. Socket.IO's own check isn't enough. It accepts connections without an Origin
-    header, and trusts X-Forwarded-Host from any client.
+    It refuses requests for other hosts, and connections to the sockets from other sites, with a page that shows why.
+    Socket.IO's own check isn't enough. It accepts connections without an Origin header, and trusts X-Forwarded-Host
+    from any client.
     """
+    everything, origin = app.wsgi_app, _origin(settings.site)
 
-    def __init__(self, everything: WSGIApplication, pages: WSGIApplication, site: str | None) -> None:
-        self._everything = everything
-        self._pages = pages
-        self._site = site or ""
-        self._origin = _origin(site)
-
-    def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
-        path, origin = environ.get("PATH_INFO", ""), self._origin
+    def gate(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        path = environ.get("PATH_INFO", "")
         if origin is not None and not path.startswith(FOR_ANY_HOST) and _host(environ, origin) != origin:
-            environ[_REFUSED] = Refused("other_host", site=self._site)
+            environ[_REFUSED] = Refused("other_host", site=settings.site or "")
         elif path.startswith(SOCKETS) and is_cross_site(environ, origin):
             environ[_REFUSED] = Refused("cross_site")
         else:
-            return self._everything(environ, start_response)
-        return self._pages(environ, start_response)
+            return everything(environ, start_response)
+        return Flask.wsgi_app(app, environ, start_response)
+
+    # Proxies pass on the original Host. Don't trust X-Forwarded-Host: if the proxy doesn't set it, the client can.
+    behind_proxies = ProxyFix(gate, x_for=settings.proxies, x_proto=settings.proxies, x_host=0, x_port=0, x_prefix=0)
+    app.wsgi_app = behind_proxies if settings.proxies else gate  # type: ignore[method-assign, assignment]
 
 
 def check_origin() -> None:
     """Raise Refused if the gate has refused the request, or if a page of another site requests a change."""
     if (refused := request.environ.get(_REFUSED)) is not None:
         raise refused
-    if request.method not in SAFE_METHODS and is_cross_site(request.environ, _site_origin()):
+    if request.method not in SAFE_METHODS and is_cross_site(request.environ, _origin(site().settings.site)):
         raise Refused("cross_site")
 
 
@@ -136,7 +127,7 @@ def is_cross_site(environ: WSGIEnvironment, site: str | None) -> bool:
 
 def address(endpoint: str, **values: Any) -> str:
     """Return a page's full URL for sharing, with the configured address of the site or that of the request."""
-    origin = _site_origin()
+    origin = _origin(site().settings.site)
     if origin is not None:
         return origin + url_for(endpoint, **values)
     return url_for(endpoint, **values, _external=True, _scheme="https" if request.scheme == "https" else "http")
@@ -157,10 +148,6 @@ def allow_inline(script: Markup) -> Markup:
     digest = b64encode(sha256(script.encode()).digest()).decode()
     g.setdefault("inline_scripts", []).append(f"'sha256-{digest}'")
     return script
-
-
-def _site_origin() -> str | None:
-    return _origin(site().settings.site)
 
 
 def _origin(address: str | None) -> str | None:

@@ -12,7 +12,7 @@ from msgspec import Struct
 from engine.outcomes import Refused
 from webapp.server.endpoints import Parts, parse_json, parse_query
 from webapp.server.limits import Limits
-from webapp.server.monitoring import SECRET, Health, Metrics, StoreMonitor, doctor_signer
+from webapp.server.monitoring import SECRET, Health, Metrics, StoreMonitor, decorated, doctor_signer
 from webapp.server.pool import Pool
 from webapp.server.resources import StorageLimits
 from webapp.server.retention import Retention
@@ -32,6 +32,7 @@ _LATE_S = (0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5)
 WARM_AFTER_S = 30.0
 
 A = TypeVar("A", bound=Struct)
+T = TypeVar("T")
 
 _log = logging.getLogger(__name__)
 
@@ -57,7 +58,7 @@ class Site(Parts):
         self.runtime = runtime_folder(settings)
         self.metrics = Metrics()
         self.store = SqlLogStore(open_database(settings))
-        self.monitored = StoreMonitor(self.metrics).over
+        self._store_monitor = StoreMonitor(self.metrics)
         self.secret = SqlClassStore(self.store).secret
         self.limits = Limits(settings)
         self.sockets = Sockets(app, async_mode, self.limits, self.metrics, settings.worker)
@@ -80,6 +81,10 @@ class Site(Parts):
         self.topics: set[str] = set()
         self.unlinked_pages: list[str] = []
         self.token_holder: Callable[[str], str] = lambda _token: ""
+
+    def monitored(self, store: T) -> T:
+        """Return a store of the site's database with monitoring."""
+        return decorated(store, self._store_monitor)
 
     def start(self) -> None:
         """Start the background tasks."""

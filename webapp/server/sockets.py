@@ -2,8 +2,9 @@
 
 import logging
 from collections.abc import Callable, Iterable
+from dataclasses import dataclass
 from functools import partial
-from typing import Any, Protocol, TypeAlias
+from typing import Any, TypeAlias
 
 import flask_socketio
 import msgspec
@@ -35,45 +36,26 @@ BACK_PER_S = 300
 _log = logging.getLogger(__name__)
 
 
-class DirectSocket(Protocol):
-    """A WebSocket. Direct writes overtake the messages in the connection's queue."""
-
-    @property
-    def is_free(self) -> bool:
-        """Whether the socket has taken all earlier messages."""
-
-    def write(self, message: bytes) -> None:
-        """Send a WebSocket message, as ``framed`` returns it. Only call this while ``is_free`` is true.
-
-        If the socket can't take the whole message, the rest follows automatically before anything else.
-        """
-
-    def abort(self) -> None:
-        """Shut down the socket, which stops everyone who is reading from it or writing to it."""
-
-
+@dataclass(eq=False)
 class Connection:
     """A connected client.
 
     Attributes:
-        socket: Its Engine.IO socket.
+        socket: Its Engine.IO socket. On eventlet, it gets its WebSocket as ``direct``.
         post: Adds a packet to its queue.
         shard: The character by which a proxy has routed the connection, or "" if there's no such routing.
         group: Its long work takes turns with that of other groups at the same address.
         is_closed: Returns True if the client has closed its WebSocket. During a request, Engine.IO doesn't notice.
     """
 
-    def __init__(
-        self, sid: str, socket: Any, post: Callable[[Packet], object], language: Language, address: str, shard: str
-    ) -> None:
-        self.sid = sid
-        self.socket = socket
-        self.post = post
-        self.language = language
-        self.address = address
-        self.shard = shard
-        self.holder = self.group = ""
-        self.is_closed: Callable[[], bool] = lambda: False
+    sid: str
+    socket: Any
+    post: Callable[[Packet], object]
+    language: Language
+    address: str
+    shard: str
+    group: str = ""
+    is_closed: Callable[[], bool] = lambda: False
 
     @property
     def waiting(self) -> int:
@@ -143,44 +125,28 @@ class Sockets:
         # create a Flask request for each event, which takes longer than most answers and needs garbage collection.
         socketio.server.on("*", self._on_any)
         self._size = 0
-        self._measure()
-        self._limit_answers()
+        self._watch_packets()
 
     def on(self, request: type[SocketRequest], handler: Handler) -> None:
         """Set the handler for a type of request."""
         self._handlers[request] = handler
 
-    def _measure(self) -> None:
-        """Measure the size of each packet. This works because packets are handled one at a time."""
-        handlers = self.socketio.server.eio.handlers
-        handle = handlers["message"]
+    def _watch_packets(self) -> None:
+        """Measure each packet, and limit the answers to those that aren't requests, which no other limit counts."""
+        eio = self.socketio.server.eio
+        connect, handle = eio.handlers["connect"], eio.handlers["message"]
 
         def measured(eio_sid: str, data: Any) -> Any:
-            # Invalid packets may already have been parsed as JSON.
+            # This works because packets are handled one at a time. Invalid ones may already have been parsed as JSON.
             self._size = len(data if isinstance(data, str | bytes) else Json.dumps(data))
             return handle(eio_sid, data)
 
-        handlers["message"] = measured
-
-    def _limit_answers(self) -> None:
-        """Close connections that don't read the answers to packets that aren't requests, and that no limit counts."""
-        eio = self.socketio.server.eio
-        connect = eio.handlers["connect"]
-
         def connected(eio_sid: str, environ: dict[str, Any]) -> Any:
             socket = eio.sockets[eio_sid]
-            receive = socket.receive
-
-            def limited(packet: object) -> None:
-                if socket.queue.qsize() > PACKETS_WAITING_MAX:
-                    abort_socket(socket)
-                elif not socket.closed:
-                    receive(packet)
-
-            socket.receive = limited
+            socket.receive = partial(_receive, socket, socket.receive)
             return connect(eio_sid, environ)
 
-        eio.handlers["connect"] = connected
+        eio.handlers.update(connect=connected, message=measured)
 
     # Connect and disconnect
 
@@ -196,18 +162,17 @@ class Sockets:
         server = self.socketio.server
         eio_sid = server.manager.eio_sid_from_sid(sid, "/")
         socket, post = server.eio.sockets.get(eio_sid), partial(server._send_eio_packet, eio_sid)
-        connection = self.connection_class(
-            sid, socket, post, language, address, self._shard(request.args.get("at", ""))
-        )
+        connection = self.connection_class(sid, socket, post, language, address, self._shard())
         if request.args.get("transport") == "websocket":
             connection.is_closed = request.environ.get(HAS_LEFT, connection.is_closed)
         self.connections[sid] = connection
 
-    def _shard(self, at: str) -> str:
+    def _shard(self) -> str:
         """Return the character by which a proxy has routed the connection: an ID's first one, or this worker's."""
         if not self._worker:
             return ""
-        return at[:1] if at[:1].isascii() and (at[:1].isalnum() or at[:1] == "_") else self._worker
+        first = request.args.get("at", "")[:1]
+        return first if first.isascii() and (first.isalnum() or first == "_") else self._worker
 
     def _disconnect(self, *_reason: object) -> None:
         if (connection := self.connections.pop(_sid(), None)) is not None:
@@ -260,6 +225,14 @@ class Sockets:
             raise Refused("unknown_event", events=", ".join(self.requests))
         parsed = parse(self.requests[event], args)
         return self.around(connection, event, parsed, self._handlers[type(parsed)])
+
+
+def _receive(socket: Any, receive: Callable[[object], None], packet: object) -> None:
+    """Pass on a packet, or close a connection that doesn't read the answers."""
+    if socket.queue.qsize() > PACKETS_WAITING_MAX:
+        abort_socket(socket)
+    elif not socket.closed:
+        receive(packet)
 
 
 def abort_socket(socket: Any) -> None:

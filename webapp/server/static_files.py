@@ -8,11 +8,11 @@ import hashlib
 import os
 import re
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
-from flask import Flask, Response, g, send_from_directory, url_for
+from flask import Flask, Response, send_from_directory, url_for
 from flask_compress import Compress
 
 from webapp.paths import STATIC
@@ -29,7 +29,7 @@ PREFIX = "/static/"
 FOREVER = f"public, max-age={365 * 24 * 3600}, immutable"
 
 # Streams of lines aren't compressed, because each line must be sent immediately (see webapp.server.responses).
-_COMPRESSED = ("text/html", "text/css", "text/javascript", "application/json", "image/svg+xml", "text/plain")
+_COMPRESSED = ["text/html", "text/css", "text/javascript", "application/json", "image/svg+xml", "text/plain"]
 
 # Browsers use only a few different values of ``Accept-Encoding``. Responses for others aren't cached.
 ENCODINGS_MAX = 6
@@ -48,7 +48,7 @@ class Assets:
         self._folder = folder
         self._refresh_every_s = refresh_every_s
         self._refreshed_s = -refresh_every_s
-        self._files: tuple[tuple[str, int, int], ...] = ()
+        self._files: dict[str, tuple[int, int]] = {}
         self._version = ""
         self._modules: dict[str, list[str]] = {}
         self._topics: dict[str, set[str]] = {}
@@ -76,23 +76,23 @@ class Assets:
     def libraries(self) -> dict[str, str]:
         """Return the installed libraries in ``vendor`` by their import names."""
         self._refresh()
-        files = (name for name, _, _ in self._files if name.startswith("vendor/") and name.endswith(".js"))
+        files = (name for name in self._files if name.startswith("vendor/") and name.endswith(".js"))
         return {name.removeprefix("vendor/").removesuffix(".js"): name for name in files}
 
     def has(self, name: str) -> bool:
         """Return True if the folder contains a file with exactly this path."""
         self._refresh()
-        return any(name == file for file, _, _ in self._files)
+        return name in self._files
 
     def _refresh(self) -> None:
         now_s = time.monotonic()
         if now_s - self._refreshed_s < self._refresh_every_s:
             return
         self._refreshed_s = now_s
-        files = tuple(_stamps(str(self._folder), ""))
+        files = dict(_stamps(str(self._folder), ""))
         if files != self._files:
             content = hashlib.sha256()
-            for name, _, _ in files:
+            for name in files:
                 content.update(name.encode() + b"\0" + (self._folder / name).read_bytes() + b"\0")
             self._files, self._version, self._modules, self._topics = files, content.hexdigest()[:12], {}, {}
 
@@ -113,56 +113,42 @@ class Assets:
         return found
 
 
-def _stamps(folder: str, prefix: str) -> list[tuple[str, int, int]]:
-    """Return the path, modification time, and size of every file below a folder."""
-    found: list[tuple[str, int, int]] = []
+def _stamps(folder: str, prefix: str) -> Iterator[tuple[str, tuple[int, int]]]:
+    """Yield the path of every file below a folder, with its modification time and size."""
     with os.scandir(folder) as entries:
         for entry in sorted(entries, key=lambda entry: entry.name):
             if entry.is_dir():
-                found += _stamps(entry.path, f"{prefix}{entry.name}/")
+                yield from _stamps(entry.path, f"{prefix}{entry.name}/")
             else:
                 status = entry.stat()
-                found.append((prefix + entry.name, status.st_mtime_ns, status.st_size))
-    return found
+                yield prefix + entry.name, (status.st_mtime_ns, status.st_size)
 
 
 assets = Assets(STATIC)
 
 
-def _version() -> str:
-    """Return the current version. Look it up once per request, because a page links to many files."""
-    if "assets_version" not in g:
-        g.assets_version = assets.version()
-    return g.assets_version
-
-
 def serve_assets(app: Flask) -> None:
     """Serve the files as the endpoint ``static``, and compress responses where it helps."""
 
+    @app.get(f"{PREFIX}<version>/<path:filename>")
     def static(version: str, filename: str) -> Response:
         response = send_from_directory(STATIC, filename, conditional=False)
         # Read the whole file, so that it can be compressed and cached.
         response.direct_passthrough = False
         response.make_sequence()
-        response.headers["Cache-Control"] = FOREVER if version == _version() else "no-cache"
+        response.headers["Cache-Control"] = FOREVER if version == assets.version() else "no-cache"
         return response
-
-    app.add_url_rule(f"{PREFIX}<version>/<path:filename>", endpoint="static", view_func=static)
 
     @app.url_defaults
     def add_version(endpoint: str, values: dict[str, object]) -> None:
         if endpoint == "static":
-            values.setdefault("version", _version())
+            values.setdefault("version", assets.version())
 
     @app.context_processor
     def add_libraries() -> dict[str, dict[str, str]]:
         return {"libraries": {name: url_for("static", filename=file) for name, file in assets.libraries().items()}}
 
-    app.config |= {
-        "COMPRESS_MIMETYPES": list(_COMPRESSED),
-        "COMPRESS_ALGORITHM": ["br", "gzip"],
-        "COMPRESS_BR_LEVEL": 5,
-    }
+    app.config.update(COMPRESS_MIMETYPES=_COMPRESSED, COMPRESS_ALGORITHM=["br", "gzip"], COMPRESS_BR_LEVEL=5)
     Compress(app)
 
 

@@ -31,7 +31,7 @@ def count_refusals(app: Flask, metrics: Metrics) -> None:
 
 
 @blueprint.after_request
-def _keep_fresh(response: Response) -> Response:
+def _prevent_caching(response: Response) -> Response:
     response.headers.setdefault("Cache-Control", "no-store")
     return response
 

@@ -14,10 +14,10 @@ from webapp.static_site.browser.host import BrowserHost
 
 def use_a_room() -> None:
     host = BrowserHost(lambda name: Path("source", name).read_bytes(), lambda *_: None)
-    room = json.loads(host.ask(1, "en", "open", '{"scenario": "home"}'))["room"]
-    host.ask(1, "en", "command", '{"command": {"type": "write", "client": "Ada", "key": "x", "value": "plum"}}')
+    room = json.loads(host.on_request(1, "en", "open", '{"scenario": "home"}'))["room"]
+    host.on_request(1, "en", "command", '{"command": {"type": "write", "client": "Ada", "key": "x", "value": "plum"}}')
     host.tick()
-    host.ask(1, "en", "share", "{}")
+    host.on_request(1, "en", "share", "{}")
     host.restore(json.loads(host.unsaved())[0]["json"])
     for path in (f"r/{room}/history", f"r/{room}/inspect?node=n1", "lessons/quiz/question?seed=1&number=1"):
         host.fetch("en", "GET", path, b"", lambda *_: None)

@@ -46,9 +46,9 @@ python.FS.chdir("/build");
 python.runPython("import sys; sys.path.append('/build/source'); exec(open('precompile.py').read())");
 """
 
-_PYODIDE_NOTICE = f"""Pyodide {downloads.PYODIDE} is under the Mozilla Public License 2.0: https://mozilla.org/MPL/2.0/
+_PYODIDE_NOTICE = f"""Pyodide {downloads.PYODIDE_VERSION} is under the Mozilla Public License 2.0: https://mozilla.org/MPL/2.0/
 Its source code, which also names the libraries that it's linked with, is at
-https://github.com/pyodide/pyodide/tree/{downloads.PYODIDE}
+https://github.com/pyodide/pyodide/tree/{downloads.PYODIDE_VERSION}
 This copy replaces a few modules, as webapp/static_site/runtime.py in Quorumscope's source code shows.
 It contains Python (https://docs.python.org/3/license.html), and parts of Emscripten (MIT License,
 https://github.com/emscripten-core/emscripten/blob/main/LICENSE)."""
@@ -56,7 +56,7 @@ https://github.com/emscripten-core/emscripten/blob/main/LICENSE)."""
 
 def build_runtime(lessons: Library, languages: Iterable[Language]) -> Files:
     """Return the folder that ``LocalEngine`` in static/js/local/engine.js needs. Raises CannotBuild."""
-    pyodide = downloads.pyodide()
+    pyodide = downloads.npm_package(*downloads.PYODIDE)
     libraries = _unzipped(downloads.msgspec_wheel().read_bytes())
     data, translations = prepare_content(lessons, languages)
     stdlib = _unzipped(pyodide[_STDLIB]) | _SHORTCUTS

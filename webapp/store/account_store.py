@@ -6,6 +6,7 @@ from msgspec import Struct, structs
 from sqlalchemy import ColumnElement, Connection, and_, case, delete, func, insert, select, update
 from sqlalchemy.exc import IntegrityError
 
+from engine.outcomes import Refused
 from webapp.store.database import Database
 from webapp.store.tables import account_classes, accounts, class_log, classes, invitations
 
@@ -27,18 +28,6 @@ class AccountRow(Struct, frozen=True):
     deactivated: bool = False
 
 
-class NameTaken(Exception):
-    """Another account has this name."""
-
-
-class NotInvited(Exception):
-    """The invitation doesn't exist, was already used, or has expired."""
-
-
-class ClassTaken(Exception):
-    """The class belongs to another account."""
-
-
 _ACCOUNT = select(*(accounts.c[field] for field in AccountRow.__struct_fields__))
 
 # The beginning of these events in the log of a class (webapp/classroom/events.py).
@@ -56,7 +45,7 @@ class AccountStore:
         self._database = database
 
     def add_account(self, row: AccountRow, folded: str, digest: str | None = None, now_ms: int = 0) -> None:
-        """Store a new account. If there is a ``digest``, use up its invitation. Raises NameTaken or NotInvited."""
+        """Store a new account. If there is a ``digest``, use up its invitation. Raises Refused."""
         fields = structs.asdict(row) | {"deactivated": int(row.deactivated), "name_folded": folded}
         with self._database.transaction() as connection:
             if digest is not None:
@@ -65,7 +54,7 @@ class AccountStore:
                 connection.execute(insert(accounts), fields)
             except IntegrityError:
                 # This also undoes the use of the invitation.
-                raise NameTaken from None
+                raise Refused("account_taken", "name") from None
 
     def account(self, account_id: str) -> AccountRow | None:
         return self._account(accounts.c.id == account_id)
@@ -118,26 +107,26 @@ class AccountStore:
         return bool(self._database.fetch_value(valid))
 
     def reset_password(self, digest: str, password: str, now_ms: int) -> AccountRow:
-        """Set a password with a link, which is then used up. This ends all sessions. Raises NotInvited."""
+        """Set a password with a link, which is then used up. This ends all sessions. Raises Refused."""
         with self._database.transaction() as connection:
             account_id = connection.execute(
                 select(invitations.c.account).where(invitations.c.digest == digest, invitations.c.account.is_not(None))
             ).scalar()
             if account_id is None:
-                raise NotInvited
+                raise Refused("invalid_reset_link", "invitation")
             _use_up(connection, digest, now_ms, account_id)
             _end_sessions(connection, account_id, {"password": password})
             return _row(connection.execute(_ACCOUNT.where(accounts.c.id == account_id)).one())
 
     def add_class(self, account_id: str, class_id: str) -> None:
-        """Give a class to an account. Raises ClassTaken if it belongs to another one."""
+        """Give a class to an account. Raises Refused if it belongs to another one."""
         with self._database.connect() as connection:
             try:
                 connection.execute(insert(account_classes).values({"class": class_id, "account": account_id}))
             except IntegrityError:
                 owner = select(account_classes.c.account).where(account_classes.c["class"] == class_id)
                 if connection.execute(owner).scalar() != account_id:
-                    raise ClassTaken from None
+                    raise Refused("class_has_account") from None
 
     def classes_of(self, account_id: str) -> list[tuple[str, int]]:
         """Return the account's classes, the newest first, and how many times each owner's link was replaced."""
@@ -159,11 +148,11 @@ def _row(found: Any) -> AccountRow:
 
 
 def _use_up(connection: Connection, digest: str, now_ms: int, account_id: str | None) -> None:
-    """Delete an invitation, so that only one request succeeds. Raises NotInvited."""
+    """Delete an invitation, so that only one request succeeds. Raises Refused."""
     # Compared with None, this is IS NULL.
     valid = invitations.c.digest == digest, invitations.c.expires_ms > now_ms, invitations.c.account == account_id
     if connection.execute(delete(invitations).where(*valid)).rowcount != 1:
-        raise NotInvited
+        raise Refused("not_invited" if account_id is None else "invalid_reset_link", "invitation")
 
 
 def _end_sessions(connection: Connection, account_id: str, values: dict[str, Any]) -> int:

@@ -186,7 +186,7 @@ class LocalSocket {
     return JSON.parse(
       await this.engine
         .start()
-        .call(["ask", request.room, this.number, this.engine.language, event, JSON.stringify(request)]),
+        .call(["request", request.room, this.number, this.engine.language, event, JSON.stringify(request)]),
     );
   }
 }

@@ -58,8 +58,8 @@ const CALLS = {
   },
 
   /** @param {unknown} room @param {unknown[]} request */
-  async ask(room, ...request) {
-    const answer = await withRooms(room, () => host.ask(...request));
+  async request(room, ...request) {
+    const answer = await withRooms(room, () => host.on_request(...request));
     tabs?.postMessage(null);
     return answer;
   },

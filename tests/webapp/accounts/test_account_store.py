@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from webapp.store.account_store import AccountRow, AccountStore, ClassTaken, NameTaken, NotInvited
+from engine.outcomes import Refused
+from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.class_store import ClassEntry, ClassRow
 from webapp.store.database import Database
 from webapp.store.opening import open_file
@@ -37,9 +38,9 @@ def test_accounts_are_stored_and_names_are_unique(store: AccountStore) -> None:
     assert store.account("1") == store.account_named("ada") == ADA
     assert store.account_of_subject("https://p", "s") == GRACE
     assert store.account("3") is store.account_named("Ada") is store.account_of_subject("https://p", "t") is None
-    with pytest.raises(NameTaken):
+    with pytest.raises(Refused, match="account_taken"):
         store.add_account(AccountRow("3", "ADA", "other"), "ada")
-    with pytest.raises(NameTaken):
+    with pytest.raises(Refused, match="account_taken"):
         store.add_account(AccountRow("3", "Grace 2", None, "https://p", "s"), "grace 2")
     assert [row for row, _ in store.all_accounts()] == [ADA, GRACE]
 
@@ -60,27 +61,28 @@ def test_creating_an_account_and_using_its_invitation_happen_together(store: Acc
     assert store.is_valid("digest", 99)
     assert not store.is_valid("digest", 99, resets=True)
     assert not store.is_valid("digest", 100)
-    with pytest.raises(NameTaken):
+    with pytest.raises(Refused, match="account_taken"):
         store.add_account(AccountRow("2", "Ada", "h"), "ada", "digest", 99)
-    with pytest.raises(NotInvited):
+    with pytest.raises(Refused, match="not_invited"):
         store.add_account(AccountRow("2", "Bea", "h"), "bea", "digest", 100)
     assert store.account("2") is None
     store.add_account(AccountRow("2", "Bea", "h"), "bea", "digest", 99)
-    with pytest.raises(NotInvited):
+    with pytest.raises(Refused, match="not_invited"):
         store.add_account(AccountRow("3", "Cy", "h"), "cy", "digest", 99)
     store.invite("reset", 100, "1")
-    with pytest.raises(NotInvited):
+    with pytest.raises(Refused, match="not_invited"):
         store.add_account(AccountRow("3", "Cy", "h"), "cy", "reset", 99)
-    with pytest.raises(NotInvited):
+    with pytest.raises(Refused, match="invalid_reset_link"):
         store.reset_password("reset", "new", 100)
     assert store.reset_password("reset", "new", 99).password == "new"
-    with pytest.raises(NotInvited):
+    with pytest.raises(Refused, match="invalid_reset_link"):
         store.reset_password("reset", "newer", 99)
 
 
 def test_only_one_of_two_people_can_use_an_invitation(tmp_path: Path, database: Database) -> None:
     AccountStore(database).invite("digest", 100)
     came: list[str] = []
+    refusals: list[str] = []
 
     def come(name: str, ready: Callable[[], object]) -> None:
         mine = open_file(tmp_path / "rooms.sqlite3")
@@ -88,8 +90,8 @@ def test_only_one_of_two_people_can_use_an_invitation(tmp_path: Path, database: 
         try:
             AccountStore(mine).add_account(AccountRow(name, name, "h"), name, "digest", 99)
             came.append(name)
-        except NotInvited:
-            pass
+        except Refused as refused:
+            refusals.append(refused.code)
         finally:
             mine.close()
 
@@ -100,6 +102,7 @@ def test_only_one_of_two_people_can_use_an_invitation(tmp_path: Path, database: 
     for thread in threads:
         thread.join()
     assert len(came) == 1
+    assert refusals == ["not_invited"] * 3
     assert [row.id for row, _ in AccountStore(database).all_accounts()] == came
 
 
@@ -121,7 +124,7 @@ def test_a_class_has_one_account_until_it_is_deleted(store: AccountStore, databa
     store.add_class("1", "x")
     store.add_class("1", "x")
     store.add_class("1", "y")
-    with pytest.raises(ClassTaken):
+    with pytest.raises(Refused, match="class_has_account"):
         store.add_class("2", "x")
     assert dict(store.classes_of("1")) == {"x": 2, "y": 0}
     assert store.classes_of("2") == []

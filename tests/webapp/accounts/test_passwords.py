@@ -7,10 +7,11 @@ from flask import Flask
 
 from engine.outcomes import Refused
 from tests.support.accounts import PASSWORD, MakeSite, Person
-from webapp.accounts.accounts import DAY_MS, Accounts, create_link_token
+from webapp.accounts.accounts import Accounts, create_link_token
 from webapp.accounts.login_throttle import LoginThrottle, Visitor
 from webapp.accounts.passwords import HASHER
 from webapp.i18n.text_validation import lookalike_key
+from webapp.server.retention import DAY_MS, wall_ms
 
 
 def accounts(site: Flask) -> Accounts:
@@ -19,7 +20,7 @@ def accounts(site: Flask) -> Accounts:
 
 
 def row(site: Flask, name: str):
-    found = accounts(site)._store.account_named(lookalike_key(name))
+    found = accounts(site).store.account_named(lookalike_key(name))
     assert found is not None
     return found
 
@@ -53,14 +54,14 @@ def test_invalid_input_is_explained_in_the_form_and_creates_no_account(
     site: Flask, name: str, password: str, expected: str
 ) -> None:
     person = Person(site, "10.0.0.2")
-    before = len(accounts(site)._store.all_accounts())
+    before = len(accounts(site).store.all_accounts())
     answer = person.sign_up(name, password)
     assert answer.status_code == 400
     assert expected in person.problem
     # The form keeps the name, but not the password.
     assert f'value="{name}"' in person.page
     assert password not in person.page
-    assert len(accounts(site)._store.all_accounts()) == before
+    assert len(accounts(site).store.all_accounts()) == before
     assert person.name is None
 
 
@@ -111,7 +112,7 @@ def test_an_unknown_name_costs_as_much_as_a_wrong_password(site: Flask) -> None:
 def test_an_outdated_hash_is_replaced_at_the_next_sign_in(site: Flask) -> None:
     Person(site).sign_up("Edsger")
     weak = PasswordHasher(time_cost=1, memory_cost=8, parallelism=1).hash(PASSWORD)
-    accounts(site)._store.set_password(row(site, "Edsger").id, weak)
+    accounts(site).store.set_password(row(site, "Edsger").id, weak)
     assert Person(site).sign_in("Edsger").status_code == 303
     assert row(site, "Edsger").password != weak
     assert Person(site).sign_in("Edsger").status_code == 303
@@ -170,8 +171,7 @@ def test_one_address_cannot_lock_anyone_else_out() -> None:
 
 def test_an_invitation_works_once_and_expires(make_site: MakeSite) -> None:
     site = make_site(sign_up="invited")
-    known, store = accounts(site), accounts(site)._store
-    now_ms = known._wall_ms()
+    store, now_ms = accounts(site).store, wall_ms()
     good, old = create_link_token(store, now_ms, 7), create_link_token(store, now_ms - 8 * DAY_MS, 7)
     person = Person(site)
     for invitation in ("", "x" * 43, old):
@@ -190,9 +190,9 @@ def test_an_invitation_works_once_and_expires(make_site: MakeSite) -> None:
 
 
 def test_a_reset_link_works_once_and_ends_all_sessions(site: Flask) -> None:
-    tony, store = Person(site), accounts(site)._store
+    tony, store = Person(site), accounts(site).store
     tony.sign_up("Tony")
-    token = create_link_token(store, accounts(site)._wall_ms(), 2, row(site, "Tony").id)
+    token = create_link_token(store, wall_ms(), 2, row(site, "Tony").id)
     elsewhere = Person(site)
     elsewhere.get("/account/new-password")
     assert elsewhere.post("/account/new-password", invitation=token, password="short").status_code == 400
@@ -209,7 +209,7 @@ def test_a_reset_link_works_once_and_ends_all_sessions(site: Flask) -> None:
 
 def test_invitations_and_reset_links_are_not_interchangeable(make_site: MakeSite) -> None:
     site = make_site(sign_up="invited")
-    store, now_ms = accounts(site)._store, accounts(site)._wall_ms()
+    store, now_ms = accounts(site).store, wall_ms()
     one = Person(site)
     assert one.sign_up("Margaret", invitation=create_link_token(store, now_ms, 7)).status_code == 303
     reset, invitation = (

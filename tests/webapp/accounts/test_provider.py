@@ -15,6 +15,7 @@ from tests.support.accounts import MakeSite, Person
 from tests.support.oidc_provider import CLIENT, SECRET
 from webapp.accounts.accounts import Accounts, create_link_token
 from webapp.accounts.oidc import is_allowed
+from webapp.server.retention import wall_ms
 
 WITHIN_S = 20
 
@@ -166,7 +167,7 @@ def test_the_first_sign_in_needs_an_invitation_if_the_site_requires_one(oidc: Ma
     person = Person(site)
     assert person.get(sent(person)).status_code == 403
     assert "need an invitation" in person.problem
-    token = create_link_token(known._store, known._wall_ms(), 7)
+    token = create_link_token(known.store, wall_ms(), 7)
     person.get("/account/sign-up")
     assert person.post("/account/sign-up", invitation=token).location == "/account/sign-up"
     assert "/account/oidc" in person.get("/account/sign-up").text
@@ -182,7 +183,7 @@ def test_the_first_sign_in_needs_an_invitation_if_the_site_requires_one(oidc: Ma
     assert second.get(sent(second)).status_code == 403
     # A closed account can't sign in, whatever the provider says.
     be(provider, user="grace")
-    known._store.set_deactivated(known._store.account_named("grace").id, deactivated=True)
+    known.store.set_deactivated(known.store.account_named("grace").id, deactivated=True)
     assert again.name is None
     assert again.get(sent(again)).status_code == 403
     assert "deactivated" in again.problem

@@ -129,7 +129,7 @@ def test_a_forged_or_damaged_cookie_signs_no_one_in(site: Flask, make_site: Make
     good = cookie(owner)
     assert good is not None
     foreign = Person(make_site())
-    foreign.enter("Forger", account_id=accounts(site)._store.account_named("forger").id)
+    foreign.enter("Forger", account_id=accounts(site).store.account_named("forger").id)
     # Change the first letter: only some bits of the last one count.
     payload, _, signature = good.rpartition(".")
     forged = f"{payload}.{'A' if signature[0] != 'A' else 'B'}{signature[1:]}"
@@ -171,7 +171,7 @@ def test_two_workers_share_sessions(make_site: MakeSite, tmp_path: Path) -> None
 
 
 def test_deactivated_and_deleted_accounts_are_signed_out_immediately(site: Flask) -> None:
-    person, store = Person(site), accounts(site)._store
+    person, store = Person(site), accounts(site).store
     person.sign_up("Closed")
     account_id = store.account_named("closed").id
     store.set_deactivated(account_id, deactivated=True)

@@ -68,7 +68,7 @@ class BrowserHost(RoomRequests[_Viewer]):
         self.parts.add(rooms)
         self.parts.add(LogAccess())
 
-    def ask(self, number: int, language: str, event: str, request: str) -> str:
+    def on_request(self, number: int, language: str, event: str, request: str) -> str:
         """Answer a viewer's request (docs/PROTOCOL.md). A new number is a new viewer."""
         viewer = self._viewers.setdefault(number, _Viewer(number, self.content.language(language)))
         try:
