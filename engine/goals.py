@@ -1,8 +1,7 @@
 """The goals and measures of a lesson, as patterns that match entities of a run."""
 
-from collections.abc import Iterator, Sequence
-from functools import cache
-from types import MappingProxyType
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cache, reduce
 from typing import Annotated, Any, Literal, TypeAlias
 
 from msgspec import UNSET, Meta, Struct, UnsetType
@@ -17,21 +16,10 @@ _type_info = cache(shapes.type_info)
 # Limit for goals and measures together. It bounds the cost of a scenario from an unknown user.
 GOALS_MAX = 100
 
+# These entities happen one after another. For others, such as nodes, the last one is the one that changed last.
+EventKind: TypeAlias = Literal["coordination", "message", "note", "operation"]
 Kind: TypeAlias = Literal[
-    "client",
-    "cluster",
-    "coordination",
-    "hint",
-    "link",
-    "message",
-    "node",
-    "note",
-    "operation",
-    "partition",
-    "record",
-    "stale_read",
-    "verdict",
-    "workload",
+    EventKind, "client", "cluster", "hint", "link", "node", "partition", "record", "stale_read", "verdict", "workload"
 ]
 What: TypeAlias = Literal["count", "last", "mean", "max", "min", "sum", "share"]
 
@@ -99,12 +87,10 @@ class Measure(Pattern, frozen=True, kw_only=True):
 Saw: TypeAlias = Word | Literal["nothing"]
 
 # Extra fields that engine.checks.patterns computes while it watches a run.
-DERIVED: MappingProxyType[str, dict[str, Any]] = MappingProxyType(
-    {
-        "operation": {"acks": int, "took_ms": float, "stale": int, "behind_ms": float, "saw": Saw, "copies": int},
-        "coordination": {"acks": int},
-    }
-)
+DERIVED: Mapping[str, Mapping[str, Any]] = {
+    "operation": {"acks": int, "took_ms": float, "stale": int, "behind_ms": float, "saw": Saw, "copies": int},
+    "coordination": {"acks": int},
+}
 
 Problem: TypeAlias = tuple[str, str]
 
@@ -118,25 +104,22 @@ def problems(goals: Sequence[Goal], measures: Sequence[Measure]) -> list[Problem
     found: list[Problem] = []
     if len(goals) + len(measures) > GOALS_MAX:
         found.append(("goals", f"there are more than {GOALS_MAX} goals and measures"))
-    patterns: list[tuple[str, Goal | Measure]] = [
-        *((f"goals[{place}]", goal) for place, goal in enumerate(goals)),
-        *((f"measures[{place}]", measure) for place, measure in enumerate(measures)),
-    ]
     references = {goal.id: goal for goal in goals}
-    seen: set[tuple[type, str]] = set()
-    for path, pattern in patterns:
-        if (type(pattern), pattern.id) in seen:
-            found.append((f"{path}.id", f"the ID {pattern.id} is used twice"))
-        seen.add((type(pattern), pattern.id))
-        for name in ("after", "until"):
-            reference = getattr(pattern, name)
-            if reference is not None and reference not in references:
-                found.append((f"{path}.{name}", f"unknown goal {reference}"))
-        if isinstance(pattern, Goal) and _waits_for_itself(pattern, references):
-            found.append((path, f"{pattern.id} would have to be met before itself"))
-        found += ((f"{path}.where.{field}", reason) for field, reason in _where_problems(pattern.kind, pattern.where))
-        if isinstance(pattern, Measure):
-            found += ((f"{path}.{field}", reason) for field, reason in _measure_problems(pattern))
+    for group, patterns in (("goals", goals), ("measures", measures)):
+        seen: set[str] = set()
+        for place, pattern in enumerate(patterns):
+            path = f"{group}[{place}]"
+            if pattern.id in seen:
+                found.append((f"{path}.id", f"the ID {pattern.id} is used twice"))
+            seen.add(pattern.id)
+            for name, reference in (("after", pattern.after), ("until", pattern.until)):
+                if reference is not None and reference not in references:
+                    found.append((f"{path}.{name}", f"unknown goal {reference}"))
+            if isinstance(pattern, Goal) and _waits_for_itself(pattern, references):
+                found.append((path, f"{pattern.id} would have to be met before itself"))
+            found += _where_problems(f"{path}.where", pattern.kind, pattern.where)
+            if isinstance(pattern, Measure):
+                found += _measure_problems(path, pattern)
     return found
 
 
@@ -153,33 +136,28 @@ def _waits_for_itself(goal: Goal, goals: dict[str, Goal]) -> bool:
     return False
 
 
-def _measure_problems(measure: Measure) -> Iterator[Problem]:
+def _measure_problems(path: str, measure: Measure) -> Iterator[Problem]:
     if (measure.among is None) == (measure.what == "share"):
-        yield "among", "a share needs `among`, and nothing else can have it"
-    for field, reason in _where_problems(measure.kind, measure.among or {}):
-        yield f"among.{field}", reason
+        yield f"{path}.among", "a share needs `among`, and nothing else can have it"
+    yield from _where_problems(f"{path}.among", measure.kind, measure.among or {})
     if (measure.of is None) != (measure.what in ("count", "share")):
-        yield "of", "count and share can't have `of`, and everything else needs it"
+        yield f"{path}.of", "count and share can't have `of`, and everything else needs it"
     elif measure.of is not None:
-        shape = _shape_of(measure.kind, measure.of)
-        if shape is None:
-            yield "of", f"{measure.kind} has no field {measure.of}"
-        elif not _can_be(shape, (shapes.IntType, shapes.FloatType)) and not (
-            measure.what == "last" and _can_be(shape, (shapes.StrType, shapes.LiteralType))
-        ):
-            yield "of", f"{measure.of} isn't a number"
+        types = _types_of(measure.kind, measure.of)
+        texts = (shapes.StrType, shapes.LiteralType) if measure.what == "last" else ()
+        if not any(isinstance(one, (shapes.IntType, shapes.FloatType, *texts)) for one in types):
+            yield f"{path}.of", f"{measure.of} isn't a number" if types else f"{measure.kind} has no field {measure.of}"
 
 
-def _where_problems(kind: str, where: Where) -> Iterator[Problem]:
+def _where_problems(path: str, kind: str, where: Where) -> Iterator[Problem]:
     for field, test in where.items():
-        shape = _shape_of(kind, field)
-        if shape is None:
-            yield field, f"{kind} has no field {field}"
-            continue
-        choices = _choices(shape)
-        for expected in _scalars(test):
-            if choices is not None and expected not in choices:
-                yield field, f"{field} must be one of {', '.join(sorted(map(str, choices)))}, not {expected}"
+        if not (types := _types_of(kind, field)):
+            yield f"{path}.{field}", f"{kind} has no field {field}"
+        elif choices := _choices(types):
+            names = ", ".join(sorted(map(str, choices)))
+            for expected in _scalars(test):
+                if expected not in choices:
+                    yield f"{path}.{field}", f"{field} must be one of {names}, not {expected}"
 
 
 def _scalars(test: Test) -> tuple[Scalar, ...]:
@@ -188,53 +166,39 @@ def _scalars(test: Test) -> tuple[Scalar, ...]:
     return test if isinstance(test, tuple) else (test,)
 
 
-def _shape_of(kind: str, field: str) -> shapes.Type | None:
-    """Return the type of an entity's field, or None if there is no such field."""
+def _types_of(kind: str, field: str) -> list[shapes.Type]:
+    """Return the types that an entity's field can have, or none if there is no such field."""
     first, *rest = field.split(".")
-    if first == "id":
-        shape: shapes.Type | None = _type_info(str)
-    elif first in DERIVED.get(kind, {}):
-        shape = _type_info(DERIVED[kind][first])
-    else:
-        state = next(state for state in STATES if state.kind == kind)
-        shape = _inside(_type_info(state), first)
-    for name in rest:
-        shape = _inside(shape, name) if shape is not None else None
-    return shape
+    extra = {"id": str, **DERIVED.get(kind, {})}
+    state = _type_info(next(state for state in STATES if state.kind == kind))
+    types = _members(_type_info(extra[first])) if first in extra else _inside([state], first)
+    return reduce(_inside, rest, types)
 
 
-def _inside(shape: shapes.Type, name: str) -> shapes.Type | None:
-    for member in _members(shape):
-        if isinstance(member, shapes.StructType):
-            for field in member.fields:
+def _inside(types: list[shapes.Type], name: str) -> list[shapes.Type]:
+    for shape in types:
+        if isinstance(shape, shapes.StructType):
+            for field in shape.fields:
                 if field.name == name:
-                    return field.type
-        elif isinstance(member, shapes.DictType):
-            return member.value_type
-        elif isinstance(member, shapes.VarTupleType) and name == "count":
-            return _type_info(int)
-    return None
+                    return _members(field.type)
+        elif isinstance(shape, shapes.DictType):
+            return _members(shape.value_type)
+        elif isinstance(shape, shapes.VarTupleType) and name == "count":
+            return [_type_info(int)]
+    return []
 
 
-def _members(shape: shapes.Type) -> Iterator[shapes.Type]:
-    """Yield the types that a value can have, without annotations."""
-    if isinstance(shape, shapes.Metadata):
-        yield from _members(shape.type)
-    elif isinstance(shape, shapes.UnionType):
-        for member in shape.types:
-            yield from _members(member)
-    else:
-        yield shape
+def _members(shape: shapes.Type) -> list[shapes.Type]:
+    """Return the types that a value can have, without annotations."""
+    if isinstance(shape, shapes.UnionType):
+        return [member for one in shape.types for member in _members(one)]
+    return _members(shape.type) if isinstance(shape, shapes.Metadata) else [shape]
 
 
-def _can_be(shape: shapes.Type, kinds: tuple[type[shapes.Type], ...]) -> bool:
-    return any(isinstance(member, kinds) for member in _members(shape))
-
-
-def _choices(shape: shapes.Type) -> set[Scalar] | None:
+def _choices(types: list[shapes.Type]) -> set[Scalar] | None:
     """Return all values that a field can have, or None if there is no short list of them."""
     choices: set[Scalar] = set()
-    for member in _members(shape):
+    for member in types:
         if isinstance(member, shapes.LiteralType):
             choices |= set(member.values)
         elif isinstance(member, shapes.BoolType):

@@ -2,19 +2,17 @@
 
 from bisect import bisect_left, insort
 from collections.abc import Iterator
-from typing import TypeAlias
+from typing import TypeAlias, get_args
 
 from engine.changes import Change, GoalState, MeasureState, State
-from engine.checks.patterns import Derived, is_number, matcher, reader
-from engine.goals import DERIVED, Goal, Measure, Pattern, What
+from engine.checks.patterns import Derived, Matcher, is_number
+from engine.goals import DERIVED, EventKind, Goal, Measure, Pattern
 from engine.scenario import Scenario
-from engine.snapshot import without
 from engine.units import Us
 
 _Value: TypeAlias = int | float | str
 
-# These entities happen one after another. For others, such as nodes, the last one is the one that changed last.
-_EVENTS = ("coordination", "message", "note", "operation")
+_EVENTS = get_args(EventKind)
 
 
 class _PatternTracker:
@@ -25,20 +23,7 @@ class _PatternTracker:
         self.is_open = pattern.after is None
         self.is_closed = False
         self._first = 0
-        self._derived = derived
-        self._compile()
-
-    def _compile(self) -> None:
-        """Create the functions that match entities."""
-        self._matches = matcher(self.pattern.kind, self.pattern.where, self._derived)
-
-    def __getstate__(self) -> dict[str, object]:
-        """Leave out what ``_compile`` creates."""
-        return without(self, "_matches", "_among", "_read")
-
-    def __setstate__(self, state: dict[str, object]) -> None:
-        self.__dict__.update(state)
-        self._compile()
+        self._where = Matcher(pattern.kind, pattern.where, derived, getattr(pattern, "of", None))
 
     def counts(self, begun: int) -> bool:
         """Return True if an entity's changes matter now. ``begun`` is the position of an operation."""
@@ -63,7 +48,7 @@ class _GoalTracker(_PatternTracker):
 
     def observe(self, entity: str, state: State | None) -> bool:
         """Add a new version of an entity. Return True if that changes the count."""
-        matches = state is not None and self._matches(entity, state)
+        matches = state is not None and self._where.matches(entity, state)
         if matches == (entity in self._found) or not (matches or self.pattern.together):
             return False
         if matches:
@@ -72,13 +57,12 @@ class _GoalTracker(_PatternTracker):
             del self._found[entity]
         return True
 
-    @property
-    def is_enough(self) -> bool:
-        return len(self._found) >= self._at_least
-
-    def meet(self, at_us: Us) -> None:
-        self._met = at_us, next(reversed(self._found))
-        self.is_closed = True
+    def meet(self, at_us: Us) -> bool:
+        """Meet the goal if that's possible now, and return whether it was."""
+        if not self.is_open or len(self._found) < self._at_least:
+            return False
+        self._met, self.is_closed = (at_us, next(reversed(self._found))), True
+        return True
 
     def state(self) -> GoalState:
         done_us, by = self._met or (None, None)
@@ -86,60 +70,30 @@ class _GoalTracker(_PatternTracker):
 
 
 class _MeasureTracker(_PatternTracker):
-    def __init__(self, measure: Measure, derived: Derived) -> None:
-        self._measure = measure
-        super().__init__(measure, derived)
-        self._values = _Values(measure.what)
-
-    def _compile(self) -> None:
-        super()._compile()
-        kind, among, of = self._measure.kind, self._measure.among, self._measure.of
-        self._among = None if among is None else matcher(kind, among, self._derived)
-        self._read = None if of is None else reader(kind, of, self._derived)
-
-    def observe(self, entity: str, state: State | None) -> bool:
-        """Add a new version of an entity. Return True if that may change the number."""
-        value = None if state is None else self._value(entity, state)
-        # Once an entity has counted, it still does.
-        if not self.pattern.together and (value is None or (self._among and self._values.of.get(entity))):
-            return False
-        return self._values.put(entity, value, keep_order=self.pattern.kind in _EVENTS)
-
-    def _value(self, entity: str, state: State) -> _Value | None:
-        """Return an entity's current contribution, or None if it doesn't count."""
-        matches = self._matches(entity, state)
-        if self._among is not None:
-            return int(matches) if self._among(entity, state) else None
-        if not matches or self._read is None:
-            return 1 if matches else None
-        value: _Value | None = self._read(entity, state)
-        return value if is_number(value) or (isinstance(value, str) and self._measure.what == "last") else None
-
-    def state(self) -> MeasureState:
-        values = self._values if self.is_open else _Values(self._measure.what)
-        number = values.statistic()
-        return MeasureState(round(number, 6) if isinstance(number, float) else number, len(values.of))
-
-
-class _Values:
     """One value per entity, in the order in which they arrived, and a statistic of them."""
 
-    def __init__(self, what: What) -> None:
-        self.of: dict[str, _Value] = {}
-        self._what = what
+    def __init__(self, measure: Measure, derived: Derived) -> None:
+        super().__init__(measure, derived)
+        self._what = measure.what
+        self._among = None if measure.among is None else Matcher(measure.kind, measure.among, derived)
+        self._values: dict[str, _Value] = {}
         self._sum: int | float = 0
         # Only for min and max.
         self._sorted: list[_Value] = []
 
-    def put(self, entity: str, value: _Value | None, keep_order: bool) -> bool:
-        """Set an entity's value, or remove it with None. Return True if the statistic may change."""
-        before = self.of.get(entity)
-        if before is not None and (value is None or not keep_order):
-            del self.of[entity]
+    def observe(self, entity: str, state: State | None) -> bool:
+        """Add a new version of an entity. Return True if that may change the number."""
+        before, value = self._values.get(entity), None if state is None else self._value(entity, state)
+        # Once an entity has counted, it still does.
+        if not self.pattern.together and (value is None or (self._among and before)):
+            return False
+        keeps_order = self.pattern.kind in _EVENTS
+        if value is None or not keeps_order:
+            self._values.pop(entity, None)
         if value is not None:
-            self.of[entity] = value
+            self._values[entity] = value
         if before == value:
-            return value is not None and not keep_order
+            return value is not None and not keeps_order
         self._sum += _number(value) - _number(before)
         if self._what in ("min", "max"):
             if before is not None:
@@ -148,22 +102,34 @@ class _Values:
                 insort(self._sorted, value)
         return True
 
-    def statistic(self) -> _Value | None:
+    def _value(self, entity: str, state: State) -> _Value | None:
+        """Return an entity's current contribution, or None if it doesn't count."""
+        matches = self._where.matches(entity, state)
+        if self._among is not None:
+            return int(matches) if self._among.matches(entity, state) else None
+        if not matches or self._where.read is None:
+            return 1 if matches else None
+        value: _Value | None = self._where.read(entity, state)
+        return value if is_number(value) or (isinstance(value, str) and self._what == "last") else None
+
+    def state(self) -> MeasureState:
+        if not self.is_open or not self._values:
+            return MeasureState(0 if self._what == "count" else None, 0)
+        number = self._statistic()
+        return MeasureState(round(number, 6) if isinstance(number, float) else number, len(self._values))
+
+    def _statistic(self) -> _Value:
         match self._what:
             case "count":
-                return len(self.of)
+                return len(self._values)
             case "last":
-                return next(reversed(self.of.values()), None)
-            case _ if not self.of:
-                return None
+                return next(reversed(self._values.values()))
             case "sum":
                 return self._sum
-            case "min":
-                return self._sorted[0]
-            case "max":
-                return self._sorted[-1]
+            case "min" | "max":
+                return self._sorted[0 if self._what == "min" else -1]
             case _:
-                return self._sum / len(self.of)
+                return self._sum / len(self._values)
 
 
 def _number(value: _Value | None) -> int | float:
@@ -181,19 +147,15 @@ class LiveGoals:
 
     def __init__(self, scenario: Scenario) -> None:
         patterns: list[Pattern] = [*scenario.goals, *scenario.measures]
-        requested = {field for pattern in patterns for field in _fields(pattern)}
-        self._derived = Derived(requested)
+        self._derived = Derived({field for pattern in patterns for field in _fields(pattern)})
         self._trackers: list[_Tracker] = [
             *(_GoalTracker(goal, self._derived) for goal in scenario.goals),
             *(_MeasureTracker(measure, self._derived) for measure in scenario.measures),
         ]
-        self._of_kind: dict[str, list[_Tracker]] = {}
-        self._of_copies: list[_Tracker] = []
         self._index()
         # The position of each operation. It's needed only if operations count after a goal.
-        self._places: dict[str, int] | None = (
-            {} if any(pattern.after and pattern.kind == "operation" for pattern in patterns) else None
-        )
+        self._places: dict[str, int] = {}
+        self._needs_places = any(pattern.after and pattern.kind == "operation" for pattern in patterns)
         self._present: dict[tuple[str, str], Change] = {}
         self.comparisons = 0
 
@@ -211,9 +173,7 @@ class LiveGoals:
         """
         if not self._trackers:
             return changes
-        watched: list[Change] = []
-        if not self._present:
-            watched += self._emit(changes[0].at_us if changes else 0, self._trackers)
+        watched = [] if self._present else [*self._emit(changes[0].at_us if changes else 0, self._trackers)]
         for change in changes:
             watched.append(change)
             trackers = self._of_kind.get(change.kind)
@@ -226,29 +186,24 @@ class LiveGoals:
         copied = self._derived.observe(change)
         entity, state = change.id, change.fields
         place = 0
-        if self._places is not None and change.kind == "operation":
+        if self._needs_places and change.kind == "operation":
             place = self._places.setdefault(entity, len(self._places))
         affected = [one for one in trackers if one.counts(place) and one.observe(entity, state)]
         self.comparisons += len(trackers)
+        # Look at each write again if the number of nodes that store its value has changed.
         for write, its_state in copied:
-            affected += self._observe_copies(write, its_state)
+            place = self._places.get(write, 0)
+            affected += [one for one in self._of_copies if one.counts(place) and one.observe(write, its_state)]
+            self.comparisons += len(self._of_copies)
         return list(dict.fromkeys(affected)) if copied else affected
-
-    def _observe_copies(self, operation: str, state: State) -> list[_Tracker]:
-        """Look at a write again, because the number of nodes that store its value has changed."""
-        place = 0 if self._places is None else self._places[operation]
-        self.comparisons += len(self._of_copies)
-        return [tracker for tracker in self._of_copies if tracker.counts(place) and tracker.observe(operation, state)]
 
     def _settle(self, at_us: Us, affected: list[_Tracker]) -> list[Change]:
         """Meet all goals that can be met, and then those that depend on them. Return the new states."""
         emitted: list[Change] = []
         while affected:
-            met = [one for one in affected if isinstance(one, _GoalTracker) and one.is_open and one.is_enough]
-            for tracker in met:
-                tracker.meet(at_us)
+            met = {one.pattern.id for one in affected if isinstance(one, _GoalTracker) and one.meet(at_us)}
             emitted += self._emit(at_us, affected)
-            affected = self._met({tracker.pattern.id for tracker in met}) if met else []
+            affected = self._met(met) if met else []
         return emitted
 
     def _met(self, goals: set[str]) -> list[_Tracker]:
@@ -258,7 +213,7 @@ class LiveGoals:
             if tracker.pattern.until in goals:
                 tracker.is_closed = True
             if tracker.pattern.after in goals:
-                tracker.open(len(self._places or ()))
+                tracker.open(len(self._places))
                 if not tracker.is_closed:
                     opened.append(tracker)
         self._index()
@@ -282,5 +237,5 @@ def _fields(pattern: Pattern) -> set[str]:
     """Return the derived fields that a pattern needs."""
     named = {*pattern.where}
     if isinstance(pattern, Measure):
-        named |= {*(pattern.among or ()), *([pattern.of] if pattern.of else ())}
-    return {field for field in named if field in DERIVED.get(pattern.kind, {})}
+        named |= {*(pattern.among or ()), pattern.of or ""}
+    return named.intersection(DERIVED.get(pattern.kind, ()))

@@ -41,12 +41,6 @@ def rules_for(settings: ClusterState) -> dict[Guarantee, Rule]:
     return found
 
 
-def lacks(guarantee: Guarantee, settings: ClusterState) -> tuple[str, ...] | None:
-    """Return the needs that this cluster neither meets nor can do without, or None if only the table can tell."""
-    stated = protocol_of(settings).guarantees
-    return stated.lacks(guarantee, settings) if stated and guarantee in stated.waivers else None
-
-
 def survives(settings: ClusterState) -> Survives:
     """Return how many crashes reads and writes survive with these settings. It's 0 if the protocol doesn't say."""
     stated = protocol_of(settings).guarantees
@@ -110,9 +104,9 @@ class Fix(Struct, frozen=True):
 
 def fixes(name: PromiseName, settings: ClusterState) -> list[Fix]:
     """Return changes that keep a promise. Those that break the fewest others come first, and of these the smallest."""
-    before = promises(settings)
+    before, stated = promises(settings), protocol_of(settings).guarantees
     ranked: list[tuple[tuple[int, ...], Fix]] = []
-    for change in _changes(settings):
+    for change in _changes(stated, settings) if stated else ():
         changed = structs.replace(settings, **change)
         after = promises(changed)
         if after[name].holds == "yes":
@@ -122,11 +116,10 @@ def fixes(name: PromiseName, settings: ClusterState) -> list[Fix]:
     return [fix for _, fix in sorted(ranked, key=lambda pair: pair[0])]
 
 
-def _changes(settings: ClusterState) -> Iterator[dict[str, Any]]:
-    stated = protocol_of(settings).guarantees
-    for n in sorted({settings.n, max(settings.n, min(3, settings.nodes))}) if stated else ():
+def _changes(stated: Guarantees, settings: ClusterState) -> Iterator[dict[str, Any]]:
+    for n in sorted({settings.n, max(settings.n, min(3, settings.nodes))}):
         sizes = sorted({2, majority(n), n - settings.w + 1, n - settings.r + 1, n - 1} - {0, n + 1})
-        options = stated.options(n, sizes) if stated else {}
+        options = stated.options(n, sizes)
         for values in product(*(dict.fromkeys((getattr(settings, field), *more)) for field, more in options.items())):
             chosen = {"n": n} | dict(zip(options, values, strict=True))
             yield {field: value for field, value in chosen.items() if value != getattr(settings, field)}

@@ -5,20 +5,22 @@ from collections.abc import Callable, Collection, Sequence
 from functools import partial
 from math import inf
 from operator import attrgetter, eq, is_
+from types import NoneType
 from typing import Any, TypeAlias
 
 from msgspec import UNSET
 
-from engine.changes import STATES, Change, ClusterState, CoordinationState, OperationState, RecordState, State
+from engine.changes import STATES, Change, ClusterState, OperationState, RecordState, State
 from engine.checks.staleness import LOWEST, Acknowledged, Rank, rank_of
 from engine.cluster import has_siblings
-from engine.goals import DERIVED, Bounds, Saw, Scalar, Test, Where
+from engine.goals import DERIVED, Bounds, Saw, Test, Where
 from engine.operations import reads, writes
 
 # Returns the current value of a field, given an entity's id and state.
 Read: TypeAlias = Callable[[str, Any], Any]
 Holds: TypeAlias = Callable[[Any], bool]
-Matches: TypeAlias = Callable[[str, State], bool]
+
+_SCALARS = {str, int, float, bool, NoneType}
 
 
 class Derived:
@@ -36,26 +38,26 @@ class Derived:
     """
 
     def __init__(self, requested: Collection[str]) -> None:
-        self._wants_stale = not {"stale", "behind_ms"}.isdisjoint(requested)
-        self._wants_saw = "saw" in requested
-        self._wants_copies = "copies" in requested
+        self._needs_stale = not {"stale", "behind_ms"}.isdisjoint(requested)
+        self._needs_saw = "saw" in requested
+        self._needs_copies = "copies" in requested
         self._ordered = True
         self._acknowledged: defaultdict[str, Acknowledged] = defaultdict(Acknowledged)
         self._ranks: dict[str, Rank] = {}
-        self._stale: dict[str, int | None] = {}
-        self._behind_ms: dict[str, float | None] = {}
+        self._stale: dict[str, int] = {}
+        self._behind_ms: dict[str, float] = {}
+        self._saw: dict[str, Saw] = {}
         self._outcomes: dict[str, Saw] = {}
-        self._saw: dict[str, Saw | None] = {}
         self._writes_in: dict[str, tuple[str, ...]] = {}
         self._copies: dict[str, int] = {}
         self._writes: dict[str, OperationState] = {}
 
     @property
-    def kinds(self) -> frozenset[str]:
+    def kinds(self) -> set[str]:
         """The kinds of entity that ``observe`` needs."""
-        kinds = {"operation"} if self._wants_stale or self._wants_saw or self._wants_copies else set()
-        kinds |= {"record"} if self._wants_copies else set()
-        return frozenset(kinds | ({"cluster"} if self._wants_stale else set()))
+        kinds = {"operation"} if self._needs_stale or self._needs_saw or self._needs_copies else set()
+        kinds |= {"record"} if self._needs_copies else set()
+        return kinds | ({"cluster"} if self._needs_stale else set())
 
     def observe(self, change: Change) -> Sequence[tuple[str, OperationState]]:
         """Add a change. Return the writes that are now on more or fewer nodes."""
@@ -70,52 +72,38 @@ class Derived:
 
     def _operation(self, operation: str, state: OperationState) -> None:
         if writes(state.type):
-            if self._wants_copies:
+            if self._needs_copies:
                 self._writes[operation] = state
             self._outcomes[operation] = state.outcome
-            if self._wants_stale and state.outcome == "ok" and operation not in self._ranks:
-                self._acknowledge(operation, state)
-        elif reads(state.type) and state.outcome == "ok":
-            if self._wants_saw and operation not in self._saw:
-                saw: Saw = "nothing" if state.write is None else self._outcomes.get(state.write, "unknown")
-                self._saw[operation] = None if len(state.siblings) > 1 else saw
-            if self._wants_stale and operation not in self._stale:
-                self._stale[operation], self._behind_ms[operation] = self._newer(state)
-
-    def _acknowledge(self, operation: str, state: OperationState) -> None:
-        if state.responded_us is not None:
-            rank = self._ranks[operation] = rank_of(state.version)
-            self._acknowledged[state.key].add(state.responded_us, rank, operation)
-
-    def _newer(self, read: OperationState) -> tuple[int | None, float | None]:
-        """Return ``stale`` and ``behind_ms`` of a read."""
-        if not self._ordered or len(read.siblings) > 1:
-            return None, None
-        # A write that was sent in several rounds has a version for each.
-        rank = max(rank_of(read.version), self._ranks.get(read.write or "", LOWEST))
-        newer, since_us, _ = self._acknowledged[read.key].newer(rank, read.invoked_us)
-        return newer, (read.invoked_us - since_us) / 1000
+            if self._needs_stale and state.outcome == "ok" and operation not in self._ranks:
+                rank = self._ranks[operation] = rank_of(state.version)
+                self._acknowledged[state.key].add(state.responded_us or 0, rank, operation)
+        elif reads(state.type) and state.outcome == "ok" and len(state.siblings) < 2:
+            if self._needs_saw and operation not in self._saw:
+                self._saw[operation] = "nothing" if state.write is None else self._outcomes.get(state.write, "unknown")
+            if self._needs_stale and self._ordered and operation not in self._stale:
+                # A write that was sent in several rounds has a version for each.
+                rank = max(rank_of(state.version), self._ranks.get(state.write or "", LOWEST))
+                self._stale[operation], since_us, _ = self._acknowledged[state.key].newer(rank, state.invoked_us)
+                self._behind_ms[operation] = (state.invoked_us - since_us) / 1000
 
     def _record(self, record: str, state: State | None) -> Sequence[tuple[str, OperationState]]:
         before = self._writes_in.get(record, ())
-        now = tuple(_write_ids(state)) if isinstance(state, RecordState) else ()
-        if now == before:
-            return ()
-        self._writes_in[record] = now
-        changed = [write for write in before if write not in now]
+        versions = (state.siblings or (state,)) if isinstance(state, RecordState) else ()
+        now = self._writes_in[record] = tuple(dict.fromkeys(version.write for version in versions))
+        changed = [write for write in (*before, *now) if (write in before) != (write in now)]
         for write in changed:
-            self._copies[write] -= 1
-        for write in now:
-            if write not in before:
-                self._copies[write] = self._copies.get(write, 0) + 1
-                changed.append(write)
+            self._copies[write] = self._copies.get(write, 0) + (1 if write in now else -1)
         return [(write, self._writes[write]) for write in changed if write in self._writes]
 
-    def read(self, field: str) -> Read:
-        """Return the function that reads a derived field."""
+    def reader(self, kind: str, field: str) -> Read:
+        """Return the function that reads any field of an entity. It returns None if there is no such field."""
+        if field not in DERIVED.get(kind, ()):
+            path = field.split(".")
+            return (lambda entity, _: entity) if field == "id" else lambda _, state: _inside(state, path)
         readers: dict[str, Read] = {
-            "acks": _acks,
-            "took_ms": _took_ms,
+            "acks": lambda _, state: 0 if writes(state.type) and state.round == 0 else state.have,
+            "took_ms": lambda _, op: None if op.responded_us is None else (op.responded_us - op.invoked_us) / 1000,
             "stale": lambda operation, _: self._stale.get(operation),
             "behind_ms": lambda operation, _: self._behind_ms.get(operation),
             "saw": lambda operation, _: self._saw.get(operation),
@@ -124,53 +112,26 @@ class Derived:
         return readers[field]
 
 
-def _acks(_: str, state: OperationState | CoordinationState) -> int:
-    return 0 if writes(state.type) and state.round == 0 else state.have
+class Matcher:
+    """A test for entities of one kind, and a reader of their field ``of``. A missing field is like an empty one."""
 
+    def __init__(self, kind: str, where: Where, derived: Derived, of: str | None = None) -> None:
+        self._arguments = kind, where, derived, of
+        self.read = None if of is None else derived.reader(kind, of)
+        plain = {field for state in STATES if state.kind == kind for field in state.__struct_fields__} - {"id"}
+        self._plain = [(attrgetter(name), _holds(test)) for name, test in where.items() if name in plain]
+        self._others = [(derived.reader(kind, name), _holds(test)) for name, test in where.items() if name not in plain]
 
-def _took_ms(_: str, state: OperationState) -> float | None:
-    return None if state.responded_us is None else (state.responded_us - state.invoked_us) / 1000
+    def __reduce__(self) -> tuple[object, ...]:
+        # A snapshot can't store functions.
+        return Matcher, self._arguments
 
-
-def _write_ids(record: RecordState) -> dict[str, None]:
-    """Return the writes whose values are in a record, without duplicates."""
-    return dict.fromkeys([sibling.write for sibling in record.siblings] or [record.write])
-
-
-def matcher(kind: str, where: Where, derived: Derived) -> Matches:
-    """Return a test for entities of this kind. A missing field is like one without a value."""
-    id_tests = [test for field, test in where.items() if field == "id"]
-    fields = [field for field in where if field != "id"]
-    # Check the cheapest fields first, because most entities fail early.
-    fields.sort(key=lambda field: (field in DERIVED.get(kind, {}), "." in field))
-    names = [_holds(test) for test in id_tests]
-    simple = [(attrgetter(field), _holds(where[field])) for field in fields if _is_plain(kind, field)]
-    others = [(reader(kind, field, derived), _holds(where[field])) for field in fields if not _is_plain(kind, field)]
-
-    def matches(entity: str, state: State) -> bool:
-        for get, holds in simple:
+    def matches(self, entity: str, state: State) -> bool:
+        # Check the cheapest fields first, because most entities fail early.
+        for get, holds in self._plain:
             if not holds(get(state)):
                 return False
-        return all(holds(entity) for holds in names) and all(holds(read(entity, state)) for read, holds in others)
-
-    return matches
-
-
-def reader(kind: str, field: str, derived: Derived) -> Read:
-    """Return the function that reads a field of an entity. It returns None if there is no such field."""
-    if field == "id":
-        return lambda entity, _: entity
-    if field in DERIVED.get(kind, {}):
-        return derived.read(field)
-    first, *rest = field.split(".")
-    if not _is_plain(kind, first):
-        return lambda _, __: None
-    get = attrgetter(first)
-    return lambda _, state: _inside(get(state), rest)
-
-
-def _is_plain(kind: str, field: str) -> bool:
-    return any(field in state.__struct_fields__ for state in STATES if state.kind == kind)
+        return not self._others or all(holds(read(entity, state)) for read, holds in self._others)
 
 
 def _inside(value: Any, path: Sequence[str]) -> Any:
@@ -185,29 +146,16 @@ def _inside(value: Any, path: Sequence[str]) -> Any:
 
 
 def _holds(test: Test) -> Holds:
+    """Return the function for a test. For a list, it takes the same time for any number of values."""
     if isinstance(test, Bounds):
         return _within(test)
-    if isinstance(test, tuple):
-        return _any_of(test)
     if isinstance(test, str):
         return partial(eq, test)
     if test is None or isinstance(test, bool):
         return partial(is_, test)
-    return lambda value: value == test and not isinstance(value, bool)
-
-
-def _any_of(values: tuple[Scalar, ...]) -> Holds:
-    """Return a test for several values. It takes the same time for any number of them."""
-    texts = frozenset(value for value in values if isinstance(value, str))
-    numbers = frozenset(value for value in values if is_number(value))
-    others = [one for one in (None, True, False) if any(one is value for value in values)]
-
-    def holds(value: Any) -> bool:
-        if isinstance(value, str):
-            return value in texts
-        return value in numbers if is_number(value) else any(value is one for one in others)
-
-    return holds
+    # True equals 1, but doesn't match it.
+    accepted = {(value, type(value) is bool) for value in (test if isinstance(test, tuple) else (test,))}
+    return lambda value: type(value) in _SCALARS and (value, type(value) is bool) in accepted
 
 
 def _within(bounds: Bounds) -> Holds:

@@ -42,23 +42,14 @@ def converged(snapshot: Iterable[Change], replicas: Callable[[str], tuple[str, .
         same = [node for node, stored in by_node.items() if stored == newest]
         others = [node for node in by_node if node not in same]
         partly = frozenset.union(*by_node.values()) - frozenset.intersection(*by_node.values())
-        return Verdict(
-            "violated",
-            "diverged" if any(by_node[node] for node in others) else "missing",
-            {
-                "key": key,
-                "nodes": ", ".join(same),
-                "others": ", ".join(others),
-            },
-            tuple(write for _, write in sorted(partly, reverse=True)),
-        )
+        code = "diverged" if any(by_node[node] for node in others) else "missing"
+        facts: dict[str, Fact] = {"key": key, "nodes": ", ".join(same), "others": ", ".join(others)}
+        return Verdict("violated", code, facts, tuple(write for _, write in sorted(partly, reverse=True)))
     return Verdict("ok", "converged")
 
 
 def durable(
-    history: Iterable[Operation],
-    snapshot: Iterable[Change],
-    newer: Callable[[Version, Version], bool] = operator.gt,
+    history: Iterable[Operation], snapshot: Iterable[Change], newer: Callable[[Version, Version], bool] = operator.gt
 ) -> Verdict:
     """Check whether each acknowledged write, or a newer version of its key, is on the disk of at least one node.
 

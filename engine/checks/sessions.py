@@ -8,6 +8,7 @@ another one if that one had ended before it began. Concurrent operations have no
 their times only touch. Only acknowledged writes count, because the others promise nothing.
 """
 
+from collections import deque
 from collections.abc import Callable, Iterable
 from operator import attrgetter
 from typing import TypeAlias
@@ -15,7 +16,7 @@ from typing import TypeAlias
 from engine.changes import Fact
 from engine.checks.history import Operation
 from engine.checks.staleness import rank_of
-from engine.checks.verdict import Verdict, distinct, initial
+from engine.checks.verdict import Verdict, distinct, initial, undecidable
 
 _Selects: TypeAlias = Callable[[Operation], bool]
 _Fails: TypeAlias = Callable[[Operation, Operation], bool]
@@ -48,61 +49,51 @@ _GUARANTEES: dict[str, tuple[_Selects, _Selects, str, _Fails]] = {
 def sessions(history: Iterable[Operation]) -> dict[str, Verdict]:
     """Return the verdict on each guarantee, in O(n log n)."""
     operations = list(history)
-    return {code: _check(operations, code, *guarantee) for code, guarantee in _GUARANTEES.items()}
+    return {code: _check(operations, code) for code in _GUARANTEES}
 
 
-def _check(
-    history: Iterable[Operation], code: str, earlier: _Selects, later: _Selects, name: str, fails: _Fails
-) -> Verdict:
+def _check(history: Iterable[Operation], code: str) -> Verdict:
     """Compare each ``later`` operation with the newest ``earlier`` one before it in its session.
 
     If there are several violations, the first offending response counts. ``name`` is the name of the fact with the
     earlier value.
     """
+    earlier, later, name, _ = _GUARANTEES[code]
     by_session: dict[tuple[str, str], list[Operation]] = {}
     doubt: Verdict | None = None
     for operation in history:
         if operation.end_us is None or not (earlier(operation) or later(operation)):
             continue
-        if unclear := _unclear(operation):
-            doubt = doubt or unclear
-            continue
-        by_session.setdefault((operation.client, operation.key), []).append(operation)
-    found = [pair for session in by_session.values() if (pair := _first_failing(session, earlier, later, fails))]
+        # These two have no place in the order of versions.
+        if operation.siblings > 1:
+            doubt = doubt or undecidable(operation)
+        elif operation.value is not None and operation.version is None:
+            facts: dict[str, Fact] = {"key": operation.key, "client": operation.client, "operation": operation.id}
+            doubt = doubt or Verdict("unknown", "no_versions", facts, (operation.id,))
+        else:
+            by_session.setdefault((operation.client, operation.key), []).append(operation)
+    found = [pair for session in by_session.values() if (pair := _first_failing(session, code))]
     if not found:
         return doubt or Verdict("ok", "session")
     offending, contradicted = min(found, key=lambda pair: pair[0].end_us or 0)
-    facts: dict[str, Fact] = {"key": offending.key, "client": offending.client, name: contradicted.label}
+    facts = {"key": offending.key, "client": offending.client, name: contradicted.label}
     found_nothing = offending.reads and offending.value is None
     if not found_nothing:
         facts["value"] = offending.label
     return Verdict("violated", initial(code, found_nothing), facts, distinct(offending.id, contradicted.id))
 
 
-def _first_failing(
-    session: list[Operation], earlier: _Selects, later: _Selects, fails: _Fails
-) -> tuple[Operation, Operation] | None:
+def _first_failing(session: list[Operation], code: str) -> tuple[Operation, Operation] | None:
     """Return the first response that fails, and the operation that it contradicts."""
-    ended = sorted(filter(earlier, session), key=attrgetter("end_us"))
+    earlier, later, _, fails = _GUARANTEES[code]
+    ended = deque(sorted(filter(earlier, session), key=attrgetter("end_us")))
     newest: Operation | None = None
-    place = 0
     failing: list[tuple[Operation, Operation]] = []
     for operation in sorted(filter(later, session), key=attrgetter("start_us")):
-        while place < len(ended) and (ended[place].end_us or 0) < operation.start_us:
-            if newest is None or rank_of(newest.version) < rank_of(ended[place].version):
-                newest = ended[place]
-            place += 1
+        while ended and (ended[0].end_us or 0) < operation.start_us:
+            before = ended.popleft()
+            if newest is None or rank_of(newest.version) < rank_of(before.version):
+                newest = before
         if newest is not None and fails(operation, newest):
             failing.append((operation, newest))
     return min(failing, key=lambda pair: pair[0].end_us or 0, default=None)
-
-
-def _unclear(operation: Operation) -> Verdict | None:
-    """Return why an operation has no place in the order of versions, or None if it has one."""
-    if operation.siblings > 1:
-        facts: dict[str, Fact] = {"key": operation.key, "reader": operation.client, "count": operation.siblings}
-        return Verdict("unknown", "siblings", facts, (operation.id,))
-    if operation.value is not None and operation.version is None:
-        facts = {"key": operation.key, "client": operation.client, "operation": operation.id}
-        return Verdict("unknown", "no_versions", facts, (operation.id,))
-    return None

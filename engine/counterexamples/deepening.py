@@ -61,7 +61,12 @@ def search(
     space: SearchSpace, faults_max: int = FAULTS_DEFAULT, runs_max: int = RUNS_DEFAULT
 ) -> Iterator[SearchResult]:
     """Yield the progress after each run, and then the result. Raises Refused if the search space is invalid."""
-    space = _validated(space)
+    try:
+        space = msgspec.convert(msgspec.to_builtins(space), SearchSpace)
+    except msgspec.ValidationError as error:
+        raise invalid(error) from None
+    if len({operation.key for operation in space.operations}) > 1:
+        raise Refused("invalid", "operations", reason="Expected the same key in all operations")
     runs = 0
     for faults, trial in trials(space, faults_max, set()):
         depth = len(faults) - 1
@@ -104,13 +109,3 @@ def _children(parents: list[_Parent]) -> Iterator[tuple[Program, _Faults]]:
 
 def _rank(fault: InjectedFault) -> int:
     return fault.is_of_message + (fault.kind in LASTING_DELAYS)
-
-
-def _validated(space: SearchSpace) -> SearchSpace:
-    try:
-        space = msgspec.convert(msgspec.to_builtins(space), SearchSpace)
-    except msgspec.ValidationError as error:
-        raise invalid(error) from None
-    if len({operation.key for operation in space.operations}) > 1:
-        raise Refused("invalid", "operations", reason="Expected the same key in all operations")
-    return space

@@ -116,19 +116,15 @@ class PlannedRun:
             raise Refused("too_long", max=CHANGES_MAX)
 
 
-def replayed(scenario: Scenario, seed: int) -> list[Change]:
-    """Return the changes of a run whose script is applied like a room's log: after the events of each moment."""
+def plan_of(scenario: Scenario, seed: int) -> list[PlanStep]:
+    """Return the operations and faults of a scripted run, so that they can run again with other settings."""
+    # Apply the script like a room's log: after the events of each moment.
     simulation = Simulation(structs.replace(scenario, script=()), seed)
     for step in scenario.script:
         simulation.run_until(step.at_us)
         simulation.apply(step.command)
     simulation.run_until(scenario.ends_us)
-    return simulation.take_changes()
-
-
-def plan_of(scenario: Scenario, seed: int) -> list[PlanStep]:
-    """Return the operations and faults of a scripted run, so that they can run again with other settings."""
-    changes = replayed(scenario, seed)
+    changes = simulation.take_changes()
     messages = {change.id: change.fields for change in changes if isinstance(change.fields, MessageState)}
     operations = [*{one.id: one.fields for one in changes if isinstance(one.fields, OperationState)}.values()]
     plan: list[PlanStep] = []

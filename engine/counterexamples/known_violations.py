@@ -32,14 +32,13 @@ _STORED = Gap(7 * MS)
 def known_violation(name: PromiseName, cluster: Scenario) -> PlannedRun | None:
     """Return a run that breaks a promise, or None. The cluster needs clients A and B, and EVEN latency."""
     settings = first_settings(cluster)
+    has_leader = protocol_of(settings).has_leader
     seed = effort = 0
     while effort < EFFORT_MAX:
         seed += 1
         dry_run = PlannedRun(cluster, seed, [_OLD, _NEW, *[_READ] * (2 if name == "monotonic" else 1)])
         effort += len(dry_run.changes)
-        plans = (
-            _with_leader(name, settings) if protocol_of(settings).has_leader else _leaderless(name, settings, dry_run)
-        )
+        plans = _with_leader(name, settings) if has_leader else _leaderless(name, settings, dry_run)
         runs = [PlannedRun(cluster, seed, plan) for plan in plans]
         effort += sum(len(run.changes) for run in runs)
         if broken := [_shrunk(name, run) for run in runs if breach(name, run) is not None]:
@@ -78,9 +77,9 @@ def breach(name: PromiseName, run: PlannedRun) -> dict[str, Fact] | None:
     stale = next((one.fields for one in watched if one.id == last_id and isinstance(one.fields, StaleReadState)), None)
     if name == "durable":
         stored = [one.fields for one in run.simulation.snapshot() if isinstance(one.fields, RecordState | HintState)]
-        kept = {one.write for state in stored for one in (state, *getattr(state, "siblings", ()))}
+        on_disk = {one.write for state in stored for one in (state, *getattr(state, "siblings", ()))}
         write = [state for state in run.operations.values() if writes(state.type)][-1]
-        is_lost = write.write not in kept or (stale is not None and stale.reason == "outranked")
+        is_lost = write.write not in on_disk or (stale is not None and stale.reason == "outranked")
         return {"client": write.client, "value": write.value or ""} if write.outcome == "ok" and is_lost else None
     if stale is None:
         return None
@@ -113,29 +112,29 @@ def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) 
 
     replicas = list(dry_run.simulation.replicas_of("x"))
     written = _recipients(dry_run, "put_request", "op2") or replicas
-    heard = (_recipients(dry_run, "get_request", [*dry_run.operations][-1]) or replicas)[: replies(settings)]
+    replying = (_recipients(dry_run, "get_request", [*dry_run.operations][-1]) or replicas)[: replies(settings)]
     if name == "available":
         yield [_OLD, Crash(written[0]), Gap(MS), _NEW]
-        yield [_OLD, Crash(heard[0]), Gap(MS), _READ]
+        yield [_OLD, Crash(replying[0]), Gap(MS), _READ]
         # A blocking read repair has to wait for the node.
         yield [_OLD, Crash(replicas[-1]), Gap(MS), _NEW, _READ]
     elif name == "monotonic":
         partial = [Overlapping(_NEW), _STORED]
-        detour = _delay("get_request", "op3", heard[:1] if settings.read_from == "all" else ())
-        yield [_OLD, *_keep_behind(heard), *partial, *detour, _READ, _READ]
+        detour = _delay("get_request", "op3", replying[:1] if settings.read_from == "all" else ())
+        yield [_OLD, *_keep_behind(replying), *partial, *detour, _READ, _READ]
         if settings.write_to == "exact":
             yield [_OLD, _NEW, _READ, *_delay("get_request", "op4", written), _READ]
-        if protocol_of(settings).has_coordinator and (rest := others(heard)):
+        if protocol_of(settings).has_coordinator and (rest := others(replying)):
             write = Overlapping(structs.replace(_NEW, via=rest[0]))
-            both_sides = [structs.replace(_READ, via=side[0]) for side in (rest, heard)]
-            yield [_OLD, Partition((tuple(heard), tuple(rest))), Gap(MS), write, _STORED, *both_sides]
+            both_sides = [structs.replace(_READ, via=side[0]) for side in (rest, replying)]
+            yield [_OLD, Partition((tuple(replying), tuple(rest))), Gap(MS), write, _STORED, *both_sides]
         if settings.sloppy:
-            behind = replicas[settings.n - len(heard) + 1 :] + others(replicas)
+            behind = replicas[settings.n - len(replying) + 1 :] + others(replicas)
             yield [_OLD, *_keep_behind(behind), *partial, _READ, *_delay("get_request", "op4", others(behind)), _READ]
     elif promises(settings)[name].reason == "one_copy":
         yield [_OLD, *_keep_behind(others(written[:1]), Drop), _NEW, Wipe(written[0])]
     elif name == "fresh":
-        yield [_OLD, *_keep_behind(heard), _NEW, _READ]
+        yield [_OLD, *_keep_behind(replying), _NEW, _READ]
     else:
         # The later write gets a lower version. B goes first, because it wins if two counters are equal.
         first = structs.replace(_OLD, client="B")
@@ -163,8 +162,8 @@ def _with_leader(name: PromiseName, settings: ClusterState) -> Iterator[list[Pla
         return Partition((tuple(nodes[:size]), tuple(nodes[size:])))
 
     nodes = _nodes(settings)
-    old, ask_first = structs.replace(_OLD, via="n1"), structs.replace(_READ, via="n1")
-    write_last, ask_last = structs.replace(_NEW, via=nodes[-1]), structs.replace(_READ, via=nodes[-1])
+    old, read_first = structs.replace(_OLD, via="n1"), structs.replace(_READ, via="n1")
+    write_last, read_last = structs.replace(_NEW, via=nodes[-1]), structs.replace(_READ, via=nodes[-1])
     election = Gap(MS + 3 * settings.failover_us)
     if name == "available":
         yield [old, Crash(nodes[-1] if settings.w == settings.n else "n1"), election, Gap(SECOND // 5), _NEW]
@@ -173,8 +172,8 @@ def _with_leader(name: PromiseName, settings: ClusterState) -> Iterator[list[Pla
     elif name == "durable":
         yield [old, split(settings.w), Gap(MS), _NEW, election, Heal(), election, _READ]
     elif settings.follower_reads:
-        seen = [_NEW] if name == "fresh" else [Overlapping(_NEW), _STORED, ask_first]
-        yield [old, *_keep_behind(nodes[-1:]), *seen, ask_last]
+        seen = [_NEW] if name == "fresh" else [Overlapping(_NEW), _STORED, read_first]
+        yield [old, *_keep_behind(nodes[-1:]), *seen, read_last]
     else:
-        seen = [write_last] if name == "fresh" else [Overlapping(write_last), _STORED, ask_last]
-        yield [old, split(1), election, *seen, ask_first]
+        seen = [write_last] if name == "fresh" else [Overlapping(write_last), _STORED, read_last]
+        yield [old, split(1), election, *seen, read_first]

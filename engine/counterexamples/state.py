@@ -45,8 +45,8 @@ def fingerprint(cluster: Cluster, schedule: Schedule, streams: Streams, held: Se
             name: value for name, value in vars(part).items() if name not in _WIRING and not isinstance(value, Role)
         }
         if isinstance(part, QuorumRequest):
-            kept = (one for one in part.operations.values() if one.pending or one.id in referred)
-            fields["operations"] = [_of_operation(operation, schedule.now_us) for operation in kept]
+            relevant = (one for one in part.operations.values() if one.pending or one.id in referred)
+            fields["operations"] = [_of_operation(operation, schedule.now_us) for operation in relevant]
         return fields
 
     is_even = cluster.settings.latency == "EVEN"

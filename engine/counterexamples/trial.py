@@ -4,26 +4,12 @@ from collections.abc import Hashable
 
 from msgspec import structs
 
+from engine import commands
 from engine.changes import OperationState
 from engine.checks import Operation, Verdict, converged, durable, linearizable, sessions
 from engine.checks.history import from_states
 from engine.cluster import has_siblings
 from engine.cluster.preconditions import check
-from engine.commands import (
-    Command,
-    Configure,
-    Crash,
-    Drop,
-    Heal,
-    Hold,
-    Partition,
-    Read,
-    Release,
-    Restart,
-    Skew,
-    Wipe,
-    Write,
-)
 from engine.counterexamples.space import FaultKind, InjectedFault, Program, SearchSpace
 from engine.counterexamples.state import fingerprint
 from engine.kernel.network import Envelope
@@ -80,7 +66,7 @@ class Trial(Simulation):
         self.earlier = 0
         self.is_repeat = False
         if space.old_value is not None:
-            self._complete(Write(program[0].client, program[0].key, space.old_value))
+            self._complete(commands.Write(program[0].client, program[0].key, space.old_value))
         for turn, operation in enumerate(program):
             if turn == last_turn:
                 self.earlier = len(self.further)
@@ -94,11 +80,11 @@ class Trial(Simulation):
             self._prepare(turn)
             self._operate(turn, operation)
             for node in self._targets("crash", turn):
-                self._do(Restart(node))
+                self._do(commands.Restart(node))
             for node in self._targets("wipe", turn):
-                self._do(Wipe(node))
+                self._do(commands.Wipe(node))
         if self._isolated:
-            self._do(Heal())
+            self._do(commands.Heal())
         self._stalled.clear()
         self._prepare(len(program))
         self.verdict = self._judge()
@@ -126,13 +112,13 @@ class Trial(Simulation):
         results = tuple((one.id, one.value, one.version, one.siblings, one.end_us is None) for one in self._history())
         return self._program, turn, results, cluster, tuple(until for _, until in held), frozenset(self._stalled)
 
-    def _do(self, command: Command) -> None:
+    def _do(self, command: commands.Command) -> None:
         self.run_until(self.now_us)  # A replay also runs all due events before a command.
         check(command, self._cluster)
         self._execute(command)
         self.script.append(Scripted(self.now_us, command))
 
-    def _complete(self, operation: Write | Read) -> None:
+    def _complete(self, operation: commands.Write | commands.Read) -> None:
         """Run an operation to its outcome, without faults."""
         self._do(operation)
         while self._cluster.clients[operation.client].driver.pending:
@@ -146,24 +132,22 @@ class Trial(Simulation):
 
     def step(self) -> bool:
         """Advance to the next event, but first hold the messages on stalled links."""
-        if self._stalled:
-            stalled = [message for message in self._cluster.network.in_flight.values() if self._is_stalled(message)]
-            for message in stalled:
-                self._hold(message, len(self._program))
-            if stalled:
-                return True
-        return super().step()
+        in_flight = self._cluster.network.in_flight.values() if self._stalled else ()
+        stalled = [message for message in in_flight if self._is_stalled(message)]
+        for message in stalled:
+            self._hold(message, len(self._program))
+        return bool(stalled) or super().step()
 
     def _is_stalled(self, message: Envelope) -> bool:
         return (message.source, message.target) in self._stalled or (None, message.target) in self._stalled
 
     def _hold(self, message: Envelope, until_turn: int) -> None:
-        self._do(Hold(message.id))
+        self._do(commands.Hold(message.id))
         self._held.append((message, until_turn))
 
     def _inject(self, fault: InjectedFault, message: Envelope) -> None:
         if fault.kind == "loss":
-            self._do(Drop(message.id))
+            self._do(commands.Drop(message.id))
         elif fault.kind == "delay":
             self._hold(message, fault.turn)
         else:
@@ -181,21 +165,22 @@ class Trial(Simulation):
         """Deliver the delayed messages, start the turn's faults, and leave time for an election."""
         for message, until_turn in self._held:
             if until_turn == turn:
-                self._do(Release(message.id))
+                self._do(commands.Release(message.id))
         self._held = [one for one in self._held if one[1] != turn]
         self._wait_for_messages()
         for actor in self._targets("skew", turn):
-            self._do(Skew(actor, SKEW_US))
+            self._do(commands.Skew(actor, SKEW_US))
         for node in self._targets("crash", turn):
-            self._do(Crash(node))
+            self._do(commands.Crash(node))
         if more := self._targets("partition", turn):
             self._isolated += more
-            apart = tuple(node for node in self._cluster.topology.members if node in self._isolated)
-            self._do(Partition((apart, tuple(node for node in self._cluster.topology.members if node not in apart))))
+            members = self._cluster.topology.members
+            apart = tuple(node for node in members if node in self._isolated)
+            self._do(commands.Partition((apart, tuple(node for node in members if node not in apart))))
         # Operations whose times touch would count as concurrent.
         self._wait(MS + ELECTION_TIMEOUTS * self._cluster.settings.failover_us)
 
-    def _operate(self, turn: int, operation: Write | Read) -> None:
+    def _operate(self, turn: int, operation: commands.Write | commands.Read) -> None:
         """Run an operation to its outcome, and apply the faults of the messages that are sent until then."""
         in_flight, client = self._cluster.network.in_flight, self._cluster.clients[operation.client]
         seen = set(in_flight)
@@ -221,38 +206,32 @@ class Trial(Simulation):
         return from_states(last)
 
     def _judge(self) -> Verdict:
-        match self._space.guarantee:
-            case "linearizability":
-                return linearizable(self._history())
-            case "no_lost_writes":
-                return self._no_lost_writes()
-            case "convergence":
-                return self._convergence()
-        return sessions(self._history())[self._space.guarantee]
-
-    def _wait_for_hints(self) -> None:
-        settings = self._cluster.settings
+        guarantee, settings = self._space.guarantee, self._cluster.settings
+        if not self._space.checks_disks:
+            history = self._history()
+            return linearizable(history) if guarantee == "linearizability" else sessions(history)[guarantee]
         if settings.sloppy:
+            # Wait for the hints.
             self._wait(self._space.nodes * settings.suspect_after_us + 2 * settings.handoff_every_us + QUIET_US)
+        return self._convergence() if guarantee == "convergence" else self._no_lost_writes()
 
     def _no_lost_writes(self) -> Verdict:
         """Check that acknowledged writes are on a disk, and that a last read of all replicas returns the latest."""
-        self._wait_for_hints()
         settings, first = self._cluster.settings, self._program[0]
         writes = [operation for operation in self._history() if operation.writes]
         if has_siblings(settings):
             disks = [replica.storage.records.get(first.key, ()) for replica in self._cluster.nodes.values()]
-            past = {record.version: record.context or () for records in disks for record in records}
-            return durable(writes, self.snapshot(), lambda held, lost: has_seen(past[held], lost))
+            contexts = {record.version: record.context or () for records in disks for record in records}
+            return durable(writes, self.snapshot(), lambda stored, lost: has_seen(contexts[stored], lost))
         if settings.follower_reads:
-            self._do(Configure(follower_reads=False))
+            self._do(commands.Configure(follower_reads=False))
         start_us = self.now_us
-        self._complete(Read(first.client, first.key, r=settings.n if "r" in self._cluster.protocol.settings else None))
+        r = settings.n if "r" in self._cluster.protocol.settings else None
+        self._complete(commands.Read(first.client, first.key, r=r))
         reads = [operation for operation in self._history() if operation.start_us == start_us]
         return linearizable(writes + reads) if reads else durable(writes, self.snapshot())
 
     def _convergence(self) -> Verdict:
-        self._wait_for_hints()
         settings = self._cluster.settings
         period_us = max(settings.gossip_every_us, settings.failover_us)
         until_us = self.now_us + max(SECOND, ROUNDS_PER_NODE * self._space.nodes * period_us)

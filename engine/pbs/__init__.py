@@ -116,33 +116,28 @@ def staleness(
     return Staleness(
         consistent_at=consistent,
         margin={at: _margin_of(share, trials) for at, share in consistent.items()},
-        t_visibility_ms=max(0.0, _p999(visible)),
-        read_ms=_p999(ordered(read)),
-        write_ms=_p999(ordered(write)),
+        t_visibility_ms=max(0.0, _quantile(visible)),
+        read_ms=_quantile(ordered(read)),
+        write_ms=_quantile(ordered(write)),
         k_staleness={str(k): k_staleness(n, r, w, k) for k in range(1, VERSIONS_SHOWN + 1)},
         trials=trials,
     )
 
 
 def cells(
-    profile: str | Profile,
-    *,
-    n: int = 3,
-    trials: int = 50_000,
-    seed: int = 1,
-    progress: _Progress = lambda trials: None,
+    profile: str | Profile, *, n: int = 3, trials: int = 50_000, seed: int = 1, progress: _Progress = lambda _: None
 ) -> Iterator[Cell]:
     """Yield the cell of every pair of r and w from 1 to n, sorted by r. Raises Refused like ``staleness``."""
     model = checked(profile, n, 1, 1, trials, seed)
     sizes = range(1, n + 1)
     seen, read, write = _sample(model, n, sizes, sizes, trials, seed, progress)
-    write_ms = [_p999(ordered(row)) for row in write]
+    write_ms = [_quantile(ordered(row)) for row in write]
     for r in sizes:
-        read_ms = _p999(ordered(read[r - 1]))
+        read_ms = _quantile(ordered(read[r - 1]))
         for w in sizes:
             visible = ordered(seen[r - 1], write[w - 1])
             fresh = bisect_right(visible, 0) / trials
-            yield Cell(r, w, fresh, max(0.0, _p999(visible)), read_ms, write_ms[w - 1])
+            yield Cell(r, w, fresh, max(0.0, _quantile(visible)), read_ms, write_ms[w - 1])
 
 
 def k_staleness(n: int, r: int, w: int, k: int) -> float:
@@ -195,11 +190,7 @@ def _curve_times_ms(visible: Sequence[float]) -> list[float]:
     return [0.0, *(last_ms / 10 ** (_CURVE_DECADES * step / steps) for step in range(steps, -1, -1))]
 
 
-def _p999(ascending: Sequence[float]) -> float:
-    return _quantile(ascending, 0.999)
-
-
-def _quantile(ascending: Sequence[float], share: float) -> float:
+def _quantile(ascending: Sequence[float], share: float = 0.999) -> float:
     """Return the smallest value that at least this share of the values doesn't exceed."""
     return ascending[math.ceil(share * len(ascending)) - 1]
 

@@ -1,5 +1,7 @@
 """Scenarios about which nodes store a key, and how records move when nodes join or leave."""
 
+from msgspec.structs import replace
+
 from engine.commands import AddNode, Configure, Read, RemoveNode, Write
 from engine.scenario import Scenario, timed
 from engine.units import MS
@@ -46,7 +48,8 @@ NODE_JOINS = Scenario(
     ends_us=24 * MS,
 )
 
-NODE_LEAVES = Scenario(
+NODE_LEAVES = replace(
+    NODE_JOINS,
     name="node-leaves",
     title="A node leaves",
     claim="A node that leaves hands over its records first, so every key has n copies again.",
@@ -55,8 +58,5 @@ NODE_LEAVES = Scenario(
         " keys, the next node on the ring takes its place and gets the record. Then n2 is gone. Every key has two"
         " copies again, and client B can still read x."
     ),
-    nodes=5,
-    settings=Configure(versions="counter", n=2, w=2, r=1, latency="EVEN"),
     script=timed(*_FIVE_KEYS, (16, RemoveNode("n2")), (20, Read("B", "x"))),
-    ends_us=24 * MS,
 )

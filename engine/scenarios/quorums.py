@@ -1,5 +1,7 @@
 """Scenarios about what w, r, and n guarantee, and what they don't."""
 
+from msgspec.structs import replace
+
 from engine.commands import Configure, Crash, Freeze, Hold, Link, Partition, Read, Release, Restart, Slow, Thaw, Write
 from engine.scenario import Scenario, timed
 from engine.units import MS
@@ -25,18 +27,6 @@ SMALLEST_QUORUMS = Scenario(
     settings=Configure(w=1, r=1),
 )
 
-# Messages from client A to n3 and n4, and from client B to n1 and n2, take 5 ms. All others take 1 ms.
-_FAR_APART = timed(
-    (0, Link("A", "n3", reorder=1.0)),
-    (0, Link("A", "n4", reorder=1.0)),
-    (0, Link("B", "n1", reorder=1.0)),
-    (0, Link("B", "n2", reorder=1.0)),
-    (1, Write("A", "x", "apple")),
-    (9, Write("A", "x", "pear")),
-    (11.5, Read("B", "x")),
-    (19, Read("B", "x")),
-)
-
 JUST_MISSES = Scenario(
     name="just-misses",
     title="w + r = n isn’t enough",
@@ -49,11 +39,22 @@ JUST_MISSES = Scenario(
     ),
     nodes=4,
     settings=Configure(versions="counter", w=2, r=2, latency="EVEN"),
-    script=_FAR_APART,
+    # Messages from client A to n3 and n4, and from client B to n1 and n2, take 5 ms. All others take 1 ms.
+    script=timed(
+        (0, Link("A", "n3", reorder=1.0)),
+        (0, Link("A", "n4", reorder=1.0)),
+        (0, Link("B", "n1", reorder=1.0)),
+        (0, Link("B", "n2", reorder=1.0)),
+        (1, Write("A", "x", "apple")),
+        (9, Write("A", "x", "pear")),
+        (11.5, Read("B", "x")),
+        (19, Read("B", "x")),
+    ),
     ends_us=26 * MS,
 )
 
-OVERLAP = Scenario(
+OVERLAP = replace(
+    JUST_MISSES,
     name="overlap",
     title="w + r > n always overlaps",
     claim="With w + r > n, every read hears from at least one node that has the latest acknowledged write.",
@@ -63,10 +64,7 @@ OVERLAP = Scenario(
         " because its version is higher. Any two of the four nodes and any three of them have one in common. The price:"
         " client B’s read takes 6 ms instead of 2 ms."
     ),
-    nodes=4,
     settings=Configure(versions="counter", w=2, r=3, latency="EVEN"),
-    script=_FAR_APART,
-    ends_us=26 * MS,
 )
 
 ONE_RANDOM_NODE = Scenario(
@@ -84,11 +82,7 @@ ONE_RANDOM_NODE = Scenario(
         (0, Write("A", "x", "apple")),
         (5, Partition((("A", "n1", "n2"), ("n3", "n4", "n5")))),
         (6, Write("A", "x", "pear")),
-        (10, Read("B", "x")),
-        (13, Read("B", "x")),
-        (16, Read("B", "x")),
-        (19, Read("B", "x")),
-        (22, Read("B", "x")),
+        *((at_ms, Read("B", "x")) for at_ms in (10, 13, 16, 19, 22)),
     ),
     ends_us=26 * MS,
 )
@@ -159,20 +153,6 @@ SAME_WRITE_AGAIN = Scenario(
     ends_us=12 * MS,
 )
 
-# m7 writes pear to n2. m8 and m9 write it to n1 and n3, and are held until client B has read twice.
-_INVERSION = timed(
-    (0, Write("A", "x", "apple")),
-    (6, Write("A", "x", "pear")),
-    (6.5, Hold("m8")),
-    (6.5, Hold("m9")),
-    (9, Read("B", "x")),
-    (15, Freeze("n2")),
-    (16, Read("B", "x")),
-    (20, Thaw("n2")),
-    (22, Release("m8")),
-    (22, Release("m9")),
-)
-
 NEW_OLD_INVERSION = Scenario(
     name="new-old-inversion",
     title="First the new value, then the old",
@@ -185,11 +165,24 @@ NEW_OLD_INVERSION = Scenario(
     ),
     nodes=3,
     settings=Configure(versions="counter", latency="EVEN"),
-    script=_INVERSION,
+    # m7 writes pear to n2. m8 and m9 write it to n1 and n3, and are held until client B has read twice.
+    script=timed(
+        (0, Write("A", "x", "apple")),
+        (6, Write("A", "x", "pear")),
+        (6.5, Hold("m8")),
+        (6.5, Hold("m9")),
+        (9, Read("B", "x")),
+        (15, Freeze("n2")),
+        (16, Read("B", "x")),
+        (20, Thaw("n2")),
+        (22, Release("m8")),
+        (22, Release("m9")),
+    ),
     ends_us=26 * MS,
 )
 
-WRITE_BACK = Scenario(
+WRITE_BACK = replace(
+    NEW_OLD_INVERSION,
     name="write-back",
     title="A read that writes back",
     claim="If a read first stores its value on enough nodes, no later read returns an older one.",
@@ -198,8 +191,5 @@ WRITE_BACK = Scenario(
         " pear only on n2. It sends pear to n1, and answers when two nodes have it. That takes a second round trip. The"
         " second read hears from n1 and n3 as before, and this time n1 has pear."
     ),
-    nodes=3,
     settings=Configure(versions="counter", read_repair="blocking", latency="EVEN"),
-    script=_INVERSION,
-    ends_us=26 * MS,
 )

@@ -1,5 +1,7 @@
 """Scenarios about how a node catches up on a write that it missed: read repair, hints, and gossip."""
 
+from msgspec.structs import replace
+
 from engine.commands import Configure, Crash, Gossip, Heal, Partition, Read, Restart, Write
 from engine.scenario import Scenario, timed
 from engine.units import MS, SECOND
@@ -67,7 +69,8 @@ HINTED_HANDOFF = Scenario(
     ends_us=25 * MS,
 )
 
-HINT_LOST = Scenario(
+HINT_LOST = replace(
+    HINTED_HANDOFF,
     name="hint-lost",
     title="A lost hint",
     claim="A hint is only as safe as the disk that it’s on. If the hint is lost, gossip can still repair the replica.",
@@ -76,9 +79,6 @@ HINT_LOST = Scenario(
         " the hint with it. When n2 is back, it still has apple, and no node has a hint for it. Hinted handoff alone"
         " would leave it that way. Gossip doesn’t need hints: n2 asks a peer and gets pear."
     ),
-    nodes=4,
-    clients=("A",),
-    settings=Configure(versions="counter", n=3, w=3, r=1, sloppy=True, handoff_every_us=6 * MS, latency="EVEN"),
     script=timed(
         (0, Write("A", "x", "apple")),
         (5, Crash("n2")),
@@ -136,13 +136,7 @@ RUMOR = Scenario(
     nodes=16,
     clients=("A",),
     settings=Configure(versions="counter", w=1, r=1, write_to="exact", gossip_mode="push_pull", latency="EVEN"),
-    script=timed(
-        (0, Write("A", "x", "apple")),
-        (5, Gossip()),
-        (10, Gossip()),
-        (15, Gossip()),
-        (20, Gossip()),
-    ),
+    script=timed((0, Write("A", "x", "apple")), *((at_ms, Gossip()) for at_ms in (5, 10, 15, 20))),
     ends_us=25 * MS,
 )
 

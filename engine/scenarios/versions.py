@@ -1,15 +1,10 @@
 """Scenarios about how versions are chosen when there are several writers."""
 
+from msgspec.structs import replace
+
 from engine.commands import Configure, Hold, Read, Release, Skew, Write
 from engine.scenario import Scenario, Scripted, timed
 from engine.units import MS
-
-_TWO_WRITERS = timed(
-    (0, Write("A", "x", "apple")),
-    (5, Write("A", "x", "pear")),
-    (10, Write("B", "x", "plum")),
-    (16, Write("A", "x", "fig")),
-)
 
 SECOND_ROUND = Scenario(
     name="second-round",
@@ -23,11 +18,17 @@ SECOND_ROUND = Scenario(
     ),
     nodes=3,
     settings=Configure(versions="counter", latency="EVEN"),
-    script=_TWO_WRITERS,
+    script=timed(
+        (0, Write("A", "x", "apple")),
+        (5, Write("A", "x", "pear")),
+        (10, Write("B", "x", "plum")),
+        (16, Write("A", "x", "fig")),
+    ),
     ends_us=22 * MS,
 )
 
-ASK_FIRST = Scenario(
+ASK_FIRST = replace(
+    SECOND_ROUND,
     name="ask-first",
     title="Two writers who ask first",
     claim="A writer that first asks a quorum for its version always needs two round trips, but never a third.",
@@ -37,10 +38,7 @@ ASK_FIRST = Scenario(
         " latest acknowledged write. Then the client writes with the next number. No node refuses a write, but every"
         " write takes 4 ms, even while client A is the only writer."
     ),
-    nodes=3,
     settings=Configure(versions="ask", latency="EVEN"),
-    script=_TWO_WRITERS,
-    ends_us=22 * MS,
 )
 
 
@@ -74,7 +72,8 @@ WRITTEN_TWICE = Scenario(
     ends_us=30 * MS,
 )
 
-WRITTEN_ONCE = Scenario(
+WRITTEN_ONCE = replace(
+    WRITTEN_TWICE,
     name="written-once",
     title="Ask first, and it takes effect once",
     claim="A writer that first asks for the latest version can keep its number, so an old value stays old.",
@@ -84,10 +83,8 @@ WRITTEN_ONCE = Scenario(
         " arrive, the nodes already have pear with version 2, so they keep pear. Client B reads apple, pear, and pear."
         " The price is a second round trip for every write, even if no one else is writing."
     ),
-    nodes=3,
     settings=Configure(versions="ask", w=2, r=2, read_repair="blocking", latency="EVEN"),
     script=_late_requests(0, ("m8", "m9")),
-    ends_us=30 * MS,
 )
 
 SKEWED_CLOCK = Scenario(
@@ -133,7 +130,8 @@ SIBLINGS = Scenario(
     ends_us=24 * MS,
 )
 
-SAME_COORDINATOR = Scenario(
+SAME_COORDINATOR = replace(
+    SIBLINGS,
     name="same-coordinator",
     title="Siblings through one coordinator",
     claim="Two writes through one coordinator stay siblings if neither client had seen the other’s value.",
@@ -144,8 +142,6 @@ SAME_COORDINATOR = Scenario(
         " n1, couldn’t tell this write from one that had seen apple. So each value also stores which write created it:"
         " a dotted version vector."
     ),
-    nodes=3,
-    settings=Configure(strategy="coordinator", versions="vector", latency="EVEN"),
     script=timed(
         (0, Write("A", "x", "apple", via="n1")),
         (6, Write("B", "x", "pear", via="n1")),

@@ -4,7 +4,8 @@ import random
 import time
 from collections.abc import Callable
 
-from engine.checks import Monitor, Operation, Verdict, linearizable
+from engine.checks import Operation, Verdict, linearizable
+from engine.checks.linearizability.monitor import Monitor
 
 CLIENTS = 10
 

@@ -11,7 +11,8 @@ import pytest
 
 from engine import Refused, Scenario, Simulation
 from engine.changes import Change, NoteState, StaleReadState, VerdictState
-from engine.checks import HistoryError, LiveVerdict, Monitor, Operation, from_changes, linearizable, sessions, to_json
+from engine.checks import HistoryError, Operation, from_changes, linearizable, sessions, to_json
+from engine.checks.linearizability.monitor import LiveVerdict, Monitor
 from engine.checks.linearizability.search import search
 from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster.protocol import PROTOCOLS

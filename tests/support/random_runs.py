@@ -13,10 +13,10 @@ from msgspec import structs
 
 from engine import Scenario, Simulation, commands
 from engine.changes import Change, ClusterState, MessageState, NodeState, NoteState, OperationState
-from engine.checks.guarantees import lacks, missing
-from engine.cluster import all_notes, first_settings
+from engine.checks.guarantees import missing
+from engine.cluster import all_notes, first_settings, protocol_of
 from engine.commands import COMMANDS, Command, Configure
-from engine.guarantees import Rule
+from engine.guarantees import Guarantee, Rule
 from engine.operations import OperationKind, writes
 from engine.outcomes import Refused
 from engine.settings import FIXED_SETTINGS, majority
@@ -47,6 +47,12 @@ SETTINGS: dict[str, Sequence[Any]] = {
     "latency": ("EVEN", "UNIFORM", "LNKD-DISK"),
     "vnodes": (1, 16),
 }
+
+
+def lacks(guarantee: Guarantee, settings: ClusterState) -> tuple[str, ...] | None:
+    """Return the needs that this cluster neither meets nor can do without, or None if only the table can tell."""
+    stated = protocol_of(settings).guarantees
+    return stated.lacks(guarantee, settings) if stated and guarantee in stated.waivers else None
 
 
 def scenario(rule: Rule, rng: random.Random, without: str | None = None) -> Scenario:

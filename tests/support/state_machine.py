@@ -7,7 +7,7 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, rule
 
 from engine import Scenario, Simulation
 from engine.changes import Change, MessageState, NodeState
-from engine.checks import Monitor
+from engine.checks.linearizability.monitor import Monitor
 from engine.commands import (
     AddClient,
     Command,

@@ -9,8 +9,7 @@ import click
 import msgspec
 
 from engine.checks import History, HistoryError, Verdict
-from engine.checks.history import WriteId
-from engine.checks.history_json import op_json
+from engine.checks.history import WriteId, op_json
 from engine.outcomes import Refused
 from webapp.cli.console import Progress, loads_protocols
 from webapp.histories import Found, parse_value, read_file, verdicts

@@ -15,8 +15,7 @@ import msgspec
 
 from engine.changes import Fact
 from engine.checks import History, HistoryError, from_changes, from_json
-from engine.checks.history import DIGITS_MAX, Note, WriteId
-from engine.checks.history_json import json_error
+from engine.checks.history import DIGITS_MAX, Note, WriteId, json_error
 from webapp.histories.drawing import read_drawings
 from webapp.histories.jepsen import events_in_edn, history_of_events
 from webapp.histories.jepsen_log import EVENT_IN_LINE, events_in

@@ -12,8 +12,9 @@ from typing import Literal, TypeAlias
 from msgspec import Struct
 
 from engine.changes import Fact
-from engine.checks import History, HistoryError, Operation, Verdict, linearization
+from engine.checks import History, HistoryError, Operation, Verdict
 from engine.checks.history import INITIAL, Kind, Note, WriteId, clipped, quoted
+from engine.checks.linearizability.monitor import linearization
 from engine.checks.linearizability.search import BUDGET
 from engine.checks.verdict import Word
 from engine.operations import OPERATION_TYPES

@@ -10,8 +10,7 @@ import msgspec
 from msgspec import Struct
 
 from engine.checks import History, HistoryError, Operation
-from engine.checks.history import DIGITS_MAX, Kind, WriteId, beginning_with, clipped
-from engine.checks.history_json import json_error
+from engine.checks.history import DIGITS_MAX, Kind, WriteId, beginning_with, clipped, json_error
 
 _DATA = re.compile(r"const data = (\{.*)")
 # What follows the key. Keys and values aren't escaped, so the key ends at the first separator, and the value is as long

@@ -5,9 +5,9 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from msgspec import Struct
 
 from engine.changes import OperationState
-from engine.checks import History, HistoryError, Operation, Verdict, linearizable_by_key, most_important
+from engine.checks import History, HistoryError, Operation, Verdict
 from engine.checks.history import INITIAL, TIME_MAX, Note, WriteId, beginning_with, quoted
-from engine.checks.linearizability.monitor import by_key
+from engine.checks.linearizability.monitor import by_key, linearizable_by_key, most_important
 from engine.checks.linearizability.search import BUDGET
 from engine.operations import OPERATION_TYPES, reads
 from webapp.i18n.catalog import counted, sentence

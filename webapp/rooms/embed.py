@@ -13,7 +13,7 @@ from msgspec import Meta, Struct, structs
 from engine import SCENARIOS, Scripted
 from engine.changes import ClusterState, GoalState, HintState, MessageState, OperationState
 from engine.commands import Configure
-from engine.goals import Goal, Kind, problems
+from engine.goals import EventKind, Goal, Kind, problems
 from engine.outcomes import Refused, invalid
 from engine.simulation import SEED_MAX
 from engine.units import MS, Us
@@ -33,7 +33,7 @@ THEMES = ("auto", "light", "dark")
 # The ID of a task's last goal.
 TASK = "task"
 # In a goal, these count once they've happened. All other entities must match at the same time.
-_EVENTS = ("coordination", "message", "note", "operation", "stale_read")
+_EVENTS = (*get_args(EventKind), "stale_read")
 _SWITCHES = {name for name, kind in get_type_hints(Configure).items() if bool in get_args(kind)}
 
 _Ms: TypeAlias = Annotated[float, Meta(ge=0, le=3_600_000)]
@@ -120,7 +120,7 @@ def parse_goals(text: str) -> tuple[Goal, ...]:
         words = step.split()
         count = int(words.pop(0)) if words and words[0].isdecimal() else 1
         kind, *tests = words or [""]
-        _check_choice("goal", kind, get_args(Kind))
+        _check_choice("goal", kind, sorted(get_args(Kind)))
         fields = {
             "id": TASK if number == len(steps) else f"step-{number}",
             "kind": kind,

@@ -83,19 +83,14 @@ class Monitor:
         state = change.fields
         if not isinstance(state, OperationState) or change.id in self._ended:
             return self.verdict
-        if state.outcome != "pending":
-            self._ended.add(change.id)
         operation = from_state(change.id, state)
-        if operation is None:
-            return self.verdict
-        if operation.writes and change.id not in self._begun:
+        if operation is not None and operation.writes and change.id not in self._begun:
             self._begun.add(change.id)
             self.begin(operation)
-        if change.id in self._ended:
+        if state.outcome != "pending":
+            self._ended.add(change.id)
             self._begun.discard(change.id)
-            if operation.end_us is not None:
-                return self.observe(operation)
-        return self.verdict
+        return self.verdict if operation is None or operation.end_us is None else self.observe(operation)
 
     def _register(self, operation: Operation) -> Register:
         if operation.kind not in OPERATION_TYPES:
@@ -113,9 +108,7 @@ class LiveVerdict:
 
     def watch(self, changes: list[Change]) -> list[Change]:
         """Return the changes, each followed by its new verdict, if any. The first call begins with the verdict ok."""
-        watched: list[Change] = []
-        if self._reported is None:
-            watched.append(self._report(changes[0].at_us if changes else 0, self._monitor.verdict))
+        watched = [] if self._present else [self._report(changes[0].at_us if changes else 0, LINEARIZABLE)]
         observe = self._monitor.observe_change
         for change in changes:
             watched.append(change)

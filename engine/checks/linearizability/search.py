@@ -22,8 +22,8 @@ import msgspec
 from engine.changes import Fact
 from engine.checks.history import INITIAL, TIME_MAX, Operation, WriteId, quoted
 from engine.checks.linearizability.models import Budget, OverBudget, State, Step, model
-from engine.checks.linearizability.zones import LINEARIZABLE, from_nowhere, undecidable
-from engine.checks.verdict import Verdict, distinct, initial
+from engine.checks.linearizability.zones import LINEARIZABLE, from_nowhere
+from engine.checks.verdict import Verdict, distinct, initial, undecidable
 from engine.units import Us
 
 # The limits of a search: a few seconds, and its memory at any time. `make bench NAME=histories` tries both.
@@ -300,12 +300,10 @@ def _explain(offending: Operation, others: Sequence[Operation], history: Sequenc
         return from_nowhere(offending, (op for op in history if op.writes))
     facts: dict[str, Fact] = {"key": offending.key}
     code = f"unexplained_{offending.kind}"
-    rival = next(
-        (op for op in others if op.kind == offending.kind == "put" and op.expected == offending.expected), None
-    )
-    if rival:
+    rivals = [op for op in others if op.kind == offending.kind == "put" and op.expected == offending.expected]
+    if rivals:
         code = "same_version"
-        facts |= {"writer": offending.client, "other": rival.client, "version": offending.expected or 0}
+        facts |= {"writer": offending.client, "other": rivals[0].client, "version": offending.expected or 0}
     elif offending.reads:
         found_nothing = offending.value in (None, "")
         if not found_nothing:

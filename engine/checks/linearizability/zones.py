@@ -27,7 +27,7 @@ from msgspec import Struct, structs
 
 from engine.changes import Fact
 from engine.checks.history import INITIAL, HistoryError, Operation, WriteId, quoted
-from engine.checks.verdict import Verdict, distinct, initial
+from engine.checks.verdict import Verdict, distinct, initial, undecidable
 from engine.units import Us
 
 # Before and after every time that an operation may have.
@@ -182,8 +182,8 @@ class Register:
         self._backward: list[Zone] = []
         self._backward_firsts: list[Us] = []
         self._backward_lasts: list[Us] = []
-        self._lost: Zone | None = None
-        self._violation: tuple[Operation, Zone, Zone] | None = None
+        # While the verdict is lost_write: the offending read, its zone, and that of the write.
+        self._lost: tuple[Operation, Zone, Zone] | None = None
         self._empty_reads = _EmptyReads()
         # The reads that ended at the moment of the violation, from the offending one on, and the verdict before them.
         self._tied: list[Operation] = []
@@ -216,8 +216,10 @@ class Register:
         elif self.verdict.word == "violated":
             if operation.end_us == self._tied[0].end_us:
                 self._tied.append(operation)
-            if self._lost is not None and self._lost is self._zones.get(operation.value):
-                self._reclassify_as_stale(operation)
+            if self._lost is not None and (newer := self._lost[2]) is self._zones.get(operation.value):
+                # A read has returned the write that seemed lost, so the offending read was only stale.
+                newer.first_read = operation
+                self.verdict, self._lost = explain(*self._lost), None
         else:
             self._verdict_before = self.verdict
             self._read(operation)
@@ -263,7 +265,9 @@ class Register:
         else:
             against = self._around_backward(zone)
         if against is not None:
-            self._violated(read, zone, against)
+            self.verdict = explain(read, zone, against)
+            if self.verdict.kind == "lost_write":
+                self._lost = read, zone, against
             zone.last, zone.last_us = before
         elif zone.last_us <= zone.first_us:
             self._add_backward(zone)
@@ -307,21 +311,6 @@ class Register:
         self._backward[place:end] = [zone]
         self._backward_firsts[place:end] = [zone.first_us]
         lasts[place:end] = [zone.last_us]
-
-    # Reasons
-
-    def _violated(self, read: Operation, seen: Zone, newer: Zone) -> None:
-        self._violation = (read, seen, newer)
-        self.verdict = explain(read, seen, newer)
-        if self.verdict.kind == "lost_write":
-            self._lost = newer
-
-    def _reclassify_as_stale(self, read: Operation) -> None:
-        """Correct the verdict: a read has returned the write that seemed lost, so the offending read was only stale."""
-        assert self._lost is not None and self._violation is not None
-        self._lost.first_read = read
-        self._lost = None
-        self.verdict = explain(*self._violation)
 
 
 def zone_order(history: Iterable[Operation]) -> list[Operation]:
@@ -423,8 +412,3 @@ def from_nowhere(read: Operation, writes: Iterable[Operation]) -> Verdict:
         if write.start_us <= end_us and write.value != read.value and str(write.value) == text:
             return Verdict("violated", "other_type", facts | {"other": quoted(write.value)}, (read.id, write.id))
     return Verdict("violated", "value_from_nowhere", facts, (read.id,))
-
-
-def undecidable(read: Operation) -> Verdict:
-    facts: dict[str, Fact] = {"key": read.key, "reader": read.client, "count": read.siblings}
-    return Verdict("unknown", "siblings", facts, (read.id,))

@@ -3,8 +3,10 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
-from engine.checks import REASONS, Monitor, Operation, Verdict, linearizable
+from engine.checks import Operation, Verdict, linearizable
+from engine.checks.linearizability.monitor import Monitor
 from tests.support.brute_force import explained, prefix
+from tests.support.check_codes import REASONS
 from webapp.i18n.catalog import sentence
 
 

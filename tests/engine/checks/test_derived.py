@@ -5,8 +5,9 @@ import pytest
 
 from engine import SCENARIOS, Simulation
 from engine.changes import Change, OperationState, RecordState
-from engine.checks import from_changes, read_staleness
+from engine.checks import from_changes
 from engine.checks.patterns import Derived
+from engine.checks.staleness import read_staleness
 from engine.commands import Command, Configure, Crash, Read, Restart, Wipe, Workload, Write
 from engine.scenario import Scenario
 
@@ -25,7 +26,7 @@ def run(settings: Configure, *commands: tuple[int, Command], nodes: int = 3) -> 
 def derived(changes: list[Change], field: str) -> dict[str, list[object]]:
     """Return the successive values of a field, by operation."""
     watch = Derived(ALL)
-    read = watch.read(field)
+    read = watch.reader("operation", field)
     found: dict[str, list[object]] = {}
     for change in changes:
         seen = [(change.id, change.fields)] if isinstance(change.fields, OperationState) else []

@@ -7,13 +7,13 @@ import pytest
 
 from engine import Scenario, Simulation
 from engine.changes import Change, OperationState
-from engine.checks import HistoryError, Monitor, Operation, from_changes, from_json, linearizable, to_json
-from engine.checks.history import NOTES, REFUSED
-from engine.checks.verdict import REASONS
+from engine.checks import HistoryError, Operation, from_changes, from_json, linearizable, to_json
+from engine.checks.linearizability.monitor import Monitor
 from engine.commands import Configure, Crash, Workload, Write
 from engine.outcomes import OUTCOMES
 from engine.values import Version
 from tests.support.catalog import facts
+from tests.support.check_codes import NOTES, REASONS, REFUSED
 from webapp.i18n.catalog import ENGLISH, sentence
 
 

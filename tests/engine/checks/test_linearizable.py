@@ -5,7 +5,8 @@ import gzip
 import msgspec
 import pytest
 
-from engine.checks import HistoryError, Monitor, Operation, Verdict, from_json, linearizable, linearizable_by_key
+from engine.checks import HistoryError, Operation, Verdict, from_json, linearizable
+from engine.checks.linearizability.monitor import Monitor, linearizable_by_key
 from tests.support.data import DATA
 from tests.support.short_histories import story
 from webapp.i18n.catalog import sentence

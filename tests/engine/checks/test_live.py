@@ -2,7 +2,8 @@
 
 from engine import Simulation
 from engine.changes import Change, VerdictState
-from engine.checks import LiveVerdict, Monitor, from_changes, linearizable
+from engine.checks import from_changes, linearizable
+from engine.checks.linearizability.monitor import LiveVerdict, Monitor
 from engine.commands import Configure, Crash, Read, Restart, Workload, Write
 from engine.scenario import Scenario
 

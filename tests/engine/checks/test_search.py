@@ -3,9 +3,11 @@
 import pytest
 from hypothesis import given
 
-from engine.checks import REASONS, Operation, linearizable, linearization
+from engine.checks import Operation, linearizable
+from engine.checks.linearizability.monitor import linearization
 from engine.checks.linearizability.search import search
 from tests.support.brute_force import explained, is_linearization, prefix
+from tests.support.check_codes import REASONS
 from tests.support.random_histories import SERVICES, histories
 from webapp.i18n.catalog import sentence
 

@@ -1,7 +1,8 @@
 import pytest
 
-from engine.checks import Operation, Verdict, read_staleness, sessions
-from engine.checks.verdict import REASONS
+from engine.checks import Operation, Verdict, sessions
+from engine.checks.staleness import read_staleness
+from tests.support.check_codes import REASONS
 from tests.support.short_histories import story
 from webapp.i18n.catalog import sentence
 

@@ -10,7 +10,7 @@ from msgspec import structs
 
 from engine import Scenario
 from engine.changes import ClusterState
-from engine.checks.guarantees import RULES, fixes, lacks, promises
+from engine.checks.guarantees import RULES, fixes, promises
 from engine.cluster import first_settings
 from engine.commands import Configure, Read, Write
 from engine.counterexamples import find
@@ -20,6 +20,7 @@ from engine.counterexamples.space import FAULT_KINDS
 from engine.guarantees import KEPT_DISKS, PromiseName
 from tests.engine.properties import guarantees
 from tests.support import random_runs
+from tests.support.random_runs import lacks
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.rooms.counterexamples import break_promise, space_of
 from webapp.rooms.walkthrough import Walkthrough

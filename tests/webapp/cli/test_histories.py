@@ -13,7 +13,8 @@ import pytest
 
 from engine import ENGINE_VERSION, SCENARIOS
 from engine.changes import Change
-from engine.checks import History, HistoryError, from_changes, linearizable, linearizable_by_key
+from engine.checks import History, HistoryError, from_changes, linearizable
+from engine.checks.linearizability.monitor import linearizable_by_key
 from tests.support.data import DATA
 from tests.support.history_files import PICTURE, READ_1, READ_2, READ_NIL, WRITE_1, edn, picture, read
 from tests.webapp.histories import recorded_histories

@@ -10,8 +10,8 @@ from collections.abc import Callable
 import msgspec
 import pytest
 
-from engine.checks.history import NOTES, REFUSED
 from engine.checks.linearizability import search
+from tests.support.check_codes import NOTES, REFUSED
 from tests.support.history_attacks import CHECKING, READING
 from tests.support.history_damage import histories, text_of
 from tests.support.history_files import ANALYSIS, CRASH, EVENTS, PREFIXES, picture, read
