@@ -247,3 +247,20 @@ test("an action in the past starts a branch", async () => {
   await until(() => page.app.joined?.room !== room && page.scene.nodes[2].state.status === "frozen");
   await until(() => !page.all("#inspector-past").length);
 });
+
+test("a client’s card deletes the key as that client, and a read then finds nothing", async () => {
+  const page = await openPage();
+  await page.command({ type: "set_speed", speed: 0.1 });
+  await page.command({ type: "write", client: "A", key: "x", value: "pear" });
+  const values = () => page.texts("#stage .node .value").join(" ");
+  await until(() => values() === "pear pear pear pear pear");
+  await select(page, "client", "B");
+  await expand(page, "More actions");
+  await page.press("#inspector [data-action=delete]", "Delete x");
+  await page.shows("#inspector .facts", "B deletes x");
+  await page.reads(SUMMARY, "OK");
+  await until(() => values() === "∅ ∅ ∅ ∅ ∅");
+  await act(page, "read");
+  await page.shows("#caption", "B read x and got nothing.");
+  assert.equal(page.scene.verdict?.word, "ok");
+});
