@@ -70,7 +70,7 @@ def everything(state: ClassState) -> dict[str, Any]:
     return {
         "class": class_view(state, "id", "CODE", 0),
         "roster": roster(state, set(), Counter()),
-        "seats": {member.id: own_view(state, "student", member.id) for member in state.members.values()},
+        "own_views": {member.id: own_view(state, "student", member.id) for member in state.members.values()},
         "answers": {
             poll.id: (poll.phase, poll.right, poll.answers, poll.tally().counts) for poll in state.polls.values()
         },
