@@ -130,7 +130,9 @@ export class AttackBoard {
     )?.fields;
     const asksAll = first?.kind === "operation" && !protocolOf(cluster).has_coordinator && cluster?.read_from === "all";
     return html`${clusterChips(cluster ?? {})}
-      <ol class="challenge-steps">${space.operations.map((operation, i) => html`<li aria-current=${i === turn ? "step" : nothing}>${stepText(operation)}</li>`)}</ol>
+      <ol class="challenge-steps">${space.operations.map(
+        (operation, i) => html`<li aria-current=${i === turn ? "step" : nothing}>${stepText(operation)}</li>`,
+      )}</ol>
       <p class="soft">${slug && t("challenges.cast")} ${asksAll ? t("challenges.order", { nodes: first.asked.join(", ") }) : nothing}</p>`;
   }
 
@@ -139,7 +141,8 @@ export class AttackBoard {
     const steps =
       this.point?.turn || this.game.shown?.result.won === false ? this.result?.walkthrough.steps.slice(0, -1) : [];
     const outcome = steps?.findLast(({ until_us, operation }) => operation && until_us <= this.at_us);
-    return html`<p class="caption" role="status" tabindex="-1">${this.question()} <span class="soft">${outcome?.sentences.map(sentenceText).join(" ")}</span></p>${this.box}`;
+    return html`<p class="caption" role="status"
+      tabindex="-1">${this.question()} <span class="soft">${outcome?.sentences.map(sentenceText).join(" ")}</span></p>${this.box}`;
   }
 
   question() {
@@ -157,14 +160,18 @@ export class AttackBoard {
     const labelOf = (/** @type {Fault} */ option) =>
       t(`challenges.option.${this.variant(option)}`, factsOf(option, result));
     const button = (/** @type {Fault} */ option) =>
-      html`<button class="button" type="button" aria-pressed=${this.isPicked(option)} @click=${() => game.act(() => this.toggle(option))}>${factsOf(option, result).target}</button>`;
+      html`<button class="button" type="button" aria-pressed=${this.isPicked(option)}
+        @click=${() => game.act(() => this.toggle(option))}>${factsOf(option, result).target}</button>`;
     const group = (/** @type {string} */ label) =>
-      html`<div class="row" role="group" aria-label=${label}><strong aria-hidden="true">${label}</strong>${options.filter((option) => labelOf(option) === label).map(button)}</div>`;
+      html`<div class="row" role="group"
+        aria-label=${label}><strong aria-hidden="true">${label}</strong>${options.filter((option) => labelOf(option) === label).map(button)}</div>`;
     const used = this.picks.flat().length;
     return html`<div class="challenge-options">${[...new Set(options.map(labelOf))].map(group)}</div>
-      <p class="row challenge-budget">${pips(budget, used, this.challenge.best.length)} <span class="soft" role="status">${t("challenges.left", {}, budget - used)}</span></p>
+      <p class="row challenge-budget">${pips(budget, used, this.challenge.best.length)} <span class="soft"
+        role="status">${t("challenges.left", {}, budget - used)}</span></p>
       <p class="row">
-        <button class="button" type="button" aria-disabled=${!this.point || this.picks.length === 1} @click=${() => game.act(() => this.back())}>${t("challenges.back")}</button>
+        <button class="button" type="button" aria-disabled=${!this.point || this.picks.length === 1}
+          @click=${() => game.act(() => this.back())}>${t("challenges.back")}</button>
         ${game.button("challenges.finish", () => this.advance(true), "quiet")}
         ${game.button("challenges.continue", () => this.advance(false), "primary")}
       </p>`;

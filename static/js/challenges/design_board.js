@@ -57,7 +57,8 @@ export class DesignBoard {
         need.kind === "safety"
           ? t(`challenges.requirement.${need.name}`)
           : t(`challenges.requirement.${need.operation}`, {}, need.crashes);
-      return html`<li data-state=${state}><span role="img" aria-label=${t(`challenges.state.${state}`)}>${SIGNS[state]}</span> ${text}</li>`;
+      return html`<li data-state=${state}><span role="img"
+        aria-label=${t(`challenges.state.${state}`)}>${SIGNS[state]}</span> ${text}</li>`;
     };
     return html`${clusterChips(this.challenge.fixed)}<ul class="challenge-requirements">${this.challenge.requirements.map(row)}</ul>`;
   }
@@ -69,7 +70,8 @@ export class DesignBoard {
       <legend>${settingName(name)}</legend>
       ${prices[name]?.map(
         ([value, price]) => html`<label class="button">
-        <input type="radio" name=${name} value=${value} .checked=${live(this.design[name] === value)} ?disabled=${this.isTooLarge(name, value)} @change=${() => this.game.act(() => this.choose(name, value))}>
+        <input type="radio" name=${name} value=${value} .checked=${live(this.design[name] === value)}
+          ?disabled=${this.isTooLarge(name, value)} @change=${() => this.game.act(() => this.choose(name, value))}>
         ${valueText({ name }, value || false)} <span class="soft">${t("challenges.score.build", {}, price)}</span>
       </label>`,
       )}
@@ -80,7 +82,10 @@ export class DesignBoard {
 
   controls() {
     const [price, par] = [priceOf(this.challenge, this.design), parOf(this.challenge)];
-    return html`<p class="row challenge-budget">${pips(Math.max(price, par), price, par)} <strong role="status">${t("challenges.price", { price: t("challenges.score.build", {}, price) })}</strong></p>
+    return html`<p class="row challenge-budget">${pips(Math.max(price, par), price, par)} <strong role="status">${t(
+      "challenges.price",
+      { price: t("challenges.score.build", {}, price) },
+    )}</strong></p>
       ${this.game.button(this.isTesting ? "challenges.testing" : "challenges.test", () => this.test(), "primary")}`;
   }
 

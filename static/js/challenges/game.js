@@ -107,7 +107,9 @@ export class Game {
     show(
       html`<div class="challenge">
       <div class="card challenge-brief">
-        <p class="card-head">${backLink()} <strong>${t("challenges.par_of", { score: t(`challenges.score.${challenge.kind}`, {}, parOf(challenge)) })}</strong></p>
+        <p class="card-head">${backLink()} <strong>${t("challenges.par_of", {
+          score: t(`challenges.score.${challenge.kind}`, {}, parOf(challenge)),
+        })}</strong></p>
         <h1 tabindex="-1">${textOf(challenge, "title")}</h1>
         <p class="challenge-goal">${textOf(challenge, "goal")}</p>
         ${board.rules()}
@@ -159,13 +161,18 @@ export class Game {
   history() {
     const { attempts } = this;
     const hint = textOf(this.challenge, "hint");
+    const movesOf = (/** @type {Attempt} */ { solution, result }) => this.board.moves(solution, result).join(" · ");
     const row = (/** @type {Attempt} */ attempt) => html`<li data-won=${attempt.result.won}>
-      <p><strong>${attempt.result.won ? "✓" : "✗"} ${this.scoreText(attempt)}</strong> <span class="soft">${this.board.moves(attempt.solution, attempt.result).join(" · ")}</span></p>
+      <p><strong>${attempt.result.won ? "✓" : "✗"} ${this.scoreText(attempt)}</strong> <span class="soft">${movesOf(attempt)}</span></p>
       ${this.button("challenges.replay", () => this.replay(attempt), "quiet")}
     </li>`;
     return html`<div class="card">
       <h2>${t("challenges.attempts")}</h2>
-      ${attempts.length ? html`<ol class="challenge-attempts">${attempts.map(row)}</ol>` : html`<p class="soft">${t("challenges.no_attempts")}</p>`}
+      ${
+        attempts.length
+          ? html`<ol class="challenge-attempts">${attempts.map(row)}</ol>`
+          : html`<p class="soft">${t("challenges.no_attempts")}</p>`
+      }
       ${hint ? html`<details class="more"><summary>${t("challenges.hint")}</summary><p>${hint}</p></details>` : nothing}
       ${attempts.length > 1 && !this.compared.length ? this.button("challenges.reveal", () => this.showBest()) : nothing}
     </div>`;

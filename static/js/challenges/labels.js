@@ -50,7 +50,9 @@ export function clusterChips(cluster) {
       cluster[name] === plain || !uses(cluster, name) ? [] : [name],
     ),
   ];
-  return html`<ul class="cluster-chips">${[...sizes, ...special].filter((name) => name in cluster).map((name) => html`<li>${settingText(name, cluster[name])}</li>`)}</ul>`;
+  return html`<ul class="cluster-chips">${[...sizes, ...special]
+    .filter((name) => name in cluster)
+    .map((name) => html`<li>${settingText(name, cluster[name])}</li>`)}</ul>`;
 }
 
 /** @param {Operation} operation */
@@ -65,7 +67,10 @@ export function stepText({ type, client, value = "" }) {
  * @param {number} par
  */
 export function pips(count, filled, par) {
-  return html`<span class="pips" aria-hidden="true">${Array.from({ length: count }, (_, i) => html`<i class=${i >= filled ? "" : i < par ? "filled" : "over"}></i>`)}</span>`;
+  return html`<span class="pips" aria-hidden="true">${Array.from(
+    { length: count },
+    (_, i) => html`<i class=${i >= filled ? "" : i < par ? "filled" : "over"}></i>`,
+  )}</span>`;
 }
 
 export function backLink() {
@@ -78,6 +83,7 @@ export function linkField(label, link) {
   return html`<div><label class="soft" for="challenge-link">${label}</label>
     <div class="copy-row">
       <input id="challenge-link" readonly .value=${link}>
-      <button class="button" type="button" data-copy="challenge-link" .textContent=${t("share.copy")} @click=${(/** @type {{ target: HTMLButtonElement }} */ { target }) => copy(target)}></button>
+      <button class="button" type="button" data-copy="challenge-link" .textContent=${t("share.copy")}
+        @click=${(/** @type {{ target: HTMLButtonElement }} */ { target }) => copy(target)}></button>
     </div></div>`;
 }

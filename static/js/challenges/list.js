@@ -24,7 +24,10 @@ export function challengeList(all, problem = "") {
     <div class="card challenge-next">
       ${
         next
-          ? html`<div><p class="soft">${t("challenges.next")} · ${t("challenges.progress", { solved, total: all.length })}</p><h2>${textOf(next, "title")}</h2><p>${textOf(next, "goal")}</p></div>
+          ? html`<div><p class="soft">${t("challenges.next")} · ${t("challenges.progress", {
+              solved,
+              total: all.length,
+            })}</p><h2>${textOf(next, "title")}</h2><p>${textOf(next, "goal")}</p></div>
           <a class="button primary" href=${challengeLink(next)}>${t("challenges.play")}</a>`
           : html`<h2>${t("challenges.all_done")}</h2>`
       }
@@ -39,8 +42,15 @@ function row(challenge, place) {
   const [score, par] = [scoreOf(challenge), parOf(challenge)];
   const isSolved = score < Infinity;
   return html`<li class="lesson" data-challenge=${challenge.slug}>
-    ${isSolved ? html`<span class="challenge-number is-solved" role="img" aria-label=${t("challenges.solved")}>✓</span>` : html`<span class="challenge-number" aria-hidden="true">${place + 1}</span>`}
+    ${
+      isSolved
+        ? html`<span class="challenge-number is-solved" role="img" aria-label=${t("challenges.solved")}>✓</span>`
+        : html`<span class="challenge-number" aria-hidden="true">${place + 1}</span>`
+    }
     <div class="lesson-words"><a href=${challengeLink(challenge)}>${textOf(challenge, "title")}</a><p>${textOf(challenge, "goal")}</p></div>
-    <p class="soft">${isSolved ? pips(score, score, par) : pips(par, 0, par)} ${t(isSolved && score > par ? "challenges.your_best" : "challenges.par", { score, par })}</p>
+    <p class="soft">${isSolved ? pips(score, score, par) : pips(par, 0, par)} ${t(
+      isSolved && score > par ? "challenges.your_best" : "challenges.par",
+      { score, par },
+    )}</p>
   </li>`;
 }

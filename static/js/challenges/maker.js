@@ -115,10 +115,20 @@ export class ChallengeMaker {
       </label>
       <fieldset class="row"><legend>${t("challenges.make.steps")}</legend>${VALUES.map(step)}</fieldset>
       <fieldset class="row"><legend>${t("challenges.make.faults")}</legend>
-        ${FAULTS.map((kind) => html`<label class="button with-icon"><input type="checkbox" name="fault" value=${kind} ?checked=${kind === "loss"}> ${t(`challenges.fault.${kind}`)}</label>`)}
+        ${FAULTS.map(
+          (kind) =>
+            html`<label class="button with-icon"><input type="checkbox" name="fault" value=${kind}
+              ?checked=${kind === "loss"}> ${t(`challenges.fault.${kind}`)}</label>`,
+        )}
       </fieldset>
-      <p class="row"><button class="button primary" type="submit">${t("challenges.make.submit")}</button> <span role="status">${status}</span></p>
-      ${link ? html`${linkField(t("challenges.make.link"), link)}<p><a class="button" href=${link}>${t("challenges.play")}</a></p>` : nothing}
+      <p class="row"><button class="button primary"
+        type="submit">${t("challenges.make.submit")}</button> <span role="status">${status}</span></p>
+      ${
+        link
+          ? html`${linkField(t("challenges.make.link"), link)}<p><a class="button"
+            href=${link}>${t("challenges.play")}</a></p>`
+          : nothing
+      }
     </form>`,
       this.root,
     );

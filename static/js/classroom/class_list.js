@@ -116,10 +116,18 @@ export class ClassList {
       ${head(html`<a href=${withCurrentLanguage(`teach/${id}`)}>${title}</a>`, ended ? "ended" : "open")}
       <p class="class-facts">${factsOf(listed, isOwner && inAccount).map((text) => html`<span>${text}</span>`)}</p>
       <p class="row">
-        <a class="button" href=${withCurrentLanguage(`teach/${id}`)} aria-label=${t("teach.open_of", { title })}>${t("teach.open")}</a>
-        <a class="button" href=${withCurrentLanguage(`teach/${id}/report`)} aria-label=${t("teach.report_of", { title })}>${t("teach.report")}</a>
+        <a class="button" href=${withCurrentLanguage(`teach/${id}`)}
+          aria-label=${t("teach.open_of", { title })}>${t("teach.open")}</a>
+        <a class="button" href=${withCurrentLanguage(`teach/${id}/report`)}
+          aria-label=${t("teach.report_of", { title })}>${t("teach.report")}</a>
         ${addable ? button("account.take_in", t("account.take_in_of", { title }), () => this.addToAccount(listed, token)) : nothing}
-        ${isOwner ? button("teach.export", t("teach.export_of", { title }), ({ currentTarget }) => saveFile(currentTarget, `classes/${id}/export`, token, fileName(title, "class.json"))) : nothing}
+        ${
+          isOwner
+            ? button("teach.export", t("teach.export_of", { title }), ({ currentTarget }) =>
+                saveFile(currentTarget, `classes/${id}/export`, token, fileName(title, "class.json")),
+              )
+            : nothing
+        }
         ${isOwner ? button("teach.delete", t("teach.delete_of", { title }), () => this.askToDelete(listed, token)) : nothing}
       </p>
       ${this.roomList(listed, token)}
@@ -221,7 +229,8 @@ function factsOf({ code, ended, here, members, opened_ms, last_ms, kept_until_ms
 
 /** @param {string | TemplateResult} title @param {"open" | "ended" | "gone"} state */
 function head(title, state) {
-  return html`<div class="class-head"><h2>${title}</h2><span class="class-state" data-state=${state}>${t(`teach.state.${state}`)}</span></div>`;
+  return html`<div class="class-head"><h2>${title}</h2><span class="class-state"
+    data-state=${state}>${t(`teach.state.${state}`)}</span></div>`;
 }
 
 /**

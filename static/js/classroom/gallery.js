@@ -132,7 +132,12 @@ export class Gallery {
         <span class="tile-head">
           <span class="tile-name">${group === null ? row?.name : t("gallery.group", { number: group })}</span>
           <span class="tile-hand" ?hidden=${hand === null}><span class="unseen">${t("gallery.hand")}</span></span>
-          ${verdict && picture?.view ? html`<span class="tile-verdict" data-word=${verdict.word}><span aria-hidden="true">${WORDS[verdict.word].sign}</span><span>${titleOf(verdict.word, picture.view)}</span></span>` : nothing}
+          ${
+            verdict && picture?.view
+              ? html`<span class="tile-verdict"
+                data-word=${verdict.word}><span aria-hidden="true">${WORDS[verdict.word].sign}</span><span>${titleOf(verdict.word, picture.view)}</span></span>`
+              : nothing
+          }
         </span>
         <span class="tile-state">${states(cluster).join(" · ")}</span>
       </button>
@@ -144,7 +149,8 @@ export class Gallery {
   bringBackButton({ id, name, brought_back }) {
     const label = t(brought_back ? "gallery.release_of" : "gallery.bring_back_of", { name });
     const call = () => this.classroom.do({ type: "bring_back_member", member: id, on: !brought_back });
-    return html`<button class="tile-call" type="button" aria-label=${label} @click=${call}>${t(brought_back ? "gallery.release" : "gallery.bring_back")}</button>`;
+    return html`<button class="tile-call" type="button" aria-label=${label}
+      @click=${call}>${t(brought_back ? "gallery.release" : "gallery.bring_back")}</button>`;
   }
 
   /** Return to the gallery, at the tile that was opened. @param {string} room */

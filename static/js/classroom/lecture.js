@@ -226,7 +226,8 @@ export class Lecture {
     byId("agenda", HTMLElement).hidden = !agenda.length || classView?.ended === true;
     byId("agenda-again", HTMLElement).hidden = current < 0;
     const row = (/** @type {AgendaItem} */ { kind, title, minutes }, /** @type {number} */ place) => html`<li>
-      <button type="button" title=${title} aria-current=${place === current ? "step" : nothing} @click=${this.toItem(place)?.go}>
+      <button type="button" title=${title} aria-current=${place === current ? "step" : nothing}
+        @click=${this.toItem(place)?.go}>
         <strong>${title}</strong> <span>${place < current ? "✓" : minutes ? t("plan.minutes", { minutes }) : t(`plan.kind.${kind}`)}</span>
       </button>
     </li>`;

@@ -239,17 +239,23 @@ class LessonChoice {
     const slug = classroom.classView?.slug;
     const lesson = lessons.find((one) => one.slug === slug);
     const card = html`
-      <p class="class-lesson-name" ?hidden=${!lesson}><span class="lesson-number">${lesson?.number}</span> <span class="class-lesson-title">${lesson?.title}</span></p>
+      <p class="class-lesson-name"
+        ?hidden=${!lesson}><span class="lesson-number">${lesson?.number}</span> <span class="class-lesson-title">${lesson?.title}</span></p>
       <div class="row">
-        <button class="button small" id="class-progress" type="button" aria-haspopup="dialog" ?hidden=${!lesson}>${t("class_lesson.progress")}</button>
-        <button class=${lesson ? "button small quiet" : "button small"} id="class-take-lesson" type="button" aria-haspopup="dialog">${t(lesson ? "class_lesson.take_another" : "class_lesson.take")}</button>
-        <button class="button small quiet" id="class-leave-lesson" type="button" ?hidden=${!lesson} @click=${() => classroom.do({ type: "go_to_step" })}>${t("class_lesson.leave")}</button>
+        <button class="button small" id="class-progress" type="button" aria-haspopup="dialog"
+          ?hidden=${!lesson}>${t("class_lesson.progress")}</button>
+        <button class=${lesson ? "button small quiet" : "button small"} id="class-take-lesson" type="button"
+          aria-haspopup="dialog">${t(lesson ? "class_lesson.take_another" : "class_lesson.take")}</button>
+        <button class="button small quiet" id="class-leave-lesson" type="button" ?hidden=${!lesson}
+          @click=${() => classroom.do({ type: "go_to_step" })}>${t("class_lesson.leave")}</button>
       </div>`;
     render(card, byId("class-lesson", HTMLElement));
     const item = (/** @type {LessonSummary} */ { slug: its, number, title, claim, minutes, steps, first }) => html`<li>
-      <button class="scenario-item lesson-item" type="button" data-slug=${its} aria-current=${its === slug} @click=${() => this.choose(its, first)}>
+      <button class="scenario-item lesson-item" type="button" data-slug=${its} aria-current=${its === slug}
+        @click=${() => this.choose(its, first)}>
         <span class="lesson-number">${number}</span>
-        <span class="lesson-item-words"><strong>${title}</strong><span>${claim}</span><span class="lesson-item-facts">${t("class_lesson.facts", { steps, minutes })}</span></span>
+        <span class="lesson-item-words"><strong>${title}</strong><span>${claim}</span><span
+          class="lesson-item-facts">${t("class_lesson.facts", { steps, minutes })}</span></span>
       </button>
     </li>`;
     render(lessons.map(item), byId("take-lesson-list", HTMLElement));

@@ -109,12 +109,16 @@ export class Members {
     return html`<li class=${row.here ? "member" : "member away"} data-member=${id}>
       <div class="member-head">
         <span class="member-dot" aria-hidden="true"></span>
-        <button class="member-name" type="button" ?disabled=${classView.ended} aria-expanded=${isOpen} aria-label=${t("members.more", { name })} @click=${toggle}>${name}</button>
+        <button class="member-name" type="button" ?disabled=${classView.ended} aria-expanded=${isOpen}
+          aria-label=${t("members.more", { name })} @click=${toggle}>${name}</button>
         <span class="member-where soft">${whereabouts(row, classView).join(" · ")}</span>
-        <button class="button small member-hand" type="button" ?hidden=${row.hand === null || classView.ended} title=${t("members.lower")}
+        <button class="button small member-hand" type="button" ?hidden=${row.hand === null || classView.ended}
+          title=${t("members.lower")}
           aria-label="${hand}, ${name}: ${t("members.lower")}" @click=${lower}>${hand}</button>
       </div>
-      <div class="row member-acts" ?hidden=${!isOpen}>${isOpen ? repeat(this.actions(row, classView), ([act]) => act, button) : nothing}</div>
+      <div class="row member-acts" ?hidden=${!isOpen}>${
+        isOpen ? repeat(this.actions(row, classView), ([act]) => act, button) : nothing
+      }</div>
     </li>`;
   }
 

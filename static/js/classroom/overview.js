@@ -46,12 +46,14 @@ export class Overview {
     const members = new Map(rows.map((row) => [row.id, row]));
     const square = (/** @type {RosterRow} */ row) => {
       const kind = kinds.get(row.id);
-      return html`<span class="square" data-need=${kind ?? nothing} ?data-filled=${isFilled(row)} title=${row.name} @click=${() => this.open(row.id)}>${kind && SIGNS[kind]}</span>`;
+      return html`<span class="square" data-need=${kind ?? nothing} ?data-filled=${isFilled(row)} title=${row.name}
+        @click=${() => this.open(row.id)}>${kind && SIGNS[kind]}</span>`;
     };
     const counts = Object.entries(SIGNS).map(([kind, sign]) => {
       const count = needs.filter((need) => need.kind === kind).length;
       return count
-        ? html`<span><span class="square" data-need=${kind} aria-hidden="true">${sign}</span> ${t(`overview.count.${kind}`, {}, count)}</span>`
+        ? html`<span><span class="square" data-need=${kind}
+          aria-hidden="true">${sign}</span> ${t(`overview.count.${kind}`, {}, count)}</span>`
         : nothing;
     });
     // Requests for a student's name need a look at each one.
@@ -59,7 +61,8 @@ export class Overview {
     const content = html`
       <div class="squares" ?data-many=${rows.length > LARGE_SQUARES_MAX} aria-hidden="true">${rows.map(square)}</div>
       <p class="overview-counts" ?hidden=${!needs.length}>${counts}</p>
-      <button class="button small" type="button" ?hidden=${newcomers.length < 2} @click=${() => this.answer(newcomers, true)}>${t("overview.admit_all", {}, newcomers.length)}</button>
+      <button class="button small" type="button" ?hidden=${newcomers.length < 2}
+        @click=${() => this.answer(newcomers, true)}>${t("overview.admit_all", {}, newcomers.length)}</button>
       <ul class="overview-list" ?hidden=${!needs.length && !waiting.length}>
         ${repeat(
           waiting,
@@ -88,7 +91,11 @@ export class Overview {
     });
     return html`<li data-need="waiting">
       <span class="overview-who"><strong>${name}</strong> <span class="soft">${why}</span></span>
-      <span class="row">${action(t("overview.admit"), name, () => this.answer([request], true))}${action(t("overview.decline"), name, () => this.answer([request], false))}</span>
+      <span class="row">${action(t("overview.admit"), name, () => this.answer([request], true))}${action(
+        t("overview.decline"),
+        name,
+        () => this.answer([request], false),
+      )}</span>
     </li>`;
   }
 
@@ -99,7 +106,8 @@ export class Overview {
         ? t("overview.answer_counts")
         : t(`overview.need.${kind}${cause ? `.${cause}` : ""}`, { step: reached + 1 }, amount);
     return html`<li data-need=${kind}>
-      <button class="overview-who" type="button" aria-haspopup="dialog" @click=${() => this.open(member)}><strong>${name}</strong> <span class="soft">${why}</span></button>
+      <button class="overview-who" type="button" aria-haspopup="dialog"
+        @click=${() => this.open(member)}><strong>${name}</strong> <span class="soft">${why}</span></button>
       ${kind === "hand" ? action(t("members.lower"), name, () => void this.classroom.do({ type: "lower_hand", member })) : nothing}
     </li>`;
   }
@@ -107,5 +115,6 @@ export class Overview {
 
 /** @param {string} text @param {string} name the student that it's for @param {() => void} perform */
 function action(text, name, perform) {
-  return html`<button class="button small" type="button" aria-label="${text}: ${name}" @click=${perform}>${text}</button>`;
+  return html`<button class="button small" type="button" aria-label="${text}: ${name}"
+    @click=${perform}>${text}</button>`;
 }

@@ -87,11 +87,34 @@ export class ItemForm {
     const minutes = (/** @type {any} */ { target }) =>
       this.set({ minutes: Math.max(0, Math.min(600, Math.round(Number(target.value)))) });
     return html`
-      ${item.kind === "lesson" ? this.lessonFields() : item.kind === "activity" ? this.activityFields() : item.kind === "note" ? nothing : this.clusterFields()}
-      ${item.ask ? this.askFields(item.ask) : textField("title", t("plan.item_title"), item.title, limits.question, (title) => this.set({ title }))}
-      ${item.kind === "activity" ? nothing : textField("caption", t(item.kind === "note" ? "plan.text" : "plan.caption"), item.caption, limits.comment, (caption) => this.set({ caption }))}
+      ${
+        item.kind === "lesson"
+          ? this.lessonFields()
+          : item.kind === "activity"
+            ? this.activityFields()
+            : item.kind === "note"
+              ? nothing
+              : this.clusterFields()
+      }
+      ${
+        item.ask
+          ? this.askFields(item.ask)
+          : textField("title", t("plan.item_title"), item.title, limits.question, (title) => this.set({ title }))
+      }
+      ${
+        item.kind === "activity"
+          ? nothing
+          : textField(
+              "caption",
+              t(item.kind === "note" ? "plan.text" : "plan.caption"),
+              item.caption,
+              limits.comment,
+              (caption) => this.set({ caption }),
+            )
+      }
       ${linesField("notes", t("plan.notes"), item.notes, limits.notes, (notes) => this.set({ notes }))}
-      <label class="form-field">${t("plan.duration")}<input name="minutes" type="number" min="0" max="600" value=${item.minutes ?? 0} @input=${minutes}></label>`;
+      <label class="form-field">${t("plan.duration")}<input name="minutes" type="number" min="0" max="600"
+        value=${item.minutes ?? 0} @input=${minutes}></label>`;
   }
 
   /** @param {AskQuestion} ask */
@@ -100,13 +123,17 @@ export class ItemForm {
     const { nodes = [], clients = ["A", "B"] } = this.described ?? {};
     const actions = this.item.cluster?.before == null ? actionsOf(clients, "x", t("polls.value")) : null;
     return html`${questionFields(ask, { limits, nodes, actions }, (changed) => this.set({ ask: changed }))}
-      ${textField("explanation", t("plan.explanation"), ask.explanation, limits.comment, (explanation) => this.set({ ask: { ...ask, explanation } }))}`;
+      ${textField("explanation", t("plan.explanation"), ask.explanation, limits.comment, (explanation) =>
+        this.set({ ask: { ...ask, explanation } }),
+      )}`;
   }
 
   lessonFields() {
     const { lessons } = this.catalog;
     const options = lessons.map(({ slug, number, title }) => option(slug, `${number}. ${title}`));
-    return html`${selectField("slug", t("plan.kind.lesson"), options, this.item.slug ?? "", (slug) => this.set({ slug, title: lessons.find((one) => one.slug === slug)?.title ?? "" }))}
+    return html`${selectField("slug", t("plan.kind.lesson"), options, this.item.slug ?? "", (slug) =>
+      this.set({ slug, title: lessons.find((one) => one.slug === slug)?.title ?? "" }),
+    )}
       ${secondVoteField(this.item.second_vote, (second_vote) => this.set({ second_vote }))}`;
   }
 
@@ -153,11 +180,26 @@ export class ItemForm {
     const whole = option(null, t(cluster?.packed ? "plan.at_end" : "plan.at_start"));
     return html`<div class="form-row">
         ${selectField("scenario", t("plan.kind.cluster"), sources, source, (chosen) => this.choose(chosen))}
-        ${(item.ask || cluster?.packed) && moments.length ? selectField("before", t(item.ask ? "plan.moment" : "plan.starting_point"), [whole, ...moments], cluster?.before ?? null, (before) => this.load({ ...cluster, before })) : nothing}
+        ${
+          (item.ask || cluster?.packed) && moments.length
+            ? selectField(
+                "before",
+                t(item.ask ? "plan.moment" : "plan.starting_point"),
+                [whole, ...moments],
+                cluster?.before ?? null,
+                (before) => this.load({ ...cluster, before }),
+              )
+            : nothing
+        }
       </div>
       ${link === null ? nothing : textField("link", t("plan.link"), link, undefined, (text) => this.paste(text))}
       <p class="problem" role="alert" ?hidden=${!this.problem}>${this.problem}</p>
-      ${described ? html`<a class="plan-preview" target="_blank" href=${withCurrentLanguage(`run#${described.preview}`)}>${t("plan.preview")}</a>` : nothing}`;
+      ${
+        described
+          ? html`<a class="plan-preview" target="_blank"
+            href=${withCurrentLanguage(`run#${described.preview}`)}>${t("plan.preview")}</a>`
+          : nothing
+      }`;
   }
 
   /** @param {string} chosen */

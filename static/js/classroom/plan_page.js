@@ -96,7 +96,8 @@ function remove(item, place) {
 
 /** @param {string} label @param {() => unknown} onClick @param {boolean} [isOff] */
 function button(label, onClick, isOff = false) {
-  return html`<button class="button" type="button" aria-disabled=${isOff} @click=${() => isOff || onClick()}>${label}</button>`;
+  return html`<button class="button" type="button" aria-disabled=${isOff}
+    @click=${() => isOff || onClick()}>${label}</button>`;
 }
 
 function draw() {
@@ -120,7 +121,11 @@ function draw() {
   const place = items.indexOf(item);
   const head = html`<div class="row">
       <h2 tabindex="-1">${place + 1}. ${t(`plan.kind.${item.kind}`)}</h2>
-      ${button(t("plan.up"), () => put(item, place - 1), place === 0)} ${button(t("plan.down"), () => put(item, place + 1), place === items.length - 1)}
+      ${button(t("plan.up"), () => put(item, place - 1), place === 0)} ${button(
+        t("plan.down"),
+        () => put(item, place + 1),
+        place === items.length - 1,
+      )}
       ${button(t("plan.duplicate"), () => put({ ...item }, place + 1), isFull)} ${button(t("plan.remove"), () => remove(item, place))}
     </div>
     <p class="soft">${t(`plan.about.${item.kind}`)}</p>`;

@@ -137,7 +137,12 @@ export class PlanList {
             <div class="row" role="group" aria-label=${plan.title}>
               ${button("plan.start", () => this.start(plan), "primary")}
               <a class="button" href=${withCurrentLanguage(`plan#${id}`)}>${t("plan.edit")}</a>
-              ${button("plan.duplicate", () => this.open({ ...plan, title: [...t("plan.copy", { title: plan.title })].slice(0, this.title_max).join("") }))}
+              ${button("plan.duplicate", () =>
+                this.open({
+                  ...plan,
+                  title: [...t("plan.copy", { title: plan.title })].slice(0, this.title_max).join(""),
+                }),
+              )}
               ${button("plan.export", () => exportPlan(plan))} ${button("plan.delete", () => this.toggle(id, plan))}
             </div>
           </li>`;

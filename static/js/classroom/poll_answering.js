@@ -82,8 +82,18 @@ export class PollAnswering {
     const body = html`
       ${caption ? html`<p class="soft">${caption}</p>` : nothing}
       ${poll.phase === "discuss" ? talk : nothing}
-      ${poll.tally ? pollResults({ ...poll, ...poll.tally }, texts, "", texts.choices.indexOf(own)) : isInProse ? nothing : keyed(`${poll.id} ${poll.vote}`, this.fields(poll, texts, first))}
-      ${first && !poll.tally && (isInProse || isTyped(poll)) ? html`<p class="soft">${t("polls.first_was", { answer: first })}</p>` : nothing}`;
+      ${
+        poll.tally
+          ? pollResults({ ...poll, ...poll.tally }, texts, "", texts.choices.indexOf(own))
+          : isInProse
+            ? nothing
+            : keyed(`${poll.id} ${poll.vote}`, this.fields(poll, texts, first))
+      }
+      ${
+        first && !poll.tally && (isInProse || isTyped(poll))
+          ? html`<p class="soft">${t("polls.first_was", { answer: first })}</p>`
+          : nothing
+      }`;
     render(body, byId("poll-picture", HTMLElement));
     setText(byId("poll-answering-title", HTMLElement), headingOf(poll));
     setText(byId("poll-count", HTMLElement), answered(poll, classView?.here ?? 0));
@@ -108,7 +118,8 @@ export class PollAnswering {
       /** @type {string} */ text,
       /** @type {number} */ place,
     ) => html`<label class="choice" data-letter=${poll.kind === "node" ? nothing : letter(place)}>
-      <input type="radio" name="poll-choice" value=${place} .checked=${live(place === answer.final)} ?disabled=${isClosed} @change=${() => answer.choose(place)}><span>${text}</span>
+      <input type="radio" name="poll-choice" value=${place} .checked=${live(place === answer.final)}
+        ?disabled=${isClosed} @change=${() => answer.choose(place)}><span>${text}</span>
       ${text === first ? html`<small>${t("polls.first")}</small>` : nothing}
     </label>`;
     const submit = (/** @type {Event} */ event) => {
@@ -116,8 +127,10 @@ export class PollAnswering {
       answer.choose(byId("poll-typed", HTMLInputElement).value);
     };
     const typed = html`<form class="poll-typed" @submit=${submit}>
-      <input id="poll-typed" required autocomplete="off" enterkeyhint="send" inputmode=${poll.kind === "number" ? "decimal" : "text"} maxlength=${this.app.boot.limits?.answer}
-        aria-labelledby="poll-open-question" placeholder=${t(`polls.kind.${poll.kind}`)} value=${answer.final ?? ""} ?disabled=${isClosed}>
+      <input id="poll-typed" required autocomplete="off" enterkeyhint="send"
+        inputmode=${poll.kind === "number" ? "decimal" : "text"} maxlength=${this.app.boot.limits?.answer}
+        aria-labelledby="poll-open-question" placeholder=${t(`polls.kind.${poll.kind}`)} value=${answer.final ?? ""}
+        ?disabled=${isClosed}>
       <button class="button primary" ?disabled=${isClosed}>${t("classroom.send")}</button>
     </form>`;
     return html`<fieldset class="poll-answers" id="poll-answers" data-kind=${poll.kind}>

@@ -145,9 +145,11 @@ export class PollCard {
     );
     const sees = t(`polls.sees.${step === "answer" ? "all" : poll.tally ? "results" : "question"}`);
     const hide = (/** @type {string} */ choice) =>
-      html`<button class="button quiet small" type="button" aria-label="${t("polls.hide")}: ${choice}" @click=${() => this.hide(choice)}>${t("polls.hide")}</button>`;
+      html`<button class="button quiet small" type="button" aria-label="${t("polls.hide")}: ${choice}"
+        @click=${() => this.hide(choice)}>${t("polls.hide")}</button>`;
     const unhide = tally?.hidden
-      ? html`<button class="button quiet small" type="button" @click=${() => this.hide(null)}>${t("polls.unhide", {}, tally.hidden)}</button>`
+      ? html`<button class="button quiet small" type="button"
+        @click=${() => this.hide(null)}>${t("polls.unhide", {}, tally.hidden)}</button>`
       : nothing;
     render(
       [pollResults({ ...poll, ...judged }, texts, sees, null, poll.kind === "text" ? hide : undefined), unhide],
@@ -191,7 +193,11 @@ export class PollCard {
       ...poll.choices.map((one) => option(one)),
     ];
     return html`<div @change=${() => poll.phase === "revealed" && this.classroom.do({ type: "show_answer", right: this.marked || null })}>
-      ${isTyped(poll) ? textField("right", t("polls.which"), right, this.app.boot.limits?.answer, mark) : selectField("right", t("polls.which"), options, right, mark)}
+      ${
+        isTyped(poll)
+          ? textField("right", t("polls.which"), right, this.app.boot.limits?.answer, mark)
+          : selectField("right", t("polls.which"), options, right, mark)
+      }
     </div>`;
   }
 

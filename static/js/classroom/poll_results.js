@@ -53,7 +53,11 @@ export function pollResults(
       </span>
       ${
         counts
-          ? html`<span class="poll-number">${first_counts ? t("polls.change", { before, percent }) : t("polls.number", { count: counts[i] ?? 0, percent })}</span>
+          ? html`<span class="poll-number">${
+              first_counts
+                ? t("polls.change", { before, percent })
+                : t("polls.number", { count: counts[i] ?? 0, percent })
+            }</span>
             ${first_counts ? html`<span class="poll-first" ${share(before)}></span>` : nothing}
             <span class="poll-track"><span class="poll-bar" ${share(percent)}></span></span>`
           : nothing

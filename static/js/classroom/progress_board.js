@@ -153,7 +153,8 @@ function togetherRow({ row, state }, poll) {
 /** @param {RosterRow} row @param {string} state @param {unknown} marks @param {string} text */
 function memberRow({ name, here }, state, marks, text) {
   return html`<li class="progress-row" data-state=${state}>
-    <span class="progress-who"><span class="progress-name">${name}</span><span class="progress-away" ?hidden=${here}>${t("class_lesson.away")}</span></span>
+    <span class="progress-who"><span class="progress-name">${name}</span><span class="progress-away"
+      ?hidden=${here}>${t("class_lesson.away")}</span></span>
     <span class="progress-marks" aria-hidden="true" ?hidden=${marks === nothing}>${marks}</span>
     <span class="progress-words">${text}</span>
   </li>`;

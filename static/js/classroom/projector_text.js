@@ -111,7 +111,11 @@ export class BoardText {
     setText(byId("board-poll-title", HTMLElement), headingOf(poll));
     const body = html`${pollResults({ ...poll, ...poll.tally }, pollTexts(poll, this.prose(poll.slug)), "")}
       ${poll.phase === "open" && poll.kind !== "choice" ? html`<p>${t(`board.answer.${poll.kind}`)}</p>` : nothing}
-      ${poll.phase === "discuss" ? html`<p class="poll-talk"><strong>${t("polls.talk")}</strong> ${t("polls.talk.all")}</p>` : html`<p class="poll-count">${answered(poll, here)}</p>`}`;
+      ${
+        poll.phase === "discuss"
+          ? html`<p class="poll-talk"><strong>${t("polls.talk")}</strong> ${t("polls.talk.all")}</p>`
+          : html`<p class="poll-count">${answered(poll, here)}</p>`
+      }`;
     render(body, byId("board-poll-picture", HTMLElement));
     fit(this.question);
   }

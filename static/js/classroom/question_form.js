@@ -47,7 +47,17 @@ export function questionFields(ask, { limits, nodes, actions }, onChange) {
       kind,
       (chosen) => set({ kind: chosen, right: null, predicts: chosen !== "text" }),
     )}
-    ${kind === "choice" ? linesField("choices", t("polls.choices", { max: limits.choices ?? 0 }), choices.join("\n"), undefined, setChoices) : nothing}
+    ${
+      kind === "choice"
+        ? linesField(
+            "choices",
+            t("polls.choices", { max: limits.choices ?? 0 }),
+            choices.join("\n"),
+            undefined,
+            setChoices,
+          )
+        : nothing
+    }
     <div class="form-row">
       ${
         kind === "choice" || listed.length
@@ -60,8 +70,20 @@ export function questionFields(ask, { limits, nodes, actions }, onChange) {
             )
           : textField("right", t("polls.which"), rightText, limits.answer, (text) => set({ right: text || null }))
       }
-      ${selectField("seconds", t("polls.timer"), [option(null, t("polls.no_timer")), ...timers], seconds, (chosen) => set({ seconds: chosen }))}
-      ${actions ? selectField("action", t("polls.runs"), runOptions, !predicts ? "none" : action ? labelOf([action]) : "time", (chosen) => set({ predicts: chosen !== "none", action: runs.get(chosen) ?? null })) : nothing}
+      ${selectField("seconds", t("polls.timer"), [option(null, t("polls.no_timer")), ...timers], seconds, (chosen) =>
+        set({ seconds: chosen }),
+      )}
+      ${
+        actions
+          ? selectField(
+              "action",
+              t("polls.runs"),
+              runOptions,
+              !predicts ? "none" : action ? labelOf([action]) : "time",
+              (chosen) => set({ predicts: chosen !== "none", action: runs.get(chosen) ?? null }),
+            )
+          : nothing
+      }
     </div>
     ${secondVoteField(ask.second_vote, (second_vote) => set({ second_vote }))}`;
 }
@@ -82,7 +104,8 @@ export function actionsOf(clients, key, value) {
 
 /** @param {boolean | undefined} isOn @param {(isOn: boolean) => void} onChange */
 export function secondVoteField(isOn, onChange) {
-  return html`<label class="check"><input type="checkbox" name="second_vote" .checked=${isOn ?? false} @change=${() => onChange(!isOn)}>${t("polls.second_vote")}</label>`;
+  return html`<label class="check"><input type="checkbox" name="second_vote" .checked=${isOn ?? false}
+    @change=${() => onChange(!isOn)}>${t("polls.second_vote")}</label>`;
 }
 
 /**
@@ -92,12 +115,14 @@ export function secondVoteField(isOn, onChange) {
 
 /** @type {TextField} */
 export function textField(name, label, text, max, onInput) {
-  return html`<label class="form-field">${label}<input name=${name} autocomplete="off" maxlength=${max ?? nothing} .value=${live(text ?? "")} @input=${(/** @type {any} */ { target }) => onInput(target.value)}></label>`;
+  return html`<label class="form-field">${label}<input name=${name} autocomplete="off" maxlength=${max ?? nothing}
+    .value=${live(text ?? "")} @input=${(/** @type {any} */ { target }) => onInput(target.value)}></label>`;
 }
 
 /** @type {TextField} */
 export function linesField(name, label, text, max, onInput) {
-  return html`<label class="form-field">${label}<textarea name=${name} rows="4" maxlength=${max ?? nothing} .defaultValue=${text ?? ""} @input=${(/** @type {any} */ { target }) => onInput(target.value)}></textarea></label>`;
+  return html`<label class="form-field">${label}<textarea name=${name} rows="4" maxlength=${max ?? nothing}
+    .defaultValue=${text ?? ""} @input=${(/** @type {any} */ { target }) => onInput(target.value)}></textarea></label>`;
 }
 
 /** @template const T @param {T} value @param {string} [text] */
@@ -117,6 +142,9 @@ export function selectField(name, label, options, chosen, onChange) {
   const change = (/** @type {{ target: HTMLSelectElement }} */ { target }) =>
     onChange(/** @type {T} */ (options[target.selectedIndex]?.value));
   return html`<label class="form-field">${label}<select name=${name} @change=${change}>
-    ${options.map(({ value, text }) => html`<option value=${String(value)} .selected=${live(value === chosen)}>${text}</option>`)}
+    ${options.map(
+      ({ value, text }) => html`<option value=${String(value)}
+      .selected=${live(value === chosen)}>${text}</option>`,
+    )}
   </select></label>`;
 }

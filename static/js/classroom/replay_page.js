@@ -86,7 +86,8 @@ class Moments {
       ? this.chosen
       : this.moments.findLastIndex((moment) => moment.room === this.run && moment.at_us <= at_us);
     const row = (/** @type {Moment} */ moment, /** @type {number} */ place) => html`<li class="chapter">
-      <button class="chapter-go" type="button" aria-current=${place === now ? "step" : nothing} @click=${() => this.go(place)}>
+      <button class="chapter-go" type="button" aria-current=${place === now ? "step" : nothing}
+        @click=${() => this.go(place)}>
         <span class="chapter-at">${after(moment.after_ms)}</span>
         <span class="chapter-words">${label(moment)}${moment.heading ? html`<span class="soft">${moment.heading}</span>` : nothing}</span>
       </button>

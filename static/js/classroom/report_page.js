@@ -182,7 +182,11 @@ function article(question, members) {
     ${lesson === null ? nothing : html`<p class="soft">${t("report.of_lesson", { title: lessons.get(lesson)?.title ?? lesson })}</p>`}
     ${pollResults({ ...question, slug: lesson, phase: "revealed", answers: answers.length }, question, count)}
     <p class="soft">${judged}</p>
-    ${members.length ? html`<details class="report-who" @toggle=${open}><summary>${t("report.who")}</summary><div></div></details>` : nothing}
+    ${
+      members.length
+        ? html`<details class="report-who" @toggle=${open}><summary>${t("report.who")}</summary><div></div></details>`
+        : nothing
+    }
   </article>`;
 }
 
@@ -219,10 +223,18 @@ function activityResults({ kind, variant, groups, winner }, members) {
   const title = `${t(`activity.${kind}`)} · ${t(`activity.variant.${variant}`)}`;
   const rows = groups.map(({ members: team, moves, status, design }, place) => [
     t(place + 1 === winner ? "report.winner" : "activity.group", { group: place + 1 }),
-    html`${t(`activity.status.${kind}.${status}`)} ${design ? html`<p class="soft">${t("report.design", { ...design, read_repair: t(`activity.design.${design.read_repair}`) })}</p>` : nothing}`,
+    html`${t(`activity.status.${kind}.${status}`)} ${
+      design
+        ? html`<p class="soft">${t("report.design", { ...design, read_repair: t(`activity.design.${design.read_repair}`) })}</p>`
+        : nothing
+    }`,
     team.map((member, position) => t("report.player", { name: names.get(member) ?? "" }, moves[position])).join(", "),
   ]);
-  return html`<article class="report-question"><h3 class="poll-question">${title}</h3>${table(title, [t("report.group"), t("report.result"), t("report.members")], rows)}</article>`;
+  return html`<article class="report-question"><h3 class="poll-question">${title}</h3>${table(
+    title,
+    [t("report.group"), t("report.result"), t("report.members")],
+    rows,
+  )}</article>`;
 }
 
 /** @param {Member[]} members */
@@ -281,8 +293,10 @@ function dataOf(member, name) {
     setText(byId("forget-problem", HTMLElement), "");
     deletion.showModal();
   };
-  return html`<button class="button quiet" type="button" aria-label=${t("report.save_of", { name })} @click=${save}>${t("report.save")}</button>
-    <button class="button quiet" type="button" aria-haspopup="dialog" aria-label=${t("report.forget_of", { name })} @click=${forget}>${t("report.forget")}</button>`;
+  return html`<button class="button quiet" type="button" aria-label=${t("report.save_of", { name })}
+    @click=${save}>${t("report.save")}</button>
+    <button class="button quiet" type="button" aria-haspopup="dialog" aria-label=${t("report.forget_of", { name })}
+      @click=${forget}>${t("report.forget")}</button>`;
 }
 
 /**
@@ -294,7 +308,9 @@ function dataOf(member, name) {
 function table(label, heads, rows) {
   return html`<div class="report-table" tabindex="0" role="region" aria-label=${label}><table>
     <thead><tr>${heads.map((text) => html`<th scope="col">${text}</th>`)}</tr></thead>
-    <tbody>${rows.map(([name, ...texts]) => html`<tr><th scope="row">${name}</th>${texts.map((text) => html`<td>${text}</td>`)}</tr>`)}</tbody>
+    <tbody>${rows.map(
+      ([name, ...texts]) => html`<tr><th scope="row">${name}</th>${texts.map((text) => html`<td>${text}</td>`)}</tr>`,
+    )}</tbody>
   </table></div>`;
 }
 

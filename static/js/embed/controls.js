@@ -92,5 +92,7 @@ function button(label, onClick) {
  */
 function choice(label, values, chosen, onChoose) {
   const change = (/** @type {{ target: HTMLSelectElement }} */ { target }) => onChoose(target.value);
-  return html`<label>${label} <select @change=${change}>${values.map((value) => html`<option value=${value} .selected=${live(value === chosen)}>${value}</option>`)}</select></label>`;
+  return html`<label>${label} <select @change=${change}>${values.map(
+    (value) => html`<option value=${value} .selected=${live(value === chosen)}>${value}</option>`,
+  )}</select></label>`;
 }

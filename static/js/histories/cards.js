@@ -37,7 +37,8 @@ export function answer(editor) {
       button(t("history.yes"), () => editor.guess("ok"), "guess"),
       button(t("history.no"), () => editor.guess("violated"), "guess"),
     ]);
-  return html`<p class="history-word" data-word=${verdict.word}><span aria-hidden="true">${SIGNS[verdict.word]}</span> ${t(`history.verdict.${verdict.word}`)}</p>
+  return html`<p class="history-word"
+    data-word=${verdict.word}><span aria-hidden="true">${SIGNS[verdict.word]}</span> ${t(`history.verdict.${verdict.word}`)}</p>
     <p class="soft">${start}${covered(verdict)}</p>
     ${warnings(editor, verdict)}${reason(chart, verdict)}${verdict.arrows.length ? nothing : otherInitial(editor, verdict)}
     ${editor.guessFirst ? feedback(editor) : nothing}`;
@@ -78,7 +79,9 @@ function otherInitial(editor, { notes }) {
   const facts = notes.find(({ code }) => code === "other_initial")?.facts;
   if (!facts) return nothing;
   const use = () => void editor.load(editor.text, { initial: String(facts.value) });
-  return html`<p class="soft history-initial">${t("check.note.other_initial", facts)} ${editor.guessFirst ? nothing : button(t("history.use_initial", facts), use)}</p>`;
+  return html`<p class="soft history-initial">${t("check.note.other_initial", facts)} ${
+    editor.guessFirst ? nothing : button(t("history.use_initial", facts), use)
+  }</p>`;
 }
 
 /** @param {Chart} chart @param {Verdict} verdict */
@@ -115,14 +118,25 @@ export function tools(editor) {
     /** @type {Partial<Bar>} */ fields,
     style = "",
   ) =>
-    html`<button class="button ${style}" type="button" aria-pressed=${isOn} @click=${() => editor.change(fields)}>${text}</button>`;
+    html`<button class="button ${style}" type="button" aria-pressed=${isOn}
+      @click=${() => editor.change(fields)}>${text}</button>`;
   const values = [
     ...new Set([...VALUES, ...chart.bars.map((bar) => bar.value).filter(Boolean), ...(reads(kind) ? [""] : [])]),
   ];
   return html`
-    <div role="group" aria-label=${t("history.operation")}>${["write", "read"].map((one) => choice(t(`history.make.${one}`), one === kind, { kind: one }))}</div>
-    <div role="group" aria-label=${t("history.value")}>${values.map((one) => choice(valueName(one), one === value, { value: one }, classOf({ kind: one === value ? "write" : "read", value: one })))}</div>
-    <label class="check"><input type="checkbox" .checked=${live(end === null)} @change=${() => editor.change({ end: end === null ? start + NEW_WIDTH : null })}>${t("history.unanswered")}</label>
+    <div role="group" aria-label=${t("history.operation")}>${["write", "read"].map((one) =>
+      choice(t(`history.make.${one}`), one === kind, { kind: one }),
+    )}</div>
+    <div role="group" aria-label=${t("history.value")}>${values.map((one) =>
+      choice(
+        valueName(one),
+        one === value,
+        { value: one },
+        classOf({ kind: one === value ? "write" : "read", value: one }),
+      ),
+    )}</div>
+    <label class="check"><input type="checkbox" .checked=${live(end === null)}
+      @change=${() => editor.change({ end: end === null ? start + NEW_WIDTH : null })}>${t("history.unanswered")}</label>
     ${button(t("history.delete"), () => editor.edit(selected, null), "quiet")}
     ${editor.grip && !editor.isAsking ? html`<p class="soft">${t("history.strip")}</p>` : nothing}`;
 }
@@ -169,8 +183,17 @@ export function choices(editor) {
     </button></li>`;
   return html`<div class="card-head">
       <h2>${t(all === examples ? "history.examples" : "history.histories")}</h2>
-      <label class="check"><input id="guess-first" type="checkbox" .checked=${live(guessFirst)} @change=${() => editor.setGuessFirst(!guessFirst)}>${t("history.guess_first")}</label>
+      <label class="check"><input id="guess-first" type="checkbox" .checked=${live(guessFirst)}
+        @change=${() => editor.setGuessFirst(!guessFirst)}>${t("history.guess_first")}</label>
     </div>
     <ul>${all.map(choice)}</ul>
-    ${guessFirst ? html`<p class="soft">${results.length ? t("history.score", { right: results.filter(({ isRight }) => isRight).length, answered: results.length }) : t("history.exercise_hint")}</p>` : nothing}`;
+    ${
+      guessFirst
+        ? html`<p class="soft">${
+            results.length
+              ? t("history.score", { right: results.filter(({ isRight }) => isRight).length, answered: results.length })
+              : t("history.exercise_hint")
+          }</p>`
+        : nothing
+    }`;
 }

@@ -27,7 +27,8 @@ export function timelines(editor) {
   const copies = keys.length > COPIES_MAX ? [] : keys;
   const lines = chart.lanes.length + Number(isEditable);
   const rows = lines + copies.length;
-  return html`<div class="history-chart" ?data-editable=${isEditable} ?data-wide=${chart.columns > NARROW_COLUMNS} ?data-tall=${!isEditable && rows > TALL_ROWS} .style=${`--columns: ${chart.columns}`}>
+  return html`<div class="history-chart" ?data-editable=${isEditable} ?data-wide=${chart.columns > NARROW_COLUMNS}
+    ?data-tall=${!isEditable && rows > TALL_ROWS} .style=${`--columns: ${chart.columns}`}>
     <div class="chart-names" aria-hidden="true">
       ${chart.lanes.map((client) => html`<p><b>${client}</b></p>`)}
       ${isEditable ? html`<p><b class="new">+</b></p>` : nothing}
@@ -36,7 +37,10 @@ export function timelines(editor) {
     <div class="chart-plot">
       ${chart.lanes.map(() => html`<div class="chart-line"></div>`)}
       ${isEditable ? html`<div class="chart-line new"><span>${t("history.add_client")}</span></div>` : nothing}
-      ${copies.map((key) => html`<div class="chart-copy">${verdict?.violated.includes(key) ? html`<p>${t("history.no_order")}</p>` : nothing}</div>`)}
+      ${copies.map(
+        (key) =>
+          html`<div class="chart-copy">${verdict?.violated.includes(key) ? html`<p>${t("history.no_order")}</p>` : nothing}</div>`,
+      )}
       ${chart.bars.map((bar, index) => barButton(editor, verdict, bar, index))}
       <div class="chart-proof" aria-hidden="true">
         ${verdict ? [order(chart, verdict, copies, lines), arrows(chart, verdict, rows)] : nothing}
@@ -49,7 +53,11 @@ export function timelines(editor) {
 /** @param {Chart} chart */
 export function thumbnail({ bars, lanes, columns }) {
   return html`<svg viewBox="0 0 ${columns} ${Math.max(3, lanes.length)}" preserveAspectRatio="none" aria-hidden="true">
-    ${bars.map((bar) => svg`<rect class=${classOf(bar)} x=${bar.start} y=${bar.lane} width=${(bar.end ?? columns) - bar.start} height="0.7"></rect>`)}
+    ${bars.map(
+      (bar) =>
+        svg`<rect class=${classOf(bar)} x=${bar.start} y=${bar.lane} width=${(bar.end ?? columns) - bar.start}
+          height="0.7"></rect>`,
+    )}
   </svg>`;
 }
 
@@ -93,8 +101,10 @@ function barButton({ chart, selected, isEditable }, verdict, bar, index) {
     start,
     end: end ?? "",
   });
-  return html`<button class="chart-bar ${classOf(bar)}" type="button" data-bar=${index} ?data-proof=${isProof} ?data-faded=${isFaded} ?data-open=${end === null}
-    aria-current=${bar === selected} aria-label=${isProof ? t("history.bar_proves", { bar: name }) : name} aria-describedby=${isEditable ? "history-keys" : nothing}
+  return html`<button class="chart-bar ${classOf(bar)}" type="button" data-bar=${index} ?data-proof=${isProof}
+    ?data-faded=${isFaded} ?data-open=${end === null}
+    aria-current=${bar === selected} aria-label=${isProof ? t("history.bar_proves", { bar: name }) : name}
+    aria-describedby=${isEditable ? "history-keys" : nothing}
     .style=${at(lane, start, end ?? chart.columns)}>
     <span>${label}</span>${isEditable ? html`<i data-grip="start"></i><i data-grip="end"></i>` : nothing}
   </button>`;
@@ -117,7 +127,11 @@ function order(chart, verdict, copies, firstRow) {
       chart.columns;
     const value = { append: `…${bar.value}`, maybe: "?" }[bar.kind] ?? bar.value;
     return html`
-      ${copies.length && isWriting(bar) ? html`<span class="chart-value ${classOf(bar)}" .style=${at(row, points[place], until)}>${value}</span>` : nothing}
+      ${
+        copies.length && isWriting(bar)
+          ? html`<span class="chart-value ${classOf(bar)}" .style=${at(row, points[place], until)}>${value}</span>`
+          : nothing
+      }
       <i class="chart-point ${classOf(bar)}" .style=${`${at(bar.lane, points[place])}; --drop: ${row - bar.lane}`}></i>`;
   });
 }
@@ -153,11 +167,19 @@ function arrows({ bars, columns }, verdict, rows) {
     const row = Math.ceil((earlier.lane + later.lane) / 2);
     const share = earlier.lane === later.lane ? 0.5 : (row - earlier.lane - 0.5) / (later.lane - earlier.lane);
     const column = Number(earlier.end) * (1 - share) + later.start * share;
-    return html`<b class="chart-before" .style=${at(row, column)}>${t("history.before", { earlier: valueName(earlier.value), later: valueName(later.value) })}</b>`;
+    return html`<b class="chart-before" .style=${at(row, column)}>${t("history.before", {
+      earlier: valueName(earlier.value),
+      later: valueName(later.value),
+    })}</b>`;
   };
   return html`<svg>
-      <marker id="chart-arrow" viewBox="0 0 10 10" refX="9" refY="5" markerWidth="4.5" markerHeight="4.5" orient="auto"><path d="M0 0 10 5 0 10z"></path></marker>
-      ${pairs.map(([earlier, later]) => svg`<line x1=${x(earlier.end)} y1=${y(earlier.lane)} x2=${x(later.start)} y2=${y(later.lane)} marker-end="url(#chart-arrow)"></line>`)}
+      <marker id="chart-arrow" viewBox="0 0 10 10" refX="9" refY="5" markerWidth="4.5" markerHeight="4.5"
+        orient="auto"><path d="M0 0 10 5 0 10z"></path></marker>
+      ${pairs.map(
+        ([earlier, later]) =>
+          svg`<line x1=${x(earlier.end)} y1=${y(earlier.lane)} x2=${x(later.start)} y2=${y(later.lane)}
+            marker-end="url(#chart-arrow)"></line>`,
+      )}
     </svg>${pairs.map(label)}`;
 }
 
@@ -165,6 +187,8 @@ function arrows({ bars, columns }, verdict, rows) {
 function strip({ chart, selected, grip, alternatives, checker }) {
   if (!selected || !grip) return nothing;
   const cell = (/** @type {{ column: number, chart: Chart }} */ one) =>
-    html`<i class="chart-strip" data-word=${checker.verdict(one.chart)?.word ?? ""} .style=${at(selected.lane, one.column - 0.5, one.column + 0.5)}></i>`;
-  return html`${alternatives.map(cell)}<i class="chart-here" .style=${at(selected.lane, columnOf(chart, selected, grip))}></i>`;
+    html`<i class="chart-strip" data-word=${checker.verdict(one.chart)?.word ?? ""}
+      .style=${at(selected.lane, one.column - 0.5, one.column + 0.5)}></i>`;
+  return html`${alternatives.map(cell)}<i class="chart-here"
+    .style=${at(selected.lane, columnOf(chart, selected, grip))}></i>`;
 }

@@ -110,9 +110,18 @@ export class Puzzle {
     const slot = (/** @type {Command | undefined} */ command) =>
       command ? html`<li class="slot">${labelOf([command])}</li>` : html`<li class="slot" aria-hidden="true"></li>`;
     const board = html`
-      ${isDone || !mayAct || left <= 0 ? nothing : html`<div class="options" role="group" aria-label=${t("puzzle.options")}>${step.allowed.map((row) => this.row(row))}</div>`}
+      ${
+        isDone || !mayAct || left <= 0
+          ? nothing
+          : html`<div class="options" role="group"
+            aria-label=${t("puzzle.options")}>${step.allowed.map((row) => this.row(row))}</div>`
+      }
       <ol class="slots" aria-label=${t("puzzle.used")}>${slots.map(slot)}</ol>
-      ${isDone ? this.celebration(mayAct) : html`<p class="soft" role="status">${isBusy ? t("puzzle.busy") : t("puzzle.left", {}, Math.max(0, left))}</p>`}`;
+      ${
+        isDone
+          ? this.celebration(mayAct)
+          : html`<p class="soft" role="status">${isBusy ? t("puzzle.busy") : t("puzzle.left", {}, Math.max(0, left))}</p>`
+      }`;
     // Students who share a cluster don't know how many actions were used.
     show(mayAct || isDone ? board : html``, this.board);
     const isNews = isDone && this.ending.some(({ hidden }) => hidden);
@@ -134,7 +143,8 @@ export class Puzzle {
       const label = labelOf([command]);
       const isUseless = isInEffect(command, app.run.timeline);
       const send = (/** @type {MouseEvent} */ { detail }) => detail < 2 && !isUseless && app.actions.send(command);
-      return html`<button class="button" type="button" aria-label=${label} aria-disabled=${isUseless} @click=${send}>${label.slice(shared.length)}</button>`;
+      return html`<button class="button" type="button" aria-label=${label} aria-disabled=${isUseless}
+        @click=${send}>${label.slice(shared.length)}</button>`;
     };
     return shared
       ? html`<div class="option-row"><span>${shared}</span>${commands.map(option)}</div>`
@@ -149,10 +159,13 @@ export class Puzzle {
   celebration(mayAct) {
     if (!this.solution.isOwn) {
       const isNext = mayAct && !this.course.known.finished && this.app.classroom?.ownView?.member !== null;
-      return html`<p class="solved"><strong>${this.title}</strong> ${isNext ? html`<span class="soft">${t("puzzle.your_turn")}</span>` : nothing}</p>`;
+      return html`<p class="solved"><strong>${this.title}</strong> ${
+        isNext ? html`<span class="soft">${t("puzzle.your_turn")}</span>` : nothing
+      }</p>`;
     }
     const finished = [...this.course.progress.lessons.values()].filter((lesson) => lesson.finished).length;
     const count = this.app.classroom ? nothing : html`<span class="soft">${t("puzzle.finished", {}, finished)}</span>`;
-    return html`<p class="solved"><span class="medal" aria-hidden="true">✓</span><strong>${this.title}</strong> ${count}</p>`;
+    return html`<p class="solved"><span class="medal"
+      aria-hidden="true">✓</span><strong>${this.title}</strong> ${count}</p>`;
   }
 }

@@ -121,9 +121,13 @@ function draw() {
   const isDone = !question && given.length === count;
   const streak = isDone || practice.length ? 0 : (streaks.at(-1) ?? 0);
   const mark = (/** @type {string} */ level, /** @type {number} */ i) =>
-    html`<li class=${i + 1 === question?.number ? "current" : ""} ?data-level-up=${i && level !== levels[i - 1]} data-judged=${judged(given[i]?.right)}></li>`;
+    html`<li class=${i + 1 === question?.number ? "current" : ""} ?data-level-up=${i && level !== levels[i - 1]}
+      data-judged=${judged(given[i]?.right)}></li>`;
   const where = question
-    ? html`${t(practice.length ? "quiz.practice" : "quiz.of", { number: question.number, count })} · <strong>${t(`quiz.level.${levels[question.number - 1]}`)}</strong>`
+    ? html`${t(practice.length ? "quiz.practice" : "quiz.of", {
+        number: question.number,
+        count,
+      })} · <strong>${t(`quiz.level.${levels[question.number - 1]}`)}</strong>`
     : isDone
       ? ""
       : t("quiz.loading");
@@ -133,13 +137,26 @@ function draw() {
       <ol class="quiz-marks" id="marks" aria-hidden="true">${levels.map(mark)}</ol>
       <p id="place" tabindex="-1">${where}</p>
       <ul class="quiz-badges" id="badges">
-        ${streak > 1 ? keyed(streak, html`<li class="quiz-streak" id="streak">${t("quiz.streak", {}, streak)}</li>`) : nothing}
+        ${
+          streak > 1
+            ? keyed(
+                streak,
+                html`<li class="quiz-streak"
+          id="streak">${t("quiz.streak", {}, streak)}</li>`,
+              )
+            : nothing
+        }
         ${beat === null ? nothing : html`<li>${t("quiz.beat", { of: count }, beat)}</li>`}
         ${days ? html`<li id="days">${t("quiz.days", {}, days)}</li>` : nothing}
         <li>${t(seed === today ? "quiz.today" : "quiz.numbered", { seed })}</li>
       </ul>
     </div>
-    <div role="alert">${retry ? html`<div id="trouble" class="quiz-trouble"><p>${t("quiz.failed")}</p><button class="button" type="button" id="retry" @click=${retry}>${t("quiz.again")}</button></div>` : nothing}</div>
+    <div role="alert">${
+      retry
+        ? html`<div id="trouble" class="quiz-trouble"><p>${t("quiz.failed")}</p><button class="button" type="button"
+          id="retry" @click=${retry}>${t("quiz.again")}</button></div>`
+        : nothing
+    }</div>
     ${isDone ? result() : question ? keyed(question.number, form(question)) : nothing}`;
   render(page, byId("quiz", HTMLElement));
 }
@@ -167,14 +184,17 @@ function form({ picture, past, has_comparison, then, asks, choices, lesson }) {
       draw();
     };
     const isJudged = feedback && (id === feedback.correct || id === choice);
-    return html`<li><label class="choice" data-judged=${isJudged ? judged(id === feedback?.correct) : nothing}><input type="radio" name="choice" value=${id} ?disabled=${feedback} @change=${choose}><span>${textOf(sentence)}</span></label></li>`;
+    return html`<li><label class="choice"
+      data-judged=${isJudged ? judged(id === feedback?.correct) : nothing}><input type="radio" name="choice" value=${id}
+      ?disabled=${feedback} @change=${choose}><span>${textOf(sentence)}</span></label></li>`;
   };
   return html`<form class="quiz-question" id="question" @submit=${submit}>
     <div class="quiz-cluster">
       ${settings(picture)}
       ${past.length ? html`<h2>${t("quiz.so_far")}</h2>${story(past)}` : nothing}
       <h2 id="cluster-title">${t("quiz.cluster", { ms: ms(picture.at_us) })}</h2>
-      <ul class="quiz-nodes ${picture.nodes.length > NODES_MAX ? "many" : ""}" aria-labelledby="cluster-title">${picture.nodes.map((node) => box(node, picture.n < picture.nodes.length))}</ul>
+      <ul class="quiz-nodes ${picture.nodes.length > NODES_MAX ? "many" : ""}"
+        aria-labelledby="cluster-title">${picture.nodes.map((node) => box(node, picture.n < picture.nodes.length))}</ul>
       ${has_comparison ? html`<p id="comparison">${t("quiz.comparison")}</p>` : nothing}
     </div>
     <div class="quiz-ask">
@@ -184,7 +204,10 @@ function form({ picture, past, has_comparison, then, asks, choices, lesson }) {
       <div id="explanation">
         <div class="quiz-feedback" role="status">${feedback && verdict(feedback, choices)}</div>
         ${feedback ? run(feedback) : nothing}
-        <p class="quiz-foot">${feedback ? lessonLink(lesson, "quiz-lesson") : nothing} <button class="button primary" id="go" ?disabled=${!choice || isWaiting} @click=${click}>${t(!feedback ? "quiz.answer" : upcoming() ? "quiz.next" : "quiz.finish")}</button></p>
+        <p class="quiz-foot">${feedback ? lessonLink(lesson, "quiz-lesson") : nothing} <button class="button primary"
+          id="go" ?disabled=${!choice || isWaiting} @click=${click}>${t(
+            !feedback ? "quiz.answer" : upcoming() ? "quiz.next" : "quiz.finish",
+          )}</button></p>
       </div>
     </div>
   </form>`;
@@ -193,7 +216,9 @@ function form({ picture, past, has_comparison, then, asks, choices, lesson }) {
 /** The settings that matter. @param {Cluster} cluster */
 function settings({ n, w, r, rules }) {
   const numbers = Object.entries({ n, w, r }).filter(([, value]) => value !== null);
-  return html`<dl class="quiz-numbers">${numbers.map(([name, value]) => html`<div><dt>${name} = ${value}</dt><dd class="soft">${t(`quiz.quorum.${name}`)}</dd></div>`)}</dl>
+  return html`<dl class="quiz-numbers">${numbers.map(
+    ([name, value]) => html`<div><dt>${name} = ${value}</dt><dd class="soft">${t(`quiz.quorum.${name}`)}</dd></div>`,
+  )}</dl>
     <ul class="quiz-rules">${rules.map((rule) => html`<li>${textOf(rule)}</li>`)}<li>${t("quiz.defaults")}</li></ul>`;
 }
 
@@ -206,18 +231,26 @@ function box({ id, status, leads, slow, holds, hints, is_replica }, isPartial) {
     isPartial && !is_replica && t("quiz.node.guest"),
     ...hints.map((value) => t("quiz.node.hint", { value })),
   ].filter(Boolean);
-  return html`<li class="quiz-node" data-status=${status}><strong>${id}</strong> <span class=${holds.length ? "quiz-value" : "quiz-nothing"}>${holds.join(", ") || t("quiz.node.empty")}</span>${notes.map((note) => html` <span class="quiz-is">${note}</span>`)}</li>`;
+  const text = holds.join(", ") || t("quiz.node.empty");
+  const value = html`<span class=${holds.length ? "quiz-value" : "quiz-nothing"}>${text}</span>`;
+  const badges = notes.map((note) => html` <span class="quiz-is">${note}</span>`);
+  return html`<li class="quiz-node" data-status=${status}><strong>${id}</strong> ${value}${badges}</li>`;
 }
 
 /** @param {Event[]} events */
 function story(events) {
-  return html`<ol class="quiz-story">${events.map(({ at_us, sentence }) => html`<li><span class="quiz-at">${at_us === null ? "" : t("quiz.at", { ms: ms(at_us) })}</span> <span>${textOf(sentence)}</span></li>`)}</ol>`;
+  return html`<ol class="quiz-story">${events.map(
+    ({ at_us, sentence }) =>
+      html`<li><span class="quiz-at">${at_us === null ? "" : t("quiz.at", { ms: ms(at_us) })}</span> <span>${textOf(sentence)}</span></li>`,
+  )}</ol>`;
 }
 
 /** @param {Feedback} feedback @param {Question["choices"]} choices */
 function verdict({ right, correct, why }, choices) {
   const sentence = choices.find(({ id }) => id === correct)?.sentence;
-  return html`<p class="quiz-verdict" data-judged=${judged(right)}>${right ? t("quiz.right") : t("quiz.wrong", { choice: sentence ? textOf(sentence) : "" })}</p><p>${textOf(why)}</p>`;
+  return html`<p class="quiz-verdict" data-judged=${judged(right)}>${
+    right ? t("quiz.right") : t("quiz.wrong", { choice: sentence ? textOf(sentence) : "" })
+  }</p><p>${textOf(why)}</p>`;
 }
 
 /** The run. It plays up to the moment that shows the answer. @param {Feedback} feedback */
@@ -254,16 +287,29 @@ function result() {
   return html`<section id="result" aria-labelledby="score">
     <div>
       <h2 id="score" tabindex="-1">${t("quiz.score", { of: count }, right)}</h2>
-      ${beat === null ? nothing : html`<p id="duel">${t(right > beat ? "quiz.won" : right < beat ? "quiz.lost" : "quiz.tied", {}, beat)}</p>`}
+      ${
+        beat === null
+          ? nothing
+          : html`<p id="duel">${t(right > beat ? "quiz.won" : right < beat ? "quiz.lost" : "quiz.tied", {}, beat)}</p>`
+      }
       <dl class="quiz-statistics">${statistics.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
       <p class="soft">${t("quiz.tomorrow")}</p>
       ${sharing()}
     </div>
     <div>
-      <ol class="quiz-rows">${given.map(({ lesson, right }) => html`<li class="quiz-row" data-judged=${judged(right)}><span class="quiz-row-word">${t(right ? "quiz.row_right" : "quiz.row_wrong")}</span> ${lessonLink(lesson)}</li>`)}</ol>
+      <ol class="quiz-rows">${given.map(
+        ({ lesson, right }) =>
+          html`<li class="quiz-row"
+            data-judged=${judged(right)}><span class="quiz-row-word">${t(right ? "quiz.row_right" : "quiz.row_wrong")}</span> ${lessonLink(lesson)}</li>`,
+      )}</ol>
       <p class="row">
-        ${right < count ? html`<button class="button" type="button" id="missed" @click=${retryMissed}>${t("quiz.missed")}</button>` : nothing}
-        <a class="button" id="another" href=${withCurrentLanguage(isTodayDone ? `lessons/quiz?seed=${next_seed}` : "lessons/quiz")}>${t(isTodayDone ? "quiz.new" : "quiz.play_today")}</a>
+        ${
+          right < count
+            ? html`<button class="button" type="button" id="missed" @click=${retryMissed}>${t("quiz.missed")}</button>`
+            : nothing
+        }
+        <a class="button" id="another"
+          href=${withCurrentLanguage(isTodayDone ? `lessons/quiz?seed=${next_seed}` : "lessons/quiz")}>${t(isTodayDone ? "quiz.new" : "quiz.play_today")}</a>
       </p>
     </div>
   </section>`;
@@ -284,8 +330,14 @@ function sharing() {
     <label for="shared">${t("quiz.send")}</label>
     <textarea id="shared" rows="5" readonly .value=${text}></textarea>
     <p class="row">
-      <button class="button primary" type="button" id="copy" data-copy="shared" aria-live="polite" .textContent=${t("share.copy")} @click=${() => copy(byId("copy", HTMLButtonElement))}></button>
-      ${"share" in navigator ? html`<button class="button" type="button" @click=${share}>${t("quiz.share")}</button>` : nothing}
+      <button class="button primary" type="button" id="copy" data-copy="shared" aria-live="polite"
+        .textContent=${t("share.copy")} @click=${() => copy(byId("copy", HTMLButtonElement))}></button>
+      ${
+        "share" in navigator
+          ? html`<button class="button" type="button"
+        @click=${share}>${t("quiz.share")}</button>`
+          : nothing
+      }
     </p>
   </div>`;
 }

@@ -56,7 +56,8 @@ function note(id) {
   // There's no room for the glossary in an embedded page.
   const target = "embedded" in document.body.dataset ? "_blank" : nothing;
   render(
-    html`<p><strong>${t(`term.${id}.word`)}</strong> ${t(`term.${id}.means`)} <a href=${urlOf(`glossary#${id}`)} target=${target} rel="noopener">${t("glossary.open")}</a></p>`,
+    html`<p><strong>${t(`term.${id}.word`)}</strong> ${t(`term.${id}.means`)} <a href=${urlOf(`glossary#${id}`)}
+      target=${target} rel="noopener">${t("glossary.open")}</a></p>`,
     box,
   );
   return box;

@@ -26,7 +26,12 @@ export function show(template, root) {
 /** @param {Fact[]} all */
 export function facts(all) {
   const row = (/** @type {Fact} */ { name, text, onClick }) =>
-    html`<div><dt>${name}</dt><dd>${onClick ? html`<button class="to" type="button" @click=${onClick}>${text}</button>` : text}</dd></div>`;
+    html`<div><dt>${name}</dt><dd>${
+      onClick
+        ? html`<button class="to" type="button"
+      @click=${onClick}>${text}</button>`
+        : text
+    }</dd></div>`;
   return html`<dl class="facts">${repeat(
     all.filter(({ text }) => text),
     ({ name }) => name,
@@ -44,7 +49,9 @@ export function table(caption, heads, rows, { isTitled = false } = {}) {
   return html`<div class="facts-box"><table class="facts-table">
     <caption class=${isTitled ? "" : "unseen"}>${caption}</caption>
     <thead><tr>${heads.map((head) => html`<th scope="col">${head}</th>`)}</tr></thead>
-    <tbody>${rows.map(([name, ...cells]) => html`<tr><th scope="row">${name}</th>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`)}</tbody>
+    <tbody>${rows.map(
+      ([name, ...cells]) => html`<tr><th scope="row">${name}</th>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`,
+    )}</tbody>
   </table></div>`;
 }
 
@@ -64,7 +71,8 @@ export function more(card, name, title, content) {
     else card.open.delete(name);
     card.redraw();
   };
-  return html`<details class="more" .open=${isOpen} @toggle=${toggle}><summary>${title}</summary>${isOpen ? content() : nothing}</details>`;
+  return html`<details class="more" .open=${isOpen}
+    @toggle=${toggle}><summary>${title}</summary>${isOpen ? content() : nothing}</details>`;
 }
 
 /** `<b ${share(40)}></b>` sets the CSS property `--share` to 40%. The security policy forbids style attributes. */

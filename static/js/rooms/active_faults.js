@@ -37,11 +37,15 @@ export class ActiveFaults {
     const faults = [...ofActors(view), ...ofNetwork(view), ...ofMessages(view)];
     const canHeal = view.scene.links.length > 0 && app.can("break");
     const button = (/** @type {Fault} */ { text, sort, things }) =>
-      html`<li><button type="button" class="condition ${sort}" @click=${() => this.selectNext(things)}>${text}</button></li>`;
+      html`<li><button type="button" class="condition ${sort}"
+        @click=${() => this.selectNext(things)}>${text}</button></li>`;
     show(
       html`<ul class="conditions-list" id="conditions-list">${repeat(faults.slice(0, SHOWN), ({ name }) => name, button)}</ul>
-        <span class="conditions-more" id="conditions-more">${faults.length > SHOWN ? t("conditions.more", { count: faults.length - SHOWN }) : ""}</span>
-        <button class="button small" id="heal" type="button" ?hidden=${!canHeal} @click=${() => void app.actions.send({ type: "heal" })}>${t("conditions.heal")}</button>`,
+        <span class="conditions-more" id="conditions-more">${
+          faults.length > SHOWN ? t("conditions.more", { count: faults.length - SHOWN }) : ""
+        }</span>
+        <button class="button small" id="heal" type="button" ?hidden=${!canHeal}
+          @click=${() => void app.actions.send({ type: "heal" })}>${t("conditions.heal")}</button>`,
       this.box,
     );
   }

@@ -114,7 +114,8 @@ export class ClientControls {
       <input maxlength="64" autocomplete="off" spellcheck="false" aria-label=${t("clients.value_of", { client: id })}
         .value=${live(values.get(id) ?? "")} @input=${type}>
       <button class="button" data-do="write" aria-label=${t("clients.write_of", { client: id })}>${t("clients.write")}</button>
-      <button class="button" type="button" data-do="read" aria-label=${t("clients.read_of", { client: id })} @click=${read}>${t("clients.read")}</button>
+      <button class="button" type="button" data-do="read" aria-label=${t("clients.read_of", { client: id })}
+        @click=${read}>${t("clients.read")}</button>
     </form>`;
   }
 
@@ -127,7 +128,8 @@ export class ClientControls {
       const how = { ...chosen("via", this.via), ...chosen(quorum, this[quorum]) };
       void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...value, ...how }));
     };
-    return html`<button class="button" type="button" data-do=${type} @click=${send}>${t(`move.${type}_key`, { client, key: app.key })}</button>`;
+    return html`<button class="button" type="button" data-do=${type}
+      @click=${send}>${t(`move.${type}_key`, { client, key: app.key })}</button>`;
   }
 
   /** @param {string} client */

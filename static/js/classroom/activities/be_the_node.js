@@ -44,7 +44,8 @@ export function phone(activity, own, send) {
   const isCurrent = step === activity.step;
   const replies = (isCurrent ? play.choices : []).map(
     (reply) =>
-      html`<button class="button" type="button" @click=${() => send({ type: "answer_message", step, reply })}>${words(`reply.${message?.type}.${reply}`, facts)}</button>`,
+      html`<button class="button" type="button"
+        @click=${() => send({ type: "answer_message", step, reply })}>${words(`reply.${message?.type}.${reply}`, facts)}</button>`,
   );
   return html`<div class="node-game ${message?.type === "read" ? "client-1" : "client-0"}">
     ${teamOf(own)}

@@ -31,24 +31,33 @@ export function phone(activity, own, send) {
     send({ type: "attack", turn, move, node });
   const toggle = (/** @type {string} */ node, /** @type {Attack["move"]} */ fault) => {
     const isOn = faults[node]?.includes(fault) ?? false;
-    return html`<button class="button" type="button" aria-pressed=${isOn} ?disabled=${isDone || !(isOn || faults_left)} @click=${() => attack(fault, node)}>${t(`activity.break.${fault}`)}</button>`;
+    return html`<button class="button" type="button" aria-pressed=${isOn} ?disabled=${isDone || !(isOn || faults_left)}
+      @click=${() => attack(fault, node)}>${t(`activity.break.${fault}`)}</button>`;
   };
   const nodes = Object.entries(records).map(
     ([node, record]) =>
-      html`<div class="break-node" role="group" aria-label=${node}><p><span>${node}</span> ${versioned(record)}</p>${FAULTS.map((fault) => toggle(node, fault))}</div>`,
+      html`<div class="break-node" role="group"
+        aria-label=${node}><p><span>${node}</span> ${versioned(record)}</p>${FAULTS.map((fault) => toggle(node, fault))}</div>`,
   );
   return html`${team(activity, own, send)}
     <div class="break-news" role="status">
       ${outcome(news(activity, own))}
-      ${finishers[0] && !isDone ? html`<p class="activity-notice">${t("activity.break.keep_trying", { group: finishers[0] })}</p>` : nothing}
+      ${
+        finishers[0] && !isDone
+          ? html`<p class="activity-notice">${t("activity.break.keep_trying", { group: finishers[0] })}</p>`
+          : nothing
+      }
     </div>
-    <p class="break-budget"><span class="soft">${t("activity.break.settings", { n, w, r })}</span> <b role="status">${t("activity.break.faults_left", {}, faults_left)}</b></p>
+    <p class="break-budget"><span class="soft">${t("activity.break.settings", { n, w, r })}</span>
+      <b role="status">${t("activity.break.faults_left", {}, faults_left)}</b></p>
     <div>${nodes}</div>
     <p class="soft">${t("activity.break.repair")}</p>
     <fieldset class="break-moves" ?disabled=${isDone}>
-      <button class="button primary" type="button" @click=${() => attack("write")}>${t("activity.break.write", { value: next_value })}</button>
+      <button class="button primary" type="button"
+        @click=${() => attack("write")}>${t("activity.break.write", { value: next_value })}</button>
       <button class="button primary" type="button" @click=${() => attack("read")}>${t("activity.break.read")}</button>
-      <button class="button quiet" type="button" @click=${() => attack("start_over")}>${t("activity.break.start_over")}</button>
+      <button class="button quiet" type="button"
+        @click=${() => attack("start_over")}>${t("activity.break.start_over")}</button>
     </fieldset>`;
 }
 

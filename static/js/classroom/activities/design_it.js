@@ -45,7 +45,8 @@ export function phone(activity, own, send) {
     <legend>${t(`activity.design.${name}`)}</legend>
     <div class="segments">${values.map(
       (value) =>
-        html`<button class="segment" type="button" aria-pressed=${own.play.design[name] === value} @click=${() => send({ type: "choose_design", [name]: value })}>${typeof value === "number" ? value : t(`activity.design.${value}`)}</button>`,
+        html`<button class="segment" type="button" aria-pressed=${own.play.design[name] === value}
+          @click=${() => send({ type: "choose_design", [name]: value })}>${typeof value === "number" ? value : t(`activity.design.${value}`)}</button>`,
     )}</div>
   </fieldset>`,
   );
@@ -89,12 +90,18 @@ function comparison(results) {
   return html`<div class="design-comparison" role="group" tabindex="0" aria-label=${t("activity.design.comparison")}>
       <table class="design-table"><thead><tr>${heads}</tr></thead><tbody>${rows}</tbody></table>
     </div>
-    ${results.length > ROWS_MAX ? html`<p class="design-skipped soft">${t("activity.design.skipped", { designs: results.length })}</p>` : nothing}`;
+    ${
+      results.length > ROWS_MAX
+        ? html`<p class="design-skipped soft">${t("activity.design.skipped", { designs: results.length })}</p>`
+        : nothing
+    }`;
 }
 
 /** @param {DesignResult} result @param {(typeof MEASURES)[number]} measure */
 function cell({ score, missed }, measure) {
   const isOver = missed.includes(measure);
   const text = measure === "wait_us" ? t("activity.design.duration", { wait_us: score.wait_us ?? 0 }) : score[measure];
-  return html`<td ?data-bad=${isOver}>${text} ${isOver ? html`<span role="img" aria-label=${t("activity.design.over")}>✗</span>` : nothing}</td>`;
+  return html`<td ?data-bad=${isOver}>${text} ${
+    isOver ? html`<span role="img" aria-label=${t("activity.design.over")}>✗</span>` : nothing
+  }</td>`;
 }

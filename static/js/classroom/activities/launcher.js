@@ -25,7 +25,8 @@ export function startActivities(classroom) {
     <p>${t(`activity.about.${kind}`)}</p>
     <p class="row">${variants.map(
       (variant, place) =>
-        html`<button class="button ${place ? "" : "primary"}" type="button" data-close @click=${() => classroom.do({ type: "start_activity", kind, variant })}>${t(`activity.variant.${variant}`)}</button>`,
+        html`<button class="button ${place ? "" : "primary"}" type="button" data-close
+          @click=${() => classroom.do({ type: "start_activity", kind, variant })}>${t(`activity.variant.${variant}`)}</button>`,
     )}</p>
   </fieldset>`,
   );

@@ -28,7 +28,10 @@ export function team({ open_groups }, own, send) {
     send({ type: "join_group", group: Number(target.value) });
   return html`<div class="activity-team">
     <select aria-label=${t("activity.your_group")} ?disabled=${groups.length < 2} @change=${join}>
-      ${groups.map((group) => html`<option value=${group} .selected=${live(group === own.group)}>${t("activity.group", { group })}</option>`)}
+      ${groups.map(
+        (group) =>
+          html`<option value=${group} .selected=${live(group === own.group)}>${t("activity.group", { group })}</option>`,
+      )}
     </select>
     <span class="soft">${listed(own.names.filter((name) => name !== null))}</span>
   </div>`;
@@ -52,7 +55,8 @@ export function groupTiles({ kind, phase, groups, open_groups }, onReplay) {
     const facts = { group: place + 1, status: meaning(status) };
     const face = `${isFew ? t("activity.group", facts) : facts.group} ${SIGNS[status]}`;
     return onReplay
-      ? html`<button type="button" data-status=${status} aria-label=${t("activity.replay_tile", facts)} @click=${() => onReplay(facts.group)}>${face}</button>`
+      ? html`<button type="button" data-status=${status} aria-label=${t("activity.replay_tile", facts)}
+        @click=${() => onReplay(facts.group)}>${face}</button>`
       : html`<span role="img" data-status=${status} aria-label=${t("activity.tile", facts)}>${face}</span>`;
   });
   const legend = Object.entries(SIGNS).map(([status, sign]) => {

@@ -63,7 +63,11 @@ export function teacher(activity, classroom) {
     <div role="status">${outcome(activity.replay === null ? words : { title: replayTitle(activity), text: slowNodes(activity) })}</div>
     ${activity.replay === null ? details : nothing}${groupTiles(activity, isOver ? replay : null)}
     <p class="row">
-      ${isOver ? html`<span class="soft">${t("activity.replay_hint")}</span>${button(t(`activity.reference.${activity.kind}`), () => replay(0))}` : nothing}
+      ${
+        isOver
+          ? html`<span class="soft">${t("activity.replay_hint")}</span>${button(t(`activity.reference.${activity.kind}`), () => replay(0))}`
+          : nothing
+      }
       ${activity.replay === null ? nothing : button(t("activity.next.results"), () => replay(null))}
       ${button(t("activity.next.end"), () => classroom.do({ type: "end_activity" }))}
     </p>`;

@@ -93,7 +93,9 @@ function side(title, { scene: { verdict }, timeline }, at_us) {
   if (read_us !== null) costs.push(t("sides.read", { ms: milliseconds(read_us) }));
   return html`<section class="side">
     <h2>${title}</h2>
-    <p class="side-verdict" data-word=${verdict?.word ?? "none"}>${verdict ? `${SIGNS[verdict.word]} ${t(`check.${verdict.code}`, verdict.facts)}` : t("sides.no_verdict")}</p>
+    <p class="side-verdict" data-word=${verdict?.word ?? "none"}>${
+      verdict ? `${SIGNS[verdict.word]} ${t(`check.${verdict.code}`, verdict.facts)}` : t("sides.no_verdict")
+    }</p>
     <p class="soft">${costs.join(" · ")}</p>
   </section>`;
 }
@@ -127,7 +129,8 @@ export class ComparisonDialog {
     if (!cluster) return;
     setText(this.error, "");
     const preset = (/** @type {[string, Settings]} */ [text, settings]) =>
-      html`<button class="button" type="button" data-preset=${Object.keys(settings).join()} @click=${() => void this.start(settings)}>${text}</button>`;
+      html`<button class="button" type="button" data-preset=${Object.keys(settings).join()}
+        @click=${() => void this.start(settings)}>${text}</button>`;
     show(presets(cluster).map(preset), byId("compare-presets", HTMLElement));
     if (!this.chosen.length) this.add();
   }
@@ -179,7 +182,10 @@ export class ComparisonDialog {
       .map((setting) => settingField(setting, chosen.value, { label: nameOf(setting.name), onChange }));
     return html`<div class="compare-row">
       <select data-which aria-label=${t("compare.which")} @change=${choose}>
-        ${boot.settings.map(({ name }) => html`<option value=${name} .selected=${live(name === chosen.name)}>${nameOf(name)}</option>`)}
+        ${boot.settings.map(
+          ({ name }) => html`<option value=${name}
+          .selected=${live(name === chosen.name)}>${nameOf(name)}</option>`,
+        )}
       </select>
       <span class="compare-value">${keyed(chosen.name, fields)}</span>
       <button class="button quiet" type="button" @click=${remove}>${t("compare.remove")}</button>

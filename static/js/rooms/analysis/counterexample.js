@@ -48,7 +48,8 @@ export class CounterexampleDialog {
       : nothing;
     const costs = price.map(({ holds, name }) => t(`guarantees.${holds}.${name}`)).join(" · ");
     return html`${costs ? html`<p class="soft">${t("guarantees.price", { costs })}</p>` : nothing}
-      <button class="button primary" type="button" @click=${() => this.play(t("guarantees.again"), fixed, run, ending)}>${t("guarantees.fix", { settings: titlesOf(cluster, fixed)[1] ?? "" })}</button>`;
+      <button class="button primary" type="button"
+        @click=${() => this.play(t("guarantees.again"), fixed, run, ending)}>${t("guarantees.fix", { settings: titlesOf(cluster, fixed)[1] ?? "" })}</button>`;
   }
 
   /** @param {string} title @param {ClusterState} cluster @param {Walkthrough} run @param {unknown} ending */

@@ -115,7 +115,9 @@ export class Narration {
     const item = (
       /** @type {Line} */ line,
     ) => html`<li class=${DETAILS.has(line.note.code) ? "detail" : "main"} data-at-us=${line.at_us}>
-      <button class="line" type="button" tabindex=${line === this.current ? 0 : -1} @click=${() => this.go(line)}><span class="when">${milliseconds(line.at_us)}</span> <span class="line-text">${lineText(this.app.timeline, line)}</span></button></li>`;
+      <button class="line" type="button" tabindex=${line === this.current ? 0 : -1}
+        @click=${() => this.go(line)}><span class="when">${milliseconds(line.at_us)}</span> <span
+        class="line-text">${lineText(this.app.timeline, line)}</span></button></li>`;
     show(
       repeat(lines, (line) => line, item),
       this.list,

@@ -77,12 +77,21 @@ export class OperationCards {
       this.app.explain(id);
     };
     // Empty elements are hidden, so they may contain no spaces.
-    return html`<li class="operation client-${place % 2} ${outcome} ${isSelected ? "selected" : ""}" data-operation=${id} data-outcome=${outcome} @click=${select}>
-      <div class="head"><button class="what" type="button" aria-pressed=${isSelected}>${what(state)}</button><span class="outcome">${t(`operation.${outcome}`)}</span></div>
-      ${outcome !== state.outcome ? html`<p class="missed">${staleText(timeline, id, at_us)} <button class="why-button" type="button" @click=${explain}>${t("why.title")}</button></p>` : ""}
+    return html`<li class="operation client-${place % 2} ${outcome} ${isSelected ? "selected" : ""}"
+      data-operation=${id} data-outcome=${outcome} @click=${select}>
+      <div class="head"><button class="what" type="button"
+        aria-pressed=${isSelected}>${what(state)}</button><span class="outcome">${t(`operation.${outcome}`)}</span></div>
+      ${
+        outcome !== state.outcome
+          ? html`<p class="missed">${staleText(timeline, id, at_us)} <button class="why-button" type="button"
+            @click=${explain}>${t("why.title")}</button></p>`
+          : ""
+      }
       <div class="meter"><span class="answers">${answers(type, request, winner)}</span><span class="count">${count(state, request)}</span></div>
       <p class="through">${through(state)}</p>
-      <ul class="siblings">${siblings.length > 1 ? siblings.map(({ value, version }) => html`<li>${value} ${versionName(version)}</li>`) : ""}</ul>
+      <ul class="siblings">${
+        siblings.length > 1 ? siblings.map(({ value, version }) => html`<li>${value} ${versionName(version)}</li>`) : ""
+      }</ul>
       <p class="means">${means(state, request, winner, scene.copies.get(id) ?? 0)}</p>
       <p class="reason">${reason(state, request)}</p>
       <p class="cost">${price}</p>
@@ -111,6 +120,7 @@ function answers(type, { asked, answers, round }, winner) {
       (reads(type) ? own.find(({ reply_kind }) => reply_kind === "value") : undefined) ??
       own.findLast((one) => one.round === round);
     const text = describe(node, answer);
-    return html`<span class="answer ${answer?.reply_kind ?? "none"} ${winner === node ? "winner" : ""}" role="img" title=${text} aria-label=${text}>${node}${sign(answer)}</span>`;
+    return html`<span class="answer ${answer?.reply_kind ?? "none"} ${winner === node ? "winner" : ""}" role="img"
+      title=${text} aria-label=${text}>${node}${sign(answer)}</span>`;
   });
 }

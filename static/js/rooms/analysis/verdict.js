@@ -66,7 +66,8 @@ export class Verdict {
     const operation = (/** @type {string} */ id) => {
       const state = timeline.at("operation", id, at_us);
       const text = state ? `${what(state)} · ${milliseconds(state.invoked_us)} ms` : id;
-      return html`<li><button class="button" type="button" data-witness=${id} @click=${() => this.select(id)}>${text}</button></li>`;
+      return html`<li><button class="button" type="button" data-witness=${id}
+        @click=${() => this.select(id)}>${text}</button></li>`;
     };
     render(
       html`
@@ -76,7 +77,8 @@ export class Verdict {
       ${
         witness.length
           ? html`<ul id="verdict-witness" aria-label=${t("verdict.witness")}>${witness.map(operation)}</ul>
-        <button class="button primary" id="verdict-go" type="button" @click=${() => this.goTo(witness[0] ?? "")}>${t("verdict.go")}</button>`
+        <button class="button primary" id="verdict-go" type="button"
+          @click=${() => this.goTo(witness[0] ?? "")}>${t("verdict.go")}</button>`
           : nothing
       }`,
       this.box,

@@ -73,17 +73,25 @@ export class WalkthroughPlayer {
     const { steps, packed, ending, timeline } = this.run;
     const isLast = place === steps.length - 1;
     const dot = (/** @type {Step} */ _, /** @type {number} */ i) =>
-      html`<button type="button" aria-label=${t("walkthrough.step", { number: i + 1 }, steps.length)} aria-current=${i === place ? "step" : nothing} @click=${() => this.go(i)}></button>`;
+      html`<button type="button" aria-label=${t("walkthrough.step", { number: i + 1 }, steps.length)}
+        aria-current=${i === place ? "step" : nothing} @click=${() => this.go(i)}></button>`;
     show(
       html`<p class="caption" role="status">${step.sentences.map(sentenceText).join(" ")}</p>
         ${this.box}
         <div class="walkthrough-ending">
-          ${isLast ? html`${ending} <a class="button" target="_blank" rel="noopener" href=${withCurrentLanguage(`run#${packed}`)}>${t("walkthrough.open")}</a>` : nothing}
+          ${
+            isLast
+              ? html`${ending} <a class="button" target="_blank" rel="noopener"
+                href=${withCurrentLanguage(`run#${packed}`)}>${t("walkthrough.open")}</a>`
+              : nothing
+          }
         </div>
         <div class="walkthrough-controls">
-          <button class="button" type="button" aria-disabled=${place === 0} @click=${() => this.go(place - 1)}>${t("walkthrough.back")}</button>
+          <button class="button" type="button" aria-disabled=${place === 0}
+            @click=${() => this.go(place - 1)}>${t("walkthrough.back")}</button>
           <div class="walkthrough-dots">${steps.map(dot)}</div>
-          <button class="button walkthrough-next ${isLast ? "" : "primary"}" type="button" @click=${() => this.go(isLast ? 0 : place + 1)}>${t(isLast ? "walkthrough.replay" : "walkthrough.next")}</button>
+          <button class="button walkthrough-next ${isLast ? "" : "primary"}" type="button"
+            @click=${() => this.go(isLast ? 0 : place + 1)}>${t(isLast ? "walkthrough.replay" : "walkthrough.next")}</button>
         </div>`,
       this.root,
     );

@@ -193,7 +193,8 @@ function actions(card, view, thing, settings = nothing) {
     card.redraw();
   };
   const hasMore = app.can("break") && (settings !== nothing || all.some(({ group }) => group !== "main"));
-  return html`<div class="actions needs-connection" @pointerover=${explain} @pointerleave=${explain} @focusin=${explain} @focusout=${explain}>
+  return html`<div class="actions needs-connection" @pointerover=${explain} @pointerleave=${explain} @focusin=${explain}
+    @focusout=${explain}>
     ${row("main")}
     <p class="why-not" role="status">${all.find(({ code }) => code === input.explained)?.why}</p>
     ${hasMore ? more(card, "actions", t("action.more"), () => html`${row("speed")}${row("network")}${row("rest")}${settings}`) : nothing}
@@ -203,8 +204,10 @@ function actions(card, view, thing, settings = nothing) {
 /** @param {App} app @param {Thing} thing @param {Action} action */
 function button(app, thing, action) {
   const { code, label, key, why, pressed } = action;
-  return html`<button class="button small" type="button" data-action=${code} title=${why ?? (key ? t("action.key", { key }) : nothing)}
-    aria-disabled=${why ? "true" : nothing} aria-description=${why ?? nothing} aria-pressed=${pressed ?? nothing} aria-keyshortcuts=${key ?? nothing}
+  return html`<button class="button small" type="button" data-action=${code}
+    title=${why ?? (key ? t("action.key", { key }) : nothing)}
+    aria-disabled=${why ? "true" : nothing} aria-description=${why ?? nothing} aria-pressed=${pressed ?? nothing}
+    aria-keyshortcuts=${key ?? nothing}
     @click=${() => void perform(app, thing, action)}>${label}</button>`;
 }
 
@@ -223,7 +226,8 @@ function clockForm(app, actor, skew_us) {
   return keyed(
     actor,
     html`<form class="skew" @submit=${submit}>
-    <label>${t("inspector.skew")} <input type="number" min=${-SKEW_MAX_MS} max=${SKEW_MAX_MS} step="any" required ${unlessTyped(String(skew_us / 1000))}> ${t("inspector.ms")}</label>
+    <label>${t("inspector.skew")} <input type="number" min=${-SKEW_MAX_MS} max=${SKEW_MAX_MS} step="any" required
+      ${unlessTyped(String(skew_us / 1000))}> ${t("inspector.ms")}</label>
     <button class="button small">${t("inspector.set")}</button>
   </form>`,
   );
@@ -253,7 +257,8 @@ function faultSliders(card, { scene }, id) {
     // Frames don't move a slider that the user is moving.
     const percent = input.slider?.fault === fault ? input.slider.percent : String(Math.round(share * 100));
     return html`<label class="setting"><span>${t(`inspector.${fault}`)}</span>
-      <input type="range" min="0" max="100" step="5" data-fault=${fault} aria-valuetext="${percent}%" .value=${live(percent)}
+      <input type="range" min="0" max="100" step="5" data-fault=${fault} aria-valuetext="${percent}%"
+        .value=${live(percent)}
         @input=${(/** @type {ChangeEvent} */ { target: { value } }) => change({ slider: { fault, percent: value } })}
         @change=${(/** @type {ChangeEvent} */ { target: { value } }) => {
           delete input.slider;
@@ -265,7 +270,9 @@ function faultSliders(card, { scene }, id) {
     <label class="way">${t("inspector.way")} ${keyed(
       id,
       html`<select @change=${(/** @type {ChangeEvent} */ { target: { value } }) => change({ way: value || undefined })}>
-      <option value="">${t("inspector.both_ways")}</option>${both.map(({ from, to }) => html`<option value=${from}>${from} → ${to}</option>`)}
+      <option value="">${t("inspector.both_ways")}</option>${both.map(
+        ({ from, to }) => html`<option value=${from}>${from} → ${to}</option>`,
+      )}
     </select>`,
     )}</label>
     ${FAULTS.map(slider)}
@@ -297,7 +304,8 @@ function links(card, { scene, selection }, id) {
       rows,
       ({ other }) => other,
       ({ other, faults }) => html`<li class=${faults ? "broken" : ""}>
-      <button class="to" type="button" data-to=${other} @click=${() => open(other)}><span class="who">${id} ⇄ ${other}</span><span class="how">${faults || t("link_state.whole")}</span></button>
+      <button class="to" type="button" data-to=${other}
+        @click=${() => open(other)}><span class="who">${id} ⇄ ${other}</span><span class="how">${faults || t("link_state.whole")}</span></button>
     </li>`,
     )}</ul>`,
   );
@@ -368,7 +376,9 @@ function traffic({ timeline, at_us }, id) {
   const rows = [...types].map(([type, { sent, received }]) => [messageName(type), sent, received]);
   return html`
     ${rows.length ? table(t("inspector.traffic"), [t("inspector.type"), t("inspector.sent"), t("inspector.received")], rows) : nothing}
-    <p class="soft">${t("inspector.bytes", bytes)} ${timeline.from_us > 0 ? t("inspector.since", { ms: milliseconds(timeline.from_us) }) : ""}</p>`;
+    <p class="soft">${t("inspector.bytes", bytes)} ${
+      timeline.from_us > 0 ? t("inspector.since", { ms: milliseconds(timeline.from_us) }) : ""
+    }</p>`;
 }
 
 /** @type {MerkleTree | null} */

@@ -67,8 +67,10 @@ export class Menu {
     };
     const point = (/** @type {{ currentTarget: HTMLElement }} */ { currentTarget }) =>
       currentTarget.focus({ preventScroll: true });
-    return html`<div class="menu-item" role=${pressed === undefined ? "menuitem" : "menuitemradio"} tabindex="-1" data-action=${code}
-      aria-checked=${pressed ?? nothing} aria-disabled=${why ? "true" : nothing} aria-keyshortcuts=${key ?? nothing} @click=${choose} @pointermove=${point}>
+    return html`<div class="menu-item" role=${pressed === undefined ? "menuitem" : "menuitemradio"} tabindex="-1"
+      data-action=${code}
+      aria-checked=${pressed ?? nothing} aria-disabled=${why ? "true" : nothing} aria-keyshortcuts=${key ?? nothing}
+      @click=${choose} @pointermove=${point}>
       <span class="menu-label">${label}</span>${key ? html`<kbd aria-hidden="true">${key}</kbd>` : nothing}${why ? html`<small>${why}</small>` : nothing}
     </div>`;
   }

@@ -108,7 +108,8 @@ export class GuaranteesCard {
     if (!this.shown) return nothing;
     const { cluster, promises, replies = 0 } = this.shown;
     if (!promises)
-      return html`<p class="row soft">${t("guarantees.offline")} <button class="button" type="button" @click=${() => this.load(cluster)}>${t("guarantees.retry")}</button></p>`;
+      return html`<p class="row soft">${t("guarantees.offline")} <button class="button" type="button"
+        @click=${() => this.load(cluster)}>${t("guarantees.retry")}</button></p>`;
     if (!promises.length) return html`<p class="soft">${t("guarantees.none")}</p>`;
     return html`${hasLeaderQuorum(cluster) ? html`<p class="soft">${t("guarantees.leader")}</p>` : nothing}
       ${uses(cluster, "w") && uses(cluster, "r") ? overlapPicture(cluster, replies) : nothing}
@@ -128,7 +129,12 @@ export class GuaranteesCard {
         <strong id="promise-${name}">${t(`guarantees.${holds}.${name}`, {}, count)}</strong>
         <span class="soft">${search?.text || t(`guarantees.why.${reason}`, {}, count)}</span>
       </div>
-      ${holds === "yes" ? nothing : html`<button class="button" type="button" aria-describedby="promise-${name}" @click=${press}>${label}</button>`}
+      ${
+        holds === "yes"
+          ? nothing
+          : html`<button class="button" type="button" aria-describedby="promise-${name}"
+            @click=${press}>${label}</button>`
+      }
     </li>`;
   }
 }

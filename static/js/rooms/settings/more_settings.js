@@ -78,7 +78,12 @@ export class MoreSettings {
         onChange: (value, field) => void this.request(setting, value, field),
       })}
       <p class="soft" id="means-${name}">${textOr(`setting.${name}.${typeof current === "string" ? current : "means"}`, "")}</p>
-      ${before === undefined || before === current ? nothing : html`<button class="button quiet" type="button" @click=${reset}>${t("settings.was", { value: valueText(setting, before) })}</button>`}
+      ${
+        before === undefined || before === current
+          ? nothing
+          : html`<button class="button quiet" type="button"
+            @click=${reset}>${t("settings.was", { value: valueText(setting, before) })}</button>`
+      }
     </div>`;
   }
 

@@ -58,7 +58,8 @@ export class Scenarios {
       this.app.leave();
       void this.app.connection.join("open", { scenario: name });
     };
-    return html`<li><button class="scenario-item" type="button" data-scenario=${name} aria-current=${String(name === this.app.joined?.scenario)} @click=${open}>
+    return html`<li><button class="scenario-item" type="button" data-scenario=${name}
+      aria-current=${String(name === this.app.joined?.scenario)} @click=${open}>
       <strong>${title}</strong><span>${claim}</span>
     </button></li>`;
   }

@@ -48,14 +48,21 @@ export function settingField(setting, value, { id = "", label = "", description 
     );
   };
   if (choices) {
-    return html`<select id=${id || nothing} aria-label=${label || nothing} aria-describedby=${description || nothing} @change=${change}>
-      ${choices.map((choice) => html`<option value=${choice} .selected=${live(choice === value)}>${valueText(setting, choice)}</option>`)}
+    return html`<select id=${id || nothing} aria-label=${label || nothing} aria-describedby=${description || nothing}
+      @change=${change}>
+      ${choices.map(
+        (choice) => html`<option value=${choice}
+        .selected=${live(choice === value)}>${valueText(setting, choice)}</option>`,
+      )}
     </select>`;
   }
   if (setting.switch)
-    return html`<input type="checkbox" id=${id || nothing} aria-label=${label || nothing} aria-describedby=${description || nothing} .checked=${live(value)} @change=${change}>`;
-  return html`<input type="number" required min=${text(min)} max=${text(max)} step=${isTime(name) ? "any" : "1"} id=${id || nothing}
-    aria-label=${label || nothing} aria-describedby=${description || nothing} ${unlessTyped(text(value))} @change=${change}>`;
+    return html`<input type="checkbox" id=${id || nothing} aria-label=${label || nothing}
+      aria-describedby=${description || nothing} .checked=${live(value)} @change=${change}>`;
+  return html`<input type="number" required min=${text(min)} max=${text(max)} step=${isTime(name) ? "any" : "1"}
+    id=${id || nothing}
+    aria-label=${label || nothing} aria-describedby=${description || nothing} ${unlessTyped(text(value))}
+    @change=${change}>`;
 }
 
 /** @param {string} name */

@@ -60,12 +60,15 @@ export class BranchTree {
     };
     const select = (/** @type {{ target: HTMLInputElement }} */ { target }) => target.select();
     const button = (/** @type {string} */ code, /** @type {string} */ text, /** @type {() => void} */ press) =>
-      html`<button class="button" type="button" data-branch-does="${code}-${room}" aria-label="${text}: ${title}" @click=${press}>${text}</button>`;
+      html`<button class="button" type="button" data-branch-does="${code}-${room}" aria-label="${text}: ${title}"
+        @click=${press}>${text}</button>`;
     return html`<article class="branch" data-room=${room} aria-label=${title} aria-current=${isHere ? "true" : nothing}>
       ${this.pictureOf(room).thumbnail.box}
       <div class="branch-words">
-        <input class="branch-name" maxlength=${NAME_MAX} autocomplete="off" spellcheck="false" data-branch-does="name-${room}" aria-label=${t("branches.name", { title })}
-          ${unlessTyped(title)} @focus=${select} @keydown=${(/** @type {any} */ event) => event.key === "Enter" && select(event)} @change=${rename}>
+        <input class="branch-name" maxlength=${NAME_MAX} autocomplete="off" spellcheck="false"
+          data-branch-does="name-${room}" aria-label=${t("branches.name", { title })}
+          ${unlessTyped(title)} @focus=${select}
+          @keydown=${(/** @type {any} */ event) => event.key === "Enter" && select(event)} @change=${rename}>
         <p class="soft">${forked_us === null ? t("branches.first", { ms }) : t("branches.forked", { ms, at: milliseconds(forked_us) })}</p>
         <p class="row">${
           isHere

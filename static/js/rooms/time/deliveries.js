@@ -72,8 +72,10 @@ export class Deliveries {
   /** @param {string} id @param {MessageState} state @param {boolean} isSelected */
   row(id, state, isSelected) {
     const select = () => this.app.selection.select("message", id);
-    return html`<li class=${isSelected ? "selected" : ""} data-delivery=${id} @pointerenter=${select} @focusin=${select}>
-      <button class="delivery" type="button" data-do="deliver" title=${t("deliveries.deliver")} @click=${() => this.request({ type: "deliver", message: id })}>
+    return html`<li class=${isSelected ? "selected" : ""} data-delivery=${id} @pointerenter=${select}
+      @focusin=${select}>
+      <button class="delivery" type="button" data-do="deliver" title=${t("deliveries.deliver")}
+        @click=${() => this.request({ type: "deliver", message: id })}>
         <span class="what">${`${messageName(state.type)} ${carries(state)}`.trim()}</span>
         <span class="way">${state.source} → ${state.target} · ${id}</span>
         <span class="when">${state.fate === "held" ? t("deliveries.held") : `${milliseconds(state.due_us)} ms`}</span>
