@@ -18,8 +18,7 @@ from flask.sessions import SecureCookieSessionInterface
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine.outcomes import Refused
-from webapp.accounts.accounts import NAME_MAX, Accounts
-from webapp.accounts.login_throttle import Visitor
+from webapp.accounts.accounts import NAME_MAX, Accounts, Visitor
 from webapp.accounts.passwords import PASSWORD_MAX, PASSWORD_MIN
 from webapp.i18n.catalog import sentence
 from webapp.i18n.languages import current_language
@@ -40,7 +39,7 @@ _DAY_S = 24 * 3600
 FORM_TOKEN = "form_token"
 
 # The account that this browser last signed in to, and a random ID for the browser. They stay after signing out, so that
-# other people's guesses don't keep its owner out (webapp/accounts/login_throttle.py).
+# other people's guesses don't keep its owner out (see ``LoginThrottle``).
 BROWSER = "browser"
 
 # Session fields that remember the next page and the invitation while the visitor is at the provider.

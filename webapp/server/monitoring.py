@@ -73,14 +73,6 @@ class Health:
 
     def faults(self) -> list[Fault]:
         """Return the reasons why this server shouldn't get new visitors. If there are none, it's ready."""
-        faults: list[Fault] = []
-        if self.stopping:
-            faults.append("stopping")
-        if self._clock() - self._ticked_s > TICK_S_MAX:
-            faults.append("not_ticking")
-        return faults + self._faults_of_store()
-
-    def _faults_of_store(self) -> list[Fault]:
         now_s = self._clock()
         if now_s - self._checked_s >= CHECK_STORE_EVERY_S:
             # Set this before the check, so that other requests don't start another one while the store is slow.
@@ -90,7 +82,8 @@ class Health:
                 self._store_faults = []
             except StoreFailed as failed:
                 self._store_faults = ["disk_full" if isinstance(failed, DiskFull) else "store_failed"]
-        return self._store_faults
+        own: dict[Fault, bool] = {"stopping": self.stopping, "not_ticking": now_s - self._ticked_s > TICK_S_MAX}
+        return [fault for fault, is_present in own.items() if is_present] + self._store_faults
 
 
 class Diagnosis(Struct):

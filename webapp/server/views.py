@@ -5,6 +5,7 @@ import resource
 from typing import Any
 
 from flask import Blueprint, Flask, Response, abort, request, send_from_directory
+from greenlet import greenlet
 from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
 
 from engine.outcomes import Refused
@@ -58,7 +59,9 @@ def metrics() -> Response:
         abort(404)
     text = generate_latest(site().metrics.registry)
     if request.args.get("greenlets") == "1":
-        text += f"# TYPE {PREFIX}greenlets gauge\n{PREFIX}greenlets {_greenlets()}\n".encode()
+        # This scans all objects in memory, so it's slow.
+        active = sum(isinstance(thing, greenlet) and not thing.dead for thing in gc.get_objects())
+        text += f"# TYPE {PREFIX}greenlets gauge\n{PREFIX}greenlets {active}\n".encode()
     return Response(text, content_type=CONTENT_TYPE_LATEST)
 
 
@@ -72,13 +75,6 @@ def doctor() -> Response:
     open_files, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
     host, settings = request.headers.get("Host", ""), changed_settings(site().settings)
     return responses.json(Diagnosis(__version__, host, addresses, open_files, settings))
-
-
-def _greenlets() -> int:
-    """Return the number of active greenlets. This scans all objects in memory, so it's slow."""
-    from greenlet import greenlet
-
-    return sum(isinstance(thing, greenlet) and not thing.dead for thing in gc.get_objects())
 
 
 @blueprint.get("/python/<version>/<name>")

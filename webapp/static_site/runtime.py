@@ -17,7 +17,7 @@ from webapp.i18n.catalog import ENGLISH, Language
 from webapp.lessons.lesson import Library
 from webapp.static_site import Files, below, downloads, read_files, write_files
 from webapp.static_site.browser.archives import INDEX, MORE
-from webapp.static_site.browser.content import CONTENTS, Contents, Phrasebook, language_file, lesson_file
+from webapp.static_site.browser.content import CONTENTS, Phrasebook, language_file, lesson_file
 
 LICENSES = "LICENSES.txt"
 
@@ -90,8 +90,7 @@ def prepare_content(lessons: Library, languages: Iterable[Language]) -> tuple[Fi
     """Return the files of ``PreparedContent``: those for everyone, and the translations."""
     others = [language for language in languages if language is not ENGLISH]
     encode = msgspec.json.encode
-    contents = Contents([one.slug for one in lessons], [one.code for one in others])
-    data = {CONTENTS: encode(contents), "static/words/en/all.json": encode(_words(ENGLISH))}
+    data = {}
     for lesson in lessons:
         steps = [step.id for step in lesson.experiment.steps]
         starts = {step: [lesson.opening(step, show=show) for show in (False, True)] for step in steps}
@@ -102,6 +101,7 @@ def prepare_content(lessons: Library, languages: Iterable[Language]) -> tuple[Fi
         titles = {one.title: language.title(one.name, one.title) for one in scenarios}
         book = Phrasebook(_words(language), [language.category(count) for count in range(200)], titles)
         translations[language_file(language.code)] = encode(book)
+    data |= {CONTENTS: encode([*data, *translations]), "static/words/en/all.json": encode(_words(ENGLISH))}
     return data, translations
 
 

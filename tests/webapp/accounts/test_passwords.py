@@ -7,8 +7,7 @@ from flask import Flask
 
 from engine.outcomes import Refused
 from tests.support.accounts import PASSWORD, MakeSite, Person
-from webapp.accounts.accounts import Accounts, create_link_token
-from webapp.accounts.login_throttle import LoginThrottle, Visitor
+from webapp.accounts.accounts import Accounts, LoginThrottle, Visitor, create_link_token
 from webapp.accounts.passwords import HASHER
 from webapp.i18n.text_validation import lookalike_key
 from webapp.server.retention import DAY_MS, wall_ms

@@ -9,14 +9,8 @@ from engine.outcomes import Refused
 from webapp.i18n.catalog import ENGLISH, Language
 from webapp.rooms.scenarios import RoomStart
 
+# Lists the files of all lessons and translations.
 CONTENTS = "contents.json"
-
-
-class Contents(Struct, frozen=True):
-    """The slugs of all lessons, and the codes of all translations."""
-
-    lessons: list[str]
-    languages: list[str]
 
 
 class Phrasebook(Struct, frozen=True):
@@ -46,12 +40,12 @@ class PreparedContent:
 
     def __init__(self, read: Callable[[str], bytes]) -> None:
         self._read = read
-        self._contents = msgspec.json.decode(read(CONTENTS), type=Contents)
+        self._files = msgspec.json.decode(read(CONTENTS), type=set[str])
         self._languages: dict[str, Language] = {}
 
     def opening(self, slug: str, step: str, show: bool) -> RoomStart:
         """Return a room for a step of a lesson. Raises Refused: unknown_lesson or unknown_step."""
-        if slug not in self._contents.lessons:
+        if lesson_file(slug) not in self._files:
             raise Refused("unknown_lesson", "slug")
         steps = msgspec.json.decode(self._read(lesson_file(slug)), type=dict[str, list[msgspec.Raw]])
         if step not in steps:
@@ -60,7 +54,7 @@ class PreparedContent:
 
     def language(self, code: str) -> Language:
         """Return a language, or English if there is no such translation."""
-        if code in self._contents.languages and code not in self._languages:
+        if language_file(code) in self._files and code not in self._languages:
             book = msgspec.json.decode(self._read(language_file(code)), type=Phrasebook)
             self._languages[code] = msgspec.structs.replace(
                 ENGLISH,
