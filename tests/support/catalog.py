@@ -18,13 +18,13 @@ def write(folder: Path, tag: str, text: str) -> Path:
 
 
 def refusal_codes(files: Iterable[Path]) -> set[str]:
-    """Return the codes that these Python files pass directly to ``Refused``."""
+    """Return the codes that these Python files pass to ``Refused``, directly or in a variable ``code``."""
     codes = set()
     for file in files:
         text = file.read_text()
         for node in ast.walk(ast.parse(text)) if "Refused(" in text else ():
             match node:
-                case ast.Call(ast.Name("Refused"), [code, *_]):
+                case ast.Call(ast.Name("Refused"), [code, *_]) | ast.Assign([ast.Name("code")], code):
                     choices = (code.body, code.orelse) if isinstance(code, ast.IfExp) else (code,)
                     codes |= {str(choice.value) for choice in choices if isinstance(choice, ast.Constant)}
     return codes

@@ -25,7 +25,9 @@ _STDLIB = "python_stdlib.zip"
 _HERE = Path(__file__).parent
 
 # What no browser imports.
-_SERVER_ONLY = re.compile(r"webapp/(accounts/|classroom/|cli/|\w+/views|server/(?!__init__|endpoints|jobs|protocol))")
+_SERVER_ONLY = re.compile(
+    r"webapp/(accounts/|classroom/|cli/|\w+/views|server/(?!__init__|endpoints|jobs|plugins|protocol))"
+)
 
 # Pyodide sets up an event loop and a package installer, which nothing here needs. Python starts faster without them.
 _SHORTCUTS = {
