@@ -86,7 +86,7 @@ class Measure(Pattern, frozen=True, kw_only=True):
 
 Saw: TypeAlias = Word | Literal["nothing"]
 
-# Extra fields that engine.checks.patterns computes while it watches a run.
+# Extra fields that engine.checks.goal_tracker computes while it watches a run.
 DERIVED: Mapping[str, Mapping[str, Any]] = {
     "operation": {"acks": int, "took_ms": float, "stale": int, "behind_ms": float, "saw": Saw, "copies": int},
     "coordination": {"acks": int},
@@ -197,14 +197,6 @@ def _members(shape: shapes.Type) -> list[shapes.Type]:
 
 def _choices(types: list[shapes.Type]) -> set[Scalar] | None:
     """Return all values that a field can have, or None if there is no short list of them."""
-    choices: set[Scalar] = set()
-    for member in types:
-        if isinstance(member, shapes.LiteralType):
-            choices |= set(member.values)
-        elif isinstance(member, shapes.BoolType):
-            choices |= {True, False}
-        elif isinstance(member, shapes.NoneType):
-            choices.add(None)
-        else:
-            return None
-    return choices
+    fixed: dict[type, tuple[Scalar, ...]] = {shapes.BoolType: (True, False), shapes.NoneType: (None,)}
+    choices = [one.values if isinstance(one, shapes.LiteralType) else fixed.get(type(one), ()) for one in types]
+    return {value for values in choices for value in values} if all(choices) else None

@@ -33,12 +33,10 @@ def rules_for(settings: ClusterState) -> dict[Guarantee, Rule]:
     The guarantee holds if ``missing(rule, settings)`` is empty.
     """
     stated = protocol_of(settings).guarantees
-    found: dict[Guarantee, Rule] = {}
+    rules: dict[Guarantee, list[Rule]] = {}
     for rule in stated.rules if stated else ():
-        best = found.setdefault(rule.guarantee, rule)
-        if len(missing(rule, settings)) < len(missing(best, settings)):
-            found[rule.guarantee] = rule
-    return found
+        rules.setdefault(rule.guarantee, []).append(rule)
+    return {name: min(rows, key=lambda rule: len(missing(rule, settings))) for name, rows in rules.items()}
 
 
 def survives(settings: ClusterState) -> Survives:

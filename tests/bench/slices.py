@@ -20,7 +20,7 @@ from webapp.rooms.frames import Frame
 from webapp.rooms.registry import Rooms, RoomTicker
 from webapp.rooms.run import LOG_MAX
 from webapp.rooms.scenarios import text_of
-from webapp.rooms.sharing import BranchTrees, Sharing
+from webapp.rooms.sharing import Sharing
 from webapp.server.lifecycle import COLLECT_AFTER
 from webapp.server.scheduling import TimeSlice
 from webapp.store.log_store import Entry, RoomRow
@@ -42,7 +42,6 @@ class Bench:
         store = SqlLogStore(open_file(folder / "rooms.sqlite3"))
         self.rooms = Rooms(store, self._publish, lambda: self.wall_s, turns, turns.yield_now)
         self.ticker = RoomTicker(self.rooms)
-        self.branch_trees = BranchTrees(self.rooms, lambda _rooms, _branches: None)
         self.sharing = Sharing(self.rooms)
 
     def _publish(self, frame: Frame) -> None:
@@ -96,7 +95,7 @@ def long(bench: Bench) -> None:
     with bench.watch("woken"):
         bench.rooms.load("long")
     with bench.watch("a branch, from the middle"):
-        bench.branch_trees.fork("long", "t", entries[len(entries) // 2].at_us)
+        bench.sharing.fork("long", "t", entries[len(entries) // 2].at_us)
     with bench.watch("a copy"):
         bench.sharing.copy("long", None, "t")
     with bench.watch("shared"):

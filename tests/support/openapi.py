@@ -13,7 +13,7 @@ from webapp.app import FEATURES
 from webapp.classroom import views
 from webapp.classroom.plan import ClassPlan
 from webapp.rooms.embed import EmbedRequest
-from webapp.rooms.jobs import FindCounterexample
+from webapp.rooms.searching import FindCounterexample
 from webapp.server.endpoints import NDJSON, Attachment, JobStream, Route
 from webapp.server.protocol import Error
 

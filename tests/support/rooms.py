@@ -10,9 +10,9 @@ from engine.changes import OperationState
 from engine.commands import Configure, Crash, Gossip, Read, Restart, Write
 from engine.outcomes import Refused
 from webapp.rooms.commands import Pause, RunClock, SetSpeed, Step
-from webapp.rooms.frames import Branches, Frame
+from webapp.rooms.frames import Frame
 from webapp.rooms.registry import Rooms, RoomTicker
-from webapp.rooms.sharing import BranchTrees, Sharing
+from webapp.rooms.sharing import Sharing
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlLogStore
 from webapp.store.tables import metadata
@@ -26,12 +26,8 @@ class Site:
         self.store = SqlLogStore(open_file(self.path))
         self.wall_s = 0.0
         self.frames: list[Frame] = []
-        self.branch_updates: list[tuple[list[str], Branches]] = []
         self.rooms = Rooms(self.store, self.frames.append, lambda: self.wall_s)
         self.ticker = RoomTicker(self.rooms)
-        self.branch_trees = BranchTrees(
-            self.rooms, lambda rooms, branches: self.branch_updates.append((rooms, branches))
-        )
         self.sharing = Sharing(self.rooms)
 
     def count(self, table: str) -> int:

@@ -56,7 +56,7 @@ from webapp.rooms.endpoints import LogAccess
 from webapp.rooms.prepared_cluster import PACKED_MAX, ClusterDescription, PreparedCluster
 from webapp.rooms.registry import Rooms, new_id
 from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import RoomStart
+from webapp.rooms.scenarios import RoomStart, built_in
 from webapp.rooms.sharing import Sharing, detached
 from webapp.rooms.views import sandbox_boot
 from webapp.server import responses
@@ -297,8 +297,7 @@ def qr(code: str) -> Response:
 def create() -> Response:
     """Start a class. Returns its ID, join code, owner's access token, and account if there is one."""
     form = body(StartClass)
-    if form.scenario not in SCENARIOS:
-        raise Refused("unknown_scenario", "scenario")
+    built_in(form.scenario)
     row, token = start_class(form.title, form.scenario, form.room, form.plan and checked_plan(form.plan))
     data = {"class_id": row.id, "code": row.code, "token": token}
     account = signed_in()

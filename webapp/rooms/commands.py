@@ -1,8 +1,8 @@
 """The commands to a room: those to its cluster, and those to its clock and its comparison."""
 
-from typing import Annotated, TypeAlias
+from typing import Annotated, TypeAlias, get_args
 
-from msgspec import Meta, Struct
+from msgspec import Meta, Struct, json
 
 from engine.commands import COMMANDS, Command, Configure
 
@@ -41,8 +41,6 @@ class SetSpeed(_PaceCommand, frozen=True, tag="set_speed"):
 
 PaceCommand: TypeAlias = RunClock | Pause | Step | SetSpeed
 
-PACE_COMMANDS: tuple[type[PaceCommand], ...] = (RunClock, Pause, Step, SetSpeed)
-
 
 class Pace(Struct, frozen=True):
     """Whether the room's clock is running, and its speed in virtual seconds per second of wall-clock time."""
@@ -71,4 +69,5 @@ class Compare(Struct, frozen=True, tag_field="type", tag="compare", forbid_unkno
 
 
 RoomCommand: TypeAlias = Command | PaceCommand | Compare
-ROOM_COMMANDS: tuple[type[RoomCommand], ...] = (*COMMANDS, *PACE_COMMANDS, Compare)
+ROOM_COMMANDS: tuple[type[RoomCommand], ...] = (*COMMANDS, *get_args(PaceCommand), Compare)
+COMMAND_DECODER: json.Decoder[RoomCommand] = json.Decoder(RoomCommand)

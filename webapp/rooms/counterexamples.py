@@ -1,6 +1,5 @@
 """The card's "Show me": a run that breaks a promise, and the same faults again with the cheapest fix."""
 
-from collections.abc import Callable
 from typing import Any
 
 from msgspec import structs
@@ -15,8 +14,9 @@ from engine.counterexamples.known_violations import breach, known_violation
 from engine.counterexamples.space import Program
 from engine.guarantees import Guarantee, PromiseName
 from engine.operations import writes
-from webapp.rooms.searching import search_with_progress
+from webapp.rooms.searching import FindCounterexample
 from webapp.rooms.walkthrough import Sentence, walkthrough
+from webapp.server.jobs import Answer, Emit
 
 FIXES_TRIED = 40
 
@@ -36,7 +36,7 @@ def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
     return SearchSpace(nodes=settings.nodes, settings=even, guarantee=guarantee, operations=operations)
 
 
-def break_promise(name: PromiseName, settings: ClusterState, emit: Callable[[dict[str, Any]], None]) -> dict[str, Any]:
+def break_promise(name: PromiseName, settings: ClusterState, emit: Emit) -> Answer:
     """Try the known violations, and then search. docs/HTTP.md describes the answer. Raises Refused("too_long")."""
     space = space_of(name, settings)
     if promises(settings)[name].holds == "no" and (run := known_violation(name, space.scenario((_WRITE, _READ)))):
@@ -45,7 +45,7 @@ def break_promise(name: PromiseName, settings: ClusterState, emit: Callable[[dic
     elif name == "available":
         return {"broken": None, "runs": 0}
     else:
-        result = search_with_progress(space, emit)
+        result = FindCounterexample(space).result(emit)
         if (found := result.counterexample) is None:
             return {"broken": None, "runs": result.runs}
         scenario, seed = found.scenario, found.seed

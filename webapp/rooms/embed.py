@@ -237,16 +237,9 @@ def _settle(row: RoomRow, run: Run, moved_us: Us) -> None:
     until_us = max(run.now_us, moved_us + max(handoff_us, cluster.gossip_every_us, 3 * cluster.failover_us))
     for _ in range(SETTLE_MOMENTS_MAX):
         replay(row, (), until_us=until_us, run=run, work_max=WORK_MAX)
-        next_us = run.next_event_us
-        if next_us is None or not _is_busy(run):
+        states = [change.fields for cluster in run.clusters for change in cluster.present()]
+        has_operations = any(isinstance(state, OperationState) and state.outcome == "pending" for state in states)
+        has_messages = any(isinstance(state, MessageState) and state.fate == "in_flight" for state in states)
+        if run.next_event_us is None or not (has_operations or has_messages):
             return
-        until_us = next_us
-
-
-def _is_busy(run: Run) -> bool:
-    first, second = run.present()
-    return any(
-        (isinstance(state, OperationState) and state.outcome == "pending")
-        or (isinstance(state, MessageState) and state.fate == "in_flight")
-        for state in (change.fields for change in (*first, *(second or ())))
-    )
+        until_us = run.next_event_us

@@ -13,31 +13,14 @@ from engine.outcomes import Refused
 from engine.settings import Count, Settings
 from engine.simulation import SEED_MAX
 from engine.units import SECOND, Us
+from webapp.rooms import jobs
 from webapp.rooms.embed import EmbedRequest
-from webapp.rooms.jobs import (
-    BreakPromise,
-    ExportOperations,
-    FindCounterexample,
-    InspectNode,
-    PredictStaleness,
-    StreamEmbed,
-    StreamHistory,
-    StreamPackedHistory,
-)
 from webapp.rooms.protocol import Moment
 from webapp.rooms.registry import Rooms
 from webapp.rooms.run import WORK_MAX
 from webapp.rooms.scenarios import row_of
-from webapp.server.endpoints import (
-    ApiCall,
-    Arguments,
-    Attachment,
-    Cost,
-    Endpoints,
-    JobStream,
-    costs,
-    parse_json,
-)
+from webapp.rooms.searching import FindCounterexample
+from webapp.server.endpoints import ApiCall, Arguments, Attachment, Cost, Endpoints, JobStream, costs, parse_json
 from webapp.server.jobs import Job
 from webapp.store.log_file import write_log
 from webapp.store.log_store import Entry, RoomRow
@@ -97,28 +80,28 @@ class StalenessArguments(Arguments, frozen=True):
 @endpoints.route("GET", "/r/<room>/history", HistoryArguments)
 def room_history(call: ApiCall, query: HistoryArguments, room: str) -> JobStream:
     """Stream all changes of a room's run, one per line."""
-    return JobStream(lambda: StreamHistory(*_log(call, room, query.until), query.seq), _is_short(call, room))
+    return JobStream(lambda: jobs.StreamHistory(*_log(call, room, query.until), query.seq), _is_short(call, room))
 
 
 @endpoints.route("GET", "/scenarios/<name>/history", ScenarioArguments)
 def scenario_history(_call: ApiCall, query: ScenarioArguments, name: str) -> JobStream:
     """Stream a scenario's run without creating a room. By default, it ends with the scenario."""
     row = row_of(name, query.seed, query.until)
-    return JobStream(lambda: StreamHistory(row, []), is_short=query.until is None)
+    return JobStream(lambda: jobs.StreamHistory(row, []), is_short=query.until is None)
 
 
 @endpoints.route("POST", "/history")
 def packed_history(call: ApiCall, _query: Arguments) -> JobStream:
     """Stream the run of a packed log from the request body."""
     packed = call.body(PACKED_BYTES_MAX, Refused("too_long", "packed", max=WORK_MAX)).decode(errors="replace")
-    return JobStream(lambda: StreamPackedHistory(packed.strip()), is_short=True)
+    return JobStream(lambda: jobs.StreamPackedHistory(packed.strip()), is_short=True)
 
 
 @endpoints.route("POST", "/embed-history")
 def embed_history(call: ApiCall, _: Arguments) -> JobStream:
     """Stream the run of an embedded cluster, with the reader's commands."""
     request = parse_json(call.body(PACKED_BYTES_MAX, Refused("too_long", "run", max=WORK_MAX)), EmbedRequest)
-    return JobStream(lambda: StreamEmbed(request), is_short=True)
+    return JobStream(lambda: jobs.StreamEmbed(request), is_short=True)
 
 
 @endpoints.route("GET", "/r/<room>/log.jsonl", UntilArguments)
@@ -132,7 +115,8 @@ def log_file(call: ApiCall, query: UntilArguments, room: str) -> Attachment:
 @costs(Cost.LARGE)
 def operations_file(call: ApiCall, query: UntilArguments, room: str) -> Attachment:
     """Return a room's history for ``quorumscope check``."""
-    job = JobStream(lambda: ExportOperations(*_log(call, room, query.until, "download")), _is_short(call, room))
+    is_short = _is_short(call, room)
+    job = JobStream(lambda: jobs.ExportOperations(*_log(call, room, query.until, "download")), is_short)
     return Attachment(f"{room}.operations.jsonl", call.result(job)["history"].encode())
 
 
@@ -140,7 +124,7 @@ def operations_file(call: ApiCall, query: UntilArguments, room: str) -> Attachme
 def inspect(call: ApiCall, query: InspectArguments, room: str) -> object:
     """Return the data inside a node, now or at an earlier moment."""
     is_short = _is_short(call, room)
-    job = JobStream(lambda: InspectNode(*_log(call, room, query.at_us), query.node, query.seq), is_short)
+    job = JobStream(lambda: jobs.InspectNode(*_log(call, room, query.at_us), query.node, query.seq), is_short)
     return call.result(job)["inspection"]
 
 
@@ -150,7 +134,7 @@ def staleness(call: ApiCall, query: StalenessArguments) -> JobStream:
 
     def job() -> Job:
         row, entries = _log(call, query.room) if query.room is not None else (None, [])
-        return PredictStaleness(query.latency, query.n, query.r, query.w, query.trials, query.seed, row, entries)
+        return jobs.PredictStaleness(query.latency, query.n, query.r, query.w, query.trials, query.seed, row, entries)
 
     return JobStream(job)
 
@@ -188,7 +172,7 @@ def guarantees(_call: ApiCall, query: ClusterArguments) -> dict[str, object]:
 @endpoints.route("GET", "/guarantees/counterexample", CounterexampleArguments)
 def counterexample(_call: ApiCall, query: CounterexampleArguments) -> JobStream:
     """Stream the search for a run that breaks one promise of the card."""
-    job = BreakPromise(query.promise, _checked(query))
+    job = jobs.BreakPromise(query.promise, _checked(query))
     return JobStream(lambda: job)
 
 

@@ -2,15 +2,11 @@
 
 from bisect import bisect_left, insort
 from collections.abc import Iterable, Sequence
-from typing import Annotated
-
-from msgspec import Meta
 
 from engine.changes import Change, ClusterState
 from engine.checks import from_changes, to_json
 from engine.checks.staleness import read_staleness
 from engine.cluster import has_siblings
-from engine.counterexamples import SearchSpace
 from engine.guarantees import PromiseName
 from engine.outcomes import Refused
 from engine.units import Us
@@ -18,8 +14,6 @@ from webapp.rooms import replay
 from webapp.rooms.embed import EmbedRequest, embed_log, parse_options
 from webapp.rooms.replay import blaming_lines, pack, unpack
 from webapp.rooms.run import WORK_MAX, Run
-from webapp.rooms.scenarios import log_of
-from webapp.rooms.searching import SEARCH_FAULTS_MAX, SEARCH_RUNS_MAX, search_with_progress
 from webapp.server.jobs import Answer, Emit, Job
 from webapp.store.log_store import Entry, RoomRow
 
@@ -37,7 +31,7 @@ class StreamHistory(Job, frozen=True):
     seq: int | None = None
 
     def run(self, emit: Emit) -> Answer:
-        return _replay(self.row, self.entries, emit, self.seq)
+        return _replay(self.row, self.entries[: self.seq], emit)
 
 
 class StreamPackedHistory(Job, frozen=True):
@@ -48,7 +42,7 @@ class StreamPackedHistory(Job, frozen=True):
     def run(self, emit: Emit) -> Answer:
         row, entries = unpack(self.packed)
         with blaming_lines(entries) as numbered:
-            return _replay(row, numbered, emit, work_max=WORK_MAX)
+            return _replay(row, numbered, emit, WORK_MAX)
 
 
 class StreamEmbed(Job, frozen=True):
@@ -60,7 +54,7 @@ class StreamEmbed(Job, frozen=True):
         options = parse_options(self.request.options)
         row, entries = embed_log(options, self.request.moves)
         with blaming_lines(entries) as numbered:
-            ending = _replay(row, numbered, emit, work_max=WORK_MAX)
+            ending = _replay(row, numbered, emit, WORK_MAX)
         is_built_in = row.scenario == options.scenario and not entries
         return ending | {"options": options, "packed": None if is_built_in else pack(row, entries)}
 
@@ -85,7 +79,7 @@ class InspectNode(Job, frozen=True):
     seq: int | None = None
 
     def run(self, emit: Emit) -> Answer:
-        run = replay.replay(self.row, self.entries, self.seq)
+        run = replay.replay(self.row, self.entries[: self.seq])
         return {"inspection": run.first.simulation.inspect(self.node)}
 
 
@@ -129,36 +123,12 @@ class PredictStaleness(Job, frozen=True):
         found = staleness(
             self.latency, n=self.n, r=self.r, w=self.w, trials=trials, seed=self.seed, at_ms=None, progress=progress
         )
-        emit(
-            {
-                "curve": [(float(at), share, found.margin[at]) for at, share in found.consistent_at.items()],
-                "t_visibility_ms": found.t_visibility_ms,
-                "read_ms": found.read_ms,
-                "write_ms": found.write_ms,
-            }
-        )
+        curve = [(float(at), share, found.margin[at]) for at, share in found.consistent_at.items()]
+        times_ms = {"t_visibility_ms": found.t_visibility_ms, "read_ms": found.read_ms, "write_ms": found.write_ms}
+        emit({"curve": curve, **times_ms})
         if self.row is not None:
             emit({"measured": _measured(replay.stream(self.row, self.entries))})
         return {}
-
-
-class FindCounterexample(Job, frozen=True, forbid_unknown_fields=True):
-    """Search for the run with the fewest faults that violates a guarantee."""
-
-    space: SearchSpace
-    faults_max: Annotated[int, Meta(ge=0, le=SEARCH_FAULTS_MAX)] = SEARCH_FAULTS_MAX
-    runs_max: Annotated[int, Meta(ge=1, le=SEARCH_RUNS_MAX)] = SEARCH_RUNS_MAX
-
-    def run(self, emit: Emit) -> Answer:
-        result = search_with_progress(self.space, emit, self.faults_max, self.runs_max)
-        answer: Answer = {"status": result.status, "runs": result.runs, "depth": result.depth}
-        if found := result.counterexample:
-            answer |= {
-                "faults": found.faults,
-                "verdict": found.verdict,
-                "packed": pack(*log_of(found.scenario, found.seed)),
-            }
-        return answer
 
 
 class BreakPromise(Job, frozen=True):
@@ -174,11 +144,9 @@ class BreakPromise(Job, frozen=True):
         return break_promise(self.promise, self.settings, emit)
 
 
-def _replay(
-    row: RoomRow, entries: Iterable[Entry], emit: Emit, seq: int | None = None, work_max: int | None = None
-) -> Answer:
+def _replay(row: RoomRow, entries: Iterable[Entry], emit: Emit, work_max: int | None = None) -> Answer:
     run = Run(row)
-    for changes, comparison in replay.run_of(row, entries, seq, run=run, work_max=work_max):
+    for changes, comparison in replay.run_of(row, entries, run=run, work_max=work_max):
         emit({"changes": changes, "comparison": comparison})
     return {
         "digest": run.digest(),

@@ -2,7 +2,6 @@
 
 from typing import Annotated, TypeAlias
 
-import msgspec
 from msgspec import Meta, Struct, structs
 
 from engine import Scripted
@@ -10,7 +9,7 @@ from engine.changes import ClientState, NodeState
 from engine.commands import Read, Write
 from engine.outcomes import Refused
 from webapp.i18n.catalog import sentence
-from webapp.rooms.commands import RoomCommand
+from webapp.rooms.commands import COMMAND_DECODER, RoomCommand
 from webapp.rooms.replay import blaming_lines, pack, replay_strictly, unpack
 from webapp.rooms.run import Run
 from webapp.rooms.scenarios import row_of, scenario_of, text_of
@@ -51,7 +50,7 @@ class PreparedLog:
         scenario = scenario_of(self.row.scenario, self.row.engine_version)
         steps: list[tuple[Scripted | Entry, RoomCommand]] = [(one, one.command) for one in scenario.script]
         with blaming_lines(self.entries) as entries:
-            steps += [(entry, msgspec.json.decode(entry.command, type=RoomCommand)) for entry in entries]
+            steps += [(entry, COMMAND_DECODER.decode(entry.command)) for entry in entries]
         steps.sort(key=lambda step: step[0].at_us)
         found = {place: command for place, (_, command) in enumerate(steps) if isinstance(command, Read | Write)}
         self.operations = [Scripted(steps[place][0].at_us, command) for place, command in found.items()]
@@ -63,9 +62,8 @@ class PreparedLog:
         end, self.action = list(found.items())[cluster.before]
         script = tuple(step for step, _ in steps[:end] if isinstance(step, Scripted))
         self.entries = [step for step, _ in steps[:end] if isinstance(step, Entry)]
-        self.row = structs.replace(
-            self.row, scenario=text_of(structs.replace(scenario, script=script)), clock_us=steps[end][0].at_us
-        )
+        text = text_of(structs.replace(scenario, script=script))
+        self.row = structs.replace(self.row, scenario=text, clock_us=steps[end][0].at_us)
 
 
 class ClusterDescription(Struct, frozen=True):

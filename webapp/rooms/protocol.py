@@ -17,7 +17,7 @@ from webapp.rooms.frames import Accepted, Branches, Digest, Frame, Joined, Share
 from webapp.rooms.registry import Rooms
 from webapp.rooms.replay import LINK_MAX, PACKED_MAX
 from webapp.rooms.scenarios import HOME, RoomStart
-from webapp.rooms.sharing import BranchTrees, Sharing
+from webapp.rooms.sharing import Sharing
 from webapp.server.protocol import SocketRequest, register_status
 
 Moment: TypeAlias = Annotated[Us, Meta(ge=0, le=2**53 - 1)]
@@ -183,7 +183,6 @@ class RoomRequests(ABC, Generic[V]):
 
     def __init__(self, rooms: Rooms, link_max: int = LINK_MAX) -> None:
         self.rooms = rooms
-        self._branch_trees = BranchTrees(rooms, lambda to, tree: self.send(to, "branches", tree))
         self._sharing = Sharing(rooms, link_max)
 
     @abstractmethod
@@ -206,44 +205,48 @@ class RoomRequests(ABC, Generic[V]):
         """Create a room that begins in the middle of a scenario, and move the viewer there. Raises Refused."""
         return self.watch(viewer, self.rooms.begin(start, viewer.class_id, viewer.shard), is_new=True)
 
+    def announce(self, room: str) -> Branches:
+        """Send a room's branch tree to everyone who is in one of its rooms."""
+        tree = self._sharing.branches(room)
+        self.send([branch.room for branch in tree.branches], "branches", tree)
+        return tree
+
     def answer(self, viewer: V, request: Struct) -> RoomAnswer:
         """Answer a request that the viewer is allowed to make. Raises Refused."""
+        class_id, near, room = viewer.class_id, viewer.shard, viewer.room
         match request:
             case Open(HOME.scenario.name):
                 return self.begin(viewer, HOME)
             case Open(scenario, seed):
-                room = self.rooms.open(scenario, seed, viewer.class_id, viewer.shard)
+                return self.watch(viewer, self.rooms.open(scenario, seed, class_id, near), is_new=True)
             case Join():
                 return self.watch(viewer, request.room, is_new=False)
             case Copy(original, at_us):
-                room = self._sharing.copy(original, at_us, viewer.actor, viewer.class_id, near=viewer.shard)
+                copy = self._sharing.copy(original, at_us, viewer.actor, class_id, near=near)
+                return self.watch(viewer, copy, is_new=True)
             case Unpack(packed):
-                room = self._sharing.unpack(packed, viewer.actor, viewer.class_id, near=viewer.shard)
+                return self.watch(viewer, self._sharing.unpack(packed, viewer.actor, class_id, near=near), is_new=True)
             case Peek():
                 return Peeked(self.rooms.peek(request.room))
-            case _:
-                return self._answer_inside(viewer, request)
-        return self.watch(viewer, room, is_new=True)
-
-    def _answer_inside(self, viewer: V, request: Struct) -> RoomAnswer:
-        """Answer a request that's only possible inside a room."""
-        if (room := viewer.room) is None:
+        # All other requests are only possible inside a room.
+        if room is None:
             # In a class, the others may have moved on to another room.
-            raise Refused("not_in_a_room" if viewer.class_id is None else "not_your_room")
+            raise Refused("not_in_a_room" if class_id is None else "not_your_room")
         match request:
             case SendCommand(command):
                 return self.rooms.submit(room, viewer.actor, command)
             case Resync():
                 return titled(self.rooms.resync(room, partial(self.subscribe, viewer)), viewer.language)
             case Fork():
-                branch = self._branch_trees.fork(room, viewer.actor, *structs.astuple(request))
+                branch = self._sharing.fork(room, viewer.actor, *structs.astuple(request))
                 joined = self.watch(viewer, branch, is_new=True)
-                self._branch_trees.announce(room)
+                self.announce(room)
                 return joined
             case ListBranches():
-                return self._branch_trees.branches(room)
+                return self._sharing.branches(room)
             case Rename(other, name):
-                return self._branch_trees.rename(room, other, name)
+                self._sharing.rename(room, other, name)
+                return self.announce(room)
             case Share(at_us):
                 return self._sharing.share(room, at_us)
             case GetDigest():

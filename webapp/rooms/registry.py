@@ -11,11 +11,12 @@ import threading
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import dataclass
 from weakref import WeakValueDictionary
 
 import msgspec
 
-from engine import ENGINE_VERSION, SCENARIOS
+from engine import ENGINE_VERSION
 from engine.outcomes import Refused
 from engine.units import Us
 from webapp.rooms.commands import Compare, Pause, RoomCommand
@@ -23,8 +24,8 @@ from webapp.rooms.frames import Accepted, Digest, Frame, Joined
 from webapp.rooms.replay import never_yield, replay
 from webapp.rooms.room import CHANGES_PER_TICK, Quotas, Room, Tenant
 from webapp.rooms.run import Run, comparison_for
-from webapp.rooms.scenarios import RoomStart
-from webapp.rooms.snapshots import CODE_HASH, PROCESS_KEY, LastSnapshot, is_due, restored, snapshot
+from webapp.rooms.scenarios import RoomStart, built_in
+from webapp.rooms.snapshots import CODE_HASH, PROCESS_KEY, LastSnapshot, restored, snapshot
 from webapp.store.log_store import Entry, LogStore, RoomRow, SeqTaken, StoreFailed
 
 # Limit for the rooms in a branch tree. All of it is sent whenever one of its rooms is created or renamed.
@@ -67,6 +68,7 @@ def new_id(near: str = "") -> str:
     return near[:1] + drawn[1:] if near else drawn
 
 
+@dataclass(eq=False, repr=False)
 class Rooms:
     """The rooms of this process.
 
@@ -83,24 +85,17 @@ class Rooms:
         on_lost: Called with the rooms that another process has taken.
     """
 
-    def __init__(
-        self,
-        store: LogStore,
-        publish: Callable[[Frame], None],
-        clock: Callable[[], float],
-        yield_control: Callable[[], None] = never_yield,
-        yield_now: Callable[[], None] = never_yield,
-        snapshot_key: bytes = PROCESS_KEY,
-    ) -> None:
-        self.store = store
-        self.yield_control = yield_control
+    store: LogStore
+    publish: Callable[[Frame], None]
+    clock: Callable[[], float]
+    yield_control: Callable[[], None] = never_yield
+    yield_now: Callable[[], None] = never_yield
+    snapshot_key: bytes = PROCESS_KEY
+
+    def __post_init__(self) -> None:
         self.lock = threading.RLock()
         self.on_lost: Callable[[list[str]], None] = lambda _room_ids: None
         self.quotas = Quotas()
-        self.snapshot_key = snapshot_key
-        self.clock = clock
-        self.yield_now = yield_now
-        self._publish = publish
         self._rooms: dict[str, Room] = {}
         # A lock for each room that is being loaded, as long as someone needs it.
         self._loading: WeakValueDictionary[str, threading.Lock] = WeakValueDictionary()
@@ -113,10 +108,8 @@ class Rooms:
 
         The ID begins like the ID of its class, or like ``near``.
         """
-        if scenario not in SCENARIOS:
-            raise Refused("unknown_scenario", "scenario")
         seed = secrets.randbits(53) if seed is None else seed
-        row = RoomRow(new_id(class_id or near), ENGINE_VERSION, scenario, seed, class_id=class_id)
+        row = RoomRow(new_id(class_id or near), ENGINE_VERSION, built_in(scenario).name, seed, class_id=class_id)
         self.create(row)
         return row.id
 
@@ -264,7 +257,7 @@ class Rooms:
                 if self._rooms.get(room_id) is outdated:
                     room.viewers, room.idle_since_s = outdated.viewers, outdated.idle_since_s
                     self._rooms[room_id] = room
-                    self._publish(room.keyframe())
+                    self.publish(room.keyframe())
         finally:
             loading.release()
 
@@ -289,23 +282,22 @@ class Rooms:
     @contextmanager
     def _between_moments(self, room_id: str) -> Iterator[Room]:
         """Lock a room at a time when it can accept a command: between two moments. Raises Refused."""
-        waited: Room | None = None
+        # More than one if the room is reloaded in the meantime.
+        waited: set[Room] = set()
         try:
             while True:
                 with self._locked(room_id) as room:
-                    if waited is not room:
+                    if room not in waited:
                         # The clock stops until then. Otherwise, the moment might never end.
                         room.waiting += 1
-                        if waited is not None:
-                            waited.waiting -= 1
-                        waited = room
+                        waited.add(room)
                     if room.is_outdated or room.advance(room.now_us) is None:
                         yield room
                         return
                 self.yield_now()
         finally:
-            if waited is not None:
-                waited.waiting -= 1
+            for room in waited:
+                room.waiting -= 1
 
     def forget(self, room_ids: Iterable[str]) -> None:
         """Remove rooms from memory, for example because they are being deleted."""
@@ -324,11 +316,9 @@ class Rooms:
 
     def save_clocks(self) -> None:
         """Save the time of each loaded room. Needs the lock."""
-        for room in self._rooms.values():
+        for room in self.loaded:
             room.sync_clock(self.clock())
-        clocks = {
-            room_id: room.now_us for room_id, room in self._rooms.items() if self._saved_us.get(room_id) != room.now_us
-        }
+        clocks = {room.row.id: room.now_us for room in self.loaded if self._saved_us.get(room.row.id) != room.now_us}
         # It's a cache: the next save is enough, or a replay from the last command.
         with suppress(StoreFailed):
             if clocks:
@@ -365,13 +355,16 @@ class Rooms:
         with self._locked(room_id) as room:
             # In this order, because ``enter`` refuses people who have left, and they must not count as viewers.
             joined = self.resync(room_id, enter)
-            room.join(self.clock())
+            if room.viewers == 0:
+                room.anchor(self.clock())  # The clock didn't run without viewers.
+            room.viewers += 1
             return joined
 
     def leave(self, room_id: str) -> None:
         with self.lock:
             if room := self._loaded(room_id):
-                room.leave(self.clock())
+                room.viewers -= 1
+                room.idle_since_s = self.clock()
 
     def resync(self, room_id: str, enter: Callable[[Frame], None]) -> Joined:
         """Send another keyframe to a viewer who missed a frame. Raises Refused."""
@@ -384,7 +377,7 @@ class Rooms:
     def publish_changes(self, room: Room) -> None:
         """Send what's new to all viewers. Needs the lock."""
         for frame in room.new_frames():
-            self._publish(frame)
+            self.publish(frame)
 
     # Commands
 
@@ -421,18 +414,16 @@ class Rooms:
             raise Refused("moved") from None
 
 
+@dataclass
 class RoomTicker:
     """The clock of all rooms. Call ``tick`` about 30 times a second."""
 
-    def __init__(
-        self, rooms: Rooms, unload_after_s: float = UNLOAD_AFTER_S, is_short_of_memory: Callable[[], bool] = bool
-    ) -> None:
-        self._is_short_of_memory = is_short_of_memory
-        self._ticks = 0
-        self._rooms = rooms
-        self._unload_after_s = unload_after_s
-        self._next_save_s = 0.0
-        self._next_snapshot_s = 0.0
+    _rooms: Rooms
+    unload_after_s: float = UNLOAD_AFTER_S
+    is_short_of_memory: Callable[[], bool] = bool
+    _ticks: int = 0
+    _next_save_s: float = 0.0
+    _next_snapshot_s: float = 0.0
 
     def tick(self) -> None:
         """Advance all watched rooms to the wall-clock time, and unload rooms that no one has watched for a while."""
@@ -453,11 +444,8 @@ class RoomTicker:
         self._make_snapshot(busy)
         wall_s = rooms.clock()
         with rooms.lock:
-            unused = [
-                room.row.id
-                for room in rooms.loaded
-                if room.is_unused and wall_s - room.idle_since_s > self._unload_after_s
-            ]
+            idle = (room for room in rooms.loaded if wall_s - room.idle_since_s > self.unload_after_s)
+            unused = [room.row.id for room in idle if room.is_unused]
             if unused or wall_s >= self._next_save_s:
                 rooms.save_clocks()
             if unused:
@@ -471,7 +459,7 @@ class RoomTicker:
     def _limit_memory(self) -> None:
         """If memory is short, unload the unwatched rooms of large tenants, and stop their others. Needs the lock."""
         rooms = self._rooms
-        if not self._is_short_of_memory():
+        if not self.is_short_of_memory():
             rooms.quotas.over_limit = set()
             return
         tenants = self._large_tenants()
@@ -519,7 +507,7 @@ class RoomTicker:
         """
         with self._rooms.lock:
             own = [room for room in rooms if not room.is_outdated and not room.row.is_recording]
-            due = [room for room in own if is_due(room.run, room.last_snapshot)]
+            due = [room for room in own if room.last_snapshot.is_old(room.run)]
             for room in due:
                 room.idle_until_s = 0.0
             began_s = self._rooms.clock()

@@ -17,7 +17,7 @@ from engine.outcomes import Refused, invalid
 from engine.units import Us
 from webapp.i18n.catalog import explain
 from webapp.i18n.text_validation import each_text, mark_hidden
-from webapp.rooms.commands import RoomCommand
+from webapp.rooms.commands import COMMAND_DECODER
 from webapp.rooms.run import LOG_MAX, WORK_MAX, Comparison, Run, Stopped
 from webapp.rooms.scenarios import TEXT_MAX
 from webapp.store.log_file import LogFileError, read_log, write_log
@@ -36,7 +36,6 @@ def never_yield() -> None:
 def replay(
     room: RoomRow,
     entries: Iterable[Entry],
-    seq: int | None = None,
     until_us: Us | None = None,
     yield_control: Callable[[], None] = never_yield,
     work_max: int | None = None,
@@ -52,7 +51,7 @@ def replay(
         Refused: The log can't be replayed, or it costs more than ``work_max`` (too_long).
     """
     run = run or Run(room)
-    for _ in chain(_steps(run, room, entries, seq, until_us, present_only=True), run.settle()):
+    for _ in chain(_steps(run, room, entries, until_us, present_only=True), run.settle()):
         run.drain()
         _bound(run, work_max)
         yield_control()
@@ -63,7 +62,6 @@ def replay(
 def run_of(
     room: RoomRow,
     entries: Iterable[Entry],
-    seq: int | None = None,
     until_us: Us | None = None,
     run: Run | None = None,
     work_max: int | None = None,
@@ -73,14 +71,14 @@ def run_of(
     The second list is None while there is no comparison cluster. A new one begins with its history from time 0, right
     after a batch with None.
 
-    Entries after ``seq`` or ``until_us`` aren't played. The run ends at ``until_us``, or else at the room's clock or
+    Entries after ``until_us`` aren't played. The run ends at ``until_us``, or else at the room's clock or
     its last entry. To use the run afterward, pass your own. Raises Refused like ``replay``.
     """
     run = run or Run(room)
     compared: Comparison | None = None
     changes: list[Change] = []
     others: list[Change] = []
-    for _ in _steps(run, room, entries, seq, until_us, present_only=False):
+    for _ in _steps(run, room, entries, until_us, present_only=False):
         _bound(run, work_max)
         if run.comparison is not compared:
             yield from _batches(changes, others if compared else None)
@@ -113,22 +111,14 @@ def stream(
 ) -> Iterator[Change]:
     """Yield the changes of a run's first cluster, one by one. The run ends as in ``run_of``."""
     run = run or Run(room)
-    for _ in _steps(run, room, entries, None, until_us, present_only=True):
+    for _ in _steps(run, room, entries, until_us, present_only=True):
         yield from run.drain()[0]
 
 
-def _steps(
-    run: Run,
-    room: RoomRow,
-    entries: Iterable[Entry],
-    seq: int | None,
-    until_us: Us | None,
-    *,
-    present_only: bool,
-) -> Iterator[int]:
+def _steps(run: Run, room: RoomRow, entries: Iterable[Entry], until_us: Us | None, present_only: bool) -> Iterator[int]:
     """Play all log entries, then continue to the end of the run."""
     for entry in entries:
-        if (seq is not None and entry.seq > seq) or (until_us is not None and entry.at_us > until_us):
+        if until_us is not None and entry.at_us > until_us:
             break
         try:
             yield from run.play(entry, present_only=present_only)
@@ -166,9 +156,6 @@ _OF_THE_WHOLE = frozenset({"other_engine", "unknown_scenario", "too_long"})
 # These are about the server.
 _OF_THE_SERVER = frozenset({"busy", "canceled", "took_too_long"})
 
-_any: msgspec.json.Decoder[Any] = msgspec.json.Decoder()
-_command: msgspec.json.Decoder[RoomCommand] = msgspec.json.Decoder(RoomCommand)
-
 
 def pack(room: RoomRow, entries: Iterable[Entry]) -> str | None:
     """Pack a log. Return None if it's too large for ``unpack``."""
@@ -200,9 +187,9 @@ def unpack(packed: str, yield_control: Callable[[], None] = never_yield) -> tupl
     if len(entries) > LOG_MAX:
         raise Refused("too_long", "packed", max=WORK_MAX)
     is_json = room.scenario.lstrip().startswith("{") and len(room.scenario) <= TEXT_MAX
-    scenario = _plain(room.scenario, _any) if is_json else room.scenario
+    scenario = _plain(room.scenario, msgspec.json.Decoder()) if is_json else room.scenario
     for place, entry in enumerate(entries):
-        entries[place] = structs.replace(entry, actor=NOBODY, command=_plain(entry.command, _command))
+        entries[place] = structs.replace(entry, actor=NOBODY, command=_plain(entry.command, COMMAND_DECODER))
         yield_control()
     return structs.replace(room, scenario=scenario), entries
 

@@ -111,16 +111,6 @@ class Room:
         """An estimate of its memory in bytes."""
         return _BYTES + _BYTES_PER_WORK * self.run.work + _BYTES_PER_ENTRY * self.run.seq
 
-    def join(self, wall_s: float) -> None:
-        """Add a viewer. The clock didn't run if there were none before."""
-        if self.viewers == 0:
-            self.anchor(wall_s)
-        self.viewers += 1
-
-    def leave(self, wall_s: float) -> None:
-        self.viewers -= 1
-        self.idle_since_s = wall_s
-
     def submit(self, actor: str, command: RoomCommand, wall_s: float, comparison: Comparison | None = None) -> Accepted:
         """Log a command, then run it. This is only allowed between two moments.
 
@@ -217,13 +207,5 @@ class Room:
         return self._frame(changes, comparison, is_keyframe=False)
 
     def _frame(self, changes: list[Change], comparison: list[Change] | None, *, is_keyframe: bool) -> Frame:
-        return Frame(
-            self.row.id,
-            self._epoch,
-            self._number,
-            is_keyframe,
-            self.now_us,
-            *self._status(),
-            changes=changes,
-            comparison=comparison,
-        )
+        position = self.row.id, self._epoch, self._number
+        return Frame(*position, is_keyframe, self.now_us, *self._status(), changes, comparison)

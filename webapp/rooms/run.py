@@ -8,7 +8,7 @@ from typing import TypeVar
 import msgspec
 from msgspec import Struct, structs
 
-from engine import Scenario, Simulation
+from engine import Scenario, Scripted, Simulation
 from engine.changes import Change, MessageState, NoteState
 from engine.checks.goal_tracker import LiveGoals
 from engine.checks.linearizability.monitor import LiveVerdict
@@ -16,9 +16,9 @@ from engine.checks.stale_reads import LiveStaleReads
 from engine.commands import Command, Configure
 from engine.outcomes import Refused
 from engine.settings import named
-from engine.snapshot import fork, without
+from engine.snapshot import without
 from engine.units import Us
-from webapp.rooms.commands import Compare, Pace, PaceCommand, Pause, RoomCommand, RunClock, Step
+from webapp.rooms.commands import COMMAND_DECODER, Compare, Pace, PaceCommand, Pause, RoomCommand, RunClock, Step
 from webapp.rooms.scenarios import scenario_of, with_settings
 from webapp.server.plugins import SOURCES, where
 from webapp.store.log_store import Entry, RoomRow
@@ -42,8 +42,6 @@ WORK_MAX = 300_000
 
 CATCH_UPS = 3
 
-_decoder: msgspec.json.Decoder[RoomCommand] = msgspec.json.Decoder(RoomCommand)
-
 _log = logging.getLogger(__name__)
 
 
@@ -64,9 +62,8 @@ def _refusing(*expected: type[Exception]) -> Iterator[None]:
         raise
     except (Exception, SystemExit) as error:
         _log.exception("a protocol failed")
-        raise Refused(
-            "protocol_failed", error=" in ".join(filter(None, (type(error).__name__, where(error))))
-        ) from None
+        cause = " in ".join(filter(None, (type(error).__name__, where(error))))
+        raise Refused("protocol_failed", error=cause) from None
 
 
 class GuardedSimulation(Simulation):
@@ -190,18 +187,14 @@ class Comparison(MonitoredCluster):
         if not named(settings):
             raise Refused("nothing_to_change", "settings")
         self._fixed: dict[str, None] = dict.fromkeys(named(settings))
+        script = tuple(Scripted(step.at_us, self._without_fixed(step.command)) for step in first.scenario.script)
+        scenario = structs.replace(with_settings(first.scenario, settings), script=script)
         try:
-            super().__init__(_simulation(self._of(first.scenario, settings), first.seed))
+            super().__init__(_simulation(scenario, first.seed))
         except Refused as refused:
             field = f"settings.{refused.field}" if refused.field else "settings"
             raise Refused(refused.code, field, **refused.facts) from None
         self.seq = 0
-
-    def _of(self, scenario: Scenario, settings: Configure) -> Scenario:
-        script = tuple(
-            structs.replace(scripted, command=self._without_fixed(scripted.command)) for scripted in scenario.script
-        )
-        return structs.replace(with_settings(scenario, settings), script=script)
 
     def _without_fixed(self, command: Command) -> Command:
         return structs.replace(command, **self._fixed) if isinstance(command, Configure) else command
@@ -255,10 +248,6 @@ class Run:
 
     def __getstate__(self) -> dict[str, object]:
         return without(self, "stopped")
-
-    def fork(self) -> "Run":
-        """Return an independent copy that continues from here. That's much cheaper than another replay of the log."""
-        return fork(self)
 
     @property
     def scenario(self) -> Scenario:
@@ -317,15 +306,11 @@ class Run:
             comparison: The comparison cluster that ``comparison_for`` has already created for the command.
             store: Gets the entry before the command runs. If it raises an error, the command doesn't run.
         """
-        at_us = self.now_us
-        if isinstance(command, Step):
-            next_us = self.next_event_us
-            if next_us is None:
-                raise Refused("nothing_scheduled")
-            at_us = next_us
-        elif isinstance(command, PaceCommand | Compare):
-            self._check(command)
-        else:
+        at_us = self.next_event_us if isinstance(command, Step) else self.now_us
+        if at_us is None:
+            raise Refused("nothing_scheduled")
+        self._check(command)
+        if not isinstance(command, PaceCommand | Compare):
             self.first.simulation.check(command)
         if self.seq >= LOG_MAX:
             raise Refused("log_full", max=LOG_MAX)
@@ -343,10 +328,6 @@ class Run:
                 break
         self._execute(at_us, command, comparison)
         return entry
-
-    def pause(self, actor: str) -> list[Entry]:
-        """Pause the clock if it's running, and return the new log entries."""
-        return [self.apply(actor, Pause())] if self.pace.running else []
 
     # Time
 
@@ -386,11 +367,10 @@ class Run:
             Refused: The command can't run.
             msgspec.ValidationError: There is no such command.
         """
-        command = _decoder.decode(entry.command)
+        command = COMMAND_DECODER.decode(entry.command)
         yield from self.advance(entry.at_us, in_step=False)
         comparison = None
-        if isinstance(command, PaceCommand | Compare):
-            self._check(command)
+        self._check(command)
         if isinstance(command, Compare):
             # This may raise an error, so do it before anything changes.
             comparison = Comparison(self.first.simulation, command.settings) if command.settings else None
@@ -418,7 +398,7 @@ class Run:
             yield 0
         yield from self._advance(comparison, self.now_us)
 
-    def _check(self, command: PaceCommand | Compare) -> None:
+    def _check(self, command: RoomCommand) -> None:
         match command:
             case RunClock() if self.pace.running:
                 raise Refused("already_running")
@@ -463,8 +443,6 @@ def comparison_for(run: Run, command: RoomCommand, yield_control: Callable[[], N
 
 def last_comparison(entries: Sequence[Entry]) -> Compare | None:
     """Return the comparison at the end of a log, or None."""
-    for entry in reversed(entries):
-        command = _decoder.decode(entry.command)
-        if isinstance(command, Compare):
-            return command if command.settings is not None else None
-    return None
+    commands = (COMMAND_DECODER.decode(entry.command) for entry in reversed(entries))
+    last = next((command for command in commands if isinstance(command, Compare)), Compare())
+    return None if last.settings is None else last

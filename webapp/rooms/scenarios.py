@@ -39,9 +39,6 @@ class ByValue(Scenario, frozen=True, kw_only=True, omit_defaults=True, forbid_un
     script: Annotated[tuple[Scripted, ...], Meta(max_length=SCRIPT_MAX)] = ()
 
 
-_decoder = msgspec.json.Decoder(ByValue)
-
-
 def scenario_of(text: str, engine_version: int = ENGINE_VERSION) -> Scenario:
     """Return the scenario for a text from ``text_of``, with the defaults of an engine version.
 
@@ -50,23 +47,26 @@ def scenario_of(text: str, engine_version: int = ENGINE_VERSION) -> Scenario:
     older = range(engine_version, ENGINE_VERSION)
     if engine_version > ENGINE_VERSION or not all(version in OLDER_DEFAULTS for version in older):
         raise Refused("other_engine", made=engine_version, here=ENGINE_VERSION)
-    scenario = _read(text)
+    scenario = _decoded(text) if text.lstrip().startswith("{") else built_in(text)
     settings = named(scenario.settings)
     for version in older:
         settings = named(OLDER_DEFAULTS[version]) | settings
     return structs.replace(scenario, settings=Configure(**settings))
 
 
-def _read(text: str) -> Scenario:
-    if not text.lstrip().startswith("{"):
-        if text not in SCENARIOS:
-            raise Refused("unknown_scenario", "scenario")
-        return SCENARIOS[text]
+def built_in(name: str) -> Scenario:
+    """Return a built-in scenario. Raises Refused("unknown_scenario")."""
+    if name not in SCENARIOS:
+        raise Refused("unknown_scenario", "scenario")
+    return SCENARIOS[name]
+
+
+def _decoded(text: str) -> Scenario:
     try:
         data = text.encode()
         if len(data) > TEXT_MAX:
             raise _wrong(f"has more than {TEXT_MAX} bytes")
-        found = _decoder.decode(data)
+        found = msgspec.json.decode(data, type=ByValue)
     except msgspec.ValidationError as error:
         refused = invalid(error)
         raise _wrong(str(refused.facts["reason"]), refused.field) from None
@@ -93,9 +93,8 @@ def with_settings(scenario: Scenario, settings: Configure) -> Scenario:
 
 def row_of(name: str, seed: int, until_us: Us | None = None) -> RoomRow:
     """Return a built-in scenario's run, by default to its end. It needs no log. Raises Refused("unknown_scenario")."""
-    if name not in SCENARIOS:
-        raise Refused("unknown_scenario", "scenario")
-    return RoomRow(name, ENGINE_VERSION, name, seed, SCENARIOS[name].ends_us if until_us is None else until_us)
+    scenario = built_in(name)
+    return RoomRow(name, ENGINE_VERSION, name, seed, scenario.ends_us if until_us is None else until_us)
 
 
 def entries_of(script: Iterable[Scripted], first_seq: int = 1) -> list[Entry]:

@@ -1,12 +1,14 @@
 """The search for a counterexample as a job: with progress, and with a limit in wall-clock time."""
 
 import time
-from collections.abc import Callable
-from typing import Any
+from typing import Annotated
 
-from msgspec import structs
+from msgspec import Meta, structs
 
 from engine.counterexamples import SearchResult, SearchSpace, search
+from webapp.rooms.replay import pack
+from webapp.rooms.scenarios import log_of
+from webapp.server.jobs import Answer, Emit, Job
 
 SEARCH_FAULTS_MAX = 10
 SEARCH_RUNS_MAX = 20_000
@@ -16,25 +18,36 @@ SEARCH_S_MAX = 10.0
 PROGRESS_EVERY_S = 0.25
 
 
-def search_with_progress(
-    space: SearchSpace,
-    emit: Callable[[dict[str, Any]], None],
-    faults_max: int = SEARCH_FAULTS_MAX,
-    runs_max: int = SEARCH_RUNS_MAX,
-    seconds_max: float = SEARCH_S_MAX,
-) -> SearchResult:
-    """Search, and emit ``{runs, depth}`` from time to time. At the limit of runs or seconds, the status is out_of_runs.
+class FindCounterexample(Job, frozen=True, forbid_unknown_fields=True):
+    """Search for the run with the fewest faults that violates a guarantee."""
 
-    Raises:
-        Refused: The search space is invalid, or its runs would be too long.
-    """
-    start_s = reported_s = time.monotonic()
-    results = search(space, faults_max, runs_max)
-    while (result := next(results)).status == "searching":
-        now_s = time.monotonic()
-        if now_s - start_s >= seconds_max:
-            return structs.replace(result, status="out_of_runs")
-        if now_s - reported_s >= PROGRESS_EVERY_S:
-            reported_s = now_s
-            emit({"runs": result.runs, "depth": result.depth})
-    return result
+    space: SearchSpace
+    faults_max: Annotated[int, Meta(ge=0, le=SEARCH_FAULTS_MAX)] = SEARCH_FAULTS_MAX
+    runs_max: Annotated[int, Meta(ge=1, le=SEARCH_RUNS_MAX)] = SEARCH_RUNS_MAX
+
+    def run(self, emit: Emit) -> Answer:
+        result = self.result(emit)
+        answer: Answer = {"status": result.status, "runs": result.runs, "depth": result.depth}
+        if found := result.counterexample:
+            packed = pack(*log_of(found.scenario, found.seed))
+            answer |= {"faults": found.faults, "verdict": found.verdict, "packed": packed}
+        return answer
+
+    def result(self, emit: Emit) -> SearchResult:
+        """Search, and emit ``{runs, depth}`` from time to time.
+
+        At the limit of runs or seconds, the status is out_of_runs.
+
+        Raises:
+            Refused: The search space is invalid, or its runs would be too long.
+        """
+        start_s = reported_s = time.monotonic()
+        results = search(self.space, self.faults_max, self.runs_max)
+        while (result := next(results)).status == "searching":
+            now_s = time.monotonic()
+            if now_s - start_s >= SEARCH_S_MAX:
+                return structs.replace(result, status="out_of_runs")
+            if now_s - reported_s >= PROGRESS_EVERY_S:
+                reported_s = now_s
+                emit({"runs": result.runs, "depth": result.depth})
+        return result

@@ -1,31 +1,42 @@
 """Rooms that continue from other rooms: branches, copies, and runs that are shared in a link or as a recording."""
 
-from collections.abc import Callable
-
 from msgspec import Struct, structs
 
 from engine.outcomes import Refused
+from engine.snapshot import fork
 from engine.units import Us
 from webapp.rooms.commands import Pause, RoomCommand, RunClock
 from webapp.rooms.frames import Branch, Branches, Shared
 from webapp.rooms.registry import Rooms, new_id
 from webapp.rooms.replay import LINK_MAX, pack, replay, replay_strictly, unpack
 from webapp.rooms.run import WORK_MAX, Run, comparison_for, last_comparison
-from webapp.rooms.snapshots import LastSnapshot, is_due, snapshot
+from webapp.rooms.snapshots import LastSnapshot, snapshot
 from webapp.store.log_store import NOBODY, Entry, RoomRow
-
-Notify = Callable[[list[str], Branches], None]
 
 # A lower limit than for unpacking, because that counts the cost a little differently.
 PACKED_WORK_MAX = WORK_MAX * 9 // 10
 
 
-class BranchTrees:
-    """The branch trees of all rooms. ``notify`` gets the rooms and branches of a tree whenever they change."""
+def detached(row: RoomRow) -> RoomRow:
+    """Return a row for the same cluster outside of its branch tree."""
+    return RoomRow(row.id, row.engine_version, row.scenario, row.seed, row.clock_us, class_id=row.class_id)
 
-    def __init__(self, rooms: Rooms, notify: Notify) -> None:
+
+class Checkpoint(Struct, frozen=True):
+    """A moment of a room that many rooms start from. ``state`` is a snapshot of it, if that's worth the effort."""
+
+    row: RoomRow
+    entries: list[Entry]
+    run: Run
+    state: bytes | None
+
+
+class Sharing:
+    """Branches, copies, and recordings of rooms. A packed run with more than ``link_max`` characters is recorded."""
+
+    def __init__(self, rooms: Rooms, link_max: int = LINK_MAX) -> None:
         self._rooms = rooms
-        self._notify = notify
+        self._link_max = link_max
 
     def fork(
         self,
@@ -70,46 +81,15 @@ class BranchTrees:
         return run.apply(actor, command, comparison_for(run, command, self._rooms.yield_control))
 
     def branches(self, room_id: str) -> Branches:
-        return Branches(
-            [
-                Branch(row.id, row.parent, row.name, row.forked_us, row.clock_us, entries)
-                for row, entries in self._rooms.branch_tree(room_id)
-            ]
-        )
+        tree = self._rooms.branch_tree(room_id)
+        return Branches([Branch(row.id, row.parent, row.name, row.forked_us, row.clock_us, size) for row, size in tree])
 
-    def rename(self, room_id: str, renamed: str, name: str) -> Branches:
+    def rename(self, room_id: str, renamed: str, name: str) -> None:
         """Rename a room in the branch tree of ``room_id``. Raises Refused."""
         if self._rooms.row(renamed).tree_id != self._rooms.row(room_id).tree_id:
             raise Refused("other_branch_tree", "room")
         with self._rooms.lock:
             self._rooms.store.rename(renamed, name)
-        return self.announce(room_id)
-
-    def announce(self, room_id: str) -> Branches:
-        """Send the branch tree to everyone who is in one of its rooms."""
-        branches = self.branches(room_id)
-        self._notify([branch.room for branch in branches.branches], branches)
-        return branches
-
-
-def detached(row: RoomRow) -> RoomRow:
-    """Return a row for the same cluster outside of its branch tree."""
-    return RoomRow(row.id, row.engine_version, row.scenario, row.seed, row.clock_us, class_id=row.class_id)
-
-
-class Checkpoint(Struct, frozen=True):
-    """A moment of a room that many rooms start from. ``state`` is a snapshot of it, if that's worth the effort."""
-
-    row: RoomRow
-    entries: list[Entry]
-    run: Run
-    state: bytes | None
-
-
-class Sharing:
-    def __init__(self, rooms: Rooms, link_max: int = LINK_MAX) -> None:
-        self._link_max = link_max
-        self._rooms = rooms
 
     def share(self, room_id: str, at_us: Us | None) -> Shared:
         """Share a room's run up to a time, as a packed log or as a recording. Raises Refused."""
@@ -140,15 +120,13 @@ class Sharing:
         """Return the state of a room at a time and log entry, as a start for a class's rooms. Raises Refused."""
         row, entries, run = self._replay(room_id, at_us, seq)
         row = structs.replace(row, class_id=class_id)
-        state = snapshot(run, self._rooms.snapshot_key) if is_due(run, LastSnapshot()) else None
+        state = snapshot(run, self._rooms.snapshot_key) if LastSnapshot().is_old(run) else None
         return Checkpoint(row, entries[: run.seq], run, state)
 
     def open_checkpoint(self, checkpoint: Checkpoint) -> str:
         """Create a room that continues from there, with the same pace, and return its ID. Raises Refused."""
-        run = checkpoint.run.fork()
-        row = _new_row(checkpoint.row, run)
-        self._rooms.create(row, checkpoint.entries, run, checkpoint.state)
-        return row.id
+        # A fork is much cheaper than another replay of the log.
+        return self._create(checkpoint.row, checkpoint.entries, fork(checkpoint.run), state=checkpoint.state)
 
     def copy_into_class(self, room_id: str, class_id: str) -> str:
         """Copy a sandbox into a class, with the same pace, and return the copy's ID. Raises Refused."""
@@ -162,9 +140,7 @@ class Sharing:
         with self._rooms.quotas.turn():
             return self.import_log(*unpack(packed, self._rooms.yield_control), actor, class_id, near=near)
 
-    def import_log(
-        self, row: RoomRow, entries: list[Entry], actor: str, class_id: str | None, *, near: str = ""
-    ) -> str:
+    def import_log(self, row: RoomRow, entries: list[Entry], actor: str, class_id: str | None, near: str = "") -> str:
         """Create a paused room from a log of unknown origin, and return its ID. Raises Refused."""
         row = structs.replace(row, class_id=class_id)
         with self._rooms.quotas.turn():
@@ -179,11 +155,12 @@ class Sharing:
             return row, entries, replay(row, entries, yield_control=self._rooms.yield_control)
 
     def _create_paused(self, row: RoomRow, entries: list[Entry], run: Run, actor: str, near: str) -> str:
-        entries = [*entries[: run.seq], *run.pause(actor)]
-        row = _new_row(row, run, near)
-        self._rooms.create(row, entries, run)
+        entries = entries[: run.seq]
+        if run.pace.running:
+            entries.append(run.apply(actor, Pause()))
+        return self._create(row, entries, run, near)
+
+    def _create(self, row: RoomRow, entries: list[Entry], run: Run, near: str = "", state: bytes | None = None) -> str:
+        row = structs.replace(row, id=new_id(row.class_id or near), clock_us=run.now_us)
+        self._rooms.create(row, entries, run, state)
         return row.id
-
-
-def _new_row(row: RoomRow, run: Run, near: str = "") -> RoomRow:
-    return structs.replace(row, id=new_id(row.class_id or near), clock_us=run.now_us)

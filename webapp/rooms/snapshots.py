@@ -61,12 +61,10 @@ class LastSnapshot(Struct, frozen=True):
     changes: int = 0
     size: float = 0
 
-
-def is_due(run: Run, last: LastSnapshot) -> bool:
-    """Return True if it's time for another snapshot."""
-    # The number of changes decreases when a comparison cluster is removed.
-    since = abs(run.changes - last.changes)
-    return since >= max(CHANGES_PER_SNAPSHOT, last.size / BYTES_PER_CHANGE)
+    def is_old(self, run: Run) -> bool:
+        """Return True if it's time for another snapshot."""
+        # The number of changes decreases when a comparison cluster is removed.
+        return abs(run.changes - self.changes) >= max(CHANGES_PER_SNAPSHOT, self.size / BYTES_PER_CHANGE)
 
 
 def snapshot(run: Run, key: bytes) -> bytes | None:

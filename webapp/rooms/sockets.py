@@ -19,18 +19,8 @@ from msgspec import Struct
 from socketio.packet import EVENT
 
 from engine.outcomes import Refused
+from webapp.rooms import protocol
 from webapp.rooms.frames import Frame, Joined
-from webapp.rooms.protocol import (
-    CREATING,
-    ROOM_REQUESTS,
-    Join,
-    Requester,
-    RequestSeen,
-    RoomAnswer,
-    RoomRequests,
-    Seen,
-    SendCommand,
-)
 from webapp.rooms.registry import Rooms
 from webapp.server.codec import PlainPacket
 from webapp.server.monitoring import Metrics
@@ -47,7 +37,7 @@ POLL_FRAMES = 150
 POLL_BYTES = 1_000_000
 
 
-class Viewer(Connection, Requester):
+class Viewer(Connection, protocol.Requester):
     """A connection, and which frames of its room it has read.
 
     Attributes:
@@ -84,10 +74,6 @@ class _Feed:
         self.viewers: dict[str, Viewer] = {}
         self.totals: deque[int] = deque([0], maxlen=BACKLOG_FRAMES + 1)
         self.last = 0
-
-    def record(self, number: int, size: int) -> None:
-        self.last = number
-        self.totals.append(self.totals[-1] + size)
 
     def oldest_within(self, frames: int, size: int) -> int:
         """Return the number of the oldest frame that is at most this many frames and bytes behind the latest.
@@ -128,7 +114,7 @@ class Broadcaster:
             self._last_keyframe = frame, EncodedEvent("frame", frame)
         message = self._last_keyframe[1]
         # The reply to the viewer's request goes through the queue, and the keyframe must not overtake it.
-        message.post(viewer)
+        viewer.post(message.packet)
         self._count(message, 1)
 
     def leave(self, viewer: Viewer) -> None:
@@ -149,7 +135,8 @@ class Broadcaster:
         if feed is None:
             return
         message = EncodedEvent("frame", frame)
-        feed.record(frame.number, message.size)
+        feed.last = frame.number
+        feed.totals.append(feed.totals[-1] + message.size)
         least, due = feed.oldest_within(BACKLOG_FRAMES, BACKLOG_BYTES), feed.oldest_within(POLL_FRAMES, POLL_BYTES)
         sent = directly = 0
         for viewer in list(feed.viewers.values()):
@@ -171,12 +158,6 @@ class Broadcaster:
     def _count(self, message: "EncodedEvent", viewers: int) -> None:
         self._frames.inc(viewers)
         self._bytes.inc(message.size * viewers)
-
-    def send(self, rooms: Iterable[str], event: str, value: Struct) -> None:
-        """Send an event to the viewers of these rooms."""
-        message = EncodedEvent(event, value)
-        for viewer in self.viewers(rooms):
-            message.send(viewer)
 
     @property
     def behind(self) -> int:
@@ -203,8 +184,8 @@ class EncodedEvent:
     def __init__(self, event: str, value: Any) -> None:
         text = PlainPacket(EVENT, data=[event, value]).encode()
         assert isinstance(text, str)
-        self._packet = Packet(MESSAGE, text)
-        self._framed = framed(self._packet.encode())
+        self.packet = Packet(MESSAGE, text)
+        self._framed = framed(self.packet.encode())
         self.size = len(self._framed)
 
     def send(self, viewer: Viewer) -> bool:
@@ -215,12 +196,8 @@ class EncodedEvent:
         if direct is not None and socket.upgraded and not socket.closed and socket.queue.empty() and direct.is_free:
             direct.write(self._framed)
             return True
-        self.post(viewer)
+        viewer.post(self.packet)
         return False
-
-    def post(self, viewer: Viewer) -> None:
-        """Add the event to the viewer's queue, behind everything sent earlier."""
-        viewer.post(self._packet)
 
 
 def framed(text: str) -> bytes:
@@ -236,10 +213,10 @@ def framed(text: str) -> bytes:
     return head + payload
 
 
-_REQUEST_SEEN = EncodedEvent("request_seen", RequestSeen())
+_REQUEST_SEEN = EncodedEvent("request_seen", protocol.RequestSeen())
 
 
-class RoomSockets(RoomRequests[Viewer]):
+class RoomSockets(protocol.RoomRequests[Viewer]):
     """The viewers of this process's rooms.
 
     Attributes:
@@ -257,24 +234,26 @@ class RoomSockets(RoomRequests[Viewer]):
         self._accepted = site.metrics.counter("requests_accepted", "Accepted Socket.IO requests.")
         site.metrics.gauge("viewers", "Connections that watch a room.", self._count_viewers)
         site.sockets.connection_class = Viewer
-        for request in ROOM_REQUESTS.values():
-            site.sockets.on(request, self._on_seen if request is Seen else self.answer)
+        for request in protocol.ROOM_REQUESTS.values():
+            site.sockets.on(request, self._on_seen if request is protocol.Seen else self.answer)
         site.sockets.replies.add("seen")
         site.sockets.on_disconnect.append(self.leave)
         rooms.on_lost = self._on_lost
 
-    def answer(self, viewer: Viewer, request: Struct) -> RoomAnswer:
-        if isinstance(request, CREATING):
+    def answer(self, viewer: Viewer, request: Struct) -> protocol.RoomAnswer:
+        if isinstance(request, protocol.CREATING):
             self._site.limits.count_created(viewer.address)
-        if isinstance(request, Join):
+        if isinstance(request, protocol.Join):
             viewer.check_shard(request.room)
         answer = super().answer(viewer, request)
-        if isinstance(request, SendCommand):
+        if isinstance(request, protocol.SendCommand):
             self._accepted.inc()
         return answer
 
     def send(self, rooms: list[str], event: str, value: Struct) -> None:
-        self.feeds.send(rooms, event, value)
+        message = EncodedEvent(event, value)
+        for viewer in self.feeds.viewers(rooms):
+            message.send(viewer)
 
     def watch(self, viewer: Viewer, room: str, *, is_new: bool) -> Joined:
         self.on_move(viewer, room, is_new)
@@ -294,7 +273,7 @@ class RoomSockets(RoomRequests[Viewer]):
                 self.rooms.leave(viewer.room)
                 self.feeds.leave(viewer)
 
-    def _on_seen(self, viewer: Viewer, seen: Seen) -> Done:
+    def _on_seen(self, viewer: Viewer, seen: protocol.Seen) -> Done:
         if self.feeds.seen(viewer, seen.epoch, seen.number) and viewer.room is not None:
             self.rooms.resync(viewer.room, partial(self.subscribe, viewer))
         return Done()

@@ -25,6 +25,7 @@ from webapp.rooms.embed import EmbedOptions, parse_options
 from webapp.rooms.endpoints import LogAccess, endpoints
 from webapp.rooms.protocol import ROOM_REQUESTS
 from webapp.rooms.registry import Rooms, RoomTicker
+from webapp.rooms.scenarios import built_in
 from webapp.rooms.sockets import Broadcaster, RoomSockets
 from webapp.server.feature import Feature
 from webapp.server.resources import resident_bytes
@@ -120,8 +121,7 @@ def room(room_id: str) -> str | AnyResponse:
 @feature.get("/scenario/<name>")
 def scenario(name: str) -> str:
     """Show a new room with this scenario."""
-    check_scenario(name)
-    return _sandbox(scenario=name, seed=arguments(NewRoom).seed)
+    return _sandbox(scenario=built_in(name).name, seed=arguments(NewRoom).seed)
 
 
 @feature.get("/run")
@@ -134,11 +134,6 @@ def recording(run_id: str) -> str:
     """Show a recording. No one can change it, but anyone can copy it."""
     site()[Rooms].row(run_id)
     return _sandbox(run=run_id)
-
-
-def check_scenario(name: str) -> None:
-    if name not in SCENARIOS:
-        raise Refused("unknown_scenario", "scenario")
 
 
 def _sandbox(**boot: Any) -> str:
@@ -160,12 +155,10 @@ def sandbox_boot(**boot: Any) -> dict[str, Any]:
 
 def _scenario_summary(scenario: Scenario) -> dict[str, Any]:
     """Return a scenario in the language of the page."""
-    words = {field: getattr(scenario, field) for field in ("title", "claim", "text")}
-    texts = {
-        field: text and current_language().text(f"scenario.{scenario.name}.{field}", text)
-        for field, text in words.items()
-    }
-    return {"name": scenario.name, "ends_us": scenario.ends_us} | texts
+    summary = {"name": scenario.name, "ends_us": scenario.ends_us}
+    for field, text in (("title", scenario.title), ("claim", scenario.claim), ("text", scenario.text)):
+        summary[field] = text and current_language().text(f"scenario.{scenario.name}.{field}", text)
+    return summary
 
 
 def settings() -> list[dict[str, Any]]:
@@ -204,7 +197,7 @@ def embedded_room(room_id: str) -> str:
 
 @feature.get("/embed/scenario/<name>")
 def embedded_scenario(name: str) -> str:
-    check_scenario(name)
+    built_in(name)
     return _player(_options(), scenario=name)
 
 

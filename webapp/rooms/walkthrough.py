@@ -139,9 +139,7 @@ def _outcome(operation: OperationState, fan_out: OperationState | CoordinationSt
         return Sentence(f"walkthrough.{operation.outcome}", facts | {"code": operation.code})
     if writes(operation.type):
         code = "acknowledged"
-        nodes = [
-            answer.node for answer in fan_out.answers if answer.reply_kind == "ack" and answer.round == fan_out.round
-        ]
+        nodes = [one.node for one in fan_out.answers if one.reply_kind == "ack" and one.round == fan_out.round]
     elif fan_out.round > 1:
         code, nodes = "repaired", [answer.node for answer in fan_out.answers if answer.reply_kind == "ack"]
     else:

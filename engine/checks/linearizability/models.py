@@ -33,12 +33,12 @@ class Budget:
         self.steps = steps
         self.bytes_max = bytes_max
         # What the current sweep keeps until it ends.
-        self.bytes_kept = 0
+        self.bytes_retained = 0
 
     def spend(self, steps: int, bytes_used: int = 0) -> None:
-        """Count steps, while ``bytes_used`` are needed in addition to ``bytes_kept``. Raises OverBudget."""
+        """Count steps, while ``bytes_used`` are needed in addition to ``bytes_retained``. Raises OverBudget."""
         self.steps -= steps
-        if self.steps < 0 or self.bytes_kept + bytes_used > self.bytes_max:
+        if self.steps < 0 or self.bytes_retained + bytes_used > self.bytes_max:
             raise OverBudget
 
 
@@ -98,7 +98,7 @@ class _Texts(_Values):
 
         def append(state: Any) -> State:
             if state not in known:
-                self._budget.bytes_kept += _APPEND_BYTES
+                self._budget.bytes_retained += _APPEND_BYTES
                 before = self.state(self._digits[state]) if state in self._digits else state
                 known[state] = self._extended(before, text, False)
             return known[state]

@@ -98,22 +98,19 @@ class Monitor:
         return self._registers[operation.key]
 
 
-class LiveVerdict:
+class LiveVerdict(Monitor):
     """A live check for linearizability. It needs all changes of a run from the start, in order."""
 
-    def __init__(self) -> None:
-        self._monitor = Monitor()
-        self._reported: Verdict | None = None
-        self._present: Change | None = None
+    _reported: Verdict | None = None
+    _present: Change | None = None
 
     def watch(self, changes: list[Change]) -> list[Change]:
         """Return the changes, each followed by its new verdict, if any. The first call begins with the verdict ok."""
         watched = [] if self._present else [self._report(changes[0].at_us if changes else 0, LINEARIZABLE)]
-        observe = self._monitor.observe_change
         for change in changes:
             watched.append(change)
             if change.kind == "operation":
-                verdict = observe(change)
+                verdict = self.observe_change(change)
                 if verdict is not self._reported and verdict != self._reported:
                     watched.append(self._report(change.at_us, verdict))
         return watched

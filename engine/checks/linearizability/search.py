@@ -14,6 +14,7 @@ that used fewer is enough.
 
 from collections import deque
 from collections.abc import Sequence
+from dataclasses import dataclass
 from operator import attrgetter, itemgetter
 from typing import Any, TypeAlias
 
@@ -78,31 +79,26 @@ def _relevant(history: Sequence[Operation]) -> tuple[list[Operation], WriteId | 
     return [op for op in informative if op.siblings == 1 and op.id != INITIAL], start
 
 
+@dataclass
 class _Sweep:
     """One pass through the operations of a key. All methods may raise OverBudget.
 
     The writes in ``optional`` may not have happened. Only with ``records`` is there an order, which costs memory.
     """
 
-    def __init__(
-        self,
-        operations: Sequence[Operation],
-        start: WriteId | None,
-        budget: Budget,
-        optional: frozenset[str] = frozenset(),
-        *,
-        records: bool = False,
-    ) -> None:
-        budget.bytes_kept = 0
-        self._operations = operations
-        self._budget = budget
-        self._optional = optional
-        self._records = records
-        self._steps, self._start = model(operations, start, budget)
-        self._deadlines_us = [TIME_MAX + 1 if op.end_us is None else op.end_us for op in operations]
+    operations: Sequence[Operation]
+    start: WriteId | None
+    budget: Budget
+    optional: frozenset[str] = frozenset()
+    records: bool = False
+
+    def __post_init__(self) -> None:
+        self.budget.bytes_retained = 0
+        self._steps, self._start = model(self.operations, self.start, self.budget)
+        self._deadlines_us = [TIME_MAX + 1 if op.end_us is None else op.end_us for op in self.operations]
         # Equal operations have the same number.
         numbers: dict[object, int] = {}
-        self._effects = [numbers.setdefault((op.kind, op.value, op.expected), len(numbers)) for op in operations]
+        self._effects = [numbers.setdefault((op.kind, op.value, op.expected), len(numbers)) for op in self.operations]
         self._configurations: _Configurations = {(self._start, 0): {0: None}}
         # Pending operations by their place, and all of their bits.
         self._passive: dict[int, tuple[int, Step]] = {}
@@ -111,7 +107,7 @@ class _Sweep:
 
     def offending(self) -> Operation | None:
         """Return the first operation whose response no order explains, or None."""
-        operations = self._operations
+        operations = self.operations
         events = [(operation.start_us, False, place) for place, operation in enumerate(operations)]
         events += [(op.end_us, True, place) for place, op in enumerate(operations) if op.end_us is not None]
         events.sort()
@@ -131,27 +127,27 @@ class _Sweep:
         while trail:
             place, at_us, trail = trail
             writes.append((at_us, place))
-        reads = [(op.start_us, place) for place, op in enumerate(self._operations) if not op.writes]
+        reads = [(op.start_us, place) for place, op in enumerate(self.operations) if not op.writes]
         # Replay the writes. As in the search, each read takes effect as soon as the state is right.
         state, steps = self._start, self._steps
         order: list[int] = []
         waiting: list[int] = []
         for _, place in sorted([*reads, *reversed(writes)], key=itemgetter(0)):
-            if not self._operations[place].writes:
+            if not self.operations[place].writes:
                 (waiting if steps[place](state) is None else order).append(place)
                 continue
-            self._budget.spend(len(waiting))
+            self.budget.spend(len(waiting))
             state = steps[place](state)
             order += [place, *(read for read in waiting if steps[read](state) is not None)]
             waiting = [read for read in waiting if steps[read](state) is None]
-        return [self._operations[place] for place in order]
+        return [self.operations[place] for place in order]
 
     def _invoke(self, place: int) -> None:
-        operation, step = self._operations[place], self._steps[place]
+        operation, step = self.operations[place], self._steps[place]
         bit = ~self._used & (self._used + 1)
         self._used |= bit
-        self._budget.bytes_kept += bit.bit_length() // 7
-        self._budget.spend(len(self._configurations) * self._weight())
+        self.budget.bytes_retained += bit.bit_length() // 7
+        self.budget.spend(len(self._configurations) * self._weight())
         if not operation.writes:
             self._passive[place] = bit, step
             self._configurations = {
@@ -167,13 +163,13 @@ class _Sweep:
         The exception is one that may never happen: it can't stand in for one that must.
         """
         count = len(self._writes)
-        self._budget.spend(_STEPS_TO_STORE * count * self._weight(), count * self._used.bit_length() // 4)
+        self.budget.spend(_STEPS_TO_STORE * count * self._weight(), count * self._used.bit_length() // 4)
         writes: list[_Write] = []
         # For each effect, the bits of the writes so far that must happen, and of all of them.
         earlier: dict[int, tuple[int, int]] = {}
         for place in sorted(self._writes, key=self._deadlines_us.__getitem__):
-            operation, bit, effect = self._operations[place], self._writes[place], self._effects[place]
-            is_free = operation.end_us is None or operation.id in self._optional
+            operation, bit, effect = self.operations[place], self._writes[place], self._effects[place]
+            is_free = operation.end_us is None or operation.id in self.optional
             certain, every = earlier.get(effect, (0, 0))
             writes.append((bit, every if is_free else certain, self._steps[place], is_free, place))
             earlier[effect] = certain if is_free else certain | bit, every | bit
@@ -185,10 +181,10 @@ class _Sweep:
 
     def _respond(self, place: int, at_us: Us) -> None:
         """Keep the configurations in which an operation took effect, if necessary after other pending writes."""
-        budget, records = self._budget, self._records
+        budget, records = self.budget, self.records
         passive = self._passive.values()
         bit = self._writes.get(place) or self._passive[place][0]
-        is_optional = self._operations[place].id in self._optional
+        is_optional = self.operations[place].id in self.optional
         weight, size = self._weight(), _CONFIGURATION_BYTES + self._used.bit_length() // 2
         explained: _Configurations = {}
         seen: _Configurations = {}
@@ -213,7 +209,7 @@ class _Sweep:
                     del choices[more]
                 choices[may] = trail
             stored += 1
-            budget.bytes_kept += _TRAIL_BYTES * records
+            budget.bytes_retained += _TRAIL_BYTES * records
             budget.spend(_STEPS_TO_STORE * weight, stored * size)
             return True
 
@@ -250,7 +246,7 @@ class _Sweep:
         if not self._passive.pop(place, None):
             del self._writes[place]
         self._used &= ~bit
-        budget.bytes_kept -= bit.bit_length() // 7
+        budget.bytes_retained -= bit.bit_length() // 7
 
 
 def _witness(

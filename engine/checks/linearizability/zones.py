@@ -260,24 +260,20 @@ class Register:
         before = zone.last, zone.last_us
         zone.last, zone.last_us = read, read.start_us
         self._empty_reads.rewind(zone)
-        if zone.last_us > zone.first_us:
-            against = self._against_forward(zone, was_forward)
-        else:
-            against = self._around_backward(zone)
+        is_forward = zone.last_us > zone.first_us
+        against = self._against_forward(zone, was_forward) if is_forward else self._around_backward(zone)
         if against is not None:
             self.verdict = explain(read, zone, against)
             if self.verdict.kind == "lost_write":
                 self._lost = read, zone, against
             zone.last, zone.last_us = before
-        elif zone.last_us <= zone.first_us:
+        elif not is_forward:
             self._add_backward(zone)
 
     def _around_backward(self, zone: Zone) -> Zone | None:
         """Return the forward zone that contains a backward zone, or None."""
         place = bisect_left(self._forward_firsts, zone.last_us) - 1
-        if place >= 0 and self._forward[place].last_us > zone.first_us:
-            return self._forward[place]
-        return None
+        return self._forward[place] if place >= 0 and self._forward[place].last_us > zone.first_us else None
 
     def _against_forward(self, zone: Zone, was_forward: bool) -> Zone | None:
         """Return the newest zone that a forward zone overlaps or contains. If there is none, add the forward zone."""

@@ -6,7 +6,7 @@ import pytest
 from engine import SCENARIOS, Simulation
 from engine.changes import Change, OperationState, RecordState
 from engine.checks import from_changes
-from engine.checks.patterns import Derived
+from engine.checks.goal_tracker import Derived
 from engine.checks.staleness import read_staleness
 from engine.commands import Command, Configure, Crash, Read, Restart, Wipe, Workload, Write
 from engine.scenario import Scenario

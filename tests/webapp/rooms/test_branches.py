@@ -21,7 +21,7 @@ def test_a_branch_has_the_same_run_up_to_its_start(site: Site) -> None:
     row, log = site.rooms.log(room)
     live = site.rooms.digest(room)
     for at_us in (0, log[40].at_us, row.clock_us // 2, row.clock_us, row.clock_us * 2):
-        branch = site.branch_trees.fork(room, "t", at_us)
+        branch = site.sharing.fork(room, "t", at_us)
         came = site.rooms.digest(branch)
         assert came.digest == replay(row, log, until_us=min(at_us, row.clock_us)).digest()
         assert came.at_us == min(at_us, row.clock_us)
@@ -36,7 +36,7 @@ def test_a_branch_and_the_original_are_independent(site: Site) -> None:
     room = busy_room(site)
     at_us = site.rooms.log(room)[1][60].at_us
     before = site.rooms.digest(room)
-    branch = site.branch_trees.fork(room, "t", at_us, Write("A", "y", "other"), running=True)
+    branch = site.sharing.fork(room, "t", at_us, Write("A", "y", "other"), running=True)
     site.rooms.join(branch, lambda frame: None)
     site.rooms.submit(branch, "t", SetSpeed(1.0))
     site.rooms.leave(room)
@@ -50,10 +50,10 @@ def test_a_branch_and_the_original_are_independent(site: Site) -> None:
 
 def test_a_branch_of_a_branch_is_in_the_same_tree(site: Site) -> None:
     room = busy_room(site)
-    first = site.branch_trees.fork(room, "t", 1_000, name="one")
-    second = site.branch_trees.fork(first, "t", 500, name="two")
+    first = site.sharing.fork(room, "t", 1_000, name="one")
+    second = site.sharing.fork(first, "t", 500, name="two")
     other = site.rooms.open("five-masters", 1)
-    branches = site.branch_trees.branches(first).branches
+    branches = site.sharing.branches(first).branches
     assert [(one.room, one.parent, one.name, one.forked_us) for one in branches] == [
         (room, None, None, None),
         (first, room, "one", 1_000),
@@ -61,7 +61,7 @@ def test_a_branch_of_a_branch_is_in_the_same_tree(site: Site) -> None:
     ]
     assert [one.entries for one in branches] == [len(site.store.entries(one.room)) for one in branches]
     assert branches[0].clock_us == site.keyframe(room).now_us
-    assert [one.room for one in site.branch_trees.branches(other).branches] == [other]
+    assert [one.room for one in site.sharing.branches(other).branches] == [other]
 
 
 def test_a_branch_from_before_a_comparison_keeps_the_comparison(site: Site) -> None:
@@ -69,12 +69,12 @@ def test_a_branch_from_before_a_comparison_keeps_the_comparison(site: Site) -> N
     site.rooms.join(room, lambda frame: None)
     site.pass_time(1)
     site.rooms.submit(room, "t", Compare(Configure(w=1)))
-    branch = site.branch_trees.fork(room, "t", 10, Write("A", "x", "apple"))
+    branch = site.sharing.fork(room, "t", 10, Write("A", "x", "apple"))
     first = site.rooms.log(branch)[1][0]
     assert first.command == '{"type":"compare","settings":{"type":"configure","w":1}}'
     assert site.keyframe(branch).comparison is not None
     site.rooms.submit(room, "t", Compare(None))
-    assert site.keyframe(site.branch_trees.fork(room, "t", 10)).comparison is None
+    assert site.keyframe(site.sharing.fork(room, "t", 10)).comparison is None
 
 
 @pytest.mark.parametrize("was_running", [True, False])
@@ -83,7 +83,7 @@ def test_the_clock_of_a_branch_can_start_running_or_paused(site: Site, was_runni
     room = site.rooms.open("five-masters", 1)
     if not was_running:
         site.rooms.submit(room, "t", Pause())
-    branch = site.branch_trees.fork(room, "t", 0, Write("A", "x", "one"), running)
+    branch = site.sharing.fork(room, "t", 0, Write("A", "x", "one"), running)
     assert site.keyframe(branch).pace.running is (was_running if running is None else running)
     log = site.store.entries(branch)
     assert len(log) == 1 + (not was_running) + (running not in (None, was_running))
@@ -92,7 +92,7 @@ def test_the_clock_of_a_branch_can_start_running_or_paused(site: Site, was_runni
 def test_a_branch_can_start_with_a_step(site: Site) -> None:
     room = site.rooms.open("five-masters", 1)
     site.rooms.submit(room, "t", Write("A", "x", "one"))
-    branch = site.branch_trees.fork(room, "t", 0, Step())
+    branch = site.sharing.fork(room, "t", 0, Step())
     row, log = site.rooms.log(branch)
     assert row.clock_us == log[-1].at_us > 0
     assert row.forked_us == 0
@@ -101,11 +101,11 @@ def test_a_branch_can_start_with_a_step(site: Site) -> None:
 def test_a_comparison_is_copied_and_a_branch_can_start_one(site: Site) -> None:
     room = site.rooms.open("five-masters", 1)
     site.rooms.submit(room, "t", Write("A", "x", "one"))
-    without = site.branch_trees.fork(room, "t", 0)
+    without = site.sharing.fork(room, "t", 0)
     site.rooms.submit(room, "t", Compare(Configure(w=1)))
     branches = [
-        site.branch_trees.fork(room, "t", 0),
-        site.branch_trees.fork(without, "t", 0, Compare(Configure(w=1))),
+        site.sharing.fork(room, "t", 0),
+        site.sharing.fork(without, "t", 0, Compare(Configure(w=1))),
     ]
     assert site.keyframe(without).comparison is None
     assert [site.keyframe(branch).comparison for branch in branches] == [site.keyframe(room).comparison] * 2
@@ -123,7 +123,7 @@ def test_a_comparison_is_copied_and_a_branch_can_start_one(site: Site) -> None:
 def test_a_refused_command_creates_no_branch(site: Site, command: RoomCommand, code: str, field: str | None) -> None:
     room = site.rooms.open("five-masters", 1)
     with pytest.raises(Refused) as refused:
-        site.branch_trees.fork(room, "t", 0, command, name="x")
+        site.sharing.fork(room, "t", 0, command, name="x")
     assert (refused.value.code, refused.value.field) == (code, field)
     assert [row.id for row, _ in site.store.branch_tree(room)] == [room]
 
@@ -131,10 +131,10 @@ def test_a_refused_command_creates_no_branch(site: Site, command: RoomCommand, c
 def test_a_branch_tree_has_a_limit(site: Site) -> None:
     room = site.rooms.open("five-masters", 1)
     for _ in range(BRANCHES_MAX - 1):
-        site.branch_trees.fork(room, "t", 0)
+        site.sharing.fork(room, "t", 0)
     with pytest.raises(Refused, match="too_many_branches"):
-        site.branch_trees.fork(room, "t", 0)
-    assert len(site.branch_trees.branches(room).branches) == BRANCHES_MAX
+        site.sharing.fork(room, "t", 0)
+    assert len(site.sharing.branches(room).branches) == BRANCHES_MAX
 
 
 def _ready(client: Make) -> tuple[Client, Client, str]:

@@ -262,9 +262,7 @@ def test_the_history_can_end_at_an_entry_or_a_time(site: Site) -> None:
     cut = [change for changes, _ in run_of(row, entries, until_us=until_us) for change in changes]
     assert cut == [change for change in whole if change.at_us <= until_us]
     seq = len(entries) // 2
-    shorter = [
-        change for changes, _ in run_of(row, entries, seq=seq, until_us=entries[seq].at_us) for change in changes
-    ]
+    shorter = [change for changes, _ in run_of(row, entries[:seq], until_us=entries[seq].at_us) for change in changes]
     assert shorter == list(stream(row, entries[:seq], until_us=entries[seq].at_us))
 
 

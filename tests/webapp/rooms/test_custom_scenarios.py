@@ -68,7 +68,7 @@ def test_branches_copies_and_links_keep_the_goals(site: Site) -> None:
     assert goals([change for frame in site.frames for change in frame.changes]) == {
         name: state for name, state in DONE.items() if before[name] != state
     }
-    branch = site.branch_trees.fork(room, "t", 10_000, running=False)
+    branch = site.sharing.fork(room, "t", 10_000, running=False)
     shared = site.sharing.share(room, None)
     assert shared.packed is not None
     for other, known in (

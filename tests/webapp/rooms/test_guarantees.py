@@ -11,7 +11,7 @@ from engine.counterexamples import SearchSpace
 from tests.support.http_client import fetch
 from tests.support.jobs import children_of, wait_until
 from tests.support.server import ANSWER_WITHIN_S, Server
-from webapp.rooms.searching import search_with_progress
+from webapp.rooms.searching import FindCounterexample
 
 SAFE = {"nodes": 7, "settings": {"read_repair": "blocking"}}
 
@@ -22,10 +22,11 @@ def test_a_search_returns_a_log_that_replays_the_violation(server: Server) -> No
     assert '"stale_read"' in fetch(server, "/history", found["packed"].encode()).text
 
 
-def test_a_search_stops_at_its_limits(server: Server) -> None:
+def test_a_search_stops_at_its_limits(server: Server, monkeypatch: pytest.MonkeyPatch) -> None:
     last = fetch(server, "/search", json.dumps({"space": SAFE, "runs_max": 5}).encode()).lines[-1]
     assert (last["status"], last["runs"]) == ("out_of_runs", 5)
-    late = search_with_progress(SearchSpace(settings=Configure(read_repair="blocking")), print, seconds_max=0)
+    monkeypatch.setattr("webapp.rooms.searching.SEARCH_S_MAX", 0)
+    late = FindCounterexample(SearchSpace(settings=Configure(read_repair="blocking"))).result(print)
     assert (late.status, late.runs) == ("out_of_runs", 1)
 
 

@@ -60,7 +60,7 @@ def test_loaded_rooms_have_an_owner_and_others_have_none(two: Two) -> None:
     two.one.pass_time(UNLOAD_AFTER_S + 1, tick_s=1)
     assert not two.one.rooms.is_loaded(two.room)
     assert two.owner() is None
-    branch = two.one.branch_trees.fork(two.room, "t", 0)
+    branch = two.one.sharing.fork(two.room, "t", 0)
     assert two.one.store.owner_of(branch) == two.one.store.owner
 
 
@@ -140,7 +140,7 @@ def test_reading_a_room_does_not_take_it(two: Two) -> None:
     two.other.rooms.log(two.room)
     two.other.sharing.copy(two.room, None, "guest")
     two.other.sharing.share(two.room, None)
-    two.other.branch_trees.branches(two.room)
+    two.other.sharing.branches(two.room)
     assert two.owner() == two.one.store.owner
     assert not two.other.rooms.is_loaded(two.room)
     two.one.rooms.submit(two.room, "t", Crash("n1"))
@@ -202,7 +202,7 @@ def test_ids_start_like_the_id_of_their_class(two: Two) -> None:
     assert not any(new_id().startswith("-") for _ in range(1_000))
     for _ in range(3):
         assert rooms.open("five-masters", 1, near="b").startswith("b")
-        assert two.one.branch_trees.fork(two.room, "t", 0)[0] == two.room[0]
+        assert two.one.sharing.fork(two.room, "t", 0)[0] == two.room[0]
         assert sharing.copy(two.room, None, "t", near="c").startswith("c")
     packed = sharing.share(two.room, None).packed
     assert packed is not None

@@ -93,18 +93,18 @@ def test_people_who_join_together_get_the_same_current_keyframe(site: Site) -> N
 def test_two_parallel_forks_do_not_exceed_the_limit_of_branches(site: Site) -> None:
     room = site.rooms.open("five-masters", 1)
     for _ in range(BRANCHES_MAX - 2):
-        site.branch_trees.fork(room, "t", 0)
+        site.sharing.fork(room, "t", 0)
     made: list[str] = []
 
     def yield_control() -> None:
         site.rooms.yield_control = lambda: None
-        made.append(site.branch_trees.fork(room, "other", 0))
+        made.append(site.sharing.fork(room, "other", 0))
 
     site.rooms.yield_control = yield_control
     with pytest.raises(Refused, match="too_many_branches"):
-        site.branch_trees.fork(room, "t", 0)
+        site.sharing.fork(room, "t", 0)
     assert made
-    assert len(site.branch_trees.branches(room).branches) == BRANCHES_MAX
+    assert len(site.sharing.branches(room).branches) == BRANCHES_MAX
 
 
 def test_after_a_crash_an_unloaded_room_is_at_its_last_command(site: Site) -> None:
@@ -117,7 +117,7 @@ def test_after_a_crash_an_unloaded_room_is_at_its_last_command(site: Site) -> No
     assert before.at_us > 0
     # No clock position was stored, as after a kill.
     after = Site(site.path.parent)
-    assert after.branch_trees.branches(room).branches[0].clock_us == before.at_us
+    assert after.sharing.branches(room).branches[0].clock_us == before.at_us
     assert after.rooms.digest(after.sharing.copy(room, None, "guest")) == before
     assert after.rooms.log(room)[1] == site.rooms.log(room)[1]
 

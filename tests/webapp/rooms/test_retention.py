@@ -136,7 +136,7 @@ def test_many_rooms_are_deleted_in_small_batches(house: House) -> None:
 def test_a_branch_in_use_keeps_its_origin(house: House) -> None:
     room = house.site.rooms.open("five-masters", 1)
     house.site.rooms.submit(room, "t", Crash("n1"))
-    branch = house.site.branch_trees.fork(room, "t", 0)
+    branch = house.site.sharing.fork(room, "t", 0)
     house.pass_days(2)
     house.site.rooms.peek(branch)
     assert house.retention(keep_rooms_days=1).sweep() == {}

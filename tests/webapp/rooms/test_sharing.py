@@ -94,8 +94,8 @@ def test_a_long_log_is_stored_as_a_recording(site: Site) -> None:
     assert site.rooms.digest(copies[0]).digest == shared.digest
     assert site.rooms.digest(copies[1]).digest == replay(row, log, until_us=log[10].at_us).digest()
     assert site.rooms.peek(shared.run).changes == site.keyframe(copies[0]).changes
-    assert site.branch_trees.branches(room).branches[0].room == room
-    assert len(site.branch_trees.branches(room).branches) == 1, "a shared run isn't a branch"
+    assert site.sharing.branches(room).branches[0].room == room
+    assert len(site.sharing.branches(room).branches) == 1, "a shared run isn't a branch"
 
 
 def test_a_run_with_too_many_events_does_not_fit_into_a_link(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -124,7 +124,7 @@ def test_other_rooms_continue_during_a_replay(site: Site) -> None:
     site.rooms.submit(other, "t", SetSpeed(1.0))
     site.rooms.submit(other, "t", Configure(gossip_every_us=10_000))
     site.rooms.yield_control = lambda: site.pass_time(0.05)
-    for work in (lambda: site.sharing.copy(room, None, "guest"), lambda: site.branch_trees.fork(room, "t", 10**9)):
+    for work in (lambda: site.sharing.copy(room, None, "guest"), lambda: site.sharing.fork(room, "t", 10**9)):
         count = len(site.frames)
         work()
         assert {frame.room for frame in site.frames[count:]} == {other}

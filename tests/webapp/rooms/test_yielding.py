@@ -103,7 +103,7 @@ def test_an_overloaded_room_runs_in_slow_motion_and_stays_consistent(site: Site,
     assert run.comparison is not None
     assert live is not None
     assert run.comparison.simulation.digest() == live.simulation.digest()
-    branch = site.branch_trees.fork(dense, "t", row.clock_us, Write("B", "y", "w"))
+    branch = site.sharing.fork(dense, "t", row.clock_us, Write("B", "y", "w"))
     row, entries = site.rooms.log(branch)
     assert replays.replay(row, entries).digest() == site.rooms.digest(branch).digest
 

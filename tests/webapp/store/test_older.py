@@ -93,7 +93,7 @@ def test_copies_links_and_branches_say_where_they_stopped_and_can_continue(site:
     for room in (
         site.sharing.copy("old", None, "t"),
         site.sharing.unpack(pack(ROW, ENTRIES) or "", "t"),
-        site.branch_trees.fork("old", "t", ROW.clock_us),
+        site.sharing.fork("old", "t", ROW.clock_us),
     ):
         assert stopped(site, room) == STOPPED
         site.rooms.submit(room, "t", Write("A", "x", "plum"))

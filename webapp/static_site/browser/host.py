@@ -171,7 +171,7 @@ class BrowserHost(RoomRequests[_Viewer]):
             for viewer in self._watching([room]):
                 self.rooms.join(room, partial(self.subscribe, viewer))
         if is_changed:
-            self._branch_trees.announce(room)
+            self.announce(room)
 
 
 def _json(value: object) -> str:

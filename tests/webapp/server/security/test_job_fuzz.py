@@ -22,7 +22,8 @@ from webapp.challenges.catalog import BREAK, BUILD
 from webapp.challenges.jobs import AssessDesign, PlayAttack
 from webapp.histories.charts import charts_of
 from webapp.histories.jobs import CheckHistories
-from webapp.rooms.jobs import BreakPromise, FindCounterexample, StreamEmbed
+from webapp.rooms.jobs import BreakPromise, StreamEmbed
+from webapp.rooms.searching import FindCounterexample
 from webapp.server.jobs import Job
 
 WRITE, READ = Write("A", "x", "apple"), Read("B", "x")
