@@ -6,10 +6,11 @@ accepted the request.
 """
 
 import re
-from typing import Literal
+from typing import Literal, TypeVar
 
-from msgspec import Struct, ValidationError
+from msgspec import Struct, ValidationError, convert
 
+T = TypeVar("T")
 Word = Literal["pending", "ok", "fail", "unknown"]
 
 
@@ -86,3 +87,11 @@ def invalid(error: ValidationError) -> Refused:
     return Refused(
         "invalid", path.removeprefix("$.") or None, reason=reason if len(reason) <= 200 else reason[:197] + "..."
     )
+
+
+def validated(value: object, shape: type[T], *, strict: bool = True) -> T:
+    """Convert plain data to a type. Without ``strict``, numbers may be text. Raises Refused("invalid")."""
+    try:
+        return convert(value, shape, strict=strict)
+    except ValidationError as error:
+        raise invalid(error) from None

@@ -14,7 +14,7 @@ from engine.journal import Journal
 from engine.kernel.network import Envelope
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import SCRIPT, Schedule
-from engine.outcomes import Refused, invalid
+from engine.outcomes import Refused, validated
 from engine.scenario import Scenario, Scripted
 from engine.settings import NODES_MAX
 from engine.snapshot import fork
@@ -218,10 +218,7 @@ def _check_time(at_us: Us, now_us: Us) -> None:
 def _check_form(value: object, kind: type) -> None:
     """Raise Refused("invalid") if a value from Python code doesn't match its type or contains invalid Unicode."""
     fields = msgspec.to_builtins(value)
-    try:
-        msgspec.convert(fields, kind)
-    except msgspec.ValidationError as error:
-        raise invalid(error) from None
+    validated(fields, kind)
     for field, part in fields.items():
         try:
             msgspec.json.encode(part)

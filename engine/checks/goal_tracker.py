@@ -49,6 +49,10 @@ class Derived:
         self._needs_stale = not {"stale", "behind_ms"}.isdisjoint(requested)
         self._needs_saw = "saw" in requested
         self._needs_copies = "copies" in requested
+        needs_operations = self._needs_stale or self._needs_saw or self._needs_copies
+        needed = {"operation": needs_operations, "record": self._needs_copies, "cluster": self._needs_stale}
+        # The kinds of entity that ``observe`` needs.
+        self.kinds = {kind for kind, is_needed in needed.items() if is_needed}
         self._ordered = True
         self._acknowledged: defaultdict[str, Acknowledged] = defaultdict(Acknowledged)
         self._ranks: dict[str, Rank] = {}
@@ -59,13 +63,6 @@ class Derived:
         self._writes_in: dict[str, tuple[str, ...]] = {}
         self._copies: dict[str, int] = {}
         self._writes: dict[str, OperationState] = {}
-
-    @property
-    def kinds(self) -> set[str]:
-        """The kinds of entity that ``observe`` needs."""
-        kinds = {"operation"} if self._needs_stale or self._needs_saw or self._needs_copies else set()
-        kinds |= {"record"} if self._needs_copies else set()
-        return kinds | ({"cluster"} if self._needs_stale else set())
 
     def observe(self, change: Change) -> Sequence[tuple[str, OperationState]]:
         """Add a change. Return the writes that are now on more or fewer nodes."""
@@ -186,7 +183,8 @@ class _PatternTracker:
         self.pattern = pattern
         self.is_open = pattern.after is None
         self.is_closed = False
-        self._first = 0
+        # Operations count from this position on.
+        self.first = 0
         self._where = Matcher(pattern.kind, pattern.where, derived, getattr(pattern, "of", None))
 
     def counts(self, begun: int) -> bool:
@@ -194,13 +192,9 @@ class _PatternTracker:
         if self.is_closed:
             return False
         if self.pattern.kind == "operation":
-            return self.is_open and begun >= self._first
+            return self.is_open and begun >= self.first
         # With ``together``, entities that matched before may still match afterward.
         return self.is_open or self.pattern.together
-
-    def open(self, begun: int) -> None:
-        """Count from now on. Operations count from the position ``begun``."""
-        self.is_open, self._first = True, begun
 
 
 class _GoalTracker(_PatternTracker):
@@ -377,7 +371,7 @@ class LiveGoals:
             if tracker.pattern.until in goals:
                 tracker.is_closed = True
             if tracker.pattern.after in goals:
-                tracker.open(len(self._places))
+                tracker.is_open, tracker.first = True, len(self._places)
                 if not tracker.is_closed:
                     opened.append(tracker)
         self._index()

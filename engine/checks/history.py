@@ -303,8 +303,8 @@ def _gaps(ops: list[_Op]) -> list[Note]:
     if UNSET in keys and len(keys) > 1 and ONLY_KEY not in keys:
         places = [place for place, op in enumerate(ops) if op.key is UNSET]
         notes.append(Note("no_key", {"count": len(places), "first": f"ops[{places[0]}]", "key": ONLY_KEY}))
-    unversioned = (_OPS[op.op] in READS and op.version is None and op.end is not None for op in ops)
-    places = [place for place, is_unversioned in enumerate(unversioned) if is_unversioned]
+    reads = (place for place, op in enumerate(ops) if _OPS[op.op] in READS and op.end is not None)
+    places = [place for place in reads if ops[place].version is None]
     if places and any(op.version is not None for op in ops):
         notes.append(Note("no_version", {"count": len(places), "first": f"ops[{places[0]}]"}))
     return notes

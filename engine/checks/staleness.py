@@ -67,15 +67,16 @@ class ReadStaleness(Struct, frozen=True, gc=False):
     """The staleness of one read.
 
     When it began, ``versions`` newer writes had been acknowledged, the first of them ``behind_us`` before. ``missed``
-    is the id of that first one. For a fresh read, these are 0, 0, and None.
+    is the id of that first one. For a fresh read, these are 0, 0, and None. ``since_us`` is the time from the latest
+    acknowledgment of any write of its key to its start, or None if there was none.
     """
 
     read: str
-    client: str
     key: str
     versions: int
     behind_us: Us
     missed: str | None
+    since_us: Us | None
 
 
 def _origin(operation: Operation) -> tuple[str, WriteId | Version | None]:
@@ -107,12 +108,15 @@ def read_staleness(history: Iterable[Operation], by_version: bool = True) -> tup
         else:
             ranks[place] = max(rank_of(op.version), ranks.get(place, LOWEST))
     acknowledged: dict[str, Acknowledged] = defaultdict(Acknowledged)
+    latest_us: dict[str, Us] = {}
     measured: list[ReadStaleness] = []
     for read in reads:
         while writes and (writes[0].end_us or 0) < read.start_us:
             write = writes.popleft()
             rank = (write.start_us, "") if write.key in timed else rank_of(write.version)
-            acknowledged[write.key].add(write.end_us or 0, rank, write.id)
-        versions, since_us, missed = acknowledged[read.key].newer(ranks[_origin(read)], read.start_us)
-        measured.append(ReadStaleness(read.id, read.client, read.key, versions, read.start_us - since_us, missed))
+            latest_us[write.key] = write.end_us or 0
+            acknowledged[write.key].add(latest_us[write.key], rank, write.id)
+        versions, first_us, missed = acknowledged[read.key].newer(ranks[_origin(read)], read.start_us)
+        since_us = read.start_us - latest_us[read.key] if read.key in latest_us else None
+        measured.append(ReadStaleness(read.id, read.key, versions, read.start_us - first_us, missed, since_us))
     return tuple(measured)

@@ -16,7 +16,7 @@ from msgspec import Struct
 from engine.checks import Verdict
 from engine.counterexamples.space import LASTING_DELAYS, InjectedFault, Program, SearchSpace
 from engine.counterexamples.trial import Trial
-from engine.outcomes import Refused, invalid
+from engine.outcomes import Refused, validated
 from engine.scenario import Scenario
 
 FAULTS_DEFAULT = 3
@@ -61,10 +61,7 @@ def search(
     space: SearchSpace, faults_max: int = FAULTS_DEFAULT, runs_max: int = RUNS_DEFAULT
 ) -> Iterator[SearchResult]:
     """Yield the progress after each run, and then the result. Raises Refused if the search space is invalid."""
-    try:
-        space = msgspec.convert(msgspec.to_builtins(space), SearchSpace)
-    except msgspec.ValidationError as error:
-        raise invalid(error) from None
+    space = validated(msgspec.to_builtins(space), SearchSpace)
     if len({operation.key for operation in space.operations}) > 1:
         raise Refused("invalid", "operations", reason="Expected the same key in all operations")
     runs = 0

@@ -71,8 +71,7 @@ def breach(name: PromiseName, run: PlannedRun) -> dict[str, Fact] | None:
     """Return the ``client`` and the ``value`` that a run lets down in the end, or None if it keeps the promise."""
     *earlier, (last_id, last) = run.operations.items()
     if name == "available":
-        has_broken = last.outcome != "ok" and earlier[0][1].outcome == "ok"
-        return {"client": last.client} if has_broken else None
+        return {"client": last.client} if last.outcome != "ok" and earlier[0][1].outcome == "ok" else None
     watched = LiveStaleReads().watch(run.changes)
     stale = next((one.fields for one in watched if one.id == last_id and isinstance(one.fields, StaleReadState)), None)
     if name == "durable":

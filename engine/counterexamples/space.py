@@ -22,6 +22,7 @@ LASTING_DELAYS: tuple[FaultKind, ...] = ("link_delay", "node_delay")
 Program: TypeAlias = tuple[Write | Read, ...]
 """Operations that take turns: each starts after the one before it has ended or timed out."""
 
+_UNSCRIPTED = Scenario(name="counterexample", title="Counterexample", claim="")
 _A_WRITES, _B_WRITES = Write("A", "x", "apple"), Write("B", "x", "pear")
 _A_READS, _B_READS = Read("A", "x"), Read("B", "x")
 
@@ -86,14 +87,9 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
 
     def scenario(self, program: Program) -> Scenario:
         """Return the cluster, with the clients of a program."""
-        return Scenario(
-            name="counterexample",
-            title="Counterexample",
-            claim="",
-            nodes=self.nodes,
-            clients=tuple(sorted({operation.client for operation in program})),
-            settings=structs.replace(self.settings, latency=self.settings.latency or "EVEN"),
-        )
+        clients = tuple(sorted({operation.client for operation in program}))
+        settings = structs.replace(self.settings, latency=self.settings.latency or "EVEN")
+        return structs.replace(_UNSCRIPTED, nodes=self.nodes, clients=clients, settings=settings)
 
     def actor_faults(self, program: Program) -> tuple[InjectedFault, ...]:
         """Return the faults of nodes and clients by turn, except those that have no effect with these settings."""

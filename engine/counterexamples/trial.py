@@ -1,7 +1,9 @@
 """One run of a search: play a program with some faults, and check the guarantee."""
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
+from hashlib import blake2b
 
+import msgspec
 from msgspec import structs
 
 from engine import commands
@@ -9,12 +11,17 @@ from engine.changes import OperationState
 from engine.checks import Operation, Verdict, converged, durable, linearizable, sessions
 from engine.checks.history import from_states
 from engine.cluster import has_siblings
+from engine.cluster.actor import Role, Wake
+from engine.cluster.cluster import Cluster
 from engine.cluster.preconditions import check
 from engine.counterexamples.space import FaultKind, InjectedFault, Program, SearchSpace
-from engine.counterexamples.state import fingerprint
 from engine.kernel.network import Envelope
+from engine.kernel.rng import Streams
+from engine.kernel.schedule import Schedule
 from engine.outcomes import Refused
 from engine.protocols.quorum.merge import has_seen
+from engine.protocols.quorum.operation import QuorumOperation
+from engine.protocols.quorum.request import QuorumRequest
 from engine.scenario import Scenario, Scripted
 from engine.simulation import Simulation
 from engine.units import MS, SECOND, Us
@@ -28,6 +35,11 @@ ELECTION_TIMEOUTS = 3
 ROUNDS_PER_NODE = 20
 # Limit for the events and changes of one run, because a search can only stop between runs.
 TRIAL_WORK_MAX = 200_000
+
+# These attributes connect the parts, or never change in a search. Any other attribute counts, including future ones.
+_WIRING = {"host", "out", "_handlers", "settings", "_froze_with", "placements", "_voters"}
+# Void timers are already left out, so it makes no difference how many there were.
+_WIRING |= {"generation", "canceled"}
 
 
 class Trial(Simulation):
@@ -108,7 +120,7 @@ class Trial(Simulation):
     def _state(self, turn: int) -> Hashable:
         """Return everything that the rest of the run and its verdict depend on."""
         held = [one for one in self._held if one[1] < len(self._program) or self._space.checks_disks]
-        cluster = fingerprint(self._cluster, self._schedule, self._streams, [message for message, _ in held])
+        cluster = _fingerprint(self._cluster, self._schedule, self._streams, [message for message, _ in held])
         results = tuple((one.id, one.value, one.version, one.siblings, one.end_us is None) for one in self._history())
         return self._program, turn, results, cluster, tuple(until for _, until in held), frozenset(self._stalled)
 
@@ -238,3 +250,52 @@ class Trial(Simulation):
         while (verdict := converged(self.snapshot(), self.replicas_of)).word != "ok" and self.now_us < until_us:
             self._wait(period_us or SECOND)
         return verdict
+
+
+def _fingerprint(cluster: Cluster, schedule: Schedule, streams: Streams, held: Sequence[Envelope]) -> bytes:
+    """Return a hash of the state of a cluster between two operations: everything that can affect what happens next.
+
+    That's the memory and disk of each actor, the timers and messages that are on their way, and the position in each
+    random stream. The time isn't part of it, unless versions come from clocks. Neither are the IDs of messages, or
+    ended operations that no timer or message refers to. So runs that got there in different ways have the same state.
+
+    ``held`` has the messages that will be released.
+    """
+    events = [(at_us - schedule.now_us, event) for at_us, event in schedule.upcoming() if cluster.is_expected(event)]
+    events += [(message.due_us - message.sent_us, message) for message in held]
+    referred: set[str | None] = set()
+
+    def of_event(event: object) -> object:
+        if isinstance(event, Wake):
+            referred.add(getattr(event.timer, "operation", None))
+            return event.owner, repr(event.timer)
+        assert isinstance(event, Envelope)
+        referred.add(event.body.operation)
+        is_cut = cluster.network.links.is_cut(event.source, event.target, event.sent_us)
+        return event.source, event.target, repr(event.body), is_cut
+
+    def of_part(part: object) -> object:
+        fields = {
+            name: value for name, value in vars(part).items() if name not in _WIRING and not isinstance(value, Role)
+        }
+        if isinstance(part, QuorumRequest):
+            relevant = (one for one in part.operations.values() if one.pending or one.id in referred)
+            fields["operations"] = [_of_operation(operation, schedule.now_us) for operation in relevant]
+        return fields
+
+    is_even = cluster.settings.latency == "EVEN"
+    state = (
+        [(in_us, of_event(event)) for in_us, event in events],
+        cluster.actors,
+        cluster.network.links.groups,
+        sorted(stream for stream in streams.positions() if not (is_even and stream[0][0] == "latency")),
+        cluster.settings.versions == "clock" and schedule.now_us,
+    )
+    return blake2b(msgspec.msgpack.encode(state, enc_hook=of_part), digest_size=16).digest()
+
+
+def _of_operation(operation: QuorumOperation, now_us: int) -> object:
+    if operation.pending:
+        return structs.replace(operation, placements=()), now_us
+    # A late answer can still cause a repair or a hint, but it doesn't matter who answered when.
+    return operation.id, operation.code, operation.phase, operation.round, operation.tally, operation.result

@@ -13,7 +13,7 @@ from engine.kernel.rng import Streams
 Rows: TypeAlias = "list[array[float]]"
 
 
-def simulate(model: Profile, n: int, counts: Iterable[int], seed: int) -> Iterator[tuple[Rows, Rows, Rows]]:
+def simulate(model: Profile, n: int, counts: Iterable[int], seed: int) -> Iterator[tuple[Rows, ...]]:
     """Simulate a write and a read many times, for all quorum sizes together.
 
     Yields:
@@ -33,9 +33,6 @@ def simulate(model: Profile, n: int, counts: Iterable[int], seed: int) -> Iterat
             for far in distances[int(draw() * model.sites)]
         ]
 
-    def rows(table: "array[float]") -> Rows:
-        return [table[place::n] for place in range(n)]
-
     for count in counts:
         seen, answered, acknowledged = array("d"), array("d"), array("d")
         for _ in range(count):
@@ -47,7 +44,7 @@ def simulate(model: Profile, n: int, counts: Iterable[int], seed: int) -> Iterat
             seen.extend(accumulate(late, min))
             answered.extend(times)
             acknowledged.extend(sorted([write[1] for write in writes]))
-        yield rows(seen), rows(answered), rows(acknowledged)
+        yield tuple([table[place::n] for place in range(n)] for table in (seen, answered, acknowledged))
 
 
 def ordered(values: Sequence[float], minus: Sequence[float] | None = None) -> Sequence[float]:

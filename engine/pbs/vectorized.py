@@ -2,7 +2,6 @@
 
 from array import array
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TypeAlias
 
 import numpy as np
 from numpy.typing import NDArray
@@ -10,10 +9,8 @@ from numpy.typing import NDArray
 from engine.kernel.latency import Constant, Exponential, Mixture, Model, Pareto, Profile, Uniform
 from engine.pbs.plain import Rows
 
-_Floats: TypeAlias = NDArray[np.float64]
 
-
-def simulate(model: Profile, n: int, counts: Iterable[int], seed: int) -> Iterator[tuple[Rows, Rows, Rows]]:
+def simulate(model: Profile, n: int, counts: Iterable[int], seed: int) -> Iterator[tuple[Rows, ...]]:
     rng = np.random.Generator(np.random.PCG64(seed))
     for count in counts:
         # The latency of each leg in each trial, with shape (n, count).
@@ -30,7 +27,8 @@ def simulate(model: Profile, n: int, counts: Iterable[int], seed: int) -> Iterat
         # How much later the write reaches a replica than the read would, if both were sent at the same time.
         late = np.take_along_axis(write - read, order, axis=0)
         seen = np.minimum.accumulate(late, axis=0)
-        yield _rows(seen), _rows(np.take_along_axis(answered, order, axis=0)), _rows(np.sort(write + ack, axis=0))
+        tables = seen, np.take_along_axis(answered, order, axis=0), np.sort(write + ack, axis=0)
+        yield tuple([array("d", row.tobytes()) for row in table] for table in tables)
 
 
 def ordered(values: Sequence[float], minus: Sequence[float] | None = None) -> Sequence[float]:
@@ -39,11 +37,7 @@ def ordered(values: Sequence[float], minus: Sequence[float] | None = None) -> Se
     return result.data
 
 
-def _rows(table: _Floats) -> Rows:
-    return [array("d", row.tobytes()) for row in table]
-
-
-def _sample_ms(model: Model, rng: np.random.Generator, count: int) -> _Floats:
+def _sample_ms(model: Model, rng: np.random.Generator, count: int) -> NDArray[np.float64]:
     """Return ``count`` independent latencies in milliseconds."""
     match model:
         case Constant(ms):

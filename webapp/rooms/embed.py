@@ -14,7 +14,7 @@ from engine import SCENARIOS, Scripted
 from engine.changes import ClusterState, GoalState, HintState, MessageState, OperationState
 from engine.commands import Configure
 from engine.goals import EventKind, Goal, Kind, problems
-from engine.outcomes import Refused, invalid
+from engine.outcomes import Refused, validated
 from engine.simulation import SEED_MAX
 from engine.units import MS, Us
 from webapp.i18n.catalog import explain
@@ -74,10 +74,7 @@ def parse_options(given: Mapping[str, str]) -> EmbedOptions:
         _check_choice(name[:40], name, EmbedOptions.__struct_encode_fields__)
     # In HTML, a switch is on if its attribute is empty, or repeats its name.
     switches = {name: "1" for name in ("paused", "loop") if given.get(name) in ("", name)}
-    try:
-        options = msgspec.convert({**given, **switches}, EmbedOptions, strict=False)
-    except msgspec.ValidationError as error:
-        raise invalid(error) from None
+    options = validated({**given, **switches}, EmbedOptions, strict=False)
     if options.scenario is not None:
         _check_choice("scenario", options.scenario, sorted(SCENARIOS))
     _check_choice("view", options.view, VIEWS)
@@ -103,9 +100,8 @@ def parse_settings(words: Iterable[str]) -> Configure:
         elif value is None:
             raise Refused("invalid", f"settings.{name}", reason="expected a value, not null")
     try:
-        return msgspec.convert(values, Configure)
-    except msgspec.ValidationError as error:
-        refused = invalid(error)
+        return validated(values, Configure)
+    except Refused as refused:
         raise Refused("invalid", f"settings.{refused.field}", **refused.facts) from None
 
 
@@ -130,9 +126,9 @@ def parse_goals(text: str) -> tuple[Goal, ...]:
             "together": kind not in _EVENTS,
         }
         try:
-            goals.append(msgspec.convert(fields, Goal))
-        except msgspec.ValidationError as error:
-            raise Refused("invalid", "goal", **invalid(error).facts) from None
+            goals.append(validated(fields, Goal))
+        except Refused as refused:
+            raise Refused("invalid", "goal", **refused.facts) from None
     for _, reason in problems(goals, ()):
         raise Refused("invalid", "goal", reason=reason)
     return tuple(goals)

@@ -1,6 +1,5 @@
 """The slow work about runs: replays, searches, and staleness predictions."""
 
-from bisect import bisect_left, insort
 from collections.abc import Iterable, Sequence
 
 from engine.changes import Change, ClusterState
@@ -9,7 +8,6 @@ from engine.checks.staleness import read_staleness
 from engine.cluster import has_siblings
 from engine.guarantees import PromiseName
 from engine.outcomes import Refused
-from engine.units import Us
 from webapp.rooms import replay
 from webapp.rooms.embed import EmbedRequest, embed_log, parse_options
 from webapp.rooms.replay import blaming_lines, pack, unpack
@@ -127,7 +125,7 @@ class PredictStaleness(Job, frozen=True):
         times_ms = {"t_visibility_ms": found.t_visibility_ms, "read_ms": found.read_ms, "write_ms": found.write_ms}
         emit({"curve": curve, **times_ms})
         if self.row is not None:
-            emit({"measured": _measured(replay.stream(self.row, self.entries))})
+            emit({"measured": _measured(list(replay.stream(self.row, self.entries)))})
         return {}
 
 
@@ -159,25 +157,13 @@ def _replay(row: RoomRow, entries: Iterable[Entry], emit: Emit, work_max: int | 
     }
 
 
-def _measured(changes: Iterable[Change]) -> list[Answer]:
+def _measured(changes: list[Change]) -> list[Answer]:
     """Judge each read that follows an acknowledged write.
 
     Returns:
         The time between the acknowledgment and the read, and whether the read was fresh.
     """
-    changes = list(changes)
     # Version vectors have no total order.
     ordered = not any(isinstance(c.fields, ClusterState) and has_siblings(c.fields) for c in changes)
-    history = from_changes(changes)
-    start_us = {operation.id: operation.start_us for operation in history}
-    ends_us: dict[str, list[Us]] = {}
-    for operation in history:
-        if operation.writes and operation.end_us is not None:
-            insort(ends_us.setdefault(operation.key, []), operation.end_us)
-    measured: list[Answer] = []
-    for read in read_staleness(history, by_version=ordered):
-        before = ends_us.get(read.key, [])
-        if count := bisect_left(before, start_us[read.read]):
-            since_us = start_us[read.read] - before[count - 1]
-            measured.append({"since_us": since_us, "fresh": read.versions == 0, "read": read.read})
-    return measured
+    reads = [read for read in read_staleness(from_changes(changes), by_version=ordered) if read.since_us is not None]
+    return [{"since_us": read.since_us, "fresh": read.versions == 0, "read": read.read} for read in reads]

@@ -1,6 +1,6 @@
 """A cluster that a teacher has prepared for a class. Pure. All functions raise Refused."""
 
-from typing import Annotated, TypeAlias
+from typing import Annotated
 
 from msgspec import Meta, Struct, structs
 
@@ -21,9 +21,6 @@ _SEED = 1
 # In characters. That's a sandbox with about a thousand commands.
 PACKED_MAX = 20_000
 
-Packed: TypeAlias = Annotated[str, Meta(max_length=PACKED_MAX, pattern=r"^[A-Za-z0-9_-]*\Z")]
-ScenarioName: TypeAlias = Annotated[str, Meta(max_length=64)]
-
 
 class PreparedCluster(Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """A built-in ``scenario`` at its start, or a ``packed`` log at its end, as in a shared link.
@@ -31,8 +28,8 @@ class PreparedCluster(Struct, frozen=True, forbid_unknown_fields=True, omit_defa
     With ``before``, it ends just before this one of its reads and writes, counted from 0.
     """
 
-    scenario: ScenarioName = ""
-    packed: Packed = ""
+    scenario: Annotated[str, Meta(max_length=64)] = ""
+    packed: Annotated[str, Meta(max_length=PACKED_MAX, pattern=r"^[A-Za-z0-9_-]*\Z")] = ""
     before: Annotated[int, Meta(ge=0, le=100_000)] | None = None
 
 

@@ -335,12 +335,11 @@ class Rooms:
     def unload_lost(self) -> None:
         """Unload the rooms that another process has taken, and notify their viewers."""
         lost: list[str] = []
-        with self.lock:
+        # If this fails, others can't reach the store either, or the next check finds them.
+        with self.lock, suppress(StoreFailed):
             own = [room_id for room_id, room in self._rooms.items() if not room.row.is_recording]
-            # If this fails, others can't reach the store either, or the next check finds them.
-            with suppress(StoreFailed):
-                taken = self.store.lost(own) if own else set()
-                lost = [room_id for room_id in own if room_id in taken]
+            claimed = self.store.lost(own) if own else set()
+            lost = [room_id for room_id in own if room_id in claimed]
             self.forget(lost)
         if lost:
             self.on_lost(lost)

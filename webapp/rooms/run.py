@@ -374,11 +374,9 @@ class Run:
         if isinstance(command, Compare):
             # This may raise an error, so do it before anything changes.
             comparison = Comparison(self.first.simulation, command.settings) if command.settings else None
-            self._postponed = None
-            if comparison is not None and present_only:
-                comparison, self._postponed = None, comparison
-            elif comparison is not None:
-                yield from self.catch_up(comparison)
+            self._postponed, comparison = (comparison, None) if present_only else (None, comparison)
+        if comparison is not None:
+            yield from self.catch_up(comparison)
         self._execute(entry.at_us, command, comparison)
 
     def settle(self) -> Iterator[int]:

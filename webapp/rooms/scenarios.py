@@ -99,10 +99,8 @@ def row_of(name: str, seed: int, until_us: Us | None = None) -> RoomRow:
 
 def entries_of(script: Iterable[Scripted], first_seq: int = 1) -> list[Entry]:
     """Return the steps of a script as entries of a log."""
-    return [
-        Entry(seq, step.at_us, NOBODY, msgspec.json.encode(step.command).decode())
-        for seq, step in enumerate(script, first_seq)
-    ]
+    numbered = enumerate(script, first_seq)
+    return [Entry(seq, step.at_us, NOBODY, msgspec.json.encode(step.command).decode()) for seq, step in numbered]
 
 
 def log_of(scenario: Scenario, seed: int) -> tuple[RoomRow, list[Entry]]:

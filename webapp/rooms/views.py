@@ -42,7 +42,6 @@ feature = Feature("rooms", endpoints, ROOM_REQUESTS)
 # The run is in the URL after the ``#``, so the server never gets it.
 PACKED = "packed"
 
-
 # How many expired items to delete at a time.
 ROOMS_AT_ONCE = 20
 SNAPSHOTS_AT_ONCE = 3
@@ -142,15 +141,9 @@ def _sandbox(**boot: Any) -> str:
 
 def sandbox_boot(**boot: Any) -> dict[str, Any]:
     """Return the initial data for the sandbox's scripts."""
-    return {
-        "room": None,
-        "scenario": next(iter(SCENARIOS)),
-        "seed": None,
-        "run": None,
-        "scenarios": [_scenario_summary(one) for one in SCENARIOS.values()],
-        "settings": settings(),
-        **boot,
-    }
+    defaults = {"room": None, "scenario": next(iter(SCENARIOS)), "seed": None, "run": None}
+    scenarios = [_scenario_summary(one) for one in SCENARIOS.values()]
+    return {**defaults, "scenarios": scenarios, "settings": settings(), **boot}
 
 
 def _scenario_summary(scenario: Scenario) -> dict[str, Any]:

@@ -18,8 +18,7 @@ from engine.changes import (
 )
 from engine.operations import reads, writes
 from engine.units import Us
-from webapp.rooms import replay
-from webapp.rooms.replay import pack
+from webapp.rooms.replay import pack, stream
 from webapp.rooms.scenarios import log_of
 
 _MESSAGE_FAULTS = ("held", "dropped", "released")
@@ -57,7 +56,7 @@ def walkthrough(scenario: Scenario, seed: int, *conclusion: Sentence) -> Walkthr
     """Describe a scenario's run. Each fault and each outcome ends a step, and the conclusion is the last."""
     log = log_of(scenario, seed)
     narrator = _Narrator()
-    for at_us, changes in groupby(replay.stream(*log), key=lambda change: change.at_us):
+    for at_us, changes in groupby(stream(*log), key=lambda change: change.at_us):
         narrator.add_moment(at_us, list(changes))
     steps = narrator.steps
     if conclusion:

@@ -7,7 +7,7 @@ from typing import IO, Any, TypeVar
 import msgspec
 from msgspec import Struct
 
-from engine.outcomes import Refused, invalid
+from engine.outcomes import Refused, invalid, validated
 from webapp.i18n.catalog import LANG, Language
 from webapp.server.jobs import Answer, Job, refusal_in
 from webapp.server.protocol import rejected
@@ -144,10 +144,7 @@ class Endpoints:
 
 def parse_query(query: Mapping[str, str], form: type[A]) -> A:
     """Parse URL parameters, except for the language. Raises Refused("invalid") with the invalid one."""
-    try:
-        return msgspec.convert({name: value for name, value in query.items() if name != LANG}, form, strict=False)
-    except msgspec.ValidationError as error:
-        raise invalid(error) from None
+    return validated({name: value for name, value in query.items() if name != LANG}, form, strict=False)
 
 
 def parse_json(content: bytes, form: type[A]) -> A:
