@@ -1,6 +1,5 @@
 """Classes without sockets, with a real store and a clock that the tests control."""
 
-from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -69,7 +68,7 @@ def everything(state: ClassState) -> dict[str, Any]:
     """Return everything that anyone can see of a class."""
     return {
         "class": class_view(state, "id", "CODE", 0),
-        "roster": roster(state, set(), Counter()),
+        "roster": roster(state, set()),
         "own_views": {member.id: own_view(state, "student", member.id) for member in state.members.values()},
         "answers": {
             poll.id: (poll.phase, poll.right, poll.answers, poll.tally().counts) for poll in state.polls.values()

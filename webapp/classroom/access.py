@@ -58,10 +58,9 @@ class Tokens:
     def holder(self, token: object) -> str:
         """Return who has a token, even if it's been revoked, or "" if it's invalid."""
         try:
-            access = self.read(str(token)[:TOKEN_MAX])
+            return self.read(str(token)[:TOKEN_MAX]).holder
         except Refused:
             return ""
-        return access.holder
 
 
 def check(access: Access, state: ClassState) -> None:
@@ -106,11 +105,9 @@ def allow(state: ClassState, rooms: Rooms, access: Access, action: str, room: st
 
 
 def _where(state: ClassState, rooms: Rooms, member: Member | None, room: str | None) -> Where:
-    if room is None:
-        return "stage"
-    if member is not None and room == state.room_of(member):
+    if room is not None and member is not None and room == state.room_of(member):
         return "own"
-    if room == state.stage:
+    if room is None or room == state.stage:
         return "stage"
     # Branches of a student's own copy belong to the student, too.
     copy = member.copy if member is not None and state.mode_of(member) == "solo" else None

@@ -1,17 +1,18 @@
 """A class in memory: its state, its connections, and the updates they get."""
 
 from collections import Counter
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
+from math import ceil
 from typing import TypeAlias
 
 from msgspec import Struct, structs
 
 from webapp.classroom.access import Access, is_staff
-from webapp.classroom.activity_host import ActivityHost
+from webapp.classroom.activities.activity import SEED, Activity
 from webapp.classroom.admission import PendingJoin, WaitingRoom
 from webapp.classroom.commands import ShareView
-from webapp.classroom.events import CodeReplaced, Event, read_event
-from webapp.classroom.needs import Needs, StudentNeed
+from webapp.classroom.events import CodeReplaced, Event, GroupsClosed, ReplayStarted, StageChanged, read_event
+from webapp.classroom.needs import StudentNeed, find_needs
 from webapp.classroom.plan import agenda
 from webapp.classroom.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
 from webapp.classroom.state import ClassState
@@ -30,6 +31,12 @@ ROSTER_EVERY_S = 0.25
 # How often to check what changes without an event: who is waiting, and who needs help.
 CHECK_EVERY_S = 0.5
 
+# How long a group waits for a student who has lost their connection. That's enough to reload the page.
+GRACE_S = 5.0
+
+# How long students can choose their group. Later, someone who joins again under a new name gets a new group.
+CHOOSING_S = 60.0
+
 # Sends an event with a value to a connection, or to all connections in a Socket.IO room.
 Emit: TypeAlias = Callable[[str, Struct, str], None]
 
@@ -39,7 +46,6 @@ class Classroom:
 
     Attributes:
         event_counts: The number of events by actor.
-        joined_ms: When each actor's first event was, in ms since 1970. For students, that's when they joined.
         here: Each connection's access.
     """
 
@@ -49,12 +55,10 @@ class Classroom:
         self.row = row
         self.state = ClassState()
         self.waiting = WaitingRoom()
-        self._needs = Needs()
         self._wall_ms = wall_ms
         for entry in entries:
-            self._apply(read_event(entry.event), entry.wall_ms)
+            self.state.apply(read_event(entry.event), entry.wall_ms)
         self.event_counts = Counter(entry.actor for entry in entries)
-        self.joined_ms = {entry.actor: entry.wall_ms for entry in reversed(entries)}
         self.here: dict[str, Access] = {}
         self.idle_since_s = wall_s
         self._emit = emit
@@ -82,27 +86,22 @@ class Classroom:
     def apply(self, actor: str, events: Sequence[Event], wall_ms: int) -> None:
         """Apply events that have been stored."""
         for event in events:
-            self._apply(event, wall_ms)
+            self.state.apply(event, wall_ms)
+            if isinstance(event, CodeReplaced):
+                # Everyone who's waiting came with the old code.
+                self.waiting = WaitingRoom()
         self.event_counts[actor] += len(events)
-        self.joined_ms.setdefault(actor, wall_ms)
-        self._schedule_update()
-
-    def _apply(self, event: Event, wall_ms: int) -> None:
-        self.state.apply(event, wall_ms)
-        self._needs.apply(event, wall_ms)
-        if isinstance(event, CodeReplaced):
-            # Everyone who's waiting came with the old code.
-            self.waiting = WaitingRoom()
+        self._has_changed = self._has_roster_changed = True
 
     def arrive(self, access: Access, sid: str) -> None:
         self.here[sid] = access
-        self._schedule_update()
+        self._has_changed = self._has_roster_changed = True
 
     def depart(self, sid: str, wall_s: float) -> None:
         self.here.pop(sid, None)
         self._sent_own.pop(sid, None)
         self.idle_since_s = wall_s
-        self._schedule_update()
+        self._has_changed = self._has_roster_changed = True
 
     def share_view(self, view: ShareView) -> None:
         """Show everyone where the teacher is looking."""
@@ -122,10 +121,8 @@ class Classroom:
         if view != self._sent:
             # If the state changes back before the next update, this connection still needs that update.
             self._sent = None
-        events: list[tuple[str, Struct]] = [
-            ("class", view),
-            ("own_view", own_view(self.state, access.role, access.member)),
-        ]
+        own = own_view(self.state, access.role, access.member)
+        events: list[tuple[str, Struct]] = [("class", view), ("own_view", own)]
         if self._teacher_view is not None:
             events.append(("teacher_view", self._teacher_view))
         if is_staff(access) and self.state.plan:
@@ -136,8 +133,6 @@ class Classroom:
 
     def activity_events(self, wall_s: float, open_room: Callable[[RoomStart], str]) -> list[Event]:
         """Run the activity's timer, and return the events to record now. Raises Refused."""
-        if self.state.activity is None:
-            return []
         shown = self._host.seconds_left
         due = self._host.due(self.state, self.members_here, wall_s, open_room)
         self._has_changed |= self._host.seconds_left != shown
@@ -159,9 +154,6 @@ class Classroom:
             if any(is_staff(access) for access in self.here.values()):
                 self._emit("roster", self._roster(), staff(self.row.id))
         return moved
-
-    def _schedule_update(self) -> None:
-        self._has_changed = self._has_roster_changed = True
 
     def _update(self) -> list[str]:
         """Send each connection only what changed for it. When a student answers, most others just get a new count."""
@@ -187,10 +179,58 @@ class Classroom:
 
     def _roster(self) -> Roster:
         needs, waiting = self._find_attention()
-        return structs.replace(roster(self.state, self.members_here, self.joined_ms), needs=needs, waiting=waiting)
+        return structs.replace(roster(self.state, self.members_here), needs=needs, waiting=waiting)
 
     def _find_attention(self) -> tuple[list[StudentNeed], list[PendingJoin]]:
-        return self._needs.find(self.state, self.members_here, self._wall_ms()), self.waiting.requests
+        return find_needs(self.state, self.members_here, self._wall_ms()), self.waiting.requests
+
+
+class ActivityHost:
+    """Keeps an activity going: puts students into groups, runs the timer, and creates the rooms for replays.
+
+    Times are wall-clock seconds. Nothing here is stored. After a restart, students get the full time for the current
+    message again.
+
+    Attributes:
+        seconds_left: The time until the algorithm answers, or None if no timer is running.
+    """
+
+    def __init__(self, wall_s: float) -> None:
+        self.seconds_left: int | None = None
+        self._loaded_s = self._began_s = wall_s
+        self._connected_s: dict[str, float] = {}
+        self._step: tuple[Activity, int] | None = None
+        # A replay's room that isn't in the log yet. If storing fails, the next try uses it again.
+        self._unrecorded: dict[tuple[Activity, int], str] = {}
+
+    def due(
+        self, state: ClassState, here: Collection[str], wall_s: float, open_room: Callable[[RoomStart], str]
+    ) -> list[Event]:
+        """Return the events to record now. ``here`` has the connected students. Raises Refused."""
+        if (activity := state.activity) is None:
+            return []
+        self._connected_s |= dict.fromkeys(here, wall_s)
+        # Students can't answer while they're paused, or while a question covers the activity.
+        if self._step != (activity, activity.step) or state.paused or state.poll is not None:
+            self._step, self._began_s = (activity, activity.step), wall_s
+        limit_s = activity.time_limit_s if activity.time_limit_s and activity.is_waiting() else None
+        self.seconds_left = None if limit_s is None else max(0, ceil(limit_s - (wall_s - self._began_s)))
+
+        if activity.is_replay_due and activity.replay is not None:
+            if (activity, activity.replay) not in self._unrecorded:
+                scenario = activity.run(activity.replay).scenario
+                start = RoomStart(scenario=scenario, seed=SEED, speed=activity.replay_speed)
+                self._unrecorded[activity, activity.replay] = open_room(start)
+            room = self._unrecorded[activity, activity.replay]
+            return [ReplayStarted(room, state.stage), StageChanged(room)]
+        self._unrecorded.clear()
+        if activity.is_choosing and not activity.is_over and wall_s - self._began_s >= CHOOSING_S:
+            return [GroupsClosed()]
+        newcomers = [member.id for member in state.students if member.id in here and member.id not in activity.players]
+        if newcomers and not activity.is_over:
+            return list(activity.assign_groups(newcomers))
+        awaited = {one for one in activity.players if wall_s - self._connected_s.get(one, self._loaded_s) < GRACE_S}
+        return list(activity.due(() if self.seconds_left == 0 else awaited))
 
 
 def everyone(class_id: str) -> str:

@@ -28,12 +28,12 @@ WAITING_MAX = 300
 
 RequestNumber: TypeAlias = Annotated[int, Meta(ge=0, le=999)]
 MemberId: TypeAlias = Annotated[str, Meta(max_length=16, pattern=r"^m[0-9]+\Z")]
-PollId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=120)]
 Slug: TypeAlias = Annotated[str, Meta(max_length=64, pattern=r"^[a-z][a-z0-9-]*\Z")]
 Place: TypeAlias = Annotated[int, Meta(ge=0, le=100)]
 _Number: TypeAlias = Annotated[int, Meta(ge=0, le=1_000_000)]
 _Quorum: TypeAlias = Annotated[int, Meta(ge=1, le=5)]
-Choice: TypeAlias = Annotated[int, Meta(ge=0, le=2**53 - 1)] | Annotated[str, Meta(max_length=4 * CHOICE_MAX)]
+_ChoiceText: TypeAlias = Annotated[str, Meta(max_length=4 * CHOICE_MAX)]
+Choice: TypeAlias = Annotated[int, Meta(ge=0, le=2**53 - 1)] | _ChoiceText
 
 
 class _Command(Struct, frozen=True, tag_field="type", tag=snake_case, forbid_unknown_fields=True, omit_defaults=True):
@@ -96,9 +96,6 @@ class SetBoard(_Command, frozen=True):
     board: Board
 
 
-Choices: TypeAlias = tuple[Annotated[str, Meta(max_length=4 * CHOICE_MAX)], ...]
-
-
 class AskQuestion(_Command, frozen=True):
     """Ask all students a question.
 
@@ -111,7 +108,7 @@ class AskQuestion(_Command, frozen=True):
     """
 
     question: Annotated[str, Meta(max_length=4 * QUESTION_MAX)]
-    choices: Annotated[Choices, Meta(max_length=CHOICES_MAX)] = ()
+    choices: Annotated[tuple[_ChoiceText, ...], Meta(max_length=CHOICES_MAX)] = ()
     kind: QuestionKind = "choice"
     right: Choice | None = None
     explanation: Annotated[str, Meta(max_length=4 * COMMENT_MAX)] = ""
@@ -276,7 +273,7 @@ class AnswerQuestion(_Command, frozen=True):
     `choice` is the position of a choice or node, counted from 0, or the answer as text.
     """
 
-    poll: PollId
+    poll: Annotated[str, Meta(min_length=1, max_length=120)]
     choice: Choice
     vote: Annotated[int, Meta(ge=1, le=2)] = 1
 
@@ -399,8 +396,7 @@ ClassCommand: TypeAlias = (
     RenameClass | SetMode | SetStage | ShareView | SetBoard | AskQuestion | PollCommand | HideQuestion
     | GoToStep | LockClass | PauseStudents | RemoveMember | ReplaceCode | RenameMember | BringBackMember | SendComment
     | LowerHand | Invite | Revoke | EndClass | RequestPlace | AnswerQuestion | RaiseHand | ChangeName | ReportProgress
-    | ActivityCommand | RunPrediction | GoToItem
-    | SetWaitingRoom | Admit | ConfirmDevice
+    | ActivityCommand | RunPrediction | GoToItem | SetWaitingRoom | Admit | ConfirmDevice
 )  # fmt: skip
 
 CLASS_COMMANDS: tuple[type[_Command], ...] = get_args(ClassCommand)

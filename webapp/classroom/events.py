@@ -158,52 +158,45 @@ class QuestionAsked(_Event, frozen=True):
     action: Read | Write | None = None
 
 
-class DiscussionStarted(_Event, frozen=True):
+class PollEvent(_Event, frozen=True):
+    poll: str
+
+
+class DiscussionStarted(PollEvent, frozen=True):
     """The first vote is over, and students talk to their neighbors."""
 
-    poll: str
+
+class SecondVoteStarted(PollEvent, frozen=True):
+    pass
 
 
-class SecondVoteStarted(_Event, frozen=True):
-    poll: str
-
-
-class VotesShown(_Event, frozen=True):
+class VotesShown(PollEvent, frozen=True):
     """Everyone can see the results, but not the right answer."""
 
-    poll: str
 
-
-class AuthorsHidden(_Event, frozen=True):
+class AuthorsHidden(PollEvent, frozen=True):
     """From now on, these are the students whose typed answers aren't listed in the results."""
 
-    poll: str
     members: tuple[str, ...]
 
 
-class QuestionClosed(_Event, frozen=True):
+class QuestionClosed(PollEvent, frozen=True):
     """The question accepts no more answers, and the cluster may run."""
 
-    poll: str
 
-
-class AnswerShown(_Event, frozen=True):
+class AnswerShown(PollEvent, frozen=True):
     """Everyone can see the results and the right answer. ``right`` is None if there isn't one."""
 
-    poll: str
     right: Response | None = None
 
 
-class QuestionHidden(_Event, frozen=True):
+class QuestionHidden(PollEvent, frozen=True):
     """The question is hidden."""
 
-    poll: str
 
-
-class QuestionAnswered(_Event, frozen=True):
+class QuestionAnswered(PollEvent, frozen=True):
     """A student's answer, which replaces their earlier one in the same vote."""
 
-    poll: str
     member: str
     choice: Response
     vote: int = 1
@@ -258,12 +251,6 @@ class ClassEnded(_Event, frozen=True):
 
 class DataErased(_Event, frozen=True):
     """Replaces an event with personal data that was deleted."""
-
-
-PollEvent: TypeAlias = (
-    QuestionAnswered | DiscussionStarted | SecondVoteStarted | VotesShown | QuestionClosed | AnswerShown
-    | AuthorsHidden | QuestionHidden
-)  # fmt: skip
 
 
 # Activities. Groups count from 1, and an entry's actor says who moved. These events contain nothing that students
@@ -383,9 +370,9 @@ ActivityEvent: TypeAlias = (
 
 Event: TypeAlias = (
     ClassOpened | ClassRenamed | MemberJoined | MemberRenamed | MemberRemoved | HandChanged | ModeChanged | MemberPlaced
-    | MemberBroughtBack | StageChanged | BoardChanged | StepChanged | QuestionAsked | PollEvent
-    | PlanLoaded | ItemStarted
-    | ProgressReported | CommentSent | ClassLocked | StudentsPaused | LinksRevoked
+    | MemberBroughtBack | StageChanged | BoardChanged | StepChanged | PlanLoaded | ItemStarted | QuestionAsked
+    | QuestionAnswered | DiscussionStarted | SecondVoteStarted | VotesShown | QuestionClosed | AnswerShown
+    | AuthorsHidden | QuestionHidden | ProgressReported | CommentSent | ClassLocked | StudentsPaused | LinksRevoked
     | CodeReplaced | ClassEnded | DataErased | WaitingRoomChanged | GroupsMoved | ActivityEvent
 )  # fmt: skip
 

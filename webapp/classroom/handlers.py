@@ -30,16 +30,10 @@ def decide(
 ) -> list[Event]:
     """Return the events that a command causes, or none if nothing would change. Raises Refused.
 
-    ``wall_ms`` is when the command arrived, in ms since 1970. Only answers depend on it.
+    ``permissions`` must have allowed it. ``wall_ms`` is when it arrived, in ms since 1970. Only answers depend on that.
     """
-    if isinstance(command, commands.ActivityCommand):
-        return _decide_in_activity(state, access.member, command)
-    if access.member is None:
-        return _decide_for_staff(state, command, experiments)
-    return _decide_for_student(state, _member(state, access.member), command, experiments, wall_ms)
-
-
-def _decide_for_staff(state: ClassState, command: ClassCommand, experiments: Experiments) -> list[Event]:
+    # The student that the command is about: its sender, or the one that the teacher names.
+    about: str | None = access.member or getattr(command, "member", None)
     match command:
         case commands.RenameClass(typed):
             title = line(typed, "title", TITLE_MAX)
@@ -69,8 +63,10 @@ def _decide_for_staff(state: ClassState, command: ClassCommand, experiments: Exp
             if first is not None and first not in state.members:
                 raise Refused("unknown_member", "first")
             return [events.CodeReplaced(first)]
-        case commands.RenameMember(member_id, typed):
-            return _rename(state, _member(state, member_id), typed)
+        case commands.RenameMember(name=typed) | commands.ChangeName(typed):
+            member = _member(state, about)
+            name = admission.free_name(state, typed, member)
+            return [] if name == member.name else [events.MemberRenamed(member.id, name)]
         case commands.BringBackMember(member_id, on):
             member = _member(state, member_id)
             if state.mode != "solo":
@@ -78,24 +74,23 @@ def _decide_for_staff(state: ClassState, command: ClassCommand, experiments: Exp
             return [] if member.brought_back == on else [events.MemberBroughtBack(member.id, on)]
         case commands.SendComment(text, to):
             return [events.CommentSent(line(text, "text", COMMENT_MAX), to and _member(state, to).id)]
-        case commands.LowerHand(member_id):
-            return _change_hand(_member(state, member_id), False)
-    raise TypeError(f"staff can't send {command!r}")
+        case commands.RaiseHand() | commands.LowerHand():
+            member, up = _member(state, about), command == commands.RaiseHand(up=True)
+            return [] if (member.hand is not None) == up else [events.HandChanged(member.id, up)]
 
-
-def _decide_for_student(
-    state: ClassState, member: Member, command: ClassCommand, experiments: Experiments, wall_ms: int
-) -> list[Event]:
-    match command:
         case commands.AnswerQuestion():
-            return _answer_question(state, member.id, command, wall_ms)
-        case commands.RaiseHand(up):
-            return _change_hand(member, up)
-        case commands.ChangeName(typed):
-            return _rename(state, member, typed)
+            return _answer_question(state, _member(state, about).id, command, wall_ms)
         case commands.ReportProgress(slug):
-            return _report_progress(state, member, command, len(experiments(slug).steps))
-    raise TypeError(f"students can't send {command!r}")
+            return _report_progress(state, _member(state, about), command, len(experiments(slug).steps))
+
+        case commands.StartActivity(kind, variant):
+            started = events.ActivityStarted(kind, check_variant(kind, variant))
+            return [*hide_question(state), *_end_activity(state), started, events.BoardChanged("stage")]
+        case commands.EndActivity():
+            return _end_activity(state)
+        case _ if isinstance(command, commands.ActivityCommand):
+            return _decide_in_activity(state, access.member, command)
+    raise TypeError(f"no handler for {command!r}")
 
 
 def _report_progress(state: ClassState, member: Member, command: commands.ReportProgress, steps: int) -> list[Event]:
@@ -135,17 +130,8 @@ def _go_to_step(state: ClassState, slug: str | None, step_id: str | None, experi
     return [*leaving(state), *moving] if moving else []
 
 
-def _change_hand(member: Member, up: bool) -> list[Event]:
-    return [] if (member.hand is not None) == up else [events.HandChanged(member.id, up)]
-
-
-def _rename(state: ClassState, member: Member, typed: str) -> list[Event]:
-    free = admission.free_name(state, typed, member)
-    return [] if free == member.name else [events.MemberRenamed(member.id, free)]
-
-
-def _member(state: ClassState, member_id: str) -> Member:
-    member = state.members.get(member_id)
+def _member(state: ClassState, member_id: str | None) -> Member:
+    member = state.members.get(member_id or "")
     if member is None or member.removed:
         raise Refused("unknown_member", "member")
     return member
@@ -249,10 +235,6 @@ def _normalized(asked: QuestionAsked, given: Response, field: str) -> Response:
 
 def _decide_in_activity(state: ClassState, member: str | None, command: commands.ActivityCommand) -> list[Event]:
     """Return the events that a command of a student or of staff (None) causes. Raises Refused."""
-    if isinstance(command, commands.StartActivity):
-        return _start_activity(state, command)
-    if isinstance(command, commands.EndActivity):
-        return _end_activity(state)
     if (activity := state.activity) is None:
         raise Refused("not_now")
     match command:
@@ -270,16 +252,16 @@ def _decide_in_activity(state: ClassState, member: str | None, command: commands
                 raise Refused("unknown_group", "group")
             return [events.ReplayChosen(group)]
         case _:
-            assert member is not None
+            assert member is not None and isinstance(command, commands.PlayerCommand)
             return list(activity.decide(member, command))
 
 
-def _start_activity(state: ClassState, command: commands.StartActivity) -> list[Event]:
-    variants = ACTIVITIES[command.kind].variants
-    if command.variant not in (None, *variants):
+def check_variant(kind: events.Kind, variant: events.Variant | None) -> events.Variant:
+    """Return the variant of an activity, or its default for None. Raises Refused."""
+    variants = ACTIVITIES[kind].variants
+    if variant not in (None, *variants):
         raise Refused("invalid", "variant", reason=f"Expected one of {', '.join(variants)}")
-    started = events.ActivityStarted(command.kind, command.variant or variants[0])
-    return [*hide_question(state), *_end_activity(state), started, events.BoardChanged("stage")]
+    return variant or variants[0]
 
 
 def _end_activity(state: ClassState) -> list[Event]:

@@ -5,8 +5,6 @@ from typing import Literal, TypeAlias, get_args
 
 from msgspec import Struct
 
-from webapp.classroom import events
-from webapp.classroom.events import ActivityEnded, AttackMade, Event, GroupJoined
 from webapp.classroom.polls import Poll
 from webapp.classroom.state import ClassState, Member
 
@@ -39,73 +37,47 @@ class StudentNeed(Struct, frozen=True):
     cause: Cause | None = None
 
 
-class Needs:
-    """When each student raised their hand, and when they last made progress."""
+def find_needs(state: ClassState, here: set[str], now_ms: int) -> list[StudentNeed]:
+    """Return at most one need per student, the most urgent first. ``here`` has the students who are connected."""
+    if state.ended:
+        return []
+    solo = [one for one in state.students if one.id in here and state.mode_of(one) == "solo"]
+    progress = {one.id: one.lessons[state.slug] for one in solo if state.slug and state.slug in one.lessons}
+    median = median_low([one.reached for one in progress.values()] or [0])
+    activity = state.activity
+    shown = [poll for poll in state.polls.values() if poll.is_shown][-WRONG_IN_A_ROW:]
 
-    def __init__(self) -> None:
-        self._hand_ms: dict[str, int] = {}
-        self._joined_ms: dict[str, int] = {}
-        self._moved_ms: dict[int, int] = {}
-        self._advanced_ms: dict[str, int] = {}
-        self._reached: dict[str, tuple[str, int]] = {}
-        # Time doesn't count while students can't work.
-        self._resumed_ms = 0
+    def stuck(member: Member, since_ms: int, cause: Cause | None = None) -> StudentNeed | None:
+        minutes = 0 if state.paused else (now_ms - max(since_ms, state.resumed_ms)) // MINUTE_MS
+        return StudentNeed(member.id, "stuck", minutes, cause) if minutes >= STUCK_AFTER_MINUTES else None
 
-    def apply(self, event: Event, wall_ms: int) -> None:
-        match event:
-            case events.HandChanged(member):
-                self._hand_ms[member] = wall_ms
-            case events.MemberJoined(member):
-                self._joined_ms[member] = self._advanced_ms[member] = wall_ms
-            case AttackMade(group) | GroupJoined(group=group):
-                self._moved_ms[group] = wall_ms
-            case events.MemberBroughtBack(member):
-                self._advanced_ms[member] = wall_ms
-            case events.ProgressReported(member, slug, reached=reached) if self._reached.get(member) != (slug, reached):
-                self._reached[member], self._advanced_ms[member] = (slug, reached), wall_ms
-            case events.ModeChanged() | events.StudentsPaused() | events.StepChanged() | ActivityEnded():
-                self._resumed_ms = wall_ms
-
-    def find(self, state: ClassState, here: set[str], now_ms: int) -> list[StudentNeed]:
-        """Return at most one need per student, the most urgent first. ``here`` has the students who are connected."""
-        if state.ended:
-            return []
-        solo = [one for one in state.students if one.id in here and state.mode_of(one) == "solo"]
-        progress = {one.id: one.lessons[state.slug] for one in solo if state.slug and state.slug in one.lessons}
-        median = median_low([one.reached for one in progress.values()] or [0])
-        activity = state.activity
-        shown = [poll for poll in state.polls.values() if poll.is_shown][-WRONG_IN_A_ROW:]
-
-        def stuck(member: Member, since_ms: int, cause: Cause | None = None) -> StudentNeed | None:
-            minutes = 0 if state.paused else (now_ms - max(since_ms, self._resumed_ms)) // MINUTE_MS
-            return StudentNeed(member.id, "stuck", minutes, cause) if minutes >= STUCK_AFTER_MINUTES else None
-
-        def need_of(member: Member) -> StudentNeed | None:
-            if member.hand is not None:
-                return StudentNeed(member.id, "hand", (now_ms - self._hand_ms[member.id]) // MINUTE_MS)
-            if member.id not in here:
-                return StudentNeed(member.id, "offline")
-            if activity is not None:
-                player = activity.players.get(member.id)
-                if player is None or activity.phase != "play" or activity.status(player.group) != "pending":
-                    return None
-                return stuck(member, self._moved_ms.get(player.group, 0), "activity")
-            if (own := progress.get(member.id)) is None:
-                return _need_in_questions(member.id, shown, state.poll, self._joined_ms[member.id])
-            if own.finished:
+    def need_of(member: Member) -> StudentNeed | None:
+        if member.hand is not None:
+            return StudentNeed(member.id, "hand", (now_ms - member.hand_ms) // MINUTE_MS)
+        if member.id not in here:
+            return StudentNeed(member.id, "offline")
+        if activity is not None:
+            player = activity.players.get(member.id)
+            if player is None or activity.phase != "play" or activity.status(player.group) != "pending":
                 return None
-            behind = StudentNeed(member.id, "behind", median - own.reached)
-            return stuck(member, self._advanced_ms[member.id]) or (behind if behind.amount >= BEHIND_BY_STEPS else None)
+            return stuck(member, state.moved_ms.get(player.group, 0), "activity")
+        if (own := progress.get(member.id)) is None:
+            return _need_in_questions(member, shown, state.poll)
+        if own.finished:
+            return None
+        behind = StudentNeed(member.id, "behind", median - own.reached)
+        return stuck(member, member.advanced_ms) or (behind if behind.amount >= BEHIND_BY_STEPS else None)
 
-        found = filter(None, map(need_of, sorted(state.students, key=lambda member: member.hand or 0)))
-        return sorted(found, key=lambda need: (get_args(NeedKind).index(need.kind), -need.amount))
+    found = filter(None, map(need_of, sorted(state.students, key=lambda member: member.hand or 0)))
+    return sorted(found, key=lambda need: (get_args(NeedKind).index(need.kind), -need.amount))
 
 
-def _need_in_questions(member: str, shown: list[Poll], current: Poll | None, joined_ms: int) -> StudentNeed | None:
+def _need_in_questions(member: Member, shown: list[Poll], current: Poll | None) -> StudentNeed | None:
     """Check a student's answers to the latest questions whose results the class has seen."""
-    answers = [(poll, poll.votes[-1].get(member, poll.votes[0].get(member))) for poll in shown]
+    answers = [(poll, poll.votes[-1].get(member.id, poll.votes[0].get(member.id))) for poll in shown]
     if sum(poll.right is not None and given not in (None, poll.right) for poll, given in answers) == WRONG_IN_A_ROW:
-        return StudentNeed(member, "stuck", WRONG_IN_A_ROW, "questions")
-    skipped = sum(given is None and poll.since_ms >= joined_ms for poll, given in answers[-SKIPPED_IN_A_ROW:])
-    is_back = current is not None and any(member in vote for vote in current.votes)
-    return StudentNeed(member, "behind", skipped, "questions") if skipped == SKIPPED_IN_A_ROW and not is_back else None
+        return StudentNeed(member.id, "stuck", WRONG_IN_A_ROW, "questions")
+    skipped = sum(given is None and poll.since_ms >= member.joined_ms for poll, given in answers[-SKIPPED_IN_A_ROW:])
+    is_back = current is not None and any(member.id in vote for vote in current.votes)
+    is_behind = skipped == SKIPPED_IN_A_ROW and not is_back
+    return StudentNeed(member.id, "behind", skipped, "questions") if is_behind else None

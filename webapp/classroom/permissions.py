@@ -82,75 +82,54 @@ def _until_the_end(now: Situation) -> str:
     return "class_ended" if now.ended else YES
 
 
-def _create_room(now: Situation) -> str:
-    """Check the creation of a new room."""
-    return _paused(now) or (YES if now.mode == "solo" else "watch_only")
-
-
 Rule: TypeAlias = str | Callable[[Situation], str]
-
 Rules: TypeAlias = dict[Role, Rule]
 
 
-def _rules(owner: Rule, assistant: Rule, student: Rule, viewer: Rule) -> Rules:
+def _rules(owner: Rule, assistant: Rule, student: Rule, viewer: Rule = "viewers_cannot_act") -> Rules:
     return {"owner": owner, "assistant": assistant, "student": student, "viewer": viewer, "anonymous": "not_in_class"}
 
 
-def _each(kind: str, names: str, rules: Rules) -> dict[str, Rules]:
-    return {f"{kind}.{name}": rules for name in names.split()}
+def _each(prefix: str, names: str, rules: Rules) -> dict[str, Rules]:
+    return {prefix + name: rules for name in names.split()}
 
 
-_OWNER = _rules(YES, "owner_only", "teachers_only", "viewers_cannot_act")
-_STAFF = _rules(YES, YES, "teachers_only", "viewers_cannot_act")
-_TEACHING = _rules(_until_the_end, _until_the_end, "teachers_only", "viewers_cannot_act")
-_MEMBER = _rules("students_only", "students_only", _until_the_end, "viewers_cannot_act")
-_PLAYING = _rules("students_only", "students_only", _paused, "viewers_cannot_act")
+_OWNER = _rules(YES, "owner_only", "teachers_only")
+_TEACHING = _rules(_until_the_end, _until_the_end, "teachers_only")
+_MEMBER = _rules("students_only", "students_only", _until_the_end)
+_PLAYING = _rules("students_only", "students_only", _paused)
 
 # Actions in a room
-_OPERATIONS = _rules(YES, YES, _operate, "viewers_cannot_act")
-_FAULTS = _rules(YES, YES, _break, "viewers_cannot_act")
-_ARRANGING = _rules(YES, YES, _arrange, "viewers_cannot_act")
-_PERMISSIONS = {"operate": _OPERATIONS, "break": _FAULTS, "arrange": _ARRANGING}
-_VIEWING = _rules(YES, YES, _enter, _on_stage)
-_CREATING = _rules(YES, YES, _create_room, "viewers_cannot_act")
+_FAULTS = _rules(YES, YES, _break)
+_ARRANGING = _rules(YES, YES, _arrange)
+_CREATING = _rules(YES, YES, lambda now: _paused(now) or (YES if now.mode == "solo" else "watch_only"))
+_PERMISSIONS = {"operate": _rules(YES, YES, _operate), "break": _FAULTS, "arrange": _ARRANGING}
 
 TABLE: dict[str, Rules] = {
     # Rooms
-    "join": _VIEWING,
-    "peek": _VIEWING,
-    "history": _VIEWING,
-    "resync": _VIEWING,
-    "branches": _VIEWING,
-    "digest": _VIEWING,
-    "share": _rules(YES, YES, _export_log, "viewers_cannot_act"),
+    **_each("", "join peek history resync branches digest", _rules(YES, YES, _enter, _on_stage)),
+    "share": _rules(YES, YES, _export_log),
     "download": _rules(YES, YES, _export_log, lambda now: _on_stage(now) or _export_log(now)),
-    "open": _CREATING,
-    "lesson": _CREATING,
-    "copy": _CREATING,
-    "unpack": _CREATING,
-    "fork": _ARRANGING,
-    "rename": _ARRANGING,
+    **_each("", "open lesson copy unpack", _CREATING),
+    **_each("", "fork rename", _ARRANGING),
     **{f"command.{kind}": _PERMISSIONS[row.permission] for kind, row in OPERATION_TYPES.items()},
-    **_each("command", "crash restart wipe freeze thaw slow skew promote gossip", _FAULTS),
-    **_each("command", "partition link heal hold release drop duplicate deliver mishandle", _FAULTS),
-    **_each("command", "add_client add_node remove_node workload configure compare", _ARRANGING),
-    **_each("command", "run pause step set_speed", _ARRANGING),
+    **_each("command.", "crash restart wipe freeze thaw slow skew promote gossip", _FAULTS),
+    **_each("command.", "partition link heal hold release drop duplicate deliver mishandle", _FAULTS),
+    **_each("command.", "add_client add_node remove_node workload configure compare", _ARRANGING),
+    **_each("command.", "run pause step set_speed", _ARRANGING),
     # The class
-    **_each("class", "rename_class set_mode set_stage share_view set_board go_to_step lock_class", _TEACHING),
-    **_each("class", "replace_code pause_students", _TEACHING),
-    **_each("class", "go_to_item ask_question start_discussion start_second_vote hide_answer show_votes", _TEACHING),
-    **_each("class", "run_prediction close_question show_answer hide_question", _TEACHING),
-    **_each("class", "remove_member rename_member bring_back_member send_comment lower_hand", _TEACHING),
-    **_each("class", "set_waiting_room admit", _TEACHING),
-    **_each("class", "invite revoke end_class", _OWNER),
-    **_each("class", "request_place answer_question raise_hand change_name report_progress confirm_device", _MEMBER),
-    **_each("class", "start_activity advance_activity choose_replay end_activity", _TEACHING),
-    **_each("class", "join_group answer_message attack choose_design", _PLAYING),
+    **_each("class.", "rename_class set_mode set_stage share_view set_board go_to_step lock_class", _TEACHING),
+    **_each("class.", "go_to_item ask_question start_discussion start_second_vote hide_answer show_votes", _TEACHING),
+    **_each("class.", "run_prediction close_question show_answer hide_question", _TEACHING),
+    **_each("class.", "remove_member rename_member bring_back_member send_comment lower_hand", _TEACHING),
+    **_each("class.", "replace_code pause_students set_waiting_room admit", _TEACHING),
+    **_each("class.", "invite revoke end_class", _OWNER),
+    **_each("class.", "request_place answer_question raise_hand change_name report_progress confirm_device", _MEMBER),
+    **_each("class.", "start_activity advance_activity choose_replay end_activity", _TEACHING),
+    **_each("class.", "join_group answer_message attack choose_design", _PLAYING),
     # Records of the class
-    "report": _STAFF,
-    "replay": _STAFF,
-    "export": _OWNER,
-    "delete": _OWNER,
+    **_each("", "report replay", _rules(YES, YES, "teachers_only")),
+    **_each("", "export delete", _OWNER),
 }
 
 

@@ -11,11 +11,7 @@ from webapp.rooms.prepared_cluster import PreparedCluster
 NOTES_MAX = 2_000
 
 
-class _Strict(Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    pass
-
-
-class _Item(_Strict, frozen=True, kw_only=True, tag_field="kind"):
+class _Item(Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True, kw_only=True, tag_field="kind"):
     """A part of a class. Students see the ``caption``, but not the ``notes``."""
 
     title: str = ""
@@ -52,7 +48,7 @@ class ActivityItem(_Item, frozen=True, tag="activity"):
 PlanItem: TypeAlias = NoteItem | ClusterItem | LessonItem | QuestionItem | ActivityItem
 
 
-class ClassPlan(_Strict, frozen=True):
+class ClassPlan(Struct, frozen=True, forbid_unknown_fields=True):
     """``quorumscope_plan`` is the version of the format."""
 
     quorumscope_plan: Literal[1]

@@ -184,25 +184,3 @@ class Poll(Struct):
             right=None if right is None else listed.index(right),
             hidden=len(self.hidden),
         )
-
-    def view(self) -> PollView:
-        """Return what the whole class may see."""
-        asked = self.asked
-        return PollView(
-            id=self.id,
-            question=asked.question,
-            kind=asked.kind,
-            choices=asked.choices,
-            slug=asked.slug,
-            step=asked.step,
-            phase=self.phase,
-            second_vote=asked.second_vote,
-            predicts=asked.predicts,
-            action=asked.action,
-            vote=len(self.votes),
-            answers=len(self.votes[-1]),
-            ends_ms=self.ends_ms,
-            tally=self.tally() if self.is_shown else None,
-            # The explanation is about the prepared answer, and the run may have shown another one.
-            explanation=asked.explanation if self.phase == "revealed" and asked.right in (None, self.right) else "",
-        )

@@ -13,7 +13,6 @@ from webapp.classroom import handlers, plan
 from webapp.classroom.commands import COMMENT_MAX, QUESTION_MAX, TITLE_MAX
 from webapp.classroom.handlers import Experiments
 from webapp.classroom.plan import NOTES_MAX, ClassPlan, PlanItem
-from webapp.classroom.state import ACTIVITIES
 from webapp.i18n.text_validation import clean, each_text, line
 from webapp.rooms.prepared_cluster import ClusterDescription, PreparedCluster
 from webapp.rooms.replay import never_yield
@@ -55,8 +54,8 @@ def _checked(item: PlanItem, experiments: Experiments, describe: Describe) -> Pl
     match item:
         case plan.LessonItem(slug=slug):
             experiments(slug)
-        case plan.ActivityItem(activity=kind, variant=variant) if variant not in (None, *ACTIVITIES[kind].variants):
-            raise Refused("invalid", "variant", reason=f"Expected one of {', '.join(ACTIVITIES[kind].variants)}")
+        case plan.ActivityItem(activity=kind, variant=variant):
+            handlers.check_variant(kind, variant)
         case plan.ClusterItem(cluster=cluster):
             describe(cluster, None)
         case plan.QuestionItem(ask=ask, cluster=cluster):

@@ -1,20 +1,59 @@
-"""What people in a class see: the class, themselves, and, for staff, the list of students. Pure."""
+"""What people in a class see: the class, themselves, and, for staff, the list of students. Pure.
 
-from collections.abc import Mapping
-from typing import Literal, TypeAlias
+Of an activity, everyone sees a summary without names, and each student sees their group.
+"""
+
+from typing import Any, Literal, TypeAlias, TypeVar
 
 from msgspec import Struct
 
-from webapp.classroom.activities.projections import ActivityView, GroupView
+from webapp.classroom.activities.activity import Activity, Next, OperationResult, Phase, Versioned
+from webapp.classroom.activities.be_the_node import BeTheNodeGroup, BeTheNodeSummary, IncomingMessage
+from webapp.classroom.activities.break_it import BreakItGroup, BreakItSummary
+from webapp.classroom.activities.design_it import DesignItGroup, DesignItSummary, DesignResult
 from webapp.classroom.admission import PendingJoin
 from webapp.classroom.commands import ShareView
-from webapp.classroom.events import Board, Control, Mode, Response
+from webapp.classroom.events import Board, Control, Design, DesignScore, Kind, Mode, Response, Status, Variant
 from webapp.classroom.needs import StudentNeed
-from webapp.classroom.plan import ItemView
-from webapp.classroom.polls import PollTally, PollView
-from webapp.classroom.state import ClassState, Comment, Member
+from webapp.classroom.plan import Agenda, AgendaItem, ItemView
+from webapp.classroom.polls import Poll, PollTally, PollView
+from webapp.classroom.state import ClassState, Comment
 
 Role: TypeAlias = Literal["owner", "assistant", "student", "viewer", "anonymous"]
+_View = TypeVar("_View", bound=Struct)
+
+
+class ActivityView(Struct, frozen=True):
+    """The current activity.
+
+    - `step`: Counts from 0. `phase` says what it is, and `next` says what follows it.
+    - `groups`: How each group is doing, starting with group 1.
+    - `open_groups`: The groups that students can still choose or leave.
+    - `replay`: The group whose run is being replayed, or 0 for the reference run.
+    - `is_waiting`: Whether the next step would cut students off before they have had their turn.
+    - `seconds_left`: The time until the algorithm answers, if it is waiting for students.
+    """
+
+    kind: Kind
+    variant: Variant
+    step: int
+    phase: Phase
+    next: Next
+    groups: tuple[Status, ...]
+    open_groups: tuple[int, ...]
+    replay: int | None
+    is_waiting: bool
+    seconds_left: int | None
+    summary: BeTheNodeSummary | BreakItSummary | DesignItSummary
+
+
+class GroupView(Struct, frozen=True):
+    """A student's group at a `step` of the activity. `names` has the student at each position, or null."""
+
+    step: int
+    group: int
+    names: tuple[str | None, ...]
+    play: BeTheNodeGroup | BreakItGroup | DesignItGroup
 
 
 class ClassView(Struct, frozen=True):
@@ -101,12 +140,12 @@ class RosterRow(Struct, frozen=True):
     copy: str | None
     brought_back: bool
     answered: bool
-    slug: str | None
-    place: int
-    reached: int
-    steps: int
-    finished: bool
-    watched: bool
+    slug: str | None = None
+    place: int = 0
+    reached: int = 0
+    steps: int = 0
+    finished: bool = False
+    watched: bool = False
 
 
 class Roster(Struct, frozen=True):
@@ -130,30 +169,63 @@ class TeacherView(Struct, frozen=True):
     view: ShareView
 
 
+CLASS_VIEWS: tuple[type[Struct], ...] = (
+    ClassView, PollView, PollTally, OwnView, Comment, TeacherView, Roster, RosterRow, ActivityView, GroupView,
+    BeTheNodeSummary, BeTheNodeGroup, IncomingMessage, BreakItSummary, BreakItGroup, DesignItSummary, DesignItGroup,
+    DesignResult, Design, DesignScore, OperationResult, Versioned, LessonProgress, StudentNeed, PendingJoin, ItemView,
+    Agenda, AgendaItem,
+)  # fmt: skip
+
+
+def _project(view: type[_View], *sources: object, **given: Any) -> _View:
+    """Create a view. Each field that isn't ``given`` comes from the source with an attribute of the same name."""
+    names = [name for name in view.__struct_fields__ if name not in given]
+    return view(**given, **{name: getattr(one, name) for one in sources for name in names if hasattr(one, name)})
+
+
 def class_view(state: ClassState, class_id: str, code: str, here: int, seconds_left: int | None = None) -> ClassView:
-    return ClassView(
+    return _project(
+        ClassView,
+        state,
         id=class_id,
-        title=state.title,
         # Another class can have the code of a class that has ended.
         code="" if state.ended else code,
-        mode=state.mode,
-        control=state.control,
         groups=len(state.group_rooms) or 1,
-        stage=state.stage,
         origin=state.origin.room if state.origin else None,
-        board=state.board,
-        item=state.item,
-        slug=state.slug,
-        step=state.step,
-        locked=state.locked,
-        waiting_room=state.waiting_room,
-        paused=state.paused,
-        ended=state.ended,
         members=len(state.students),
         here=here,
-        poll=None if state.poll is None else state.poll.view(),
-        activity=state.activity.view(seconds_left) if state.activity else None,
+        poll=_poll_view(state.poll) if state.poll else None,
+        activity=_activity_view(state.activity, seconds_left) if state.activity else None,
     )
+
+
+def _poll_view(poll: Poll) -> PollView:
+    """Return what the whole class may see."""
+    tally, vote = poll.tally() if poll.is_shown else None, len(poll.votes)
+    # The explanation is about the prepared answer, and the run may have shown another one.
+    why = poll.asked.explanation if poll.phase == "revealed" and poll.asked.right in (None, poll.right) else ""
+    return _project(PollView, poll, poll.asked, vote=vote, answers=len(poll.votes[-1]), tally=tally, explanation=why)
+
+
+def _activity_view(activity: Activity, seconds_left: int | None) -> ActivityView:
+    return _project(
+        ActivityView,
+        activity,
+        groups=tuple(map(activity.status, activity.groups)),
+        open_groups=activity.open_groups if activity.phase == "play" else (),
+        is_waiting=not activity.is_over and activity.is_waiting(),
+        seconds_left=seconds_left,
+        summary=activity.summary(),
+    )
+
+
+def _group_view(state: ClassState, member: str) -> GroupView | None:
+    """Return what a student sees of their group, or None if they have none."""
+    if (activity := state.activity) is None or (player := activity.players.get(member)) is None:
+        return None
+    names = {place: state.members[each].name for place, each in activity.team(player.group).items()}
+    in_order = tuple(names.get(place) for place in range(max(names, default=0) + 1))
+    return _project(GroupView, activity, player, names=in_order, play=activity.play(player))
 
 
 def own_view(state: ClassState, role: Role, member_id: str | None) -> OwnView:
@@ -161,6 +233,7 @@ def own_view(state: ClassState, role: Role, member_id: str | None) -> OwnView:
         return OwnView(role, None, "", state.mode, state.stage, None, None, False, False, None, None, None)
     member = state.members[member_id]
     lesson = member.lessons.get(state.slug or "")
+    # This runs for every connection, and ``_project`` would be too slow.
     return OwnView(
         role=role,
         member=member.id,
@@ -170,38 +243,19 @@ def own_view(state: ClassState, role: Role, member_id: str | None) -> OwnView:
         group=member.group,
         client=member.client,
         hand=member.hand is not None,
-        progress=LessonProgress(lesson.place, lesson.reached, lesson.finished, lesson.watched) if lesson else None,
         brought_back=member.brought_back,
+        progress=LessonProgress(lesson.place, lesson.reached, lesson.finished, lesson.watched) if lesson else None,
         answer=state.poll.votes[-1].get(member_id) if state.poll else None,
         first_answer=state.poll.votes[0].get(member_id) if state.poll else None,
         comment=member.comment,
-        activity=state.activity.group_view(member_id) if state.activity else None,
+        activity=_group_view(state, member_id),
     )
 
 
-def roster(state: ClassState, here: set[str], joined_ms: Mapping[str, int]) -> Roster:
-    rows = [_row(state, member, joined_ms[member.id], member.id in here) for member in state.students]
+def roster(state: ClassState, here: set[str]) -> Roster:
+    answers = state.poll.votes[-1] if state.poll else {}
+    rows = [
+        _project(RosterRow, one, one.lesson, here=one.id in here, room=state.room_of(one), answered=one.id in answers)
+        for one in state.students
+    ]
     return Roster(rows, state.poll.tally(prepared=True) if state.poll else None)
-
-
-def _row(state: ClassState, member: Member, joined_ms: int, here: bool) -> RosterRow:
-    lesson = member.lesson
-    return RosterRow(
-        id=member.id,
-        name=member.name,
-        joined_ms=joined_ms,
-        here=here,
-        hand=member.hand,
-        room=state.room_of(member),
-        group=member.group,
-        client=member.client,
-        copy=member.copy,
-        brought_back=member.brought_back,
-        answered=state.poll is not None and member.id in state.poll.votes[-1],
-        slug=lesson.slug if lesson else None,
-        place=lesson.place if lesson else 0,
-        reached=lesson.reached if lesson else 0,
-        steps=lesson.steps if lesson else 0,
-        finished=lesson.finished if lesson else False,
-        watched=lesson.watched if lesson else False,
-    )

@@ -10,17 +10,7 @@ from webapp.classroom.activities.activity import Activity
 from webapp.classroom.activities.be_the_node import BeTheNode
 from webapp.classroom.activities.break_it import BreakIt
 from webapp.classroom.activities.design_it import DesignIt
-from webapp.classroom.events import (
-    ActivityEvent,
-    Board,
-    Control,
-    Event,
-    Kind,
-    LinkRole,
-    Mode,
-    ModeChanged,
-    ProgressReported,
-)
+from webapp.classroom.events import Board, Control, Event, Kind, LinkRole, Mode, ModeChanged, ProgressReported
 from webapp.classroom.plan import ItemView, PlanItem, QuestionItem
 from webapp.classroom.polls import Poll
 from webapp.i18n.text_validation import lookalike_key
@@ -43,11 +33,15 @@ class Member(Struct):
         copy: The student's own copy. It remains when the mode changes.
         lessons: The progress in each lesson.
         lesson: The progress that was reported last.
+        advanced_ms: When the student last made progress, in ms since 1970.
     """
 
     id: str
     name: str
+    joined_ms: int = 0
+    advanced_ms: int = 0
     hand: int | None = None
+    hand_ms: int = 0
     room: str | None = None
     group: int | None = None
     client: str | None = None
@@ -90,6 +84,10 @@ class ClassState:
         self.poll: Poll | None = None
         self.comments = 0
         self.activity: Activity | None = None
+        # When each group of the activity last moved.
+        self.moved_ms: dict[int, int] = {}
+        # Time doesn't count while students can't work.
+        self.resumed_ms = 0
         self.generations: dict[LinkRole, int] = {"owner": 0, "assistant": 0, "viewer": 0}
 
     @property
@@ -113,13 +111,7 @@ class ClassState:
 
     def room_of(self, member: Member) -> str | None:
         """Return the room where a student works, or None if they still need a place."""
-        match self.mode_of(member):
-            case "watch":
-                return self.stage
-            case "together":
-                return member.room
-            case "solo":
-                return member.copy
+        return {"watch": self.stage, "together": member.room, "solo": member.copy}[self.mode_of(member)]
 
     def named(self, name: str) -> Member | None:
         """Return the student with this name, or with one that looks the same."""
@@ -129,14 +121,22 @@ class ClassState:
     def apply(self, event: Event, wall_ms: int = 0) -> None:
         """Apply an event that was logged at ``wall_ms``, in ms since 1970."""
         self.seq += 1
+        if isinstance(event, ModeChanged | events.StudentsPaused | events.StepChanged | events.ActivityEnded):
+            self.resumed_ms = wall_ms
         match event:
             # The class
             case events.ClassOpened(title, room):
                 self.title, self.stage = title, room
             case events.ClassRenamed(title):
                 self.title = title
-            case events.ModeChanged():
-                self._change_mode(event)
+            case ModeChanged(mode, control=control, rooms=rooms, fresh=fresh):
+                self.origin, self.mode, self.control, self.group_rooms = event, mode, control, rooms
+                self.board = "stage"
+                self._clear_places()
+                for member in self.members.values():
+                    member.group, member.client, member.brought_back = None, None, False
+                    if mode == "solo" and fresh:
+                        member.copy = None
             case events.StageChanged(room):
                 self.stage = room
                 if self.mode == "together" and not self.group_rooms:
@@ -169,22 +169,23 @@ class ClassState:
 
             # Activities
             case events.ActivityStarted(kind, variant):
-                self.activity = ACTIVITIES[kind](variant, self.members)
+                self.activity = ACTIVITIES[kind](variant)
             case events.ActivityEnded():
                 self.activity = None
-            case _ if isinstance(event, ActivityEvent) and self.activity:
+            case _ if isinstance(event, events.ActivityEvent) and self.activity:
                 self.activity.apply(event)
+                if isinstance(event, events.AttackMade | events.GroupJoined):
+                    self.moved_ms[event.group] = wall_ms
 
             # Students
             case events.MemberJoined(member_id, name):
-                self.members[member_id] = Member(member_id, name)
+                self.members[member_id] = Member(member_id, name, joined_ms=wall_ms, advanced_ms=wall_ms)
             case events.MemberRenamed(member_id, name):
                 self.members[member_id].name = name
             case events.MemberRemoved(member_id):
                 self._remove([self.members[member_id]])
-            case events.CodeReplaced(first):
-                if first is not None:
-                    self._remove(dropwhile(lambda member: member.id != first, self.members.values()))
+            case events.CodeReplaced(first) if first is not None:
+                self._remove(dropwhile(lambda member: member.id != first, self.members.values()))
             case events.MemberPlaced(member_id, room, group, client):
                 member = self.members[member_id]
                 if self.mode == "solo":
@@ -193,12 +194,16 @@ class ClassState:
                     member.room, member.group, member.client = room, group, client
             case events.MemberBroughtBack(member_id, on):
                 self.members[member_id].brought_back = on
+                self.members[member_id].advanced_ms = wall_ms
             case events.HandChanged(member_id, up):
                 member = self.members[member_id]
                 # Raising a raised hand doesn't lose the place in line.
                 member.hand = (member.hand or self.seq) if up else None
-            case events.ProgressReported(member_id, slug):
+                member.hand_ms = wall_ms
+            case events.ProgressReported(member_id, slug, reached=reached):
                 member = self.members[member_id]
+                if member.lesson is None or (member.lesson.slug, member.lesson.reached) != (slug, reached):
+                    member.advanced_ms = wall_ms
                 member.lesson = member.lessons[slug] = event
             case events.CommentSent(text, to):
                 comment = Comment(self.comments, text)
@@ -223,8 +228,8 @@ class ClassState:
                 self.item_polls.append(self.poll)
                 if event.predicts:
                     self.board = "stage"
-            case _ if isinstance(event, events.PollEvent):
-                self.polls[event.poll].apply(event, wall_ms)
+            case events.PollEvent(poll=poll_id):
+                self.polls[poll_id].apply(event, wall_ms)
                 if isinstance(event, events.QuestionHidden):
                     self.poll = None
                 elif isinstance(event, events.AnswerShown) and self.item and not self.item.title:
@@ -236,23 +241,14 @@ class ClassState:
             member.removed, member.hand = True, None
             for poll in self.polls.values():
                 poll.forget(member.id)
+            if self.activity:
+                self.activity.removed.add(member.id)
 
     def _clear_places(self) -> None:
         """Make students ask for a place in their new cluster. They'll get the same group and, if it's free, client."""
         self.assignment_seq = self.seq
         for member in self.members.values():
             member.room = None
-
-    def _change_mode(self, event: ModeChanged) -> None:
-        self.mode, self.control, self.group_rooms = event.mode, event.control, event.rooms
-        self.origin = event
-        self.assignment_seq = self.seq
-        self.board = "stage"
-        for member in self.members.values():
-            member.room = member.group = member.client = None
-            member.brought_back = False
-            if event.mode == "solo" and event.fresh:
-                member.copy = None
 
 
 def fold(log: Iterable[Event]) -> ClassState:

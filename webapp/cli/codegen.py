@@ -22,15 +22,9 @@ from engine.outcomes import OUTCOMES
 from engine.scenario import Scenario
 from engine.values import Version
 from webapp.app import ALL_REFUSALS, REQUESTS
-from webapp.classroom.activities.projections import ACTIVITY_VIEWS
-from webapp.classroom.admission import PendingJoin
 from webapp.classroom.commands import CLASS_COMMANDS
-from webapp.classroom.needs import StudentNeed
-from webapp.classroom.plan import Agenda, AgendaItem, ItemView
-from webapp.classroom.polls import PollTally, PollView
-from webapp.classroom.projections import ClassView, LessonProgress, OwnView, Roster, RosterRow, TeacherView
+from webapp.classroom.projections import CLASS_VIEWS
 from webapp.classroom.protocol import Entered
-from webapp.classroom.state import Comment
 from webapp.i18n.catalog import ENGLISH
 from webapp.rooms.commands import ROOM_COMMANDS, Pace
 from webapp.rooms.frames import Accepted, Branch, Branches, Digest, Frame, Joined, Shared
@@ -40,9 +34,6 @@ from webapp.server.protocol import Done, Error, Reconnect, Rejected
 
 Struct = type[msgspec.Struct]
 
-_CLASS: tuple[Struct, ...] = (ClassView, PollView, PollTally, OwnView, Comment, TeacherView, Roster, RosterRow)
-_CLASS += ACTIVITY_VIEWS
-_CLASS += (LessonProgress, StudentNeed, PendingJoin, ItemView, Agenda, AgendaItem)
 ANSWERS: tuple[Struct, ...] = (Joined, Accepted, Branches, Peeked, Shared, Digest, Entered, Done, Rejected, Error)
 _SHARED: tuple[Struct, ...] = (Version, Answer, Sibling, Pace, Stopped, MerkleLeaf, Inspection)
 
@@ -136,7 +127,7 @@ def types() -> str:
     parts.append(_change())
     kinds = "".join(f"  readonly {state.kind}: {state.__name__};\n" for state in STATES)
     parts.append(f"/** The state of each kind of entity. */\nexport interface States {{\n{kinds}}}\n")
-    received: tuple[Struct, ...] = (Frame, RequestSeen, Reconnect, Branch, *_CLASS, *ANSWERS)
+    received: tuple[Struct, ...] = (Frame, RequestSeen, Reconnect, Branch, *CLASS_VIEWS, *ANSWERS)
     parts += [_declare(struct, optional=False) for struct in received]
     sent: tuple[Struct, ...] = (*ROOM_COMMANDS, *CLASS_COMMANDS, *REQUESTS.values())
     parts += [_declare(struct, optional=True) for struct in sent]
@@ -192,7 +183,7 @@ def docs() -> str:
         "## A class\n",
         "The server sends these as events, each with its full state. If you lose access to a class, you get the event"
         " `access_ended` with an Error.\n",
-        *map(_section, _CLASS),
+        *map(_section, CLASS_VIEWS),
         "## Frames\n",
         _section(Frame, "`frame`"),
         _section(RequestSeen, "`request_seen`"),

@@ -11,9 +11,9 @@ from engine.outcomes import Refused
 from tests.support.school import Hall, hall
 from webapp.classroom import commands as c
 from webapp.classroom.activities.be_the_node import MESSAGES
-from webapp.classroom.activities.break_it import MOVES_MAX, TARGETS
+from webapp.classroom.activities.break_it import MOVES_MAX, SOLUTIONS
 from webapp.classroom.activities.design_it import CUSTOMERS, FIRST_DESIGN, BadDay, missed
-from webapp.classroom.activity_host import GRACE_S
+from webapp.classroom.classroom import GRACE_S
 from webapp.classroom.commands import PauseStudents, RemoveMember, SetWaitingRoom
 from webapp.classroom.events import Design, Variant
 from webapp.classroom.personal_data import erase_student
@@ -161,7 +161,7 @@ def test_a_node_can_only_mishandle_a_fitting_request_while_it_is_up() -> None:
 @pytest.mark.parametrize(("variant", "reason"), [("small_quorums", "missed"), ("majorities", "inversion")])
 def test_the_first_group_with_a_stale_read_wins(hall: Hall, variant: Variant, reason: str) -> None:
     hall.start("break_it", 6, variant)
-    for student, move in product((0, 1), TARGETS[variant].solution[:-1]):
+    for student, move in product((0, 1), SOLUTIONS[variant][:-1]):
         hall.attack(student, *move)
     assert hall.view.summary.finishers == ()
     hall.attack(1, "read")

@@ -12,9 +12,8 @@ from tests.support.classroom import Person, call, code_of, new_class
 from tests.support.jobs import wait_until
 from tests.support.school import Hall, hall
 from tests.support.server import Server
-from webapp.classroom.activities.break_it import TARGETS
-from webapp.classroom.activities.projections import BreakItSummary
-from webapp.classroom.activity_host import CHOOSING_S
+from webapp.classroom.activities.break_it import SOLUTIONS, TARGETS, BreakItSummary
+from webapp.classroom.classroom import CHOOSING_S
 from webapp.classroom.commands import AdvanceActivity, ChooseDesign, JoinGroup
 from webapp.classroom.events import Kind, Variant
 from webapp.static_site.browser.host import routes
@@ -77,7 +76,7 @@ def test_the_report_credits_only_the_group_that_broke_it(server: Server, person:
     owner.does("start_activity", kind="break_it")
     bo.until(lambda: bo.own["activity"] is not None)
     owner.does("remove_member", member="m5")
-    for turn, (attack, node) in enumerate(TARGETS["small_quorums"].solution):
+    for turn, (attack, node) in enumerate(SOLUTIONS["small_quorums"]):
         ada.does("attack", turn=turn, move=attack, node=node)
     owner.does("set_waiting_room", on=False)
 
@@ -105,10 +104,8 @@ def test_the_report_credits_only_the_group_that_broke_it(server: Server, person:
 @pytest.mark.parametrize("variant", TARGETS)
 def test_when_break_it_is_over_no_group_is_pending_and_the_slow_nodes_are_named(hall: Hall, variant: Variant) -> None:
     hall.start("break_it", 6, variant)
-    activity = hall.classes.state(hall.id).activity
-    assert activity is not None
     for groups, slow in ((("pending", "pending"), ()), (("fail", "fail"), TARGETS[variant].slow)):
-        view = activity.view(None)
+        view = hall.view
         assert isinstance(view.summary, BreakItSummary)
         assert (view.groups, view.summary.slow) == (groups, slow)
         hall.classes.do(hall.owner, AdvanceActivity())

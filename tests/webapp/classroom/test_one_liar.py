@@ -9,7 +9,6 @@ from webapp.classroom.activities.activity import GROUP_SIZE
 from webapp.classroom.activities.be_the_node import MESSAGES, NODES, BeTheNode
 from webapp.classroom.commands import AnswerMessage
 from webapp.classroom.events import ActivityAdvanced, ActivityEvent, Reply
-from webapp.classroom.state import Member
 
 SIZES = range(1, GROUP_SIZE + 1)
 WRITES: tuple[Reply, ...] = ("correct", "skip_write", "silent")
@@ -19,7 +18,7 @@ READS: tuple[Reply, ...] = ("correct", "hide_record", "silent")
 def is_stale(size: int, liar: str, lies: Mapping[int, Reply], orders: Mapping[int, Iterable[str]]) -> bool:
     """Play all messages. The students are named like their nodes, and tap from n1 up unless a step has an order."""
     students = NODES[:size]
-    game = BeTheNode("quick", {node: Member(node, node) for node in students})
+    game = BeTheNode("quick")
 
     def record(events: Iterable[ActivityEvent]) -> None:
         for event in events:

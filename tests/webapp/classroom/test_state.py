@@ -1,6 +1,5 @@
 """A class's state follows from its log alone, so a restarted server shows the same."""
 
-from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -190,8 +189,10 @@ def test_the_log_says_who_did_what_and_when(school: School) -> None:
     ]
     assert [entry.wall_ms - log[0].wall_ms for entry in log] == [0, 0, 2000, 3000]
     assert {entry.room for entry in log} == {school.classes.state(class_id).stage}
-    events = [msgspec.json.decode(entry.event, type=Event) for entry in log]
-    assert everything(fold(events)) == everything(school.classes.state(class_id))
+    state = ClassState()
+    for entry in log:
+        state.apply(msgspec.json.decode(entry.event, type=Event), entry.wall_ms)
+    assert everything(state) == everything(school.classes.state(class_id))
 
 
 def test_only_the_last_answer_counts(school: School) -> None:
@@ -249,7 +250,7 @@ def test_removed_students_count_only_in_results_that_everyone_has_seen(school: S
     assert state.polls["q1"].tally().counts == [0, 2]
     assert state.polls["q2"].tally().counts == [0, 1]
     assert class_view(state, class_id, code, 0).members == 1
-    assert [row.id for row in roster(state, set(), Counter()).rows] == ["m1"]
+    assert [row.id for row in roster(state, set()).rows] == ["m1"]
     with pytest.raises(Refused, match="removed"):
         school.classes.allow(accesses[1], "class.hand")
     school.classes.do(owner, c.SetWaitingRoom(False))

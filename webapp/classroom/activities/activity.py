@@ -1,30 +1,20 @@
 """What all activities have in common: steps, groups, the groups' clusters, and replays."""
 
 from abc import ABC, abstractmethod
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from math import ceil
-from typing import ClassVar, Protocol
+from typing import ClassVar, Literal, TypeAlias
 
-from msgspec import structs
+from msgspec import Struct, structs
 
 from engine import Scenario, Scripted, Simulation
 from engine.changes import MessageState, OperationState, RecordState, StaleReadState
 from engine.checks.stale_reads import LiveStaleReads
 from engine.commands import Command, Configure, Read, Write
-from engine.operations import writes
+from engine.operations import OperationKind, writes
 from engine.outcomes import Refused
 from engine.units import MS, Us
 from webapp.classroom import events
-from webapp.classroom.activities.projections import (
-    ActivityView,
-    GroupView,
-    Next,
-    OperationResult,
-    Phase,
-    Play,
-    Summary,
-    Versioned,
-)
 from webapp.classroom.commands import JoinGroup, PlayerCommand
 from webapp.classroom.events import ActivityEvent, GroupJoined, Kind, Status, Variant
 from webapp.i18n.catalog import sentence
@@ -42,6 +32,27 @@ SEED = 1
 KEY = "x"
 WRITER, READER = "A", "B"
 VALUES = ("apple", "pear", "plum", "fig", "kiwi", "lime", "mango", "peach", "melon", "cherry")
+
+Phase: TypeAlias = Literal["intro", "message", "play", "results", "replay"]
+Next: TypeAlias = Literal[Phase, "end"]
+
+
+class Versioned(Struct, frozen=True):
+    """A value with the counter of its version."""
+
+    value: str
+    version: int
+
+
+class OperationResult(Struct, frozen=True):
+    """An operation in an activity. `nodes` made up its quorum, in order. A `stale` read has `missed` a newer value."""
+
+    type: OperationKind
+    status: Status
+    value: str | None
+    nodes: tuple[str, ...]
+    needed: int
+    missed: str | None
 
 
 class GroupRun:
@@ -119,19 +130,9 @@ class GroupRun:
         name, operation = next(reversed(self.operations.items()))
         stale = self.stale_reads.get(name)
         nodes = tuple(answer.node for answer in operation.answers if answer.reply_kind in ("ack", "value"))
-        return OperationResult(
-            type=operation.type,
-            status="stale" if stale else operation.outcome,
-            value=operation.value,
-            nodes=nodes[: operation.needed],
-            needed=operation.needed,
-            missed=stale.value if stale else None,
-        )
-
-
-class Student(Protocol):
-    name: str
-    removed: bool
+        status: Status = "stale" if stale else operation.outcome
+        quorum, missed = nodes[: operation.needed], stale.value if stale else None
+        return OperationResult(operation.type, status, operation.value, quorum, operation.needed, missed)
 
 
 class Activity(ABC):
@@ -141,9 +142,11 @@ class Activity(ABC):
         players: Each student's group and position.
         groups: The students of each group, by position. Removed students keep a position until someone else takes it.
         is_choosing: Whether the time for choosing a group is still running.
+        removed: The students who were removed during the activity.
         replay: The group whose run the class should see.
         is_replay_due: Whether that run still needs a room.
         replayed: The latest replay's room, and the class cluster from before the replays.
+        time_limit_s: How long students have for a step that waits for them, or None if there's no timer.
     """
 
     kind: ClassVar[Kind]
@@ -151,7 +154,7 @@ class Activity(ABC):
     phases: ClassVar[tuple[Phase, ...]]
     replay_speed: ClassVar[float] = SPEED_DEFAULT
 
-    def __init__(self, variant: Variant, members: Mapping[str, Student]) -> None:
+    def __init__(self, variant: Variant) -> None:
         self.variant: Variant = variant
         self.step = 0
         self.players: dict[str, GroupJoined] = {}
@@ -161,7 +164,8 @@ class Activity(ABC):
         self.is_replay_due = False
         self._is_scored = False
         self.replayed: events.ReplayStarted | None = None
-        self._members = members
+        self.time_limit_s: int | None = None
+        self.removed: set[str] = set()
         # No one joins or leaves these groups. So only the students who share a result can see or change its moves.
         self._closed: set[int] = set()
 
@@ -180,28 +184,28 @@ class Activity(ABC):
         """Return how a group is doing."""
 
     @abstractmethod
-    def _is_waiting(self) -> bool:
+    def is_waiting(self) -> bool:
         """Return whether it's too early for the next step, as long as the activity isn't over."""
 
     @abstractmethod
-    def _summary(self) -> Summary: ...
+    def summary(self) -> Struct: ...
 
     @abstractmethod
-    def _play(self, player: GroupJoined) -> Play: ...
+    def play(self, player: GroupJoined) -> Struct: ...
 
     @property
     def featured(self) -> int:
         """The group whose run the last step replays."""
         return REFERENCE
 
-    @property
-    def time_limit_s(self) -> int | None:
-        """How long students have for this step, or None if no timer is running."""
-        return None
-
     def due(self, awaited: Collection[str]) -> list[ActivityEvent]:
-        """Return what happens now without a command, if only these students are still expected to move."""
-        return []
+        """Return what happens now without a command, if only these students are still expected to move.
+
+        The last event has the final results. So subclasses call this when nothing else is due.
+        """
+        if self._is_scored or not self.is_over:
+            return []
+        return [events.ActivityScored(tuple(map(self.status, self.groups)), self.featured or None)]
 
     # Steps
 
@@ -216,12 +220,6 @@ class Activity(ABC):
     @property
     def is_over(self) -> bool:
         return self.phase in ("results", "replay")
-
-    def scoring(self) -> list[ActivityEvent]:
-        """Return the event with the final results, if it's still missing. Call this when nothing else is due."""
-        if self._is_scored or not self.is_over:
-            return []
-        return [events.ActivityScored(tuple(map(self.status, self.groups)), self.featured or None)]
 
     def apply(self, event: ActivityEvent) -> None:
         match event:
@@ -250,17 +248,15 @@ class Activity(ABC):
 
     def team(self, group: int) -> dict[int, str]:
         """Return the students of a group by position, without removed ones."""
-        return {
-            position: member for position, member in self.groups[group].items() if not self._members[member].removed
-        }
+        return {place: member for place, member in self.groups[group].items() if member not in self.removed}
 
     @property
-    def _open_groups(self) -> tuple[int, ...]:
+    def open_groups(self) -> tuple[int, ...]:
         return tuple(group for group in self.groups if group not in self._closed)
 
     def assign_groups(self, newcomers: Sequence[str]) -> list[ActivityEvent]:
         """Put students into the smallest open groups, and add as few as possible: 11 students become 4, 4, and 3."""
-        taken = {group: set(self.team(group)) for group in self._open_groups}
+        taken = {group: set(self.team(group)) for group in self.open_groups}
         free = sum(max(0, GROUP_SIZE - len(positions)) for positions in taken.values())
         for added in range(ceil((len(newcomers) - free) / GROUP_SIZE)):
             taken[len(self.groups) + added + 1] = set()
@@ -290,31 +286,6 @@ class Activity(ABC):
         if len(team := self.team(command.group)) >= GROUP_SIZE_MAX:
             raise Refused("group_full", "group", max=GROUP_SIZE_MAX)
         return [GroupJoined(member, command.group, _free_position(team))]
-
-    # Views
-
-    def view(self, seconds_left: int | None) -> ActivityView:
-        return ActivityView(
-            kind=self.kind,
-            variant=self.variant,
-            step=self.step,
-            phase=self.phase,
-            next=self.next,
-            groups=tuple(self.status(group) for group in self.groups),
-            open_groups=self._open_groups if self.phase == "play" else (),
-            replay=self.replay,
-            is_waiting=not self.is_over and self._is_waiting(),
-            seconds_left=seconds_left,
-            summary=self._summary(),
-        )
-
-    def group_view(self, member: str) -> GroupView | None:
-        """Return what a student sees of their group, or None if they have none."""
-        if (player := self.players.get(member)) is None:
-            return None
-        names = {place: self._members[each].name for place, each in self.team(player.group).items()}
-        in_order = tuple(names.get(place) for place in range(max(names, default=0) + 1))
-        return GroupView(self.step, player.group, in_order, self._play(player))
 
 
 def _free_position(taken: Collection[int]) -> int:

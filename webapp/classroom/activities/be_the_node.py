@@ -4,13 +4,57 @@ from collections import defaultdict
 from collections.abc import Collection, Mapping
 from typing import Literal, TypeAlias
 
+from msgspec import Struct
+
 from engine.commands import Configure, Drop, Duplicate, Hold, Mishandle, Release
 from engine.outcomes import Refused
 from engine.units import MS
-from webapp.classroom.activities.activity import GROUP_SIZE, VALUES, Activity, GroupRun, Student
-from webapp.classroom.activities.projections import BeTheNodeGroup, BeTheNodeSummary, IncomingMessage, Versioned
+from webapp.classroom.activities.activity import GROUP_SIZE, VALUES, Activity, GroupRun, OperationResult, Versioned
 from webapp.classroom.commands import AnswerMessage, PlayerCommand
 from webapp.classroom.events import ActivityEvent, GroupJoined, MessageAnswered, Reply, Status, Variant
+
+
+class IncomingMessage(Struct, frozen=True):
+    """A message in Be the node. A `late` one is a copy of an old write.
+
+    - `lost`: The nodes that it never reaches.
+    - `oldest_first`: The replies wait until all nodes have decided. Then the oldest values arrive first.
+    """
+
+    type: Literal["write", "read", "late"]
+    record: Versioned | None = None
+    lost: tuple[str, ...] = ()
+    oldest_first: bool = False
+
+
+class BeTheNodeSummary(Struct, frozen=True, tag_field="kind", tag="be_the_node"):
+    """Be the node, for everyone. Students have `seconds` for each of the `messages`."""
+
+    message: IncomingMessage | None
+    messages: int
+    seconds: int
+
+
+class BeTheNodeGroup(Struct, frozen=True, tag_field="kind", tag="be_the_node"):
+    """Be the node, for the student who is `node`.
+
+    - `record` and `had`: What the node stores now, and what it stored when the message arrived.
+    - `choices`: The possible answers. There are none if the node has no message to handle.
+    - `reply`: The student's answer, or null if there is none or the algorithm answered.
+    - `nodes`: What each node did with the message, as far as the others can tell.
+    - `agreed`: How many of the node's `decided` answers were the same as the algorithm's.
+    """
+
+    node: str
+    record: Versioned
+    had: Versioned
+    choices: tuple[Reply, ...]
+    reply: Reply | None
+    nodes: dict[str, Literal["waiting", "answered", "silent", "lost"]]
+    operation: OperationResult | None
+    agreed: int
+    decided: int
+
 
 NODES = tuple(f"n{position + 1}" for position in range(GROUP_SIZE))
 
@@ -109,8 +153,9 @@ class BeTheNode(Activity):
     variants = tuple(_SECONDS)
     phases = ("intro", *("message" for _ in MESSAGES), "results", "replay")
 
-    def __init__(self, variant: Variant, members: Mapping[str, Student]) -> None:
-        super().__init__(variant, members)
+    def __init__(self, variant: Variant) -> None:
+        super().__init__(variant)
+        self.time_limit_s = _SECONDS[variant]
         # By group and step.
         self._answers: defaultdict[int, defaultdict[int, _Answers]] = defaultdict(lambda: defaultdict(dict))
         self._runs: defaultdict[int, _NodeRun] = defaultdict(_NodeRun)
@@ -142,12 +187,8 @@ class BeTheNode(Activity):
             raise Refused("unknown_choice", "reply")
         return [MessageAnswered(player.group, node, command.reply)]
 
-    def _is_waiting(self) -> bool:
+    def is_waiting(self) -> bool:
         return any(self._waiting(group) for group in self.groups)
-
-    @property
-    def time_limit_s(self) -> int | None:
-        return _SECONDS[self.variant] if self._is_waiting() else None
 
     def due(self, awaited: Collection[str]) -> list[ActivityEvent]:
         """Let the algorithm answer last. Otherwise, a small group would have its quorum before any student taps."""
@@ -156,7 +197,7 @@ class BeTheNode(Activity):
             waiting = self._waiting(group)
             if not any(NODES[position] in waiting and member in awaited for position, member in team.items()):
                 answers += [MessageAnswered(group, node) for node in waiting]
-        return answers
+        return answers or super().due(awaited)
 
     def status(self, group: int) -> Status:
         run = self.run(group)
@@ -171,10 +212,10 @@ class BeTheNode(Activity):
             return "overwritten"
         return "pending" if self._waiting(group) else "ok"
 
-    def _summary(self) -> BeTheNodeSummary:
+    def summary(self) -> BeTheNodeSummary:
         return BeTheNodeSummary(MESSAGES.get(self.step), len(MESSAGES), _SECONDS[self.variant])
 
-    def _play(self, player: GroupJoined) -> BeTheNodeGroup:
+    def play(self, player: GroupJoined) -> BeTheNodeGroup:
         run, node, message = self.run(player.group), NODES[player.position], MESSAGES.get(self.step)
         answers = self._answers[player.group][self.step]
         decisions = [reply for each in self._answers[player.group].values() if (reply := each.get(node))]

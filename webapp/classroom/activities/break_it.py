@@ -1,16 +1,15 @@
 """Break it: each group attacks its own cluster with a few faults. The first one to cause a stale read wins."""
 
 from collections import Counter, defaultdict
-from collections.abc import Mapping
 from typing import TypeAlias
 
-from msgspec import Struct
+from msgspec import Struct, structs
 
 from engine.commands import Configure, Crash, Link, Restart, Slow
 from engine.outcomes import Refused
 from engine.units import MS
-from webapp.classroom.activities.activity import READER, REFERENCE, WRITER, Activity, GroupRun, Student
-from webapp.classroom.activities.projections import BreakItGroup, BreakItSummary
+from webapp.classroom.activities import activity
+from webapp.classroom.activities.activity import READER, REFERENCE, WRITER, Activity, GroupRun, Versioned
 from webapp.classroom.commands import Attack, PlayerCommand
 from webapp.classroom.events import ActivityEvent, AttackMade, GroupJoined, Move, Status, Variant
 
@@ -22,44 +21,50 @@ _FAULTS: tuple[Move, ...] = ("crash", "cut_writer", "cut_reader")
 _Moves: TypeAlias = list[tuple[Move, str | None]]
 
 
-class _Target(Struct, frozen=True, kw_only=True):
-    """A cluster to attack. Its ``slow`` nodes answer last, so groups can find out which nodes a read relies on."""
+class BreakItSummary(Struct, frozen=True, tag_field="kind", tag="break_it"):
+    """Break it, for everyone: the cluster, the limit of `faults`, and the groups that broke it, the winner first.
+
+    `slow` has the nodes that are slow in every group. It is empty until the activity is over.
+    """
 
     n: int
     w: int
     r: int
     faults: int
+    finishers: tuple[int, ...]
     slow: tuple[str, ...]
-    solution: _Moves
 
 
-_WRITE: _Moves = [("write", None)]
-_READ: _Moves = [("read", None)]
+class BreakItGroup(Struct, frozen=True, tag_field="kind", tag="break_it"):
+    """Break it, for a group: each node's record and active `faults`, and the latest `operation`."""
 
-TARGETS: dict[Variant, _Target] = {
-    "small_quorums": _Target(
-        n=5,
-        w=3,
-        r=2,
-        faults=2,
-        slow=("n1", "n3", "n4"),
-        solution=[("cut_writer", "n2"), ("cut_writer", "n5"), *_WRITE, *_READ],
-    ),
-    "majorities": _Target(
-        n=3,
-        w=2,
-        r=2,
-        faults=3,
-        slow=("n3",),
-        solution=[("cut_writer", "n2"), ("cut_writer", "n3"), *_WRITE, *_READ, ("crash", "n1"), *_READ],
-    ),
+    turn: int
+    faults_left: int
+    records: dict[str, Versioned]
+    faults: dict[str, tuple[Move, ...]]
+    operation: activity.OperationResult | None
+    next_value: str
+
+
+# The clusters to attack. Their ``slow`` nodes answer last, so groups can find out which nodes a read relies on.
+TARGETS: dict[Variant, BreakItSummary] = {
+    "small_quorums": BreakItSummary(n=5, w=3, r=2, faults=2, finishers=(), slow=("n1", "n3", "n4")),
+    "majorities": BreakItSummary(n=3, w=2, r=2, faults=3, finishers=(), slow=("n3",)),
+}
+
+_WRITE: tuple[Move, None] = ("write", None)
+_READ: tuple[Move, None] = ("read", None)
+
+SOLUTIONS: dict[Variant, _Moves] = {
+    "small_quorums": [("cut_writer", "n2"), ("cut_writer", "n5"), _WRITE, _READ],
+    "majorities": [("cut_writer", "n2"), ("cut_writer", "n3"), _WRITE, _READ, ("crash", "n1"), _READ],
 }
 
 
 class _Attempt(GroupRun):
     """A cluster under attack, in which each move runs to its end before the next one."""
 
-    def __init__(self, target: _Target) -> None:
+    def __init__(self, target: BreakItSummary) -> None:
         super().__init__(BreakIt.kind, target.n, Configure(w=target.w, r=target.r, timeout_us=5 * MS))
         self.moves = 0
         self.faults_left = target.faults
@@ -71,22 +76,17 @@ class _Attempt(GroupRun):
 
     def make(self, move: Move, node: str | None) -> None:
         self.moves += 1
-        if node is not None:
-            self._toggle(move, node)
-        elif move == "write":
-            self.write()
+        if node is None:
+            (self.write if move == "write" else self.read)()
         else:
-            self.read()
+            self.active ^= {(move, node)}
+            is_on = (move, node) in self.active
+            self.faults_left -= is_on
+            if move == "crash":
+                self.do(Crash(node) if is_on else Restart(node))
+            else:
+                self.do(Link(WRITER if move == "cut_writer" else READER, node, cut=is_on))
         self.settle()
-
-    def _toggle(self, fault: Move, node: str) -> None:
-        self.active ^= {(fault, node)}
-        is_on = (fault, node) in self.active
-        self.faults_left -= is_on
-        if fault == "crash":
-            self.do(Crash(node) if is_on else Restart(node))
-        else:
-            self.do(Link(WRITER if fault == "cut_writer" else READER, node, cut=is_on))
 
 
 class BreakIt(Activity):
@@ -94,8 +94,8 @@ class BreakIt(Activity):
     variants = tuple(TARGETS)
     phases = ("play", "replay")
 
-    def __init__(self, variant: Variant, members: Mapping[str, Student]) -> None:
-        super().__init__(variant, members)
+    def __init__(self, variant: Variant) -> None:
+        super().__init__(variant)
         self._target = TARGETS[variant]
         # The current attempt of each group. The group that moved last comes last.
         self._moves: dict[int, _Moves] = {}
@@ -114,7 +114,7 @@ class BreakIt(Activity):
 
     def run(self, group: int) -> _Attempt:
         run = self._runs[group]
-        moves = self._target.solution if group == REFERENCE else self._moves.get(group, [])
+        moves = SOLUTIONS[self.variant] if group == REFERENCE else self._moves.get(group, [])
         for move, node in moves[run.moves :]:
             run.make(move, node)
         return run
@@ -147,16 +147,15 @@ class BreakIt(Activity):
     def status(self, group: int) -> Status:
         return "stale" if self.run(group).stale_reads else "fail" if self.is_over else "pending"
 
-    def _is_waiting(self) -> bool:
+    def is_waiting(self) -> bool:
         return not self._finishers
 
-    def _summary(self) -> BreakItSummary:
-        target = self._target
+    def summary(self) -> BreakItSummary:
         # While they play, groups have to find these nodes themselves.
-        slow = target.slow if self.is_over else ()
-        return BreakItSummary(target.n, target.w, target.r, target.faults, self._finishers, slow)
+        slow = self._target.slow if self.is_over else ()
+        return structs.replace(self._target, finishers=self._finishers, slow=slow)
 
-    def _play(self, player: GroupJoined) -> BreakItGroup:
+    def play(self, player: GroupJoined) -> BreakItGroup:
         run = self.run(player.group)
         return BreakItGroup(
             turn=self._turns[player.group],

@@ -1,6 +1,6 @@
 """Design it: each group chooses settings for a customer, and all clusters go through the same bad day."""
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 
 from msgspec import Struct, structs
 
@@ -10,10 +10,32 @@ from engine.outcomes import Refused
 from engine.settings import named
 from engine.units import MS
 from webapp.classroom import events
-from webapp.classroom.activities.activity import REFERENCE, Activity, GroupRun, Student
-from webapp.classroom.activities.projections import DesignItGroup, DesignItSummary, DesignResult
+from webapp.classroom.activities.activity import REFERENCE, Activity, GroupRun
 from webapp.classroom.commands import ChooseDesign, PlayerCommand
 from webapp.classroom.events import Design, DesignScore, GroupJoined, Status, Variant
+
+
+class DesignResult(Struct, frozen=True):
+    """A design, the groups that chose it, and the fields of its score that have `missed` the customer's limits."""
+
+    design: Design
+    groups: tuple[int, ...]
+    score: DesignScore
+    missed: tuple[str, ...]
+
+
+class DesignItSummary(Struct, frozen=True, tag_field="kind", tag="design_it"):
+    """Design it, for everyone: the customer's `limits` for a number of `operations`, and the results, best first."""
+
+    limits: DesignScore
+    operations: int
+    results: tuple[DesignResult, ...] | None
+
+
+class DesignItGroup(Struct, frozen=True, tag_field="kind", tag="design_it"):
+    """Design it, for a group: its current settings."""
+
+    design: Design
 
 
 class _Customer(Struct, frozen=True):
@@ -61,21 +83,18 @@ class BadDay(GroupRun):
         for factor, node in enumerate(self.nodes[1:], start=2):
             self.do(Slow(node, factor))
         for period in _DAY:
-            self._go_through(period)
-
-    def _go_through(self, period: _Period) -> None:
-        for node in period.down:
-            self.do(Crash(node))
-        for operation in period.operations:
-            (self.write if operation == "write" else self.read)()
-            self.settle()
-        if period.wiped is not None:
-            self.do(Wipe(period.wiped))
-            # Check now, because the next write would hide the loss.
-            snapshot = self.simulation.snapshot()
-            self._lost |= {each.id for each in from_changes(snapshot) if durable([each], snapshot).word == "violated"}
-        for node in period.down:
-            self.do(Restart(node))
+            for node in period.down:
+                self.do(Crash(node))
+            for operation in period.operations:
+                (self.write if operation == "write" else self.read)()
+                self.settle()
+            if period.wiped is not None:
+                self.do(Wipe(period.wiped))
+                # Check now, because the next write would hide the loss.
+                snapshot = self.simulation.snapshot()
+                self._lost |= {op.id for op in from_changes(snapshot) if durable([op], snapshot).word == "violated"}
+            for node in period.down:
+                self.do(Restart(node))
 
     @property
     def score(self) -> DesignScore:
@@ -99,8 +118,8 @@ class DesignIt(Activity):
     phases = ("play", "results", "replay")
     replay_speed = 0.003
 
-    def __init__(self, variant: Variant, members: Mapping[str, Student]) -> None:
-        super().__init__(variant, members)
+    def __init__(self, variant: Variant) -> None:
+        super().__init__(variant)
         self._limits = CUSTOMERS[variant].limits
         self._designs = {REFERENCE: CUSTOMERS[variant].solution}
         self._scores: dict[Design, DesignScore] = {}
@@ -125,25 +144,19 @@ class DesignIt(Activity):
         design = structs.replace(self._design(player.group), **named(command))
         return [] if design == self._designs.get(player.group) else [events.DesignChosen(player.group, design)]
 
-    @property
-    def _untested(self) -> list[Design]:
-        return [design for design in map(self._design, self.groups) if design not in self._scores]
-
     def due(self, awaited: Collection[str]) -> list[events.ActivityEvent]:
         """Test one design at a time, so that other rooms don't have to wait for all of them."""
-        return [events.DesignTested(design, BadDay(design).score) for design in self._untested[:1] if self.is_over]
+        for design in map(self._design, self.groups):
+            if self.is_over and design not in self._scores:
+                return [events.DesignTested(design, BadDay(design).score)]
+        return super().due(awaited)
 
     def _results(self) -> tuple[DesignResult, ...]:
         """Rank the designs by how many limits they miss, then by lost writes, stale reads, failures, and waiting."""
-        results = [
-            DesignResult(
-                design,
-                tuple(group for group in self.groups if self._design(group) == design),
-                score,
-                missed(score, self._limits),
-            )
-            for design, score in self._scores.items()
-        ]
+        results = []
+        for design, score in self._scores.items():
+            groups = tuple(group for group in self.groups if self._design(group) == design)
+            results.append(DesignResult(design, groups, score, missed(score, self._limits)))
         return tuple(sorted(results, key=lambda result: (len(result.missed), structs.astuple(result.score))))
 
     @property
@@ -156,13 +169,13 @@ class DesignIt(Activity):
         score = self._scores.get(self._design(group))
         return "pending" if score is None else "fail" if missed(score, self._limits) else "ok"
 
-    def _is_waiting(self) -> bool:
+    def is_waiting(self) -> bool:
         return any(self.team(group) and group not in self._designs for group in self.groups)
 
-    def _summary(self) -> DesignItSummary:
+    def summary(self) -> DesignItSummary:
         operations = sum(len(period.operations) for period in _DAY)
-        is_ready = self.is_over and not self._untested
+        is_ready = self.is_over and all(self._design(group) in self._scores for group in self.groups)
         return DesignItSummary(self._limits, operations, self._results() if is_ready else None)
 
-    def _play(self, player: GroupJoined) -> DesignItGroup:
+    def play(self, player: GroupJoined) -> DesignItGroup:
         return DesignItGroup(self._design(player.group))
