@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from engine.outcomes import Refused
+from engine.snapshot import fork
 from tests.support.rooms import Site
 from webapp.classroom import commands as activity
 from webapp.classroom import commands as c
@@ -132,7 +133,7 @@ class Hall(School):
         state = self.classes.state(self.id)
         assert state.activity is not None
         assert self.view.replay == group
-        played, room = state.activity.run(group).simulation, self.site.rooms.current_run(state.stage).fork()
+        played, room = state.activity.run(group).simulation, fork(self.site.rooms.current_run(state.stage))
         list(room.advance(played.now_us))
         assert room.digest() == played.digest()
         changes: list[Any] = room.present()[0]
