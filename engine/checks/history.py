@@ -194,15 +194,22 @@ def from_changes(changes: Iterable[Change]) -> list[Operation]:
 
 def from_states(states: Mapping[str, OperationState]) -> list[Operation]:
     """Return the history of a run, given the last state of each operation by its ID."""
-    return [operation for name, state in states.items() if (operation := from_state(name, state))]
+    written = {name: state.value for name, state in states.items() if writes(state.type)}
+    return [operation for name, state in states.items() if (operation := from_state(name, state, written))]
 
 
-def from_state(operation: str, state: OperationState) -> Operation | None:
-    """Return the current state of one operation, or None for a read that didn't end with OK."""
+def from_state(operation: str, state: OperationState, written: Mapping[str, str | None]) -> Operation | None:
+    """Return the current state of one operation, or None for a read that didn't end with OK.
+
+    ``written`` has the value of each write so far, by its ID.
+    """
     ok = state.outcome == "ok"
     if not ok and not writes(state.type):
         return None
     write = operation if writes(state.type) else state.write
+    if write and written.get(write, state.value) != state.value:
+        # A protocol can put any value under a write's ID. Then the read hasn't seen that write, or any other.
+        write = f"{write}:{state.value}"
     has_value = state.value is not None and (state.type in READS or state.type in TAKES_VALUE)
     return Operation(
         id=operation,

@@ -170,10 +170,12 @@ class Request(Invocation, eq=False):
     """What a client knows about an operation that a node handles.
 
     Attributes:
+        replied_by: The node that sent the outcome. That may not be ``via``, the one that was asked last.
         may_have_begun: Whether a node that didn't answer may have started the operation.
     """
 
     via: str = ""
+    replied_by: str = ""
     tried: tuple[str, ...] = ()
     may_have_begun: bool = False
     records: Siblings = ()
@@ -268,7 +270,7 @@ class ClientRPC(ClientRole):
         if request.type.writes and reply.code == "quorum_reached" and not reply.records:
             raise ValueError(f"{node} says that {request.id} is OK, but its reply lacks the record that was written")
         self._answer(request, node, request.type.reply_kind, reply.records)
-        request.records = reply.records
+        request.records, request.replied_by = reply.records, node
         if reply.code == "quorum_reached":
             self.learned(request.key, reply.records)
         self.conclude(request, reply.code)
@@ -318,27 +320,18 @@ class ClientRPC(ClientRole):
     def conclude(self, request: Request, code: str) -> None:
         request.conclude(code, self.out.now_us)
         self._show(request)
-        word = OUTCOMES[code].word
-        if word == "ok":
-            newest = request.records[-1] if request.records else None
-            if newest is None:
-                self.note("result_empty", request, key=request.key, node=request.via)
-            elif len(request.records) > 1:
-                values = ", ".join(record.value for record in request.records)
-                self.note("read_siblings", request, key=request.key, values=values, count=len(request.records))
-            else:
-                self.note(
-                    "result_ok",
-                    request,
-                    key=request.key,
-                    value=newest.value,
-                    counter=newest.version.counter,
-                    node=request.via,
-                )
-        elif word == "fail":
-            self.note("result_fail", request, key=request.key, node=request.via, code=code)
+        word, key, records = OUTCOMES[code].word, request.key, request.records
+        node = request.replied_by or request.via
+        if word == "fail":
+            self.note("result_fail", request, key=key, node=node, code=code)
+        elif word != "ok" or not records:
+            self.note("result_empty" if word == "ok" else "result_unknown", request, key=key, node=node)
+        elif len(records) > 1:
+            values = ", ".join(record.value for record in records)
+            self.note("read_siblings", request, key=key, values=values, count=len(records))
         else:
-            self.note("result_unknown", request, key=request.key, node=request.via)
+            value, counter = records[0].value, records[0].version.counter
+            self.note("result_ok", request, key=key, value=value, counter=counter, node=node)
         del self.requests[request.id]
 
     def note(self, code: str, request: Request, /, **facts: Fact) -> None:
@@ -362,7 +355,7 @@ class ClientRPC(ClientRole):
                 answers=request.answers,
                 outcome=OUTCOMES[request.code].word,
                 code=request.code,
-                winner=request.via if read and newest else None,
+                winner=request.replied_by if read and newest else None,
                 invoked_us=request.invoked_us,
                 responded_us=request.responded_us,
                 attempt=request.attempt,

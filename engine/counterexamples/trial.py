@@ -1,6 +1,7 @@
 """One run of a search: play a program with some faults, and check the guarantee."""
 
 from collections.abc import Hashable, Sequence
+from contextlib import suppress
 from hashlib import blake2b
 
 import msgspec
@@ -197,7 +198,9 @@ class Trial(Simulation):
         in_flight, client = self._cluster.network.in_flight, self._cluster.clients[operation.client]
         seen = set(in_flight)
         for node in self._targets("reroute", turn):
-            operation = structs.replace(operation, via=node)
+            with suppress(Refused):  # In some protocols, only one node can handle it.
+                self.check(rerouted := structs.replace(operation, via=node))
+                operation = rerouted
         self._do(operation)
         while True:
             for message in [message for name, message in in_flight.items() if name not in seen]:

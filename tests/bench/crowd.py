@@ -98,7 +98,7 @@ class Watched:
     def under_way_ms(self) -> list[float]:
         return self._under_way_ms + [1000 * (one - self._soonest_s) for one in self._frames_s]
 
-    def begin_anew(self) -> None:
+    def restart(self) -> None:
         """Start a new measurement, but keep the most punctual frame."""
         del self._late_ms[:], self._under_way_ms[:], self._changes_s[:], self._frames_s[:]
 

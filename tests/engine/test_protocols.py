@@ -8,6 +8,7 @@ from contextlib import suppress
 import pytest
 
 import quorumscope as qs
+from engine.checks.linearizability.monitor import LiveVerdict
 from engine.cluster import PROTOCOLS
 from engine.commands import Command
 from tests.support import ROOT
@@ -33,10 +34,12 @@ def test_a_write_passes_through_the_chain_and_waits_for_a_node_that_is_down() ->
     assert [story.state("node", f"n{place}").role for place in (1, 3, 5)] == ["head", "middle", "tail"]
     story.play(qs.Write("A", "x", "apple"))
     assert (story.last_operation().outcome, story.last_operation().responded_us) == ("ok", 6 * qs.MS)
+    notes = [change.fields for change in story.sim.snapshot() if change.kind == "note"]
+    assert [note.facts["node"] for note in notes if note.code == "result_ok"] == ["n5"]
     story.play(qs.Crash("n3"), qs.Write("A", "x", "pear"))
     assert (story.last_operation().outcome, story.versions()) == ("unknown", [2, 2, 1, 1, 1])
     story.play(qs.Read("B", "x"))
-    assert story.last_operation().value == "apple"
+    assert (story.last_operation().value, story.last_operation().winner) == ("apple", "n5")
     story.play(qs.Restart("n3"), qs.Read("B", "x"))
     assert (story.last_operation().value, story.versions()) == ("pear", [2] * 5)
 
@@ -89,6 +92,29 @@ def test_the_strategy_can_change_with_messages_in_flight_and_nodes_that_are_down
     story.play(qs.Configure(strategy=after), qs.Restart("n2"), qs.Thaw("n3"), qs.Write("A", "x", "apple"))
     assert (story.last_operation().outcome, story.versions()) == ("ok", [1] * 5)
     assert (story.state("node", "n2").role is None) == (after in ("client", "coordinator"))
+
+
+def test_the_search_finds_what_breaks_the_chain() -> None:
+    space = qs.SearchSpace(settings=qs.Configure(strategy="chain"), faults=("reroute", "crash"))
+    assert qs.find(space, faults_max=1).status == "none"
+    assert qs.find(qs.SearchSpace(settings=space.settings, faults=("reroute", "wipe")), faults_max=1).counterexample
+
+
+@pytest.mark.parametrize("operation", [qs.Write("A", "x", "apple"), qs.Delete("A", "x")])
+def test_another_value_under_the_id_of_a_write_is_a_violation(operation: Command) -> None:
+    class Forger(qs.Role):
+        @qs.handles(qs.ClientRequest)
+        def on_request(self, client: str, request: qs.ClientRequest) -> None:
+            self.out.send(client, request.reply((qs.Record("forged", qs.Version(1, "n1"), "op1"),)))
+
+    qs.register_protocol(type("Forging", (qs.Protocol,), {"name": "forging", "node_roles": lambda _, n: (Forger(n),)}))
+    sim = qs.Simulation(nodes=1, strategy="forging")
+    for command in (operation, qs.Read("B", "x")):
+        sim.apply(command)
+        sim.run()
+    live = LiveVerdict()
+    live.watch(sim.take_changes())
+    assert qs.check(sim).code == live.verdict.code == "value_from_nowhere"
 
 
 class Hello(qs.Message, frozen=True):

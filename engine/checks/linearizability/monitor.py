@@ -30,7 +30,7 @@ class Monitor:
         # The registers that may have each verdict other than ok, in the order in which they gave a reason for it.
         self._flagged: dict[Word, dict[Register, None]] = {"violated": {}, "unknown": {}}
         self._now_us: Us | None = None
-        self._begun: set[str] = set()
+        self._written: dict[str, str | None] = {}
         self._ended: set[str] = set()
 
     @property
@@ -83,13 +83,12 @@ class Monitor:
         state = change.fields
         if not isinstance(state, OperationState) or change.id in self._ended:
             return self.verdict
-        operation = from_state(change.id, state)
-        if operation is not None and operation.writes and change.id not in self._begun:
-            self._begun.add(change.id)
+        operation = from_state(change.id, state, self._written)
+        if operation is not None and operation.writes and change.id not in self._written:
+            self._written[change.id] = state.value
             self.begin(operation)
         if state.outcome != "pending":
             self._ended.add(change.id)
-            self._begun.discard(change.id)
         return self.verdict if operation is None or operation.end_us is None else self.observe(operation)
 
     def _register(self, operation: Operation) -> Register:

@@ -9,7 +9,6 @@
 import { hasLeaderQuorum } from "../lib/protocols.js";
 import { isolated, milliseconds, noteText, t, textOr } from "../lib/words.js";
 import { reads, writes } from "./operations.js";
-import { replier } from "./quorums.js";
 import { endsOf } from "./scene.js";
 
 /** @param {Thing} thing */
@@ -94,13 +93,7 @@ export function staleReadIn(timeline, { note, at_us }) {
 export function lineText(timeline, line) {
   const cluster = line.note.code === "settings" && timeline.at("cluster", "cluster", line.at_us);
   if (cluster && hasLeaderQuorum(cluster)) return t("log.copies", {}, Number(line.note.facts.w));
-  const { code, facts } = line.note;
-  const operation = RESULTS.has(code) && timeline.at("operation", String(facts.operation), line.at_us);
-  const node = operation && replier(operation);
-  return (
-    staleText(timeline, staleReadIn(timeline, line), line.at_us) ||
-    noteText({ code, facts: node ? { ...facts, node } : facts })
-  );
+  return staleText(timeline, staleReadIn(timeline, line), line.at_us) || noteText(line.note);
 }
 
 /**

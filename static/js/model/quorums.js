@@ -116,7 +116,7 @@ export function counted({ answers, round }, reply_kind) {
 /** Return the node whose reply gave a read its value. @param {OperationState} state @param {QuorumRequest} request */
 export function winnerOf(state, request) {
   if (state.version === null) return null;
-  if (!request.by) return state.winner && (replier(state) ?? state.winner);
+  if (!request.by) return state.winner;
   const { version } = state;
   return (
     counted(request, "value").find((answer) => answer.version && compare(answer.version, version) === 0)?.node ?? null
