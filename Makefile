@@ -99,10 +99,10 @@ format: $(TEST_READY) $(NODE_READY)
 	$(BIOME) check --write
 
 generate: $(RUN_READY)
-	$(BIN)/python -m webapp.cli.codegen types > static/js/protocol.d.ts
-	$(BIN)/python -m webapp.cli.codegen operations > static/js/model/operation_types.js
-	$(BIN)/python -m webapp.cli.codegen docs > docs/PROTOCOL.md
-	$(BIN)/python -m webapp.cli.codegen guarantees > docs/GUARANTEES.md
+	$(BIN)/python -m tests.support.codegen types > static/js/protocol.d.ts
+	$(BIN)/python -m tests.support.codegen operations > static/js/model/operation_types.js
+	$(BIN)/python -m tests.support.codegen docs > docs/PROTOCOL.md
+	$(BIN)/python -m tests.support.codegen guarantees > docs/GUARANTEES.md
 	$(BIN)/python -m webapp.cli.translations
 
 pictures: $(TEST_READY) $(NODE_READY)

@@ -7,10 +7,9 @@ from pathlib import Path
 from engine.cluster import PROTOCOLS, all_notes
 from engine.operations import OPERATION_TYPES
 from engine.outcomes import OUTCOMES
-from tests.support import ROOT
+from tests.support import ROOT, codegen
 from tests.support.catalog import facts, refusal_codes
 from webapp.app import ALL_REFUSALS
-from webapp.cli import codegen
 from webapp.i18n.catalog import ENGLISH
 from webapp.server.protocol import STATUSES
 

@@ -1,7 +1,7 @@
 """Generate the protocol's TypeScript types and its reference from the Python types.
 
 ``make generate`` updates all generated files, and a test checks that they're current. To print one, run ``python -m
-webapp.cli.codegen`` with ``types``, ``operations``, ``docs``, or ``guarantees``.
+tests.support.codegen`` with ``types``, ``operations``, ``docs``, or ``guarantees``.
 """
 
 import inspect
