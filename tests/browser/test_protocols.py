@@ -17,7 +17,7 @@ def test_chain_replication_runs_steps_back_and_can_be_shared(tmp_path: Path, ope
     server = Server(tmp_path)
     server.command = [*COMMAND, "--protocol", str(CHAIN)]
     with server:
-        page = open_page(f"{server.sandbox}?strategy=chain")
+        page = open_page(f"{server.sandbox}?strategy=chain&seed=1")
         expect(page.locator("#stage .badge-mark.role")).to_have_text(["head", "middle", "middle", "middle", "tail"])
         written(page)
         open_dialog(page)
