@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, TypeAlias, 
 
 from msgspec import Meta, Struct, defstruct, structs
 
-from engine.operations import TOMBSTONE, OperationKind
+from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind
 from engine.settings import Count, Settings
 from engine.units import SECOND, Us
 from engine.values import ActorId, ClientId, Key, MessageId, NodeId, Value
@@ -21,47 +21,45 @@ class _Command(Struct, frozen=True, tag_field="type", forbid_unknown_fields=True
     pass
 
 
-class Write(_Command, frozen=True, tag="write"):
+class _Operation(_Command, frozen=True):
+    kind: ClassVar[OperationKind]
+    client: ClientId
+    key: Key
+
+    @property
+    def own_quorum(self) -> int | None:
+        return getattr(self, OPERATION_TYPES[self.kind].quorum)
+
+
+class Write(_Operation, frozen=True, tag="write"):
     """Write a value. The write is OK after w acknowledgments.
 
     ``via`` is the node that gets the request, if a coordinator or a leader handles it. By default, the client picks
     one. ``w`` replaces the cluster's w for this write.
     """
 
-    client: ClientId
-    key: Key
     value: Annotated[Value, Meta(pattern=f"[^{TOMBSTONE}]")]
     via: NodeId | None = None
     w: Count | None = None
 
-    kind: ClassVar[OperationKind] = "write"
-
-    @property
-    def own_quorum(self) -> int | None:
-        return self.w
+    kind = "write"
 
 
-class Read(_Command, frozen=True, tag="read"):
+class Read(_Operation, frozen=True, tag="read"):
     """Read a key. The newest of the first r replies wins.
 
     ``via`` works as in a write. ``r`` replaces the cluster's r for this read, even if the cluster's reads ask only one
     node. It is refused if there is a single leader.
     """
 
-    client: ClientId
-    key: Key
     via: NodeId | None = None
     r: Count | None = None
 
-    kind: ClassVar[OperationKind] = "read"
+    kind = "read"
     value: ClassVar[None] = None
 
-    @property
-    def own_quorum(self) -> int | None:
-        return self.r
 
-
-class Delete(_Command, frozen=True, tag="delete"):
+class Delete(_Operation, frozen=True, tag="delete"):
     """Delete a key by writing a tombstone: a record with a new version and the value ∅. Reads then find nothing.
 
     Nodes store and repair a tombstone like any other record, and keep it forever. Otherwise, a replica that missed the
@@ -69,17 +67,11 @@ class Delete(_Command, frozen=True, tag="delete"):
     sibling of any other value. ``via`` and ``w`` work as in a write.
     """
 
-    client: ClientId
-    key: Key
     via: NodeId | None = None
     w: Count | None = None
 
-    kind: ClassVar[OperationKind] = "delete"
+    kind = "delete"
     value: ClassVar[str] = TOMBSTONE
-
-    @property
-    def own_quorum(self) -> int | None:
-        return self.w
 
 
 OperationCommand: TypeAlias = Write | Read | Delete
@@ -276,31 +268,9 @@ class Configure(_OptionalSettings, frozen=True, tag="configure"):
         def __getattr__(self, name: str) -> Any: ...
 
 
-Command: TypeAlias = (
-    OperationCommand
-    | Workload
-    | AddClient
-    | Crash
-    | Restart
-    | Wipe
-    | Freeze
-    | Thaw
-    | Slow
-    | Skew
-    | Partition
-    | Link
-    | Heal
-    | Hold
-    | Release
-    | Drop
-    | Duplicate
-    | Deliver
-    | Mishandle
-    | Gossip
-    | Promote
-    | AddNode
-    | RemoveNode
-    | Configure
-)
+FaultCommand: TypeAlias = Crash | Restart | Wipe | Freeze | Thaw | Slow | Skew | Partition | Link | Heal
+MessageCommand: TypeAlias = Hold | Release | Drop | Duplicate | Deliver | Mishandle
+AdminCommand: TypeAlias = Gossip | Promote | AddNode | RemoveNode | Configure
+Command: TypeAlias = OperationCommand | Workload | AddClient | FaultCommand | MessageCommand | AdminCommand
 
 COMMANDS: tuple[type[Command], ...] = get_args(Command)

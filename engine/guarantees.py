@@ -5,7 +5,7 @@ rule names. If one needed setting is missing, some run violates the guarantee. R
 """
 
 from collections.abc import Callable, Mapping
-from typing import Any, ClassVar, Literal, TypeAlias
+from typing import Any, ClassVar, Literal, TypeAlias, get_args
 
 from msgspec import Struct
 
@@ -14,17 +14,8 @@ from engine.changes import ClusterState
 Guarantee: TypeAlias = Literal[
     "linearizability", "monotonic_reads", "read_your_writes", "no_lost_writes", "convergence"
 ]
-Fault: TypeAlias = Literal[
-    "crashes",
-    "restarts",
-    "partitions",
-    "delays",
-    "duplicates",
-    "clock_skew",
-    "lost_disks",
-    "promotions",
-    "member_changes",
-]
+CommonFault = Literal["crashes", "restarts", "partitions", "delays", "duplicates", "clock_skew", "member_changes"]
+Fault: TypeAlias = CommonFault | Literal["lost_disks", "promotions"]
 """A promotion is by hand. Members change when nodes are added or removed, or when n changes."""
 
 GUARANTEES: dict[Guarantee, str] = {
@@ -44,15 +35,7 @@ class Need(Struct, frozen=True):
     is_met: Callable[[ClusterState], bool]
 
 
-KEPT_DISKS: tuple[Fault, ...] = (
-    "crashes",
-    "restarts",
-    "partitions",
-    "delays",
-    "duplicates",
-    "clock_skew",
-    "member_changes",
-)
+KEPT_DISKS: tuple[Fault, ...] = get_args(CommonFault)
 LOST_DISKS: tuple[Fault, ...] = (*KEPT_DISKS, "lost_disks")
 
 

@@ -47,15 +47,14 @@ def inspect(cluster: Cluster, node: str, at_us: Us) -> Inspection:
     keys: dict[int, list[str]] = {}
     for key in sorted(storage.records):
         keys.setdefault(leaf(key), []).append(key)
+    leaves = [MerkleLeaf(place, _hex(digest), tuple(keys[place])) for place, digest in tree.leaves().items()]
     return Inspection(
         node=node,
         at_us=at_us,
         clock_us=max(0, at_us + replica.skew_us),
         keys=len(storage.records),
         merkle_root=_hex(tree.hashes(0, [0])[0]),
-        merkle_leaves=tuple(
-            MerkleLeaf(place, _hex(digest), tuple(keys[place])) for place, digest in tree.leaves().items()
-        ),
+        merkle_leaves=tuple(leaves),
         merkle_branches={path: _hex(digest) for path, digest in tree.branches().items()},
         **{name: value for role in replica.roles for name, value in role.inspect().items()},
     )

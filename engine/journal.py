@@ -8,7 +8,6 @@ from typing import Protocol, TypeAlias
 import msgspec
 
 from engine.changes import Change, ClusterState, CoordinationState, Fate, MessageState, NoteState, OperationState, State
-from engine.snapshot import without
 from engine.units import Us
 
 OPERATIONS_KEPT = 100
@@ -65,11 +64,10 @@ class World:
 
     def _forget_oldest_operation(self) -> None:
         for operation, change in self._operations.items():
-            if isinstance(change.fields, OperationState) and change.fields.outcome != "pending":
+            if isinstance(state := change.fields, OperationState) and state.outcome != "pending":
                 del self._operations[operation]
                 self._ended -= 1
-                via = change.fields.via
-                self._entities.pop(("coordination", f"{operation}@{via}"), None)
+                self._entities.pop(("coordination", f"{operation}@{state.via}"), None)
                 return
 
     def entities(self) -> list[Change]:
@@ -123,7 +121,7 @@ class Journal:
         if not self.lines:
             return
         first = len(self._settled)
-        add = self._add
+        add = self._settled.append
         for at_us, entity, content in self.lines:
             if not isinstance(entity, str):
                 add(Change(at_us, "message", entity.id, entity.state(content)))  # type: ignore[arg-type]
@@ -135,17 +133,15 @@ class Journal:
             else:
                 add(Change(at_us, content.kind, entity, content))
         self.lines.clear()
-        self._unhashed += _encoder.encode_lines(
-            [_without_defaults(one) if one.kind == "cluster" else one for one in self._settled[first:]]
-        )
+        changes = self._settled[first:]
+        for change in changes:
+            self._world.record(change)
+        hashed = [_without_defaults(change) if change.kind == "cluster" else change for change in changes]
+        self._unhashed += _encoder.encode_lines(hashed)
         complete = len(self._unhashed) // BLOCK * BLOCK
         for start in range(0, complete, BLOCK):
             self._hashed = _hash(self._hashed + self._unhashed[start : start + BLOCK]).digest()
         del self._unhashed[:complete]
-
-    def _add(self, change: Change) -> None:
-        self._settled.append(change)
-        self._world.record(change)
 
     @property
     def world(self) -> World:
@@ -166,8 +162,4 @@ class Journal:
     def __getstate__(self) -> dict[str, object]:
         """Leave out changes that aren't drained yet. They stay with the original."""
         self._settle()
-        return without(self, "lines", "_settled")
-
-    def __setstate__(self, state: dict[str, object]) -> None:
-        self.__dict__.update(state)
-        self.lines, self._settled = [], []
+        return vars(self) | {"lines": [], "_settled": []}

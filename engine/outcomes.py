@@ -1,4 +1,4 @@
-"""The outcomes of operations, each with a code and its meaning, and the exception for refused commands.
+"""The outcomes of operations, each with a code, and the exception for refused commands.
 
 Three words reach the screen: OK, FAIL, and UNKNOWN. After most kinds of FAIL, a write may still take effect: a replica
 may have stored it, or a delayed request may still arrive. An outcome is only *definite* if it's OK, or if no node has
@@ -17,41 +17,21 @@ Word = Literal["pending", "ok", "fail", "unknown"]
 class Outcome(Struct, frozen=True):
     """One state that an operation can be in. If it's ``definite``, the client knows what happened to its write."""
 
-    code: str
     word: Word
-    meaning: str
     definite: bool = False
 
 
 OUTCOMES: dict[str, Outcome] = {
-    outcome.code: outcome
-    for outcome in (
-        Outcome("pending", "pending", "The client is still waiting for answers."),
-        Outcome("quorum_reached", "ok", "Enough nodes answered.", definite=True),
-        Outcome(
-            "quorum_impossible",
-            "fail",
-            "Too many nodes refused to reach the quorum. Nodes that stored the write keep it.",
-        ),
-        Outcome(
-            "timeout",
-            "fail",
-            "Too few nodes answered in time. Nodes that stored the write keep it, and more may still store it.",
-        ),
-        Outcome(
-            "leader_changed",
-            "fail",
-            "The node that accepted the write stopped being the leader before enough followers had it.",
-        ),
-        Outcome("all_refused", "fail", "Every node that the client asked refused.", definite=True),
-        Outcome("no_leader", "fail", "No node that the client asked knew a working leader.", definite=True),
-        Outcome(
-            "no_answer",
-            "unknown",
-            "The client got no answer from the node that accepted the operation. A write may still take effect.",
-        ),
-    )
+    "pending": Outcome("pending"),
+    "quorum_reached": Outcome("ok", definite=True),
+    "quorum_impossible": Outcome("fail"),
+    "timeout": Outcome("fail"),
+    "leader_changed": Outcome("fail"),
+    "all_refused": Outcome("fail", definite=True),
+    "no_leader": Outcome("fail", definite=True),
+    "no_answer": Outcome("unknown"),
 }
+"""The outcomes by code. The catalog explains those that aren't OK, as ``outcome.<code>``."""
 
 
 class Refused(Exception):
@@ -81,12 +61,10 @@ _AT = re.compile(r"^(?P<reason>.*?)(?: - at `(?P<path>\$[^`]{0,60})`)?$", re.DOT
 def invalid(error: ValidationError) -> Refused:
     """Convert a validation error to a refusal that names the invalid field."""
     match = _AT.match(str(error))
-    path = (match and match["path"]) or ""
-    reason = match["reason"] if match else str(error)
+    reason, path = match.groups("") if match else (str(error), "")
     # Don't repeat long user input in an error message.
-    return Refused(
-        "invalid", path.removeprefix("$.") or None, reason=reason if len(reason) <= 200 else reason[:197] + "..."
-    )
+    reason = reason if len(reason) <= 200 else reason[:197] + "..."
+    return Refused("invalid", path.removeprefix("$.") or None, reason=reason)
 
 
 def validated(value: object, shape: type[T], *, strict: bool = True) -> T:

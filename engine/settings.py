@@ -36,8 +36,6 @@ Period: TypeAlias = Annotated[Us, Meta(ge=0, le=60 * SECOND)]
 ReadRepair: TypeAlias = Literal["off", "async", "blocking"]
 GossipDigestKind: TypeAlias = Literal["versions", "merkle"]
 
-TIMEOUT_DEFAULT_US: Us = 200 * MS
-
 
 class Settings(Struct, frozen=True, kw_only=True):
     """The current settings.
@@ -90,7 +88,7 @@ class Settings(Struct, frozen=True, kw_only=True):
         GossipDigestKind, setting("gossip", "What nodes compare: the versions of all keys, or Merkle trees.")
     ] = "versions"
     failover_us: Annotated[Period, setting("network", "The election timeout. 0: failover is by hand.")] = 0
-    timeout_us: Annotated[Timeout, setting("operations", "How long an operation waits.")] = TIMEOUT_DEFAULT_US
+    timeout_us: Annotated[Timeout, setting("operations", "How long an operation waits.")] = 200 * MS
     retries: Annotated[int, setting("operations", "How many times a request is sent again.", ge=0, le=10)] = 0
     latency: Annotated[str, setting("network", "The name of a latency profile.", max_length=32)] = "LNKD-DISK"
     vnodes: Annotated[int, setting("replication", "Virtual nodes per node.", is_fixed=True, ge=1, le=256)] = 16

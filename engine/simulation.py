@@ -189,7 +189,7 @@ class Simulation:
 
     def replicas_of(self, key: str) -> tuple[str, ...]:
         """Return the nodes that answer reads of a key: its replicas."""
-        return self._cluster.replicas_of(key)
+        return self._cluster.topology.placements[0].replicas(key)
 
     def inspect(self, node: str) -> Inspection:
         """Inspect a node. Raises Refused("unknown_node")."""

@@ -8,7 +8,6 @@ NodeId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=16, description
 ClientId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=16, description="A client, such as `A`.")]
 ActorId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=16, description="A node or a client.")]
 MessageId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=16, description="A message, such as `m7`.")]
-OperationId: TypeAlias = Annotated[str, Meta(description="An operation, such as `op3`. A write's id is its write id.")]
 Key: TypeAlias = Annotated[str, Meta(min_length=1, max_length=32, description="The name of a record.")]
 Value: TypeAlias = Annotated[str, Meta(min_length=1, max_length=64, description="What a record holds.")]
 

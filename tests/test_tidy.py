@@ -4,11 +4,11 @@ import re
 from graphlib import TopologicalSorter
 from pathlib import Path
 
-from engine.cluster import PROTOCOLS, all_notes
+from engine.cluster import PROTOCOLS
 from engine.operations import OPERATION_TYPES
 from engine.outcomes import OUTCOMES
 from tests.support import ROOT, codegen
-from tests.support.catalog import facts, refusal_codes
+from tests.support.catalog import note_facts, refusal_codes
 from webapp.app import ALL_REFUSALS
 from webapp.i18n.catalog import ENGLISH
 from webapp.server.protocol import STATUSES
@@ -204,17 +204,15 @@ def test_generated_files_are_up_to_date() -> None:
         assert f"/{file} linguist-generated" in (ROOT / ".gitattributes").read_text()
 
 
-def test_every_code_has_a_message_that_uses_only_its_facts() -> None:
+def test_every_code_has_a_message() -> None:
     words = ENGLISH.words
     assert refusal_codes(PYTHON) | STATUSES.keys() <= ALL_REFUSALS.keys()
     source = "".join(path.read_text() for path in PYTHON)
     assert [code for code in ALL_REFUSALS if f'"{code}"' not in source] == []
-    for code, known in all_notes().items():
-        for key in [key for key in words if f"{key}.".startswith(f"note.{code}.")]:
-            assert facts(words.get(key, "")) <= {*known, "reason"}, key
-        assert f"note.{code}" in words
-    noted = {VARIANT.sub("", key).removeprefix("note.") for key in words if key.startswith("note.")}
-    assert noted == {*all_notes(), "protocol_failed"}
+    engine = "".join(path.read_text() for path in (ROOT / "engine").rglob("*.py"))
+    # Random runs check that each note has the facts for its sentences.
+    assert [code for code in note_facts() if f'"{code}"' not in source or f"note.{code}" not in words] == []
+    assert set(re.findall(r'(?:note\w*|announce)\(\s*"(\w+)"', engine)) <= note_facts().keys()
     failed = {code for code, outcome in OUTCOMES.items() if outcome.word == "fail"}
     assert {f"reason.{code}" for code in failed} == {key for key in words if key.startswith("reason.")}
 

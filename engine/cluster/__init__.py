@@ -8,7 +8,6 @@ from engine.cluster.placement import Placement, Topology
 from engine.cluster.protocol import (
     PROTOCOLS,
     Protocol,
-    all_notes,
     check_settings,
     first_settings,
     has_siblings,

@@ -1,13 +1,12 @@
 """The nodes, the clients, and the network between them, and how they carry out commands."""
 
-from collections.abc import Iterator
 from string import ascii_uppercase
 from typing import Any, assert_never
 
 from msgspec import structs
 
 from engine import commands
-from engine.changes import ClientState, ClusterState, Fact, LinkState, PartitionState
+from engine.changes import ClientState, ClusterState, LinkState, PartitionState
 from engine.cluster.actor import Actor, Outbox, Refusal, Wake
 from engine.cluster.client import Client, ClientRequest
 from engine.cluster.connections import ClientConnections
@@ -90,8 +89,7 @@ class Cluster:
             actor.end()
 
     def _show_client(self, client: str) -> None:
-        place = list(self.clients).index(client)
-        state = ClientState(place, self.clients[client].skew_us)
+        state = ClientState(list(self.clients).index(client), self.clients[client].skew_us)
         self._journal.show(self._schedule.now_us, client, state)
 
     def _note(self, code: str, /, **facts: str | int) -> None:
@@ -153,17 +151,14 @@ class Cluster:
                 self._set_workload(command)
             case commands.AddClient():
                 name = next(letter for letter in ascii_uppercase if letter not in self.clients)
-                client = Client(name, self.topology.placements, self.settings)
-                self.clients[name] = client
-                self.actors[name] = client
-                self._install(client)
+                self.clients[name] = self.actors[name] = Client(name, self.topology.placements, self.settings)
+                self._install(self.clients[name])
                 self._note("client_joins", client=name)
                 self._show_client(name)
             case commands.Configure():
                 before = self.settings
                 self._set(structs.replace(before, **named(command)), self.topology.members)
-                for code, facts in _notes_about(before, self.settings):
-                    self._note(code, **facts)
+                self._note_settings(before, self.settings)
             case commands.Crash():
                 node = self.nodes[command.node]
                 waiting, node.waiting = node.waiting, []
@@ -226,9 +221,8 @@ class Cluster:
                 envelope = self.network.pull_forward(command.message)
                 if self.network.claim(envelope):
                     self.network.end(envelope, "delivered")
-                    self.protocol.mishandle(
-                        self.nodes[envelope.target], envelope.source, envelope.body, command.mistake
-                    )
+                    node = self.nodes[envelope.target]
+                    self.protocol.mishandle(node, envelope.source, envelope.body, command.mistake)
             case commands.Gossip():
                 for node in self.nodes.values():
                     if node.listens and command.node in (None, node.id):
@@ -245,6 +239,24 @@ class Cluster:
                 self._change_members(tuple(member for member in self.topology.members if member != command.node))
             case _:
                 assert_never(command)
+
+    def _note_settings(self, before: ClusterState, after: ClusterState) -> None:
+        """Add the notes about changed settings."""
+        if before.quorums != after.quorums:
+            self._note("settings", n=after.n, w=after.w, r=after.r, sum=after.w + after.r)
+        for field, value in structs.asdict(after).items():
+            if field in ("n", "w", "r", "overlap") or value == getattr(before, field):
+                continue
+            if field == "gossip_every_us" and value:
+                self._note("gossip_runs", every_us=value)
+            elif field == "gossip_every_us":
+                self._note("gossip_by_hand")
+            elif field == "timeout_us":
+                self._note("timeout_set", timeout_us=value)
+            elif field == "latency":
+                self._note("latency_set", latency=value)
+            else:
+                self._note("setting", name=field, value=("on" if value else "off") if type(value) is bool else value)
 
     def _set_workload(self, command: commands.Workload) -> None:
         self.generator.begin(command, self._schedule, self._streams)
@@ -303,8 +315,7 @@ class Cluster:
     def _set(self, settings: ClusterState, members: tuple[str, ...]) -> None:
         is_same_protocol, topology = settings.strategy == self.settings.strategy, self.topology
         self.settings = structs.replace(settings, overlap=settings.w + settings.r > settings.n)
-        if self.settings.latency != self.network.profile.name:
-            self.network.use(self.settings.latency)
+        self.network.use(self.settings.latency)
         self._journal.show(self._schedule.now_us, "cluster", self.settings)
         before = topology.placements
         has_data = is_same_protocol and (self.operations > 0 or self.protocol.has_state)
@@ -350,28 +361,6 @@ class Cluster:
         self.network.slow.pop(name, None)
         self._show_faults()
 
-    def replicas_of(self, key: str) -> tuple[str, ...]:
-        """Return the nodes that answer reads of a key."""
-        return self.topology.placements[0].replicas(key)
-
     def __getstate__(self) -> dict[str, object]:
         """Leave out what ``attach`` adds."""
         return without(self, "actors", "_schedule", "_streams", "_journal")
-
-
-def _notes_about(before: ClusterState, after: ClusterState) -> Iterator[tuple[str, dict[str, Fact]]]:
-    """Yield the notes about changed settings, each as a code and its facts."""
-    changed = [field for field in before.__struct_fields__ if getattr(before, field) != getattr(after, field)]
-    if {"n", "w", "r"} & set(changed):
-        yield "settings", {"n": after.n, "w": after.w, "r": after.r, "sum": after.w + after.r}
-    for field in changed:
-        value = getattr(after, field)
-        if field == "gossip_every_us":
-            yield ("gossip_runs", {"every_us": value}) if value else ("gossip_by_hand", {})
-        elif field == "timeout_us":
-            yield "timeout_set", {"timeout_us": value}
-        elif field == "latency":
-            yield "latency_set", {"latency": value}
-        elif field not in ("n", "w", "r", "overlap"):
-            text = ("on" if value else "off") if isinstance(value, bool) else value
-            yield "setting", {"name": field, "value": text}

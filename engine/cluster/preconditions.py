@@ -21,11 +21,11 @@ def check(command: commands.Command, cluster: Cluster) -> None:
     protocol, settings = cluster.protocol, cluster.settings
     if (name := getattr(command, "node", None)) is not None:
         _check_node(command, _member(cluster, name))
-    if (message := getattr(command, "message", None)) is not None:
-        _check_message(command, message, cluster)
     match command:
         case _ if isinstance(command, commands.OperationCommand):
             _check_operation(command, cluster)
+        case _ if isinstance(command, commands.MessageCommand):
+            _check_message(command, cluster)
         case commands.Workload(rate=0) if cluster.generator.workload is None:
             raise Refused("no_workload", "rate")
         case commands.AddClient() if len(cluster.clients) >= CLIENTS_MAX:
@@ -82,7 +82,8 @@ def _check_node(command: commands.Command, node: Node[Any]) -> None:
     raise Refused(code, "node", node=node.id)
 
 
-def _check_message(command: commands.Command, message: str, cluster: Cluster) -> None:
+def _check_message(command: commands.MessageCommand, cluster: Cluster) -> None:
+    message = command.message
     envelope = cluster.network.find(message)
     if envelope is None:
         raise Refused("unknown_message", "message", message=message)
@@ -124,11 +125,11 @@ def _check_configure(command: commands.Configure, cluster: Cluster) -> None:
     changed = named(command)
     if not changed:
         raise Refused("nothing_to_change")
-    if cluster.operations:
-        for field in FIXED_SETTINGS:
-            if changed.get(field, getattr(cluster.settings, field)) != getattr(cluster.settings, field):
-                raise Refused("too_late", field, setting=field)
-    check_settings(structs.replace(cluster.settings, **changed))
+    after = structs.replace(cluster.settings, **changed)
+    for field in FIXED_SETTINGS:
+        if cluster.operations and getattr(after, field) != getattr(cluster.settings, field):
+            raise Refused("too_late", field, setting=field)
+    check_settings(after)
 
 
 def _member(cluster: Cluster, node: str, field: str = "node") -> Node[Any]:

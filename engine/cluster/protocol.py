@@ -10,7 +10,6 @@ from engine.changes import ClusterState
 from engine.cluster.actor import Role, Storage
 from engine.cluster.client import Client, ClientRole, ClientRPC
 from engine.cluster.node import Node
-from engine.cluster.notes import NOTES
 from engine.cluster.placement import Topology
 from engine.commands import Command, Mistake
 from engine.guarantees import Guarantees
@@ -39,7 +38,6 @@ class Protocol:
         mistakes: The rules that a learner can make a node break, each with the request that it's about.
         storage: The class of the disks.
         guarantees: Its rows of the table of guarantees, or None if it promises nothing.
-        notes: The facts of each of its notes, if their sentences are in the catalog.
         words: English texts that aren't in the catalog, by key, such as ``note.<code>`` and ``message.<type>``.
     """
 
@@ -51,7 +49,6 @@ class Protocol:
     mistakes: ClassVar[Mapping[Mistake, type[Message]]] = {}
     storage: ClassVar[type[Storage]] = Storage
     guarantees: ClassVar[Guarantees | None] = None
-    notes: ClassVar[Mapping[str, tuple[str, ...]]] = {}
     words: ClassVar[Mapping[str, str]] = {}
 
     def __init__(self, nodes: Mapping[str, Node[Any]], topology: Topology) -> None:
@@ -120,11 +117,6 @@ def register_protocol(protocol: type[Protocol]) -> type[Protocol]:
         raise ValueError(f"another protocol is already called {name}")
     PROTOCOLS[name] = protocol
     return protocol
-
-
-def all_notes() -> dict[str, tuple[str, ...]]:
-    """Return the facts of every note whose sentence is in the catalog, by code."""
-    return NOTES | {code: facts for protocol in PROTOCOLS.values() for code, facts in protocol.notes.items()}
 
 
 def protocol_of(settings: Settings) -> type[Protocol]:

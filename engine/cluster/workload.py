@@ -10,7 +10,7 @@ from engine.cluster.client import PENDING_MAX, Client
 from engine.commands import OperationCommand, Read, Workload, Write
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import TIMER, Schedule
-from engine.units import SECOND, Us
+from engine.units import SECOND
 
 
 class ArrivalDue(Struct, frozen=True, gc=False):
@@ -37,18 +37,13 @@ class WorkloadGenerator:
         self._run += 1
         if self.workload is None:
             self.invoked = self.skipped = 0
-        self.workload = None
-        if command.rate:
-            self.workload = WorkloadState(command.rate, float(command.read_share), command.keys)
+        self.workload = WorkloadState(command.rate, float(command.read_share), command.keys) if command.rate else None
         self._plan(schedule, streams)
 
     def _plan(self, schedule: Schedule, streams: Streams) -> None:
         if self.workload is not None:
-            schedule.push(schedule.now_us + self._gap_us(self.workload.rate, streams), TIMER, ArrivalDue(self._run))
-
-    @staticmethod
-    def _gap_us(rate: int, streams: Streams) -> Us:
-        return max(1, round(-log(1 - streams.uniform(("workload", "gap"))) * SECOND / rate))
+            gap_us = round(-log(1 - streams.uniform(("workload", "gap"))) * SECOND / self.workload.rate)
+            schedule.push(schedule.now_us + max(1, gap_us), TIMER, ArrivalDue(self._run))
 
     def expects(self, arrival: ArrivalDue) -> bool:
         return arrival.run == self._run

@@ -91,10 +91,6 @@ _SSD = Mixture(0.9122, Pareto(0.235, 10), Exponential(1.66))
 _DISK_WRITE = Mixture(0.38, Pareto(1.05, 1.51), Exponential(0.183))
 _YMMR_WRITE = Mixture(0.939, Pareto(3, 3.35), Exponential(0.0028))
 _YMMR = Mixture(0.982, Pareto(1.5, 3.8), Exponential(0.0217))
-_EVEN = Constant(1.0)
-_UNIFORM = Uniform(0.5, 1.5)
-_EXPONENTIAL = Exponential(1.0)
-_PARETO = Pareto(0.5, 2.0)
 
 
 def _same_for_all_legs(name: str, model: Model) -> Profile:
@@ -108,9 +104,9 @@ PROFILES: dict[str, Profile] = {
         _same_for_all_legs("LNKD-SSD", _SSD),
         Profile("YMMR", _YMMR_WRITE, _YMMR, _YMMR, _YMMR),
         Profile("WAN", _DISK_WRITE, _SSD, _SSD, _SSD, sites=3, far_ms=75.0),
-        _same_for_all_legs("EVEN", _EVEN),
-        _same_for_all_legs("UNIFORM", _UNIFORM),
-        _same_for_all_legs("EXPONENTIAL", _EXPONENTIAL),
-        _same_for_all_legs("PARETO", _PARETO),
+        _same_for_all_legs("EVEN", Constant(1.0)),
+        _same_for_all_legs("UNIFORM", Uniform(0.5, 1.5)),
+        _same_for_all_legs("EXPONENTIAL", Exponential(1.0)),
+        _same_for_all_legs("PARETO", Pareto(0.5, 2.0)),
     )
 }

@@ -6,14 +6,14 @@ other.
 
 import re
 from collections.abc import Callable, Mapping
-from typing import Any, ClassVar, Literal
+from typing import ClassVar, Literal
 
 import msgspec
 from msgspec import Struct
 
 from engine.changes import Fate, MessageState
 from engine.journal import Journal
-from engine.kernel.latency import PROFILES, Leg, Profile
+from engine.kernel.latency import PROFILES, Leg
 from engine.kernel.links import Links
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import DELIVERY, Schedule
@@ -99,8 +99,7 @@ class Network:
         self._sent = 0
         self.links = Links()
         self.slow: dict[str, int] = {}
-        self.profile: Profile
-        self.use(latency)
+        self.profile = PROFILES[latency]
 
     def attach(self, schedule: Schedule, streams: Streams, journal: Journal) -> None:
         """Connect the network to the simulation, before the first message."""
@@ -108,6 +107,7 @@ class Network:
         self._streams = streams
         # Bound once, because these three are called for every message.
         self._pair, self._push, self._write = streams.pair, schedule.push, journal.lines.append
+        self.use(self.profile.name)
 
     def use(self, latency: str) -> None:
         """Use another latency profile for messages sent from now on."""
@@ -134,8 +134,7 @@ class Network:
             self._in_flight[name] = envelope
             self._push(due_us, DELIVERY, envelope)
             self._write((now_us, envelope, "in_flight"))
-        link = self.links.faults.get((source, target)) if is_faulty and not is_copy else None
-        if link is not None and link.duplicate and self._random("duplicate", source, target) < link.duplicate:
+        if is_faulty and not is_copy and self._happens("duplicate", source, target):
             self.send(source, target, body, is_copy=True)
 
     @property
@@ -149,13 +148,14 @@ class Network:
             ms += profile.far_ms
         if self.slow:
             ms *= max(self.slow.get(source, 1), self.slow.get(target, 1))
-        link = self.links.faults.get((source, target))
-        if link is not None and link.reorder and self._random("reorder", source, target) < link.reorder:
+        if self.links.faults and self._happens("reorder", source, target):
             ms *= 1 + REORDER_DELAY
         return ms
 
-    def _random(self, purpose: str, source: str, target: str) -> float:
-        return self._streams.uniform((purpose, source, target))
+    def _happens(self, fault: Literal["loss", "duplicate", "reorder"], source: str, target: str) -> bool:
+        """Draw whether a fault of a link affects a message."""
+        probability = getattr(self.links.faults.get((source, target)), fault, 0)
+        return probability > 0 and self._streams.uniform((fault, source, target)) < probability
 
     def _site(self, actor: str, operation: str | None) -> int:
         """Return an actor's site. Nodes have a fixed one, and each client operation gets a random one."""
@@ -186,10 +186,7 @@ class Network:
 
     def _is_lost(self, envelope: Envelope) -> bool:
         source, target = envelope.source, envelope.target
-        if self.links.is_cut(source, target, since_us=envelope.sent_us):
-            return True
-        link = self.links.faults.get((source, target))
-        return link is not None and bool(link.loss) and self._random("loss", source, target) < link.loss
+        return self.links.is_cut(source, target, since_us=envelope.sent_us) or self._happens("loss", source, target)
 
     def end(self, envelope: Envelope, fate: Fate) -> None:
         self._write((self._schedule.now_us, envelope, fate))
@@ -248,7 +245,3 @@ class Network:
     def __getstate__(self) -> dict[str, object]:
         """Leave out what ``attach`` and ``use`` create."""
         return without(self, "_schedule", "_streams", "_pair", "_push", "_write", "_samplers")
-
-    def __setstate__(self, state: dict[str, Any]) -> None:
-        self.__dict__.update(state)
-        self.use(self.profile.name)

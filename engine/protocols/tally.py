@@ -108,6 +108,10 @@ class Tally:
         """Return True if the replica or a fallback has answered positively."""
         return any(self.replica(node) == replica for node in self.yes)
 
+    def is_missing(self, node: str) -> bool:
+        """Return True if the node is silent, and no other node has answered for its replica."""
+        return node in self.silent and not self.is_filled(self.replica(node))
+
     def is_lost(self, replica: str) -> bool:
         """Return True if the replica was asked, and it and all of its fallbacks have answered negatively."""
         fallbacks = [node for node, other in self.fallback_for.items() if other == replica]

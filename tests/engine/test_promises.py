@@ -102,7 +102,7 @@ def test_strict_quorums_keep_no_hints() -> None:
 
 
 def test_only_ok_and_refusals_are_definite() -> None:
-    definite = {outcome.code for outcome in OUTCOMES.values() if outcome.definite}
+    definite = {code for code, outcome in OUTCOMES.items() if outcome.definite}
     assert definite == {"quorum_reached", "all_refused", "no_leader"}
 
 

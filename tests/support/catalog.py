@@ -5,9 +5,20 @@ import re
 from collections.abc import Iterable
 from pathlib import Path
 
+from webapp.i18n.catalog import ENGLISH
+
 
 def facts(sentence: str) -> set[str]:
     return set(re.findall(r"\{(\w+)\}", sentence))
+
+
+def note_facts() -> dict[str, set[str]]:
+    """Return the facts that the sentences of each note need, by code. The page makes a ``reason`` from a ``code``."""
+    needed: dict[str, set[str]] = {}
+    for key, sentence in ENGLISH.words.items():
+        if key.startswith("note."):
+            needed.setdefault(key.split(".")[1], set()).update(facts(sentence.replace("{reason}", "{code}")))
+    return needed
 
 
 def write(folder: Path, tag: str, text: str) -> Path:

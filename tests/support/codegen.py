@@ -5,6 +5,7 @@ tests.support.codegen`` with ``types``, ``operations``, ``docs``, or ``guarantee
 """
 
 import inspect
+import re
 import sys
 from collections.abc import Iterable
 
@@ -13,7 +14,7 @@ from msgspec import inspect as shapes
 
 from engine.changes import STATES, Answer, Change, Sibling
 from engine.checks.guarantees import NEEDS, RULES, survives
-from engine.cluster import all_notes, first_settings
+from engine.cluster import first_settings
 from engine.commands import Configure
 from engine.guarantees import GUARANTEES
 from engine.inspection import Inspection, MerkleLeaf
@@ -162,8 +163,14 @@ def _section(struct: Struct, title: str = "", optional: bool = False) -> str:
     )
 
 
+def _outcome(code: str) -> tuple[str, ...]:
+    meaning = ENGLISH.words.get(f"outcome.{code}_write") or ENGLISH.words.get(f"outcome.{code}", "")
+    return f"`{code}`", OUTCOMES[code].word, "definite" if OUTCOMES[code].definite else "indefinite", meaning
+
+
 def docs() -> str:
     """Return the text of docs/PROTOCOL.md."""
+    notes = {key.removeprefix("note."): text for key, text in ENGLISH.words.items() if re.fullmatch(r"note\.\w+", key)}
     parts = [
         "# Protocol\n",
         "`make generate` generates this page from the types in the code. Don't edit it.\n",
@@ -197,13 +204,13 @@ def docs() -> str:
         "The data inside a node is not part of the frames. To get it, see `inspect` in [HTTP.md](HTTP.md).\n",
         *map(_section, (Inspection, MerkleLeaf)),
         "## Notes\n",
-        "Each note is one message of the log panel. Its text is in `static/words`.\n",
-        _table(("code", "facts"), ((f"`{code}`", ", ".join(facts)) for code, facts in all_notes().items())),
+        "Each note is one message of the log panel. Its facts fill in its sentence, and `{reason}` explains the fact"
+        " `code`. A note can have more facts, such as the `operation` that it's about.\n",
+        _table(("code", "sentence in English"), ((f"`{code}`", sentence) for code, sentence in notes.items())),
         "## Outcomes\n",
-        _table(
-            ("code", "label", "for a checker", "meaning"),
-            ((f"`{o.code}`", o.word, "definite" if o.definite else "indefinite", o.meaning) for o in OUTCOMES.values()),
-        ),
+        "An operation is `pending` while its client waits, and ends with `quorum_reached` if enough nodes answer. If a"
+        " write's outcome is indefinite, nodes that stored it keep it, and more may still store it.\n",
+        _table(("code", "label", "for a checker", "meaning for a write"), map(_outcome, OUTCOMES)),
         "## Refusals\n",
         "After `wrong_worker`, connect again, with the ID of the room or class as the query parameter `at`. After",
         "`moved`, another process has continued the room: you get its current state, and can try again.\n",

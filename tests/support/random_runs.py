@@ -14,7 +14,7 @@ from msgspec import structs
 from engine import Scenario, Simulation, commands
 from engine.changes import Change, ClusterState, MessageState, NodeState, NoteState, OperationState
 from engine.checks.guarantees import missing
-from engine.cluster import all_notes, first_settings, protocol_of
+from engine.cluster import first_settings, protocol_of
 from engine.commands import COMMANDS, Command, Configure
 from engine.guarantees import Guarantee, Rule
 from engine.operations import OperationKind, writes
@@ -22,8 +22,9 @@ from engine.outcomes import Refused
 from engine.settings import FIXED_SETTINGS, majority
 from engine.units import MS
 from engine.values import Version
+from tests.support.catalog import note_facts
 
-NOTES = all_notes()
+NOTES = note_facts()
 KEYS = "xy"
 NODES_MAX = 7
 # All settings but n, w, and r.
@@ -151,7 +152,7 @@ class Run:
             elif isinstance(state, ClusterState):
                 self.settings = state
             elif isinstance(state, NoteState):
-                assert tuple(state.facts) == NOTES[state.code], state
+                assert state.facts.keys() >= NOTES[state.code], state
             elif change.kind == "node":
                 self.nodes.pop(change.id, None)
             elif isinstance(state, OperationState) and state.outcome == "ok" and state.version:

@@ -10,20 +10,6 @@ from engine.protocols.leader.log import NO_BALLOT, LogNode, LogStorage
 from engine.protocols.leader.log_replication import Leadership
 from engine.settings import majority
 
-NOTES: dict[str, tuple[str, ...]] = {
-    "redirected": ("client", "operation", "node", "leader"),
-    "no_leader_known": ("client", "operation", "node"),
-    "leader_accepts": ("node", "operation", "key", "value", "counter", "needed"),
-    "leads": ("node", "term", "entries"),
-    "steps_down": ("node", "leader", "term"),
-    "write_lost": ("node", "operation", "key", "value", "counter"),
-    "catches_up": ("node", "entries"),
-    "recovers": ("node", "entries"),
-    "follower_leaves": ("node",),
-    "campaigns": ("node", "term"),
-    "votes": ("node", "candidate", "term"),
-}
-
 
 class SingleLeader(Protocol):
     """Every node has all keys. A write is OK when w nodes have it, including the leader."""
@@ -34,7 +20,6 @@ class SingleLeader(Protocol):
     can_change_members = True
     storage = LogStorage
     guarantees = LeaderGuarantees()
-    notes = NOTES
 
     def node_roles(self, node: LogNode) -> tuple[Role, ...]:
         leadership = Leadership(node)

@@ -126,7 +126,7 @@ class Leadership(Role):
     def _become_leader(self, ballot: Ballot) -> None:
         self.host.storage.ballot, self.host.storage.is_recovering = ballot, False
         self.role, self.leader = "leader", self.host.id
-        self._sent = {node: len(self._log) for node in self.others}
+        self._sent = dict.fromkeys(self.others, len(self._log))
         self._matched = dict.fromkeys(self.others, 0)
         self.restart_timer()
         self._collect_confirmations()
@@ -319,10 +319,8 @@ class Leadership(Role):
     def on_append(self, source: str, append: Append) -> None:
         storage = self.host.storage
         accepted, matched = self._append(append) if append.ballot >= storage.ballot else (False, 0)
-        reply = AppendReply(
-            ballot=storage.ballot, accepted=accepted, matched=matched, disk=storage.disk, epoch=append.epoch
-        )
-        self.out.send(source, reply)
+        ballot, disk, epoch = storage.ballot, storage.disk, append.epoch
+        self.out.send(source, AppendReply(ballot=ballot, accepted=accepted, matched=matched, disk=disk, epoch=epoch))
 
     def _append(self, append: Append) -> tuple[bool, int]:
         """Follow the sender. Return whether its entries fit this log, and how much of the log may match its own."""

@@ -1,6 +1,7 @@
 """Leaderless replication, as in Dynamo: a write goes to n replicas and needs w of them, and a read needs r."""
 
 from collections.abc import Mapping
+from typing import ClassVar
 
 from engine.cluster import Client, ClientRole, GossipTimer, Protocol, Role, Topology
 from engine.commands import Command, RemoveNode
@@ -8,13 +9,12 @@ from engine.outcomes import Refused
 from engine.protocols.quorum.anti_entropy import AntiEntropy
 from engine.protocols.quorum.client import CoordinatorClient, FanOutClient
 from engine.protocols.quorum.coordinator import Coordinator
-from engine.protocols.quorum.fault_injection import MISTAKES, mishandle
 from engine.protocols.quorum.guarantees import QuorumGuarantees
 from engine.protocols.quorum.hints import Hints
 from engine.protocols.quorum.merge import lacks
-from engine.protocols.quorum.notes import NOTES
+from engine.protocols.quorum.messages import GetRequest, PutRequest
 from engine.protocols.quorum.rebalancing import Rebalancing, Transfer, transfers
-from engine.protocols.quorum.replica import ReplicaStore
+from engine.protocols.quorum.replica import ReplicaStore, mishandle
 from engine.protocols.quorum.storage import QuorumStorage, Replica
 
 
@@ -28,11 +28,10 @@ class Leaderless(Protocol):
         *("gossip_every_us", "gossip_mode", "gossip_fanout", "gossip_digest"),
     )
     can_change_members = True
-    mistakes = MISTAKES
+    mistakes: ClassVar = {"skip_write": PutRequest, "overwrite": PutRequest, "hide_record": GetRequest}
     mishandle = staticmethod(mishandle)
     storage = QuorumStorage
     guarantees = QuorumGuarantees()
-    notes = NOTES
 
     def __init__(self, nodes: Mapping[str, Replica], topology: Topology) -> None:
         super().__init__(nodes, topology)
@@ -88,7 +87,8 @@ class Leaderless(Protocol):
 
     def is_rebalanced(self) -> bool:
         # This runs after every event of a change, and a large ring has thousands of transfers.
-        before, self._progress = self._progress, [(node.up, _has_data(node)) for node in self.nodes.values()]
+        before = self._progress
+        self._progress = [(node.up, node.role(Rebalancing).has_data) for node in self.nodes.values()]
         return before != self._progress and all(map(self._is_done, self._transfers))
 
     def _is_done(self, transfer: Transfer) -> bool:
@@ -97,13 +97,9 @@ class Leaderless(Protocol):
         A member that's down doesn't hold up the others, because reads can do without it. A new node must have its data.
         """
         receivers = [self.nodes[name] for name in transfer.receivers if name in self.nodes]
-        waiting = [node for node in receivers if not _has_data(node)]
+        waiting = [node for node in receivers if not node.role(Rebalancing).has_data]
         has_enough = len(receivers) - len(waiting) >= transfer.enough
         return has_enough and not any(node.up or node.is_joining for node in waiting)
-
-
-def _has_data(node: Replica) -> bool:
-    return node.role(Rebalancing).has_data
 
 
 class ClientFanOut(Leaderless):

@@ -6,20 +6,11 @@ that it lacks itself (push). A node doesn't know which peers are down. If a peer
 """
 
 from engine.cluster import Role, handles, handles_refusal
+from engine.protocols.quorum import messages
 from engine.protocols.quorum.merkle import LEVELS, Tree, children, leaf
-from engine.protocols.quorum.messages import (
-    GossipDelta,
-    GossipDigest,
-    GossipPush,
-    MerkleDiffers,
-    MerkleHashes,
-    TransferAck,
-)
 from engine.protocols.quorum.rebalancing import Rebalancing
 from engine.protocols.quorum.storage import Replica, shared_versions
 from engine.values import Siblings, Version
-
-Digest = dict[str, tuple[Version, ...]]
 
 
 class AntiEntropy(Role):
@@ -52,34 +43,40 @@ class AntiEntropy(Role):
         self._asked.append(peer)
         self.out.note("gossip_asks", node=self.host.id, peer=peer)
         if self.host.settings.gossip_digest == "merkle":
-            self.out.send(peer, MerkleHashes(level=0, hashes=self._tree(peer).hashes(0, [0])))
+            self.out.send(peer, messages.MerkleHashes(level=0, hashes=self._tree(peer).hashes(0, [0])))
         else:
-            self._send_digest(peer, shared_versions(self.host, peer), None)
+            self._send_digest(peer, None)
 
-    @handles_refusal(GossipDigest, MerkleHashes)
-    def on_refusal(self, source: str, request: GossipDigest | MerkleHashes) -> None:
+    @handles_refusal(messages.GossipDigest, messages.MerkleHashes)
+    def on_refusal(self, source: str, request: messages.GossipDigest | messages.MerkleHashes) -> None:
         """Ask another peer, because this one is down. Ignore refusals from earlier rounds."""
         if source in self._asked:
             self._asked.remove(source)
             self.out.note("gossip_refused", node=self.host.id, peer=source)
             self._ask_next()
 
-    def _send_digest(self, peer: str, versions: Digest, buckets: tuple[int, ...] | None) -> None:
-        mode = self.host.settings.gossip_mode
-        self.out.send(peer, GossipDigest(versions=versions, pull=mode != "push", push=mode != "pull", buckets=buckets))
+    def _send_digest(self, peer: str, buckets: tuple[int, ...] | None) -> None:
+        versions, mode = self._versions(peer, buckets), self.host.settings.gossip_mode
+        digest = messages.GossipDigest(versions=versions, pull=mode != "push", push=mode != "pull", buckets=buckets)
+        self.out.send(peer, digest)
+
+    def _versions(self, peer: str, buckets: tuple[int, ...] | None) -> dict[str, tuple[Version, ...]]:
+        """Return the versions of the keys that are shared with a peer, or only of those in some leaves."""
+        shared, leaves = shared_versions(self.host, peer), set(buckets or ())
+        return shared if buckets is None else {key: shared[key] for key in shared if leaf(key) in leaves}
 
     # Comparing Merkle trees
 
     def _tree(self, peer: str) -> Tree:
         return Tree(shared_versions(self.host, peer))
 
-    @handles(MerkleHashes)
-    def on_merkle_hashes(self, source: str, theirs: MerkleHashes) -> None:
+    @handles(messages.MerkleHashes)
+    def on_merkle_hashes(self, source: str, theirs: messages.MerkleHashes) -> None:
         nodes = self._tree(source).differing(theirs.level, theirs.hashes)
-        self.out.send(source, MerkleDiffers(level=theirs.level, nodes=nodes))
+        self.out.send(source, messages.MerkleDiffers(level=theirs.level, nodes=nodes))
 
-    @handles(MerkleDiffers)
-    def on_merkle_differs(self, source: str, differs: MerkleDiffers) -> None:
+    @handles(messages.MerkleDiffers)
+    def on_merkle_differs(self, source: str, differs: messages.MerkleDiffers) -> None:
         if source not in self._asked:
             return
         if not differs.nodes:
@@ -87,22 +84,15 @@ class AntiEntropy(Role):
         elif differs.level < LEVELS:
             level = differs.level + 1
             hashes = self._tree(source).hashes(level, children(differs.nodes))
-            self.out.send(source, MerkleHashes(level=level, hashes=hashes))
+            self.out.send(source, messages.MerkleHashes(level=level, hashes=hashes))
         else:
-            leaves = set(differs.nodes)
-            shared = {
-                key: versions for key, versions in shared_versions(self.host, source).items() if leaf(key) in leaves
-            }
-            self._send_digest(source, shared, differs.nodes)
+            self._send_digest(source, differs.nodes)
 
     # Comparing versions and exchanging records
 
-    @handles(GossipDigest)
-    def on_gossip_digest(self, source: str, digest: GossipDigest) -> None:
-        mine = shared_versions(self.host, source)
-        if digest.buckets is not None:
-            leaves = set(digest.buckets)
-            mine = {key: versions for key, versions in mine.items() if leaf(key) in leaves}
+    @handles(messages.GossipDigest)
+    def on_gossip_digest(self, source: str, digest: messages.GossipDigest) -> None:
+        mine = self._versions(source, digest.buckets)
         records = self.host.storage.records
         missed: dict[str, Siblings] = {}
         requested: tuple[str, ...] = ()
@@ -115,7 +105,7 @@ class AntiEntropy(Role):
                 for key, theirs in digest.versions.items()
                 if self.host.id in self.host.replicas(key) and self._adds(theirs, mine.get(key, ()))
             )
-        self.out.send(source, GossipDelta(missed=missed, requested=requested, change=digest.change))
+        self.out.send(source, messages.GossipDelta(missed=missed, requested=requested, change=digest.change))
 
     def _adds(self, offered: tuple[Version, ...], stored: tuple[Version, ...]) -> bool:
         """Return True if a node with the ``stored`` versions may lack one of those offered."""
@@ -124,8 +114,8 @@ class AntiEntropy(Role):
             return any(dot not in stored for dot in offered)
         return bool(offered) and (not stored or max(offered) > max(stored))
 
-    @handles(GossipDelta)
-    def on_gossip_delta(self, source: str, delta: GossipDelta) -> None:
+    @handles(messages.GossipDelta)
+    def on_gossip_delta(self, source: str, delta: messages.GossipDelta) -> None:
         pulled = sum(self._rebalancing.store(key, records) for key, records in delta.missed.items())
         if delta.change:
             self._rebalancing.received(source, delta.change)
@@ -133,18 +123,18 @@ class AntiEntropy(Role):
         requested = {key: records[key] for key in delta.requested if key in records}
         if requested:
             self.out.note("gossip_pushes", node=self.host.id, peer=source, records=len(requested))
-            self.out.send(source, GossipPush(missed=requested))
+            self.out.send(source, messages.GossipPush(missed=requested))
         if pulled or not (requested or delta.change):
             self._done(source, pulled)
 
-    @handles(GossipPush)
-    def on_gossip_push(self, source: str, push: GossipPush) -> None:
+    @handles(messages.GossipPush)
+    def on_gossip_push(self, source: str, push: messages.GossipPush) -> None:
         stored = sum(self._rebalancing.store(key, records) for key, records in push.missed.items())
         if stored:
             self.out.note("gossip_received", node=self.host.id, peer=source, records=stored)
         if push.moved is not None:
             versions = {key: tuple(record.version for record in records) for key, records in push.missed.items()}
-            self.out.send(source, TransferAck(versions=versions, moved=push.moved))
+            self.out.send(source, messages.TransferAck(versions=versions, moved=push.moved))
 
     def _done(self, peer: str, pulled: int) -> None:
         if peer in self._asked:

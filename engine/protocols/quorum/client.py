@@ -82,20 +82,17 @@ class FanOutClient(CausalClient, QuorumRequest):
             self._note_failure(operation)
 
     def _note_success(self, operation: QuorumOperation) -> None:
-        facts: dict[str, Fact] = {"key": operation.key}
+        key, found = operation.key, operation.found
         needed = operation.tally.needed if operation.type.writes else len(operation.replies)
         if operation.type.writes:
-            facts |= {"value": operation.value or "", "counter": operation.counter, "needed": needed}
-            self.note("write_ok", operation, **facts)
-        elif not operation.found:
-            self.note("read_empty", operation, **facts, needed=needed)
-        elif len(operation.found) > 1:
-            values = ", ".join(record.value for record in operation.found)
-            self.note("read_siblings", operation, **facts, values=values, count=len(operation.found))
+            self.note("write_ok", operation, key=key, **newest(operation.result), needed=needed)
+        elif not found:
+            self.note("read_empty", operation, key=key, needed=needed)
+        elif len(found) > 1:
+            values = ", ".join(record.value for record in found)
+            self.note("read_siblings", operation, key=key, values=values, count=len(found))
         else:
-            self.note(
-                "read_ok", operation, **facts, **newest(operation.found), needed=needed, winner=operation.winner or ""
-            )
+            self.note("read_ok", operation, key=key, **newest(found), needed=needed, winner=operation.winner or "")
 
     def _note_failure(self, operation: QuorumOperation) -> None:
         facts: dict[str, Fact] = {"key": operation.key}

@@ -73,7 +73,7 @@ class QuorumGuarantees(Guarantees):
     def survives(self, settings: ClusterState) -> Survives:
         # With sloppy quorums, any node can be a fallback for a replica.
         available = settings.nodes if settings.sloppy else settings.n
-        reads = available - (1 if settings.read_from == "one" else settings.r)
+        reads = available - _replies(settings)
         writes = available - settings.w
         if settings.versions == "ask":
             writes = min(writes, available - settings.r)

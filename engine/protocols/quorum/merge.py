@@ -19,9 +19,7 @@ def supersedes(newer: Record, older: Record) -> bool:
     """Return True if ``newer`` is the same record as ``older`` or supersedes it."""
     if newer.context is None or older.context is None:
         return newer.version >= older.version
-    if newer.version == older.version:
-        return True
-    return has_seen(newer.context, older.version)
+    return newer.version == older.version or has_seen(newer.context, older.version)
 
 
 def has_seen(context: Context, version: Version) -> bool:
@@ -38,8 +36,6 @@ def merge(stored: Siblings, new: Record) -> Siblings:
     if any(supersedes(record, new) for record in stored):
         return stored
     remaining = [record for record in stored if not supersedes(new, record)]
-    if not remaining:
-        return (new,)
     return tuple(sorted([*remaining, new], key=lambda record: record.version))
 
 

@@ -55,5 +55,4 @@ class Tree:
 
     def differing(self, level: int, theirs: dict[int, int]) -> tuple[int, ...]:
         """Return the nodes whose hashes differ from those of the other tree."""
-        known = self._hashes[level]
-        return tuple(node for node, digest in theirs.items() if known.get(node, 0) != digest)
+        return tuple(node for node, digest in self.hashes(level, theirs).items() if digest != theirs[node])

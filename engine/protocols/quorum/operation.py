@@ -42,20 +42,15 @@ class QuorumOperation(Invocation, eq=False):
 
     def request(self, hint_for: str | None = None) -> Message:
         """Return the current round's request, or the one for a fallback of the replica ``hint_for``."""
-        match self.phase:
-            case "put":
-                assert self.record is not None
-                return PutRequest(
-                    operation=self.id, key=self.key, records=(self.record,), round=self.round, hint_for=hint_for
-                )
-            case "write_back":
-                return RepairRequest(operation=self.id, key=self.key, records=self.found, round=self.round)
+        if self.phase == "put":
+            return PutRequest(operation=self.id, key=self.key, records=self.result, round=self.round, hint_for=hint_for)
+        if self.phase == "write_back":
+            return RepairRequest(operation=self.id, key=self.key, records=self.found, round=self.round)
         return GetRequest(operation=self.id, key=self.key, round=self.round)
 
     @property
     def counter(self) -> int:
-        version = self.version
-        return version.counter if version else 0
+        return self.record.version.counter if self.record else 0
 
     @property
     def result(self) -> Siblings:
@@ -73,12 +68,8 @@ class QuorumOperation(Invocation, eq=False):
     @property
     def superseded_by(self) -> Version | None:
         """The newest version that made a replica refuse this round's write, if one did."""
-        stored = [
-            answer.version
-            for answer in self.answers
-            if answer.reply_kind == "stale" and answer.round == self.round and answer.version is not None
-        ]
-        return max(stored, default=None)
+        stale = [answer for answer in self.answers if answer.reply_kind == "stale" and answer.round == self.round]
+        return max((answer.version for answer in stale if answer.version is not None), default=None)
 
     def quorums(self, phase: Phase) -> tuple[Quorum, ...]:
         """Return the quorums that a phase needs.
@@ -127,7 +118,7 @@ class QuorumOperation(Invocation, eq=False):
                 return False
         elif any(known.node == node and known.round == attempt for known in self.answers):
             return False
-        found = records[-1] if records and reply_kind != "ack" else None
+        found = records[-1] if records and reply_kind in ("value", "stale") else None
         value, version = (found.value, found.version) if found else (None, None)
         self.answers += (Answer(node, at_us, attempt, reply_kind, value, version),)
         if reply_kind == "value" and self.pending and attempt == self.round:

@@ -13,7 +13,7 @@ from engine.cluster import Placement, Role, Timer, handles
 from engine.protocols.quorum.merge import merge_all
 from engine.protocols.quorum.messages import GossipDigest, GossipPush, TransferAck
 from engine.protocols.quorum.storage import Replica, shared_versions
-from engine.values import Siblings, Version
+from engine.values import Siblings
 
 
 class Transfer(Struct, frozen=True):
@@ -44,14 +44,12 @@ def transfers(old: Placement, new: Placement, lost: Collection[str]) -> tuple[Tr
         before, after = old.ring.after(token, old.n), new.ring.after(token, new.n)
         gaining = tuple(node for node in after if node not in before)
         copies = max(0, old.repaired - len(set(before) - set(after)))
-        needed = new.repaired
         sources = tuple(node for node in before if node not in lost)
         quorum = min(old.r, len(sources))
-        if copies + len(gaining) >= needed:
-            if gaining:
-                found[Transfer(sources, gaining, quorum, max(0, needed - copies))] = None
-        else:
-            found[Transfer(sources, after, quorum, needed)] = None
+        if copies + len(gaining) < new.repaired:
+            found[Transfer(sources, after, quorum, new.repaired)] = None
+        elif gaining:
+            found[Transfer(sources, gaining, quorum, max(0, new.repaired - copies))] = None
     return tuple(found)
 
 
@@ -94,7 +92,7 @@ class Rebalancing(Role):
         self._change = change
         self._transfers = tuple(transfer for transfer in transfers if here in transfer.receivers)
         self._responded = (here,)
-        self._check()
+        self.has_data = not self._missing()
         if not self.has_data and self.host.up:
             # Start with as few nodes as possible. If they don't answer, ``on_move_due`` asks all of them.
             asked = dict.fromkeys(self._responded)
@@ -109,9 +107,6 @@ class Rebalancing(Role):
             if sum(node in self._responded for node in transfer.sources) < transfer.quorum
         ]
 
-    def _check(self) -> None:
-        self.has_data = not self._missing()
-
     def _ask(self, nodes: list[str]) -> None:
         asked = dict.fromkeys(node for node in nodes if node not in self._responded)
         for node in asked if self.host.listens else ():
@@ -123,7 +118,7 @@ class Rebalancing(Role):
         """Note that a node has sent everything that it had for this one when the change began."""
         if change == self._change and source not in self._responded:
             self._responded += (source,)
-            self._check()
+            self.has_data = not self._missing()
 
     # Transferring
 
@@ -168,7 +163,7 @@ class Rebalancing(Role):
             return  # The sender may since have stopped being a replica, and have handed these records back.
         for key, versions in ack.versions.items():
             stored = self.host.storage.records.get(key)
-            if key not in self._unconfirmed or stored is None or not _is_all(stored, versions):
+            if key not in self._unconfirmed or stored is None or any(one.version not in versions for one in stored):
                 continue
             left = tuple(node for node in self._unconfirmed[key] if node != source)
             if left:
@@ -198,7 +193,3 @@ class Rebalancing(Role):
         self._unplan()
         self._ask([node for transfer in self._missing() for node in transfer.sources])
         self._offer(list(self._unconfirmed))
-
-
-def _is_all(stored: Siblings, versions: tuple[Version, ...]) -> bool:
-    return all(record.version in versions for record in stored)

@@ -1,16 +1,9 @@
 """A node as a replica: it answers reads and writes of records."""
 
-from engine.cluster import Role, handles
+from engine.cluster import Message, Role, handles
+from engine.commands import Mistake
+from engine.protocols.quorum import messages
 from engine.protocols.quorum.hints import Hints
-from engine.protocols.quorum.messages import (
-    GetReply,
-    GetRequest,
-    PutAck,
-    PutRequest,
-    PutStale,
-    RepairAck,
-    RepairRequest,
-)
 from engine.protocols.quorum.rebalancing import Rebalancing
 from engine.protocols.quorum.storage import Replica
 
@@ -29,29 +22,44 @@ class ReplicaStore(Role):
         self._rebalancing = rebalancing
         self._hints = hints
 
-    @handles(PutRequest)
-    def on_put_request(self, source: str, put: PutRequest) -> None:
+    @handles(messages.PutRequest)
+    def on_put_request(self, source: str, put: messages.PutRequest) -> None:
         key, storage = put.key, self.host.storage
         if self.host.settings.versions == "counter":
             stored = storage.stored(key)
             if stored and stored != put.records and stored[-1].version.counter >= put.records[-1].version.counter:
-                self.out.send(source, PutStale(operation=put.operation, key=key, records=stored, round=put.round))
+                stale = messages.PutStale(operation=put.operation, key=key, records=stored, round=put.round)
+                self.out.send(source, stale)
                 return
         # If the replica has left, no one would take its hint. A record finds its way to the current replicas.
         if put.hint_for is None or put.hint_for == self.host.id or not self.host.is_member(put.hint_for):
             self._rebalancing.store(key, put.records)
         else:
             self._hints.store(put.hint_for, key, put.records)
-        self.out.send(source, PutAck(operation=put.operation, key=key, records=put.records, round=put.round))
+        self.out.send(source, messages.PutAck(operation=put.operation, key=key, records=put.records, round=put.round))
 
-    @handles(GetRequest)
-    def on_get_request(self, source: str, get: GetRequest) -> None:
-        key, epoch = get.key, self.host.placements[0].epoch
-        records = self.host.storage.stored(key)
-        self.out.send(source, GetReply(operation=get.operation, key=key, records=records, round=get.round, epoch=epoch))
+    @handles(messages.GetRequest)
+    def on_get_request(self, source: str, get: messages.GetRequest) -> None:
+        records, epoch = self.host.storage.stored(get.key), self.host.placements[0].epoch
+        reply = messages.GetReply(operation=get.operation, key=get.key, records=records, round=get.round, epoch=epoch)
+        self.out.send(source, reply)
 
-    @handles(RepairRequest)
-    def on_repair_request(self, source: str, repair: RepairRequest) -> None:
-        key, records = repair.key, repair.records
-        self._rebalancing.store(key, records)
-        self.out.send(source, RepairAck(operation=repair.operation, key=key, records=records, round=repair.round))
+    @handles(messages.RepairRequest)
+    def on_repair_request(self, source: str, repair: messages.RepairRequest) -> None:
+        self._rebalancing.store(repair.key, repair.records)
+        ack = messages.RepairAck(operation=repair.operation, key=repair.key, records=repair.records, round=repair.round)
+        self.out.send(source, ack)
+
+
+def mishandle(node: Replica, source: str, request: Message, mistake: Mistake) -> None:
+    """Answer a request for a record against the rules, to show why a replica has them."""
+    assert isinstance(request, messages.RoundMessage)
+    operation, key, number, epoch = request.operation, request.key, request.round, node.placements[0].epoch
+    node.out.note(mistake, node=node.id)
+    if mistake == "hide_record":
+        node.out.send(source, messages.GetReply(operation=operation, key=key, round=number, epoch=epoch))
+        return
+    if mistake == "overwrite":
+        node.storage.records.pop(key, None)
+        node.role(Rebalancing).store(key, request.records)
+    node.out.send(source, messages.PutAck(operation=operation, key=key, records=request.records, round=number))

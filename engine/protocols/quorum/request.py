@@ -7,17 +7,8 @@ extended to several writers. Each phase is a round with its own tally.
 
 from engine.changes import Fact
 from engine.cluster import Actor, Role, Timer, handles, handles_refusal
+from engine.protocols.quorum import messages
 from engine.protocols.quorum.merge import largest_counter
-from engine.protocols.quorum.messages import (
-    GetReply,
-    GetRequest,
-    PutAck,
-    PutRequest,
-    PutStale,
-    RepairAck,
-    RepairRequest,
-    RoundMessage,
-)
 from engine.protocols.quorum.operation import Phase, QuorumOperation
 from engine.protocols.quorum.storage import QuorumStorage
 from engine.protocols.tally import Quorum, Tally
@@ -80,12 +71,10 @@ class QuorumRequest(Role):
         self.out.wake_after(settings.timeout_us, AttemptTimeout(operation.id, 1))
         if operation.type.reads:
             self._begin_round(operation, "get", 1, sampled=settings.read_from != "all")
-            self._note_beginning("read_begins", operation)
-            self._send(operation)
+            self._announce("read_begins", operation)
         elif operation.record is None and settings.versions == "ask":
             self._begin_round(operation, "ask", 0)
-            self._note_beginning("asks_first", operation)
-            self._send(operation)
+            self._announce("asks_first", operation)
         else:
             self._put(operation)
 
@@ -123,17 +112,22 @@ class QuorumRequest(Role):
         context = operation.context if versions == "vector" else None
         return Record(operation.value, Version(last + 1, writer), operation.id, context)
 
-    def _remember_counter(self, reply: RoundMessage) -> None:
+    def _remember_counter(self, reply: messages.RoundMessage) -> None:
         if self.host.settings.versions == "counter":
             self._counters[reply.key] = max(self._counters.get(reply.key, 0), largest_counter(reply.records))
 
     def _put(self, operation: QuorumOperation) -> None:
         self.choose(operation)
         self._begin_round(operation, "put", 1, sampled=operation.settings.write_to == "exact")
-        self._note_beginning("write_begins", operation, value=operation.value or "", counter=operation.counter)
-        self._send(operation)
+        self._announce("write_begins", operation, value=operation.value or "", counter=operation.counter)
 
     # Sending
+
+    def _announce(self, code: str, operation: QuorumOperation, **facts: Fact) -> None:
+        """Note that a phase begins, and send its request."""
+        tally = operation.tally
+        self.note(code, operation, key=operation.key, **facts, asked=len(tally.asked), needed=tally.needed)
+        self._send(operation)
 
     def _send(self, operation: QuorumOperation) -> None:
         """Send the round's request to everyone who was asked and hasn't answered."""
@@ -150,30 +144,30 @@ class QuorumRequest(Role):
 
     # Answers
 
-    @handles(PutAck)
-    def on_put_ack(self, node: str, ack: PutAck) -> None:
-        operation = self._answered(node, ack, "ack", ())
+    @handles(messages.PutAck)
+    def on_put_ack(self, node: str, ack: messages.PutAck) -> None:
+        operation = self._answered(node, ack, "ack")
         if operation is None:
             return
         code = "ack" if operation.pending and operation.round == ack.round else "late_ack"
         self.note(code, operation, node=node, have=operation.tally.have, needed=operation.tally.needed)
         self._settle(operation)
 
-    @handles(PutStale)
-    def on_put_stale(self, node: str, stale: PutStale) -> None:
+    @handles(messages.PutStale)
+    def on_put_stale(self, node: str, stale: messages.PutStale) -> None:
         self._remember_counter(stale)
-        operation = self._answered(node, stale, "stale", stale.records)
+        operation = self._answered(node, stale, "stale")
         if operation is not None:
             self.note("stale", operation, node=node, counter=stale.records[-1].version.counter)
             self._settle(operation)
 
-    @handles(GetReply)
-    def on_get_reply(self, node: str, reply: GetReply) -> None:
-        asked = self.operations.get(reply.operation)
-        if asked is not None and asked.pending and asked.placements[0].epoch != reply.epoch:
+    @handles(messages.GetReply)
+    def on_get_reply(self, node: str, reply: messages.GetReply) -> None:
+        known = self.operations.get(reply.operation)
+        if known is not None and known.pending and known.placements[0].epoch != reply.epoch:
             return  # It was sent before the replicas changed, and may lack what they have now. They're asked again.
         self._remember_counter(reply)
-        operation = self._answered(node, reply, "value", reply.records)
+        operation = self._answered(node, reply, "value")
         if operation is None:
             return
         records, have, needed = reply.records, operation.tally.have, operation.tally.needed
@@ -192,27 +186,25 @@ class QuorumRequest(Role):
             self.note("reply", operation, node=node, value=value, counter=counter, have=have, needed=needed)
         self._settle(operation)
 
-    @handles(RepairAck)
-    def on_repair_ack(self, node: str, ack: RepairAck) -> None:
+    @handles(messages.RepairAck)
+    def on_repair_ack(self, node: str, ack: messages.RepairAck) -> None:
         # No round waits for a repair in the background.
-        if ack.round and (operation := self._answered(node, ack, "ack", ())):
+        if ack.round and (operation := self._answered(node, ack, "ack")):
             self.note("repaired", operation, node=node)
             self._settle(operation)
 
-    @handles_refusal(PutRequest, GetRequest, RepairRequest)
-    def on_refusal(self, node: str, request: RoundMessage) -> None:
-        operation = self._answered(node, request, "refused", ())
+    @handles_refusal(messages.PutRequest, messages.GetRequest, messages.RepairRequest)
+    def on_refusal(self, node: str, request: messages.RoundMessage) -> None:
+        operation = self._answered(node, request, "refused")
         if operation is not None:
             self.note("refused", operation, node=node)
             if request.round == operation.round:
                 self._replace(operation, (node,))
             self._settle(operation)
 
-    def _answered(
-        self, node: str, message: RoundMessage, reply_kind: ReplyKind, records: Siblings
-    ) -> QuorumOperation | None:
+    def _answered(self, node: str, message: messages.RoundMessage, kind: ReplyKind) -> QuorumOperation | None:
         operation = self.operations.get(message.operation)
-        if operation is None or not operation.answer(node, reply_kind, message.round, records, self.out.now_us):
+        if operation is None or not operation.answer(node, kind, message.round, message.records, self.out.now_us):
             return None
         self.show(operation)
         return operation
@@ -234,7 +226,7 @@ class QuorumRequest(Role):
             for node in more:
                 self.note(code, operation, node=node, silent=tally.replica(node))
         else:
-            more = ()
+            return
         if more:
             self.show(operation)
             self._send_to(operation, more)
@@ -253,11 +245,10 @@ class QuorumRequest(Role):
             self.operations.pop(operation.id, None)
 
     def _reached(self, operation: QuorumOperation) -> None:
+        is_blocking_read = operation.phase == "get" and operation.settings.read_repair == "blocking"
         if operation.phase == "ask":
             self._put(operation)
-        elif (
-            operation.phase == "get" and operation.settings.read_repair == "blocking" and (tally := operation.holders())
-        ):
+        elif is_blocking_read and (tally := operation.holders()):
             self._write_back(operation, tally)
         else:
             self._conclude(operation, "quorum_reached")
@@ -265,8 +256,7 @@ class QuorumRequest(Role):
     def _write_back(self, operation: QuorumOperation, tally: Tally) -> None:
         """Write the result to just enough replicas that the next read can't miss it."""
         operation.begin_round("write_back", 2, tally, self.out.now_us)
-        have: dict[str, Fact] = {"have": tally.have, "needed": tally.needed}
-        self.note("writes_back", operation, **newest(operation.found), **have)
+        self.note("writes_back", operation, **newest(operation.found), have=tally.have, needed=tally.needed)
         more = tally.ask_more([quorum.needed - tally.have_of(quorum) for quorum in tally.quorums], operation.replies)
         self.show(operation)
         self._send_to(operation, more)
@@ -302,12 +292,10 @@ class QuorumRequest(Role):
         """Read repair in the background: send what was found to the nodes that replied with less."""
         if operation.settings.read_repair != "async":
             return
-        for node in nodes:
-            if operation.lags(node):
-                self.note("repairs", operation, node=node, **newest(operation.found))
-                self.out.send(
-                    node, RepairRequest(operation=operation.id, key=operation.key, records=operation.found, round=0)
-                )
+        for node in filter(operation.lags, nodes):
+            self.note("repairs", operation, node=node, **newest(operation.found))
+            repair = messages.RepairRequest(operation=operation.id, key=operation.key, records=operation.found, round=0)
+            self.out.send(node, repair)
 
     # Timeouts
 
@@ -316,18 +304,9 @@ class QuorumRequest(Role):
         if operation is None:
             return False
         if isinstance(timer, SuspectDue):
-            return (
-                timer.round == operation.round
-                and (operation.pending or operation.phase == "put")
-                and any(self._is_missing(operation, node) for node in timer.nodes)
-            )
+            is_open = timer.round == operation.round and (operation.pending or operation.phase == "put")
+            return is_open and any(map(operation.tally.is_missing, timer.nodes))
         return operation.pending and (isinstance(timer, RetryDue) or timer.attempt == operation.attempt)
-
-    @staticmethod
-    def _is_missing(operation: QuorumOperation, node: str) -> bool:
-        """Return True if the node is silent, and no other node has answered for its replica."""
-        tally = operation.tally
-        return node in tally.silent and not tally.is_filled(tally.replica(node))
 
     @handles(AttemptTimeout)
     def on_attempt_timeout(self, timer: AttemptTimeout) -> None:
@@ -349,7 +328,7 @@ class QuorumRequest(Role):
     @handles(SuspectDue)
     def on_suspect_due(self, timer: SuspectDue) -> None:
         operation = self.operations[timer.operation]
-        self._replace(operation, tuple(node for node in timer.nodes if self._is_missing(operation, node)))
+        self._replace(operation, tuple(filter(operation.tally.is_missing, timer.nodes)))
 
     # Changes of the cluster
 
@@ -376,10 +355,6 @@ class QuorumRequest(Role):
 
     def note(self, code: str, operation: QuorumOperation, /, **facts: Fact) -> None:
         self.out.emit(code, {"client": self.host.id, "operation": operation.id, **facts})
-
-    def _note_beginning(self, code: str, operation: QuorumOperation, **facts: Fact) -> None:
-        size: dict[str, Fact] = {"asked": len(operation.tally.asked), "needed": operation.tally.needed}
-        self.note(code, operation, key=operation.key, **facts, **size)
 
     def stop(self) -> None:
         self.operations = {}

@@ -1,0 +1,21 @@
+"""The notes of the built-in protocols, and their sentences."""
+
+from engine.changes import NoteState
+from engine.checks.guarantees import RULES
+from engine.commands import Crash, Link, Wipe
+from tests.support.random_runs import NOTES, Run
+
+FAULTS = (None, "broken_rules", "promotions", "lost_disks")
+
+
+def test_every_note_occurs_and_has_the_facts_for_its_sentences() -> None:
+    """A run checks the facts of each note that it sees."""
+    unseen = NOTES.keys() - {"protocol_failed"}
+    for seed in range(2_000):
+        run = Run(RULES[seed % len(RULES)], seed, fault=FAULTS[seed % len(FAULTS)])
+        # The random moves rarely or never do these.
+        run.do(Link("A", "n1"), Crash("n1"), Wipe("n1"))
+        unseen -= {change.fields.code for change in run.changes if isinstance(change.fields, NoteState)}
+        if not unseen:
+            break
+    assert unseen == set()
