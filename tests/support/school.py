@@ -18,7 +18,7 @@ from webapp.classroom.projections import Roster, class_view, own_view, roster
 from webapp.classroom.registry import Classes
 from webapp.classroom.state import ClassState
 from webapp.lessons.lesson import built_in
-from webapp.store.class_store import ClassEntry
+from webapp.store.log_store import ClassEntry
 from webapp.store.sql_store import SqlClassStore
 
 LESSONS = built_in()
@@ -40,10 +40,9 @@ class School:
             self.site.rooms,
             lambda slug: LESSONS.get(slug).experiment,
             LESSONS.opening,
-            lambda event, value, to: self.emitted.append((event, value, to)),
-            lambda: self.site.wall_s,
             lambda: 1_700_000_000_000 + round(1000 * self.site.wall_s),
         )
+        classes.emit = lambda event, value, to: self.emitted.append((event, value, to))
         classes.on_access_ended = lambda sid, access, refused: self._end_access(classes, sid, access, refused)
         self.classes = classes
         return classes

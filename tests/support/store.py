@@ -9,9 +9,8 @@ from msgspec.structs import replace
 from engine import ENGINE_VERSION
 from engine.commands import Crash, Write
 from tests.support import ROOT
-from webapp.store.class_store import ClassEntry
 from webapp.store.database import Database
-from webapp.store.log_store import Entry, RoomRow
+from webapp.store.log_store import ClassEntry, Entry, RoomRow
 
 NUMBERS = count(1)
 

@@ -10,12 +10,10 @@ from collections.abc import Collection
 from msgspec import Struct
 
 from engine.outcomes import Refused
-from webapp.classroom import events
 from webapp.classroom.commands import NAME_MAX, WAITING_MAX
 from webapp.classroom.events import Event, MemberJoined
 from webapp.classroom.state import ClassState, Member
 from webapp.i18n.text_validation import name
-from webapp.store.class_store import ClassStore
 
 # Join codes are easy to read from the back row or say out loud. They have no characters that look or sound alike (0 O,
 # 1 I L, 5 S, 2 Z, 8 B), and no vowels, so they don't spell words.
@@ -23,9 +21,6 @@ CODE_LETTERS = "CDFGHJKMNPQRTVWXY34679"
 CODE_LENGTH = 6
 
 MEMBERS_MAX = 1_000
-
-# After these events, some access tokens may no longer work.
-ENDS_ACCESS = (events.MemberRemoved, events.CodeReplaced, events.LinksRevoked)
 
 # A request expires if it isn't repeated for this long. Browsers in the background repeat it about once a minute.
 EXPIRES_AFTER_S = 120.0
@@ -132,25 +127,6 @@ def new_code() -> str:
 def as_typed(text: str) -> str:
     """Return the code in capitals, without spaces and dashes."""
     return "".join(character for character in text.upper() if character.isalnum())
-
-
-def by_code(store: ClassStore, code: str) -> str:
-    """Return the ID of the class with this join code. Raises Refused: unknown_code, old_code, or class_ended."""
-    typed = as_typed(code)
-    if len(typed) != CODE_LENGTH:
-        raise Refused("unknown_code", "code")
-    if (row := store.class_by_code(typed)) is not None:
-        return row.id
-    if (row := store.class_by_replaced_code(typed)) is None:
-        raise Refused("unknown_code", "code")
-    raise Refused("old_code" if row.code is not None else "class_ended", "code")
-
-
-def free_code(store: ClassStore) -> str:
-    """Return a join code that no class has."""
-    while store.class_by_code(code := new_code()) is not None:
-        pass
-    return code
 
 
 def join(

@@ -17,7 +17,7 @@ from webapp.classroom.plan import agenda
 from webapp.classroom.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
 from webapp.classroom.state import ClassState
 from webapp.rooms.scenarios import RoomStart
-from webapp.store.class_store import ClassEntry, ClassRow
+from webapp.store.log_store import ClassEntry, ClassRow
 
 # How often to send updates. Many answers within this time make one update. After a quiet period, updates are immediate.
 UPDATE_EVERY_S = 0.1

@@ -5,21 +5,22 @@ After that, the student has a number instead of a name. Results that the class h
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 from msgspec import structs
 
-from engine.operations import OPERATION_TYPES
 from engine.outcomes import Refused
 from webapp.classroom import commands, events
 from webapp.classroom.events import ActivityEvent, Event
-from webapp.classroom.replay_timeline import VALUE_MAX, NameFilter
+from webapp.classroom.replay_timeline import VALUE_MAX, NameFilter, change_value
 from webapp.classroom.report import ClassLog, read_log
 from webapp.classroom.state import fold
 from webapp.i18n.text_validation import each_text
-from webapp.store.class_store import ClassEntry, ClassStore
-from webapp.store.log_store import NOBODY, Entry, LogStore
+from webapp.store.log_store import NOBODY, ClassEntry, Entry
+
+if TYPE_CHECKING:
+    from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
 # The version of the export format (docs/CLASSROOM.md).
 EXPORT_VERSION = 1
@@ -45,7 +46,7 @@ class StudentData:
         named = [each for each in self._own if isinstance(each[1], events.MemberJoined | events.MemberRenamed)]
         if not named:
             raise Refused("unknown_member", "member")
-        self._names = NameFilter(named)
+        self.names = NameFilter(named)
         self._number = f"student-{member.removeprefix('m')}"
         self._polls = fold(event for _, event in log).polls
         self.is_removed = any(isinstance(event, events.MemberRemoved) for _, event in self._own)
@@ -59,20 +60,18 @@ class StudentData:
 
     def export(self, class_id: str, logs: Iterable[tuple[str, list[Entry]]]) -> dict[str, Any]:
         """Return the student's events, and their commands from the logs of the class's rooms."""
-        own = (
-            (room, [log_line(entry, "command") for entry in log if entry.actor == self.member]) for room, log in logs
-        )
+        own = ((room, [log_line(entry) for entry in log if entry.actor == self.member]) for room, log in logs)
         return {
             "quorumscope_student": EXPORT_VERSION,
             "class": class_id,
             "member": self.member,
-            "log": [log_line(entry, "event") for entry, _ in self._own],
+            "log": [log_line(entry) for entry, _ in self._own],
             "rooms": [{"id": room, "log": log} for room, log in own if log],
         }
 
-    def erased_from_class(self, log: ClassLog) -> list[ClassEntry]:
+    def erased_from_class(self, entries: list[ClassEntry]) -> list[ClassEntry]:
         """Return the log of the class without the student's data."""
-        return [structs.replace(entry, event=_json(self._erased(event))) for entry, event in log]
+        return [structs.replace(entry, event=_json(self._erased(event))) for entry, event in read_log(entries)]
 
     def _erased(self, event: Event) -> Event:
         if isinstance(event, events.MemberRemoved | ActivityEvent):
@@ -81,7 +80,8 @@ class StudentData:
             if event.member == self.member and self._polls[event.poll].is_personal(event.choice):
                 return structs.replace(event, choice=self._number)
         elif _is_about(event, self.member):
-            return events.MemberJoined(self.member, self._number) if isinstance(event, events.MemberJoined) else _ERASED
+            has_joined = isinstance(event, events.MemberJoined)
+            return events.MemberJoined(self.member, self._number) if has_joined else events.DataErased()
         if isinstance(event, events.MemberJoined | events.MemberRenamed) or getattr(event, "slug", None) is not None:
             return event
         return msgspec.convert(each_text(msgspec.to_builtins(event), self._erased_from_field), Event)
@@ -91,25 +91,16 @@ class StudentData:
         # A name can be a number, but answers that are numbers must stay numbers.
         if field not in _TYPED or (field in ("choice", "right") and _NUMBER.fullmatch(text)):
             return text
-        return self.erased_from_text(text)[: _TYPED[field]]
-
-    def erased_from_text(self, text: str) -> str:
-        return self._names.replace(text)
+        return self.names.replace(text)[: _TYPED[field]]
 
     def erased_from_room(self, entry: Entry) -> Entry:
         """Return the entry of a room's log without the student's data. The run continues in the same way."""
-        is_own, command = entry.actor == self.member, msgspec.json.decode(entry.command)
-        if command.get("type") in OPERATION_TYPES and OPERATION_TYPES[command["type"]].takes_value:
-            value = self._number if is_own else self.erased_from_text(command["value"])[:VALUE_MAX]
-            if value != command["value"]:
-                entry = structs.replace(entry, command=_json(command | {"value": value}))
-        return structs.replace(entry, actor=NOBODY) if is_own else entry
+        if entry.actor == self.member:
+            return structs.replace(change_value(entry, lambda _: self._number), actor=NOBODY)
+        return change_value(entry, self.names.replace)
 
 
-_ERASED = events.DataErased()
-
-
-def erase_student(store: ClassStore, logs: LogStore, class_id: str, member: str) -> Iterator[None]:
+def erase_student(store: "SqlClassStore", logs: "SqlLogStore", class_id: str, member: str) -> Iterator[None]:
     """Erase a student's data, room by room. If it's interrupted, start again.
 
     Processes that have the class or its rooms in memory lose them, and read the new logs.
@@ -131,10 +122,10 @@ def erase_student(store: ClassStore, logs: LogStore, class_id: str, member: str)
         if row.id in data.copies:
             logs.delete_rooms([row.id])
         else:
-            logs.rewrite(row.id, data.erased_from_room, data.erased_from_text)
+            logs.rewrite(row.id, data.erased_from_room, data.names.replace)
         yield
     # The names are needed until here.
-    store.rewrite_class(class_id, lambda entries: data.erased_from_class(read_log(entries)))
+    store.rewrite_class(class_id, data.erased_from_class)
 
 
 def _is_about(event: Event, member: str) -> bool:
@@ -145,6 +136,7 @@ def _json(value: Any) -> str:
     return msgspec.json.encode(value).decode()
 
 
-def log_line(entry: ClassEntry | Entry, json: str) -> dict[str, Any]:
-    """Return a log entry as an object. Its field ``json`` already contains JSON."""
+def log_line(entry: ClassEntry | Entry) -> dict[str, Any]:
+    """Return a log entry as an object. Its event or command already is JSON."""
+    json = "event" if isinstance(entry, ClassEntry) else "command"
     return structs.asdict(entry) | {json: msgspec.Raw(getattr(entry, json).encode())}

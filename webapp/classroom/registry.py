@@ -7,6 +7,9 @@ before it takes effect. Only the process that owns the class can change it, as w
 import logging
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
+from functools import partial
+from typing import TYPE_CHECKING
 
 import msgspec
 from msgspec import structs
@@ -22,14 +25,13 @@ from webapp.classroom.lecture import Lecture
 from webapp.classroom.plan import ClassPlan
 from webapp.classroom.state import ClassState
 from webapp.i18n.text_validation import line
-from webapp.rooms.registry import SAVE_EVERY_S, Rooms, new_id
+from webapp.rooms.registry import SAVE_EVERY_S, UNLOAD_AFTER_S, Rooms, new_id
 from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.sharing import Sharing
-from webapp.store.class_store import ClassEntry, ClassRow, ClassStore, CodeTaken
-from webapp.store.log_store import SeqTaken, StoreFailed
+from webapp.store.log_store import ClassEntry, ClassRow, CodeTaken, SeqTaken, StoreFailed
 
-# How long a class stays in memory after the last person has left.
-UNLOAD_AFTER_S = 60.0
+if TYPE_CHECKING:
+    from webapp.store.sql_store import SqlClassStore
 
 # In events. Even a busy class of hundreds doesn't reach this in a day.
 LOG_MAX = 200_000
@@ -43,44 +45,38 @@ EVENTS_OF_MEMBER_MAX = 2_000
 _log = logging.getLogger(__name__)
 
 
+@dataclass(eq=False)
 class Classes:
-    """All classes. They share the rooms' lock.
+    """All classes. They share the rooms' lock and clock.
 
     Args:
-        clock: The rooms' clock, in seconds.
         wall_ms: Returns the time of day in ms since 1970.
+        unload_after_s: How long a class stays in memory after the last person has left.
 
     Attributes:
-        on_lost: Called with the connections of a class that another process has taken over.
+        on_lost: Called with the connections of a class that should move to the process that has it.
         on_moved: Called with connections that may have to leave the room that they're watching.
         on_access_ended: Called to disconnect someone from a class.
     """
 
-    on_access_ended: Callable[[str, Access, Refused], None]
+    store: "SqlClassStore"
+    rooms: Rooms
+    experiments: Experiments
+    opening: Callable[[str, str, bool], RoomStart]
+    wall_ms: Callable[[], int]
+    unload_after_s: float = UNLOAD_AFTER_S
+    emit: Emit = field(init=False)
+    on_access_ended: Callable[[str, Access, Refused], None] = field(init=False)
 
-    def __init__(
-        self,
-        store: ClassStore,
-        rooms: Rooms,
-        experiments: Experiments,
-        opening: Callable[[str, str, bool], RoomStart],
-        emit: Emit,
-        clock: Callable[[], float],
-        wall_ms: Callable[[], int],
-        unload_after_s: float = UNLOAD_AFTER_S,
-    ) -> None:
-        self.store = store
+    def __post_init__(self) -> None:
         self.on_lost: Callable[[list[str]], None] = lambda _sids: None
         self.on_moved: Callable[[list[str]], None] = lambda _sids: None
-        self.tokens = Tokens(store.secret("class tokens"))
-        self._rooms = rooms
-        self._emit = emit
-        self._clock = clock
-        self._wall_ms = wall_ms
-        self._unload_after_s = unload_after_s
-        self._loaded: dict[str, Classroom] = {}
+        self.tokens = Tokens(self.store.secret("class tokens"))
+        self.loaded: dict[str, Classroom] = {}
         self._next_check_s = 0.0
-        self.lecture = Lecture(rooms, lambda class_id: self._own(class_id).state, self.record, experiments, opening)
+        self.lecture = Lecture(
+            self.rooms, lambda class_id: self._own(class_id).state, self.record, self.experiments, self.opening
+        )
 
     # Create and find
 
@@ -99,8 +95,8 @@ class Classes:
                 store.create_class(row)
                 break
         try:
-            copy = source and Sharing(self._rooms).copy_into_class(source, class_id)
-            room = copy or self._rooms.open(scenario, None, class_id)
+            copy = source and Sharing(self.rooms).copy_into_class(source, class_id)
+            room = copy or self.rooms.open(scenario, None, class_id)
             planned = [events.PlanLoaded(msgspec.to_builtins(list(plan.items)))] if plan else []
             self.record(class_id, "owner", [events.ClassOpened(title, room), *planned])
         except Refused:
@@ -112,16 +108,22 @@ class Classes:
     def join(self, code: str, name: str, returning: bool = False, ticket: str = "") -> tuple[str, str]:
         """Join a class by its code. Returns the class's ID and the student's access token. See ``admission.join``."""
         class_id = self.by_code(code)
-        with self._rooms.lock:
-            classroom = self._own(class_id)
-            member, caused = admission.join(classroom.state, classroom.waiting, name, returning, ticket, self._clock())
+        with self.rooms.lock:
+            classroom, now_s = self._own(class_id), self.rooms.clock()
+            member, caused = admission.join(classroom.state, classroom.waiting, name, returning, ticket, now_s)
             self.record(class_id, member, caused)
             return class_id, self.tokens.sign(Access(class_id, "student", member))
 
     def by_code(self, code: str) -> str:
         """Return the ID of the class with this join code. Raises Refused: unknown_code, old_code, or class_ended."""
-        with self.storage() as store:
-            return admission.by_code(store, code)
+        typed = admission.as_typed(code)
+        if len(typed) == admission.CODE_LENGTH:
+            with self.storage() as store:
+                if (row := store.class_by_code(typed)) is not None:
+                    return row.id
+                if (row := store.class_by_replaced_code(typed)) is not None:
+                    raise Refused("old_code" if row.code is not None else "class_ended", "code")
+        raise Refused("unknown_code", "code")
 
     def access(self, token: str) -> Access:
         """Return the access that a token gives. Raises Refused: bad_token, unknown_class, revoked, or removed."""
@@ -132,9 +134,9 @@ class Classes:
     # Load and unload
 
     @contextmanager
-    def storage(self) -> Iterator[ClassStore]:
+    def storage(self) -> Iterator["SqlClassStore"]:
         """Use the store under the lock. Raises StoreFailed."""
-        with self._rooms.lock:
+        with self.rooms.lock:
             yield self.store
 
     def row(self, class_id: str) -> ClassRow:
@@ -148,11 +150,10 @@ class Classes:
     def read(self, class_id: str) -> Classroom:
         """Return the class in order to read it. Its owner stays the same. Raises Refused("unknown_class")."""
         with self.storage() as store:
-            if (found := self._loaded.get(class_id)) is not None:
+            if (found := self.loaded.get(class_id)) is not None:
                 return found
-            return Classroom(
-                self.row(class_id), store.class_entries(class_id), self._emit, self._clock(), self._wall_ms
-            )
+            row, entries = self.row(class_id), store.class_entries(class_id)
+            return Classroom(row, entries, self.emit, self.rooms.clock(), self.wall_ms)
 
     def state(self, class_id: str) -> ClassState:
         return self.read(class_id).state
@@ -160,65 +161,50 @@ class Classes:
     def _own(self, class_id: str) -> Classroom:
         """Return the class in order to change it, and become its owner if necessary. Raises Refused."""
         with self.storage() as store:
-            if class_id not in self._loaded:
+            if class_id not in self.loaded:
                 # First take it, then read its log, which other processes can't change anymore.
                 store.claim(class_id)
-                self._loaded[class_id] = self.read(class_id)
-            return self._loaded[class_id]
-
-    def is_loaded(self, class_id: str) -> bool:
-        return class_id in self._loaded
-
-    @property
-    def loaded(self) -> int:
-        """The number of classes in memory."""
-        return len(self._loaded)
+                self.loaded[class_id] = self.read(class_id)
+            return self.loaded[class_id]
 
     def tick(self) -> None:
         """Send updates to all classes. Unload those that no one is in, or that another process has taken over."""
-        with self._rooms.lock:
-            wall_s = self._clock()
-            for classroom in list(self._loaded.values()):
+        with self.rooms.lock:
+            wall_s = self.rooms.clock()
+            for class_id, classroom in list(self.loaded.items()):
                 try:
-                    self._continue_activity(classroom, wall_s)
+                    with suppress(Refused):  # Try again next time.
+                        due = classroom.activity_events(wall_s, partial(self.rooms.begin, class_id=class_id))
+                        self.record(class_id, "class", due)
                     if moved := classroom.tick(wall_s):
                         self.on_moved(moved)
                 except Exception:
                     # A failure in one class must not affect other classes or rooms.
                     _log.exception("cannot send updates to a class")
-            self._unload(
-                class_id
-                for class_id, classroom in self._loaded.items()
-                if not classroom.here and wall_s - classroom.idle_since_s > self._unload_after_s
-            )
-            if wall_s >= self._next_check_s and self._loaded:
+            empty = ((class_id, classroom) for class_id, classroom in self.loaded.items() if not classroom.here)
+            self._unload(class_id for class_id, one in empty if wall_s - one.idle_since_s > self.unload_after_s)
+            if wall_s >= self._next_check_s and self.loaded:
                 self._next_check_s = wall_s + SAVE_EVERY_S
                 with suppress(StoreFailed):  # Try again next time.
-                    for class_id in self.store.lost(self._loaded):
+                    for class_id in self.store.lost(self.loaded):
                         self._lose(class_id)
-
-    def _continue_activity(self, classroom: Classroom, wall_s: float) -> None:
-        class_id = classroom.row.id
-        with suppress(Refused):  # Try again next time.
-            due = classroom.activity_events(wall_s, lambda start: self._rooms.begin(start, class_id))
-            self.record(class_id, "class", due)
 
     def _unload(self, class_ids: Iterable[str]) -> None:
         if unloaded := list(class_ids):
             for class_id in unloaded:
-                del self._loaded[class_id]
+                del self.loaded[class_id]
             with suppress(StoreFailed):
                 # If this fails, the ownership expires later.
                 self.store.release(unloaded)
 
     def _lose(self, class_id: str) -> None:
         """Unload a class that another process has taken over. Its connections have to reconnect."""
-        self.on_lost(list(self._loaded.pop(class_id).here))
+        self.on_lost(list(self.loaded.pop(class_id).here))
 
     def close(self) -> None:
         """Release all classes to other processes. Call this last, but before the rooms' ``close``."""
-        with self._rooms.lock:
-            self._unload(self._loaded)
+        with self.rooms.lock:
+            self._unload(self.loaded)
 
     def delete(self, class_id: str) -> None:
         """Permanently delete the class and everything in it. Raises Refused."""
@@ -227,37 +213,33 @@ class Classes:
             store.delete_class(class_id)
             for sid, access in list(here.items()):
                 self.on_access_ended(sid, access, Refused("unknown_class", "class"))
-            self._rooms.forget(row.id for row, _, _ in rooms)
-            self._loaded.pop(class_id, None)
+            self.rooms.forget(row.id for row, _, _ in rooms)
+            self.loaded.pop(class_id, None)
             self.lecture.forget_copies()
 
     def reload(self, class_id: str) -> None:
         """Read the class and its rooms again, because their logs were rewritten. Everyone reconnects."""
         self.lecture.forget_copies()
-        with self._rooms.lock, suppress(KeyError):  # It may not be in memory.
+        with self.rooms.lock, suppress(KeyError):  # It may not be in memory.
             self._lose(class_id)
-        self._rooms.unload_lost()
+        self.rooms.unload_lost()
 
     # Connect and disconnect
 
     def arrive(self, access: Access, sid: str) -> None:
-        """Add a connection to the class. To send it the current state, call ``present``."""
-        with self._rooms.lock:
+        """Add a connection to the class. To send it the current state, call ``Classroom.present``."""
+        with self.rooms.lock:
             self._own(access.class_id).arrive(access, sid)
 
     def depart(self, access: Access, sid: str) -> None:
-        if (classroom := self._loaded.get(access.class_id)) is not None:
-            classroom.depart(sid, self._clock())
-
-    def present(self, access: Access, sid: str) -> None:
-        """Send a connection everything that it can see of the class."""
-        self._own(access.class_id).present(access, sid)
+        if (classroom := self.loaded.get(access.class_id)) is not None:
+            classroom.depart(sid, self.rooms.clock())
 
     # Act
 
     def allow(self, access: Access, action: str, room: str | None = None, client: str | None = None) -> None:
         """Raise Refused if an action isn't allowed. For the arguments, see ``access.allow``."""
-        allow(self.state(access.class_id), self._rooms, access, action, room, client)
+        allow(self.state(access.class_id), self.rooms, access, action, room, client)
 
     def do(self, access: Access, command: ClassCommand) -> str | None:
         """Carry out a command that ``allow`` has accepted.
@@ -282,14 +264,14 @@ class Classes:
                 generation = self._own(class_id).state.generations[link]
                 return self.tokens.sign(Access(class_id, link, None, generation))
             case _:
-                self.lecture.do(access, command, self._wall_ms())
+                self.lecture.do(access, command, self.wall_ms())
         return None
 
     def record(self, class_id: str, who: str, new: Sequence[Event]) -> None:
         """Store events, then apply them. If this raises Refused, nothing has changed."""
         if not new:
             return
-        with self._rooms.lock:
+        with self.storage() as store:
             classroom = self._own(class_id)
             state = classroom.state
             if classroom.size + len(new) > (LOG_MAX if who in ("owner", "assistant") else LOG_MAX - LOG_OF_STAFF):
@@ -299,30 +281,27 @@ class Classes:
             # Log the new class cluster with the event that sets it.
             sets_stage = events.ClassOpened | events.StageChanged
             stage = next((event.room for event in new if isinstance(event, sets_stage)), state.stage)
-            wall_ms, at_us = self._wall_ms(), self._rooms.row(stage).clock_us
+            wall_ms, at_us = self.wall_ms(), self.rooms.row(stage).clock_us
             entries = [
                 ClassEntry(seq, wall_ms, who, stage, at_us, msgspec.json.encode(event).decode())
                 for seq, event in enumerate(new, start=state.seq + 1)
             ]
+            kinds, new_code = {type(event) for event in new}, None
+            if events.CodeReplaced in kinds:
+                while store.class_by_code(new_code := admission.new_code()) is not None:
+                    pass  # Another class has this one.
             try:
-                with self.storage() as store:
-                    has_ended = any(isinstance(event, events.ClassEnded) for event in new)
-                    needs_code = any(isinstance(event, events.CodeReplaced) for event in new)
-                    new_code = admission.free_code(store) if needs_code else None
-                    store.append_to_class(class_id, entries, free_code=has_ended, new_code=new_code)
+                store.append_to_class(class_id, entries, free_code=events.ClassEnded in kinds, new_code=new_code)
             except SeqTaken:
                 self._lose(class_id)
                 raise Refused("moved") from None
             if new_code is not None:
                 classroom.row = structs.replace(classroom.row, code=new_code)
             classroom.apply(who, new, wall_ms)
-            if any(isinstance(event, admission.ENDS_ACCESS) for event in new):
-                self._end_access(classroom)
-
-    def _end_access(self, classroom: Classroom) -> None:
-        """Disconnect everyone whose access token is no longer valid."""
-        for sid, access in list(classroom.here.items()):
-            try:
-                check(access, classroom.state)
-            except Refused as refused:
-                self.on_access_ended(sid, access, refused)
+            if kinds & {events.MemberRemoved, events.CodeReplaced, events.LinksRevoked}:
+                # Disconnect everyone whose access token is no longer valid.
+                for sid, access in list(classroom.here.items()):
+                    try:
+                        check(access, classroom.state)
+                    except Refused as refused:
+                        self.on_access_ended(sid, access, refused)

@@ -6,8 +6,9 @@ the same access are one connection, and for the class cluster's room, one viewer
 
 import logging
 import time
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
+from dataclasses import dataclass, field
 from queue import Full, Queue
 from typing import TypeAlias
 
@@ -23,7 +24,6 @@ from webapp.classroom.classroom import everyone
 from webapp.classroom.registry import Classes
 from webapp.rooms.frames import Frame, Joined
 from webapp.rooms.protocol import Join, Resync
-from webapp.rooms.registry import Rooms
 from webapp.rooms.scenarios import scenario_of
 from webapp.rooms.sockets import BACKLOG_BYTES, EncodedEvent, Viewer
 from webapp.server import logs
@@ -139,12 +139,6 @@ class Channel:
                 yield None
 
 
-class _Stage(Struct):
-    """The part of the event ``class`` that matters here."""
-
-    stage: str
-
-
 class _Audience(Struct):
     """The viewers at this worker who have the same access to a class.
 
@@ -168,40 +162,31 @@ class _Audience(Struct):
         return [viewer for sid, viewer in self.viewers.items() if sid not in self.current and not viewer.waiting]
 
 
+@dataclass(eq=False)
 class Receiver:
-    """The viewers at this worker who watch classes elsewhere.
+    """The viewers at this worker who watch classes elsewhere."""
 
-    Attributes:
-        on_lost: Called with the connections that should move to the class's own worker.
-        on_access_ended: Called if a viewer's access was revoked.
-    """
-
-    on_lost: Callable[[Iterable[str]], None]
-    on_access_ended: Callable[[str, Access, Refused], None]
-
-    def __init__(self, channel: Channel, rooms: Rooms, classes: Classes, clock: Callable[[], float]) -> None:
-        self._channel = channel
-        self._rooms = rooms
-        self._classes = classes
-        self._clock = clock
-        self._audiences: dict[Access, _Audience] = {}
+    channel: Channel
+    classes: Classes
+    clock: Callable[[], float]
+    _audiences: dict[Access, _Audience] = field(default_factory=dict)
 
     def should_relay(self, viewer: Viewer, access: Access) -> bool:
         """Return True if someone who enters a class should watch it from here. Raises Refused."""
         class_id = access.class_id
-        is_elsewhere = viewer.shard and class_id[:1] != viewer.shard and not self._classes.is_loaded(class_id)
+        is_elsewhere = viewer.shard and class_id[:1] != viewer.shard and class_id not in self.classes.loaded
         if access.role != "viewer" or not is_elsewhere:
             return False
-        with self._classes.storage() as store:
+        with self.classes.storage() as store:
             if store.owner_of(class_id) is None:
                 return False  # If no worker has loaded the class, its own worker does.
         if access not in self._audiences:
-            check(access, self._classes.state(class_id))
+            check(access, self.classes.state(class_id))
         return True
 
     def enter(self, viewer: Viewer, access: Access) -> None:
         """Add a viewer. The current state follows shortly."""
-        self._audiences.setdefault(access, _Audience(self._clock())).viewers[viewer.sid] = viewer
+        self._audiences.setdefault(access, _Audience(self.clock())).viewers[viewer.sid] = viewer
         viewer.is_relayed = True
 
     def leave(self, viewer: Viewer, access: Access) -> None:
@@ -219,7 +204,7 @@ class Receiver:
         if isinstance(request, Join) and request.room != audience.stage:
             raise Refused("not_your_room")
         audience.current.discard(viewer.sid)
-        row = self._rooms.row(audience.stage)
+        row = self.classes.rooms.row(audience.stage)
         scenario = scenario_of(row.scenario)
         return Joined(row.id, scenario.name, scenario.title, row.seed)
 
@@ -230,7 +215,7 @@ class Receiver:
             return
         if update.number != audience.number + 1:
             audience.current.clear()
-        audience.number, audience.updated_s = update.number, self._clock()
+        audience.number, audience.updated_s = update.number, self.clock()
         if update.is_state:
             viewers = audience.waiting
             audience.current.update(viewer.sid for viewer in viewers)
@@ -238,7 +223,7 @@ class Receiver:
             viewers = [viewer for sid, viewer in audience.viewers.items() if sid in audience.current]
         for event, value in update.events:
             if event == "class":
-                audience.stage = msgspec.json.decode(value, type=_Stage).stage
+                audience.stage = msgspec.json.decode(value)["stage"]
             message = EncodedEvent(event, value)
             for viewer in viewers:
                 message.send(viewer)
@@ -247,22 +232,22 @@ class Receiver:
     def refuse(self, refusal: RelayRefusal) -> None:
         if (audience := self._audiences.get(refusal.access)) is not None:
             for sid in list(audience.viewers):
-                self.on_access_ended(sid, refusal.access, Refused(refusal.code, "token"))
+                self.classes.on_access_ended(sid, refusal.access, Refused(refusal.code, "token"))
 
     def tick(self) -> None:
         """Request updates. If a class's worker is silent, send the viewers there."""
-        now_s = self._clock()
+        now_s = self.clock()
         for access, audience in list(self._audiences.items()):
             if now_s - audience.updated_s > SILENT_S:
                 viewers = dict(audience.viewers)
                 for viewer in viewers.values():
                     self.leave(viewer, access)
-                self.on_lost(list(viewers))
+                self.classes.on_lost(list(viewers))
                 continue
             needs_state = bool(audience.waiting)
             if now_s - audience.requested_s >= (REQUEST_STATE_EVERY_S if needs_state else REQUEST_EVERY_S):
                 audience.requested_s = now_s
-                self._channel.send(RelayRequest(access, needs_state))
+                self.channel.send(RelayRequest(access, needs_state))
 
 
 class _Subscription(Struct):
@@ -284,25 +269,15 @@ class _Subscription(Struct):
     needs_state: bool = True
 
 
-# The names of remote viewers start with this.
-_REMOTE = "remote:"
-
-
 class Relay:
-    """The connection to other workers: it sends this worker's classes to viewers there, and has the ``receiver``.
+    """The connection to other workers: it sends this worker's classes to viewers there, and has the ``receiver``."""
 
-    Create it after the sockets.
-    """
-
-    def __init__(self, channel: Channel, rooms: Rooms, classes: Classes, clock: Callable[[], float]) -> None:
-        self.receiver = Receiver(channel, rooms, classes, clock)
+    def __init__(self, channel: Channel, classes: Classes) -> None:
         self._channel = channel
-        self._rooms = rooms
         self._classes = classes
-        self._clock = clock
+        self._rooms, self._clock = classes.rooms, classes.rooms.clock
         self._subscriptions: dict[Access, _Subscription] = {}
-        self._end_access_here = self.receiver.on_access_ended = classes.on_access_ended
-        classes.on_access_ended = self._end_access
+        self.receiver = Receiver(channel, classes, self._clock)
 
     def receive_forever(self) -> None:
         next_tick_s = 0.0
@@ -333,24 +308,17 @@ class Relay:
             if found.room == frame.room:
                 self._send(found, [("frame", frame)])
 
-    def emit(self, event: str, value: Struct, to: str) -> bool:
-        """Send an event of a class to its remote viewers.
-
-        Returns:
-            False if connections at this worker need the event, too.
-        """
+    def emit(self, event: str, value: Struct, to: str) -> None:
+        """Send an event of a class to its remote viewers."""
         for found in self._subscriptions.values():
             if to in (found.sid, everyone(found.access.class_id)):
                 self._send(found, [(event, value)])
-        return to.startswith(_REMOTE)
 
-    def _end_access(self, sid: str, access: Access, refused: Refused) -> None:
-        """Disconnect someone whose access was revoked, at any worker."""
-        if sid.startswith(_REMOTE):
+    def end_access(self, sid: str, access: Access, refused: Refused) -> None:
+        """Disconnect someone whose access was revoked, if they're at another worker."""
+        if (found := self._subscriptions.get(access)) is not None and found.sid == sid:
             self._drop(access)
             self._channel.send(RelayRefusal(access, refused.code))
-        else:
-            self._end_access_here(sid, access, refused)
 
     def _send(self, found: _Subscription, events: list[tuple[str, Struct]], *, is_state: bool = False) -> None:
         found.number += 1
@@ -367,7 +335,7 @@ class Relay:
         """Send updates from now on, unless another worker has the class. Raises Refused."""
         access = request.access
         with self._rooms.lock:
-            if not self._classes.is_loaded(access.class_id):
+            if access.class_id not in self._classes.loaded:
                 return
             try:
                 check(access, self._classes.state(access.class_id))
@@ -376,7 +344,7 @@ class Relay:
                 return
             found = self._subscriptions.get(access)
             if found is None:
-                sid = f"{_REMOTE}{access.class_id}:{access.generation}"
+                sid = f"remote:{access.class_id}:{access.generation}"
                 found = self._subscriptions[access] = _Subscription(access, sid)
                 self._classes.arrive(access, sid)
             found.until_s = self._clock() + STAYS_S
@@ -387,7 +355,7 @@ class Relay:
         """Drop remote viewers whose worker went silent, and show the others the current class cluster."""
         for access, found in list(self._subscriptions.items()):
             with self._rooms.lock:
-                if not self._classes.is_loaded(access.class_id) or found.until_s < self._clock():
+                if access.class_id not in self._classes.loaded or found.until_s < self._clock():
                     self._drop(access)
                     continue
             with suppress(Refused):  # For example, the store is unavailable. Try again next time.

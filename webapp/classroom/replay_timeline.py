@@ -1,24 +1,23 @@
 """The key moments of a class, for replays: what happened in the class cluster, and when. Contains no names. Pure."""
 
 import re
-from typing import Any, Literal
+from collections.abc import Callable
+from functools import partial
+from typing import Literal
 
 import msgspec
 from msgspec import Struct, structs
 
-from engine.commands import OperationCommand
+from engine.operations import OPERATION_TYPES
 from engine.units import Us
 from webapp.classroom import events
-from webapp.classroom.events import Control, Event, Mode
+from webapp.classroom.events import Control, Mode
 from webapp.classroom.polls import Poll, PollSummary
 from webapp.classroom.report import ClassLog
-from webapp.classroom.state import ClassState, fold
-from webapp.rooms.commands import RoomCommand
+from webapp.classroom.state import fold
 from webapp.store.log_store import NOBODY, Entry
 
 VALUE_MAX = 64
-
-_commands: msgspec.json.Decoder[RoomCommand] = msgspec.json.Decoder(RoomCommand)
 
 
 class KeyMoment(Struct, frozen=True, omit_defaults=True):
@@ -57,30 +56,24 @@ def outline(log: ClassLog) -> Outline:
     state, names = fold(event for _, event in log), NameFilter(log)
     moments = []
     for entry, event in log:
-        if (details := _details(event, state, names)) is not None:
-            after_ms = max(0, entry.wall_ms - log[0][0].wall_ms)
-            moments.append(KeyMoment(room=entry.room, at_us=entry.at_us, after_ms=after_ms, **details))
+        after_ms = max(0, entry.wall_ms - log[0][0].wall_ms)
+        moment = partial(KeyMoment, room=entry.room, at_us=entry.at_us, after_ms=after_ms)
+        match event:
+            case events.ClassOpened():
+                moments.append(moment("began"))
+            case events.ModeChanged(mode=mode, control=control, rooms=rooms):
+                moments.append(moment("mode", mode=mode, control=control, groups=max(1, len(rooms))))
+            case events.StageChanged():
+                moments.append(moment("stage"))
+            case events.StepChanged(slug, step):
+                moments.append(moment("lesson", slug=slug, step=step))
+            case events.QuestionAsked(poll):
+                moments.append(moment("question", poll=_summary(state.polls[poll], names)))
+            case events.AnswerShown():
+                moments.append(moment("revealed"))
+            case events.ClassEnded():
+                moments.append(moment("ended"))
     return Outline(1, moments)
-
-
-def _details(event: Event, state: ClassState, names: "NameFilter") -> dict[str, Any] | None:
-    """Return the fields that describe a key moment, or None if the event isn't one."""
-    match event:
-        case events.ClassOpened():
-            return {"kind": "began"}
-        case events.ModeChanged(mode=mode, control=control, rooms=rooms):
-            return {"kind": "mode", "mode": mode, "control": control, "groups": max(1, len(rooms))}
-        case events.StageChanged():
-            return {"kind": "stage"}
-        case events.StepChanged(slug, step):
-            return {"kind": "lesson", "slug": slug, "step": step}
-        case events.QuestionAsked(poll):
-            return {"kind": "question", "poll": _summary(state.polls[poll], names)}
-        case events.AnswerShown():
-            return {"kind": "revealed"}
-        case events.ClassEnded():
-            return {"kind": "ended"}
-    return None
 
 
 def _summary(poll: Poll, names: "NameFilter") -> PollSummary:
@@ -108,19 +101,19 @@ class NameFilter:
         self._named = re.compile(rf"(?<!\w)(?:{one_of})(?!\w)", re.IGNORECASE)
 
     def replace(self, typed: str) -> str:
-        return self._named.sub(self._pseudonym, typed) if self._members else typed
-
-    def _pseudonym(self, found: re.Match[str]) -> str:
-        return self._members.get(found[0].casefold(), "student")
+        if not self._members:
+            return typed
+        return self._named.sub(lambda found: self._members.get(found[0].casefold(), "student"), typed)
 
     def entry(self, entry: Entry) -> Entry:
-        """Return an entry of a room's log without names.
+        """Return an entry of a room's log without names. Written values can be names, too."""
+        return structs.replace(change_value(entry, self.replace), actor=NOBODY)
 
-        Written values can be names, too. Replacing them doesn't change how the run continues.
-        """
-        text = entry.command
-        command = _commands.decode(text)
-        written = command.value if isinstance(command, OperationCommand) else None
-        if written is not None and (value := self.replace(written)) != written:
-            text = msgspec.json.encode(structs.replace(command, value=value[:VALUE_MAX])).decode()
-        return Entry(entry.seq, entry.at_us, NOBODY, text)
+
+def change_value(entry: Entry, change: Callable[[str], str]) -> Entry:
+    """Change the value that an entry of a room's log writes, if any. That doesn't change how the run continues."""
+    command = msgspec.json.decode(entry.command)
+    kind = OPERATION_TYPES.get(command.get("type"))
+    if kind is None or not kind.takes_value or (value := change(command["value"])) == command["value"]:
+        return entry
+    return structs.replace(entry, command=msgspec.json.encode(command | {"value": value[:VALUE_MAX]}).decode())

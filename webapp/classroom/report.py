@@ -17,11 +17,10 @@ from engine.operations import OPERATION_TYPES
 from webapp.classroom import events
 from webapp.classroom.events import ActivityStarted, Event, Phase, QuestionAsked, read_event
 from webapp.classroom.polls import Poll, PollSummary
-from webapp.classroom.state import ClassState, Member, fold
+from webapp.classroom.state import ClassState, fold
 from webapp.i18n.catalog import sentence
 from webapp.lessons.experiment import UNSURE
-from webapp.store.class_store import ClassEntry, ClassRow
-from webapp.store.log_store import RoomRow
+from webapp.store.log_store import ClassEntry, ClassRow, RoomRow
 
 # The version of the report format (docs/CLASSROOM.md).
 REPORT_VERSION = 1
@@ -208,10 +207,27 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
         commands[actor][kind] = commands[actor].get(kind, 0) + count
     abandoned = {poll.id for poll in state.polls.values() if poll.is_abandoned}
     questions = [_question(poll, when_ms, texts) for poll in state.polls.values() if poll.id not in abandoned]
-    answers: defaultdict[str, list[ReportedAnswer]] = defaultdict(list)
-    for question in questions:
-        for answer in question.answers:
-            answers[answer.member].append(answer)
+    verdicts: defaultdict[str, list[bool | None]] = defaultdict(list)
+    for answer in chain.from_iterable(question.answers for question in questions):
+        verdicts[answer.member].append(answer.right)
+    members = [
+        ReportedMember(
+            id=member.id,
+            name=member.name,
+            joined_ms=when_ms[member.id],
+            removed=member.removed,
+            answered=len(verdicts[member.id]),
+            judged=sum(right is not None for right in verdicts[member.id]),
+            right=verdicts[member.id].count(True),
+            lesson_progress=[
+                # Steps count from 0 in the code, but from 1 for people.
+                ReportedLesson(slug, texts(slug, None).title, one.reached + 1, one.steps, one.finished, one.watched)
+                for slug, one in member.lessons.items()
+            ],
+            commands=commands[member.id],
+        )
+        for member in state.members.values()
+    ]
     return Report(
         quorumscope_report=REPORT_VERSION,
         id=row.id,
@@ -220,11 +236,8 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
         last_ms=log[-1][0].wall_ms if log else 0,
         ended=state.ended,
         questions=questions,
-        members=[
-            _member(member, answers[member.id], when_ms[member.id], commands[member.id], texts)
-            for member in state.members.values()
-        ],
-        activities=list(reported_activities((entry.actor, event) for entry, event in log)),
+        members=members,
+        activities=list(_activities(log)),
         staff={role: commands[role] for role in ("owner", "assistant") if role in commands},
         plan=[item.title for item in state.plan],
         timeline=[
@@ -241,14 +254,14 @@ def _kind_of_move(event: events.MessageAnswered | events.AttackMade | events.Des
     return "answer_message" if isinstance(event, events.MessageAnswered) else "choose_design"
 
 
-def reported_activities(log: Iterable[tuple[str, Event]]) -> Iterator[ReportedActivity]:
-    """Yield the activities that the class played up to their results, in order. Each event comes with its actor."""
+def _activities(log: ClassLog) -> Iterator[ReportedActivity]:
+    """Yield the activities that the class played up to their results, in order."""
     state = ClassState()
     moves: Counter[str] = Counter()
     designs: dict[int, events.Design] = {}
-    for actor, event in log:
+    for entry, event in log:
         state.apply(event)
-        moves[actor] += events.is_move(event)
+        moves[entry.actor] += events.is_move(event)
         match event:
             case events.ActivityStarted():
                 moves, designs = Counter(), {}
@@ -274,16 +287,10 @@ def _question(poll: Poll, when_ms: dict[str | tuple[str, str], int], texts: Less
     first = {member: position(answer) for member, answer in poll.votes[0].items()} if len(poll.votes) > 1 else {}
     share, first_share = _share(tally.counts, tally.right), _share(tally.first_counts, tally.right)
     wrong = [i for i, count in enumerate(tally.counts) if count and i != tally.right and tally.choices[i] != UNSURE]
-    answers = [
-        ReportedAnswer(
-            member,
-            position(choice),
-            None if poll.right is None else choice == poll.right,
-            when_ms[poll.id, member],
-            first.get(member),
-        )
-        for member, choice in poll.answers.items()
-    ]
+    answers = []
+    for member, choice in poll.answers.items():
+        is_right = None if poll.right is None else choice == poll.right
+        answers.append(ReportedAnswer(member, position(choice), is_right, when_ms[poll.id, member], first.get(member)))
     return ReportedQuestion(
         id=poll.id,
         lesson=poll.asked.slug,
@@ -322,26 +329,6 @@ def question_texts(poll: QuestionAsked | PollSummary, texts: LessonTexts) -> tup
     return found.question, [found.choices.get(choice, choice) for choice in poll.choices]
 
 
-def _member(
-    member: Member, answered: list[ReportedAnswer], joined_ms: int, commands: dict[str, int], texts: LessonTexts
-) -> ReportedMember:
-    return ReportedMember(
-        id=member.id,
-        name=member.name,
-        joined_ms=joined_ms,
-        removed=member.removed,
-        answered=len(answered),
-        judged=sum(answer.right is not None for answer in answered),
-        right=sum(answer.right is True for answer in answered),
-        lesson_progress=[
-            # Steps count from 0 in the code, but from 1 for people.
-            ReportedLesson(one.slug, texts(one.slug, None).title, one.reached + 1, one.steps, one.finished, one.watched)
-            for one in member.lessons.values()
-        ],
-        commands=commands,
-    )
-
-
 # The class cluster, a former one, a group's cluster, a student's copy, or a room that's no longer used.
 Use: TypeAlias = Literal["stage", "was_stage", "group", "copy", "other"]
 
@@ -367,25 +354,19 @@ class ReportedRoom(Struct, frozen=True):
 def list_rooms(log: ClassLog, rooms: Iterable[tuple[RoomRow, str, int]]) -> list[ReportedRoom]:
     """Return the class's rooms in the order in which they were created, without recordings."""
     state = fold(event for _, event in log)
-    stages: list[str] = []
+    uses: dict[str, Use] = {}
     groups: dict[str, int] = {}
     copies: dict[str, str] = {}
     for _, event in log:
         match event:
             case events.ClassOpened(room=room) | events.StageChanged(room=room):
-                stages.append(room)
+                uses[room] = "was_stage"
             case events.ModeChanged(rooms=made) | events.GroupsMoved(made):
                 groups |= {room: number for number, room in enumerate(made, start=1)}
             case events.MemberPlaced(member, room, client=None):
                 # In shared rooms, students have a client.
                 copies[room] = state.members[member].name
-
-    uses: dict[str, Use] = {
-        **dict.fromkeys(stages, "was_stage"),
-        **dict.fromkeys(groups, "group"),
-        **dict.fromkeys(copies, "copy"),
-        state.stage: "stage",
-    }
+    uses |= {**dict.fromkeys(groups, "group"), **dict.fromkeys(copies, "copy"), state.stage: "stage"}
     return [
         ReportedRoom(
             row.id, uses.get(row.id, "other"), row.name, groups.get(row.id), copies.get(row.id), created_at, commands
@@ -437,26 +418,19 @@ def _columns(report: Report, decimal: DecimalMark) -> Iterator[_Column]:
         by_member = {answer.member: answer for answer in question.answers}
         answers = [by_member.get(member.id) for member in members]
         yield from _question_columns(f"Q{number}", question, answers, decimal)
-    titles = {progress.lesson: progress.title for member in members for progress in member.lesson_progress}
+    titles = {one.lesson: one.title for member in members for one in member.lesson_progress}
+    progress = {(member.id, one.lesson): one for member in members for one in member.lesson_progress}
     for lesson, title in sorted(titles.items()):
-        lesson_progress = [
-            next((one for one in member.lesson_progress if one.lesson == lesson), None) for member in members
-        ]
+        in_lesson = [progress.get((member.id, lesson)) for member in members]
         for field, heading in _PROGRESS.items():
-            yield (
-                safe(f"{title}: {heading}"),
-                [int(getattr(progress, field)) if progress else None for progress in lesson_progress],
-            )
+            yield safe(f"{title}: {heading}"), [int(getattr(one, field)) if one else None for one in in_lesson]
     for number, activity in enumerate(report.activities, start=1):
         places = {member: place for place, group in enumerate(activity.groups, start=1) for member in group.members}
         groups = [places.get(member.id) for member in members]
-        results = {
-            place: _RESULTS[activity.kind].get(group.status, group.status)
-            for place, group in enumerate(activity.groups, start=1)
-        }
+        results = [_RESULTS[activity.kind].get(group.status, group.status) for group in activity.groups]
         moves = {one: count for group in activity.groups for one, count in zip(group.members, group.moves, strict=True)}
         yield f"A{number}: {sentence(f'activity.{activity.kind}', {})}, group", groups
-        yield f"A{number} result", [results[group] if group else "" for group in groups]
+        yield f"A{number} result", [results[group - 1] if group else "" for group in groups]
         yield f"A{number} own moves", [moves.get(member.id) for member in members]
     for kind in OPERATION_TYPES:
         yield f"{kind}s", [member.commands.get(kind, 0) for member in members]

@@ -1,6 +1,5 @@
 """The socket events of classes, and the check of every other event. Only rooms of classes have restrictions."""
 
-import time
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any
 
@@ -34,7 +33,6 @@ class ClassSockets:
         self._classes = classes
         self._room_sockets = site[RoomSockets]
         self._rooms = self._room_sockets.rooms
-        self._viewers = self._room_sockets.viewers
         self._access: dict[str, Access] = {}
         site.sockets.on(Enter, self._enter)
         site.sockets.on(InClass, self._do)
@@ -43,6 +41,7 @@ class ClassSockets:
         site.sockets.on_disconnect.append(self._leave)
         self._room_sockets.check_watch = self._check_watch
         self._room_sockets.on_move = self._on_move
+        classes.emit = self._emit
         classes.on_access_ended = self._remove
         classes.on_lost = self._on_lost
         classes.on_moved = self._stop_watching
@@ -51,16 +50,16 @@ class ClassSockets:
             from webapp.classroom import relay
 
             channel = relay.Channel(site.settings.redis_url)
-            self.relay = relay.Relay(channel, self._rooms, classes, time.monotonic)
-            self.relay.receiver.on_lost = self._on_lost
+            self.relay = relay.Relay(channel, classes)
             self._room_sockets.feeds.on_publish = self.relay.publish
             site.tasks += [channel.send_forever, self.relay.receive_forever]
 
-    def emit(self, event: str, value: Struct, to: str) -> None:
+    def _emit(self, event: str, value: Struct, to: str) -> None:
         """Send an event to members of a class."""
-        if self.relay is None or not self.relay.emit(event, value, to):
-            # All other members are connected to this worker.
-            self._site.socketio.emit(event, value, to=to)
+        if self.relay is not None:
+            self.relay.emit(event, value, to)
+        # All other members are connected to this worker.
+        self._site.socketio.emit(event, value, to=to)
 
     # Permissions
 
@@ -122,7 +121,7 @@ class ClassSockets:
             if relay is None:
                 viewer.check_shard(access.class_id)
                 self._classes.access(request.token)
-            if viewer.sid not in self._viewers:
+            if viewer.sid not in self._room_sockets.viewers:
                 raise Refused("not_in_a_room")
             self._leave(viewer)
             self._access[viewer.sid] = access
@@ -133,7 +132,7 @@ class ClassSockets:
                 for audience in _audiences(access):
                     self._site.socketio.server.enter_room(viewer.sid, audience)
                 self._classes.arrive(access, viewer.sid)
-                self._classes.present(access, viewer.sid)
+                self._classes.read(access.class_id).present(access, viewer.sid)
         return Entered(access.class_id, access.role)
 
     def _do(self, viewer: Viewer, request: InClass) -> Done:
@@ -170,8 +169,10 @@ class ClassSockets:
                 self._site.socketio.server.leave_room(viewer.sid, audience, namespace="/")
             self._room_sockets.leave(viewer)
 
-    def _remove(self, sid: str, _access: Access, refused: Refused) -> None:
+    def _remove(self, sid: str, access: Access, refused: Refused) -> None:
         """Remove a viewer from the class, and tell them why."""
+        if self.relay is not None:
+            self.relay.end_access(sid, access, refused)
         for viewer in self._connected([sid]):
             self._leave(viewer)
             self._site.socketio.emit("access_ended", rejected(refused, viewer.language).error, to=sid)
@@ -195,7 +196,7 @@ class ClassSockets:
                 self._room_sockets.leave(viewer)
 
     def _connected(self, sids: Iterable[str]) -> list[Viewer]:
-        return [viewer for sid in sids if (viewer := self._viewers.get(sid))]
+        return [viewer for sid in sids if (viewer := self._room_sockets.viewers.get(sid))]
 
 
 def refuse_visitor(action: str) -> Refused:

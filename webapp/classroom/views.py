@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import cache
 from io import BytesIO
-from typing import Annotated, Any, TypeAlias
+from typing import Annotated, Any
 
 import msgspec
 import segno
@@ -21,28 +21,19 @@ from engine import SCENARIOS
 from engine.commands import Read, Write
 from engine.outcomes import Refused
 from webapp.accounts.accounts import Accounts
-from webapp.accounts.views import accounts, require_account, signed_in, with_account
-from webapp.classroom import commands
+from webapp.accounts.views import accounts, require_account, with_account
+from webapp.classroom import commands, report
 from webapp.classroom.access import TOKEN_MAX, Access, is_staff
 from webapp.classroom.admission import MustWait, as_typed
 from webapp.classroom.commands import ITEMS_MAX, NAME_MAX, TITLE_MAX
 from webapp.classroom.jobs import DescribeCluster
-from webapp.classroom.personal_data import StudentData, erase_student, log_line
+from webapp.classroom.personal_data import EXPORT_VERSION, StudentData, erase_student, log_line
 from webapp.classroom.plan import NOTES_MAX, ClassPlan
 from webapp.classroom.preparation import checked
 from webapp.classroom.protocol import CLASS_REQUESTS
 from webapp.classroom.registry import Classes
 from webapp.classroom.replay_timeline import KeyMoment, NameFilter, Outline, outline
-from webapp.classroom.report import (
-    DecimalMark,
-    QuestionTexts,
-    Report,
-    list_rooms,
-    question_texts,
-    read_log,
-    report,
-    report_csv,
-)
+from webapp.classroom.report import DecimalMark, QuestionTexts, Report, list_rooms, question_texts, read_log
 from webapp.classroom.sockets import ClassSockets, refuse_visitor
 from webapp.classroom.state import ACTIVITIES
 from webapp.i18n.languages import current_language, translating
@@ -51,7 +42,6 @@ from webapp.lessons.lesson import Library
 from webapp.lessons.rendering import plain_translation
 from webapp.lessons.views import lesson_boot, lesson_summary
 from webapp.paths import TEMPLATES
-from webapp.rooms.commands import RoomId
 from webapp.rooms.endpoints import LogAccess
 from webapp.rooms.prepared_cluster import PACKED_MAX, ClusterDescription, PreparedCluster
 from webapp.rooms.registry import Rooms, new_id
@@ -70,13 +60,10 @@ from webapp.server.scheduling import visitor, visitor_address
 from webapp.server.security import address
 from webapp.server.site import Site, arguments, bearer_token, body, site
 from webapp.settings import ServerSettings
-from webapp.store.class_store import ClassRow
 from webapp.store.log_store import RoomRow
 from webapp.store.sql_store import SqlClassStore
 
 feature = Feature("classroom", requests=CLASS_REQUESTS)
-
-EXAMPLE_PLAN = TEMPLATES / "classroom" / "example.plan.json"
 
 # Show at most this much of a code in the URL, which can contain anything.
 CODE_SHOWN_MAX = 12
@@ -99,14 +86,7 @@ LIMITS = {
     "groups": commands.GROUPS_MAX,
 }
 
-Code: TypeAlias = Annotated[str, Meta(max_length=40)]
-
 TOKENS_MAX = 100
-
-# The version of the export format (docs/CLASSROOM.md).
-EXPORT_VERSION = 1
-
-Token: TypeAlias = Annotated[str, Meta(max_length=TOKEN_MAX)]
 
 
 class StartClass(Struct, frozen=True, forbid_unknown_fields=True):
@@ -121,13 +101,12 @@ class StartClass(Struct, frozen=True, forbid_unknown_fields=True):
 class FindClass(Struct, frozen=True, forbid_unknown_fields=True):
     """A request to find a class by its join code."""
 
-    code: Code
+    code: Annotated[str, Meta(max_length=40)]
 
 
-class JoinClass(Struct, frozen=True, forbid_unknown_fields=True):
+class JoinClass(FindClass, frozen=True):
     """A request to join a class. See ``admission.join``."""
 
-    code: Code
     name: Annotated[str, Meta(max_length=4 * NAME_MAX)]
     returning: bool = False
     ticket: Annotated[str, Meta(max_length=40)] = ""
@@ -173,17 +152,8 @@ def _set_up(site: Site) -> None:
         site.limits.count_created(visitor_address())
         return lessons.opening(slug, step, show)
 
-    store = site.monitored(SqlClassStore(site.store))
-    classes = Classes(
-        store,
-        rooms,
-        lambda slug: lessons.get(slug).experiment,
-        opening,
-        lambda event, value, to: site[ClassSockets].emit(event, value, to),
-        time.monotonic,
-        wall_ms,
-        settings.unload_after_s,
-    )
+    store, unload_after_s = site.monitored(SqlClassStore(site.store)), settings.unload_after_s
+    classes = Classes(store, rooms, lambda slug: lessons.get(slug).experiment, opening, wall_ms, unload_after_s)
     site.add(classes)
     site.add(ClassSockets(site, classes))
     site.add(JoinLimits(settings.wrong_codes, site.limits.shared))
@@ -191,20 +161,21 @@ def _set_up(site: Site) -> None:
     site.token_holder = classes.tokens.holder
     site.ticks.append(classes.tick)
     site.closing.callback(classes.close)
-    site.metrics.gauge("classes_loaded", "Classes in memory.", lambda: classes.loaded)
-    site.retention.rules.append(retention_rule(settings, store, classes, rooms))
+    site.metrics.gauge("classes_loaded", "Classes in memory.", lambda: len(classes.loaded))
+    site.retention.rules.append(retention_rule(settings, classes))
 
 
-def retention_rule(settings: ServerSettings, store: SqlClassStore, classes: Classes, rooms: Rooms) -> RetentionRule:
+def retention_rule(settings: ServerSettings, classes: Classes) -> RetentionRule:
     """Return the rule for deleting classes."""
 
     def delete(class_ids: list[str]) -> int:
-        unused = [class_id for class_id in class_ids if not classes.is_loaded(class_id)]
+        unused = [class_id for class_id in class_ids if class_id not in classes.loaded]
         for class_id in unused:
             classes.delete(class_id)
         return len(unused)
 
-    return RetentionRule("classes", settings.keep_classes_days, store.unused_classes, delete, 1, rooms.lock)
+    days, lock = settings.keep_classes_days, classes.rooms.lock
+    return RetentionRule("classes", days, classes.store.unused_classes, delete, 1, lock)
 
 
 def _access(token: str) -> Access:
@@ -247,7 +218,7 @@ def waiting(wait: MustWait) -> tuple[Response, int]:
 @feature.get("/teach")
 def mine() -> str:
     """List the plans, classes, and sandboxes that this browser knows."""
-    example = json.loads(EXAMPLE_PLAN.read_bytes())
+    example = json.loads((TEMPLATES / "classroom" / "example.plan.json").read_bytes())
     return page("classroom/teach", with_account({"title_max": TITLE_MAX, "example": example}))
 
 
@@ -295,13 +266,24 @@ def qr(code: str) -> Response:
 @feature.post("/classes")
 @costs(Cost.CREATES)
 def create() -> Response:
-    """Start a class. Returns its ID, join code, owner's access token, and account if there is one."""
-    form = body(StartClass)
+    """Start a class. Returns its ID, join code, and owner's access token.
+
+    If the site has accounts, the class belongs to the one that is signed in, and the answer names it.
+    """
+    form, classes = body(StartClass), site()[Classes]
     built_in(form.scenario)
-    row, token = start_class(form.title, form.scenario, form.room, form.plan and checked_plan(form.plan))
+    plan = form.plan and checked_plan(form.plan)
+    account = require_account() if Accounts in site() else None
+    row, token = classes.create(form.title, form.scenario, site().settings.worker, form.room, plan)
     data = {"class_id": row.id, "code": row.code, "token": token}
-    account = signed_in()
-    return responses.json(data if account is None else data | {"account": account.id})
+    if account is None:
+        return responses.json(data)
+    try:
+        accounts().store.add_class(account.id, row.id)
+    except Refused:
+        classes.delete(row.id)
+        raise
+    return responses.json(data | {"account": account.id})
 
 
 @feature.post("/classes/find")
@@ -309,8 +291,7 @@ def create() -> Response:
 def find() -> Response:
     """Return the ID of the class with this join code. Any worker can answer; joining needs the class's own worker."""
     with site()[JoinLimits].attempt(request.remote_addr or ""):
-        form = body(FindClass)
-        return responses.json({"class_id": site()[Classes].by_code(form.code)})
+        return responses.json({"class_id": site()[Classes].by_code(body(FindClass).code)})
 
 
 @feature.post("/classes/<class_id>/members")
@@ -353,7 +334,7 @@ def _class(name: str, class_id: str, slug: str | None) -> str:
 class ClusterSource(PreparedCluster, frozen=True):
     """A cluster for a plan. It can also be the current state of a ``room``."""
 
-    room: RoomId | None = None
+    room: commands.RoomId | None = None
 
 
 @feature.get("/plan")
@@ -396,7 +377,7 @@ def describe_cluster() -> Response:
 class StoredTokens(Struct, frozen=True, forbid_unknown_fields=True):
     """The access tokens that a browser has stored."""
 
-    tokens: Annotated[list[Token], Meta(max_length=TOKENS_MAX)]
+    tokens: Annotated[list[Annotated[str, Meta(max_length=TOKEN_MAX)]], Meta(max_length=TOKENS_MAX)]
 
 
 class CsvArguments(Struct, frozen=True, forbid_unknown_fields=True):
@@ -409,14 +390,10 @@ class CsvArguments(Struct, frozen=True, forbid_unknown_fields=True):
 @feature.get("/teach/<class_id>/report")
 def report_page(class_id: str) -> str:
     site()[Classes].row(class_id)
-    lessons = [
-        {
-            "slug": lesson.slug,
-            "title": _lesson_texts(lesson.slug, None).title,
-            "steps": {step.id: _lesson_texts(lesson.slug, step.id).question for step in lesson.experiment.steps},
-        }
-        for lesson in site()[Library]
-    ]
+    lessons = []
+    for lesson in site()[Library]:
+        steps = {step.id: _lesson_texts(lesson.slug, step.id).question for step in lesson.experiment.steps}
+        lessons.append({"slug": lesson.slug, "title": lesson_summary(lesson)["title"], "steps": steps})
     return page("classroom/report", {"class_id": class_id, "lessons": lessons})
 
 
@@ -500,14 +477,14 @@ def report_json(class_id: str) -> Response:
 @feature.get("/classes/<class_id>/report.csv")
 @costs(Cost.LONG | Cost.LARGE)
 def report_table(class_id: str) -> Response:
-    table = report_csv(_report(class_id), arguments(CsvArguments).decimal)
+    table = report.report_csv(_report(class_id), arguments(CsvArguments).decimal)
     return _file(Response(table, mimetype="text/csv"), class_id, "report.csv")
 
 
 def _report(class_id: str) -> Report:
     with _allowed(class_id, "report").storage() as store:
         entries, counts = store.class_entries(class_id), store.command_counts(class_id)
-    return report(site()[Classes].row(class_id), read_log(entries), counts, cache(_lesson_texts))
+    return report.report(site()[Classes].row(class_id), read_log(entries), counts, cache(_lesson_texts))
 
 
 def _lesson_texts(slug: str, step: str | None) -> QuestionTexts:
@@ -516,21 +493,14 @@ def _lesson_texts(slug: str, step: str | None) -> QuestionTexts:
         lesson = site()[Library].get(slug)
     except Refused:
         return QuestionTexts(slug, step or "", {})
-    title = lesson_summary(lesson)["title"]
-    section = lesson.prose.sections.get(step or "")
+    title, section = lesson_summary(lesson)["title"], lesson.prose.sections.get(step or "")
     if section is None:
         return QuestionTexts(title, step or "", {})
     translate = translating(lesson.context)
-    heading = next(section.iter("h2"), None)
-    choices = {
-        item.get("data-choice"): plain_translation(item, translate)
-        for item in section.iter("li")
-        if item.get("data-choice")
-    }
-    unsure = {UNSURE: current_language().words["lesson.unsure"]}
-    return QuestionTexts(
-        title, plain_translation(heading, translate) if heading is not None else step or "", choices | unsure
-    )
+    question = next((plain_translation(heading, translate) for heading in section.iter("h2")), step or "")
+    items = (item for item in section.iter("li") if item.get("data-choice"))
+    choices = {item.get("data-choice"): plain_translation(item, translate) for item in items}
+    return QuestionTexts(title, question, choices | {UNSURE: current_language().words["lesson.unsure"]})
 
 
 # Export and delete
@@ -544,7 +514,7 @@ def export(class_id: str) -> Response:
         head = {
             "quorumscope_class": EXPORT_VERSION,
             "class": site()[Classes].row(class_id),
-            "log": [log_line(entry, "event") for entry in store.class_entries(class_id)],
+            "log": [log_line(entry) for entry in store.class_entries(class_id)],
             "replays": [{"id": run_id, "outline": msgspec.Raw(text)} for run_id, text in store.class_replays(class_id)],
         }
         exported = _exported(head, site()[Rooms], store.class_rooms(class_id))
@@ -554,7 +524,7 @@ def export(class_id: str) -> Response:
 def _exported(head: dict[str, Any], logs: Rooms, rows: list[tuple[RoomRow, str, int]]) -> Iterator[bytes]:
     yield msgspec.json.encode(head)[:-1] + b',"rooms":['
     for place, (row, created_at, _) in enumerate(rows):
-        log = [log_line(entry, "command") for entry in logs.log(row.id)[1]]
+        log = [log_line(entry) for entry in logs.log(row.id)[1]]
         exported = structs.asdict(row) | {"created_at": created_at, "log": log}
         yield (b",\n" if place else b"\n") + msgspec.json.encode(exported)
         logs.yield_control()
@@ -586,7 +556,7 @@ def export_student(class_id: str, member: str) -> Response:
 def delete_student(class_id: str, member: str) -> Response:
     """Remove a student, and permanently delete their data. Results that the class has seen don't change."""
     classes, rooms = _allowed(class_id, "delete"), site()[Rooms]
-    steps = erase_student(classes.store, rooms.store, class_id, member)
+    steps = erase_student(classes.store, site().monitored(site().store), class_id, member)
     is_done = False
     while not is_done:
         with classes.storage():
@@ -658,25 +628,3 @@ def add_to_account(class_id: str) -> Response:
         raise Refused("owner_only")
     known.store.add_class(row.id, class_id)
     return responses.json({"id": class_id})
-
-
-def start_class(title: str, scenario: str, source: str | None, plan: ClassPlan | None) -> tuple[ClassRow, str]:
-    """Create a class, owned by the signed-in account if the site has accounts.
-
-    Returns:
-        The class, and the owner's access token.
-
-    Raises:
-        Refused: No one is signed in, or the class can't be created.
-    """
-    classes, worker = site()[Classes], site().settings.worker
-    if Accounts not in site():
-        return classes.create(title, scenario, worker, source, plan)
-    row = require_account()
-    created, token = classes.create(title, scenario, worker, source, plan)
-    try:
-        accounts().store.add_class(row.id, created.id)
-    except Refused:
-        classes.delete(created.id)
-        raise
-    return created, token

@@ -28,9 +28,8 @@ from webapp.server.retention import DAY_MS, wall_ms
 from webapp.settings import ServerSettings, settings_file
 from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.backup import BackupError, NotEmpty, read_backup, write_backup
-from webapp.store.class_store import ClassRow
 from webapp.store.log_file import write_log
-from webapp.store.log_store import RoomInfo, StoreFailed
+from webapp.store.log_store import ClassRow, RoomInfo, StoreFailed
 from webapp.store.migrations import NoDatabase
 from webapp.store.opening import database_file, open_database
 from webapp.store.sql_store import SqlClassStore, SqlLogStore

@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from msgspec import Struct, structs
-from sqlalchemy import ColumnElement, Connection, and_, case, delete, func, insert, select, update
+from msgspec import Struct, convert, structs
+from sqlalchemy import ColumnElement, Connection, and_, delete, func, insert, select, update
 from sqlalchemy.exc import IntegrityError
 
 from engine.outcomes import Refused
@@ -130,8 +130,8 @@ class AccountStore:
 
     def classes_of(self, account_id: str) -> list[tuple[str, int]]:
         """Return the account's classes, the newest first, and how many times each owner's link was replaced."""
-        replaced = func.sum(case((class_log.c.event.like(_OWNERS_LINK_REPLACED), 1), else_=0))
-        found = self._database.fetch_all(
+        replaced = func.count().filter(class_log.c.event.like(_OWNERS_LINK_REPLACED))
+        return self._database.fetch_all(
             select(classes.c.id, replaced)
             .join(account_classes, account_classes.c["class"] == classes.c.id)
             .join(class_log, class_log.c["class"] == classes.c.id)
@@ -139,12 +139,10 @@ class AccountStore:
             .group_by(classes.c.id, classes.c.created_at)
             .order_by(classes.c.created_at.desc(), classes.c.id)
         )
-        return [(class_id, int(times)) for class_id, times in found]
 
 
 def _row(found: Any) -> AccountRow:
-    fields = dict(zip(AccountRow.__struct_fields__, found, strict=False))
-    return AccountRow(**fields | {"deactivated": bool(fields["deactivated"])})
+    return convert(found, AccountRow, strict=False, from_attributes=True)
 
 
 def _use_up(connection: Connection, digest: str, now_ms: int, account_id: str | None) -> None:

@@ -7,27 +7,21 @@ The last line counts the rows. If it's missing, the file is incomplete.
 """
 
 import base64
-import binascii
 from collections.abc import Iterable, Iterator
 from contextlib import closing
 from datetime import UTC, datetime
 from itertools import islice
-from typing import Any, TypeAlias
+from typing import Any
 
 import msgspec
 from msgspec import Struct
-from sqlalchemy import Connection, LargeBinary, Select, Table, bindparam, delete, insert, select, tuple_, update
+from sqlalchemy import Connection, LargeBinary, Table, bindparam, delete, insert, select, update
 
-from webapp.store.database import Database
+from webapp.store.database import BATCH, Database, read_in_batches
 from webapp.store.migrations import FIRST_REVISION, latest_revision
 from webapp.store.tables import BACKED_UP, SafeText, accounts, classes, rooms
 
 FORMAT = 1
-
-# The number of rows in memory at a time.
-_BATCH = 500
-
-Row: TypeAlias = list[Any]
 
 
 class BackupHeader(Struct, frozen=True):
@@ -62,35 +56,19 @@ class NotEmpty(Exception):
 def write_backup(database: Database, counts: dict[str, int] | None = None) -> Iterator[bytes]:
     """Yield the lines of a backup, and put the number of each table's rows into ``counts``. Raises StoreFailed."""
     counts = {} if counts is None else counts
-    with closing(Database(database.url, long_timeouts=True)) as slow, slow.snapshot() as connection:
+    # Read the whole database in a single state, whatever others write in the meantime.
+    begin = "BEGIN" if database.is_sqlite else "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"
+    with closing(Database(database.url, long_timeouts=True)) as slow, slow.transaction(begin) as connection:
         yield _line(BackupHeader(FORMAT, latest_revision(), datetime.now(UTC).strftime("%Y-%m-%d %H:%M:%S")))
         for table in BACKED_UP:
-            yield _line(TableHeader(str(table.name), [str(column.name) for column in table.columns]))
-            counts[str(table.name)] = 0
-            for rows_ in _batches(connection, table):
-                counts[str(table.name)] += len(rows_)
-                yield from map(_line, rows_)
+            name, columns = str(table.name), [str(column.name) for column in table.columns]
+            yield _line(TableHeader(name, columns))
+            counts[name] = 0
+            for row in read_in_batches(lambda one: connection.execute(one).all(), select(table), *table.primary_key):
+                counts[name] += 1
+                # The owner is a running process, so it means nothing in a restored database.
+                yield _line([None if column == "owner" else value for column, value in zip(columns, row, strict=True)])
         yield _line(BackupEnd(counts))
-
-
-def _batches(connection: Connection, table: Table) -> Iterator[list[Row]]:
-    """Yield the rows, sorted by key, with a query for each batch. With pg8000, a cursor would read all of them."""
-    keys = list(table.primary_key.columns)
-    first: Select[Any] = select(table).order_by(*keys).limit(_BATCH)
-    later = first.where(tuple_(*keys) > tuple_(*(bindparam(f"after_{key.name}", type_=key.type) for key in keys)))
-    found = connection.execute(first).mappings().all()
-    while found:
-        # The owner is a running process, so it means nothing in a restored database.
-        yield [
-            [None if column.name == "owner" else _encode(row[column.name]) for column in table.columns] for row in found
-        ]
-        if len(found) < _BATCH:
-            return
-        found = connection.execute(later, {f"after_{key.name}": found[-1][key.name] for key in keys}).mappings().all()
-
-
-def _encode(value: Any) -> Any:
-    return base64.b64encode(value).decode() if isinstance(value, bytes) else value
 
 
 def _line(value: Any) -> bytes:
@@ -132,7 +110,7 @@ def _restore(connection: Connection, reader: "_Reader") -> dict[str, int]:
         counts[header.table] = 0
         parents: list[dict[str, str]] = []
         rows_ = _rows(reader, table)
-        while batch := list(islice(rows_, _BATCH)):
+        while batch := list(islice(rows_, BATCH)):
             if table is rooms:
                 # A branch may come before its parent, so set the parents at the end.
                 parents += [{"id_": row["id"], "parent_": row["parent"]} for row in batch if row["parent"] is not None]
@@ -166,7 +144,7 @@ def _decode(value: Any, column: Any, reader: "_Reader") -> Any:
     if isinstance(column.type, LargeBinary):
         try:
             return base64.b64decode(value, validate=True)
-        except (binascii.Error, TypeError, ValueError):
+        except (TypeError, ValueError):
             raise reader.error(f"{column.name} must be base64") from None
     if isinstance(column.type, SafeText):
         if not isinstance(value, str):

@@ -1,18 +1,17 @@
 """The database: a SQLite file or PostgreSQL. Both report all errors as StoreFailed.
 
-Each statement is its own transaction, except inside ``transaction`` or ``snapshot``. So an append takes a single round
-trip.
+Each statement is its own transaction, except inside ``transaction``. So an append takes a single round trip.
 """
 
 import logging
 import sqlite3
 import ssl
-from collections.abc import Iterator, Sequence
-from contextlib import AbstractContextManager, contextmanager, suppress
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
-from sqlalchemy import URL, Connection, Engine, Executable, create_engine, event, make_url, text
+from sqlalchemy import URL, Column, Connection, Engine, Executable, Select, create_engine, event, make_url, text, tuple_
 from sqlalchemy.exc import DBAPIError, InterfaceError, SQLAlchemyError
 from sqlalchemy.pool import StaticPool
 
@@ -25,6 +24,9 @@ IDLE_TRANSACTION_MS = 3_000
 
 # For migrations and backups, which may take long.
 LONG_TIMEOUT_S = 3_600
+
+# The maximum number of IDs in a statement, and of rows in memory at a time.
+BATCH = 500
 
 _PRAGMAS = (
     "journal_mode = WAL",
@@ -79,8 +81,15 @@ class Database:
         if self._closed:
             # SQLAlchemy would open it again.
             raise StoreFailed("the database has been closed")
-        with _store_errors(), self.engine.connect() as connection:
-            yield connection
+        try:
+            with self.engine.connect() as connection:
+                yield connection
+        except DBAPIError as error:
+            raise _failure(error) from error
+        except SQLAlchemyError as error:
+            raise StoreFailed(type(error).__name__) from error
+        except (sqlite3.Error, OSError) as error:
+            raise StoreFailed(str(error)) from error
 
     @contextmanager
     def transaction(self, begin: str | None = None) -> Iterator[Connection]:
@@ -97,14 +106,14 @@ class Database:
                         connection.exec_driver_sql("ROLLBACK")
                 raise
 
-    def snapshot(self) -> AbstractContextManager[Connection]:
-        """Read the whole database in a single state, whatever others write in the meantime. Raises StoreFailed."""
-        return self.transaction("BEGIN" if self.is_sqlite else "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
-
-    def fetch_all(self, statement: Executable) -> Sequence[Any]:
+    def fetch_all(self, statement: Executable) -> list[Any]:
         """Run a query on its own, and return its rows. Raises StoreFailed."""
         with self.connect() as connection:
-            return connection.execute(statement).all()
+            return list(connection.execute(statement).all())
+
+    def fetch_column(self, statement: Executable) -> list[Any]:
+        """Run a query on its own, and return its only column. Raises StoreFailed."""
+        return [value for (value,) in self.fetch_all(statement)]
 
     def fetch_value(self, statement: Executable) -> Any:
         """Run a query on its own. Return the first column of its first row, or None. Raises StoreFailed."""
@@ -126,38 +135,25 @@ class Database:
         self.engine.dispose()
 
 
-@contextmanager
-def _store_errors() -> Iterator[None]:
-    """Raise the database's errors as StoreFailed."""
-    try:
-        yield
-    except DBAPIError as error:
-        kind = ConnectionBroke if error.connection_invalidated else DiskFull if _is_disk_full(error) else StoreFailed
-        raise kind(_reason(error)) from error
-    except SQLAlchemyError as error:
-        raise StoreFailed(type(error).__name__) from error
-    except (sqlite3.Error, OSError) as error:
-        raise StoreFailed(str(error)) from error
+def read_in_batches(fetch: Callable[[Select[Any]], Sequence[Any]], query: Any, *keys: Column[Any]) -> Iterator[Any]:
+    """Yield the rows, sorted by the keys, with a query for each batch. With pg8000, a cursor would read all of them."""
+    batch = first = query.order_by(*keys).limit(BATCH)
+    while found := fetch(batch):
+        yield from found
+        batch = first.where(tuple_(*keys) > tuple(getattr(found[-1], key.name) for key in keys))
 
 
-def _is_disk_full(error: DBAPIError) -> bool:
-    if isinstance(error.orig, sqlite3.Error):
-        return error.orig.sqlite_errorcode == sqlite3.SQLITE_FULL
-    # pg8000 has PostgreSQL's error as a dictionary, where C is the code. 53100 is disk_full.
-    return error.orig is not None and any(
-        isinstance(each, dict) and each.get("C") == "53100" for each in error.orig.args
-    )
-
-
-def _reason(error: DBAPIError) -> str:
-    """Return the database's message, without the statement and its values."""
-    if isinstance(error, InterfaceError):
-        # Users don't need to know the database's address.
-        return "the database cannot be reached"
+def _failure(error: DBAPIError) -> StoreFailed:
+    """Convert an error. It keeps the database's message, without the statement and its values."""
     original = error.orig
     message = original.args[0] if original is not None and original.args else type(original).__name__
-    # pg8000 has PostgreSQL's error as a dictionary, where M is the message.
-    return str(message.get("M", message)) if isinstance(message, dict) else str(message)
+    # pg8000 has PostgreSQL's error as a dictionary, where M is the message and C is the code. 53100 is disk_full.
+    fields = message if isinstance(message, dict) else {}
+    is_full = fields.get("C") == "53100" or getattr(original, "sqlite_errorcode", None) == sqlite3.SQLITE_FULL
+    kind = ConnectionBroke if error.connection_invalidated else DiskFull if is_full else StoreFailed
+    # Users don't need to know the database's address.
+    reason = "the database cannot be reached" if isinstance(error, InterfaceError) else fields.get("M", message)
+    return kind(str(reason))
 
 
 def _sqlite(url: URL, read_only: bool) -> Engine:

@@ -1,6 +1,6 @@
-"""What rooms need from a store. ``SqlLogStore`` implements it, but rooms also run without SQLAlchemy."""
+"""The rows and errors of the stores, and what rooms need from theirs. Rooms also run without SQLAlchemy."""
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from typing import Protocol
 
 from msgspec import Struct
@@ -57,8 +57,35 @@ class RoomInfo(Struct, frozen=True):
     owner: str | None
 
 
+class ClassRow(Struct, frozen=True):
+    """A class. ``code`` is None once it has ended, so that another class can have it."""
+
+    id: str
+    code: str | None
+    created_at: str = ""
+
+
+class ClassEntry(Struct, frozen=True):
+    """An event of a class. ``seq`` counts from 1 without gaps, and ``event`` is JSON.
+
+    ``wall_ms`` is when it happened, in ms since 1970. ``room`` was the class cluster then, and ``at_us`` its virtual
+    time.
+    """
+
+    seq: int
+    wall_ms: int
+    actor: str
+    room: str
+    at_us: Us
+    event: str
+
+
 class SeqTaken(Exception):
     """Another process has stored an entry with this seq, or owns the room now."""
+
+
+class CodeTaken(Exception):
+    """Another class has this code."""
 
 
 class StoreFailed(Refused):
@@ -78,43 +105,30 @@ class DiskFull(StoreFailed):
         super().__init__(reason, "disk_full")
 
 
-class Ownership(Protocol):
-    """Which process has loaded which rooms, or which classes.
+class LogStore(Protocol):
+    """A store of rooms. All changes are committed when a method returns, or else it raises StoreFailed.
 
-    Only the owner can append to a log. Another process takes over by first becoming the owner, and then reading the
-    log. From then on, entries from the previous owner are refused. ``owner`` names this process, and is random at each
-    start.
+    Only the process that has loaded a room, its owner, can append to its log. Another process takes over by first
+    becoming the owner, and then reading the log. From then on, entries from the previous owner are refused. ``owner``
+    names this process, and is random at each start.
     """
 
     owner: str
 
     def claim(self, name: str) -> bool:
-        """Make this process the owner of a room or class. Return False if it doesn't exist."""
+        """Make this process the owner of a room. Return False if it doesn't exist."""
 
     def release(self, names: Iterable[str]) -> None:
-        """Release rooms or classes. Skip those that another process owns."""
+        """Release rooms. Skip those that another process owns."""
 
     def lost(self, names: Iterable[str]) -> set[str]:
-        """Return the rooms or classes that this process no longer owns."""
+        """Return the rooms that this process no longer owns."""
 
     def owner_of(self, name: str) -> str | None:
         """Return the last known owner. It may be a process that was killed."""
 
-
-class LogStore(Ownership, Protocol):
-    """A store of rooms. All changes are committed when a method returns, or else it raises StoreFailed."""
-
     def create(self, room: RoomRow, entries: Iterable[Entry] = (), *, claim: bool = False) -> None:
         """Store a new room with the beginning of its log, all or nothing. With ``claim``, this process owns it."""
-
-    def rewrite(self, room_id: str, change: Callable[[Entry], Entry], rename: Callable[[str], str]) -> None:
-        """Change the entries of a room's log and the room's name, for example to erase data.
-
-        If something has changed, no process owns the room afterwards.
-        """
-
-    def delete_rooms(self, room_ids: Iterable[str]) -> None:
-        """Delete rooms and their logs permanently. Their branches stay, as roots of their own trees."""
 
     def room(self, room_id: str) -> RoomRow | None: ...
 

@@ -88,18 +88,12 @@ def migrate(database: Database, *, create: bool = True) -> None:
             metadata.create_all(connection, checkfirst=False)
             connection.exec_driver_sql("CREATE TABLE alembic_version (version_num VARCHAR(32) PRIMARY KEY)")
         else:
-            _upgrade(connection, found)
+            # Import this only here, because most starts need no migration.
+            from alembic import migration, operations
+
+            steps = operations.Operations(migration.MigrationContext.configure(connection))
+            for name, upgrade in MIGRATIONS.items():
+                if name > found:
+                    upgrade(steps)
         connection.exec_driver_sql("DELETE FROM alembic_version")
         connection.exec_driver_sql(f"INSERT INTO alembic_version VALUES ('{latest}')")
-
-
-def _upgrade(connection: Connection, found: str) -> None:
-    """Run the migrations after ``found``."""
-    # Import this only here, because most starts need no migration.
-    from alembic.migration import MigrationContext
-    from alembic.operations import Operations
-
-    operations = Operations(MigrationContext.configure(connection))
-    for name, migration in MIGRATIONS.items():
-        if name > found:
-            migration(operations)

@@ -5,66 +5,39 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime
-from typing import Any, ClassVar, TypeVar
+from typing import Any, TypeAlias, TypeVar
 
-from msgspec import structs
-from sqlalchemy import (
-    JSON,
-    BigInteger,
-    Column,
-    ColumnElement,
-    Connection,
-    Select,
-    Table,
-    Text,
-    bindparam,
-    case,
-    cast,
-    delete,
-    func,
-    insert,
-    or_,
-    select,
-    tuple_,
-    update,
-)
+from msgspec import Struct, convert, structs
+from sqlalchemy import Connection, bindparam, case, cast, delete, func, insert, select, update
 from sqlalchemy.exc import IntegrityError
+from sqlalchemy.schema import Column, Table
+from sqlalchemy.sql import ColumnElement, Select
+from sqlalchemy.types import JSON, BigInteger, Text
 
 from engine.units import Us
-from webapp.store.class_store import ClassEntry, ClassRow, CodeTaken, Extent
-from webapp.store.database import ConnectionBroke, Database
-from webapp.store.log_store import Entry, RoomInfo, RoomRow, SeqTaken
-from webapp.store.tables import (
-    SafeText,
-    account_classes,
-    class_log,
-    class_replays,
-    classes,
-    log,
-    replaced_codes,
-    rooms,
-    snapshots,
-)
-from webapp.store.tables import secrets as secrets_table
+from webapp.store import tables
+from webapp.store.database import BATCH, ConnectionBroke, Database, read_in_batches
+from webapp.store.log_store import ClassEntry, ClassRow, CodeTaken, Entry, RoomInfo, RoomRow, SeqTaken
+from webapp.store.tables import SafeText, class_log, class_replays, classes, log, replaced_codes, rooms, snapshots
 
 # How often a process marks its rooms and classes as used. If an owner hasn't done that for a day, it no longer exists.
 _USED_EVERY_MS = 3_600_000
 _OWNER_GONE_MS = 24 * _USED_EVERY_MS
 
-# The maximum number of IDs in a statement.
-_BATCH = 500
-
 T = TypeVar("T")
+E = TypeVar("E", Entry, ClassEntry)
+_Query: TypeAlias = Select[*tuple[Any, ...]]
 
-_FIELDS = RoomRow.__struct_fields__
 _LAST_US = select(log.c.at_us).where(log.c.room == rooms.c.id).order_by(log.c.seq.desc()).limit(1).scalar_subquery()
 _LENGTH = select(func.coalesce(func.max(log.c.seq), 0)).where(log.c.room == rooms.c.id).scalar_subquery()
 
 # The fields of a room, and the time of its last log entry.
-_ROOM: Select[*tuple[Any, ...]] = select(*(rooms.c[field] for field in _FIELDS), _LAST_US)
+_ROOM = select(*(rooms.c[field] for field in RoomRow.__struct_fields__), _LAST_US.label("last_us"))
 _ENTRY_COUNT = _LENGTH.label("entries")
 
 _CLASS = select(*(classes.c[field] for field in ClassRow.__struct_fields__))
+_ENTRIES: _Query = select(*(log.c[field] for field in Entry.__struct_fields__)).order_by(log.c.seq)
+_CLASS_LOG: _Query = select(*(class_log.c[field] for field in ClassEntry.__struct_fields__)).order_by(class_log.c.seq)
 
 # These two run often, so SQLAlchemy prepares them only once.
 #
@@ -78,22 +51,15 @@ _APPEND = insert(log).from_select(
     .with_for_update(of=rooms, key_share=True),
 )
 _CLOCK = bindparam("clock_us_", type_=BigInteger)
-_MARK = (
-    update(rooms)
-    .where(_IS_MINE)
-    .values(
-        clock_us=case((rooms.c.clock_us < _CLOCK, _CLOCK), else_=rooms.c.clock_us),
-        used_ms=bindparam("now_ms", type_=BigInteger),
-    )
-)
+_LATER = case((rooms.c.clock_us < _CLOCK, _CLOCK), else_=rooms.c.clock_us)
+_MARK = update(rooms).where(_IS_MINE).values(clock_us=_LATER, used_ms=bindparam("now_ms", type_=BigInteger))
 
 
 class SqlOwnership:
-    """An Ownership of the rows in ``table``. ``clock_ns`` returns ns since 1970."""
+    """Which process owns which rows of ``table``, as in ``LogStore``. ``clock_ns`` returns ns since 1970."""
 
-    table: ClassVar[Table]
-
-    def __init__(self, database: Database, owner: str, clock_ns: Callable[[], int]) -> None:
+    def __init__(self, table: Table, database: Database, owner: str, clock_ns: Callable[[], int]) -> None:
+        self.table = table
         self.database = database
         self.owner = owner
         self.clock_ns = clock_ns
@@ -104,6 +70,9 @@ class SqlOwnership:
 
     def created_at(self) -> str:
         return datetime.fromtimestamp(self.clock_ns() // 1_000_000_000, UTC).strftime("%Y-%m-%d %H:%M:%S")
+
+    def _timestamps(self) -> dict[str, Any]:
+        return {"created_at": self.created_at(), "created_ns": self.clock_ns(), "used_ms": self.now_ms()}
 
     def claim(self, name: str) -> bool:
         claim = update(self.table).where(self.table.c.id == name).values(owner=self.owner, used_ms=self.now_ms())
@@ -121,33 +90,23 @@ class SqlOwnership:
             self._use_again_ms = now_ms + _USED_EVERY_MS
         lost = set(names)
         for ids in _batches(lost):
-            mine = self.database.fetch_all(select(self.table.c.id).where(self.table.c.id.in_(ids), are_mine))
-            lost.difference_update(name for (name,) in mine)
+            lost -= set(self.database.fetch_column(select(self.table.c.id).where(self.table.c.id.in_(ids), are_mine)))
         return lost
 
     def owner_of(self, name: str) -> str | None:
-        owner: str | None = self.database.fetch_value(select(self.table.c.owner).where(self.table.c.id == name))
-        return owner
+        return self.database.fetch_value(select(self.table.c.owner).where(self.table.c.id == name))
 
 
 class SqlLogStore(SqlOwnership):
     """A LogStore. The rooms' lock ensures that one thread at a time uses it."""
 
-    table = rooms
-
     def __init__(self, database: Database, clock_ns: Callable[[], int] = time.time_ns) -> None:
-        super().__init__(database, secrets.token_urlsafe(12), clock_ns)
+        super().__init__(rooms, database, secrets.token_urlsafe(12), clock_ns)
 
     def create(self, room: RoomRow, entries: Iterable[Entry] = (), *, claim: bool = False) -> None:
-        fields = structs.asdict(structs.replace(room, root=room.tree_id)) | {
-            "is_recording": int(room.is_recording),
-            "created_at": self.created_at(),
-            "created_ns": self.clock_ns(),
-            "owner": self.owner if claim else None,
-            "used_ms": self.now_ms(),
-        }
+        fields = {"root": room.tree_id, "is_recording": int(room.is_recording), "owner": self.owner if claim else None}
         with self.database.transaction() as connection:
-            connection.execute(insert(rooms), fields)
+            connection.execute(insert(rooms), structs.asdict(room) | fields | self._timestamps())
             if rows := [{"room": room.id} | structs.asdict(entry) for entry in entries]:
                 connection.execute(insert(log), rows)
 
@@ -163,25 +122,22 @@ class SqlLogStore(SqlOwnership):
         self.database.execute(update(rooms).where(rooms.c.id == room_id).values(name=name))
 
     def entries(self, room_id: str) -> list[Entry]:
-        return [Entry(*row) for row in self.database.fetch_all(_room_entries(room_id))]
+        return [Entry(*row) for row in self.database.fetch_all(_ENTRIES.where(log.c.room == room_id))]
 
     def append(self, room_id: str, entry: Entry) -> None:
         fields = {f"{field}_": value for field, value in structs.asdict(entry).items()}
         fields |= {"id_": room_id, "me": self.owner}
         try:
-            with self.database.connect() as connection:
-                try:
-                    appended = connection.execute(_APPEND, fields).rowcount == 1
-                except IntegrityError:
-                    # Another process stored an entry with the same seq at the same moment.
-                    appended = False
+            # An IntegrityError means that another process stored an entry with the same seq at the same moment.
+            with self.database.connect() as connection, suppress(IntegrityError):
+                if connection.execute(_APPEND, fields).rowcount == 1:
+                    return
         except ConnectionBroke:
             # The entry may have been stored or not, so look for it.
-            if entry not in self.entries(room_id):
-                raise
-            return
-        if not appended:
-            raise SeqTaken(f"seq {entry.seq} of room {room_id} is not the next one, or the room is another's")
+            if entry in self.entries(room_id):
+                return
+            raise
+        raise SeqTaken(f"seq {entry.seq} of room {room_id} is not the next one, or the room is another's")
 
     def mark_clocks(self, clocks: Mapping[str, Us]) -> None:
         if marks := [self._mark(room_id, clock_us) for room_id, clock_us in sorted(clocks.items())]:
@@ -198,43 +154,40 @@ class SqlLogStore(SqlOwnership):
                 connection.execute(insert(snapshots), {"room": room_id, "code_hash": code_hash, "state": state})
 
     def snapshot(self, room_id: str, code_hash: str) -> bytes | None:
-        state: bytes | None = self.database.fetch_value(
-            select(snapshots.c.state).where(snapshots.c.room == room_id, snapshots.c.code_hash == code_hash)
-        )
-        return state
+        state = select(snapshots.c.state).where(snapshots.c.room == room_id, snapshots.c.code_hash == code_hash)
+        return self.database.fetch_value(state)
 
     def old_snapshots(self, before_ms: int) -> list[str]:
         """Return the rooms that have a snapshot but haven't been used since then."""
         # Start with the snapshots, because there are only a few. SQLite would start with the rooms.
         used_ms = select(rooms.c.used_ms).where(rooms.c.id == snapshots.c.room).scalar_subquery()
-        return [room_id for (room_id,) in self.database.fetch_all(select(snapshots.c.room).where(used_ms < before_ms))]
+        return self.database.fetch_column(select(snapshots.c.room).where(used_ms < before_ms))
 
     def drop_snapshots(self, room_ids: Iterable[str]) -> None:
         self.database.execute(delete(snapshots).where(snapshots.c.room.in_(list(room_ids))))
 
     def all_rooms(self) -> Iterator[RoomInfo]:
         """Yield all rooms and recordings, the oldest first."""
-        columns = (rooms.c.created_at, rooms.c.used_ms, _ENTRY_COUNT, rooms.c.owner, rooms.c.created_ns)
-        order = rooms.c.created_ns, rooms.c.id
-        last = (-1, "")
-        while found := self.database.fetch_all(
-            _ROOM.add_columns(*columns).where(tuple_(*order) > last).order_by(*order).limit(_BATCH)
-        ):
-            for row in found:
-                yield RoomInfo(_room_of(row), row.created_at, row.used_ms, row.entries, row.owner)
-            last = found[-1].created_ns, found[-1].id
+        infos = _ROOM.add_columns(rooms.c.created_at, rooms.c.used_ms, _ENTRY_COUNT, rooms.c.owner, rooms.c.created_ns)
+        for row in read_in_batches(self.database.fetch_all, infos, rooms.c.created_ns, rooms.c.id):
+            yield RoomInfo(_room_of(row), row.created_at, row.used_ms, row.entries, row.owner)
 
     def delete_rooms(self, room_ids: Iterable[str]) -> None:
+        """Delete rooms and their logs permanently. Their branches stay, as roots of their own trees."""
         with self.database.transaction() as connection:
             for ids in _batches(room_ids):
                 _drop_rooms(connection, ids)
         self.database.erase_deleted()
 
     def rewrite(self, room_id: str, change: Callable[[Entry], Entry], rename: Callable[[str], str]) -> None:
+        """Change the entries of a room's log and the room's name, for example to erase data.
+
+        If something has changed, no process owns the room afterwards.
+        """
         with self.database.transaction() as connection:
             row = rooms.c.id == room_id
             name = connection.execute(select(rooms.c.name).where(row).with_for_update()).scalar()
-            entries = [Entry(*found) for found in connection.execute(_room_entries(room_id))]
+            entries = [Entry(*found) for found in connection.execute(_ENTRIES.where(log.c.room == room_id))]
             changed = [change(entry) for entry in entries]
             if (changed, name and rename(name)) == (entries, name):
                 return
@@ -254,48 +207,56 @@ class SqlLogStore(SqlOwnership):
         unused = select(rooms.c.id).where(
             rooms.c.class_id.is_(None), rooms.c.is_recording == int(is_recording), rooms.c.id.not_in(select(used.c.id))
         )
-        return [room_id for (room_id,) in self.database.fetch_all(unused.order_by(rooms.c.created_ns, rooms.c.id))]
+        return self.database.fetch_column(unused.order_by(rooms.c.created_ns, rooms.c.id))
 
     def check(self) -> None:
         name = f"check {self.owner}"
         with self.database.transaction() as connection:
             # A short value could still fit into the last page.
-            connection.execute(insert(secrets_table), {"name": name, "secret": secrets.token_bytes(10_000)})
-            connection.execute(delete(secrets_table).where(secrets_table.c.name == name))
+            connection.execute(insert(tables.secrets), {"name": name, "secret": secrets.token_bytes(10_000)})
+            connection.execute(delete(tables.secrets).where(tables.secrets.c.name == name))
 
     def close(self) -> None:
         self.database.close()
 
 
-class SqlClassStore(SqlOwnership):
-    """A ClassStore. The rooms' lock ensures that only one thread at a time uses it or ``logs``."""
+class Extent(Struct, frozen=True):
+    """When a class had its first and last event (ms since 1970), and how many rooms and recordings it has.
 
-    table = classes
+    ``used_ms`` is when someone last used the class or one of its rooms.
+    """
+
+    first_ms: int
+    last_ms: int
+    used_ms: int
+    rooms: int
+    runs: int
+
+
+class SqlClassStore(SqlOwnership):
+    """A store of classes. All changes are committed when a method returns, or else it raises StoreFailed.
+
+    The rooms' lock ensures that only one thread at a time uses it or ``logs``.
+    """
 
     def __init__(self, logs: SqlLogStore) -> None:
-        super().__init__(logs.database, logs.owner, logs.clock_ns)
+        super().__init__(classes, logs.database, logs.owner, logs.clock_ns)
 
     def secret(self, name: str) -> bytes:
-        stored = select(secrets_table.c.secret).where(secrets_table.c.name == name)
+        """Return 32 random bytes. They are created on the first request, and stay the same."""
+        stored = select(tables.secrets.c.secret).where(tables.secrets.c.name == name)
         with self.database.connect() as connection:
             if connection.execute(stored).first() is None:
                 # Another process may insert it first.
                 with suppress(IntegrityError):
-                    connection.execute(insert(secrets_table), {"name": name, "secret": secrets.token_bytes(32)})
-            secret: bytes = connection.execute(stored).scalar_one()
-        return secret
+                    connection.execute(insert(tables.secrets), {"name": name, "secret": secrets.token_bytes(32)})
+            return connection.execute(stored).scalar_one()
 
     def create_class(self, row: ClassRow) -> None:
-        fields = {
-            "id": row.id,
-            "code": row.code,
-            "created_at": self.created_at(),
-            "created_ns": self.clock_ns(),
-            "used_ms": self.now_ms(),
-        }
+        """Store a new class. Raises CodeTaken."""
         with self.database.connect() as connection:
             try:
-                connection.execute(insert(classes), fields)
+                connection.execute(insert(classes), structs.asdict(row) | self._timestamps())
             except IntegrityError:
                 raise CodeTaken(row.code) from None
 
@@ -306,6 +267,7 @@ class SqlClassStore(SqlOwnership):
         return self._class(classes.c.code == code)
 
     def class_by_replaced_code(self, code: str) -> ClassRow | None:
+        """Return the class that had this join code before it got another one."""
         return self._class(classes.c.id.in_(select(replaced_codes.c["class"]).where(replaced_codes.c.code == code)))
 
     def _class(self, which: ColumnElement[bool]) -> ClassRow | None:
@@ -317,11 +279,16 @@ class SqlClassStore(SqlOwnership):
         return [ClassRow(*row) for row in self.database.fetch_all(_CLASS.order_by(classes.c.created_ns, classes.c.id))]
 
     def class_entries(self, class_id: str) -> list[ClassEntry]:
-        return [ClassEntry(*row) for row in self.database.fetch_all(_class_entries(class_id))]
+        found = self.database.fetch_all(_CLASS_LOG.where(class_log.c["class"] == class_id))
+        return [ClassEntry(*row) for row in found]
 
     def append_to_class(
         self, class_id: str, entries: Sequence[ClassEntry], *, free_code: bool = False, new_code: str | None = None
     ) -> None:
+        """Append entries, all or nothing. Raises SeqTaken like ``append``.
+
+        With ``free_code``, another class can have the code from now on. ``new_code`` replaces the code.
+        """
         last = select(func.coalesce(func.max(class_log.c.seq), 0)).where(class_log.c["class"] == class_id)
         with self.database.transaction() as connection:
             owner = connection.execute(_lock(class_id)).scalar()
@@ -329,23 +296,24 @@ class SqlClassStore(SqlOwnership):
                 raise SeqTaken(f"seq {entries[0].seq} of class {class_id} is not the next one, or it is another's")
             connection.execute(insert(class_log), [{"class": class_id} | structs.asdict(entry) for entry in entries])
             if new_code is not None:
-                old = select(classes.c.code, classes.c.id).where(classes.c.id == class_id)
+                old = select(classes.c.code).where(classes.c.id == class_id)
                 # By chance, another class may have had the same code.
-                connection.execute(
-                    delete(replaced_codes).where(replaced_codes.c.code.in_(old.with_only_columns(classes.c.code)))
-                )
-                connection.execute(insert(replaced_codes).from_select(["code", "class"], old))
+                connection.execute(delete(replaced_codes).where(replaced_codes.c.code.in_(old)))
+                connection.execute(insert(replaced_codes).from_select(["code", "class"], old.add_columns(classes.c.id)))
             if new_code is not None or free_code:
                 connection.execute(update(classes).where(classes.c.id == class_id).values(code=new_code))
 
     def rewrite_class(self, class_id: str, change: Callable[[list[ClassEntry]], list[ClassEntry]]) -> None:
+        """Change the log of a class, for example to erase data. No process owns the class afterwards."""
         with self.database.transaction() as connection:
             connection.execute(update(classes).where(classes.c.id == class_id).values(owner=None))
-            entries = [ClassEntry(*row) for row in connection.execute(_class_entries(class_id))]
+            found = connection.execute(_CLASS_LOG.where(class_log.c["class"] == class_id))
+            entries = [ClassEntry(*row) for row in found]
             _replace_entries(connection, class_log.c["class"], class_id, entries, change(entries))
         self.database.erase_deleted()
 
     def class_rooms(self, class_id: str) -> list[tuple[RoomRow, str, int]]:
+        """Return the rooms of a class, when each was created, and the length of its log."""
         of_class = _ROOM.add_columns(rooms.c.created_at, _ENTRY_COUNT).where(rooms.c.class_id == class_id)
         found = self.database.fetch_all(of_class.order_by(rooms.c.created_ns, rooms.c.id))
         return [(_room_of(row), row.created_at, row.entries) for row in found]
@@ -361,6 +329,7 @@ class SqlClassStore(SqlOwnership):
         return Extent(first_ms, last_ms, max(last_ms, room_ms, class_ms), rooms_, runs)
 
     def command_counts(self, class_id: str) -> list[tuple[str, str, int]]:
+        """Count the commands in the rooms of a class, by actor and type of command."""
         # A copy's log begins with the original's log. Count commands that are the same in both only once.
         commands = (
             select(rooms.c.scenario, rooms.c.seed, log.c.seq, log.c.at_us, log.c.actor, log.c.command)
@@ -372,23 +341,20 @@ class SqlClassStore(SqlOwnership):
         command: ColumnElement[Any] = cast(commands.c.command, JSON().with_variant(Text(), "sqlite"))
         typed = select(commands.c.actor, command["type"].as_string().label("type")).subquery()
         order = typed.c.actor, typed.c.type
-        counts = self.database.fetch_all(select(*order, func.count()).group_by(*order).order_by(*order))
-        return [(actor, kind, count) for actor, kind, count in counts]
+        return self.database.fetch_all(select(*order, func.count()).group_by(*order).order_by(*order))
 
     def store_replay(self, run_id: str, class_id: str, outline: str) -> None:
         fields = {"id": run_id, "class": class_id, "outline": outline, "created_ns": self.clock_ns()}
         self.database.execute(insert(class_replays).values(fields))
 
     def class_replay(self, run_id: str) -> str | None:
-        outline: str | None = self.database.fetch_value(
-            select(class_replays.c.outline).where(class_replays.c.id == run_id)
-        )
-        return outline
+        """Return the outline of a class recording, or None."""
+        return self.database.fetch_value(select(class_replays.c.outline).where(class_replays.c.id == run_id))
 
     def class_replays(self, class_id: str) -> list[tuple[str, str]]:
+        """Return the IDs and outlines of a class's recordings."""
         runs = select(class_replays.c.id, class_replays.c.outline).where(class_replays.c["class"] == class_id)
-        found = self.database.fetch_all(runs.order_by(class_replays.c.created_ns, class_replays.c.id))
-        return [(run_id, outline) for run_id, outline in found]
+        return self.database.fetch_all(runs.order_by(class_replays.c.created_ns, class_replays.c.id))
 
     def unused_classes(self, before_ms: int) -> list[str]:
         """Return the classes that haven't been used since then and that no process has loaded."""
@@ -398,25 +364,19 @@ class SqlClassStore(SqlOwnership):
         unused = select(classes.c.id).where(
             classes.c.used_ms < before_ms, ~_has_owner(classes, now_ms), ~events.exists(), ~used_rooms.exists()
         )
-        return [
-            class_id for (class_id,) in self.database.fetch_all(unused.order_by(classes.c.created_ns, classes.c.id))
-        ]
+        return self.database.fetch_column(unused.order_by(classes.c.created_ns, classes.c.id))
 
     def delete_class(self, class_id: str) -> None:
+        """Delete a class permanently, with its log, its rooms, and their logs."""
         with self.database.transaction() as connection:
             # Lock the row of the class first, so that no one adds to the class in the meantime.
             connection.execute(_lock(class_id))
             for ids in _batches(connection.execute(select(rooms.c.id).where(rooms.c.class_id == class_id)).scalars()):
                 _drop_rooms(connection, ids)
-            for table in (class_replays, class_log, account_classes, replaced_codes):
+            for table in (class_replays, class_log, tables.account_classes, replaced_codes):
                 connection.execute(delete(table).where(table.c["class"] == class_id))
             connection.execute(delete(classes).where(classes.c.id == class_id))
         self.database.erase_deleted()
-
-
-def _class_entries(class_id: str) -> Select[*tuple[Any, ...]]:
-    fields = (class_log.c[field] for field in ClassEntry.__struct_fields__)
-    return select(*fields).where(class_log.c["class"] == class_id).order_by(class_log.c.seq)
 
 
 def _lock(class_id: str) -> Select[Any]:
@@ -424,17 +384,7 @@ def _lock(class_id: str) -> Select[Any]:
     return select(classes.c.owner).where(classes.c.id == class_id).with_for_update(key_share=True)
 
 
-def _room_entries(room_id: str) -> Select[*tuple[Any, ...]]:
-    return select(*(log.c[field] for field in Entry.__struct_fields__)).where(log.c.room == room_id).order_by(log.c.seq)
-
-
-def _replace_entries(
-    connection: Connection,
-    column: Column[str],
-    name: str,
-    before: Sequence[Entry] | Sequence[ClassEntry],
-    after: Sequence[Entry] | Sequence[ClassEntry],
-) -> None:
+def _replace_entries(connection: Connection, column: Column[str], name: str, before: list[E], after: list[E]) -> None:
     """Store the entries of a log that are new or different. Its ``name`` is in this ``column`` of the table."""
     table, known = column.table, set(before)
     for changed in _batches(entry for entry in after if entry not in known):
@@ -448,16 +398,13 @@ def _room_of(row: Any) -> RoomRow:
     Clocks are saved only occasionally, but commands immediately. So after a crash, the last command may be later than
     the clock.
     """
-    fields = dict(zip(_FIELDS, row, strict=False))
-    last_us = row[len(_FIELDS)] or 0
-    return RoomRow(
-        **fields | {"is_recording": bool(fields["is_recording"]), "clock_us": max(fields["clock_us"], last_us)}
-    )
+    room = convert(row, RoomRow, strict=False, from_attributes=True)
+    return structs.replace(room, clock_us=max(room.clock_us, row.last_us or 0))
 
 
 def _in_use(before_ms: int, now_ms: int) -> ColumnElement[bool]:
     """Select rooms that were used since ``before_ms``, or that a running process has loaded."""
-    return or_(rooms.c.used_ms >= before_ms, _has_owner(rooms, now_ms))
+    return (rooms.c.used_ms >= before_ms) | _has_owner(rooms, now_ms)
 
 
 def _has_owner(table: Table, now_ms: int) -> ColumnElement[bool]:
@@ -466,8 +413,8 @@ def _has_owner(table: Table, now_ms: int) -> ColumnElement[bool]:
 
 def _batches(items: Iterable[T]) -> Iterator[list[T]]:
     every = list(items)
-    for start in range(0, len(every), _BATCH):
-        yield every[start : start + _BATCH]
+    for start in range(0, len(every), BATCH):
+        yield every[start : start + BATCH]
 
 
 def _drop_rooms(connection: Connection, ids: list[str]) -> None:

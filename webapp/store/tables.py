@@ -5,21 +5,9 @@ Times ``…_ms`` are in ms since 1970. ``created_ns`` is in ns, and sorts rows b
 
 from typing import Any
 
-from sqlalchemy import (
-    BigInteger,
-    Column,
-    Dialect,
-    ForeignKey,
-    Index,
-    Integer,
-    LargeBinary,
-    MetaData,
-    Table,
-    Text,
-    TypeDecorator,
-    text,
-)
-from sqlalchemy.schema import SchemaItem
+from sqlalchemy import Dialect, text
+from sqlalchemy.schema import Column, ForeignKey, Index, MetaData, SchemaItem, Table
+from sqlalchemy.types import BigInteger, Integer, LargeBinary, Text, TypeDecorator
 
 metadata = MetaData()
 

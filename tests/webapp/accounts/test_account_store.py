@@ -8,8 +8,8 @@ import pytest
 
 from engine.outcomes import Refused
 from webapp.store.account_store import AccountRow, AccountStore
-from webapp.store.class_store import ClassEntry, ClassRow
 from webapp.store.database import Database
+from webapp.store.log_store import ClassEntry, ClassRow
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 

@@ -268,7 +268,7 @@ def test_students_get_only_rooms_that_they_may_watch_now(tmp_path: Path) -> None
 
     def watched(room: str) -> int:
         """Send updates until there are none left, and count the room's viewers."""
-        for classroom in classes._loaded.values():
+        for classroom in classes.loaded.values():
             classroom._updated_s = 0.0
         classes.tick()
         return rooms._rooms[room].viewers

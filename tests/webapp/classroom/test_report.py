@@ -41,8 +41,7 @@ from webapp.classroom.report import (
     report_csv,
     safe,
 )
-from webapp.store.class_store import ClassEntry, ClassRow
-from webapp.store.log_store import NOBODY, Entry, RoomRow
+from webapp.store.log_store import NOBODY, ClassEntry, ClassRow, Entry, RoomRow
 
 BEGAN_MS = 1_700_000_000_000
 

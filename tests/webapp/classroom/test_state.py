@@ -1,5 +1,7 @@
 """A class's state follows from its log alone, so a restarted server shows the same."""
 
+import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -425,11 +427,11 @@ def test_an_unloaded_class_returns_unchanged(school: School) -> None:
     before = everything(school.classes.state(class_id))
     school.site.wall_s = 1000.0
     school.classes.tick()
-    assert class_id in school.classes._loaded
+    assert class_id in school.classes.loaded
     school.classes.depart(access, "sid")
     for school.site.wall_s in (1001.0, 1062.0):
         school.classes.tick()
-    assert class_id not in school.classes._loaded
+    assert class_id not in school.classes.loaded
     assert everything(school.classes.state(class_id)) == before
     school.classes.do(owner, c.RenameClass("Reads"))
 
@@ -470,7 +472,7 @@ def test_people_who_join_between_updates_learn_about_reverted_changes(school: Sc
     school.classes.tick()
     school.classes.do(owner, c.PauseStudents(True))
     school.classes.arrive(owner, "second")
-    school.classes.present(owner, "second")
+    school.classes.read(owner.class_id).present(owner, "second")
     school.classes.do(owner, c.PauseStudents(False))
     school.emitted.clear()
     school.site.wall_s = 2.0
@@ -544,3 +546,8 @@ def test_an_unreadable_store_is_a_refusal(school: School) -> None:
     school.site.store.close()
     with pytest.raises(StoreFailed), school.classes.storage() as store:
         store.class_entries(class_id)
+
+
+def test_classes_load_without_a_database() -> None:
+    without = "import sys; sys.modules['sqlalchemy'] = None; from webapp.classroom import personal_data, registry"
+    subprocess.run([sys.executable, "-c", without], check=True)

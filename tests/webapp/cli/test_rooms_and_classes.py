@@ -12,8 +12,7 @@ from click.testing import CliRunner, Result
 from engine import ENGINE_VERSION
 from webapp.classroom.events import ClassOpened, MemberJoined
 from webapp.cli import main
-from webapp.store.class_store import ClassEntry, ClassRow
-from webapp.store.log_store import Entry, RoomRow
+from webapp.store.log_store import ClassEntry, ClassRow, Entry, RoomRow
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 

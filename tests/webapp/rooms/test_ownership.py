@@ -221,12 +221,12 @@ def test_acting_in_a_class_takes_it_and_reading_does_not(tmp_path: Path) -> None
     assert there.classes.by_code(code) == class_id
     here.site.wall_s += 2
     here.classes.tick()
-    assert (gone, there.classes.is_loaded(class_id)) == ([], False)
+    assert (gone, class_id in there.classes.loaded) == ([], False)
     # Acting does.
     there.classes.join(code, "Anna")
     with pytest.raises(Refused, match="moved"):
         here.classes.do(access, c.Revoke("assistant"))
-    assert (gone, here.classes.is_loaded(class_id)) == (["sid"], False)
+    assert (gone, class_id in here.classes.loaded) == (["sid"], False)
     assert "m1" in here.classes.state(class_id).members
     there.classes.join(code, "Ben")
     log = here.log(class_id)

@@ -33,7 +33,7 @@ class House:
         classes = self.school.classes
         retention = Retention(self._rest, lambda: self.now_ms)
         retention.rules += retention_rules(settings, self.site.store, self.site.rooms)
-        retention.rules.append(retention_rule(settings, classes.store, classes, self.site.rooms))
+        retention.rules.append(retention_rule(settings, classes))
         return retention
 
     def _rest(self, _seconds: float) -> None:

@@ -13,8 +13,7 @@ from tests.support.rooms import Site, busy_room
 from tests.support.server import UNLIMITED, Server
 from webapp.rooms.commands import Compare, Pause, SetSpeed
 from webapp.rooms.replay import LINK_MAX, replay
-from webapp.store.class_store import ClassRow
-from webapp.store.log_store import NOBODY
+from webapp.store.log_store import NOBODY, ClassRow
 from webapp.store.sql_store import SqlClassStore
 
 Make = Callable[..., Client]

@@ -22,9 +22,8 @@ from webapp.cli.admin import unpack
 from webapp.rooms.replay import replay
 from webapp.settings import ServerSettings
 from webapp.store.backup import BackupError, read_backup
-from webapp.store.class_store import ClassRow
 from webapp.store.database import Database
-from webapp.store.log_store import Entry, RoomRow, StoreFailed
+from webapp.store.log_store import ClassRow, Entry, RoomRow, StoreFailed
 from webapp.store.opening import open_database
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 

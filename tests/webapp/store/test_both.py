@@ -5,11 +5,10 @@ from sqlalchemy import insert
 
 from tests.support.store import Empty, class_entry, entry, room
 from webapp.store.backup import NotEmpty, read_backup, write_backup
-from webapp.store.class_store import ClassRow, CodeTaken, Extent
 from webapp.store.database import Database
-from webapp.store.log_store import SeqTaken, StoreFailed
+from webapp.store.log_store import ClassRow, CodeTaken, SeqTaken, StoreFailed
 from webapp.store.migrations import migrate
-from webapp.store.sql_store import SqlClassStore, SqlLogStore
+from webapp.store.sql_store import Extent, SqlClassStore, SqlLogStore
 from webapp.store.tables import BACKED_UP, account_classes, accounts, rooms
 
 DAY_MS = 86_400_000

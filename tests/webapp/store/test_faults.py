@@ -21,8 +21,7 @@ from tests.support.http_client import fetch
 from tests.support.programs import needs_linux, program
 from tests.support.server import ANSWER_WITHIN_S, CONSOLE, Server
 from tests.support.store import class_entry, entry, room
-from webapp.store.class_store import ClassRow
-from webapp.store.log_store import StoreFailed
+from webapp.store.log_store import ClassRow, StoreFailed
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 

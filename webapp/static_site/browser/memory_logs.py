@@ -1,7 +1,7 @@
 """A ``LogStore`` in memory. The worker copies its rooms to and from the browser's database."""
 
 import time
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 
 from msgspec import Struct, field, structs
 
@@ -65,7 +65,7 @@ class MemoryLogStore:
     def lost(self, names: Iterable[str]) -> set[str]:
         return set()
 
-    # There are no other owners, no snapshots, and no operator who erases data.
+    # There are no other owners, and no snapshots.
 
     def owner_of(self, name: str) -> None: ...
     def release(self, names: Iterable[str]) -> None: ...
@@ -73,9 +73,3 @@ class MemoryLogStore:
     def snapshot(self, room_id: str, code_hash: str) -> None: ...
     def check(self) -> None: ...
     def close(self) -> None: ...
-
-    def rewrite(self, room_id: str, change: Callable[[Entry], Entry], rename: Callable[[str], str]) -> None:
-        raise NotImplementedError
-
-    def delete_rooms(self, room_ids: Iterable[str]) -> None:
-        raise NotImplementedError
