@@ -34,6 +34,10 @@ OUTCOMES: dict[str, Outcome] = {
 """The outcomes by code. The catalog explains those that aren't OK, as ``outcome.<code>``."""
 
 
+class ProtocolError(TypeError):
+    """A protocol uses the engine incorrectly. The message says how, and never has a key or value that a user typed."""
+
+
 class Refused(Exception):
     """A refused command. Nothing has changed.
 

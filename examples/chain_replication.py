@@ -111,7 +111,7 @@ class ChainNode(Role):
 
 class ChainClient(ClientRPC):
     def nodes_for(self, request):
-        return [self.host.members[0 if request.type.writes else -1]]
+        return [self.host.members[0 if request.writes else -1]]
 
 
 @register_protocol

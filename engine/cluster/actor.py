@@ -15,6 +15,7 @@ from engine.journal import Journal
 from engine.kernel.network import Message, Network
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import TIMER, Schedule
+from engine.outcomes import ProtocolError
 from engine.settings import Settings
 from engine.snapshot import without
 from engine.units import Us
@@ -89,9 +90,11 @@ class Outbox:
         return max(0, self._schedule.now_us + self._owner.skew_us)
 
     def wake_after(self, delay_us: Us, timer: Timer) -> None:
-        """Call the timer's handler after this many microseconds. Raises ValueError unless that's a positive integer."""
+        """Call the timer's handler after this many microseconds. That must be a positive integer."""
         if type(delay_us) is not int or delay_us < 1:
-            raise ValueError(f"a timer's delay must be a positive integer of microseconds, not {delay_us!r}")
+            raise ProtocolError("a timer's delay must be a positive integer of microseconds")
+        if not isinstance(timer, Timer):
+            raise ProtocolError("wake_after needs an instance of a Timer, such as MyTimer() with its parentheses")
         event = Wake(self._owner.id, self._owner.generation, timer)
         self._schedule.push(self._schedule.now_us + delay_us, TIMER, event)
 
@@ -264,7 +267,7 @@ class Actor(Generic[S]):
             role.out = out
             for event, name in role.handlers.items():
                 if event in self._handlers:
-                    raise TypeError(f"two roles of {self.id} handle {event}")
+                    raise ProtocolError(f"two roles of {self.id} handle {event}")
                 self._handlers[event] = getattr(role, name)
 
     def __getstate__(self) -> dict[str, object]:
@@ -278,22 +281,22 @@ class Actor(Generic[S]):
         self.__dict__.clear()
 
     def receive(self, source: str, message: Message) -> None:
-        """Handle a message. Raises TypeError if no role does. Only refusals may go unhandled."""
+        """Handle a message. Raises ProtocolError if no role does. Only refusals may go unhandled."""
         handler = self._handlers.get(type(message))
         if handler is not None:
             handler(source, message)
         elif not isinstance(message, Refusal):
-            raise TypeError(f"no role of {self.id} handles {type(message).__name__}")
+            raise ProtocolError(f"no role of {self.id} handles {type(message).__name__}")
         elif handler := self._handlers.get((Refusal, type(message.request))):
             handler(source, message.request)
 
     def expects(self, wake: Wake) -> bool:
-        """Return False if a timer is void. Raises TypeError if no role handles it."""
+        """Return False if a timer is void. Raises ProtocolError if no role handles it."""
         kind = type(wake.timer)
         if wake.generation < self.canceled.get(kind, 0):
             return False
         if kind not in self._handlers:
-            raise TypeError(f"no role of {self.id} handles {kind.__name__}")
+            raise ProtocolError(f"no role of {self.id} handles {kind.__name__}")
         return bool(self._handlers[kind].__self__.expects(wake.timer))
 
     def wake(self, wake: Wake) -> None:

@@ -15,7 +15,7 @@ from engine.cluster.actor import Actor, Role, Timer, handles, handles_refusal
 from engine.commands import OperationCommand
 from engine.kernel.network import Message
 from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind, OperationType
-from engine.outcomes import OUTCOMES, Refused
+from engine.outcomes import OUTCOMES, ProtocolError, Refused
 from engine.settings import Settings
 from engine.units import Us
 from engine.values import Context, Record, ReplyKind, Siblings, Version
@@ -65,10 +65,13 @@ class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
     def record(self, version: Version) -> Record:
         """Return what an operation that ``writes`` stores, with this version."""
         assert self.value is not None
+        if not isinstance(version, Version):
+            raise ProtocolError("a record needs a Version(counter, writer)")
         return Record(self.value, version, self.operation)
 
     def reply(self, records: Siblings) -> ClientReply:
         """Return the reply that says OK, with the records that were read or written."""
+        _check_records(records, is_required=self.writes)
         return ClientReply(operation=self.operation, key=self.key, records=records)
 
     def invocation(self, client: str, settings: Settings, now_us: Us) -> tuple[Any, ...]:
@@ -87,6 +90,13 @@ class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
             quorum,
             now_us,
         )
+
+
+def _check_records(records: object, *, is_required: bool) -> None:
+    if not isinstance(records, tuple) or not all(isinstance(record, Record) for record in records):
+        raise ProtocolError("a reply needs a tuple of records: (record,), or () if there is none")
+    if is_required and not records:
+        raise ProtocolError("a reply says that a write is OK, but it lacks the record that was written")
 
 
 class Invocation(Struct, eq=False):
@@ -112,6 +122,11 @@ class Invocation(Struct, eq=False):
     answers: tuple[Answer, ...] = ()
     code: str = "pending"
     pending: bool = True
+
+    @property
+    def writes(self) -> bool:
+        """Whether the operation gives the key a new version."""
+        return self.type.writes
 
     def client_value(self, found: Record | None) -> str | None:
         """Return the value that the client writes, or that it reads from the newest record that was found."""
@@ -233,7 +248,9 @@ class ClientRPC(ClientRole):
 
     def _another(self, request: Request) -> str | None:
         """Return a random node that hasn't been tried, or None."""
-        untried = [node for node in self.nodes_for(request) if node not in request.tried]
+        if isinstance(nodes := self.nodes_for(request), str):
+            raise ProtocolError("nodes_for must return a list of nodes, not one name")
+        untried = [node for node in nodes if node not in request.tried]
         return untried[self.out.pick(len(untried), "contact")] if untried else None
 
     def _wait(self, request: Request) -> None:
@@ -267,8 +284,7 @@ class ClientRPC(ClientRole):
         request = self.requests.get(reply.operation)
         if request is None:
             return
-        if request.type.writes and reply.code == "quorum_reached" and not reply.records:
-            raise ValueError(f"{node} says that {request.id} is OK, but its reply lacks the record that was written")
+        _check_records(reply.records, is_required=request.writes and reply.code == "quorum_reached")
         self._answer(request, node, request.type.reply_kind, reply.records)
         request.records, request.replied_by = reply.records, node
         if reply.code == "quorum_reached":

@@ -19,6 +19,7 @@ from engine.kernel.links import Faults, Groups
 from engine.kernel.network import MESSAGES_MAX, Envelope, Message, Network
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import Schedule
+from engine.outcomes import ProtocolError
 from engine.scenario import Scenario
 from engine.settings import named
 from engine.snapshot import without
@@ -71,6 +72,8 @@ class Cluster:
         protocol = self.protocol
         actor.storage = protocol.storage()
         actor.roles = protocol.node_roles(actor) if isinstance(actor, Node) else (protocol.client_role(actor),)
+        if not isinstance(actor.roles, tuple | list):
+            raise ProtocolError("node_roles must return a tuple of roles, such as (MyRole(node),)")
         self._connect(actor)
 
     def _start_protocol(self) -> None:
@@ -122,7 +125,7 @@ class Cluster:
             self.network.end(envelope, "delivered")
             actor.waiting.append((envelope.source, envelope.body))
         elif actor is None and envelope.target not in (f"n{place + 1}" for place in range(self._joined)):
-            raise ValueError(f"{envelope.source} sent a message, but there is no node or client {envelope.target!r}")
+            raise ProtocolError(f"{envelope.source} sent a message, but its target is no node or client")
         elif envelope.body.role == "request" and not (isinstance(actor, Node) and actor.frozen):
             # The process is down but its host is up, so the host refuses the connection, as in TCP.
             self.network.end(envelope, "refused")

@@ -6,6 +6,7 @@ from engine.changes import NodeState, RecordState, siblings
 from engine.cluster.actor import Actor, Role, Storage, Timer, Wake, handles
 from engine.cluster.placement import Placement
 from engine.kernel.network import Message
+from engine.outcomes import ProtocolError
 from engine.settings import Settings
 from engine.values import Siblings
 
@@ -56,6 +57,8 @@ class Node(Actor[S]):
         elif self.leaving or self.is_joining:
             status = "leaving" if self.leaving else "joining"
         fields = {name: value for role in self.roles for name, value in role.describe().items()}
+        if not fields.keys() <= {"role", "term"}:
+            raise ProtocolError("describe can only return a role and a term")
         state = NodeState(place=self.place, status=status, slow=self.slow, skew_us=self.skew_us, **fields)
         self.out.show(self.id, state)
 

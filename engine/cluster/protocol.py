@@ -105,11 +105,15 @@ def register_protocol(protocol: type[Protocol]) -> type[Protocol]:
     """Offer a protocol as a value of ``strategy``, in this process. It returns the class, so it works as a decorator.
 
     Raises:
-        ValueError: The name is invalid or belongs to another protocol, or a setting doesn't exist.
+        ValueError: The name is invalid or belongs to another protocol, a setting doesn't exist, or a method is missing.
     """
     name = getattr(protocol, "name", None)
     if not isinstance(name, str) or not re.fullmatch("[a-z][a-z0-9_]{0,31}", name):
         raise ValueError(f"{protocol.__name__} needs a name of up to 32 lowercase letters, digits, and underscores")
+    if isinstance(protocol.settings, str):
+        raise ValueError(f"the settings of {protocol.__name__} must be a tuple. With one name, it needs a comma")
+    if protocol.has_leader and protocol.promote is Protocol.promote:
+        raise ValueError(f"{protocol.__name__} has a leader, so it needs the method promote")
     if unknown := set(protocol.settings) - set(Settings.__struct_fields__):
         raise ValueError(f"{protocol.__name__} names settings that don't exist: {', '.join(sorted(unknown))}")
     # A notebook defines its classes again whenever their cell runs.
@@ -122,7 +126,7 @@ def register_protocol(protocol: type[Protocol]) -> type[Protocol]:
 def protocol_of(settings: Settings) -> type[Protocol]:
     """Return the protocol that the settings name. Raises Refused("unknown_strategy")."""
     if settings.strategy not in PROTOCOLS:
-        raise Refused("unknown_strategy", "strategy", strategies=", ".join(PROTOCOLS))
+        raise Refused("unknown_strategy", "strategy", name=settings.strategy, strategies=", ".join(PROTOCOLS))
     return PROTOCOLS[settings.strategy]
 
 

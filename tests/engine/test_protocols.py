@@ -11,6 +11,7 @@ import quorumscope as qs
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.cluster import PROTOCOLS
 from engine.commands import Command
+from engine.outcomes import ProtocolError
 from tests.support import ROOT
 from tests.support.engine import story_of
 from tests.support.protocols import chain_replication
@@ -129,10 +130,17 @@ class Later(qs.Timer, frozen=True):
     ("mistake", "error"),
     [
         (lambda out, request: out.send("n1", Hello()), "no role of n1 handles Hello"),
-        (lambda out, request: out.send("n9", Hello()), "no node or client 'n9'"),
+        (lambda out, request: out.send("n9", Hello()), "target is no node or client"),
         (lambda out, request: out.wake_after(1, Later()), "no role of n1 handles Later"),
         (lambda out, request: out.wake_after(0, Later()), "positive integer"),
         (lambda out, request: out.send("A", request.reply(())), "lacks the record"),
+        (lambda out, request: request.reply(None), "tuple of records"),
+        (
+            lambda out, request: out.send("A", qs.ClientReply(operation="op1", key="x", records=["x"])),
+            "tuple of records",
+        ),
+        (lambda out, request: request.record(1), "needs a Version"),
+        (lambda out, request: out.wake_after(1, Later), "instance of a Timer"),
     ],
 )
 def test_a_mistake_in_a_protocol_is_an_error_that_names_it(mistake: object, error: str) -> None:
@@ -148,7 +156,7 @@ def test_a_mistake_in_a_protocol_is_an_error_that_names_it(mistake: object, erro
         def node_roles(self, node: qs.Node) -> tuple[qs.Role, ...]:
             return (Careless(node),)
 
-    with pytest.raises((TypeError, ValueError), match=error):
+    with pytest.raises(ProtocolError, match=error):
         story_of(1, strategy="mistaken").play(qs.Write("A", "x", "apple"))
 
 
@@ -158,6 +166,8 @@ def test_a_mistake_in_a_protocol_is_an_error_that_names_it(mistake: object, erro
         ({}, "needs a name"),
         ({"name": "My protocol"}, "needs a name"),
         ({"name": "leader"}, "already called leader"),
+        ({"name": "mine", "settings": "w"}, "must be a tuple"),
+        ({"name": "mine", "has_leader": True}, "needs the method promote"),
         ({"name": "mine", "settings": ("w", "colour")}, "don't exist: colour"),
     ],
 )

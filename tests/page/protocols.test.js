@@ -63,7 +63,7 @@ test("a protocol without words gets names from its code, and a bug gets a notice
   await page.shows("#inspector", "spread rumor, n2 →");
   await page.command({ type: "write", client: "A", key: "x", value: "raise" });
   for (const where of ["#toasts", "#caption"])
-    await page.shows(where, /has stopped.*KeyError in rumor_mill\.py, line \d+/);
+    await page.shows(where, /has stopped.*KeyError \(rumor_mill\.py, line \d+/);
 });
 
 test("a new setting appears in its group, even without words", async () => {

@@ -14,7 +14,7 @@ from engine.checks.goal_tracker import LiveGoals
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.stale_reads import LiveStaleReads
 from engine.commands import Command, Configure
-from engine.outcomes import Refused
+from engine.outcomes import ProtocolError, Refused
 from engine.settings import named
 from engine.snapshot import without
 from engine.units import Us
@@ -55,14 +55,15 @@ def route(simulation: Simulation, command: object) -> Route | None:
 
 @contextmanager
 def _refusing(*expected: type[Exception]) -> Iterator[None]:
-    """Log an unexpected error, and raise Refused("protocol_failed"). Visitors don't get its message."""
+    """Log an unexpected error, and raise Refused("protocol_failed"). Only a ProtocolError shows its message."""
     try:
         yield
     except (MemoryError, *expected):
         raise
     except (Exception, SystemExit) as error:
         _log.exception("a protocol failed")
-        cause = " in ".join(filter(None, (type(error).__name__, where(error))))
+        what = str(error) if isinstance(error, ProtocolError) else type(error).__name__
+        cause = f"{what} ({line})" if (line := where(error)) else what
         raise Refused("protocol_failed", error=cause) from None
 
 

@@ -30,7 +30,8 @@ def test_a_guarantee_holds_when_all_needs_are_met(rule: Rule, runs: int) -> None
     ids=lambda value: value if isinstance(value, str) else "",
 )
 def test_each_need_is_necessary_and_each_uncovered_fault_matters(rule: Rule, change: str, seed: int) -> None:
-    assert violates(rule, seed, change)
+    advice = "If the engine or the random runs have changed, run `python -m tests.engine.properties.guarantees 5`."
+    assert seed is not None and violates(rule, seed, change), advice
 
 
 def test_the_random_runs_really_use_every_command() -> None:

@@ -134,9 +134,14 @@ def test_after_a_kill_everyone_is_where_they_were(server: Server) -> None:
 @pytest.mark.parametrize(
     ("kind", "variant", "command", "moves"),
     [
-        ("be_the_node", "relaxed", "answer", [{"step": 1, "reply": "skip_write"}, {"step": 1, "reply": "silent"}]),
+        (
+            "be_the_node",
+            "relaxed",
+            "answer_message",
+            [{"step": 1, "reply": "skip_write"}, {"step": 1, "reply": "silent"}],
+        ),
         ("break_it", None, "attack", [{"turn": 0, "move": "crash", "node": "n2"}, {"turn": 1, "move": "write"}]),
-        ("design_it", None, "design", [{"w": 2}, {"r": 1}]),
+        ("design_it", None, "choose_design", [{"w": 2}, {"r": 1}]),
     ],
 )
 def test_an_activity_continues_after_a_kill(
@@ -149,14 +154,14 @@ def test_an_activity_continues_after_a_kill(
         anna.until(lambda: anna.own["activity"] is not None)
         if kind == "be_the_node":
             owner.does("advance_activity")
-        anna.does(f"activity_{command}", **moves[0])
+        anna.does(command, **moves[0])
         with Person(server, tokens[1]) as tab:
             before = tab.own
             server.kill()
     server.start()
     with Person(server, tokens[1]) as ben:
         assert ben.own == before
-        ben.does(f"activity_{command}", **moves[1])
+        ben.does(command, **moves[1])
         ben.until(lambda: ben.own != before)
 
 

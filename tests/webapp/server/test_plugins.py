@@ -66,7 +66,7 @@ def test_a_bug_stops_only_its_cluster_and_is_part_of_the_run(server: Server, bug
         assert failures(history(server, room)) == [stopped]
         if bug == "raise":
             line = RUMOR_MILL.read_text().splitlines().index('                raise KeyError("a secret")') + 1
-            assert stopped["fields"]["facts"] == {"error": f"KeyError in rumor_mill.py, line {line}"}
+            assert stopped["fields"]["facts"] == {"error": f"KeyError (rumor_mill.py, line {line})"}
         learner.enter("fork", at_us=stopped["at_us"] - 1 if bug == "client" else 1)
 
 
