@@ -1,4 +1,4 @@
-/** Protocols from files: chain replication, and one that has no words (tests/support/rumor_mill.py). */
+/** Protocols from files: chain replication, primary_backup.py, and one without words (tests/support/rumor_mill.py). */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { openPage, until } from "../support/page/page.js";
@@ -66,6 +66,31 @@ test("a protocol without words gets names from its code, and a bug gets a notice
     await page.shows(where, /has stopped.*KeyError \(rumor_mill\.py, line \d+/);
 });
 
+test("a protocol that keeps its quorum to itself gets no counts, round trips, or talk of quorums", async () => {
+  const page = await sandbox("primary_backup");
+  await page.command({ type: "configure", timeout_us: 20_000, retries: 0 });
+  await operate(page, { type: "write", value: "apple" });
+  for (const node of ["n2", "n3", "n4"]) await page.command({ type: "crash", node });
+  await operate(page, { type: "write", value: "pear" }, "unknown");
+  await operate(page, { type: "read" });
+  await page.command({ type: "crash", node: "n5" });
+  await operate(page, { type: "read" }, "fail");
+  await page.press("#tab-story");
+  await page.shows("[data-operation=op4]", "FAIL");
+  assert.doesNotMatch(page.text("#operations"), /\d of \d|round trip/);
+  for (const [id, text] of [
+    ["op2", "The outcome is UNKNOWN"],
+    ["op3", "It got pear from n5."],
+    ["op4", "The read ended without a result."],
+  ]) {
+    page.app.explain(id);
+    await page.shows("#inspector-title", id);
+    await page.shows("#why", text);
+    assert.doesNotMatch(page.text("#why"), /quorum|w \+ r|too few/);
+    await page.gone(".why-picture");
+  }
+});
+
 test("a new setting appears in its group, even without words", async () => {
   const page = await sandbox("rumor_mill");
   page.app.boot.settings.push({ name: "lease_us", group: "leases", is_fixed: false, needs: "", min: 0, max: 9000 });
@@ -86,8 +111,8 @@ async function sandbox(strategy) {
 }
 
 /** Run an operation of client A to its end. @param {Awaited<ReturnType<typeof openPage>>} page @param {object} command */
-async function operate(page, command) {
+async function operate(page, command, outcome = "ok") {
   const before = page.scene.operations.length;
   await page.command({ client: "A", key: "x", ...command });
-  await until(() => page.scene.operations.length > before && page.scene.operations[0][1].outcome === "ok");
+  await until(() => page.scene.operations.length > before && page.scene.operations[0][1].outcome === outcome);
 }

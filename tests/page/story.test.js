@@ -333,3 +333,58 @@ test("a read that went back isn't called stale (long)", async () => {
   );
   assert.deepEqual([199_000, 500_000].map(isTagged), [true, false]);
 });
+
+const DELETE = { type: "delete", client: "A", key: "x" };
+const READ = { type: "read", client: "B", key: "x" };
+const SPLIT = {
+  type: "partition",
+  groups: [
+    ["A", "n1"],
+    ["B", "n2", "n3", "n4", "n5"],
+  ],
+};
+
+test("an explanation calls a tombstone a tombstone", async () => {
+  const page = await ended("five-masters", [
+    [0, { type: "configure", w: 1, r: 1, latency: "EVEN" }],
+    [1, FIG],
+    [10, DELETE],
+    [20, SPLIT],
+    [21, { ...FIG, value: "pear" }],
+    [30, READ],
+  ]);
+  assert.match(await whyOf(page, "op4"), /missed this write of pear. The newest reply was a tombstone, v2, from n/);
+  assert.match(await whyOf(page, "op1"), /it lost to a higher version: pear/);
+  assert.match(await whyOf(page, "op2"), /n2, n3, n4, and n5 have the tombstone now/);
+});
+
+test("a tombstone can win or lose against a value or another tombstone (long)", async () => {
+  for (const [first, second, at_ms, sentence] of [
+    [DELETE, FIG, 20, /fig was written later .* The older tombstone has the higher version/],
+    [FIG, DELETE, 20, /The delete came later .* The older fig has the higher version/],
+    [DELETE, DELETE, 20, /This delete came later and got OK, but an older tombstone/],
+    [DELETE, FIG, 1, /fig got OK, but lost to a delete/],
+    [FIG, DELETE, 1, /The delete got OK, but lost to fig/],
+    [DELETE, DELETE, 1, /This delete got OK, but lost to another delete/],
+  ]) {
+    const page = await ended("five-masters", [
+      [0, { type: "configure", versions: "clock", latency: "EVEN" }],
+      [0, { type: "skew", actor: "A", skew_us: 5_000_000 }],
+      [1, first],
+      [at_ms, { ...second, client: "B" }],
+      [40, READ],
+    ]);
+    const text = await whyOf(page, "op2");
+    assert.match(text, sentence);
+    assert.doesNotMatch(text.replace("(∅)", ""), /[–∅]/);
+  }
+});
+
+test("siblings that are all tombstones leave nothing to merge", async () => {
+  const page = await ended("siblings", [
+    ...["n1", "n2", "n3"].map((via) => [300, { ...DELETE, key: "y", via }]),
+    [400, { ...READ, key: "y" }],
+  ]);
+  await page.shows("#log li", /B read y and got nothing. All \d siblings are tombstones./);
+  assert.match(textIn(page, page.scene.operations[0][0], ".means"), /^nothing: all \d siblings are tombstones$/);
+});

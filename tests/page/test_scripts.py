@@ -48,7 +48,7 @@ def test_page_for_long(request: pytest.FixtureRequest, scripts: list[Path]) -> N
 
 
 def test_protocols_from_files(tmp_path: Path) -> None:
-    with Server(tmp_path, QUORUMSCOPE_PROTOCOLS=BOTH) as server:
+    with Server(tmp_path, QUORUMSCOPE_PROTOCOLS=f"{BOTH}{os.pathsep}{HERE / 'primary_backup.py'}") as server:
         run_with(server, [PROTOCOLS])
 
 

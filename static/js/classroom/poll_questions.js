@@ -15,10 +15,7 @@
  */
 import { hasSiblings, protocolOf } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
-import { reads, writes } from "../model/operations.js";
-
-/** The value that a delete stores: see engine/operations.py. */
-const TOMBSTONE = "∅";
+import { reads, TOMBSTONE, writes } from "../model/operations.js";
 
 /** The choices of a question without text. */
 const LETTERS = [..."ABCD"];

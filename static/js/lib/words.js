@@ -57,6 +57,8 @@ export function noteText({ code, facts }) {
   const values = { ...facts };
   if (typeof facts.code === "string") values.reason = textOr(`reason.${facts.code}`, facts.code);
   if (typeof facts.type === "string") values.type = textOr(`message.${facts.type}`, facts.type);
+  // Siblings that are all tombstones have one variant, however many there are.
+  if (/^∅(, ∅)+$/.test(String(facts.values))) values.values = "∅, ∅";
   if (code === "setting") Object.assign(values, setting(facts));
   const needed = catalog[`note.${code}`]?.match(/(?<=\{)\w+(?=\})/g) ?? [];
   if (!hasText(`note.${code}`) || needed.some((name) => name !== "count" && !(name in values)))

@@ -8,7 +8,7 @@
  */
 import { hasLeaderQuorum } from "../lib/protocols.js";
 import { isolated, milliseconds, noteText, t, textOr } from "../lib/words.js";
-import { reads, writes } from "./operations.js";
+import { reads, TOMBSTONE, writes } from "./operations.js";
 import { endsOf } from "./scene.js";
 
 /** @param {Thing} thing */
@@ -51,6 +51,15 @@ export function valuesOf({ value, siblings }) {
 }
 
 /**
+ * Return what a read found, as a fact for a text. If it found only tombstones, that's one ∅, which picks a variant.
+ * @param {Pick<OperationState, "value" | "siblings" | "version">} read
+ */
+export function foundBy(read) {
+  const isDeleted = read.version && read.value === null && read.siblings.every(({ value }) => value === TOMBSTONE);
+  return isDeleted ? TOMBSTONE : valuesOf(read);
+}
+
+/**
  * Return the outcome to show. A read of old data is OK only for its client.
  * @param {Timeline} timeline
  * @param {string} id
@@ -72,7 +81,7 @@ export function staleText(timeline, id, at_us) {
   const read = stale && timeline.at("operation", id, at_us);
   if (!stale || !read) return "";
   const facts = { reader: read.client, key: read.key, value: valuesOf(read), client: stale.client, newer: stale.value };
-  const isEmpty = read.value === null && !read.siblings.length;
+  const isEmpty = read.version === null || foundBy(read) === TOMBSTONE;
   if (stale.reason === "inversion") return t(isEmpty ? "stale.inversion_empty" : "stale.inversion", facts);
   return t(isEmpty ? "stale.missed_empty" : "stale.missed", facts);
 }
@@ -148,8 +157,9 @@ export function reason(state, request) {
 }
 
 /** @param {OperationState} state @param {string | null} winner */
-function found({ value, version, siblings }, winner) {
-  if (siblings.length > 1) return t("operation.got_siblings", {}, siblings.length);
+function found(state, winner) {
+  const { value, version, siblings } = state;
+  if (siblings.length > 1) return t("operation.got_siblings", { value: foundBy(state) }, siblings.length);
   if (version === null) return t("operation.got_nothing");
   return t("operation.got", { value: value ?? "", counter: version.counter, winner: winner ?? "" });
 }

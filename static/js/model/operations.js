@@ -7,6 +7,9 @@ import { OPERATION_TYPES } from "./operation_types.js";
 
 /** @typedef {OperationState["type"]} OperationKind */
 
+/** The value that a delete stores: see engine/operations.py. */
+export const TOMBSTONE = "∅";
+
 /** The operations that have no button in each client's row. */
 export const FURTHER = Object.keys(OPERATION_TYPES)
   .filter(isOperation)

@@ -2,7 +2,7 @@
  * The quorums of a write and a read, from the timeline: the nodes that acknowledged the write, those that answered the
  * read, and those that did both. Pure.
  *
- * @import { Answer, OperationState, Version } from "../protocol.js"
+ * @import { Answer, ClusterState, OperationState, Version } from "../protocol.js"
  * @import { Timeline } from "./timeline.js"
  *
  * @typedef {object} QuorumRequest an operation as seen by the client or coordinator that contacts the replicas
@@ -46,7 +46,7 @@
  * @property {string[]} both
  * @property {string[]} forgot nodes in both quorums whose reply didn't contain the write
  */
-import { hasSiblings, uses } from "../lib/protocols.js";
+import { hasSiblings, protocolOf, uses } from "../lib/protocols.js";
 import { reads, typeOf, writes } from "./operations.js";
 import { compare } from "./scene.js";
 
@@ -88,9 +88,22 @@ export function replier({ via, outcome, answers }) {
  * Return true if the timeline has the quorums of a pair. A protocol may have none, or keep them to its nodes.
  * @param {Timeline} timeline @param {Pair} pair @param {number} at_us
  */
-export function hasQuorums(timeline, { write: [id, write] }, at_us) {
-  const isHidden = replier(write) !== null && requestOf(timeline, id, write, at_us).by === null;
-  return uses(timeline.at("cluster", "cluster", at_us), "w") && !isHidden;
+export function hasQuorums(timeline, { write, read }, at_us) {
+  const cluster = timeline.at("cluster", "cluster", at_us);
+  return (
+    uses(cluster, "w") &&
+    (uses(cluster, "r") || protocolOf(cluster).has_leader) &&
+    [write, read].every(([id, state]) => isCounted(state, requestOf(timeline, id, state, at_us), cluster))
+  );
+}
+
+/**
+ * Return true if the timeline says how many nodes an operation needs, and which have answered. It doesn't if the client
+ * asked a node that reports no coordination, except for a read in a cluster with a leader: one node answers that.
+ * @param {OperationState} state @param {QuorumRequest} request @param {ClusterState | null} cluster
+ */
+export function isCounted({ type, via }, { by }, cluster) {
+  return via === by || (reads(type) && protocolOf(cluster).has_leader);
 }
 
 /**

@@ -32,6 +32,7 @@
  */
 import { protocolOf, uses } from "../lib/protocols.js";
 import { reads, writes } from "./operations.js";
+import { isCounted } from "./quorums.js";
 import { countUntil } from "./timeline.js";
 
 /** @type {Sums} */
@@ -204,7 +205,7 @@ export function messagesOf(timeline, id, state, at_us) {
 }
 
 /**
- * Return how many round trips happened one after another; null: without quorums, there are no rounds to count.
+ * Return how many round trips happened one after another; null: the timeline doesn't have the rounds.
  * @param {Timeline} timeline
  * @param {string} id
  * @param {OperationState} state
@@ -213,10 +214,12 @@ export function messagesOf(timeline, id, state, at_us) {
  * @param {number} at_us
  */
 export function roundTrips(timeline, id, state, request, cluster, at_us) {
-  if (!uses(cluster, "w")) return null;
+  if (!uses(cluster, "w") || !isCounted(state, request, cluster)) return null;
   const rounds = new Set([...request.answers.map(({ round }) => round), request.round]).size;
   if (!state.via) return rounds + state.attempt - 1;
   const requests = countUntil(sentFor(timeline, id)?.requests ?? [], at_us, (sent_us) => sent_us) || state.attempt;
+  // More messages than requests and replies mean that the node asked others, in rounds that it doesn't report.
+  if (!request.by && (messagesOf(timeline, id, state, at_us) ?? 0) > 2 * requests) return null;
   // A leader that needs only its own copy asks no other node. The same goes for a node that answers a read alone.
   const alone = !request.by || (protocolOf(cluster).has_leader && request.needed === 1);
   return requests + (alone ? 0 : rounds);

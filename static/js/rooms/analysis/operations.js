@@ -25,7 +25,7 @@ import {
   what,
 } from "../../model/descriptions.js";
 import { reads } from "../../model/operations.js";
-import { inOrder, requestOf, winnerOf } from "../../model/quorums.js";
+import { inOrder, isCounted, requestOf, winnerOf } from "../../model/quorums.js";
 import { isRushing } from "../../model/scene.js";
 import { messagesOf, roundTrips } from "../../model/statistics.js";
 
@@ -65,6 +65,7 @@ export class OperationCards {
     const winner = winnerOf(state, request);
     const place = scene.clients.find((one) => one.id === client)?.state.place ?? 0;
     const isSelected = selection.is("operation", id);
+    const counts = isCounted(state, request, cluster) ? count(state, request) : "";
     const price = cost(
       state,
       messagesOf(timeline, id, state, at_us),
@@ -87,7 +88,7 @@ export class OperationCards {
             @click=${explain}>${t("why.title")}</button></p>`
           : ""
       }
-      <div class="meter"><span class="answers">${answers(type, request, winner)}</span><span class="count">${count(state, request)}</span></div>
+      <div class="meter"><span class="answers">${answers(type, request, winner)}</span><span class="count">${counts}</span></div>
       <p class="through">${through(state)}</p>
       <ul class="siblings">${
         siblings.length > 1 ? siblings.map(({ value, version }) => html`<li>${value} ${versionName(version)}</li>`) : ""

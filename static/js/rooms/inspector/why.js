@@ -11,7 +11,7 @@ import { drawOverlap } from "../../draw/quorum_overlap.js";
 import { byId } from "../../lib/dom.js";
 import { leads, protocolOf } from "../../lib/protocols.js";
 import { t } from "../../lib/words.js";
-import { reason, staleText, valuesOf, what } from "../../model/descriptions.js";
+import { foundBy, reason, staleText, what } from "../../model/descriptions.js";
 import { reads, typeOf, writes } from "../../model/operations.js";
 import { hasQuorums, isMissed, overlap, pairs, requestOf, stillHas, winnerOf } from "../../model/quorums.js";
 import { explainWrite, list } from "../../model/write_outcome.js";
@@ -142,9 +142,9 @@ function explain(view, pair, shown) {
   const readRequest = requestOf(timeline, readId, read, at_us);
   const winner = winnerOf(read, readRequest);
   return [
-    relationText(pair, winner, shown?.r ?? 1),
+    relationText(pair, winner, shown),
     shown ? reasonText(view, pair, shown) : "",
-    winner && !stillHas(timeline, winner, read, at_us) ? t("why.since", { winner, value: valuesOf(read) }) : "",
+    winner && !stillHas(timeline, winner, read, at_us) ? t("why.since", { winner, value: foundBy(read) }) : "",
     shown?.forgot.length ? t("why.forgot", { nodes: list(shown.forgot) }) : "",
     unheardOutcome(requestOf(timeline, writeId, write, at_us), write, writeId),
     unheardOutcome(readRequest, read, readId),
@@ -172,10 +172,16 @@ function relationName({ relation }) {
   }[relation];
 }
 
-/** Say what the read did with the write. @param {Pair} pair @param {string | null} winner @param {number} r */
-function relationText({ write: [, write], read: [, read], relation }, winner, r) {
+/**
+ * Say what the read did with the write.
+ * @param {Pair} pair @param {string | null} winner @param {Overlap | null} shown null: it has no quorums
+ */
+function relationText({ write: [, write], read: [, read], relation }, winner, shown) {
+  const value = foundBy(read);
   const facts = {
-    value: valuesOf(read),
+    // The first fact that has a variant picks it, so this one is for two tombstones.
+    both: value === write.value ? value : "",
+    value,
     written: write.value ?? "",
     own: write.version?.counter ?? 0,
     counter: read.version?.counter ?? 0,
@@ -183,7 +189,10 @@ function relationText({ write: [, write], read: [, read], relation }, winner, r)
   };
   switch (relation) {
     case "saw":
-      return t(read.siblings.length > 1 ? "why.saw_siblings" : r === 1 ? "why.saw_alone" : "why.saw", facts);
+      return t(
+        read.siblings.length > 1 ? "why.saw_siblings" : shown && shown.r > 1 ? "why.saw" : "why.saw_alone",
+        facts,
+      );
     case "missed":
       return read.version === null ? t("why.missed_nothing", facts) : t("why.missed", facts);
     case "outranked":
@@ -201,7 +210,7 @@ function relationText({ write: [, write], read: [, read], relation }, winner, r)
     case "pending":
       return t("why.pending");
     case "unanswered":
-      return t("why.unanswered");
+      return t(shown ? "why.unanswered" : "why.no_result");
   }
 }
 
