@@ -262,7 +262,7 @@ class Configure(_OptionalSettings, frozen=True, tag="configure"):
     first operation.
     """
 
-    if TYPE_CHECKING:  # Its fields are those of Settings, each None by default.
+    if TYPE_CHECKING:  # It has the same fields as Settings, each None by default.
 
         def __init__(self, **settings: Any) -> None: ...
         def __getattr__(self, name: str) -> Any: ...

@@ -89,7 +89,7 @@ class Guarantees:
         raise NotImplementedError
 
     def options(self, n: int, sizes: list[int]) -> dict[str, list[Any]]:
-        """Return the values of settings that are worth trying to keep a promise. ``sizes`` are those of quorums."""
+        """Return the values of settings that are worth trying to keep a promise. ``sizes`` has quorum sizes."""
         raise NotImplementedError
 
     def lacks(self, guarantee: Guarantee, settings: ClusterState) -> tuple[str, ...]:

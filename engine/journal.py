@@ -31,7 +31,7 @@ class _Message(Protocol):
 
 
 # A new state, a message and its fate, or an entity that is gone and its kind. A note gets its ID later. Lines have no
-# lists or dicts, so the garbage collector doesn't have to look at them again and again.
+# lists or dicts, so the garbage collector doesn't keep scanning them.
 _Line: TypeAlias = tuple[Us, str, State] | tuple[Us, _Message, Fate] | tuple[Us, str, str]
 
 

@@ -78,7 +78,7 @@ class Protocol:
 
     @property
     def has_state(self) -> bool:
-        """Whether a change of members needs care even before the first operation."""
+        """Whether a change of members has to wait for ``is_rebalanced``, even before the first operation."""
         return False
 
     def rebalance(self) -> None:
@@ -89,7 +89,7 @@ class Protocol:
         return True
 
     def decommission(self, node: Node[Any]) -> bool:
-        """Prepare a node's removal. Return False to remove it now, or True if it's now ``leaving``."""
+        """Prepare a node's removal. Return False to remove it immediately, or True if it is ``leaving``."""
         return False
 
     def is_needed(self, node: Node[Any]) -> bool:

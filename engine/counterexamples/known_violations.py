@@ -47,7 +47,7 @@ def known_violation(name: PromiseName, cluster: Scenario) -> PlannedRun | None:
 
 
 def _shrunk(name: PromiseName, run: PlannedRun) -> PlannedRun:
-    """Leave out one fault after another, until the run needs all that are left or the effort is used up."""
+    """Leave out one fault after another, until the run needs all the remaining ones or the effort is used up."""
     plan, effort = plan_of(run.scenario, run.simulation.seed), 0
     untried, needed = faults_in(plan), []
     while untried and effort < SHRINK_EFFORT_MAX:
