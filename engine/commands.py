@@ -30,6 +30,10 @@ class _Operation(_Command, frozen=True):
     def own_quorum(self) -> int | None:
         return getattr(self, OPERATION_TYPES[self.kind].quorum)
 
+    @property
+    def asks_one(self) -> bool:
+        return getattr(self, "read_from", None) == "one"
+
 
 class Write(_Operation, frozen=True, tag="write"):
     """Write a value. The write is OK after w acknowledgments.
@@ -50,10 +54,15 @@ class Read(_Operation, frozen=True, tag="read"):
 
     ``via`` works as in a write. ``r`` replaces the cluster's r for this read, even if the cluster's reads ask only one
     node. It is refused if there is a single leader.
+
+    With ``read_from``, this read asks one random replica, and can't have an ``r``. Like any read with r = 1, it may
+    miss a write that was OK, whatever the cluster guarantees for its other reads. A single leader allows it only if
+    ``follower_reads`` is on.
     """
 
     via: NodeId | None = None
     r: Count | None = None
+    read_from: Literal["one"] | None = None
 
     kind = "read"
     value: ClassVar[None] = None
@@ -106,6 +115,10 @@ class Restart(_Command, frozen=True, tag="restart"):
     """Restart a node that is down, with the data on its disk."""
 
     node: NodeId
+
+
+class RestartAll(_Command, frozen=True, tag="restart_all"):
+    """Restart every node that is down. It is refused if there is none. Frozen nodes stay frozen."""
 
 
 class Wipe(_Command, frozen=True, tag="wipe"):
@@ -268,7 +281,7 @@ class Configure(_OptionalSettings, frozen=True, tag="configure"):
         def __getattr__(self, name: str) -> Any: ...
 
 
-FaultCommand: TypeAlias = Crash | Restart | Wipe | Freeze | Thaw | Slow | Skew | Partition | Link | Heal
+FaultCommand: TypeAlias = Crash | Restart | RestartAll | Wipe | Freeze | Thaw | Slow | Skew | Partition | Link | Heal
 MessageCommand: TypeAlias = Hold | Release | Drop | Duplicate | Deliver | Mishandle
 AdminCommand: TypeAlias = Gossip | Promote | AddNode | RemoveNode | Configure
 Command: TypeAlias = OperationCommand | Workload | AddClient | FaultCommand | MessageCommand | AdminCommand

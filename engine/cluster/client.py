@@ -43,8 +43,8 @@ class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
     """Handle an operation for a client. A retry has the same ``operation``, and must not take effect a second time.
 
     ``context`` is what the client has seen of the key, and ``attempt`` counts how many times it has sent the operation.
-    With ``anyone``, a follower may answer. ``quorum`` replaces the cluster's w or r, if its n, w, and r are still
-    those of ``chosen_for``.
+    With ``anyone``, the answer of any one replica is enough, even a follower's. ``quorum`` replaces the cluster's w or
+    r, if its n, w, and r are still those of ``chosen_for``.
     """
 
     operation: str
@@ -88,6 +88,7 @@ class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
             settings,
             self.context,
             quorum,
+            self.anyone,
             now_us,
         )
 
@@ -105,6 +106,7 @@ class Invocation(Struct, eq=False):
     Attributes:
         context: What the client has seen of the key.
         quorum: The operation's own w or r, if it has one.
+        asks_one: Whether this read asks one random replica, whatever the settings say.
     """
 
     id: str
@@ -116,6 +118,7 @@ class Invocation(Struct, eq=False):
     settings: Settings
     context: Context
     quorum: int | None
+    asks_one: bool
     invoked_us: Us
     responded_us: Us | None = None
     attempt: int = 1
@@ -163,7 +166,7 @@ class ClientRole(Role):
     def invocation(self, operation: str, command: OperationCommand) -> tuple[Any, ...]:
         """Return the first fields of an operation's ``Invocation``."""
         kind, key = command.kind, command.key
-        circumstances = self.host.settings, self.context(key), command.own_quorum, self.out.now_us
+        circumstances = self.host.settings, self.context(key), command.own_quorum, command.asks_one, self.out.now_us
         return operation, self.host.id, kind, OPERATION_TYPES[kind], key, command.value, *circumstances
 
 
@@ -228,7 +231,7 @@ class ClientRPC(ClientRole):
         return request.type.writes
 
     def may_ask_anyone(self, request: Request) -> bool:
-        return False
+        return request.asks_one
 
     @property
     def pending(self) -> Collection[str]:

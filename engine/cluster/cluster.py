@@ -171,6 +171,11 @@ class Cluster:
                         self._refuse(command.node, *one)
             case commands.Restart():
                 self.nodes[command.node].restart()
+            case commands.RestartAll():
+                down = [node for node in self.nodes.values() if not node.up]
+                for node in down:
+                    node.restart()
+                self._note("all_up", nodes=", ".join(node.id for node in down), count=len(down))
             case commands.Wipe():
                 self.nodes[command.node].wipe()
             case commands.Freeze():

@@ -30,6 +30,8 @@ def check(command: commands.Command, cluster: Cluster) -> None:
             raise Refused("no_workload", "rate")
         case commands.AddClient() if len(cluster.clients) >= CLIENTS_MAX:
             raise Refused("too_many_clients", max=CLIENTS_MAX)
+        case commands.RestartAll() if all(node.up for node in cluster.nodes.values()):
+            raise Refused("no_node_down")
         case commands.Gossip():
             _check_support(cluster, "gossip_every_us" in protocol.settings)
             _check_capacity(cluster)
@@ -112,6 +114,8 @@ def _check_operation(command: commands.OperationCommand, cluster: Cluster) -> No
     if command.via is not None:
         _member(cluster, command.via, "via")
     client.driver.check(command)
+    if command.asks_one:
+        _check_read_from_one(command, cluster)
     if command.own_quorum is not None:
         field = OPERATION_TYPES[command.kind].quorum
         if field == "r" and cluster.protocol.has_leader and field not in cluster.protocol.settings:
@@ -119,6 +123,15 @@ def _check_operation(command: commands.OperationCommand, cluster: Cluster) -> No
         _check_support(cluster, field in cluster.protocol.settings, field)
         if command.own_quorum > cluster.settings.n:
             raise Refused("out_of_range", field, min=1, max=cluster.settings.n, value=command.own_quorum)
+
+
+def _check_read_from_one(command: commands.OperationCommand, cluster: Cluster) -> None:
+    if command.own_quorum is not None:
+        raise Refused("invalid", "r", reason="A read from one replica can't have an r")
+    if "follower_reads" not in cluster.protocol.settings:
+        _check_support(cluster, "read_from" in cluster.protocol.settings, "read_from")
+    elif not cluster.settings.follower_reads:
+        raise Refused("no_follower_reads", "read_from")
 
 
 def _check_configure(command: commands.Configure, cluster: Cluster) -> None:

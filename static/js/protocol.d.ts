@@ -1016,6 +1016,10 @@ export interface WriteCommand {
  *
  * `via` works as in a write. `r` replaces the cluster's r for this read, even if the cluster's reads ask only one
  * node. It is refused if there is a single leader.
+ *
+ * With `read_from`, this read asks one random replica, and can't have an `r`. Like any read with r = 1, it may
+ * miss a write that was OK, whatever the cluster guarantees for its other reads. A single leader allows it only if
+ * `follower_reads` is on.
  */
 export interface ReadCommand {
   readonly type: "read";
@@ -1023,6 +1027,7 @@ export interface ReadCommand {
   readonly key: string;
   readonly via?: string | null;
   readonly r?: number | null;
+  readonly read_from?: "one" | null;
 }
 
 /**
@@ -1076,6 +1081,13 @@ export interface CrashCommand {
 export interface RestartCommand {
   readonly type: "restart";
   readonly node: string;
+}
+
+/**
+ * Restart every node that is down. It is refused if there is none. Frozen nodes stay frozen.
+ */
+export interface RestartAllCommand {
+  readonly type: "restart_all";
 }
 
 /**
@@ -1874,6 +1886,7 @@ export type RoomCommand =
   AddClientCommand |
   CrashCommand |
   RestartCommand |
+  RestartAllCommand |
   WipeCommand |
   FreezeCommand |
   ThawCommand |

@@ -29,6 +29,7 @@ from engine.commands import (
     Release,
     RemoveNode,
     Restart,
+    RestartAll,
     Skew,
     Slow,
     Thaw,
@@ -155,7 +156,8 @@ def test_an_invalid_command_names_its_field_and_changes_nothing(
 
 
 def test_every_command_and_every_refusal_is_tested() -> None:
-    assert {type(command) for command, _, _ in BAD} >= set(COMMANDS) - {AddClient, AddNode, Heal}
+    # These have no fields that could be wrong.
+    assert {type(command) for command, _, _ in BAD} >= set(COMMANDS) - {AddClient, AddNode, Heal, RestartAll}
     elsewhere = {
         "too_many_messages",
         "too_many_pending",
@@ -171,6 +173,8 @@ def test_every_command_and_every_refusal_is_tested() -> None:
         "too_many_nodes",
         "too_many_clients",
         "no_read_quorum",
+        "no_follower_reads",
+        "no_node_down",
         "unknown_strategy",
         "unsupported",
         "wrong_node",
@@ -313,5 +317,5 @@ def test_logged_commands_omit_defaults(command: Command, text: str) -> None:
 
 def test_the_union_has_every_command(story: Story) -> None:
     """A Command type that isn't in the union can't be executed."""
-    assert len(set(COMMANDS)) == len(COMMANDS) == 26
+    assert len(set(COMMANDS)) == len(COMMANDS) == 27
     assert isinstance(Gossip(), Command)

@@ -3,7 +3,7 @@
 import pytest
 
 from engine import Scenario, Simulation
-from engine.commands import Configure, Crash, Freeze, Read, Write
+from engine.commands import Configure, Crash, Freeze, Read, Restart, Write
 from engine.outcomes import Refused
 from tests.support.engine import Story
 
@@ -40,6 +40,46 @@ def test_an_own_r_also_works_if_reads_ask_one_node() -> None:
     story.do(Read("A", "x"), Read("A", "x", r=2))
     states = [story.state("operation", name) for name in ("op1", "op2")]
     assert [(len(state.asked), state.needed) for state in states] == [(1, 1), (2, 2)]
+
+
+@pytest.mark.parametrize(
+    ("strategy", "kind", "suffix"), [("client", "operation", ""), ("coordinator", "coordination", "@n1")]
+)
+def test_a_read_from_one_node_asks_a_random_replica_and_can_be_stale(strategy: str, kind: str, suffix: str) -> None:
+    story = cluster(strategy=strategy)
+    story.do(Crash("n5"), Write("A", "x", "apple", via="n1"))
+    story.wait(10)
+    story.do(Restart("n5"))
+    found = {}
+    for number in range(2, 42):
+        story.do(Read("B", "x", via="n1", read_from="one"))
+        story.wait(10)
+        (node,) = story.state(kind, f"op{number}{suffix}").asked
+        found[node] = story.state("operation", f"op{number}").value
+    assert found == {"n1": "apple", "n2": "apple", "n3": "apple", "n4": "apple", "n5": None}
+    story.do(Read("B", "x", via="n1"))
+    story.wait(10)
+    state = story.state(kind, f"op42{suffix}")
+    assert (len(state.asked), state.needed) == (5, 3)
+
+
+def test_with_follower_reads_any_one_node_answers() -> None:
+    story = cluster(strategy="leader", follower_reads=True)
+    story.do(*[Read("A", "x", read_from="one")] * 10)
+    story.wait(10)
+    states = [story.state("operation", f"op{number}") for number in range(1, 11)]
+    assert {(state.outcome, len(state.answers)) for state in states} == {("ok", 1)}
+    assert len({state.via for state in states}) > 1
+
+
+@pytest.mark.parametrize(
+    ("strategy", "r", "code", "field"),
+    [("leader", None, "no_follower_reads", "read_from"), ("client", 2, "invalid", "r")],
+)
+def test_a_read_from_one_node_can_be_refused(strategy: str, r: int | None, code: str, field: str) -> None:
+    with pytest.raises(Refused) as refused:
+        cluster(strategy=strategy).do(Read("A", "x", r=r, read_from="one"))
+    assert (refused.value.code, refused.value.field) == (code, field)
 
 
 def test_a_coordinator_gets_the_quorum_of_the_operation() -> None:

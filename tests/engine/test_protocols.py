@@ -73,6 +73,7 @@ def test_the_chain_is_linearizable_unless_a_disk_is_lost() -> None:
         (qs.Read("A", "x", via="n5"), None),
         (qs.Write("A", "x", "apple", w=1), "unsupported"),
         (qs.Read("A", "x", r=1), "unsupported"),
+        (qs.Read("A", "x", read_from="one"), "unsupported"),
         (qs.Gossip(), "unsupported"),
         (qs.AddNode(), "unsupported"),
         (qs.RemoveNode("n2"), "unsupported"),

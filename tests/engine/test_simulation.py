@@ -7,7 +7,20 @@ import msgspec
 import pytest
 
 from engine import SCENARIOS, Simulation
-from engine.commands import AddNode, Command, Configure, Crash, Gossip, Read, RemoveNode, Restart, Workload, Write
+from engine.commands import (
+    AddNode,
+    Command,
+    Configure,
+    Crash,
+    Freeze,
+    Gossip,
+    Read,
+    RemoveNode,
+    Restart,
+    RestartAll,
+    Workload,
+    Write,
+)
 from engine.outcomes import Refused
 from tests.support.engine import Story
 from webapp.i18n.catalog import ENGLISH
@@ -129,3 +142,11 @@ def test_only_equal_seeds_give_equal_runs() -> None:
         return sim.digest()
 
     assert run(1) == run(1) != run(2)
+
+
+def test_restart_all_restarts_the_nodes_that_are_down(story: Story) -> None:
+    assert story.refusal(RestartAll()) == "no_node_down"
+    story.do(Crash("n2"), Freeze("n3"), Crash("n4"), RestartAll())
+    assert [story.state("node", f"n{place}").status for place in range(1, 6)] == ["up", "up", "frozen", "up", "up"]
+    assert [code for _, code in story.notes()][-3:] == ["node_up", "node_up", "all_up"]
+    assert story.refusal(RestartAll()) == "no_node_down"

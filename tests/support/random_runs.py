@@ -97,6 +97,7 @@ class Run:
         self.sim = Simulation(self.scenario, seed)
         self.deletes = random.Random(f"deletes {seed}")
         self.delete_share = self.deletes.choice((0, 0.2, 0.5))
+        self.variants = random.Random(f"variants {seed}")
         self.changes: list[Change] = []
         self.log: list[tuple[int, Command]] = []
         self.clients = list(self.scenario.clients)
@@ -121,6 +122,7 @@ class Run:
             # Each step has its own random numbers, so leaving one out changes the others as little as possible.
             self.rng = rng = random.Random(seed * 100 + step)
             self.deletes.seed(f"deletes {seed} {step}")
+            self.variants.seed(f"variants {seed} {step}")
             for part in rng.choice(moves if moves and rng.random() < 0.5 else usual)(self):
                 self.do(part)
             self.wait(rng.choice(pauses))
@@ -243,7 +245,10 @@ def _write(run: Run) -> Steps:
 
 
 def _read(run: Run) -> Steps:
-    yield commands.Read(*_operation(run, run.settings.r))
+    """Read. Only the guarantees that are about what's stored cover a read from one node."""
+    client, key, via, r = _operation(run, run.settings.r)
+    asks_one = run.rule.guarantee in ("no_lost_writes", "convergence") and run.variants.random() < 0.2
+    yield commands.Read(client, key, via, read_from="one") if asks_one else commands.Read(client, key, via, r)
 
 
 def _workload(run: Run) -> Steps:
@@ -264,6 +269,11 @@ def _crash(run: Run) -> Steps:
     yield commands.Crash(node, run.rng.choice(("kept", "lost")) if "lost_disks" in run.faults else "kept")
     if run.rng.random() < 0.5:
         yield from (run.rng.choice((0, 2 * MS, 10 * MS)), commands.Restart(node))
+
+
+def _restart(run: Run) -> Steps:
+    node = run.node("down")
+    yield commands.RestartAll() if run.variants.random() < 0.3 else commands.Restart(node)
 
 
 def _partition(run: Run) -> Steps:
@@ -365,7 +375,8 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.Gossip: (None, lambda run: [commands.Gossip(run.rng.choice((None, run.node())))]),
     commands.Configure: (None, _configure),
     commands.Crash: ("crashes", _crash),
-    commands.Restart: ("restarts", lambda run: [commands.Restart(run.node("down"))]),
+    commands.Restart: ("restarts", _restart),
+    commands.RestartAll: ("restarts", _restart),
     commands.Wipe: ("lost_disks", lambda run: [commands.Wipe(run.node())]),
     commands.Freeze: ("delays", lambda run: [commands.Freeze(run.node())]),
     commands.Thaw: ("delays", lambda run: [commands.Thaw(run.node("frozen"))]),

@@ -8,7 +8,10 @@ from engine.guarantees import LOST_DISKS, Guarantee, Guarantees, Need, PromiseNa
 NEEDS: dict[str, Need] = {
     "overlap": Need("w + r > n: every read asks a replica that has the last write.", lambda s: s.w + s.r > s.n),
     "strict_quorums": Need("Quorums are strict: only replicas count, not fallback nodes.", lambda s: not s.sloppy),
-    "read_quorum": Need("A read waits for r replies, not just one.", lambda s: s.read_from != "one"),
+    "read_quorum": Need(
+        "A read waits for r replies, not just one. A single read with `read_from` or a smaller `r` isn't covered.",
+        lambda s: s.read_from != "one",
+    ),
     "write_back": Need(
         "Read repair is blocking: a read stores its value on enough replicas before it answers.",
         lambda s: s.read_repair == "blocking",

@@ -49,6 +49,10 @@ class QuorumOperation(Invocation, eq=False):
         return GetRequest(operation=self.id, key=self.key, round=self.round)
 
     @property
+    def read_from(self) -> str:
+        return "one" if self.asks_one else self.settings.read_from
+
+    @property
     def counter(self) -> int:
         return self.record.version.counter if self.record else 0
 
@@ -89,7 +93,7 @@ class QuorumOperation(Invocation, eq=False):
                 return own or placement.w
             case "write_back":
                 return placement.repaired
-            case "get" if own or self.settings.read_from == "one":
+            case "get" if own or self.read_from == "one":
                 return own or 1
         return placement.r
 

@@ -70,7 +70,7 @@ class QuorumRequest(Role):
                 del self.operations[ended]
         self.out.wake_after(settings.timeout_us, AttemptTimeout(operation.id, 1))
         if operation.type.reads:
-            self._begin_round(operation, "get", 1, sampled=settings.read_from != "all")
+            self._begin_round(operation, "get", 1, sampled=operation.read_from != "all")
             self._announce("read_begins", operation)
         elif operation.record is None and settings.versions == "ask":
             self._begin_round(operation, "ask", 0)

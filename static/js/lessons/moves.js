@@ -37,9 +37,10 @@ function label({ type, ...fields }) {
 }
 
 /** Some commands do different things, depending on a field. @param {string} type @param {Record<string, any>} fields */
-function variantOf(type, { disk, node, rate, cut, loss, skew_us, key = "x" }) {
+function variantOf(type, { disk, node, rate, cut, loss, skew_us, read_from, key = "x" }) {
   if (type === "link") return cut ? "cut" : loss ? "loss" : "";
   if (type === "gossip" && node) return "gossip_node";
+  if (read_from) return key === "x" ? "read_one" : "read_one_key";
   if (key !== "x") return `${type}_key`;
   return disk === "lost" ? "crash_lost" : rate === 0 ? "stop" : skew_us < 0 ? "skew_back" : "";
 }

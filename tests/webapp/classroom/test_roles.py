@@ -30,6 +30,7 @@ ROOM_ASKS: dict[str, dict[str, Any]] = {
     "partition": {"groups": [["n1"], ["n2"]]},
     "link": {"source": "n1", "target": "n2", "cut": True},
     "heal": {},
+    "restart_all": {},
     "hold": {"message": "none"},
     "release": {"message": "none"},
     "drop": {"message": "none"},
