@@ -87,7 +87,9 @@ def test_the_wheel_contains_everything_that_the_server_needs(wheel: Path) -> Non
         if file.parts[0] in (*PACKAGES, "static", "templates")
     }
     vendored = ("socket.io-client.js", "d3-selection.js", "gifenc.js", "lit.js", "LICENSES.txt", ".stamp")
-    expected |= {Path("webapp/static/vendor", name) for name in vendored}
+    alphabets = ("latin", "latin-ext", "cyrillic", "cyrillic-ext", "greek", "greek-ext", "vietnamese")
+    font = ("inter.css", *(f"inter-{alphabet}-wght-normal.woff2" for alphabet in alphabets))
+    expected |= {Path("webapp/static/vendor", name) for name in (*vendored, *font)}
 
     with zipfile.ZipFile(wheel) as archive:
         carried = {Path(name) for name in archive.namelist()}

@@ -29,6 +29,7 @@ HSTS_S = 365 * 24 * 3600
 _PAGE = {
     "default-src": "'none'",
     "style-src": "'self'",
+    "font-src": "'self'",
     "img-src": "'self' data: blob:",
     "connect-src": "'self'",
     "frame-src": "'self'",

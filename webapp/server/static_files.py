@@ -5,6 +5,7 @@ requests from memory, before any other code handles them.
 """
 
 import hashlib
+import mimetypes
 import os
 import re
 import time
@@ -23,6 +24,8 @@ _IMPORT = re.compile(r"""^(?:import(?:[\s\w*{},$]+from)?|export[\s\w*{},$]+from)
 _ANY_IMPORT = re.compile(rf"""{_IMPORT.pattern}|\bimport\("([^"]+)"\)(?!\.[A-Z])""", re.M)
 # Matches the first part of a text's code: "share.copy", or `note.${code}`.
 _TOPIC = re.compile(r"""["`](\w+)\.""")
+# Matches a comment that starts a line, or JSDoc inside a line. A test makes sure that no string looks like one.
+_COMMENT = re.compile(rb"^ *(?://[^\n]*|/\*.*?\*/)|/\*\* .*?\*/ ?", re.M | re.S)
 
 PREFIX = "/static/"
 
@@ -127,8 +130,15 @@ def _stamps(folder: str, prefix: str) -> Iterator[tuple[str, tuple[int, int]]]:
 assets = Assets(STATIC)
 
 
+def without_comments(source: bytes) -> bytes:
+    """Return a script or a style sheet without most comments. Lines keep their numbers, for error messages."""
+    return _COMMENT.sub(lambda comment: b"\n" * comment[0].count(b"\n"), source)
+
+
 def serve_assets(app: Flask) -> None:
     """Serve the files as the endpoint ``static``, and compress responses where it helps."""
+    # Python only knows this type if the system does.
+    mimetypes.add_type("font/woff2", ".woff2")
 
     @app.get(f"{PREFIX}<version>/<path:filename>")
     def static(version: str, filename: str) -> Response:
@@ -136,6 +146,9 @@ def serve_assets(app: Flask) -> None:
         # Read the whole file, so that it can be compressed and cached.
         response.direct_passthrough = False
         response.make_sequence()
+        # Comments would be a third of what a first visit loads. The libraries' comments are their licenses.
+        if filename.startswith(("js/", "css/")):
+            response.set_data(without_comments(response.get_data()))
         response.headers["Cache-Control"] = FOREVER if version == assets.version() else "no-cache"
         return response
 

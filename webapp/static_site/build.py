@@ -36,8 +36,8 @@ _ELEMENT = STATIC / "js/embed/element.js"
 # What the pages need, and everything that they're allowed to do.
 POLICY = (
     "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; worker-src 'self'; connect-src 'self'; "
-    "style-src 'self'; img-src 'self' data: blob:; frame-src 'self'; manifest-src 'self'; form-action 'self'; "
-    "base-uri 'none'"
+    "style-src 'self'; font-src 'self'; img-src 'self' data: blob:; frame-src 'self'; manifest-src 'self'; "
+    "form-action 'self'; base-uri 'none'"
 )
 
 # The pages are rendered below this path, so that their URLs are easy to find.

@@ -58,7 +58,8 @@ INSTALLED = (
 )
 
 FONTS = ROOT / "node_modules" / "dejavu-fonts-ttf" / "ttf"
-# Pages use the system's fonts, and screenshots have to look the same on every machine. So the only font is DejaVu.
+# Code, and symbols that Inter lacks, use the system's fonts. Screenshots have to look the same on every machine, so the
+# only system font is DejaVu.
 _FONT_CONFIGURATION = """<fontconfig>
   <dir>{fonts}</dir>
   <cachedir>{cache}</cachedir>

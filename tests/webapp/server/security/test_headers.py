@@ -63,7 +63,7 @@ def check_policy(answer: Answer) -> html.HtmlElement:
     digests = [base64.b64encode(hashlib.sha256((s.text or "").encode()).digest()).decode() for s in inline]
     assert allowed["script-src"] == ["'self'", *(f"'sha256-{digest}'" for digest in digests)]
     assert allowed["default-src"] == allowed["base-uri"] == allowed["object-src"] == ["'none'"]
-    for name in ("style-src", "connect-src", "frame-src", "form-action"):
+    for name in ("style-src", "font-src", "connect-src", "frame-src", "form-action"):
         assert allowed[name] == ["'self'"]
     assert allowed["img-src"] == ["'self'", "data:", "blob:"]
     sources = " ".join(word for words in allowed.values() for word in words)
