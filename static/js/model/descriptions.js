@@ -64,6 +64,7 @@ export function foundBy(read) {
  * @param {Timeline} timeline
  * @param {string} id
  * @param {OperationState} state
+ * @returns {OperationState["outcome"] | "stale" | "inversion"}
  */
 export function outcomeOf(timeline, id, { outcome }) {
   const old = outcome === "ok" && timeline.at("stale_read", id, Infinity);

@@ -15,6 +15,7 @@
  * @property {string} outcome as seen by `by`
  * @property {number} ended_us when `by` knew the outcome; Infinity: pending
  * @property {number} timely how many answers it had by then. More may have arrived in the same moment
+ * @property {Record<string, string>} fallbacks the replica that each fallback node fills in for
  *
  * @typedef {[id: string, state: OperationState]} Entry
  *

@@ -1,0 +1,378 @@
+/**
+ * The one description of a moment. The stage draws it and the caption puts it into words, so they can't disagree.
+ * Neither counts anything itself.
+ *
+ * @import { Answer, ClusterState, MessageState, OperationState, RecordState, Version } from "../protocol.js"
+ * @import { QuorumRequest } from "./quorums.js"
+ * @import { Scene, SceneNode } from "./scene.js"
+ * @import { Selection } from "./selection.js"
+ * @import { Line, Timeline } from "./timeline.js"
+ * @import { Value } from "./values.js"
+ *
+ * @typedef {object} Shown a moment on screen
+ * @property {Scene} scene
+ * @property {Timeline} timeline
+ * @property {number} at_us
+ * @property {boolean} isMoving
+ * @property {Selection} selection
+ * @property {boolean} [hidesThreshold] don't tell how many answers an operation needs, because a question asks that
+ *
+ * @typedef {object} Picture
+ * @property {string} key the key whose values the nodes show
+ * @property {boolean} hasKeys whether there are others
+ * @property {ClusterState} cluster
+ * @property {NodeCard[]} nodes from left to right
+ * @property {ClientCard[]} clients from left to right
+ * @property {Line | null} line the latest note that matters; null: nothing has happened, or an operation is selected
+ * @property {Operation | null} operation the one that the moment is about. It's on its client's card
+ * @property {Area[]} areas the operation's quorum. Before a read's, that of the write which it returned or missed
+ * @property {string[]} shared the nodes in both areas
+ * @property {Trail[]} trails
+ * @property {Side[]} sides from left to right; []: no line divides the nodes
+ * @property {boolean} isRushing whether operations follow each other so fast that marks would flash
+ * @property {boolean} hidesThreshold
+ * @property {(text: string, version: Version | null) => Value} toValue
+ *
+ * @typedef {object} NodeCard
+ * @property {string} id
+ * @property {SceneNode["state"]} state
+ * @property {Value[]} values several are siblings
+ * @property {number} counter of its version; 0: it has none
+ * @property {"newest" | "behind" | "empty" | "aside"} standing empty: no node has a value; aside: not a replica
+ * @property {boolean} isHome whether it's a replica of the key, while some other node isn't
+ * @property {boolean} showsTerm whether there has been more than one term
+ * @property {{ target: string, value: Value }[]} hints
+ * @property {number} otherKeys how many other keys it stores
+ *
+ * @typedef {object} ClientCard
+ * @property {string} id
+ * @property {string} name
+ * @property {number} skew_us
+ * @property {Operation | null} operation its latest one, unless another one is selected
+ * @property {Operation | null} earlier one that began before that, and hadn't ended by then
+ * @property {string | null} staleRead the stale read that “Why?” explains
+ *
+ * @typedef {object} Operation
+ * @property {string} id
+ * @property {OperationState} state
+ * @property {"pending" | "ok" | "fail" | "unknown" | "stale" | "inversion"} outcome
+ * @property {Value[]} values what it writes, or what it has read
+ * @property {string | null} by the coordinator that collects the answers; null: there is none
+ * @property {readonly string[]} asked
+ * @property {Reply[]} replies what its client or coordinator has from each node
+ * @property {string[]} counted the nodes whose answers count
+ * @property {number} have how many answers count
+ * @property {number | null} needed null: unknown, or hidden
+ * @property {["ask", "store"] | ["read", "write_back"] | null} rounds their names, if there are two
+ * @property {0 | 1} round the index of the current one
+ * @property {{ value: Value, client: string } | null} missed the newer value that a stale read didn't return, and the
+ *   client that had written or read it
+ *
+ * @typedef {object} Reply
+ * @property {string} node
+ * @property {"counted" | "late" | "refused" | "outdated" | "missing"} status refused: the node is down; outdated: it
+ *   has a newer version than the write; missing: the operation ended badly without its answer
+ * @property {"ack" | "value" | "version"} kind
+ * @property {Value | null} value
+ *
+ * @typedef {{ kind: "write" | "read", operation: Operation, isOnCard: boolean }} Area it covers the nodes that counted;
+ *   isOnCard: its client's card shows these answers
+ * @typedef {{ id: string, source: string, target: string, value: Value | null, lostAt: number | null }} Trail the path
+ *   of a message that has ended; lostAt: how far it got, from 0 to 1; null: it arrived
+ * @typedef {{ nodes: string[], clients: string[], up: number, canWrite: boolean | null }} Side a part of the network
+ *   that no message leaves; canWrite: whether enough of its nodes are up; null: it depends on more than that
+ */
+import { protocolOf, uses } from "../lib/protocols.js";
+import { textOr } from "../lib/words.js";
+import { outcomeOf } from "./descriptions.js";
+import { focusAt } from "./focus.js";
+import { reads, TOMBSTONE, writes } from "./operations.js";
+import { counted, hasQuorums, inOrder, isCounted, pairs, requestOf } from "./quorums.js";
+import { cutLinks, islands, isRushing, progress } from "./scene.js";
+import { paletteOf, versionLabel } from "./values.js";
+
+/** The last picture of each scene, and what else it depends on. @type {WeakMap<Scene, [unknown[], Picture]>} */
+const pictures = new WeakMap();
+
+/** Return the description of a moment. It's made only once, so this is cheap. @param {Shown} shown */
+export function pictureOf(shown) {
+  const inputs = [shown.selection.thing, isRushing(shown), shown.hidesThreshold];
+  const [before, known] = pictures.get(shown.scene) ?? [];
+  if (known && inputs.every((input, i) => input === before?.[i])) return known;
+  const picture = describe(shown);
+  pictures.set(shown.scene, [inputs, picture]);
+  return picture;
+}
+
+/** Return the name on a client's card: A is Ada. @param {string} id */
+export const clientName = (id) => textOr(`name.${id}`, id);
+
+/** @param {Shown} shown @returns {Picture} */
+function describe(shown) {
+  const { scene, timeline, selection, hidesThreshold = false } = shown;
+  const { at_us, key, cluster } = scene;
+  const selectedId = selection.thing?.kind === "operation" ? selection.thing.id : "";
+  const selected = timeline.at("operation", selectedId, at_us);
+  const toValue = valuesIn(shown, selected);
+  /** @param {string} id @param {OperationState} state */
+  const operationOf = (id, state) => describeOperation(shown, id, state, toValue);
+  const sides = sidesOf(shown);
+  const clients = scene.clients.map(({ id, state, latest, staleRead }) => {
+    const operation = selected?.client === id ? operationOf(selectedId, selected) : latest && operationOf(...latest);
+    const earlier = operation && overlapping(scene, operation.id, operation.state);
+    return {
+      id,
+      name: clientName(id),
+      skew_us: state.skew_us,
+      operation,
+      earlier: earlier ? operationOf(...earlier) : null,
+      staleRead: operation?.missed && !isRushing(shown) ? operation.id : staleRead,
+    };
+  });
+  const line = selected ? null : focusAt(timeline, at_us);
+  const client = (selected ?? timeline.at("operation", String(line?.note.facts.operation), at_us))?.client;
+  const operation = clients.find(({ id }) => id === client)?.operation ?? null;
+  const marked = isRushing(shown) && !selected ? null : operation;
+  // A cut is the point while it lasts, and a leader's quorum isn't, unless someone asks.
+  const hasAreas = marked && (selected || (!sides.length && !protocolOf(cluster).has_leader));
+  const areas = hasAreas ? areasOf(shown, marked, clients, operationOf) : [];
+  // Next to each other, the sides of a cut show what each client can still do.
+  const traced = !marked ? [] : sides.length ? clients.flatMap((one) => one.operation ?? []) : [marked];
+  return {
+    key,
+    hasKeys: scene.records.some((record) => record.key !== key),
+    cluster,
+    nodes: bySide(nodesOf(scene, toValue), sides, "nodes"),
+    clients: bySide(clients, sides, "clients"),
+    line,
+    operation,
+    areas,
+    shared: areas[1]?.operation.counted.filter((node) => areas[0]?.operation.counted.includes(node)) ?? [],
+    trails: traced.flatMap((one) => trailsOf(shown, one, one === marked)),
+    sides,
+    isRushing: isRushing(shown),
+    hidesThreshold,
+    toValue,
+  };
+}
+
+/**
+ * Give the values of a moment their styles, and return the function that describes a value.
+ * @param {Shown} shown @param {OperationState | null} selected @returns {Picture["toValue"]}
+ */
+function valuesIn({ scene, timeline }, selected) {
+  const operations = [...scene.clients.flatMap(({ latest }) => latest?.[1] ?? []), ...(selected ? [selected] : [])];
+  const all = [
+    ...[...scene.nodes.flatMap(({ record }) => record ?? []), ...operations].flatMap(siblingsOf),
+    ...scene.hints,
+  ];
+  const palette = paletteOf(timeline);
+  palette.show(new Set(all.map(({ value }) => value)));
+  /** @param {Version} version */
+  const isTied = ({ counter, writer }) =>
+    scene.nodes.some(
+      ({ record }) =>
+        record && siblingsOf(record).some(({ version }) => version?.counter === counter && version.writer !== writer),
+    );
+  return (text, version) => ({
+    text,
+    version: version ? versionLabel(version, scene.cluster, isTied(version)) : "",
+    style: palette.styleOf(text),
+  });
+}
+
+/**
+ * Return the values of a record or an operation: none, one, or its siblings.
+ * @param {RecordState | OperationState} state @returns {readonly { value: string, version: Version | null }[]}
+ */
+function siblingsOf({ value, version, siblings }) {
+  if (siblings.length > 1) return siblings;
+  // A read that finds a tombstone returns no value, but has a version.
+  return value === null && version === null ? [] : [{ value: value ?? TOMBSTONE, version }];
+}
+
+/** @param {Scene} scene @param {Picture["toValue"]} toValue @returns {NodeCard[]} */
+function nodesOf({ nodes, hints, records, key }, toValue) {
+  const showsTerm = nodes.some(({ state }) => (state.term ?? 0) > 1);
+  return nodes.map(({ id, state, record, behind, replica }) => ({
+    id,
+    state,
+    values: record ? siblingsOf(record).map(({ value, version }) => toValue(value, version)) : [],
+    counter: record?.version.counter ?? 0,
+    standing: !record && replica === false ? "aside" : behind ? "behind" : record ? "newest" : "empty",
+    isHome: replica === true,
+    showsTerm,
+    hints: hints
+      .filter(({ holder }) => holder === id)
+      .map(({ target, value, version }) => ({ target, value: toValue(value, version) })),
+    otherKeys: records.filter((one) => one.node === id && one.key !== key).length,
+  }));
+}
+
+/**
+ * Return the client's operation that was still in progress when this one began. If there are several, return the one
+ * that ends last.
+ * @param {Scene} scene @param {string} id @param {OperationState} state
+ */
+function overlapping({ operations, workload }, id, { client, invoked_us }) {
+  const place = operations.findIndex(([other]) => other === id);
+  const end = (/** @type {[string, OperationState]} */ [, other]) => other.responded_us ?? Number.MAX_VALUE;
+  if (workload || place < 0) return undefined;
+  return operations
+    .slice(place + 1)
+    .filter((entry) => entry[1].client === client && end(entry) > invoked_us)
+    .sort((a, b) => end(b) - end(a))[0];
+}
+
+/**
+ * @param {Shown} shown @param {string} id @param {OperationState} state @param {Picture["toValue"]} toValue
+ * @returns {Operation}
+ */
+function describeOperation({ timeline, scene: { at_us }, hidesThreshold }, id, state, toValue) {
+  const request = requestOf(timeline, id, state, at_us);
+  const cluster = timeline.at("cluster", "cluster", state.invoked_us) ?? timeline.at("cluster", "cluster", at_us);
+  const isRead = reads(state.type);
+  const values =
+    isRead && state.outcome !== "ok" ? [] : siblingsOf(state).map((one) => toValue(one.value, one.version));
+  const replies = repliesOf(request, state, values[0] ?? null, toValue, cluster?.r ?? 1);
+  const counted = replies.filter(({ status }) => status === "counted").map(({ node }) => node);
+  const stale = timeline.at("stale_read", id, at_us);
+  const asksFirst = !isRead && cluster?.versions === "ask" && uses(cluster, "versions");
+  const writesBack = isRead && request.round > 1;
+  return {
+    id,
+    state,
+    outcome: stale ? outcomeOf(timeline, id, state) : state.outcome,
+    values,
+    by: request.by,
+    asked: request.asked,
+    replies,
+    counted,
+    // A replica and its fallback count as one.
+    have: writesBack ? request.have : new Set(counted.map((node) => request.fallbacks[node] ?? node)).size,
+    needed: hidesThreshold || !isCounted(state, request, cluster) ? null : request.needed,
+    rounds: asksFirst ? ["ask", "store"] : writesBack ? ["read", "write_back"] : null,
+    round: writesBack || (asksFirst && request.round > 0) ? 1 : 0,
+    missed: stale && {
+      value: toValue(stale.value, timeline.at("operation", stale.write, at_us)?.version ?? null),
+      client: stale.client,
+    },
+  };
+}
+
+/**
+ * Return what each node has answered in the round that matters: a write's current one, or a read's first.
+ * @param {QuorumRequest} request @param {OperationState} state @param {Value | null} written
+ * @param {Picture["toValue"]} toValue @param {number} r @returns {Reply[]}
+ */
+function repliesOf(request, { type, code }, written, toValue, r) {
+  const round = reads(type) ? Math.min(request.round, 1) : request.round;
+  const kind = reads(type) ? "value" : round === 0 ? "version" : "ack";
+  const hasFailed = request.outcome === "fail" || request.outcome === "unknown";
+  // A client gives up as soon as too many nodes refuse. The answers that follow were too few, not too late.
+  const timely = code === "quorum_impossible" ? Infinity : request.timely;
+  /** @param {Answer} answer @returns {Reply["status"]} */
+  const statusOf = (answer) => {
+    if (answer.reply_kind === "refused") return "refused";
+    if (answer.reply_kind === "stale") return "outdated";
+    // A read that writes back had its replies before it ended.
+    if (round < request.round) return counted(request, "value").indexOf(answer) < r ? "counted" : "late";
+    return request.answers.indexOf(answer) < timely ? "counted" : "late";
+  };
+  /** @type {Map<string, Reply>} */
+  const replies = new Map();
+  for (const node of hasFailed ? request.asked : []) replies.set(node, { node, status: "missing", kind, value: null });
+  for (const answer of request.answers) {
+    if (answer.round !== round || replies.get(answer.node)?.status === "counted") continue;
+    const { node, reply_kind, value, version } = answer;
+    const held = version && toValue(value ?? TOMBSTONE, version);
+    replies.set(node, { node, status: statusOf(answer), kind, value: reply_kind === "ack" ? written : held });
+  }
+  return [...replies.values()].sort((a, b) => inOrder(a.node, b.node));
+}
+
+/**
+ * @param {Shown} shown @param {Operation} operation @param {ClientCard[]} clients
+ * @param {(id: string, state: OperationState) => Operation} operationOf @returns {Area[]}
+ */
+function areasOf({ timeline, scene: { at_us, key, cluster } }, operation, clients, operationOf) {
+  const { id, state } = operation;
+  if (state.outcome !== "ok" || state.key !== key || !uses(cluster, "w") || state.via !== operation.by) return [];
+  const [pair] = reads(state.type) ? pairs(timeline, id, state, at_us) : [];
+  const hasWrite = pair?.write[1].outcome === "ok" && hasQuorums(timeline, pair, at_us);
+  return [...(hasWrite ? [operationOf(...pair.write)] : []), operation].map((one) => ({
+    kind: writes(one.state.type) ? "write" : "read",
+    operation: one,
+    isOnCard: one.by === null && clients.some((client) => client.operation?.id === one.id),
+  }));
+}
+
+/**
+ * Return the paths that explain an operation: where its value went or came from, and where its messages were lost.
+ * @param {Shown} shown @param {Operation} operation @param {boolean} isFocus @returns {Trail[]}
+ */
+function trailsOf({ timeline, scene: { at_us, links } }, { id, state, by, counted, replies, values }, isFocus) {
+  const hub = by ?? state.client;
+  const isRead = reads(state.type);
+  /** @type {Map<string, Trail>} */
+  const trails = new Map();
+  /** @param {string} source @param {string} target @param {Value | null} value @param {number | null} lostAt */
+  const add = (source, target, value = values[0] ?? null, lostAt = null) =>
+    source !== target && trails.set(`${source}>${target}`, { id, source, target, value, lostAt });
+  if (isFocus && state.outcome !== "ok")
+    for (const { versions, until_us } of timeline.flightsBetween(state.invoked_us, state.responded_us ?? at_us)) {
+      /** @type {MessageState | null} */
+      const message = until_us <= at_us ? versions.at(-1)?.fields : null;
+      if (message?.operation !== id || message.fate === "delivered") continue;
+      const before = versions.at(-2);
+      const ended_us = before?.fields?.fate === "held" ? before.at_us : until_us;
+      add(message.source, message.target, undefined, progress(message, ended_us, ended_us));
+    }
+  if (state.outcome === "pending") return [...trails.values()];
+  for (const { node, kind, value } of replies.filter(({ node }) => counted.includes(node)))
+    if (kind === "ack") add(hub, node);
+    else add(node, hub, kind === "value" ? value : null);
+  if (by && state.outcome === "ok") add(isRead ? by : state.client, isRead ? state.client : by);
+  // An arrow through a cut would say that messages cross it.
+  const cut = cutLinks({ links });
+  return [...trails].filter(([link, { lostAt }]) => lostAt !== null || !cut.has(link)).map(([, trail]) => trail);
+}
+
+/**
+ * Return the parts of the network, if every node is in one. A client is only on a side if it reaches no other.
+ * @param {Shown} shown @returns {Side[]}
+ */
+function sidesOf({ scene, hidesThreshold }) {
+  const { nodes, clients, cluster } = scene;
+  const cut = cutLinks(scene);
+  const ids = nodes.map(({ id }) => id);
+  const groups = cut.size ? islands(cut, ids) : [];
+  if (groups.flat().length < nodes.length) return [];
+  const isApart = (/** @type {string} */ a, /** @type {string} */ b) => cut.has(`${a}>${b}`) && cut.has(`${b}>${a}`);
+  const homes = clients.map(({ id }) => {
+    const reached = groups.filter((group) => group.some((node) => !isApart(id, node)));
+    return reached.length === 1 ? reached[0] : undefined;
+  });
+  const isCountEnough = uses(cluster, "r") && cluster.n === nodes.length && cluster.write_to === "all";
+  const needed = Math.max(cluster.w, cluster.versions === "ask" ? cluster.r : 0);
+  // Keep the clients in their order, because their buttons must not move.
+  const rank = (/** @type {string[]} */ group) => (homes.includes(group) ? homes.indexOf(group) : homes.length);
+  return (homes.includes(undefined) ? groups : groups.toSorted((a, b) => rank(a) - rank(b))).map((group) => {
+    const up = nodes.filter(({ id, state }) => group.includes(id) && !["down", "frozen"].includes(state.status)).length;
+    return {
+      nodes: group,
+      clients: homes.includes(undefined) ? [] : clients.filter((_, i) => homes[i] === group).map(({ id }) => id),
+      up,
+      canWrite: isCountEnough && !hidesThreshold ? up >= needed : null,
+    };
+  });
+}
+
+/**
+ * Put the members of each side next to each other, so that one line can divide them.
+ * @template {{ id: string }} T @param {T[]} cards @param {Side[]} sides @param {"nodes" | "clients"} kind
+ */
+function bySide(cards, sides, kind) {
+  const side = (/** @type {T} */ { id }) => sides.findIndex((one) => one[kind].includes(id));
+  return cards.toSorted((a, b) => side(a) - side(b));
+}

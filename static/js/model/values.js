@@ -1,0 +1,97 @@
+/**
+ * How values look and what their versions are called, the same on nodes, messages, cards, and in captions.
+ *
+ * @import { ClusterState, Version } from "../protocol.js"
+ *
+ * @typedef {object} Value a value as it's shown
+ * @property {string} text
+ * @property {string} version its label; "": it has no version yet
+ * @property {Style} style
+ *
+ * @typedef {number | "deleted"} Style picks a color and a shape
+ */
+import { uses } from "../lib/protocols.js";
+import { t } from "../lib/words.js";
+import { TOMBSTONE } from "./operations.js";
+
+/** The values that buttons suggest, in this order. Each one prefers the style with its index. */
+export const VALUES = ["apple", "plum", "mango", "pear", "berry", "cocoa", "lemon", "fig", "peach", "kiwi"];
+/** How many colors there are, and how many shapes. Styles from this one on combine them differently. */
+export const STYLES = VALUES.length;
+/** How many values a palette remembers. A workload writes new ones all the time. */
+const REMEMBERED = 200;
+
+/** The styles of one run's values. Values that are on screen together differ, and none changes while it's visible. */
+export class Palette {
+  constructor() {
+    /** @type {Map<string, number>} */
+    this.styles = new Map();
+    /** @type {Set<string>} */
+    this.visible = new Set();
+  }
+
+  /** Say which values are on screen now, and find styles for the new ones. @param {Set<string>} texts */
+  show(texts) {
+    const before = this.visible;
+    this.visible = new Set([...texts].filter((text) => before.has(text)));
+    if (this.styles.size > REMEMBERED) this.styles = new Map([...this.styles].filter(([text]) => texts.has(text)));
+    for (const text of texts) {
+      if (this.visible.has(text) || text === TOMBSTONE) continue;
+      this.styles.set(text, this.free(text));
+      this.visible.add(text);
+    }
+  }
+
+  /** Return the style of a value, or the one that it would get now. @param {string} text @returns {Style} */
+  styleOf(text) {
+    if (text === TOMBSTONE) return "deleted";
+    return (this.visible.has(text) ? this.styles.get(text) : undefined) ?? this.free(text);
+  }
+
+  /** Return a style that no visible value has, if possible with a color of its own. @param {string} text */
+  free(text) {
+    const taken = new Set([...this.visible].map((other) => this.styles.get(other)));
+    const preferred = this.styles.get(text) ?? preferredStyle(text);
+    let style = preferred;
+    for (let i = 0; taken.has(style); i++) style = i < STYLES ? (preferred + i) % STYLES : i;
+    return style;
+  }
+}
+
+/** @param {string} text */
+function preferredStyle(text) {
+  const known = VALUES.indexOf(text);
+  return known >= 0 ? known : [...text].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 9973, 0) % STYLES;
+}
+
+/** @type {WeakMap<object, Palette>} */
+const palettes = new WeakMap();
+
+/** Return the palette of a run. @param {object} timeline */
+export function paletteOf(timeline) {
+  const palette = palettes.get(timeline) ?? new Palette();
+  palettes.set(timeline, palette);
+  return palette;
+}
+
+/**
+ * Name a version: "v2", or the time on its writer's clock if the last write wins.
+ * @param {Version} version
+ * @param {ClusterState | null} cluster
+ * @param {boolean} [withWriter] whether another version has the same number, so that only the writer tells them apart
+ */
+export function versionLabel({ counter, writer }, cluster, withWriter = false) {
+  const isTime = cluster?.versions === "clock" && uses(cluster, "versions");
+  const version = isTime
+    ? t("value.time", { ms: Number((counter / 1000).toFixed(counter < 100_000 ? 2 : 1)) })
+    : t("value.version", { counter });
+  return withWriter ? t("value.by", { version, writer }) : version;
+}
+
+/** Return the word for a value. @param {Pick<Value, "text">} value */
+export const wordOf = ({ text }) => (text === TOMBSTONE ? t("value.deleted") : text);
+
+/** Return values with their versions as plain text: "plum v2". @param {readonly Value[]} values */
+export function valuesText(values) {
+  return values.map((value) => `${wordOf(value)} ${value.version}`.trim()).join(" / ") || t("value.none");
+}
