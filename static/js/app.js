@@ -30,8 +30,8 @@
  *   the longest texts in a class, and the most choices and groups
  * @property {LessonSummary[]} [lessons] lessons that a class can take
  *
- * @typedef {{ slug: string, number: number, title: string, claim: string, minutes: number, steps: number,
- *   first: string }} LessonSummary
+ * @typedef {{ slug: string, number: number, title: string, claim: string, topics: string, minutes: number,
+ *   steps: number, first: string }} LessonSummary
  *   `first`: the ID of its first step
  *
  * @typedef {object} LessonPlan the page's lesson, without its prose

@@ -46,6 +46,11 @@ test("each lesson shows your progress, and the list says where to continue", asy
   }
 });
 
+test("the list names what each lesson teaches", async () => {
+  const page = await openContents();
+  assert.match(page.one("[data-lesson=sloppy-quorums] .lesson-topics").textContent, /sloppy quorums, hinted handoff/);
+});
+
 test("progress can be exported, reset, and imported", async () => {
   const quiz = { version: 1, taken: 2, best: 7, lessons: { "five-masters": { right: 3, asked: 4 } } };
   const page = await openContents({

@@ -411,7 +411,7 @@ def terms_problems(lessons: Iterable[Lesson]) -> Iterator[Problem]:
     for lesson in lessons:
         for block in lesson.prose.blocks():
             known |= {mark.get("of", "") for mark in block.iter("q-term")}
-            if block.tag in ("h1", "h2") or block.get("class") == "claim":
+            if block.tag in ("h1", "h2") or block.get("class") in ("claim", "topics"):
                 continue
             text = plain(block)
             for term, word in words.items():

@@ -62,7 +62,7 @@ class Prose:
         self.title = plain(self.root[0])
         self.claim = plain(self.root[1])
         self.minutes = int(self.root.get("data-minutes", "5"))
-        self.sections: dict[str, Element] = {section.get("id", ""): section for section in self.root[2:]}
+        self.sections: dict[str, Element] = {section.get("id", ""): section for section in self.root[3:]}
 
     def problem(self, element: Element, reason: str) -> Problem:
         return Problem(self.file, element.sourceline or 1, reason)
@@ -76,9 +76,12 @@ class Prose:
             return
         if not re.fullmatch(r"[1-9]\d?", root.get("data-minutes", "5")):
             yield self.problem(root, "data-minutes must be a whole number from 1 to 99")
-        tags = [child.tag for child in root]
-        if tags[:2] != ["h1", "p"] or root[1].get("class") != "claim" or set(tags[2:]) != {"section"}:
-            yield self.problem(root, 'expected <h1>, <p class="claim">, and then <section>s in <article>')
+        parts = [f"p.{child.get('class')}" if child.tag == "p" else child.tag for child in root]
+        if parts[:3] != ["h1", "p.claim", "p.topics"] or set(parts[3:]) != {"section"}:
+            expected = '<h1>, <p class="claim">, <p class="topics">, and then <section>s'
+            yield self.problem(root, f"expected {expected} in <article>")
+        elif not plain(root[2]):
+            yield self.problem(root[2], "name the lesson's topics, as in: Sloppy quorums, hinted handoff")
         for element in root.iter(etree.Element):
             yield from self._misplaced(element)
 

@@ -93,12 +93,13 @@ def lesson_boot(lesson: Lesson, *, feedback: bool = True) -> dict[str, Any]:
 
 
 def lesson_summary(lesson: Lesson) -> dict[str, Any]:
-    title, claim = (plain_translation(block, translating(lesson.context)) for block in lesson.prose.root[:2])
+    title, claim, topics = (plain_translation(block, translating(lesson.context)) for block in lesson.prose.root[:3])
     return {
         "slug": lesson.slug,
         "number": lesson.number,
         "title": title,
         "claim": claim,
+        "topics": topics,
         "minutes": lesson.prose.minutes,
         "steps": len(lesson.experiment.steps),
     }

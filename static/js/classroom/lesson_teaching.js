@@ -250,11 +250,11 @@ class LessonChoice {
           @click=${() => classroom.do({ type: "go_to_step" })}>${t("class_lesson.leave")}</button>
       </div>`;
     render(card, byId("class-lesson", HTMLElement));
-    const item = (/** @type {LessonSummary} */ { slug: its, number, title, claim, minutes, steps, first }) => html`<li>
+    const item = (/** @type {LessonSummary} */ { slug: its, number, title, topics, minutes, steps, first }) => html`<li>
       <button class="scenario-item lesson-item" type="button" data-slug=${its} aria-current=${its === slug}
         @click=${() => this.choose(its, first)}>
         <span class="lesson-number">${number}</span>
-        <span class="lesson-item-words"><strong>${title}</strong><span>${claim}</span><span
+        <span class="lesson-item-words"><strong>${title}</strong><span>${topics}</span><span
           class="lesson-item-facts">${t("class_lesson.facts", { steps, minutes })}</span></span>
       </button>
     </li>`;

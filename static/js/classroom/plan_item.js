@@ -130,7 +130,7 @@ export class ItemForm {
 
   lessonFields() {
     const { lessons } = this.catalog;
-    const options = lessons.map(({ slug, number, title }) => option(slug, `${number}. ${title}`));
+    const options = lessons.map(({ slug, number, title, topics }) => option(slug, `${number}. ${title} · ${topics}`));
     return html`${selectField("slug", t("plan.kind.lesson"), options, this.item.slug ?? "", (slug) =>
       this.set({ slug, title: lessons.find((one) => one.slug === slug)?.title ?? "" }),
     )}

@@ -93,6 +93,8 @@ def test_problems_in_the_experiment(tmp_path: Path, before: str, after: str, rea
     ("before", "after", "reason"),
     [
         ("</section>", "</sections>", "mismatch"),
+        ('<p class="topics">Write quorums, majorities</p>', "", '<p class="topics">, and then'),
+        ("Write quorums, majorities", " ", "name the lesson's topics"),
         ("<h2>Why</h2>", "<h2>Why</h2> and more", "text in <section> must be"),
         ("<h2>Try it</h2>", "<h4>Try it</h4>", "lessons can't contain <h4>"),
         ("<h2>Try it</h2>", '<h2 onclick="alert(1)">Try it</h2>', "<h2> can't have the attribute onclick"),
