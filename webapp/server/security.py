@@ -64,14 +64,14 @@ def guard_pages(app: Flask, settings: ServerSettings) -> None:
         "APPLICATION_ROOT": settings.path or "/",
     }
     app.before_request(check_origin)
+    app.add_template_global(is_embeddable)
     app.add_template_global(allow_inline, "allow_inline")
 
     @app.after_request
     def add_headers(response: Response) -> Response:
         for name, value in _HEADERS.items():
             response.headers.setdefault(name, value)
-        # Other sites can embed these pages.
-        embedded = f"{request.path}/".startswith("/embed/")
+        embedded = is_embeddable()
         response.headers["Content-Security-Policy"] = _policy(response.mimetype == "text/html", embedded)
         if not embedded:
             response.headers["Cross-Origin-Resource-Policy"] = "same-origin"
@@ -102,6 +102,11 @@ def guard_all(app: Flask, settings: ServerSettings) -> None:
     # Proxies pass on the original Host. Don't trust X-Forwarded-Host: if the proxy doesn't set it, the client can.
     behind_proxies = ProxyFix(gate, x_for=settings.proxies, x_proto=settings.proxies, x_host=0, x_port=0, x_prefix=0)
     app.wsgi_app = behind_proxies if settings.proxies else gate  # type: ignore[method-assign, assignment]
+
+
+def is_embeddable() -> bool:
+    """Return True if other sites can embed the requested page."""
+    return f"{request.path}/".startswith("/embed/")
 
 
 def check_origin() -> None:

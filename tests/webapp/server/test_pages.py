@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urljoin, urlsplit
 
+import lxml.html
 import msgspec
 import pytest
 from werkzeug.test import create_environ, run_wsgi_app
@@ -17,6 +18,7 @@ from werkzeug.test import create_environ, run_wsgi_app
 from engine import SCENARIOS
 from engine.settings import Settings
 from tests.support import ROOT
+from tests.support.classroom import new_class
 from tests.support.clients import Client
 from tests.support.http_client import boot, fetch
 from tests.support.server import UNLIMITED, Server
@@ -41,6 +43,35 @@ def test_the_sandbox_gets_its_initial_data(server: Server) -> None:
     assert "LNKD-DISK" in next(one["choices"] for one in data["settings"] if one["name"] == "latency")
     assert data["words"]["app.name"] == "Quorumscope"
     assert [one["name"] for one in data["settings"]] == [*Settings.__struct_fields__]
+
+
+def navigation(server: Server, path: str) -> tuple[list[str], set[str]]:
+    """Return the links to the site's pages in a page's header, and those marked as current."""
+    page = lxml.html.fromstring(fetch(server, path).text)
+    links = page.xpath("//header//nav[@class='places']/a | //header//*[@class='more-places']/a")
+    return [f"{link.text} {link.get('href')}" for link in links], {
+        link.text for link in links if link.get("aria-current")
+    }
+
+
+def test_all_pages_have_the_same_navigation_and_mark_their_place_in_it(server: Server, client: Make) -> None:
+    usual, _ = navigation(server, "/")
+    assert usual[:4] == ["Lessons /lessons", "Sandbox /sandbox", "Challenges /challenges", "Teach /teach"]
+    assert {"Quiz /lessons/quiz", "Glossary /glossary", "Check a history /linearizability"} <= {*usual}
+    for link in usual:
+        name, _, path = link.rpartition(" ")
+        assert navigation(server, path) == (usual, {name})
+    class_id = new_class(server).id
+    for current, paths in {
+        "Lessons": ["/lessons/five-masters"],
+        "Sandbox": ["/scenario/overlap", "/run", f"/r/{client().open()}"],
+        "Teach": ["/plan", *(f"/teach/{class_id}{rest}" for rest in ("", "/report", "/lesson/five-masters"))],
+        "": ["/", "/privacy", "/nonsense", f"/class/{class_id}"],
+    }.items():
+        for path in paths:
+            assert navigation(server, path) == (usual, {current} - {""}), path
+    for path in ("/embed", "/embed?speed=0", "/embed/lessons/five-masters", f"/class/{class_id}/board"):
+        assert navigation(server, path) == ([], set()), path
 
 
 def test_a_link_to_the_home_page_with_a_scenario_opens_it(server: Server) -> None:
