@@ -56,7 +56,7 @@ test("the story waits for a slow visitor, and survives a lost connection (long)"
 test("learners continue the lesson that they worked on last", async () => {
   const page = await openPage("", { saved: { "quorumscope.rooms": JSON.stringify([{ id: "mine", title: "Mine" }]) } });
   const links = (/** @type {string} */ selector) => page.all(selector).map(({ href }) => href.replace(SERVER, ""));
-  assert.deepEqual(links("nav a"), [
+  assert.deepEqual(links("main nav a"), [
     "lessons",
     "scenario/smallest-quorums#guarantees",
     "sandbox",
