@@ -65,7 +65,7 @@
  * @typedef {{ client: string, value: string }} Suggestion a value that a client may write next
  *
  * @typedef {object} Side a comparison cluster
- * @property {string} title
+ * @property {[here: string, other: string]} [branchNames] if it's another branch
  * @property {Timeline} timeline
  *
  * @typedef {object} View what to show now
@@ -224,7 +224,7 @@ export class App {
   /** The comparison cluster, if there is one. @returns {Side | null} */
   get other() {
     const { comparison } = this.stretch;
-    return this.comparedBranch ?? (comparison && { title: "", timeline: comparison });
+    return this.comparedBranch ?? (comparison && { timeline: comparison });
   }
 
   /** Redraw everything in the next frame, even if nothing has happened. */

@@ -92,6 +92,7 @@ def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme
     assert (film["width"], film["height"]) == (640, 440)
     assert film["frames"] > 10
     assert film["colours"] > 10
+    expect(page.locator("#gif-state")).to_contain_text("Covers 0.00 to ")
     expect(page.locator("#gif-progress")).to_be_hidden()
     expect(page.locator(".offscreen")).to_have_count(0)
 

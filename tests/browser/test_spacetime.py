@@ -62,7 +62,13 @@ def test_a_past_run_with_a_mouse_and_on_a_phone(server: Server, open_page: Open,
     page = open_page(link(server, scenario="overlap", until_ms=20))
     page.wait_for_function("() => !quorumscope.run.waiting")
     show(page, "both")
+    assert page.locator(".st-scroll").evaluate("(box) => box.scrollHeight <= box.clientHeight")
     seen_from_the_start(page)
+    spilled = """(texts) => texts.filter((text) => {
+      const [inner, outer] = [text.getBBox(), text.parentNode.querySelector(".st-box").getBBox()];
+      return inner.x < outer.x || inner.x + inner.width > outer.x + outer.width;
+    }).map((text) => text.textContent)"""
+    assert page.locator(".st-text").evaluate_all(spilled) == []
     for scheme in ("dark", "light"):
         with subtests.test(scheme=scheme):
             in_scheme(page, scheme)

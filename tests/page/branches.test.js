@@ -39,7 +39,11 @@ test("a write in the past creates a branch, and the tree leads back", async () =
   await until(() => branch(page, here)?.getAttribute("aria-label") === "pear instead");
   await page.press(`[data-branch-does=compare-${here}]`);
   await until(() => page.all("#stage-other g.node").length === 5);
-  await until(() => page.texts("#sides h2").join() === "This cluster,pear instead");
+  await until(() => page.texts("#sides h2").join() === "Original run,pear instead");
+  assert.deepEqual(page.texts(".stage-title"), page.texts("#sides h2"));
+  await page.shows("#caption", /Original run/);
+  assert.equal(page.text(".sides-lead"), "First difference, at 0.00 ms");
+  assert.match(page.texts(".side-difference").join("|"), /^Nothing happens\.\|B.* pear/);
   await page.press("#end-comparing");
   await page.gone("#sides, #stage-other");
 });
@@ -59,18 +63,21 @@ test("another cluster repeats the run with other settings", async () => {
   const page = await written();
   await openDialog(page);
   await page.press("[data-preset=w]");
-  await until(() => page.texts("#sides h2").join() === "w: 3,w: 1");
+  await until(() => page.texts("#sides h2").join() === "w = 3,w = 1");
   assert.equal(page.all("dialog").length, 0);
   // The same write sends the same messages in both.
   for (const side of page.all("#sides .side")) {
     assert.match(textOf(side), /10 messages · 1 OK, 0 FAIL, 0 UNKNOWN/);
-    assert.equal(side.querySelector(".side-verdict").dataset.word, "ok");
   }
+  assert.equal(page.text(".sides-lead"), "Clients got the same results so far");
   // New commands go to both clusters.
   await page.command({ type: "run" });
   await page.command({ type: "set_speed", speed: 0.1 });
   await page.command({ ...WRITE, value: "pear" });
   await until(() => page.texts("#sides .side").every((text) => text.includes("20 messages · 2 OK")));
+  for (const node of ["n1", "n2", "n3"]) await page.command({ type: "crash", node });
+  await page.command({ ...WRITE, value: "fig" });
+  await until(() => page.texts(".side-difference").join() === "A writes x = fig: FAIL,A writes x = fig: OK");
 
   // Any settings can differ. The server explains what it refuses.
   await openDialog(page);
@@ -85,7 +92,7 @@ test("another cluster repeats the run with other settings", async () => {
   await until(() => page.text("#compare-error") !== "");
   await page.fill(".compare-value input", "2");
   await page.press("#compare-go");
-  await until(() => page.texts("#sides h2").join() === "w: 3,w: 2");
+  await until(() => page.texts("#sides h2").join() === "w = 3,w = 2");
   await page.press("#end-comparing");
   await page.gone("#sides");
 });

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
+import { FRAMES_MAX, framesOf } from "../../static/js/model/idle.js";
 import { openPage, runAt, SERVER, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
@@ -10,7 +11,7 @@ test("a link shows the same run up to the moment on screen, and doesn't change i
   const page = await written();
   await share(page);
   const link = page.one("#share-run").value;
-  assert.match(link, /\/run#/);
+  assert.match(link, /\/run\?replay#/);
   assert.equal(page.one("#share-room").value, page.window.location.href);
   const shared = page.text("#share-digest");
   assert.equal(shared, await digest(page));
@@ -18,6 +19,10 @@ test("a link shows the same run up to the moment on screen, and doesn't change i
   const other = await openPage(link);
   assert.notEqual(other.app.joined.room, page.app.joined.room);
   assert.equal(await digest(other), shared);
+  // It plays from the start, and skips the wait at the end.
+  await other.shows("#where", "In the past");
+  await until(() => other.scene.operations.length === 0);
+  await other.shows("#where", /^Live$/);
   await other.press("form[data-client=A] [data-do=write]");
   await until(async () => (await digest(other)) !== shared);
   assert.equal(await digest(page), shared);
@@ -29,6 +34,20 @@ test("a link shows the same run up to the moment on screen, and doesn't change i
   await share(page);
   assert.notEqual(page.text("#share-digest"), shared);
   assert.equal((await openPage(page.one("#share-run").value)).scene.operations.length, 0);
+});
+
+test("a GIF shows the last events, however long ago they were, and no idle time", async () => {
+  const writes = [1, 150, 300].map((ms) => [ms, { type: "write", client: "A", key: "x", value: `at${ms}` }]);
+  const { app } = await openPage(await runAt(500, writes));
+  await until(() => !app.run.waiting);
+  for (const speed of [0.01, 1]) {
+    const frames = framesOf(app.timeline, 500_000, speed);
+    assert.deepEqual([frames[0].at_us, frames.at(-1).at_us], [0, app.timeline.until_us]);
+    assert.equal(frames.filter(({ isStill }) => isStill).length, 4);
+    assert.ok(frames.length > 30);
+  }
+  const slow = framesOf(app.timeline, 500_000, 0.00001);
+  assert.deepEqual([slow.length, slow.at(-1).at_us], [FRAMES_MAX, app.timeline.until_us]);
 });
 
 test("a copy has the same run in a new room", async () => {

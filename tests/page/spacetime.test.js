@@ -2,8 +2,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beside, courseOf, eventsOn, isMessageIn, pastOf, sent } from "../../static/js/draw/spacetime/causality.js";
-import { drawAll } from "../../static/js/draw/spacetime/diagram.js";
-import { GAP_MAX, GAP_MIN, layLanes, TimeScale, ticks } from "../../static/js/draw/spacetime/layout.js";
+import { drawAll, HEAD, RULER } from "../../static/js/draw/spacetime/diagram.js";
+import {
+  GAP_IDLE,
+  GAP_MAX,
+  GAP_MIN,
+  layLanes,
+  OPERATION_MIN,
+  TimeScale,
+  ticks,
+} from "../../static/js/draw/spacetime/layout.js";
 import { CROWD, HAIRS, MessageMarks } from "../../static/js/draw/spacetime/messages.js";
 import { openPage, runAt, until } from "../support/page/page.js";
 import { timelineOf, useDocument } from "../support/page/runs.js";
@@ -33,9 +41,10 @@ async function openDiagram(path) {
 test("the scale separates events and shortens gaps", () => {
   const moments = [0, 1, 2, 500, 500, 1500, 9_000_000, 9_000_001];
   const scale = new TimeScale(0);
-  scale.extend([{ moments: moments.slice(0, 4) }]);
+  const busy = { all: () => [], inFlight: () => [["m1", { fate: "in_flight" }]] };
+  scale.extend([{ ...busy, moments: moments.slice(0, 4) }]);
   const early = moments.slice(0, 4).map((at_us) => scale.x(at_us));
-  scale.extend([{ moments }]);
+  scale.extend([{ ...busy, moments }]);
   const places = moments.map((at_us) => scale.x(at_us));
   assert.deepEqual(places.slice(0, 4), early);
   const gaps = places.slice(1).map((x, i) => x - places[i]);
@@ -47,6 +56,21 @@ test("the scale separates events and shortens gaps", () => {
   assert.equal(scale.breaks(0, scale.width).length, 1);
   const labels = ticks(scale, 0, scale.width);
   assert.ok(labels.every(({ x }, i) => i === 0 || x - labels[i - 1].x > 40));
+});
+
+test("idle time takes little space, and each operation has room for its text", () => {
+  const { timeline, svg } = drawn("partition");
+  const scale = new TimeScale(0);
+  scale.extend([timeline]);
+  assert.equal(scale.x(timeline.until_us + 25_000), scale.width + GAP_IDLE);
+  const lanes = layLanes(timeline, new Map(), RULER + HEAD, 0);
+  for (const [id, { client, invoked_us, responded_us }] of timeline.all("operation", Infinity)) {
+    assert.ok(scale.x(responded_us) - scale.x(invoked_us) > OPERATION_MIN - 0.1);
+    const text = svg.querySelector(`[data-op=${id}] .st-text`);
+    assert.doesNotMatch(text.textContent, /…/);
+    // Messages start and end on the lane's line, below the text.
+    assert.ok(Number(text.getAttribute("y")) < lanes.of.get(client).y - 6);
+  }
 });
 
 test("an event's past is everything from which messages lead to it", () => {
@@ -190,7 +214,7 @@ test("the operations that prove a violation are marked", async () => {
   const svg = drawAll(page.app.timeline, 0, 26_000, "x");
   const marked = [...svg.querySelectorAll(".st-op.witness")].map(({ dataset }) => dataset.op);
   assert.deepEqual(marked.sort(), [...page.scene.verdict.witness].sort());
-  assert.equal(svg.querySelector(".st-text.witness").textContent, "violation");
+  assert.equal(svg.querySelector(".st-op.witness .st-word").textContent, "violation");
 });
 
 test("a held message has a level segment", async () => {
@@ -222,7 +246,7 @@ test("the view is chosen by mouse or key and remembered, and shows two clusters"
   await page.command({ type: "compare", settings: { type: "configure", w: 1 } });
   await page.command({ type: "write", client: "A", key: "x", value: "apple" });
   await until(() => page.all("[data-op=op1]").length === 2);
-  assert.deepEqual(page.texts(".st-title"), ["This cluster", "Comparison cluster"]);
+  assert.deepEqual(page.texts(".st-title"), ["w = 3", "w = 1"]);
   const [one, other] = page.all("[data-op=op1] .st-box").map((box) => box.getAttribute("d").match(/H([\d.]+)/)[1]);
   assert.equal(one, other);
   page.key("v");

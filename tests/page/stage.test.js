@@ -215,7 +215,7 @@ test("home replicas, long versions, a message to oneself, and titles of a compar
     [4.5, { ...WRITE, via: "n1" }],
   ]);
   await until(() => page.texts(".stage-title").join() === "Last write wins,Version vectors");
-  await page.shows("#caption", /^First cluster · /);
+  await page.shows("#caption", /^Last write wins · /);
   const homes = page
     .all("#stage .node")
     .filter((node) => node.querySelector(".home") && /home replica/.test(description(node)));

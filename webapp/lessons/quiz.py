@@ -265,9 +265,9 @@ def newest_reply(draft: Draft) -> Question | None:
     draft.at(12, *(commands.Crash(node) for node in nodes if node not in up))
     draft.at(13, read("B"))
     run = draft.run(nodes, Configure(w=1, r=r), asked_ms=12.5, ends_ms=20)
-    versions = [f"{answer.version.counter}" for answer in run.last.answers if answer.version is not None]
+    replies = [f"{answer.value}" for answer in run.last.answers if answer.version is not None]
     code = f"newest.{_read_result(draft, run)}"
-    why = phrase(code, versions=", ".join(versions), value=draft.new, needed=r, count=len(versions))
+    why = phrase(code, replies=", ".join(replies), value=draft.new, needed=r, count=len(replies))
     return _read_question(draft, run, phrase("newest", client="B", needed=r), why)
 
 
@@ -399,7 +399,7 @@ def stale_reads(draft: Draft) -> Question | None:
 
 def some_unreachable(draft: Draft) -> Question | None:
     """Ask about a write while some nodes are down or frozen."""
-    nodes = draft.nodes_with_old(3, 4, 5, 6, 7)
+    nodes = draft.nodes_with_old(3, 4, 5)
     w = draft.randint(1, len(nodes))
     missing = draft.some(nodes, 1, len(nodes) - 1)
     draft.at(6, write("A", draft.new))
@@ -521,7 +521,9 @@ def _stored(draft: Draft, run: QuizRun, node: str) -> str:
 def _stored_question(draft: Draft, run: QuizRun, node: str, why: Sentence) -> Question:
     """Ask for the value that a node stores in the end."""
     choices = draft.value_choices("choice.holds") | {"nothing": phrase("choice.holds_nothing")}
-    return Question(run.start, phrase("holds", node=node), choices, _stored(draft, run, node), why)
+    # A read's repair arrives after its response.
+    last_us = max(change.at_us for change in run.changes)
+    return Question(run.start, phrase("holds", node=node), choices, _stored(draft, run, node), why, decided_us=last_us)
 
 
 def after_restart(draft: Draft) -> Question | None:
@@ -564,25 +566,22 @@ def hinted_handoff(draft: Draft) -> Question | None:
     return _stored_question(draft, run, node, why)
 
 
-def missed_versions(draft: Draft) -> Question | None:
-    """Ask which version a node has in the end, if it was down for some of a client's writes."""
+def missed_writes(draft: Draft) -> Question | None:
+    """Ask what a node stores in the end, if it was down for one or two of three writes."""
     nodes = draft.nodes(3, 4, 5)
     node = draft.choice(nodes)
-    writes = draft.randint(3, 6)
-    crash = draft.randint(2, writes)
-    # In some cases, the node is back before the last write, so it has the latest version like all others.
-    restart = draft.randint(crash + 1, writes) if crash < writes and draft.random() < 0.45 else writes + 1
-    for number, value in enumerate(draft.sample(FRUIT, writes), start=1):
+    written = dict(zip(("first", "second", "third"), draft.sample(FRUIT, 3), strict=True))
+    for number, value in enumerate(written.values()):
         draft.at(10 * number, write("A", value))
-    draft.at(10 * crash - 3, commands.Crash(node))
-    draft.at(10 * restart - 3, commands.Restart(node))
-    run = draft.run(nodes, Configure(w=1, r=1), asked_ms=5, ends_ms=10 * writes + 12)
-    version = run.records()[node].version.counter
-    received = writes - (restart - crash)
-    code = "missed_versions.back_in_time" if version == writes else "missed_versions.too_late"
-    numbers = draft.numbers(version, {writes, crash - 1, received}, range(1, writes + 1))
-    why = phrase(code, node=node, version=version, count=received)
-    return how_many(run, phrase("missed_versions", node=node), phrase("choice.version"), numbers, version, why)
+    crash_ms, restart_ms = draft.choice(((5, 15), (5, 25), (15, 25)))
+    draft.at(crash_ms, commands.Crash(node))
+    draft.at(restart_ms, commands.Restart(node))
+    run = draft.run(nodes, Configure(w=1, r=1), asked_ms=14 if crash_ms < 10 else 16, ends_ms=30)
+    stored = run.records()[node].value
+    right = next(place for place, value in written.items() if value == stored)
+    choices = {place: phrase("choice.holds", value=value) for place, value in written.items()}
+    why = phrase(f"missed_writes.{'back_in_time' if right == 'third' else 'too_late'}", node=node, value=stored)
+    return Question(run.start, phrase("holds", node=node), choices, right, why, in_order=True)
 
 
 def copies(draft: Draft) -> Question | None:
@@ -825,12 +824,12 @@ class Level(Struct, frozen=True):
     makers: Mapping[str, tuple[Maker, ...]]
 
 
-# Apply one rule.
+# Apply one rule to a picture and one or two events. Within each level, the easier lessons come first.
 _EASY = {
-    "five-masters": (some_unreachable,),
-    "version-numbers": (missed_versions, newest_reply),
-    "sleeping-node": (after_restart,),
+    "version-numbers": (newest_reply,),
     "one-random-node": (random_replica,),
+    "five-masters": (some_unreachable,),
+    "sleeping-node": (missed_writes, after_restart),
     "how-many-may-fail": (crashes,),
 }
 # Combine a rule with a fault, or resist a first guess.
@@ -902,7 +901,8 @@ class Feedback(Struct, frozen=True):
 def lessons_of(seed: int) -> list[str]:
     """Return the lessons that a quiz covers, in order."""
     rng = random.Random(seed)
-    return [lesson for level in LEVELS for lesson in rng.sample(list(level.makers), level.questions)]
+    chosen = {lesson for level in LEVELS for lesson in rng.sample(list(level.makers), level.questions)}
+    return [lesson for lesson in MAKERS if lesson in chosen]
 
 
 @lru_cache(maxsize=200)

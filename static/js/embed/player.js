@@ -9,11 +9,9 @@ import { byId, setText, toast } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { milliseconds, t } from "../lib/words.js";
 import { lineText } from "../model/descriptions.js";
+import { afterIdleTime } from "../model/idle.js";
 import { headline, importantLines } from "../rooms/analysis/narration.js";
 import { notifyHost, onWatched } from "./host.js";
-
-/** While no message moves, show this much viewing time after an event and before the next one, and skip the rest. */
-const IDLE_US = 2_000_000;
 
 /** @implements {Part} */
 export class Player {
@@ -210,15 +208,10 @@ export class Player {
     this.scrub.setAttribute("aria-valuetext", text);
   }
 
-  /** At the usual speed, a reader would wait minutes for a timeout. @param {View} view */
-  skipIdleTime({ timeline, other, at_us }) {
-    const timelines = other ? [timeline, other.timeline] : [timeline];
-    const idle_us = IDLE_US * this.options.speed;
-    const last_us = Math.max(this.from_us, ...timelines.map((one) => one.momentBefore(at_us + 1) ?? 0));
-    const next_us = Math.min(this.to_us, ...timelines.map((one) => one.momentAfter(at_us) ?? Infinity));
-    const now_us = this.app.playhead.now();
-    if (now_us < last_us + idle_us || now_us >= next_us - idle_us) return;
-    if (!timelines.some((one) => one.inFlight(at_us).some(([, { fate }]) => fate === "in_flight")))
-      this.play(next_us - idle_us);
+  /** @param {View} view */
+  skipIdleTime(view) {
+    const { from_us, to_us, app, options } = this;
+    const next_us = afterIdleTime(view, { from_us, now_us: app.playhead.now(), to_us, speed: options.speed });
+    if (next_us !== null) this.play(next_us);
   }
 }

@@ -167,11 +167,14 @@ const judged = (right) => (right === undefined ? nothing : right ? "right" : "wr
 /** @param {Sentence} sentence */
 const textOf = ({ code, facts }) => t(code, facts);
 
+/** Return true for a rule that nearly every question has. @param {Sentence} rule */
+const isUsual = ({ code }) => /\.is_(even|counter)$/.test(code);
+
 /** @param {number} us */
 const ms = (us) => String(Number((us / 1000).toFixed(1)));
 
 /** @param {Question} question */
-function form({ picture, past, has_comparison, then, asks, choices, lesson }) {
+function form({ number, picture, past, has_comparison, then, asks, choices, lesson }) {
   const submit = (/** @type {SubmitEvent} */ event) => {
     event.preventDefault();
     void attempt(feedback ? next : answer);
@@ -190,11 +193,14 @@ function form({ picture, past, has_comparison, then, asks, choices, lesson }) {
   };
   return html`<form class="quiz-question" id="question" @submit=${submit}>
     <div class="quiz-cluster">
-      ${settings(picture)}
-      ${past.length ? html`<h2>${t("quiz.so_far")}</h2>${story(past)}` : nothing}
       <h2 id="cluster-title">${t("quiz.cluster", { ms: ms(picture.at_us) })}</h2>
       <ul class="quiz-nodes ${picture.nodes.length > NODES_MAX ? "many" : ""}"
         aria-labelledby="cluster-title">${picture.nodes.map((node) => box(node, picture.n < picture.nodes.length))}</ul>
+      ${settings(picture)}
+      <details class="more" ?open=${levels[number - 1] !== "easy"}><summary>${t("quiz.so_far")}</summary>
+        ${story(past)}
+        <p class="soft">${[...picture.rules.filter(isUsual).map(textOf), t("quiz.defaults")].join(" ")}</p>
+      </details>
       ${has_comparison ? html`<p id="comparison">${t("quiz.comparison")}</p>` : nothing}
     </div>
     <div class="quiz-ask">
@@ -219,7 +225,7 @@ function settings({ n, w, r, rules }) {
   return html`<dl class="quiz-numbers">${numbers.map(
     ([name, value]) => html`<div><dt>${name} = ${value}</dt><dd class="soft">${t(`quiz.quorum.${name}`)}</dd></div>`,
   )}</dl>
-    <ul class="quiz-rules">${rules.map((rule) => html`<li>${textOf(rule)}</li>`)}<li>${t("quiz.defaults")}</li></ul>`;
+    <ul class="quiz-rules">${rules.map((rule) => (isUsual(rule) ? nothing : html`<li>${textOf(rule)}</li>`))}</ul>`;
 }
 
 /** @param {ClusterNode} node @param {boolean} isPartial whether only some nodes store the key */

@@ -11,8 +11,9 @@ import { Scenarios } from "./settings/scenarios.js";
 /** @type {import("../app.js").Boot} */
 const boot = readBoot();
 
+const query = new URLSearchParams(location.search);
 // A new room can start with another protocol. The server prints such an address for each one that it loads.
-const strategy = boot.room || boot.run ? null : new URLSearchParams(location.search).get("strategy");
+const strategy = boot.room || boot.run ? null : query.get("strategy");
 
 const app = openPage(boot, boot, ({ joined }, { room, title }) => {
   if (joined === null && strategy) void app.actions.configure({ strategy });
@@ -32,6 +33,7 @@ addEventListener("popstate", () => {
 });
 
 app.start([...parts(app), new Scenarios(app)]);
+if (query.has("replay")) void import("./time/recording.js").then(({ Recording }) => app.add(new Recording(app)));
 const classEntry = () => import("../classroom/class_entry.js");
 document
   .getElementById("class-start")

@@ -9,6 +9,7 @@ import { byId, copy, download, setText, toast } from "../lib/dom.js";
 import { engine } from "../lib/http.js";
 import { urlOf } from "../lib/urls.js";
 import { milliseconds, t } from "../lib/words.js";
+import { framesOf } from "../model/idle.js";
 
 /** The size of the picture if the page shows no stage. */
 const SIZE = { width: 960, height: 640 };
@@ -65,7 +66,9 @@ export class Share {
       t(engine && shared?.run ? "local.too_long" : "share.run_hint", { ms: milliseconds(this.at_us) }),
     );
     setText(byId("share-digest", HTMLElement), shared?.digest ?? "…");
-    field("share-run").value = shared ? urlOf(shared.packed ? `run#${shared.packed}` : `run/${shared.run}`) : "";
+    field("share-run").value = shared
+      ? urlOf(shared.packed ? `run?replay#${shared.packed}` : `run/${shared.run}?replay`)
+      : "";
     field("share-embed").value = shared
       ? `<iframe src="${player(shared).replaceAll("&", "&amp;")}" width="640" height="480" title="${t("app.name")}" loading="lazy"></iframe>`
       : "";
@@ -115,30 +118,33 @@ export class Share {
     return develop(svg, "spacetime", t("app.name"));
   }
 
-  /** Export the run up to the moment on screen as a GIF. If it's too long, export only the end. */
+  /** Export the last events before the moment on screen as a GIF, and say which time it covers. */
   async film() {
-    const { FRAMES_MAX, FRAMES_PER_S, gif } = await import("../draw/gif.js");
+    const { gif } = await import("../draw/gif.js");
     const { timeline, key, playhead } = this.app;
-    const { speed } = playhead;
-    const to_us = playhead.now();
-    const from_us = Math.max(timeline.from_us, to_us - (FRAMES_MAX / FRAMES_PER_S) * speed * 1e6);
+    const frames = framesOf(timeline, playhead.now(), playhead.speed);
     const bar = byId("gif-progress", HTMLProgressElement);
     const state = byId("gif-state", HTMLElement);
+    const [from_us = 0, to_us = 0] = [frames[0]?.at_us, frames.at(-1)?.at_us];
+    if (from_us === to_us) return setText(state, t("share.gif_empty"));
     const current = ++this.exports;
     bar.hidden = false;
     setText(state, t("share.gif_progress"));
+    let result = "";
     try {
       const blob = await gif(
         timeline,
         key,
-        { from_us, to_us, speed },
+        frames,
         (part) => (bar.value = part),
         () => current === this.exports,
       );
-      if (blob) download(blob, "quorumscope.gif");
+      if (!blob) return;
+      download(blob, "quorumscope.gif");
+      result = t("share.gif_covers", { from: milliseconds(from_us), to: milliseconds(to_us) });
     } finally {
       bar.hidden = true;
-      setText(state, "");
+      setText(state, result);
     }
   }
 }

@@ -7,7 +7,7 @@
 import { Stage } from "../draw/stage.js";
 import { byId, createElement, setText } from "../lib/dom.js";
 import { readStored, writeStored } from "../lib/storage.js";
-import { t } from "../lib/words.js";
+import { sideNames } from "./analysis/comparison_titles.js";
 
 const VIEWS = ["stage", "spacetime", "both"];
 const STORAGE_KEY = "view";
@@ -89,8 +89,6 @@ export class Stages {
     this.hasWaited = false;
     /** @type {[HTMLElement, HTMLElement]} */
     this.titles = [createElement("p", "stage-title"), createElement("p", "stage-title")];
-    /** Loaded with the first comparison. @type {typeof import("./analysis/comparison_titles.js").titlesOf | null} */
-    this.titlesOf = null;
   }
 
   /** @param {HTMLElement} box @param {boolean} isOther */
@@ -113,10 +111,7 @@ export class Stages {
     this.first.draw(view);
     if (!other) return;
     this.second?.draw({ ...view, ...other });
-    const titles = other.title
-      ? [t("stage.this"), other.title]
-      : this.titlesOf?.(view.scene.cluster, other.scene.cluster);
-    for (const [i, title] of this.titles.entries()) setText(title, titles?.[i] ?? "");
+    for (const [i, title] of this.titles.entries()) setText(title, sideNames(view)[i] ?? "");
   }
 
   /** @param {View} view */
@@ -133,14 +128,11 @@ export class Stages {
   }
 
   open() {
-    void import("./analysis/comparison_titles.js").then(({ titlesOf }) => {
-      this.titlesOf = titlesOf;
-      this.app.redraw();
-    });
     const box = createElement("div", "stage");
     box.id = "stage-other";
     box.setAttribute("role", "group");
-    box.setAttribute("aria-label", t("compare.other"));
+    this.titles[1].id = "stage-other-title";
+    box.setAttribute("aria-labelledby", this.titles[1].id);
     box.append(this.titles[1]);
     byId("stage", HTMLElement).append(this.titles[0]);
     this.row.append(box);

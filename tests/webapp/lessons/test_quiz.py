@@ -83,11 +83,6 @@ class Seen:
             return ()
         return tuple(sibling.value for sibling in record.siblings) or (record.value,)
 
-    def version(self, node: str) -> int:
-        record = self._last("record")[f"{node}/x"]
-        assert isinstance(record, RecordState)
-        return record.version.counter
-
     def holding(self, value: str) -> int:
         return sum(
             isinstance(record, RecordState) and record.value == value for record in self._last("record").values()
@@ -176,7 +171,6 @@ def both_ways(question: Question, seen: Seen) -> bool:
 TRUE: dict[str, Callable[[Question, Seen], bool]] = {
     **dict.fromkeys(("failover", "newest", "after", "after_fail", "second", "other_side"), a_read),
     "missing": a_write,
-    "missed_versions": lambda question, seen: question.right == str(seen.version(fact(question, "node"))),
     "holds": holds,
     "one_of": one_of,
     "slow.read": takes,
@@ -316,6 +310,13 @@ def test_a_quiz_asks_about_ten_lessons_and_every_lesson_comes_up() -> None:
         met.update(lessons)
     assert set(met) == set(MAKERS)
     assert len(MAKERS) == 16
+
+
+def test_easy_questions_are_short_and_none_asks_for_a_version(many: dict[str, list[Made]]) -> None:
+    for lesson in LEVELS[0].makers:
+        for name, question in many[lesson]:
+            assert len(story(question)[1]) <= 2, name
+            assert not any("ersion" in sentence(one.code, one.facts) for one in question.choices.values()), name
 
 
 def test_equal_seeds_give_equal_quizzes() -> None:

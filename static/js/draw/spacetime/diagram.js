@@ -20,7 +20,7 @@ export const LABELS = 52;
 export const RULER = 30;
 
 /** Space above the first lane for text about the whole cluster. */
-const HEAD = 12;
+export const HEAD = 12;
 
 /** IDs of patterns are unique in the whole page, so each diagram needs its own. */
 let diagrams = 0;
@@ -36,10 +36,10 @@ export class Diagram {
     layer.append(stripes(down, "st-stripe"), stripes(failed, "st-stripe failed"));
     const below = layer.appendChild(mark("g"));
     this.reach = layer.appendChild(mark("path", { class: "st-reach" }));
-    const operations = layer.appendChild(mark("g"));
     this.messages = new MessageMarks(layer.appendChild(mark("g")));
     this.conditions = new ConditionMarks(below, layer.appendChild(mark("g")), down);
-    this.operations = new OperationMarks(operations, layer.appendChild(mark("g")), failed);
+    // Messages of other clients pass behind a box, so that no line crosses its text.
+    this.operations = new OperationMarks(layer.appendChild(mark("g")), failed);
     /** @type {Lanes} */
     this.lanes = layLanes(timeline, new Map(), 0, 0);
     /** @type {Event | null} */

@@ -9,8 +9,8 @@
  * @property {string} id
  * @property {"client" | "node"} kind
  * @property {number} colorIndex which of the two colors a client has; for a node, 0
- * @property {number} y the lane's center
- * @property {number} height
+ * @property {number} y where its line is. A client's operations stand on it
+ * @property {number} height without its operations
  * @property {number} rows how many operations fit above each other
  *
  * @typedef {object} Lanes
@@ -18,6 +18,7 @@
  * @property {Map<string, Lane>} of
  * @property {number} top
  * @property {number} bottom
+ * @property {number} least the smallest height that all lanes fit into
  * @property {string} key identifies the layout: if it's the same, so are the lanes
  *
  * @typedef {object} Window what to draw, and where
@@ -33,19 +34,19 @@
  * @property {(operation: string) => string | undefined} clientOf
  * @property {string} key identifies the window: if it's the same, so is the window
  */
+import { movingAt } from "../../model/idle.js";
 import { countUntil } from "../../model/timeline.js";
 
 /** The smallest and largest distance between two successive moments, in pixels. */
 export const GAP_MIN = 7;
 export const GAP_MAX = 120;
+/** The largest distance if no message moves in between. Waiting doesn't push the last operations out of view. */
+export const GAP_IDLE = 36;
+/** The smallest width of a finished operation, which leaves room for its text. */
+export const OPERATION_MIN = 140;
 /** A gap of SHORT_US is `GROWTH` * ln 2 wide. Longer gaps grow with the logarithm. */
 const SHORT_US = 150;
 const GROWTH = 30;
-
-/** Return the distance between two successive moments, in pixels. @param {number} gap_us */
-function widthOf(gap_us) {
-  return Math.min(GAP_MAX, Math.max(GAP_MIN, natural(gap_us)));
-}
 
 /** @param {number} gap_us */
 function natural(gap_us) {
@@ -63,6 +64,8 @@ export class TimeScale {
     this.moments = [first_us];
     /** The position of each moment, in pixels. @type {number[]} */
     this.places = [0];
+    /** The largest distance from the last moment to the next one. */
+    this.gapMax = GAP_IDLE;
   }
 
   get last_us() {
@@ -79,15 +82,19 @@ export class TimeScale {
     const { last_us } = this;
     const fresh = timelines.map(({ moments }) => moments.slice(countUntil(moments, last_us, (moment) => moment)));
     const merged = fresh.length === 1 ? /** @type {number[]} */ (fresh[0]) : fresh.flat().sort((a, b) => a - b);
-    for (const moment of merged) this.add(moment);
-  }
-
-  /** @param {number} moment */
-  add(moment) {
-    const gap_us = moment - this.last_us;
-    if (gap_us <= 0) return;
-    this.places.push(this.width + widthOf(gap_us));
-    this.moments.push(moment);
+    if (!merged.length) return;
+    /** When operations started, by when they ended. Of several, the shortest counts. @type {Map<number | null, number>} */
+    const starts = new Map();
+    for (const [, { invoked_us, responded_us }] of timelines.flatMap((one) => one.all("operation", Infinity)))
+      starts.set(responded_us, Math.max(invoked_us, starts.get(responded_us) ?? 0));
+    for (const moment of merged) {
+      if (moment <= this.last_us) continue;
+      const start_us = starts.get(moment) ?? moment;
+      const least = start_us < moment ? this.x(start_us) + OPERATION_MIN : 0;
+      this.places.push(Math.max(this.x(moment), this.width + GAP_MIN, least));
+      this.moments.push(moment);
+      this.gapMax = timelines.some((one) => movingAt(one, moment).length) ? GAP_MAX : GAP_IDLE;
+    }
   }
 
   /** Return the position of a moment in pixels, also for future ones. @param {number} at_us */
@@ -95,7 +102,7 @@ export class TimeScale {
     const after = countUntil(this.moments, at_us, (moment) => moment);
     if (after === 0) return 0;
     const [from_us, from] = this.at(after - 1);
-    if (after === this.moments.length) return from + Math.min(GAP_MAX, natural(at_us - from_us));
+    if (after === this.moments.length) return from + Math.min(this.gapMax, natural(at_us - from_us));
     const [to_us, to] = this.at(after);
     return from + ((to - from) * (at_us - from_us)) / (to_us - from_us);
   }
@@ -125,7 +132,7 @@ export class TimeScale {
       const [from_us, left] = this.at(i - 1);
       if (left > to) break;
       const [to_us, right] = this.at(i);
-      if (natural(to_us - from_us) > GAP_MAX) found.push((left + right) / 2);
+      if (natural(to_us - from_us) > right - left + GAP_MIN) found.push((left + right) / 2);
     }
     return found;
   }
@@ -174,10 +181,11 @@ function roundest(from_us, to_us) {
   return null;
 }
 
-const LOW = 30;
+/** The smallest and largest height of a lane, without its operations. */
+const LOW = 18;
 const HIGH = 84;
 /** The height of an operation's box, including the space to the next one. */
-export const ROW = 23;
+export const ROW = 20;
 
 /**
  * @param {Timeline} timeline
@@ -189,7 +197,10 @@ export const ROW = 23;
 export function layLanes(timeline, rowsOf, top, height) {
   const clients = byPlace(timeline, "client");
   const nodes = byPlace(timeline, "node");
-  const usual = Math.max(LOW, Math.min(HIGH, height / Math.max(1, clients.length + nodes.length)));
+  const boxes = clients.reduce((sum, id) => sum + (rowsOf.get(id) ?? 1) * ROW, 0);
+  // Only the lower half of a client's lane is empty.
+  const shares = Math.max(1, clients.length / 2 + nodes.length);
+  const usual = Math.max(LOW, Math.min(HIGH, Math.floor((height - boxes) / shares)));
   /** @type {Lane[]} */
   const list = [];
   let y = top;
@@ -199,13 +210,14 @@ export function layLanes(timeline, rowsOf, top, height) {
   ])) {
     for (const [place, id] of ids.entries()) {
       const rows = kind === "client" ? (rowsOf.get(id) ?? 1) : 1;
-      const tall = Math.max(usual, rows * ROW + 10);
-      list.push({ id, kind, colorIndex: kind === "client" ? place % 2 : 0, y: y + tall / 2, height: tall, rows });
+      const above = kind === "client" ? rows * ROW : usual / 2;
+      const tall = above + usual / 2;
+      list.push({ id, kind, colorIndex: kind === "client" ? place % 2 : 0, y: y + above, height: usual, rows });
       y += tall;
     }
   }
   const key = list.map(({ id, y: middle, rows }) => `${id} ${middle} ${rows}`).join();
-  return { list, of: new Map(list.map((lane) => [lane.id, lane])), top, bottom: y, key };
+  return { list, of: new Map(list.map((lane) => [lane.id, lane])), top, bottom: y, least: boxes + shares * LOW, key };
 }
 
 /** @param {Timeline} timeline @param {"client" | "node"} kind @returns {string[]} */

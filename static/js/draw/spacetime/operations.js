@@ -16,13 +16,13 @@ import { isolated, t } from "../../lib/words.js";
 import { outcomeOf, valuesOf } from "../../model/descriptions.js";
 import { reads, typeOf, writes } from "../../model/operations.js";
 import { countUntil } from "../../model/timeline.js";
-import { fit, Marks, mark, px } from "../svg.js";
+import { fit, LETTER, Marks, mark, px } from "../svg.js";
 import { start } from "./faults.js";
 import { ROW } from "./layout.js";
 
 /** The most rows per client. Further boxes share the last one. */
 const ROWS_MAX = 4;
-const HEIGHT = ROW - 5;
+const HEIGHT = ROW - 2;
 const SIZE = 11;
 
 /** Assign a row to each operation. It depends only on earlier invocations, so it never changes. */
@@ -73,29 +73,24 @@ export class Boxes {
   }
 
   /**
-   * Return the boxes of a row that are visible between two moments, each with the one after it.
-   * @param {Box[]} boxes @param {number} from_us @param {number} to_us @returns {[Box, Box | undefined][]}
+   * Return the boxes of a row that are visible between two moments.
+   * @param {Box[]} boxes @param {number} from_us @param {number} to_us
    */
   between(boxes, from_us, to_us) {
     const end = countUntil(boxes, to_us, (box) => box.from_us);
     // Start a few boxes earlier: boxes that share the last row can overlap, so an earlier one may end later.
     const start = Math.max(0, countUntil(boxes, from_us, (box) => box.from_us) - 8);
-    return boxes
-      .slice(start, end)
-      .map((box, i) => /** @type {[Box, Box | undefined]} */ ([box, boxes[start + i + 1]]))
-      .filter(([{ versions }]) => endOf(versions) >= from_us);
+    return boxes.slice(start, end).filter(({ versions }) => endOf(versions) >= from_us);
   }
 }
 
 export class OperationMarks {
   /**
    * @param {SVGGElement} layer
-   * @param {SVGGElement} over the layer for text
    * @param {string} stripes the ID of the pattern for failed operations
    */
-  constructor(layer, over, stripes) {
+  constructor(layer, stripes) {
     this.marks = new Marks(layer);
-    this.texts = new Marks(over);
     this.stripes = stripes;
   }
 
@@ -104,38 +99,35 @@ export class OperationMarks {
     const { scale, lanes, from, to } = window;
     const [from_us, to_us] = [scale.time(from), scale.time(to)];
     this.marks.begin();
-    this.texts.begin();
     for (const [client, rows] of boxes.rows) {
       const lane = lanes.of.get(client);
       if (!lane) continue;
       for (const row of rows) {
-        for (const [box, next] of boxes.between(row, from_us, to_us)) this.box(box, next, lane, window, boxes.timeline);
+        for (const box of boxes.between(row, from_us, to_us)) this.box(box, lane, window, boxes.timeline);
       }
     }
     this.marks.end();
-    this.texts.end();
   }
 
   /**
    * @param {Box} box
-   * @param {Box | undefined} next
    * @param {Lane} lane
    * @param {Window} window
    * @param {Timeline} timeline
    */
-  box({ id, versions, from_us, row }, next, lane, window, timeline) {
+  box({ id, versions, from_us, row }, lane, window, timeline) {
     const { scale, witness, selected } = window;
     const state = stateOf(versions);
     const outcome = outcomeOf(timeline, id, state);
     const left = scale.x(from_us);
     const right = Math.max(left + 3, scale.x(state.responded_us ?? Math.max(window.now_us, from_us)));
     const begin = start(left, right, window);
-    const room = (next ? scale.x(next.from_us) - 3 : Math.max(right, left + 230)) - begin - 8;
+    const room = right - begin - 8;
     const isSelected = selected?.kind === "operation" && selected.id === id;
     const isWitness = witness.includes(id);
     const aside = state.key !== window.of;
     const signature = `${px(left)} ${px(right)} ${px(begin)} ${px(room)} ${outcome} ${state.value} ${isSelected} ${isWitness} ${aside} ${lane.y} ${lane.rows}`;
-    const top = lane.y - (lane.rows * ROW) / 2 + row * ROW + (ROW - HEIGHT) / 2;
+    const top = lane.y - row * ROW - HEIGHT;
     this.marks.show(id, signature, (element) => {
       const open = state.responded_us === null;
       element.setAttribute(
@@ -147,25 +139,15 @@ export class OperationMarks {
       element.append(mark("path", { class: "st-box", d }));
       if (state.outcome === "fail")
         element.append(mark("path", { class: "st-failed", d, fill: `url("#${this.stripes}")` }));
-    });
-    if (room < 16) return;
-    this.texts.show(id, signature, (element) => {
+      if (room < 16) return;
       const word = outcome === "pending" ? "…" : t(`operation.${outcome}`);
-      const text = fit(
-        outcome !== state.outcome ? `✗ ${word}: ${textOf(state)}` : `${isWitness ? "✗ " : ""}${textOf(state)} ${word}`,
-        room,
-        SIZE,
-      );
+      const end = ` ${isWitness || outcome !== state.outcome ? "✗ " : ""}${word}`;
+      // The outcome matters most, so it's the last part to be cut.
+      const text = fit(fit(textOf(state), room - end.length * SIZE * LETTER, SIZE) + end, room, SIZE);
       element.append(mark("text", { class: "st-text", x: px(begin + 5), y: px(top + HEIGHT / 2), dy: "0.35em" }, text));
       // With several rows, there's only room for the icon, not for the word.
       if (isWitness && lane.rows === 1)
-        element.append(
-          mark(
-            "text",
-            { class: "st-text witness", x: px(begin), y: px(top - 4) },
-            fit(t("spacetime.witness"), room, SIZE),
-          ),
-        );
+        element.append(mark("text", { class: "st-word cut", x: px(begin), y: px(top - 3) }, t("spacetime.witness")));
     });
   }
 }

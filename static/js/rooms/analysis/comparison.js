@@ -1,24 +1,26 @@
 /**
- * Compare two clusters side by side: how they differ, their verdicts, and their costs so far. The other cluster is a
- * branch, or repeats this run with other settings.
+ * Compare two clusters side by side: their first difference, their verdicts, and their costs so far. The other cluster
+ * is a branch, or repeats this run with other settings.
  *
- * @import { App, Part, Side, View } from "../../app.js"
+ * @import { App, Part, View } from "../../app.js"
  * @import { Scene } from "../../model/scene.js"
+ * @import { Timeline } from "../../model/timeline.js"
  * @import { ClusterState, ConfigureCommand } from "../../protocol.js"
  *
  * @typedef {Omit<ConfigureCommand, "type">} Settings
  * @typedef {{ row: number, name: string, value: any }} Chosen a setting of the other cluster; `row` identifies its row
+ * @typedef {{ at_us: number, texts: string[] }} Difference with a sentence for each side
  */
-import { html, keyed, live, repeat } from "lit";
+import { html, keyed, live, nothing, repeat } from "lit";
 import { byId, createElement, setText } from "../../lib/dom.js";
 import { protocolOf, protocols, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
-import { staleText } from "../../model/descriptions.js";
+import { lineText, outcomeOf, staleText, valuesOf, what } from "../../model/descriptions.js";
 import { reads } from "../../model/operations.js";
 import { talliesOf } from "../../model/statistics.js";
 import { nameOf, settingField, valueText } from "../settings/setting_fields.js";
-import { titlesOf } from "./comparison_titles.js";
+import { sideNames } from "./comparison_titles.js";
 
 /** @type {Record<string, string>} */
 const SIGNS = { ok: "✓", violated: "✗", unknown: "?" };
@@ -51,53 +53,85 @@ export class Comparison {
   }
 
   /** @param {View} view */
-  draw({ other, scene, timeline, at_us }) {
+  draw(view) {
+    const { other, scene, timeline, at_us } = view;
     this.box.hidden = !other;
     if (!other) return setText(this.status, "");
     const [latest = ""] = other.scene.operations.find(([, { type }]) => reads(type)) ?? [];
     const stale = other.scene.workload ? "" : staleText(other.timeline, latest, at_us);
-    setText(this.status, stale && `${other.title || titlesOf(scene.cluster, other.scene.cluster)[1]}. ${stale}`);
-    const [first, second] = this.titles(scene.cluster, other.scene.cluster, other.title);
+    const names = sideNames(view);
+    setText(this.status, stale && `${names[1]}. ${stale}`);
+    const first = (other.branchNames ? firstEvent : firstResult)([timeline, other.timeline], at_us);
+    const same = other.branchNames ? "sides.same_events" : "sides.same_results";
+    // The page's header has this cluster's verdict. The same good news twice more would hide the difference.
+    const hasVerdicts = [scene, other.scene].some(({ verdict }) => verdict && verdict.word !== "ok");
     show(
-      [side(first, { scene, timeline }, at_us), side(second, other, at_us)],
+      html`<p class="sides-lead">${first ? t("sides.differ", { ms: milliseconds(first.at_us) }) : t(same)}</p>
+        ${[view, other].map(
+          (one, i) => html`<section class="side">
+            <h2>${names[i]}</h2>
+            ${first ? html`<p class="side-difference">${first.texts[i]}</p>` : nothing}
+            ${hasVerdicts ? verdictOf(one.scene) : nothing} ${costsOf(one.timeline, at_us)}
+          </section>`,
+        )}`,
       /** @type {HTMLElement} */ (this.box.firstElementChild),
-    );
-  }
-
-  /**
-   * Return titles that say how the clusters differ or, for another branch, its name.
-   * @param {ClusterState} original
-   * @param {ClusterState} compared
-   * @param {string} title
-   */
-  titles(original, compared, title) {
-    if (title) return [t("sides.here"), title];
-    const clusters = /** @type {Record<string, any>[]} */ ([original, compared]);
-    const differing = this.app.boot.settings.filter(({ name }) => clusters[0]?.[name] !== clusters[1]?.[name]);
-    if (!differing.length) return [t("sides.first"), t("sides.second")];
-    return clusters.map((cluster) =>
-      differing.map((setting) => `${nameOf(setting.name)}: ${valueText(setting, cluster[setting.name])}`).join(" · "),
     );
   }
 }
 
 /**
- * @param {string | undefined} title
- * @param {Pick<Side, "timeline"> & { scene: Scene }} cluster
- * @param {number} at_us
+ * Return the first event that happens in only one of two branches.
+ * @param {Timeline[]} timelines @param {number} at_us @returns {Difference | null}
  */
-function side(title, { scene: { verdict }, timeline }, at_us) {
+function firstEvent(timelines, at_us) {
+  // In a long run, each timeline has dropped its own share of the past.
+  const from_us = Math.max(...timelines.map((timeline) => timeline.from_us));
+  const logs = timelines.map((one) => one.notesBy(at_us, Infinity).filter((line) => !from_us || line.at_us > from_us));
+  for (let place = 0; logs.some((log) => log[place]); place++) {
+    const lines = logs.map((log) => log[place]);
+    if (JSON.stringify(lines[0]) === JSON.stringify(lines[1])) continue;
+    const first_us = Math.min(...lines.map((line) => line?.at_us ?? Infinity));
+    const texts = timelines.map((timeline, i) =>
+      lines[i]?.at_us === first_us ? lineText(timeline, lines[i]) : t("sides.nothing"),
+    );
+    return { at_us: first_us, texts };
+  }
+  return null;
+}
+
+/**
+ * Return the first operation that ends differently. With other settings, nearly every event differs a little.
+ * @param {Timeline[]} timelines @param {number} at_us @returns {Difference | null}
+ */
+function firstResult(timelines, at_us) {
+  for (const id of timelines[0]?.invoked ?? []) {
+    const results = timelines.flatMap((timeline) => {
+      const state = timeline.at("operation", id, at_us);
+      if (!state || state.responded_us === null) return [];
+      const value = reads(state.type) && state.outcome === "ok" ? ` (${valuesOf(state)})` : "";
+      const result = t(`operation.${outcomeOf(timeline, id, state)}`) + value;
+      return [{ at_us: state.responded_us, text: t("sides.result", { what: what(state), result }) }];
+    });
+    const texts = results.map(({ text }) => text);
+    if (new Set(texts).size > 1) return { at_us: Math.max(...results.map((result) => result.at_us)), texts };
+  }
+  return null;
+}
+
+/** @param {Scene} scene */
+function verdictOf({ verdict }) {
+  return html`<p class="side-verdict" data-word=${verdict?.word ?? "none"}>${
+    verdict ? `${SIGNS[verdict.word]} ${t(`check.${verdict.code}`, verdict.facts)}` : t("sides.no_verdict")
+  }</p>`;
+}
+
+/** @param {Timeline} timeline @param {number} at_us */
+function costsOf(timeline, at_us) {
   const { messages, ok, fail, unknown, write_us, read_us } = talliesOf(timeline).by(at_us);
   const costs = [t("sides.messages", {}, messages), t("sides.outcomes", { ok, fail, unknown })];
   if (write_us !== null) costs.push(t("sides.write", { ms: milliseconds(write_us) }));
   if (read_us !== null) costs.push(t("sides.read", { ms: milliseconds(read_us) }));
-  return html`<section class="side">
-    <h2>${title}</h2>
-    <p class="side-verdict" data-word=${verdict?.word ?? "none"}>${
-      verdict ? `${SIGNS[verdict.word]} ${t(`check.${verdict.code}`, verdict.facts)}` : t("sides.no_verdict")
-    }</p>
-    <p class="soft">${costs.join(" · ")}</p>
-  </section>`;
+  return html`<p class="soft">${costs.join(" · ")}</p>`;
 }
 
 /**

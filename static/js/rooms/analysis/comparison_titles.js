@@ -1,6 +1,7 @@
 /**
  * Short titles for two clusters that say how they differ, such as "One leader" and "Leaderless".
  *
+ * @import { View } from "../../app.js"
  * @import { ClusterState } from "../../protocol.js"
  */
 import { protocolOf, uses } from "../../lib/protocols.js";
@@ -9,6 +10,14 @@ import { nameOf, valueText } from "../settings/setting_fields.js";
 
 /** @type {Record<string, string>} */
 const DISKS = { "LNKD-DISK": "sides.slow_disks", "LNKD-SSD": "sides.fast_disks" };
+
+/**
+ * Return the one name that each side has everywhere on the page; []: there's no comparison.
+ * @param {Pick<View, "scene" | "other">} view @returns {readonly string[]}
+ */
+export function sideNames({ scene, other }) {
+  return other ? (other.branchNames ?? titlesOf(scene.cluster, other.scene.cluster)) : [];
+}
 
 /** @param {ClusterState} original @param {ClusterState} compared */
 export function titlesOf(original, compared) {

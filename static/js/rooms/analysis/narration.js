@@ -11,6 +11,7 @@ import { show } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
 import { lineText, staleReadIn } from "../../model/descriptions.js";
 import { isRushing } from "../../model/scene.js";
+import { sideNames } from "./comparison_titles.js";
 
 const SHOWN = 200;
 /** Shortest time between two announcements while time runs, in wall-clock time. */
@@ -85,7 +86,10 @@ export class Narration {
     this.stale = line && !isRushing(view) ? staleReadIn(timeline, line) : "";
     const sentence = line && lineText(timeline, line);
     // The caption spans both clusters of a comparison.
-    const text = sentence && view.other ? t("stage.in_first", { sentence }) : (sentence ?? this.start);
+    const text =
+      sentence && view.other
+        ? t("stage.in_first", { side: sideNames(view)[0] ?? "", sentence })
+        : (sentence ?? this.start);
     if (this.caption.firstChild?.textContent !== text || this.why.isConnected !== Boolean(this.stale)) {
       this.caption.replaceChildren(text, ...(this.stale ? [" ", this.why] : []));
     }

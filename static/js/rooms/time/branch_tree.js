@@ -27,6 +27,8 @@ export class BranchTree {
     this.pictures = new Map();
     /** Pictures are loaded one by one. If this number changes, stop loading. */
     this.loads = 0;
+    /** The name of the branch on screen. */
+    this.here = "";
     dialog.addEventListener("close", () => {
       this.loads += 1;
       show(nothing, this.box);
@@ -52,6 +54,7 @@ export class BranchTree {
   card({ room, name, parent, forked_us, clock_us }, number) {
     const title = name ?? (parent === null ? t("branches.root") : t("branches.untitled", { number }));
     const isHere = room === this.app.joined?.room;
+    if (isHere) this.here = title;
     const ms = milliseconds(clock_us);
     const rename = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
       const newName = target.value.trim();
@@ -101,7 +104,7 @@ export class BranchTree {
     this.dialog.close();
     const found = await history(`r/${room}/history`).catch(() => null);
     if (!found) return toast(t("branches.failed"));
-    this.app.comparedBranch = { title, timeline: found.timeline };
+    this.app.comparedBranch = { branchNames: [this.here, title], timeline: found.timeline };
     this.app.redraw();
   }
 

@@ -12,13 +12,14 @@
  * @import { NodeState, OperationState } from "../../protocol.js"
  */
 import { beside, courseOf, eventsOn, isDelivered, nearest, sent } from "../../draw/spacetime/causality.js";
-import { Diagram, drawRuler, LABELS, RULER } from "../../draw/spacetime/diagram.js";
+import { Diagram, drawRuler, HEAD, LABELS, RULER } from "../../draw/spacetime/diagram.js";
 import { TimeScale } from "../../draw/spacetime/layout.js";
 import { mark, px, set } from "../../draw/svg.js";
 import { byId, createElement, setText } from "../../lib/dom.js";
 import { milliseconds, t } from "../../lib/words.js";
 import { outcomeOf, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
+import { sideNames } from "../analysis/comparison_titles.js";
 import { SpaceTimeScroll } from "./spacetime_scroll.js";
 
 /** Space for the title above each of two diagrams. */
@@ -134,6 +135,9 @@ export class SpaceTime {
     let top = 0;
     for (const diagram of diagrams) top = diagram.layOut(top + (two ? TITLE : 0), room).bottom;
     this.height = Math.ceil(top + 6);
+    // Next to the stage, the diagram gets just the height that its lanes need.
+    const least = diagrams.reduce((sum, { lanes }) => sum + HEAD + lanes.least + (two ? TITLE : 0), RULER + 8);
+    this.box.style.setProperty("--least", `${least}px`);
     const size = {
       width: `${Math.ceil(LABELS + scale.width + 2 * this.scroll.width)}px`,
       height: `${RULER + this.height}px`,
@@ -147,8 +151,9 @@ export class SpaceTime {
   }
 
   /** Draw the names of the lanes. @param {View} view @param {number} height */
-  name({ selection, other }, height) {
-    const titles = [t("spacetime.this"), other?.title || t("compare.other")];
+  name(view, height) {
+    const { selection } = view;
+    const titles = sideNames(view);
     const signature = JSON.stringify([selection.thing, titles, this.diagrams.map(({ lanes }) => lanes.key)]);
     if (signature === this.last_drawn.labels) return;
     this.last_drawn.labels = signature;
@@ -159,12 +164,10 @@ export class SpaceTime {
         ...(lanes.length > 1 ? [at(createElement("span", "st-title", titles[side]), top - TITLE)] : []),
         ...list.map(({ id, kind, colorIndex, y }) => {
           const label = createElement(
-            "button",
+            "span",
             `st-label ${kind}${kind === "client" ? ` client-${colorIndex}` : ""}`,
             id,
           );
-          label.type = "button";
-          label.tabIndex = -1;
           Object.assign(label.dataset, { kind, id });
           label.classList.toggle("selected", selection.is(kind, id));
           return at(label, y);

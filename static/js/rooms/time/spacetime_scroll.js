@@ -10,7 +10,7 @@ import { createElement } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 
 /** The playhead's position while it's followed, as a share of the visible width. */
-const FOLLOWED = 0.72;
+const FOLLOWED = 0.86;
 /** Smaller scroll distances are rounding errors, in pixels. */
 const ROUNDING = 2;
 
@@ -112,7 +112,7 @@ export class SpaceTimeScroll {
     const seek = (event) => this.seek(event.clientX - plane.getBoundingClientRect().left - LABELS);
     plane.addEventListener("pointerdown", (event) => {
       const target = /** @type {Element} */ (event.target);
-      if (event.button !== 0 || target.closest("[data-flight], [data-op], button")) return;
+      if (event.button !== 0 || target.closest("[data-flight], [data-op], .st-label, button")) return;
       began = { x: event.clientX, y: event.clientY };
       // Below the axis, dragging a finger scrolls, and a tap moves the playhead.
       if (event.pointerType !== "mouse" && !ruler.contains(target)) return;
@@ -128,7 +128,7 @@ export class SpaceTimeScroll {
         !this.dragging &&
         event.pointerType !== "mouse" &&
         still &&
-        !target.closest("[data-flight], [data-op], button")
+        !target.closest("[data-flight], [data-op], .st-label, button")
       )
         seek(event);
       this.dragging = false;
