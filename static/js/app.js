@@ -85,13 +85,13 @@
  * @typedef {"operate" | "break" | "arrange"} Permission operate: read and write; break: change nodes and the network;
  *   arrange: change the cluster or its clock, or create another cluster
  */
-import { toast } from "./lib/dom.js";
+import { isFolded, toast } from "./lib/dom.js";
 import { t } from "./lib/words.js";
 import { Run } from "./model/history.js";
 import { sceneAt } from "./model/scene.js";
 
 const EVERY_MS = 120;
-/** Shortest time between two draws of a part in a hidden tab. */
+/** Shortest time between two draws of a part in a row that isn't expanded. */
 const HIDDEN_MS = 300;
 /** Shortest time between two scenes while things move. Messages still move in every frame. */
 const SCENE_MS = 30;
@@ -118,7 +118,7 @@ const WAKING = [
 
 /** Return how often to draw a part in this element. @param {Element} element */
 export function everyMsIn(element) {
-  return element.closest("[hidden]") ? HIDDEN_MS : EVERY_MS;
+  return isFolded(element) ? HIDDEN_MS : EVERY_MS;
 }
 
 /** Return the view of the cluster that the selected thing is in. @param {View} view @returns {View} */

@@ -5,7 +5,7 @@
  */
 import { startDialog, startPops } from "./lib/dialogs.js";
 import { byId } from "./lib/dom.js";
-import { startTabs } from "./lib/tabs.js";
+import { startRows } from "./lib/rows.js";
 import { ActiveFaults } from "./rooms/active_faults.js";
 import { Narration } from "./rooms/analysis/narration.js";
 import { OperationCards } from "./rooms/analysis/operations.js";
@@ -21,7 +21,7 @@ import { Stages, Views } from "./rooms/views.js";
 
 /** @param {App} app @returns {Part[]} */
 export function parts(app) {
-  startTabs("tabs", () => app.redraw());
+  startRows(() => app.redraw());
   startPops();
   const travel = new Travel(app);
   startKeys(app, travel);
@@ -47,7 +47,7 @@ export function parts(app) {
   });
   new Views(app);
   const narration = new Narration(app);
-  const lab = byId("panel-lab", HTMLElement);
+  const measure = byId("measure", HTMLDetailsElement);
   return [
     new Stages(app),
     new TimeControls(app, travel),
@@ -68,7 +68,7 @@ export function parts(app) {
     new ActiveFaults(app),
     onFirstView(
       app,
-      () => !lab.hidden,
+      () => measure.open && app.introduced?.has("lab") !== false,
       () => import("./rooms/analysis/staleness.js").then(({ Staleness }) => new Staleness(app)),
     ),
   ];

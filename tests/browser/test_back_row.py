@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser.pages import Open, live
+from tests.support.browser.pages import Open, live, reveal
 from tests.support.browser.sandbox import branch, card, forked, moment, room, where, written
 from tests.support.server import Server
 
@@ -45,14 +45,14 @@ def be_in(page: Page, expected: str) -> None:
 def test_back_and_forward_switch_between_branches(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
     written(page)
-    page.locator("#scrub").fill("0")
+    reveal(page, "#scrub").fill("0")
     first = forked(page)
     second = room(page)
     expect(card(page, "op1")).to_contain_text("pear")
     for _ in range(2):
         # There's nothing to go back to before that.
         until_known(page)
-        page.click("#back")
+        reveal(page, "#back").click()
         expect(where(page)).to_have_text("In the past")
         page.go_back()
         expect(card(page, "op1")).to_contain_text("apple")
@@ -81,9 +81,9 @@ def test_losing_the_connection_changes_neither_focus_nor_moment(tmp_path: Path, 
     with Server(tmp_path) as server:
         page = open_page(server.sandbox)
         written(page)
-        page.click("#turn-back")
-        page.click("#turn-back")
-        page.click("#step")
+        reveal(page, "#turn-back").click()
+        reveal(page, "#turn-back").click()
+        reveal(page, "#step").click()
         shown = moment(page)
         nodes = page.locator("#stage g.node").all_text_contents()
         typed = page.locator("form[data-client=A] input")

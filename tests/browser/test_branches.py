@@ -4,8 +4,8 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.pages import PHONE, Open
-from tests.support.browser.sandbox import branch, forked, where, written
+from tests.support.browser.pages import PHONE, Open, reveal
+from tests.support.browser.sandbox import branch, forked, written
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -15,16 +15,16 @@ pytestmark = pytest.mark.browser
 def test_branches_and_comparisons_fit_and_are_accessible(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox, PHONE)
     written(page)
-    page.locator("#scrub").fill("0")
+    reveal(page, "#scrub").fill("0")
     first = forked(page)
     page.keyboard.press("b")
     expect(branch(page, first).locator(".thumbnail svg g[data-node]")).to_have_count(5)
     check_accessible(page, "#branches-dialog")
     branch(page, first).locator("[data-branch-does^=compare]").click()
     expect(page.locator("#sides")).to_contain_text("Original run")
-    check_accessible(page, "#sides", ".time")
+    check_accessible(page, "#sides", ".controls")
     page.click("#end-comparing")
-    expect(where(page)).to_be_focused()
+    expect(page.locator("#run")).to_be_focused()
     page.locator("#more > summary").focus()
     page.keyboard.press("Enter")
     page.locator("#open-compare").focus()

@@ -13,22 +13,21 @@ SMALL = {"width": 320, "height": 640}
 @pytest.mark.parametrize(
     "viewport", [PHONE, *(pytest.param(size, marks=pytest.mark.long) for size in (DESKTOP, SMALL))]
 )
-def test_a_toast_does_not_cover_the_time_bar_and_selections_are_visible(
+def test_a_toast_does_not_cover_the_stage_and_selections_are_visible(
     server: Server, open_page: Open, viewport: dict
 ) -> None:
     page = open_page(server.sandbox, viewport=viewport)
     page.evaluate("quorumscope.actions.send({ type: 'crash', node: 'n99' })")
     toast = page.locator(".toast").bounding_box()
-    bar = page.locator(".time").bounding_box()
-    assert toast["y"] + toast["height"] <= bar["y"]
+    stage = page.locator("#stage").bounding_box()
+    assert toast["y"] + toast["height"] <= stage["y"]
     assert toast["x"] >= 0
     assert toast["x"] + toast["width"] <= viewport["width"]
 
     page.emulate_media(forced_colors="active")
     settled(page)
-    for chosen, other in (("#tab-act", "#tab-story"), (".view:has(:checked)", ".view:not(:has(:checked))")):
-        styles = [
-            page.locator(each).first.evaluate("(it) => getComputedStyle(it).backgroundColor")
-            for each in (chosen, other)
-        ]
-        assert styles[0] != styles[1]
+    styles = [
+        page.locator(each).first.evaluate("(it) => getComputedStyle(it).backgroundColor")
+        for each in (".view:has(:checked)", ".view:not(:has(:checked))")
+    ]
+    assert styles[0] != styles[1]

@@ -98,7 +98,7 @@ def test_students_can_use_their_page_with_the_keyboard(
     page.keyboard.press("Enter")
     page.wait_for_url("**/class/*")
     page.wait_for_selector("g.node")
-    for hidden in ("#clients", "#speed", "#branches", "#tabs", "#gossip"):
+    for hidden in ("#clients", "#speed", "#branches", "#measure", "#gossip"):
         expect(page.locator(hidden)).to_be_hidden()
 
     page.keyboard.press("ArrowLeft")

@@ -11,7 +11,7 @@ from playwright.sync_api import Browser, BrowserContext, Page, expect
 from engine.goals import Goal
 from engine.scenario import Scenario
 from tests.support.browser import runs
-from tests.support.browser.pages import DESKTOP, live, watch
+from tests.support.browser.pages import DESKTOP, live, reveal, watch
 from tests.support.browser.sandbox import act, branch, room
 from tests.support.classroom import Person, new_class
 from tests.support.server import Server
@@ -103,7 +103,7 @@ def test_in_a_sandbox(server: Server, page: Page) -> None:
     live(page)
     shows(page, IMAGE, VECTOR)
     act(page, "A", "write", DATA)
-    page.click("#step")
+    reveal(page, "#step").click()
     page.locator("#stage g.node[data-node=n2]").click()
     shows(page, DATA)
     page.keyboard.press("Escape")

@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from tests.support.browser.axe import SIZES, check_fits
-from tests.support.browser.pages import DESKTOP, Open, settled
+from tests.support.browser.pages import DESKTOP, Open, reveal, settled
 from tests.support.browser.runs import Crash, Write, link
 from tests.support.server import Server
 
@@ -56,7 +56,7 @@ def test_everything_can_be_reached_with_the_keyboard(server: Server, open_page: 
     press_until_focused(page, "Tab", "#verdict-go")
     page.keyboard.press("Enter")
     expect(page.locator("#verdict-why")).to_be_hidden()
-    expect(page.locator("#tab-story")).to_be_focused()
+    expect(page.locator("#history > summary")).to_be_focused()
     selected = page.locator("#operations .what[aria-pressed=true]")
     expect(selected).to_have_count(1)
     press_until_focused(page, "Tab", "#operations .selected .what")
@@ -78,7 +78,7 @@ def test_everything_can_be_reached_with_the_keyboard(server: Server, open_page: 
 
 def test_after_a_delivery_the_next_message_has_the_focus(server: Server, open_page: Open) -> None:
     page = open_page(link(server, (0.0, Write("A", "x", "pear")), until_ms=0.1))
-    page.locator("#choose").focus()
+    reveal(page, "#choose").focus()
     page.keyboard.press("Space")
     rows = page.locator("#deliveries-list > li")
     expect(rows).to_have_count(5)
@@ -128,8 +128,7 @@ def test_the_cards_and_the_menu_fit_and_are_accessible(
 ) -> None:
     viewport = {"width": width, "height": 800}
     page = open_page(link(server, until_ms=500, scenario="just-misses"), viewport=viewport, scheme=scheme)
-    page.click("#tab-story")
-    # The verdict makes the header taller.
+    reveal(page, "#operations")
     settled(page)
     page.locator("#operations [data-operation=op3] .what").click()
     expect(page.locator("#why .why-text p").first).to_be_visible()
@@ -143,10 +142,10 @@ def test_the_cards_and_the_menu_fit_and_are_accessible(
     page.locator("#inspector summary", has_text="More actions").click()
     check_fits(page, width)
     if width < DESKTOP["width"]:
-        card, bar = page.locator("#inspector").bounding_box(), page.locator(".time").bounding_box()
+        card, bar = page.locator("#inspector").bounding_box(), page.locator(".controls").bounding_box()
         assert card is not None
         assert bar is not None
-        assert card["y"] + card["height"] <= bar["y"] + 1
+        assert bar["y"] + bar["height"] <= card["y"]
     node(page, "n3").focus()
     page.keyboard.press("m")
     for edge in ("crash", "remove"):

@@ -12,7 +12,7 @@ from tests.support import pseudo
 from tests.support.browser import runs
 from tests.support.browser.learner import painted, ready
 from tests.support.browser.pages import DESKTOP, Open
-from tests.support.browser.pictures import TROUBLED, compare, select, tab, view
+from tests.support.browser.pictures import TROUBLED, compare, row, select, view
 from tests.support.browser.pseudo import assert_fits
 from tests.support.server import Server
 from webapp.lessons.lesson import built_in
@@ -88,8 +88,8 @@ STATES: dict[str, Act] = {
     "failed write": select("operation", "op2"),
     "menu": menu_of("node", "n4"),
     "more": lambda page: page.click("#more > summary"),
-    "history": tab("story"),
-    "all marks": lambda page: page.click(".legend-more > summary"),
+    "history": row("history"),
+    "all marks": lambda page: page.click("#legend > summary"),
     "both views": view("both"),
     "scenarios": dialog("#scenario", "scenarios", "#scenario-list button"),
     "share": dialog("#share", "share-dialog", "#export-log[href*=until]"),
@@ -101,7 +101,7 @@ STATES: dict[str, Act] = {
     "side by side": compare,
     "present": press("p"),
     # Last, because it keeps the server busy.
-    "staleness": tab("lab"),
+    "staleness": row("measure"),
 }
 
 

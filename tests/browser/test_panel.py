@@ -100,19 +100,16 @@ def test_colors_are_chosen_and_remembered(server: Server, open_page: Open) -> No
     expect(page.locator("#more > summary")).to_be_focused()
 
 
-def test_arrow_keys_switch_tabs(server: Server, open_page: Open) -> None:
+def test_a_row_expands_into_view_and_the_stage_stays(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
-    page.click("#tab-story")
-    expect(page.locator("#panel-story")).to_be_visible()
-    expect(page.locator("#panel-act")).to_be_hidden()
-    page.locator("#tab-story").focus()
-    page.keyboard.press("ArrowLeft")
-    expect(page.locator("#tab-act")).to_be_focused()
-    expect(page.locator("#panel-act")).to_be_visible()
-    page.keyboard.press("End")
-    expect(page.locator("#panel-lab")).to_be_visible()
-    heights = page.locator(".tab").evaluate_all("tabs => tabs.map((tab) => tab.scrollHeight)")
-    assert max(heights) < 45, "a tab's name is in two lines"
+    before = page.locator("#stage").bounding_box()
+    expect(page.locator("#log")).to_be_hidden()
+    page.locator("#history > summary").focus()
+    page.keyboard.press("Enter")
+    expect(page.locator("#log")).to_be_in_viewport()
+    page.keyboard.press("3")
+    expect(page.locator("#workload")).to_be_in_viewport()
+    assert page.locator("#stage").bounding_box() == before
 
 
 @pytest.mark.parametrize("theme", ["system", pytest.param("contrast", marks=pytest.mark.long)])
@@ -132,7 +129,7 @@ def test_the_panel_and_its_dialogs_are_accessible(
     page.locator("#theme").select_option(theme)
     check("header")
     page.keyboard.press("Escape")
-    for card in ("how", "workload", "more-settings"):
+    for card in ("measure", "more-settings"):
         open_card(page, card)
     page.locator("#about summary").click()
     page.locator("#set-w").fill("1")
@@ -160,7 +157,7 @@ def test_the_header_fits(server: Server, open_page: Open, viewport: dict) -> Non
         assert min(box["width"], box["height"]) >= 36
     # Labels that a narrow header hides are still there for screen readers.
     expect(page.get_by_role("button", name="Share")).to_be_visible()
-    for card in ("how", "workload", "more-settings"):
+    for card in ("measure", "more-settings"):
         open_card(page, card)
     expect(page.locator("#setting-latency")).to_be_visible()
     assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]

@@ -20,7 +20,7 @@ from tests.support.browser import class_scenes, runs
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.learner import painted
 from tests.support.browser.pages import DESKTOP, PHONE, TABLET, Open, in_scheme, settled
-from tests.support.browser.pictures import TROUBLED, State, compare, select, tab, view
+from tests.support.browser.pictures import TROUBLED, State, compare, row, select, view
 from tests.support.programs import needs_linux
 from tests.support.server import Server
 
@@ -65,9 +65,9 @@ def nothing(page: Page) -> None:
 
 
 def measured(page: Page) -> None:
-    tab("lab")(page)
-    expect(page.locator("#panel-lab table td")).not_to_have_count(0, timeout=60_000)
-    expect(page.locator("#panel-lab progress")).to_be_hidden(timeout=60_000)
+    row("measure")(page)
+    expect(page.locator("#lab table td")).not_to_have_count(0, timeout=60_000)
+    expect(page.locator("#lab progress")).to_be_hidden(timeout=60_000)
     expect(page.locator("#staleness-measured")).not_to_be_empty()
 
 

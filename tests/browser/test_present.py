@@ -23,7 +23,7 @@ CUT_OFF = """() => {
     });
   };
   const actors = within("#stage", "#stage :is(.node, .client)");
-  const hands = within(".time", ".time :is(button, input, output)");
+  const hands = within(".controls", ".controls :is(button, input, output)");
   return [...actors, ...hands].map((part) => part.id || part.dataset.node || part.dataset.client || part.outerHTML);
 }"""
 

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.browser.pages import PHONE, Open, arrived
+from tests.support.browser.pages import PHONE, Open, arrived, reveal
 from tests.support.browser.sandbox import open_dialog, until_versions, written
 from tests.support.protocol_files import CHAIN
 from tests.support.server import COMMAND, Server
@@ -27,6 +27,6 @@ def test_chain_replication_runs_steps_back_and_can_be_shared(tmp_path: Path, ope
         expect(other.locator("#stage .badge-mark.role").last).to_be_visible()
         page.keyboard.press("Escape")
         expect(page.locator("#verdict")).to_contain_text("Consistent so far")
-        page.click("#tab-story")
+        reveal(page, "#operations")
         page.locator("#log-lines").get_by_text("n2 passes the write of x on to n3.").click()
         until_versions(page, 1, 1, 0, 0, 0)

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser.pages import Open, address_of, arrived, faster, live
+from tests.support.browser.pages import Open, address_of, arrived, faster, live, reveal
 from tests.support.browser.sandbox import act, card, toggle, until_versions
 from tests.support.server import Server
 
@@ -14,7 +14,7 @@ pytestmark = pytest.mark.browser
 
 def world(page: Page) -> dict:
     """Return everything that the page shows of the room, after it has loaded the history and drawn it."""
-    page.click("#tab-story")
+    reveal(page, "#operations")
     page.wait_for_function(
         """() => {
           const { due, drawn, run, timeline, view } = window.quorumscope;
@@ -58,11 +58,10 @@ def test_a_room_survives_sigkill(tmp_path: Path, open_page: Open) -> None:
         act(page, "A", "read")
         expect(card(page, "op3")).to_have_attribute("data-outcome", "pending")
         stood_us = page.evaluate("quorumscope.playhead.limit_us")
-        page.click("#step")
+        reveal(page, "#step").click()
         page.wait_for_function("stood_us => quorumscope.playhead.limit_us > stood_us", arg=stood_us)
         arrived(page)
         before = world(page)
-        page.click("#tab-act")
         server.kill()
         expect(page.locator("#link")).to_have_text("Connection lost. Reconnecting…")
 
@@ -76,7 +75,6 @@ def test_a_room_survives_sigkill(tmp_path: Path, open_page: Open) -> None:
         assert world(newcomer) == before
         assert world(page) == before
         page.click("#run")
-        page.click("#tab-act")
         act(page, "A", "write", "plum")
         expect(card(page, "op4")).to_have_attribute("data-outcome", "ok")
         expect(card(newcomer, "op4")).to_have_attribute("data-outcome", "ok")

@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.browser.axe import SIZES, check_fits
-from tests.support.browser.pages import Open
+from tests.support.browser.pages import Open, reveal
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -16,7 +16,7 @@ pytestmark = pytest.mark.browser
 )
 def test_it_fits_is_accessible_and_can_be_stopped(server: Server, open_page: Open, width: int, scheme: str) -> None:
     page = open_page(server.sandbox, {"width": width, "height": 800}, scheme)
-    page.click("#tab-lab")
+    reveal(page, "#lab")
     expect(page.locator("#staleness-map button")).to_have_count(25)
     # The calculation only gets idle CPU time.
     expect(page.locator("#staleness-work")).to_have_text("Recalculate", timeout=60_000)

@@ -5,7 +5,7 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser.pages import Open, drawn, faster
+from tests.support.browser.pages import Open, drawn, faster, reveal
 from tests.support.browser.sandbox import act, card, toggle, until_versions
 from tests.support.server import Server
 
@@ -21,11 +21,9 @@ def versions(page: Page) -> list[int]:
 
 
 def log(page: Page) -> list[str]:
-    page.click("#tab-story")
+    reveal(page, "#operations")
     drawn(page)
-    lines = page.locator("#log .line-text").all_inner_texts()
-    page.click("#tab-act")
-    return lines
+    return page.locator("#log .line-text").all_inner_texts()
 
 
 def test_the_main_story(server: Server, open_page: Open) -> None:

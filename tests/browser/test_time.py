@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser.pages import Open, faster
+from tests.support.browser.pages import Open, faster, reveal
 from tests.support.browser.sandbox import SAMPLE, act, moment, stand, until_versions, where
 from tests.support.server import Server
 
@@ -61,8 +61,8 @@ def test_messages_are_where_the_data_says_while_the_mouse_scrubs(server: Server,
     until_versions(page, 2, 2, 2, 2, 2)
 
     # Go to the invocation of B's write, then a little later.
-    page.click("#turn-back")
-    page.click("#turn-back")
+    reveal(page, "#turn-back").click()
+    reveal(page, "#turn-back").click()
     page.wait_for_function("() => document.querySelectorAll('#stage g.message').length === 5")
     check_dots(page, 5)
     began = moment(page)

@@ -86,6 +86,7 @@ test("students who work together have one client each, and wait while the class 
   // In one cluster, they get different suggested values.
   await until(() => anna.one("#clients input").value !== ben.one("#clients input").value);
   await anna.app.actions.crash("n1");
+  await anna.expand("#more-settings");
   await anna.shows("#conditions-list", "n1");
 });
 

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { openPage, runAt, textOf, until } from "../support/page/page.js";
 
 const page = await openPage();
+await page.expand("#more-settings");
 const conditions = "#conditions-list button";
 
 /**
@@ -52,7 +53,7 @@ test("more than one node can be cut off", async () => {
   await page.press("#thing-menu [data-action=cut_out]");
   await page.shows(conditions, "n1 → n3: cut");
   assert.ok(!page.texts(conditions).includes("n1 → n2: cut"));
-  await page.press("#heal");
+  await page.press("#network[data-do=heal]");
   await until(() => !page.all(conditions).length);
 });
 
@@ -124,7 +125,7 @@ test("single-key shortcuts can be turned off", async () => {
   page.key("3");
   page.key(" ");
   await page.shows("#run", "Run");
-  assert.equal(page.one("[role=tab][aria-selected=true]").id, "tab-act");
+  assert.equal(page.one("#measure").open, false);
   const next = await openPage("sandbox", { profile: page });
   assert.equal(next.document.documentElement.dataset.keys, "off");
 });

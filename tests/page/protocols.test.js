@@ -7,7 +7,7 @@ const chain = await sandbox("chain");
 
 test("the page only offers what a protocol has", async () => {
   await chain.shows("#guarantees", "This protocol states no guarantees.");
-  await chain.press("#how > summary");
+  await chain.expand("#how");
   await chain.press("#more-settings > summary");
   await chain.shows("#means-strategy", "Writes pass from the head");
   await chain.shows("#how-many-nodes", "nodes can’t join or leave");
@@ -21,8 +21,8 @@ test("the page only offers what a protocol has", async () => {
   await chain.gone("[data-action=gossip], [data-action=promote]");
   assert.doesNotMatch(chain.text("#inspector"), /Merkle/);
   chain.app.selection.clear();
-  await chain.press("#tab-lab");
-  await chain.shows("#panel-lab", "can only be predicted for quorums");
+  await chain.expand("#measure");
+  await chain.shows("#lab", "can only be predicted for quorums");
   await chain.gone("#staleness, #staleness-map");
 });
 
@@ -34,7 +34,7 @@ test("explanations name the node that answered, and no quorums", async () => {
   await chain.shows("#why", /The write is OK because n5 confirmed it\..*It got apple from n5\./);
   assert.doesNotMatch(chain.text("#why"), /quorum|w \+ r|leader/);
   await chain.gone(".why-picture");
-  await chain.press("#tab-story");
+  await chain.expand("#history");
   await chain.shows("#log-lines", "n1 passes the write of x on to n2.");
   await chain.shows("[data-operation=op1]", /n5 ✓.*through n1.*10 messages · [\d.]+ ms/);
   assert.deepEqual(chain.texts("#stage .badge-mark.role"), ["head", "middle", "middle", "middle", "tail"]);
@@ -54,7 +54,7 @@ test("a protocol without words gets names from its code, and a bug gets a notice
   const page = await sandbox("rumor_mill");
   await page.shows("#stage .badge-mark.role", "eager peer");
   await operate(page, { type: "write", value: "apple", via: "n2" });
-  await page.press("#tab-story");
+  await page.expand("#history");
   await page.shows("#log-lines", "Rumor starts: node n2, key x, after 1.5 ms.");
   const [id] = page.app.view.timeline
     .flightsBetween(0, Infinity)
@@ -75,7 +75,7 @@ test("a protocol that keeps its quorum to itself gets no counts, round trips, or
   await operate(page, { type: "read" });
   await page.command({ type: "crash", node: "n5" });
   await operate(page, { type: "read" }, "fail");
-  await page.press("#tab-story");
+  await page.expand("#history");
   await page.shows("[data-operation=op4]", "FAIL");
   assert.doesNotMatch(page.text("#operations"), /\d of \d|round trip/);
   for (const [id, text] of [

@@ -13,15 +13,15 @@ test("a scenario can be found and opened", async () => {
   await page.reads("#scenario-list", "No scenarios found.");
   await page.fill("#scenario-find", "Hint");
   await page.press("[data-scenario=hint-lost]");
-  await page.shows("#about-title", "A lost hint");
-  await page.reads("#scenario", "A lost hint");
+  await page.shows("#scenario-name", "A lost hint");
+  await page.reads("#scenario", "A lost hint Scenario");
 
   await page.press("#scenario");
   assert.equal(page.one("[data-scenario=hint-lost]").getAttribute("aria-current"), "true");
   await page.fill("#scenario-find", "leader");
   for (const key of ["ArrowDown", "ArrowDown"]) page.key(key);
   page.document.activeElement.click();
-  await page.shows("#about-title", "Wait for one follower");
+  await page.shows("#scenario-name", "Wait for one follower");
 });
 
 test("everyone with a room's address sees the same, and other sandboxes are independent", async () => {
@@ -54,7 +54,7 @@ test("an unknown room has a way out", async () => {
 
 /** Everything that a page shows of its room, once it's drawn. @param {Page} page */
 function world(page) {
-  if (page.all("#log").length === 0) page.one("#tab-story").click();
+  if (page.all("#log").length === 0) page.one("#history").open = true;
   const { due, drawn, run, view, playhead } = page.app;
   if (run.waiting || due.size > 0 || drawn.changes < 0 || view.at_us !== playhead.limit_us)
     return `${page.app.joined.room} isn't drawn yet ${Math.random()}`;
@@ -85,4 +85,16 @@ test("a delete is among the further controls, and leaves a tombstone", async () 
   await page.press("form[data-client=B] [data-do=read]");
   await page.shows("#caption", "B read x and got nothing.");
   assert.equal(page.scene.verdict?.word, "ok");
+});
+
+test("the bar cuts off a minority, heals the network, and restarts all nodes", async () => {
+  const page = await openPage();
+  await page.press("#network[aria-label='Cut network']");
+  await until(() => JSON.stringify(page.scene.partition) === '[["n1","n2","A"],["n3","n4","n5","B"]]');
+  await page.press("#network[aria-label='Heal network']");
+  await until(() => page.scene.links.length === 0);
+  for (const node of ["n1", "n4"]) await page.command({ type: "crash", node });
+  await page.reads("#conditions-count", "2 faults");
+  await page.press("#restart-all");
+  await page.reads("#conditions-count", "");
 });

@@ -85,7 +85,7 @@ test("automatic gossip updates a node that missed a write", async () => {
 test("nodes and clients can be added", async () => {
   await page.press("#add-node");
   await page.shows("#how-many-nodes", "6 nodes");
-  await page.press("#how > summary");
+  await page.expand("#how");
   await page.press("#add-client");
   await page.press("form[data-client=C] [data-do=write]");
   await until(() => latest()?.client === "C");
@@ -113,7 +113,7 @@ test("a change of how data is stored starts a branch", async () => {
 });
 
 test("a workload runs until it's stopped", async () => {
-  await page.press("#workload > summary");
+  await page.expand("#measure");
   await page.fill("#load-rate", "3");
   await page.shows("#show-rate", "1 ms");
   await page.fill("#load-reads", "100");
@@ -129,7 +129,7 @@ test("a workload runs until it's stopped", async () => {
 
 test("a coordinator can be chosen", async () => {
   const other = await openPage("scenario/coordinator-dies");
-  await other.press("#how > summary");
+  await other.expand("#how");
   await other.fill("#how-via", "n3");
   await other.press("form[data-client=B] [data-do=read]");
   await until(() => other.scene.operations.some(([, { client, via }]) => client === "B" && via === "n3"));

@@ -5,7 +5,7 @@ import { openPage, textOf, until } from "../support/page/page.js";
 
 const page = await openPage();
 await page.command({ type: "set_speed", speed: 0.1 });
-await page.press("#tab-lab");
+await page.expand("#measure");
 
 test("the curve can be read at any time after a write, and as a table", async () => {
   await page.shows("#staleness-about", /^n = 5, r = 3, w = 3, latency profile LNKD-DISK.$/);

@@ -11,7 +11,7 @@ import { openPage, runAt, textOf, until } from "../support/page/page.js";
  */
 async function ended(scenario, commands = []) {
   const page = await openPage(await runAt(500, commands, { scenario }));
-  await page.press("#tab-story");
+  await page.expand("#history");
   await until(
     () =>
       page.all("#operations li").length && !page.app.run.waiting && page.app.drawn.changes >= 0 && !page.app.due.size,
@@ -86,7 +86,7 @@ test("a violation is announced, and leads to the operations that prove it", asyn
   await page.shows("#inspector-title", "op2");
   page.one("#verdict-go").click();
   await page.shows("#inspector-title", "op3");
-  assert.equal(page.document.activeElement.id, "tab-story");
+  assert.equal(page.document.activeElement.parentElement.id, "history");
   await page.shows("#why p", "The read missed this write");
   await until(() => page.all("#operations .operation").length === 3);
   // Later events don’t count for an earlier moment.
@@ -143,6 +143,7 @@ test("a joining node is shown everywhere, also as tables", async () => {
     ]),
   );
   assert.match(page.one("#stage g.node[data-node=n6]").getAttribute("aria-description"), /^n6 is joining/);
+  await page.expand("#more-settings");
   await page.press("#conditions-list button", "n6 is joining");
   await page.shows("#inspector-summary", "joining: gets its data before it answers reads");
   page.one("#more > summary").click();
@@ -154,7 +155,7 @@ test("a joining node is shown everywhere, also as tables", async () => {
   await page.fill("#speed", "-1");
   await page.press("#run");
   await page.shows("#inspector-summary", /^up$/);
-  await page.press("#tab-story");
+  await page.expand("#history");
   await page.shows("#log li", "n6 has its data and can answer reads now.");
   // Only important messages are announced.
   await page.shows("#narration-status", /./);
@@ -176,7 +177,7 @@ test("a stale read is marked everywhere, with a way to its explanation", async (
   await until(() => page.document.activeElement.id === "inspector-title");
   // The verdict names only the first one.
   await page.command({ type: "read", client: "A", key: "x" });
-  await page.press("#tab-story");
+  await page.expand("#history");
   await page.press("[data-operation=op4] .why-button");
   await page.shows("#why .missed", "A got x = apple");
   assert.deepEqual(page.texts("#operations .outcome"), ["Stale", "Stale", "OK", "OK"]);

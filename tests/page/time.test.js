@@ -122,7 +122,7 @@ test("shortcuts are off while the user types, and can be turned off", async () =
   field.focus();
   for (const key of ["b", " ", "2", "?"]) page.key(key);
   assert.equal(page.all("dialog").length, 0);
-  assert.equal(page.one("#tab-story").getAttribute("aria-selected"), "false");
+  assert.equal(page.one("#history").open, false);
 
   field.blur();
   page.key("?");
@@ -131,14 +131,14 @@ test("shortcuts are off while the user types, and can be turned off", async () =
   page.one("#single-keys").click();
   await page.press("#keys-dialog [data-close]");
   page.key("2");
-  assert.equal(page.one("#tab-story").getAttribute("aria-selected"), "false");
+  assert.equal(page.one("#history").open, false);
   await page.press("#more > summary");
   await page.press("#open-keys");
   page.one("#single-keys").click();
   await page.press("#keys-dialog [data-close]");
   page.document.activeElement?.blur();
   page.key("2");
-  assert.equal(page.one("#tab-story").getAttribute("aria-selected"), "true");
+  assert.equal(page.one("#history").open, true);
 });
 
 test("an idle picture requests no frames, and resumes when something happens", async () => {
@@ -154,7 +154,7 @@ test("an idle picture requests no frames, and resumes when something happens", a
   await until(() => app.resting !== null);
   await other.goto(`r/${app.joined.room}`);
   await other.command({ type: "crash", node: "n3" });
-  for (const each of [one, other]) await each.shows("#conditions", "n3");
+  for (const each of [one, other]) await each.shows("#conditions-count", "1 fault");
 });
 
 /** Return the moment on screen in µs, once it's drawn. */

@@ -122,8 +122,8 @@ test("the sandbox is translated in every state (long)", async () => {
     ["#open-tables", "#tables-body table"],
     ["#branches", "#branch-tree *"],
     ["?", "#keys-body kbd"],
-    ["#tab-story", "#panel-story"],
-    ["#tab-lab", "#panel-lab"],
+    ["#history > summary", "#history[open]"],
+    ["#measure > summary", "#measure[open]"],
   ]) {
     if (control.startsWith("#")) page.document.querySelector(control).click();
     else page.document.body.dispatchEvent(new page.window.KeyboardEvent("keydown", { key: control, bubbles: true }));
@@ -142,7 +142,7 @@ test("the sandbox is translated in every state (long)", async () => {
 
 test("a scenario and its verdict are translated", async () => {
   const page = await openPage(inTestLanguage(await runAt(26, [], { scenario: "new-old-inversion" })));
-  await page.shows("#about-title", "⟦");
+  await page.shows("#scenario-name", "⟦");
   await page.press("#verdict");
   await until(() => page.all("#verdict-why").length);
   assertTranslated(page.document, "verdict");

@@ -148,8 +148,8 @@ export class Permissions {
     app.redraw();
     if (app.boot.lesson) return;
     this.showControls(controlsFor(classView, ownView));
-    // Open the actions first or, if there aren't any, the story.
-    if (isOther) byId(permissions.has("operate") ? "tab-act" : "tab-story", HTMLElement).click();
+    // Students who can't act have nothing else in their panel.
+    if (isOther) byId("history", HTMLDetailsElement).open = !permissions.has("operate");
   }
 
   /** @param {Set<string> | null} controls */

@@ -27,7 +27,7 @@ export function startDialog(dialog, button, onOpen) {
   return box;
 }
 
-/** Close the menus in the header. If one contains the focus, return the focus to its button. */
+/** Close all menus. If one contains the focus, return the focus to its button. */
 export function closePops() {
   for (const pop of document.querySelectorAll("details.pop[open]")) {
     if (pop.contains(document.activeElement)) /** @type {HTMLElement} */ (pop.querySelector("summary")).focus();
@@ -35,7 +35,7 @@ export function closePops() {
   }
 }
 
-/** Close a header menu when the user clicks or focuses something else. */
+/** Close a menu when the user clicks or focuses something else. */
 export function startPops() {
   for (const pop of document.querySelectorAll("details.pop")) {
     document.addEventListener("click", (event) => {

@@ -48,6 +48,11 @@ export function setText(element, text) {
   if (element.textContent !== text) element.textContent = text;
 }
 
+/** Return true if an element is hidden, or in a section that isn't expanded. @param {Element} element */
+export function isFolded(element) {
+  return element.closest("[hidden], details:not([open])") !== null;
+}
+
 /** Save a file through the browser. @param {Blob} blob @param {string} name */
 export function download(blob, name) {
   const link = document.createElement("a");

@@ -1,8 +1,9 @@
 /**
- * The active faults, in one line below the stage. Each one is a button that selects what it's about. Another button
- * heals the network.
+ * The active faults, and the buttons that cut or heal the network and restart all nodes. Each fault is a button that
+ * selects what it's about.
  *
  * @import { App, Part, View } from "../app.js"
+ * @import { Scene } from "../model/scene.js"
  * @import { Thing } from "../model/selection.js"
  *
  * @typedef {object} Fault
@@ -12,7 +13,7 @@
  * @property {Thing[]} things what it's about. Each click selects the next one
  */
 import { html, repeat } from "lit";
-import { byId } from "../lib/dom.js";
+import { byId, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { milliseconds, t } from "../lib/words.js";
 import { linkText } from "../model/descriptions.js";
@@ -29,13 +30,24 @@ export class ActiveFaults {
   constructor(app) {
     this.app = app;
     this.box = byId("conditions", HTMLElement);
+    this.network = byId("network", HTMLButtonElement);
+    this.restart = byId("restart-all", HTMLButtonElement);
+    this.network.addEventListener("click", () => {
+      if (this.network.dataset.do === "heal") void app.actions.send({ type: "heal" });
+      else if (app.view) void app.actions.send({ type: "partition", groups: minorityCut(app.view.scene) });
+    });
+    this.restart.addEventListener("click", () => void app.actions.send({ type: "restart_all" }));
   }
 
   /** @param {View} view */
   draw(view) {
     const { app } = this;
     const faults = [...ofActors(view), ...ofNetwork(view), ...ofMessages(view)];
-    const canHeal = view.scene.links.length > 0 && app.can("break");
+    const canHeal = view.scene.links.length > 0;
+    this.network.dataset.do = canHeal ? "heal" : "cut";
+    this.network.setAttribute("aria-label", t(canHeal ? "conditions.heal" : "conditions.split"));
+    for (const button of [this.network, this.restart]) button.hidden = !app.can("break");
+    setText(byId("conditions-count", HTMLElement), faults.length ? t("conditions.count", {}, faults.length) : "");
     const button = (/** @type {Fault} */ { text, sort, things }) =>
       html`<li><button type="button" class="condition ${sort}"
         @click=${() => this.selectNext(things)}>${text}</button></li>`;
@@ -44,8 +56,7 @@ export class ActiveFaults {
         <span class="conditions-more" id="conditions-more">${
           faults.length > SHOWN ? t("conditions.more", { count: faults.length - SHOWN }) : ""
         }</span>
-        <button class="button small" id="heal" type="button" ?hidden=${!canHeal}
-          @click=${() => void app.actions.send({ type: "heal" })}>${t("conditions.heal")}</button>`,
+        ${faults.length ? "" : html`<p class="soft">${t("conditions.none")}</p>`}`,
       this.box,
     );
   }
@@ -57,6 +68,16 @@ export class ActiveFaults {
     const next = things[(selected + 1) % things.length];
     if (next) selection.select(next.kind, next.id);
   }
+}
+
+/**
+ * Return two groups: the first client with the largest minority of nodes, and everyone else.
+ * @param {Scene} scene
+ */
+function minorityCut(scene) {
+  const nodes = scene.nodes.slice(0, Math.max(1, Math.ceil(scene.nodes.length / 2) - 1));
+  const minority = actorsOf({ ...scene, nodes, clients: scene.clients.slice(0, 1) });
+  return [minority, actorsOf(scene).filter((id) => !minority.includes(id))];
 }
 
 /** @param {View} view @returns {Fault[]} */

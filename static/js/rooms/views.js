@@ -17,11 +17,13 @@ export class Views {
   constructor(app) {
     this.app = app;
     this.group = byId("views", HTMLElement);
+    this.toggle = byId("view-toggle", HTMLElement);
     this.stages = byId("stages", HTMLElement);
     this.box = byId("spacetime", HTMLElement);
     this.chosen = "stage";
     this.isLoading = false;
     this.group.addEventListener("change", () => this.choose(this.field(":checked").value));
+    this.toggle.addEventListener("click", () => this.choose(this.box.hidden ? "both" : "stage"));
     // A lesson sets the view for each step, until the learner chooses another.
     document.addEventListener("view", (event) => this.show(/** @type {CustomEvent} */ (event).detail ?? this.chosen));
     const stored = app.introduced ? null : readStored(STORAGE_KEY);
@@ -45,7 +47,8 @@ export class Views {
     this.field(`[value=${view}]`).checked = true;
     this.stages.hidden = view === "spacetime";
     this.box.hidden = view === "stage";
-    /** @type {HTMLElement} */ (this.group.parentElement).dataset.view = view;
+    this.toggle.setAttribute("aria-pressed", String(view !== "stage"));
+    /** @type {HTMLElement} */ (this.box.parentElement).dataset.view = view;
     if (view !== "stage" && !this.isLoading) void this.load();
     this.app.redraw();
   }

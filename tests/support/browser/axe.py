@@ -26,7 +26,7 @@ def check_fits(page: Page, width: int) -> None:
     """Check that the header and the panel fit and are accessible."""
     settled(page)
     assert page.evaluate("document.documentElement.scrollWidth") <= width
-    check_accessible(page, ".bar", "#panel", ".time")
+    check_accessible(page, ".bar", "#panel", ".controls")
 
 
 def check_accessible(page: Page, *within: str, rules: Sequence[str] = ()) -> None:

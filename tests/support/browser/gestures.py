@@ -21,6 +21,7 @@ from engine.commands import (
     Workload,
     Write,
 )
+from tests.support.browser.pages import reveal
 
 # Count the commands that the server has accepted from this page.
 WATCH = """() => {
@@ -207,7 +208,7 @@ class Gestures:
                 else:
                     self._act("node", node, "gossip")
             case Heal():
-                self.hands.press(self.page.locator("#heal"))
+                self.hands.press(self.page.locator("#network[data-do=heal]"))
             case Workload():
                 self._load(command)
             case Configure():
@@ -262,9 +263,7 @@ class Gestures:
         self.hands.press(form.locator("button"))
 
     def _load(self, command: Workload) -> None:
-        card = self.page.locator("#workload")
-        if card.get_attribute("open") is None:
-            self.hands.press(card.locator("summary"))
+        reveal(self.page, "#workload", self.hands.press)
         if command.rate:
             self.hands.slide(self.page.locator("#load-rate"), math.log10(command.rate))
             self.hands.slide(self.page.locator("#load-reads"), 100 * command.read_share)
@@ -281,6 +280,7 @@ class Gestures:
             if name in ("n", "w", "r"):
                 self.hands.slide(self.page.locator(f"#set-{name}"), value)
             else:
+                reveal(self.page, "#settings-list", self.hands.press)
                 # The field is blank until it's drawn.
                 expect(self.page.locator(f"#means-{name}")).not_to_be_empty()
                 self.hands.choose(self.page.locator(f"#setting-{name}"), str(value))

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from playwright.sync_api import ConsoleMessage, Page
+from playwright.sync_api import ConsoleMessage, Locator, Page, expect
 
 from tests.support import ROOT
 from tests.support.browser.strain import strain
@@ -91,6 +91,18 @@ def in_scheme(page: Page, scheme: str) -> None:
     settled(page)
 
 
+def reveal(page: Page, selector: str, press: Callable[[Locator], None] = Locator.click) -> Locator:
+    """Return a control. If it's in a row of the panel or among the time controls, expand those with one press."""
+    control = page.locator(selector)
+    row = page.locator(".rows > details:not([open])", has=control)
+    if row.count():
+        press(row.locator("> summary"))
+    elif page.locator(".time", has=control).count() and not control.is_visible():
+        press(page.locator("#time-toggle"))
+    return control
+
+
 def faster(page: Page, log10: float = -2) -> None:
-    """Set the speed slider: -2 is 1 ms in a tenth of a second."""
-    page.locator("#speed").fill(str(log10))
+    """Set the speed slider, and leave the layout as it is: -2 is 1 ms in a tenth of a second."""
+    expect(page.locator("#speed")).to_be_enabled()
+    page.locator("#speed").fill(str(log10), force=True)

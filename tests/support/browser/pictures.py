@@ -5,6 +5,7 @@ from collections.abc import Callable
 from playwright.sync_api import Page, expect
 
 from tests.support.browser import runs
+from tests.support.browser.pages import reveal
 
 TROUBLED = [
     (0.0, runs.Write("A", "x", "apple")),
@@ -29,15 +30,15 @@ def select(kind: str, thing: str) -> State:
 
 def view(name: str) -> State:
     def act(page: Page) -> None:
-        page.locator(f"input[name=view][value={name}]").check()
+        reveal(page, f"input[name=view][value={name}]").check()
         expect(page.locator(".st-label").first).to_be_visible()
 
     return act
 
 
-def tab(name: str) -> State:
+def row(name: str) -> State:
     def act(page: Page) -> None:
-        page.click(f"#tab-{name}")
+        page.click(f"#{name} > summary")
 
     return act
 

@@ -208,6 +208,11 @@ export class Page {
     this.one(selector, text).click();
   }
 
+  /** Expand a row of the panel, if it isn't yet. @param {string} row */
+  async expand(row) {
+    if (!this.one(row).open) await this.press(`${row} > summary`);
+  }
+
   /** Type into a field, or move a slider, and leave it. @param {string} selector @param {string} text */
   async fill(selector, text) {
     const field = await until(() => this.all(selector).find((element) => !element.disabled));

@@ -6,7 +6,7 @@
  * @import { Line, Timeline } from "../../model/timeline.js"
  */
 import { html, repeat } from "lit";
-import { byId, createElement } from "../../lib/dom.js";
+import { byId, createElement, isFolded } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
 import { lineText, staleReadIn } from "../../model/descriptions.js";
@@ -100,7 +100,7 @@ export class Narration {
   get lines() {
     return {
       draw: ({ timeline, at_us }) => {
-        if (this.list.closest("[hidden]") || this.app.introduced?.has("log") === false) return;
+        if (isFolded(this.list) || this.app.introduced?.has("log") === false) return;
         const notes = timeline.notesBy(at_us, SHOWN);
         if (notes.length !== this.shown.length || notes.some((line, place) => line !== this.shown[place]))
           this.drawLines(notes);

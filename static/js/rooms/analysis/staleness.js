@@ -11,7 +11,7 @@
  */
 import { html } from "lit";
 import { Chart, HeatMap, percent, span } from "../../draw/charts.js";
-import { byId, setText } from "../../lib/dom.js";
+import { byId, isFolded, setText } from "../../lib/dom.js";
 import { protocolOf, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
@@ -30,7 +30,7 @@ export class Staleness {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
-    this.tab = byId("panel-lab", HTMLElement);
+    this.box = byId("lab", HTMLElement);
     this.chart = new Chart(byId("staleness-chart", HTMLElement));
     this.at = byId("staleness-at", HTMLInputElement);
     this.progress = byId("staleness-progress", HTMLProgressElement);
@@ -63,9 +63,9 @@ export class Staleness {
 
   /** @param {View} view */
   draw({ scene: { cluster }, timeline, isLive }) {
-    if (this.tab.hidden) return;
+    if (isFolded(this.box)) return;
     const hasModel = uses(cluster, "w");
-    for (const card of this.tab.querySelectorAll("section")) card.hidden = hasModel === (card.id === "no-staleness");
+    for (const card of this.box.querySelectorAll("section")) card.hidden = hasModel === (card.id === "no-staleness");
     if (!hasModel) return;
     const key = [
       cluster.latency,

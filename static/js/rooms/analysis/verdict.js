@@ -7,7 +7,7 @@
  */
 import { html, nothing, render } from "lit";
 import { byId, setText } from "../../lib/dom.js";
-import { showTab } from "../../lib/tabs.js";
+import { showRow } from "../../lib/rows.js";
 import { milliseconds, t } from "../../lib/words.js";
 import { what } from "../../model/descriptions.js";
 import { talliesOf } from "../../model/statistics.js";
@@ -103,13 +103,13 @@ export class Verdict {
     if (!state) return;
     if (state.responded_us !== null) app.playhead.seek(state.responded_us);
     this.select(id);
-    showTab("tab-story")?.focus();
+    showRow("history")?.focus();
   }
 
   /** @param {string} id */
   select(id) {
     this.box.hidePopover();
-    showTab("tab-story");
+    showRow("history");
     this.app.selection.select("operation", id);
     this.app.redraw();
   }

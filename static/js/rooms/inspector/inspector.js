@@ -59,10 +59,6 @@ export class Inspector {
     document.addEventListener("inspect", (event) => void this.enter(/** @type {CustomEvent} */ (event).detail?.part));
     // Handle keys before the stage does: the first press selects, and the second one moves into the card.
     document.addEventListener("keydown", (event) => this.press(event), { capture: true });
-    new ResizeObserver(([bar]) => {
-      const height_px = bar?.borderBoxSize[0]?.blockSize ?? 0;
-      document.documentElement.style.setProperty("--time-height", `${height_px}px`);
-    }).observe(/** @type {HTMLElement} */ (document.querySelector(".time")));
   }
 
   /** @param {Thing | null} thing */
@@ -101,7 +97,9 @@ export class Inspector {
     show(found?.body, this.body);
     this.box.hidden = false;
     this.why.draw(view);
-    if (this.isNew && !this.isFirst) this.box.scrollIntoView({ block: "nearest" });
+    // On a phone, the whole page would scroll, and take the cluster's buttons with it.
+    if (this.isNew && !this.isFirst && matchMedia("(min-width: 60.01rem)").matches)
+      this.box.scrollIntoView({ block: "nearest" });
     this.isNew = false;
   }
 

@@ -10,8 +10,8 @@
  */
 import { startDialog } from "../../lib/dialogs.js";
 import { byId } from "../../lib/dom.js";
+import { showRow } from "../../lib/rows.js";
 import { readStored, writeStored } from "../../lib/storage.js";
-import { showTab } from "../../lib/tabs.js";
 
 /** Two presses make it ten times faster. */
 const FASTER = 10 ** 0.5;
@@ -40,9 +40,9 @@ const PAGE_KEYS = [
     code: "keys.branches",
     press: ({ app }) => app.can("arrange") && byId("branches", HTMLButtonElement).click(),
   },
-  { keys: ["1"], code: "keys.tab_1", press: () => showTab("tab-act") },
-  { keys: ["2"], code: "keys.tab_2", press: () => showTab("tab-story") },
-  { keys: ["3"], code: "keys.tab_3", press: () => showTab("tab-lab") },
+  { keys: ["1"], code: "keys.values", press: () => showRow("how") },
+  { keys: ["2"], code: "keys.history", press: () => showRow("history") },
+  { keys: ["3"], code: "keys.measure", press: () => showRow("measure") },
   { keys: ["v"], code: "keys.view", press: nextView },
   { keys: ["p"], code: "keys.present", press: () => document.dispatchEvent(new CustomEvent("present")) },
   { keys: ["?"], code: "keys.help", press: () => byId("open-keys", HTMLButtonElement).click() },

@@ -23,7 +23,7 @@
  */
 import { toast } from "../../lib/dom.js";
 import { leads, protocolOf, uses } from "../../lib/protocols.js";
-import { showTab } from "../../lib/tabs.js";
+import { showRow } from "../../lib/rows.js";
 import { t } from "../../lib/words.js";
 import { FURTHER, isOperation, typeOf } from "../../model/operations.js";
 import { actorsOf, cutLinks, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
@@ -93,8 +93,8 @@ export function performKey(app, thing, pressed) {
 
 /** Focus the field for a client's next value. @param {string} client */
 function focusValue(client) {
-  showTab("tab-act");
-  const own = document.querySelector(`#panel-act [data-client="${client}"] input:not([type=hidden])`);
+  showRow("how");
+  const own = document.querySelector(`#clients [data-client="${client}"] input:not([type=hidden])`);
   /** @type {HTMLElement | null} */ (own ?? document.querySelector("#clients input"))?.focus();
 }
 

@@ -70,7 +70,7 @@ export class Scenarios {
     byId("about", HTMLElement).hidden = !scenario || scenario === boot.scenarios[0];
     if (!scenario) return;
     const { title, claim, text } = scenario;
-    const texts = { "scenario-name": title, "about-title": title, "about-claim": claim, "about-text": text };
+    const texts = { "scenario-name": title, "about-claim": claim, "about-text": text };
     for (const [id, shown] of Object.entries(texts)) setText(byId(id, HTMLElement), shown);
   }
 }

@@ -91,10 +91,10 @@ export class SettingsControls {
     }
     this.show({ n, w, r });
     const quorums = quorumsOf(cluster);
-    setText(byId("quorum-title", HTMLElement), t(quorums.length ? "quorum.title" : "guarantees.heading"));
+    byId("quorum", HTMLElement).hidden = quorums.length === 0;
     this.reset.hidden = quorums.length < NAMES.length || (first.n === n && first.w === w && first.r === r);
     setText(this.reset, t("quorum.was", this.first));
-    byId("gossip-card", HTMLElement).hidden = !uses(cluster, "gossip_every_us");
+    for (const id of ["gossip", "gossip-card"]) byId(id, HTMLElement).hidden = !uses(cluster, "gossip_every_us");
     this.gossipRun.checked = gossip_every_us > 0;
     if (gossip_every_us > 0) this.gossip_every_us = gossip_every_us;
     setText(

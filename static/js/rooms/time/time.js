@@ -55,6 +55,10 @@ export class TimeControls {
     });
     for (const [id, move] of Object.entries(buttons))
       byId(id, HTMLButtonElement).addEventListener("click", () => travel[move]());
+    const more = byId("time-toggle", HTMLButtonElement);
+    more.addEventListener("click", () =>
+      more.setAttribute("aria-expanded", String(more.getAttribute("aria-expanded") !== "true")),
+    );
     this.scrub.addEventListener("pointerdown", () => {
       if (this.app.view) this.extend(this.app.view);
       this.held = this.scrub;
@@ -106,7 +110,10 @@ export class TimeControls {
 
   /** @param {View} view */
   draw({ isLive, isMoving }) {
-    setText(byId("run", HTMLElement), t(isMoving ? "time.pause" : "time.run"));
+    const run = byId("run", HTMLElement);
+    run.title = t(isMoving ? "time.pause" : "time.run");
+    run.toggleAttribute("data-moving", isMoving);
+    setText(/** @type {Element} */ (run.lastElementChild), run.title);
     // Only some users may control the room's clock.
     const isReadOnly = isLive && !this.app.can("arrange");
     byId("step", HTMLButtonElement).disabled = isReadOnly;

@@ -1,0 +1,26 @@
+/** The panel's rows: sections that expand in place. */
+import { byId } from "./dom.js";
+
+/** @param {() => void} onChange */
+export function startRows(onChange) {
+  for (const row of document.querySelectorAll(".rows > details")) {
+    row.addEventListener("toggle", onChange);
+    // The rows are at the end of the panel, so their content would open out of sight.
+    row.firstElementChild?.addEventListener("click", () =>
+      requestAnimationFrame(() => row.scrollIntoView({ block: "nearest" })),
+    );
+  }
+}
+
+/**
+ * Expand a row, and scroll to it. A lesson or a class may hide it.
+ * @param {string} id
+ * @returns {HTMLElement | null} its heading; null: it's hidden
+ */
+export function showRow(id) {
+  const row = byId(id, HTMLDetailsElement);
+  if (!row.checkVisibility()) return null;
+  row.open = true;
+  row.scrollIntoView({ block: "nearest" });
+  return row.querySelector("summary");
+}
