@@ -173,7 +173,7 @@ test("a quiz: ten questions, their answers, and the score", async () => {
       assert.equal(page.all("#marks [data-judged=right], #marks [data-judged=wrong]").length, 1);
     } else page.one("#go").click();
   }
-  await page.shows("#score", `You got ${right} of 10 right`);
+  await page.shows("#score", `${["None", "You got one"][right] ?? `You got ${right}`} of 10 right`);
   assert.equal(page.texts(".quiz-statistics dd")[2], `${right}/10`);
   assert.equal(page.all(".quiz-row[data-judged=wrong]").length, 10 - right);
   // A finished quiz counts once, even after a reload.
@@ -241,8 +241,9 @@ test("without an answer from the server, you can try again, and it counts once",
   assert.equal(resultsOf(page).recent[0].given.length, 1);
 });
 
-test("the run appears with the answer, and not before", async () => {
+test("a question has a picture, and the run appears with the answer, and not before", async () => {
   const page = await openQuiz();
+  await until(() => page.all(".quiz-stage g[data-node]").length >= 3);
   page.all("#choices input")[0].click();
   assert.equal(page.document.querySelector("iframe"), null);
   page.one("#go").click();

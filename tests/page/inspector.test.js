@@ -36,7 +36,7 @@ test("a node shows its records, hints, traffic, and Merkle tree", async () => {
   const page = await openPage(await runAt(10, [], { scenario: "hinted-handoff" }));
   await select(page, "node", "n1");
   await page.reads(SUMMARY, "up");
-  assert.deepEqual(page.texts("#inspector tbody tr > *"), ["x", "pear", "v2·A", "newest"]);
+  assert.deepEqual(page.texts("#inspector tbody tr > *"), ["x", "pear", "v2 by A", "newest"]);
   await expand(page, "Messages sent and received");
   await page.shows("#inspector tbody tr", /^write request02$/);
   await expand(page, "Merkle tree");
@@ -47,7 +47,7 @@ test("a node shows its records, hints, traffic, and Merkle tree", async () => {
   await select(page, "node", "n3");
   await page.shows("#inspector-body", "No records yet.");
   await expand(page, "Hints for other nodes: 1");
-  await page.shows("#inspector tbody tr", /^x for n2pearv2·A$/);
+  await page.shows("#inspector tbody tr", /^x for n2pearv2 by A$/);
   await until(() => page.text("#inspector .facts div:first-child:not(:only-child)") !== root);
 
   await select(page, "node", "n9");
@@ -142,7 +142,7 @@ test("a message can be held, duplicated, delivered, and dropped", async () => {
   await select(page, "message", first);
   await page.shows(SUMMARY, /^write request, A → n\d · in flight$/);
   assert.deepEqual(page.texts("#inspector dt"), ["Contents", "Sent", "Due", "Size", "Operation"]);
-  await page.shows("#inspector .facts", /x = pear v1·A/);
+  await page.shows("#inspector .facts", /x = pear v1/);
   await act(page, "hold");
   await page.shows(SUMMARY, "held");
   await page.expand("#more-settings");

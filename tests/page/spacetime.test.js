@@ -114,6 +114,9 @@ test("steps along a lane visit all its events, in both directions", () => {
 test("operations, messages, and a partition are drawn", () => {
   const { timeline, svg, texts } = drawn("partition");
   assert.equal(texts(".st-text")[0], "w x=apple v1 OK");
+  const colors = (selector) => [...svg.querySelectorAll(selector)].map(({ dataset }) => dataset.color);
+  assert.deepEqual(colors("[data-op=op1]"), ["0"]);
+  assert.ok(colors(".request").includes("0") && colors(".reply").includes("0"));
   assert.ok(svg.querySelector("[data-op=op3].fail .st-failed"));
   assert.equal(texts(".st-word.cut")[0], "cut A n1 n2 n3 | B n4 n5");
   assert.equal(svg.querySelectorAll(".st-bracket").length, 2);
@@ -163,7 +166,7 @@ test("many messages become thin lines, and then bars", () => {
     to: 2000,
     now_us: 1e6,
     selected: null,
-    clientOf: () => "A",
+    timeline,
     key: "",
   };
   const counts = [HAIRS, HAIRS + 1, CROWD + 1].map((count) => {

@@ -65,7 +65,7 @@ test("an operation shows its cost, its siblings, and its rounds", async () => {
   const page = await ended("siblings");
   // One round trip between client and node, and one between that node and three replicas.
   assert.equal(textIn(page, "op1", ".cost"), "8 messages · 2 round trips · 4.00 ms");
-  assert.deepEqual(page.texts("[data-operation=op3] .siblings li"), ["apple v1·n1", "pear v1·n2"]);
+  assert.deepEqual(page.texts("[data-operation=op3] .siblings li"), ["apple v1 by n1", "pear v1 by n2"]);
   await page.shows("#verdict", /No verdict/);
   const repaired = await ended("write-back");
   assert.match(textIn(repaired, "op3", ".cost"), /8 messages · 2 round trips/);

@@ -17,7 +17,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from engine import commands
-from engine.changes import Fact, HintState, MessageState, NodeState, OperationState, RecordState
+from engine.changes import Change, Fact, HintState, MessageState, OperationState, RecordState
 from engine.cluster import first_settings, protocol_of
 from engine.commands import Command, Configure, Read, Write
 from engine.operations import reads
@@ -698,34 +698,17 @@ class StoryLine(Struct, frozen=True):
     sentence: Sentence
 
 
-class PicturedNode(Struct, frozen=True):
-    """A node in the picture.
-
-    Attributes:
-        holds: The values that it has for the key.
-        hints: The values that it stores for other nodes.
-        is_replica: Whether it's a replica of the key.
-    """
-
-    id: str
-    status: str
-    leads: bool
-    slow: int
-    holds: tuple[str, ...]
-    hints: tuple[str, ...]
-    is_replica: bool
-
-
 class ClusterPicture(Struct, frozen=True):
     """The cluster at the time of the question.
 
     Attributes:
+        changes: A snapshot for the stage.
         r: None if there's a leader, or if reads ask only one node.
         rules: A sentence for each of the scenario's other settings.
     """
 
     at_us: Us
-    nodes: tuple[PicturedNode, ...]
+    changes: list[Change]
     n: int
     w: int
     r: int | None
@@ -781,32 +764,16 @@ def picture(question: Question) -> ClusterPicture:
     start = question.start
     sim = Simulation(start.scenario, start.seed)
     sim.run_until(start.clock_us)
-    states = [(entity.id, entity.fields) for entity in sim.snapshot()]
-    records = {name: state for name, state in states if isinstance(state, RecordState)}
-    hints = [state for _, state in states if isinstance(state, HintState)]
     settings = start.scenario.settings
     n = settings.n or start.scenario.nodes
     no_r = "r" not in protocol_of(first_settings(start.scenario)).settings or settings.read_from == "one"
-    nodes = tuple(
-        PicturedNode(
-            id=name,
-            status=state.status,
-            leads=state.role == "leader",
-            slow=state.slow,
-            holds=values(records[f"{name}/{KEY}"]) if f"{name}/{KEY}" in records else (),
-            hints=tuple(hint.value for hint in hints if hint.holder == name),
-            is_replica=name in sim.replicas_of(KEY),
-        )
-        for name, state in states
-        if isinstance(state, NodeState)
-    )
     rules = tuple(
         phrase(f"rule.{name}.is_{value}".lower() if isinstance(value, str | bool) else f"rule.{name}", **{name: value})
         for name, value in named(settings).items()
         if name not in ("n", "w", "r")
     )
     w, r = settings.w or majority(n), None if no_r else settings.r or majority(n)
-    return ClusterPicture(start.clock_us, nodes, n, w, r, rules)
+    return ClusterPicture(start.clock_us, sim.snapshot(), n, w, r, rules)
 
 
 # The quiz

@@ -2,6 +2,7 @@
  * The write quorum and the read quorum as two rows of the same nodes. The upper row shows who acknowledged the write,
  * the lower one who answered the read. Capsules mark the nodes in both.
  *
+ * @import { Value } from "../model/values.js"
  * @import { Column, Overlap } from "../model/quorums.js"
  *
  * @typedef {object} Labels
@@ -16,6 +17,7 @@
  */
 import { select } from "d3-selection";
 import { fit } from "./svg.js";
+import { colorOf } from "./values.js";
 import { wrap } from "./wrap.js";
 
 /** The picture is as wide as the narrowest panel. With many nodes, it's wider. */
@@ -32,9 +34,9 @@ const BETWEEN = 10.5;
  * @param {SVGSVGElement} box
  * @param {Overlap} overlap
  * @param {Labels} labels
- * @param {{ write: number, read: number }} colorIndex the clients' colors
+ * @param {{ written: Value, heldBy: (node: string) => Value | null }} values of the write, and of each node's reply
  */
-export function drawOverlap(box, { columns }, labels, colorIndex) {
+export function drawOverlap(box, { columns }, labels, { written, heldBy }) {
   const step = Math.min(MOST, Math.max(LEAST, WIDTH / Math.max(1, columns.length)));
   const width = Math.max(WIDTH, step * columns.length);
   const left = (width - step * columns.length) / 2;
@@ -68,8 +70,8 @@ export function drawOverlap(box, { columns }, labels, colorIndex) {
         .attr("height", lower - upper + 2 * half)
         .attr("rx", half);
     }
-    node(group, column.node, upper, column.ack, `client-${colorIndex.write % 2}`);
-    node(group, column.node, lower, column.reply, `client-${colorIndex.read % 2}`);
+    node(group, column.node, upper, column.ack, colorOf(written));
+    node(group, column.node, lower, column.reply, colorOf(heldBy(column.node)));
     text(group, fit(between(column), step, BETWEEN), upper + radius + 15, column.both ? "both-word" : "soft");
     text(group, under(column), lower + radius + 18, "version");
     if (column.won) {
@@ -102,12 +104,14 @@ export function drawOverlap(box, { columns }, labels, colorIndex) {
   function node(group, name, y, part, color) {
     group
       .append("circle")
-      .attr("class", `member ${part ?? "out"} ${color}`)
+      .attr("class", `member ${part ?? "out"}`)
+      .attr("data-color", color)
       .attr("cy", y)
       .attr("r", radius);
     group
       .append("text")
-      .attr("class", `name ${part ?? "out"} ${color}`)
+      .attr("class", `name ${part ?? "out"}`)
+      .attr("data-color", color)
       .attr("y", y + 4)
       .text(name);
   }
@@ -129,9 +133,9 @@ export function drawOverlap(box, { columns }, labels, colorIndex) {
   }
 
   /** @param {Column} column */
-  function under({ reply, held }) {
+  function under({ reply, node }) {
     if (reply === "late") return labels.late;
     if (reply === "refused") return labels.down;
-    return reply === "counted" ? (held ? `v${held.counter}` : labels.nothing) : "";
+    return reply === "counted" ? fit(heldBy(node)?.version ?? labels.nothing, step, BETWEEN) : "";
   }
 }

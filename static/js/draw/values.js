@@ -4,7 +4,9 @@
  * @import { Style, Value } from "../model/values.js"
  */
 import { html, nothing } from "lit";
-import { STYLES, wordOf } from "../model/values.js";
+import { colorOf, STYLES, wordOf } from "../model/values.js";
+
+export { colorOf };
 
 /** Paths of 16 by 16. */
 const SHAPES = [
@@ -25,12 +27,6 @@ const GRAVESTONE = "M3.5 13V6a4.5 4.5 0 0 1 9 0v7H15v2.5H1V13z";
 export function shapeOf(style) {
   if (style === "deleted") return GRAVESTONE;
   return /** @type {string} */ (SHAPES[(style + Math.floor(style / STYLES)) % STYLES]);
-}
-
-/** Return the `data-color` of a value, or of no value. @param {Pick<Value, "style"> | null | undefined} value */
-export function colorOf(value) {
-  if (!value) return "none";
-  return value.style === "deleted" ? value.style : String(value.style % STYLES);
 }
 
 /** Return a value's shape for a line of HTML. @param {Style} style */

@@ -2,6 +2,7 @@
  * The quiz: ten questions, from easy to hard. The server reveals the right answer only after the learner has answered.
  *
  * @import { Facts } from "../lib/words.js"
+ * @import { Change } from "../protocol.js"
  * @typedef {{ code: string, facts: Facts }} Sentence the code of a text, and its values
  * @typedef {{ at_us: number | null, sentence: Sentence }} Event
  *
@@ -15,32 +16,23 @@
  * @property {Sentence} asks
  * @property {{ id: string, sentence: Sentence }[]} choices
  *
- * @typedef {{ at_us: number, nodes: ClusterNode[], n: number, w: number, r: number | null, rules: Sentence[] }} Cluster
- *
- * @typedef {object} ClusterNode
- * @property {string} id
- * @property {"up" | "down" | "frozen" | "joining" | "leaving"} status
- * @property {boolean} leads
- * @property {number} slow
- * @property {string[]} holds
- * @property {string[]} hints
- * @property {boolean} is_replica whether it stores the key
+ * @typedef {{ at_us: number, changes: Change[], n: number, w: number, r: number | null, rules: Sentence[] }} Cluster
  *
  * @typedef {{ right: boolean, correct: string, why: Sentence, packed: string, from_us: number, to_us: number }}
  *   Feedback
  */
 import { html, keyed, nothing, render } from "lit";
-import { byId, copy } from "../lib/dom.js";
+import { Playback } from "../draw/playback.js";
+import { byId, copy, createElement } from "../lib/dom.js";
 import { fetchFrom, withCurrentLanguage } from "../lib/http.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
+import { Timeline } from "../model/timeline.js";
 import { QuizRecord } from "./quiz_record.js";
 
 /** Show a run in about this many seconds, but never slower than one second per virtual millisecond. */
 const RUN_S = 7;
 const SPEED_MIN = 0.001;
-/** The most nodes to describe with text. In larger clusters, boxes only show who stores the value. */
-const NODES_MAX = 9;
 const DAY_MS = 86_400_000;
 
 /**
@@ -54,6 +46,8 @@ const count = levels.length;
 const today = Math.floor((wall_ms - new Date(wall_ms).getTimezoneOffset() * 60_000) / DAY_MS);
 const seed = boot.quiz.seed ?? today;
 const record = new QuizRecord(seed, count, today);
+const stage = createElement("div", "stage quiz-stage");
+const playback = new Playback(stage, null);
 /** The numbers of the missed questions that are left for a second try. @type {number[]} */
 let practice = [];
 /** The question on screen. @type {Question | null} */
@@ -75,6 +69,12 @@ function upcoming() {
 async function next() {
   const number = upcoming();
   question = number ? await request("question", { number }) : null;
+  if (question) {
+    const { changes, at_us } = question.picture;
+    const timeline = new Timeline();
+    timeline.begin(changes, at_us);
+    playback.play(timeline, at_us, at_us);
+  }
   practice = practice.filter((missed) => number && missed >= number);
   choice = "";
   feedback = null;
@@ -193,9 +193,8 @@ function form({ number, picture, past, has_comparison, then, asks, choices, less
   };
   return html`<form class="quiz-question" id="question" @submit=${submit}>
     <div class="quiz-cluster">
-      <h2 id="cluster-title">${t("quiz.cluster", { ms: ms(picture.at_us) })}</h2>
-      <ul class="quiz-nodes ${picture.nodes.length > NODES_MAX ? "many" : ""}"
-        aria-labelledby="cluster-title">${picture.nodes.map((node) => box(node, picture.n < picture.nodes.length))}</ul>
+      <h2>${t("quiz.cluster", { ms: ms(picture.at_us) })}</h2>
+      ${stage}
       ${settings(picture)}
       <details class="more" ?open=${levels[number - 1] !== "easy"}><summary>${t("quiz.so_far")}</summary>
         ${story(past)}
@@ -226,21 +225,6 @@ function settings({ n, w, r, rules }) {
     ([name, value]) => html`<div><dt>${name} = ${value}</dt><dd class="soft">${t(`quiz.quorum.${name}`)}</dd></div>`,
   )}</dl>
     <ul class="quiz-rules">${rules.map((rule) => (isUsual(rule) ? nothing : html`<li>${textOf(rule)}</li>`))}</ul>`;
-}
-
-/** @param {ClusterNode} node @param {boolean} isPartial whether only some nodes store the key */
-function box({ id, status, leads, slow, holds, hints, is_replica }, isPartial) {
-  const notes = [
-    status !== "up" && t(`quiz.node.${status}`),
-    leads && t("quiz.node.leads"),
-    slow > 1 && t("quiz.node.slow", { factor: slow }),
-    isPartial && !is_replica && t("quiz.node.guest"),
-    ...hints.map((value) => t("quiz.node.hint", { value })),
-  ].filter(Boolean);
-  const text = holds.join(", ") || t("quiz.node.empty");
-  const value = html`<span class=${holds.length ? "quiz-value" : "quiz-nothing"}>${text}</span>`;
-  const badges = notes.map((note) => html` <span class="quiz-is">${note}</span>`);
-  return html`<li class="quiz-node" data-status=${status}><strong>${id}</strong> ${value}${badges}</li>`;
 }
 
 /** @param {Event[]} events */

@@ -1,7 +1,7 @@
 /**
  * Describe things in words: operations and links.
  *
- * @import { Answer, LinkState, NodeState, OperationState, Version } from "../protocol.js"
+ * @import { Answer, ClusterState, LinkState, NodeState, OperationState } from "../protocol.js"
  * @import { QuorumRequest } from "./quorums.js"
  * @import { Thing } from "./selection.js"
  * @import { Line, Timeline } from "./timeline.js"
@@ -10,6 +10,7 @@ import { hasLeaderQuorum } from "../lib/protocols.js";
 import { isolated, milliseconds, noteText, t, textOr } from "../lib/words.js";
 import { reads, TOMBSTONE, writes } from "./operations.js";
 import { endsOf } from "./scene.js";
+import { versionLabel } from "./values.js";
 
 /** @param {Thing} thing */
 export function nameOf({ kind, id }) {
@@ -132,12 +133,13 @@ export function through({ via, attempt }) {
 /**
  * Say what the outcome means.
  * @param {OperationState} state @param {QuorumRequest} request @param {string | null} winner @param {number} copies
+ * @param {ClusterState} cluster
  */
-export function means(state, request, winner, copies) {
+export function means(state, request, winner, copies, cluster) {
   const { type, outcome } = state;
   if (isUnsent(state, request)) return t("operation.unsent");
   if (outcome === "pending" && request.round === 0) return t("operation.asks_first");
-  if (outcome === "ok" && reads(type)) return found(state, winner);
+  if (outcome === "ok" && reads(type)) return found(state, winner, cluster);
   if (outcome === "fail" && reads(type)) return t("operation.read_failed");
   if (reads(type) || (outcome !== "fail" && outcome !== "unknown")) return "";
   return t(outcome === "fail" ? "operation.copies" : "operation.copies_unknown", {}, copies);
@@ -157,12 +159,12 @@ export function reason(state, request) {
   return meaning ? t(meaning) : "";
 }
 
-/** @param {OperationState} state @param {string | null} winner */
-function found(state, winner) {
+/** @param {OperationState} state @param {string | null} winner @param {ClusterState} cluster */
+function found(state, winner, cluster) {
   const { value, version, siblings } = state;
   if (siblings.length > 1) return t("operation.got_siblings", { value: foundBy(state) }, siblings.length);
   if (version === null) return t("operation.got_nothing");
-  return t("operation.got", { value: value ?? "", counter: version.counter, winner: winner ?? "" });
+  return t("operation.got", { value: value ?? "", version: versionLabel(version, cluster), winner: winner ?? "" });
 }
 
 /**
@@ -180,22 +182,20 @@ export function cost(state, messages, trips, isLed) {
   return parts.join(" · ");
 }
 
-/** @param {Version} version */
-export function versionName({ counter, writer }) {
-  return `v${counter}·${writer}`;
-}
-
-/** @param {Answer | undefined} answer */
-export function sign(answer) {
+/** @param {Answer | undefined} answer @param {ClusterState} cluster */
+export function sign(answer, cluster) {
   if (!answer) return "";
-  if (answer.reply_kind === "value") return answer.version ? ` v${answer.version.counter}` : " –";
+  if (answer.reply_kind === "value") return answer.version ? ` ${versionLabel(answer.version, cluster)}` : " –";
   return { ack: " ✓", stale: " !", refused: " ×" }[answer.reply_kind];
 }
 
-/** @param {string} node @param {Answer | undefined} answer */
-export function describe(node, answer) {
+/** @param {string} node @param {Answer | undefined} answer @param {ClusterState} cluster */
+export function describe(node, answer, cluster) {
   const reply_kind = !answer ? "none" : answer.reply_kind === "value" && !answer.version ? "empty" : answer.reply_kind;
-  return t(`operation.answer.${reply_kind}`, { node, counter: answer?.version?.counter ?? 0 });
+  return t(`operation.answer.${reply_kind}`, {
+    node,
+    version: answer?.version ? versionLabel(answer.version, cluster) : "",
+  });
 }
 
 /** Describe the faults of one direction of a link. @param {LinkState | null} state */

@@ -1,19 +1,21 @@
 /**
  * Describe messages in words. Only parts that are loaded on demand need this.
  *
+ * @import { Timeline } from "./timeline.js"
  * @import { MessageState } from "../protocol.js"
  */
 import { isolated, t, textOr } from "../lib/words.js";
+import { versionLabel } from "./values.js";
 
 /** @param {string} type */
 export function messageName(type) {
   return textOr(`message.${type}`, type);
 }
 
-/** Return a record, a number of records, or "". @param {MessageState} message */
-export function carries({ key, value, version, count }) {
+/** Return a record, a number of records, or "". @param {MessageState} message @param {Timeline} timeline */
+export function carries({ key, value, version, count, sent_us }, timeline) {
   if (count !== null) return t("message.carries_many", {}, count);
-  const held = version ? ` v${version.counter}·${version.writer}` : "";
+  const held = version ? ` ${versionLabel(version, timeline.at("cluster", "cluster", sent_us))}` : "";
   if (value !== null) return `${isolated(key ?? "")} = ${isolated(value)}${held}`;
   return key === null ? "" : `${isolated(key)}${held}`;
 }

@@ -88,6 +88,12 @@ export function versionLabel({ counter, writer }, cluster, withWriter = false) {
   return withWriter ? t("value.by", { version, writer }) : version;
 }
 
+/** Return the `data-color` of a value, or of no value. @param {Pick<Value, "style"> | null | undefined} value */
+export function colorOf(value) {
+  if (!value) return "none";
+  return value.style === "deleted" ? value.style : String(value.style % STYLES);
+}
+
 /** Return the word for a value. @param {Pick<Value, "text">} value */
 export const wordOf = ({ text }) => (text === TOMBSTONE ? t("value.deleted") : text);
 

@@ -7,9 +7,9 @@
  */
 import { hasSiblings, protocolOf } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
-import { versionName } from "./descriptions.js";
 import { counted, inOrder, replier, requestOf } from "./quorums.js";
 import { compare } from "./scene.js";
+import { versionLabel } from "./values.js";
 
 /**
  * @param {Timeline} timeline
@@ -105,7 +105,14 @@ function describeCopies(timeline, id, { key, value, version }, at_us) {
   const cluster = timeline.at("cluster", "cluster", at_us);
   if (protocolOf(cluster).has_leader ? top.version.writer !== version.writer : hasSiblings(cluster)) return [stored];
   const nodes = list(records.filter(({ write }) => write === top.write).map(({ node }) => node));
-  return [stored, t("why.write.replaced", { nodes, value: top.value, version: versionName(top.version) })];
+  return [
+    stored,
+    t("why.write.replaced", {
+      nodes,
+      value: top.value,
+      version: versionLabel(top.version, cluster, top.version.counter === version.counter),
+    }),
+  ];
 }
 
 /** @param {string[]} nodes */

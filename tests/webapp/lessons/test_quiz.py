@@ -257,7 +257,7 @@ def test_every_sentence_is_in_the_catalog_with_all_its_facts(drawn: dict[Key, Qu
 
 
 PAGE = [STATIC / "js" / "lessons" / "quiz_page.js", TEMPLATES / "lessons/quiz.html"]
-PUT_TOGETHER = {"quorum.n", "quorum.w", "quorum.r", "node.down", "node.frozen", "node.joining", "node.leaving"}
+PUT_TOGETHER = {"quorum.n", "quorum.w", "quorum.r"}
 PUT_TOGETHER |= {f"level.{level.name}" for level in LEVELS}
 
 

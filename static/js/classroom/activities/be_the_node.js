@@ -47,7 +47,7 @@ export function phone(activity, own, send) {
       html`<button class="button" type="button"
         @click=${() => send({ type: "answer_message", step, reply })}>${words(`reply.${message?.type}.${reply}`, facts)}</button>`,
   );
-  return html`<div class="node-game ${message?.type === "read" ? "client-1" : "client-0"}">
+  return html`<div class="node-game">
     ${teamOf(own)}
     <p class="node-tally"><span class="soft">${t("activity.group", { group: own.group })}</span> ${play.operation ? tally(play.operation) : nothing}</p>
     <div class="node-inbox" role="status">${isCurrent ? inbox(activity, own) : nothing}</div>

@@ -70,7 +70,7 @@ export class Diagram {
       ...viewport,
       lanes,
       witness,
-      clientOf: (id) => this.boxes.clients.get(id),
+      timeline,
       key: `${from} ${to} ${lanes.key}`,
     };
     this.conditions.draw(timeline, window);

@@ -8,7 +8,6 @@
  * @typedef {object} Lane
  * @property {string} id
  * @property {"client" | "node"} kind
- * @property {number} colorIndex which of the two colors a client has; for a node, 0
  * @property {number} y where its line is. A client's operations stand on it
  * @property {number} height without its operations
  * @property {number} rows how many operations fit above each other
@@ -31,7 +30,7 @@
  * @property {string} of the key that the picture is about
  * @property {Thing | null} selected
  * @property {readonly string[]} witness the operations that prove a violation
- * @property {(operation: string) => string | undefined} clientOf
+ * @property {Timeline} timeline
  * @property {string} key identifies the window: if it's the same, so is the window
  */
 import { movingAt } from "../../model/idle.js";
@@ -208,11 +207,11 @@ export function layLanes(timeline, rowsOf, top, height) {
     ["client", clients],
     ["node", nodes],
   ])) {
-    for (const [place, id] of ids.entries()) {
+    for (const id of ids) {
       const rows = kind === "client" ? (rowsOf.get(id) ?? 1) : 1;
       const above = kind === "client" ? rows * ROW : usual / 2;
       const tall = above + usual / 2;
-      list.push({ id, kind, colorIndex: kind === "client" ? place % 2 : 0, y: y + above, height: usual, rows });
+      list.push({ id, kind, y: y + above, height: usual, rows });
       y += tall;
     }
   }

@@ -10,6 +10,8 @@
  *
  * @typedef {{ x: number, y: number }} Point
  */
+import { writes } from "../../model/operations.js";
+import { colorOf, paletteOf } from "../../model/values.js";
 import { Marks, mark, px } from "../svg.js";
 import { courseOf, sent } from "./causality.js";
 
@@ -57,23 +59,28 @@ export class MessageMarks {
     const until = open
       ? `${px(window.scale.x(window.now_us))} ${px(window.scale.x(lastDue(flight)))}`
       : flight.until_us;
-    this.marks.show(flight.id, `${flight.versions.length} ${until} ${selected} ${window.lanes.key}`, (element) => {
-      const { turns, ending } = courseOf(flight, window.now_us);
-      const points = turns.map((turn) => place(turn, source, target, window));
-      const className = `st-message ${styleOf(state)} ${familyOf(state, window)} ${ending}${selected ? " selected" : ""}`;
-      element.setAttribute("class", className);
-      element.dataset.flight = flight.id;
-      const d = way(points, source === target);
-      element.append(mark("path", { class: "hit", d }), mark("path", { class: "st-line", d }));
-      const level = points
-        .slice(1)
-        .map((to, i) => [/** @type {Point} */ (points[i]), to])
-        .filter(([from, to]) => source !== target && from?.y === to?.y && from?.x !== to?.x);
-      for (const stay of level)
-        element.append(mark("path", { class: "st-stay", d: way(/** @type {Point[]} */ (stay), false) }));
-      const end = endMark(points, ending, styleOf(state), source === target);
-      if (end) element.append(mark("path", { class: "st-end", d: end }));
-    });
+    const color = colorIn(state, window);
+    this.marks.show(
+      flight.id,
+      `${flight.versions.length} ${until} ${selected} ${color} ${window.lanes.key}`,
+      (element) => {
+        const { turns, ending } = courseOf(flight, window.now_us);
+        const points = turns.map((turn) => place(turn, source, target, window));
+        const className = `st-message ${styleOf(state)} ${ending}${selected ? " selected" : ""}`;
+        element.setAttribute("class", className);
+        Object.assign(element.dataset, { flight: flight.id, color });
+        const d = way(points, source === target);
+        element.append(mark("path", { class: "hit", d }), mark("path", { class: "st-line", d }));
+        const level = points
+          .slice(1)
+          .map((to, i) => [/** @type {Point} */ (points[i]), to])
+          .filter(([from, to]) => source !== target && from?.y === to?.y && from?.x !== to?.x);
+        for (const stay of level)
+          element.append(mark("path", { class: "st-stay", d: way(/** @type {Point[]} */ (stay), false) }));
+        const end = endMark(points, ending, styleOf(state), source === target);
+        if (end) element.append(mark("path", { class: "st-end", d: end }));
+      },
+    );
   }
 }
 
@@ -93,14 +100,11 @@ function styleOf({ operation, role }) {
   return operation ? role : "exchange";
 }
 
-/**
- * Return whose color a message has: that of the client whose operation it belongs to, or gossip's.
- * @param {MessageState} state @param {Window} window
- */
-function familyOf({ operation, source, target }, { lanes, clientOf }) {
-  if (!operation) return "gossip";
-  const lane = lanes.of.get(clientOf(operation) ?? source) ?? lanes.of.get(target);
-  return `client-${lane?.colorIndex ?? 0}`;
+/** Return the color of the value that a message carries or acknowledges. @param {MessageState} state @param {Window} window */
+function colorIn({ operation, value, version }, { timeline }) {
+  const state = timeline.at("operation", operation ?? "", Infinity);
+  const text = value ?? (version && state && writes(state.type) ? state.value : null);
+  return colorOf(text === null ? null : { style: paletteOf(timeline).styleOf(text) });
 }
 
 /** @param {Turn} turn @param {Lane} source @param {Lane} target @param {Window} window @returns {Point} */
@@ -151,13 +155,15 @@ function hairs(flights, window) {
     const state = sent(flight);
     const [source, target] = [window.lanes.of.get(state.source), window.lanes.of.get(state.target)];
     if (!source || !target) continue;
-    const kind = `${styleOf(state)} ${familyOf(state, window)}`;
+    const kind = styleOf(state);
     const points = courseOf(flight, window.now_us).turns.map((turn) => place(turn, source, target, window));
     const of = paths.get(kind) ?? [];
     of.push(way(points, source === target));
     paths.set(kind, of);
   }
-  return [...paths].map(([kind, of]) => mark("path", { class: `st-hair ${kind}`, d: of.join("") }));
+  return [...paths].map(([kind, of]) =>
+    mark("path", { class: `st-hair ${kind}`, "data-color": "none", d: of.join("") }),
+  );
 }
 
 /**

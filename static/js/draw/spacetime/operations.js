@@ -16,6 +16,7 @@ import { isolated, t } from "../../lib/words.js";
 import { outcomeOf, valuesOf } from "../../model/descriptions.js";
 import { reads, typeOf, writes } from "../../model/operations.js";
 import { countUntil } from "../../model/timeline.js";
+import { colorOf, paletteOf, versionLabel } from "../../model/values.js";
 import { fit, LETTER, Marks, mark, px } from "../svg.js";
 import { start } from "./faults.js";
 import { ROW } from "./layout.js";
@@ -34,15 +35,12 @@ export class Boxes {
     this.first = "";
     /** By client and row, in order of invocation. @type {Map<string, Box[][]>} */
     this.rows = new Map();
-    /** The client of each operation. @type {Map<string, string>} */
-    this.clients = new Map();
   }
 
   /** Start over, because the timeline has dropped its oldest operations. */
   clear() {
     this.count = 0;
     this.rows.clear();
-    this.clients.clear();
   }
 
   /** Add the operations invoked since the last call. */
@@ -64,7 +62,6 @@ export class Boxes {
     if (row < 0) row = Math.min(rows.length, ROWS_MAX - 1);
     rows[row] ??= [];
     rows[row].push({ id, versions, from_us: state.invoked_us, row });
-    this.clients.set(id, state.client);
   }
 
   /** Return how many rows each client needs. */
@@ -103,7 +100,7 @@ export class OperationMarks {
       const lane = lanes.of.get(client);
       if (!lane) continue;
       for (const row of rows) {
-        for (const box of boxes.between(row, from_us, to_us)) this.box(box, lane, window, boxes.timeline);
+        for (const box of boxes.between(row, from_us, to_us)) this.box(box, lane, window);
       }
     }
     this.marks.end();
@@ -113,10 +110,9 @@ export class OperationMarks {
    * @param {Box} box
    * @param {Lane} lane
    * @param {Window} window
-   * @param {Timeline} timeline
    */
-  box({ id, versions, from_us, row }, lane, window, timeline) {
-    const { scale, witness, selected } = window;
+  box({ id, versions, from_us, row }, lane, window) {
+    const { timeline, scale, witness, selected } = window;
     const state = stateOf(versions);
     const outcome = outcomeOf(timeline, id, state);
     const left = scale.x(from_us);
@@ -126,15 +122,16 @@ export class OperationMarks {
     const isSelected = selected?.kind === "operation" && selected.id === id;
     const isWitness = witness.includes(id);
     const aside = state.key !== window.of;
-    const signature = `${px(left)} ${px(right)} ${px(begin)} ${px(room)} ${outcome} ${state.value} ${isSelected} ${isWitness} ${aside} ${lane.y} ${lane.rows}`;
+    const color = colorOf(state.value === null ? null : { style: paletteOf(timeline).styleOf(state.value) });
+    const signature = `${px(left)} ${px(right)} ${px(begin)} ${px(room)} ${outcome} ${state.value} ${color} ${isSelected} ${isWitness} ${aside} ${lane.y} ${lane.rows}`;
     const top = lane.y - row * ROW - HEIGHT;
     this.marks.show(id, signature, (element) => {
       const open = state.responded_us === null;
       element.setAttribute(
         "class",
-        `st-op ${outcome} client-${lane.colorIndex}${aside ? " aside" : ""}${isSelected ? " selected" : ""}${isWitness ? " witness" : ""}`,
+        `st-op ${outcome}${aside ? " aside" : ""}${isSelected ? " selected" : ""}${isWitness ? " witness" : ""}`,
       );
-      element.dataset.op = id;
+      Object.assign(element.dataset, { op: id, color });
       const d = `M${px(right)} ${px(top)}H${px(left)}v${HEIGHT}H${px(right)}${open ? "" : "Z"}`;
       element.append(mark("path", { class: "st-box", d }));
       if (state.outcome === "fail")
@@ -143,7 +140,7 @@ export class OperationMarks {
       const word = outcome === "pending" ? "…" : t(`operation.${outcome}`);
       const end = ` ${isWitness || outcome !== state.outcome ? "✗ " : ""}${word}`;
       // The outcome matters most, so it's the last part to be cut.
-      const text = fit(fit(textOf(state), room - end.length * SIZE * LETTER, SIZE) + end, room, SIZE);
+      const text = fit(fit(textOf(state, timeline), room - end.length * SIZE * LETTER, SIZE) + end, room, SIZE);
       element.append(mark("text", { class: "st-text", x: px(begin + 5), y: px(top + HEIGHT / 2), dy: "0.35em" }, text));
       // With several rows, there's only room for the icon, not for the word.
       if (isWitness && lane.rows === 1)
@@ -162,11 +159,12 @@ function endOf(versions) {
   return stateOf(versions).responded_us ?? Infinity;
 }
 
-/** @param {OperationState} state */
-function textOf({ type, key, value, version, outcome, siblings }) {
+/** @param {OperationState} state @param {Timeline} timeline */
+function textOf({ type, key, value, version, outcome, siblings, invoked_us }, timeline) {
   const { letter, takes_value } = typeOf(type);
   const hasValue = takes_value || (reads(type) && outcome === "ok");
   const known = hasValue ? `=${isolated(valuesOf({ value, siblings }))}` : "";
-  const which = version && (hasValue || writes(type)) ? ` v${version.counter}` : "";
+  const cluster = timeline.at("cluster", "cluster", invoked_us);
+  const which = version && (hasValue || writes(type)) ? ` ${versionLabel(version, cluster)}` : "";
   return `${letter} ${isolated(key)}${known}${which}`;
 }

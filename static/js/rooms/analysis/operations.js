@@ -7,6 +7,7 @@
  */
 import { html, repeat } from "lit";
 import { everyMsIn } from "../../app.js";
+import { colorOf, valueChip } from "../../draw/values.js";
 import { byId } from "../../lib/dom.js";
 import { hasLeaderQuorum } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
@@ -21,10 +22,10 @@ import {
   sign,
   staleText,
   through,
-  versionName,
   what,
 } from "../../model/descriptions.js";
 import { reads } from "../../model/operations.js";
+import { pictureOf } from "../../model/picture.js";
 import { inOrder, isCounted, requestOf, winnerOf } from "../../model/quorums.js";
 import { isRushing } from "../../model/scene.js";
 import { messagesOf, roundTrips } from "../../model/statistics.js";
@@ -57,13 +58,14 @@ export class OperationCards {
   }
 
   /** @param {View} view @param {Entry} entry */
-  card({ scene, timeline, at_us, selection }, [id, state]) {
-    const { type, client, siblings } = state;
+  card(view, [id, state]) {
+    const { scene, timeline, at_us, selection } = view;
+    const { toValue } = pictureOf(view);
+    const { value, siblings } = state;
     const outcome = outcomeOf(timeline, id, state);
     const { cluster } = scene;
     const request = requestOf(timeline, id, state, at_us);
     const winner = winnerOf(state, request);
-    const place = scene.clients.find((one) => one.id === client)?.state.place ?? 0;
     const isSelected = selection.is("operation", id);
     const counts = isCounted(state, request, cluster) ? count(state, request) : "";
     const price = cost(
@@ -78,8 +80,8 @@ export class OperationCards {
       this.app.explain(id);
     };
     // Empty elements are hidden, so they may contain no spaces.
-    return html`<li class="operation client-${place % 2} ${outcome} ${isSelected ? "selected" : ""}"
-      data-operation=${id} data-outcome=${outcome} @click=${select}>
+    return html`<li class="operation ${outcome} ${isSelected ? "selected" : ""}"
+      data-color=${colorOf(value === null ? null : toValue(value, null))} data-operation=${id} data-outcome=${outcome} @click=${select}>
       <div class="head"><button class="what" type="button"
         aria-pressed=${isSelected}>${what(state)}</button><span class="outcome">${t(`operation.${outcome}`)}</span></div>
       ${
@@ -88,12 +90,12 @@ export class OperationCards {
             @click=${explain}>${t("why.title")}</button></p>`
           : ""
       }
-      <div class="meter"><span class="answers">${answers(type, request, winner)}</span><span class="count">${counts}</span></div>
+      <div class="meter"><span class="answers">${answers(view, state, request, winner)}</span><span class="count">${counts}</span></div>
       <p class="through">${through(state)}</p>
       <ul class="siblings">${
-        siblings.length > 1 ? siblings.map(({ value, version }) => html`<li>${value} ${versionName(version)}</li>`) : ""
+        siblings.length > 1 ? siblings.map((one) => html`<li>${valueChip(toValue(one.value, one.version))}</li>`) : ""
       }</ul>
-      <p class="means">${means(state, request, winner, scene.copies.get(id) ?? 0)}</p>
+      <p class="means">${means(state, request, winner, scene.copies.get(id) ?? 0, cluster)}</p>
       <p class="reason">${reason(state, request)}</p>
       <p class="cost">${price}</p>
     </li>`;
@@ -110,18 +112,20 @@ function entries({ scene, timeline, at_us, selection }) {
 
 /**
  * Return a box for each node that was contacted.
- * @param {OperationState["type"]} type
+ * @param {View} view
+ * @param {OperationState} state
  * @param {QuorumRequest} request
  * @param {string | null} winner
  */
-function answers(type, { asked, answers, round }, winner) {
+function answers(view, { type, value }, { asked, answers, round }, winner) {
   return [...asked].sort(inOrder).map((node) => {
     const own = answers.filter((one) => one.node === node);
     const answer =
       (reads(type) ? own.find(({ reply_kind }) => reply_kind === "value") : undefined) ??
       own.findLast((one) => one.round === round);
-    const text = describe(node, answer);
+    const text = describe(node, answer, view.scene.cluster);
+    const held = answer?.reply_kind === "ack" ? value : answer?.value;
     return html`<span class="answer ${answer?.reply_kind ?? "none"} ${winner === node ? "winner" : ""}" role="img"
-      title=${text} aria-label=${text}>${node}${sign(answer)}</span>`;
+      data-color=${colorOf(held ? pictureOf(view).toValue(held, null) : null)} title=${text} aria-label=${text}>${node}${sign(answer, view.scene.cluster)}</span>`;
   });
 }

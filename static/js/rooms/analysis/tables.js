@@ -2,7 +2,7 @@
  * Everything on the stage as tables, for screen readers and for people who prefer text.
  *
  * @import { App, Part, View } from "../../app.js"
- * @import { Version } from "../../protocol.js"
+ * @import { ClusterState, Version } from "../../protocol.js"
  */
 import { html, render } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
@@ -10,6 +10,7 @@ import { byId } from "../../lib/dom.js";
 import { isolated, milliseconds, t } from "../../lib/words.js";
 import { outcomeOf, roleName, what } from "../../model/descriptions.js";
 import { messageName } from "../../model/message_descriptions.js";
+import { versionLabel } from "../../model/values.js";
 import { coverageOf } from "./verdict.js";
 
 const OPERATIONS = 30;
@@ -46,7 +47,7 @@ function nodes({ scene }) {
       record
         ? [...record.siblings.map(({ value }) => value), ...(record.siblings.length ? [] : [record.value])].join(" | ")
         : "–",
-      version(record?.version),
+      version(record?.version, scene.cluster),
       record ? (behind ? t("node.behind", {}, behind) : t("node.newest")) : t("node.empty"),
       String(hints),
     ]),
@@ -65,7 +66,7 @@ function operations({ scene, timeline }) {
         id,
         what(operation),
         t(`operation.${outcomeOf(timeline, id, operation)}`),
-        operation.value === null ? "–" : `${isolated(operation.value)} ${version(operation.version)}`,
+        operation.value === null ? "–" : `${isolated(operation.value)} ${version(operation.version, scene.cluster)}`,
         `${milliseconds(operation.invoked_us)} ms`,
         operation.responded_us === null ? "–" : `${milliseconds(operation.responded_us - operation.invoked_us)} ms`,
         operation.answers.map(({ node, reply_kind }) => `${node} ${t(`tables.reply_kind.${reply_kind}`)}`).join(", ") ||
@@ -94,9 +95,9 @@ function messages({ timeline, at_us }) {
   };
 }
 
-/** @param {Version | null | undefined} held */
-function version(held) {
-  return held ? `v${held.counter}·${held.writer}` : "–";
+/** @param {Version | null | undefined} held @param {ClusterState} cluster */
+function version(held, cluster) {
+  return held ? versionLabel(held, cluster, true) : "–";
 }
 
 /** @param {Table} found */

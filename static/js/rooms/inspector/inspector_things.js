@@ -26,9 +26,10 @@ import { fetchFrom } from "../../lib/http.js";
 import { hasLeaderQuorum, uses } from "../../lib/protocols.js";
 import { facts, more, table, unlessTyped } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
-import { linkText, outcomeOf, roleName, versionName, what } from "../../model/descriptions.js";
+import { linkText, outcomeOf, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
 import { actorsOf, compare, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
+import { versionLabel } from "../../model/values.js";
 import { actionsOffered, perform, setLink } from "./thing_actions.js";
 
 /** The server's limit. */
@@ -59,8 +60,8 @@ function node(card, view, thing) {
       ${usesTree ? treeFigure(card.app, view, id) : nothing}
       ${actions(card, view, thing, clockForm(card.app, id, state.skew_us))}
       ${facts([{ name: t("inspector.clock"), text: clockText(view.at_us, state.skew_us) }])}
-      ${records.length ? recordTable(records, scene.records) : html`<p class="soft">${t("inspector.no_records")}</p>`}
-      ${hints.length ? more(card, "hints", t("inspector.hints_held", {}, hints.length), () => hintTable(hints)) : nothing}
+      ${records.length ? recordTable(records, scene) : html`<p class="soft">${t("inspector.no_records")}</p>`}
+      ${hints.length ? more(card, "hints", t("inspector.hints_held", {}, hints.length), () => hintTable(hints, scene)) : nothing}
       ${links(card, view, id)}
       ${more(card, "traffic", t("inspector.traffic"), () => traffic(view, id))}
       ${hasTree ? more(card, "tree", t(usesTree ? "inspector.leaves" : "inspector.tree"), () => merkleTree(card.app, view, id)) : nothing}`,
@@ -107,7 +108,7 @@ function message(card, view, thing) {
     body: html`
       ${actions(card, view, thing)}
       ${facts([
-        { name: t("inspector.carries"), text: carries(state) },
+        { name: t("inspector.carries"), text: carries(state, timeline) },
         { name: t("inspector.sent"), text: at(sent_us) },
         { name: t("inspector.due"), text: fate === "in_flight" ? at(due_us) : "" },
         { name: t("inspector.ended"), text: fate === "in_flight" || fate === "held" ? "" : at(changed_us) },
@@ -323,19 +324,19 @@ function faultsBetween(scene, id, other) {
   return [there && `→ ${linkText(there)}`, back && `← ${linkText(back)}`].filter(Boolean).join(", ");
 }
 
-/** @param {RecordState[]} records @param {RecordState[]} all those of all nodes */
-function recordTable(records, all) {
+/** @param {RecordState[]} records @param {View["scene"]} scene */
+function recordTable(records, { records: all, cluster }) {
   const rows = records.map(({ key, value, version, siblings }) => {
     const newer = new Set(
       all
         .filter((other) => other.key === key && compare(other.version, version) > 0)
-        .map((other) => versionName(other.version)),
+        .map((other) => versionLabel(other.version, cluster, true)),
     ).size;
     const values = siblings.length ? siblings : [{ value, version }];
     return [
       key,
       values.map((one) => one.value).join(" / "),
-      values.map((one) => versionName(one.version)).join(" / "),
+      values.map((one) => versionLabel(one.version, cluster, true)).join(" / "),
       newer ? t("inspector.newer_exist", {}, newer) : t("inspector.newest"),
     ];
   });
@@ -347,12 +348,12 @@ function recordTable(records, all) {
   );
 }
 
-/** @param {View["scene"]["hints"]} hints */
-function hintTable(hints) {
+/** @param {View["scene"]["hints"]} hints @param {View["scene"]} scene */
+function hintTable(hints, { cluster }) {
   const rows = hints.map(({ target, key, value, version }) => [
     t("inspector.hint", { key, target }),
     value,
-    versionName(version),
+    versionLabel(version, cluster, true),
   ]);
   return table(t("inspector.hints"), [t("inspector.hint_for"), t("inspector.value"), t("inspector.version")], rows);
 }

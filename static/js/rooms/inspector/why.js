@@ -13,6 +13,7 @@ import { leads, protocolOf } from "../../lib/protocols.js";
 import { t } from "../../lib/words.js";
 import { foundBy, reason, staleText, what } from "../../model/descriptions.js";
 import { reads, typeOf, writes } from "../../model/operations.js";
+import { pictureOf } from "../../model/picture.js";
 import { hasQuorums, isMissed, overlap, pairs, requestOf, stillHas, winnerOf } from "../../model/quorums.js";
 import { explainWrite, list } from "../../model/write_outcome.js";
 
@@ -78,18 +79,23 @@ export class Why {
   }
 
   /** @param {View} view @param {Pair} pair @param {Overlap} shown */
-  drawPicture({ scene, timeline, at_us }, { write: [writeId, write], read: [readId, read] }, shown) {
+  drawPicture(view, { write: [writeId, write], read: [readId, read] }, shown) {
+    const { timeline, at_us } = view;
+    const { toValue } = pictureOf(view);
     const writer = requestOf(timeline, writeId, write, at_us).by;
     const reader = requestOf(timeline, readId, read, at_us).by;
     const drawn = JSON.stringify([writeId, readId, writer, reader, shown]);
     if (drawn === this.drawn) return;
     this.drawn = drawn;
-    const place = (/** @type {string} */ id) => scene.clients.find((client) => client.id === id)?.state.place ?? 0;
     const names = (/** @type {"ack" | "reply"} */ side) =>
       shown.columns
         .filter((column) => column[side] === "counted" || column[side] === "late")
         .map(({ node }) => node)
         .join(", ") || t("why.nobody");
+    const heldBy = (/** @type {string} */ node) => {
+      const reply = requestOf(timeline, readId, read, at_us).answers.find((one) => one.node === node && one.version);
+      return reply ? toValue(reply.value ?? "", reply.version) : null;
+    };
     drawOverlap(
       /** @type {SVGSVGElement} */ (this.box.querySelector("svg")),
       shown,
@@ -111,7 +117,7 @@ export class Why {
         won: t("why.won"),
         nothing: t("why.nothing"),
       },
-      { write: place(write.client), read: place(read.client) },
+      { written: toValue(write.value ?? "", null), heldBy },
     );
   }
 }
@@ -142,7 +148,7 @@ function explain(view, pair, shown) {
   const readRequest = requestOf(timeline, readId, read, at_us);
   const winner = winnerOf(read, readRequest);
   return [
-    relationText(pair, winner, shown),
+    relationText(view, pair, winner, shown),
     shown ? reasonText(view, pair, shown) : "",
     winner && !stillHas(timeline, winner, read, at_us) ? t("why.since", { winner, value: foundBy(read) }) : "",
     shown?.forgot.length ? t("why.forgot", { nodes: list(shown.forgot) }) : "",
@@ -174,17 +180,17 @@ function relationName({ relation }) {
 
 /**
  * Say what the read did with the write.
- * @param {Pair} pair @param {string | null} winner @param {Overlap | null} shown null: it has no quorums
+ * @param {View} view @param {Pair} pair @param {string | null} winner @param {Overlap | null} shown null: it has no quorums
  */
-function relationText({ write: [, write], read: [, read], relation }, winner, shown) {
+function relationText(view, { write: [, write], read: [, read], relation }, winner, shown) {
   const value = foundBy(read);
   const facts = {
     // The first fact that has a variant picks it, so this one is for two tombstones.
     both: value === write.value ? value : "",
     value,
     written: write.value ?? "",
-    own: write.version?.counter ?? 0,
-    counter: read.version?.counter ?? 0,
+    own: pictureOf(view).toValue("", write.version).version,
+    version: pictureOf(view).toValue("", read.version).version,
     winner: winner ?? "",
   };
   switch (relation) {

@@ -76,7 +76,7 @@ export class Deliveries {
       @focusin=${select}>
       <button class="delivery" type="button" data-do="deliver" title=${t("deliveries.deliver")}
         @click=${() => this.request({ type: "deliver", message: id })}>
-        <span class="what">${`${messageName(state.type)} ${carries(state)}`.trim()}</span>
+        <span class="what">${`${messageName(state.type)} ${carries(state, this.app.timeline)}`.trim()}</span>
         <span class="way">${state.source} → ${state.target} · ${id}</span>
         <span class="when">${state.fate === "held" ? t("deliveries.held") : `${milliseconds(state.due_us)} ms`}</span>
       </button>

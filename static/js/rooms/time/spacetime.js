@@ -162,12 +162,8 @@ export class SpaceTime {
     this.labels.replaceChildren(
       ...lanes.flatMap(({ list, top }, side) => [
         ...(lanes.length > 1 ? [at(createElement("span", "st-title", titles[side]), top - TITLE)] : []),
-        ...list.map(({ id, kind, colorIndex, y }) => {
-          const label = createElement(
-            "span",
-            `st-label ${kind}${kind === "client" ? ` client-${colorIndex}` : ""}`,
-            id,
-          );
+        ...list.map(({ id, kind, y }) => {
+          const label = createElement("span", `st-label ${kind}`, id);
           Object.assign(label.dataset, { kind, id });
           label.classList.toggle("selected", selection.is(kind, id));
           return at(label, y);
@@ -316,15 +312,15 @@ function legend() {
   const list = createElement("ul", "st-legend");
   list.setAttribute("aria-hidden", "true");
   const kinds = /** @type {const} */ ([
-    ["request client-0", t("spacetime.legend.request"), "M2 7H30", "M34 7l-9 4v-8z"],
-    ["reply client-0", t("spacetime.legend.reply"), "M2 7H27", "M34 7A3.5 3.5 0 1 1 27 7A3.5 3.5 0 1 1 34 7Z"],
-    ["exchange gossip", t("spacetime.legend.gossip"), "M2 7H24", "M34 7l-5 4l-5 -4l5 -4z"],
-    ["request client-0 lost", t("spacetime.legend.lost"), "M2 7H30", "M24 2l10 10M34 2l-10 10"],
+    ["request", t("spacetime.legend.request"), "M2 7H30", "M34 7l-9 4v-8z"],
+    ["reply", t("spacetime.legend.reply"), "M2 7H27", "M34 7A3.5 3.5 0 1 1 27 7A3.5 3.5 0 1 1 34 7Z"],
+    ["exchange", t("spacetime.legend.gossip"), "M2 7H24", "M34 7l-5 4l-5 -4l5 -4z"],
+    ["request lost", t("spacetime.legend.lost"), "M2 7H30", "M24 2l10 10M34 2l-10 10"],
   ]);
   for (const [className, text, line, end] of kinds) {
     const item = createElement("li");
     const svg = mark("svg", { viewBox: "0 0 36 14", width: 36, height: 14 });
-    const group = svg.appendChild(mark("g", { class: `st-message ${className}` }));
+    const group = svg.appendChild(mark("g", { class: `st-message ${className}`, "data-color": "none" }));
     group.append(mark("path", { class: "st-line", d: line }), mark("path", { class: "st-end", d: end }));
     item.append(svg, text);
     list.append(item);
@@ -509,17 +505,17 @@ function eventName(timeline, event) {
   const flight = timeline.flights[timeline.flightOf.get(id) ?? -1];
   if (!flight) return "";
   return kind === "send"
-    ? t("spacetime.send", { course: courseName(flight) })
-    : t("spacetime.receive", { course: courseName(flight) });
+    ? t("spacetime.send", { course: courseName(timeline, flight) })
+    : t("spacetime.receive", { course: courseName(timeline, flight) });
 }
 
-/** @param {Flight} flight */
-function courseName(flight) {
+/** @param {Timeline} timeline @param {Flight} flight */
+function courseName(timeline, flight) {
   const state = sent(flight);
   const { ending, turns } = courseOf(flight, flight.from_us);
   return t("spacetime.course", {
     message: flight.id,
-    what: [messageName(state.type), carries(state)].filter(Boolean).join(" "),
+    what: [messageName(state.type), carries(state, timeline)].filter(Boolean).join(" "),
     source: state.source,
     target: state.target,
     sent: milliseconds(state.sent_us),
