@@ -76,6 +76,7 @@
  * @property {Scene} scene
  * @property {(Side & { scene: Scene }) | null} other
  * @property {Selection} selection
+ * @property {boolean} [hidesHolds] whether an activity holds messages, only to put its answers in order
  *
  * @typedef {object} Part
  * @property {number} [everyMs] shortest time between two draws; 0: draw immediately. The default is EVERY_MS
@@ -360,6 +361,7 @@ export class App {
       scene,
       other: other && otherScene ? { ...other, scene: otherScene } : null,
       selection,
+      hidesHolds: Boolean(this.classroom?.classView?.activity),
     };
     for (const part of this.parts) this.due.add(part);
     return this.view;

@@ -114,7 +114,7 @@ def ask_twice(hall: LectureHall) -> None:
         expect(hall.lecturer.locator("#poll-advice")).to_have_text("43% were right before talking, and 83% are now.")
         hall.step(f"{name}-vote-again", "Compare votes")
         hall.step(f"{name}-both-votes", "Run it")
-        expect(hall.projector.locator("#caption")).to_contain_text("B read x = pear" if onward else "read fails")
+        expect(hall.projector.locator("#caption")).to_contain_text("Ben reads pear" if onward else "read fails")
         hall.step(f"{name}-run", "Show answer")
         expect(hall.projector.locator("[data-answer=right]")).to_have_count(0)
         hall.projector.wait_for_function("!quorumscope.playhead.pace.running")

@@ -55,7 +55,7 @@ def test_the_main_story(server: Server, open_page: Open) -> None:
     expect(card(page, "op2")).to_have_attribute("data-outcome", "ok")
     expect(card(page, "op2").locator(".answer.refused")).to_have_count(2)
     until_versions(page, 1, 1, 2, 2, 2)
-    expect(page.locator("#caption")).to_have_text("A’s write is OK: 3 nodes acknowledged x = pear (v2).")
+    expect(page.locator("#caption .headline")).to_have_text("Ada’s write of pear v2 is OK")
 
     # Three are down: FAIL, before any node stores the value.
     toggle(page, "n3")

@@ -139,7 +139,7 @@ const isMet = (page, goal) => page.app.run.timeline.at("goal", goal, Infinity).d
 
 test("after a workload, the picture shows the read that the text is about", async () => {
   const page = await openAt("count", 3, "tune-w-r-n");
-  await page.shows("#caption", "Stale read");
+  await page.shows("#caption", "which is stale");
   const { playhead, selection, timeline } = page.app;
   assert.equal(playhead.now(), timeline.at("operation", selection.thing.id, Infinity).responded_us);
   await page.gone(".time[data-in]");

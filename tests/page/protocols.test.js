@@ -28,7 +28,7 @@ test("the page only offers what a protocol has", async () => {
 
 test("explanations name the node that answered, and no quorums", async () => {
   await operate(chain, { type: "write", value: "apple" });
-  await chain.shows("#caption", "A got OK from n5");
+  await chain.shows("#caption", /^Ada’s write of apple.* is OK n5 acknowledged it/);
   await operate(chain, { type: "read" });
   chain.app.explain("op1");
   await chain.shows("#why", /The write is OK because n5 confirmed it\..*It got apple from n5\./);

@@ -83,7 +83,7 @@ test("a delete is among the further controls, and leaves a tombstone", async () 
   await page.press("#how [data-do=delete]", "Delete x as A");
   await until(() => page.texts("#stage .node .value").join("") === "∅∅∅∅∅");
   await page.press("form[data-client=B] [data-do=read]");
-  await page.shows("#caption", "B read x and got nothing.");
+  await page.shows("#caption", /^Ben reads deleted.* is a tombstone, so there’s no value/);
   assert.equal(page.scene.verdict?.word, "ok");
 });
 

@@ -14,9 +14,9 @@ test("n, w, and r say what they guarantee, and can be reset", async () => {
   await page.fill("#set-r", "2");
   await page.shows("#guarantees", /3 \+ 2 ≤ 5.*can miss/);
   await page.fill("#set-n", "2");
-  await page.shows("#caption", "Now n = 2, w = 2, and r = 2, so w + r = 4.");
+  await page.shows("#caption", "Now n = 2, w = 2, and r = 2, so w + r = 4");
   await page.fill("#set-w", "4");
-  await page.shows("#caption", "Now n = 4, w = 4, and r = 2, so w + r = 6.");
+  await page.shows("#caption", "Now n = 4, w = 4, and r = 2, so w + r = 6");
   await page.shows("#show-n", "4");
   await page.press("#quorum-was", "Back to n = 5, w = 3, r = 3");
   await page.shows("#overlap", "3 + 3 > 5");

@@ -42,7 +42,7 @@ test("a cell of the map sets r and w", async () => {
   assert.ok(cell(3, 3).classList.contains("overlaps") && cell(1, 2).classList.contains("partial"));
   assert.match(textOf(cell(1, 5)), /100%/);
   cell(1, 2).click();
-  await page.shows("#caption", "Now n = 5, w = 2, and r = 1, so w + r = 3.");
+  await page.shows("#caption", "Now n = 5, w = 2, and r = 1, so w + r = 3");
   await page.shows("#staleness-about", "r = 1, w = 2");
   await until(() => cell(1, 2).getAttribute("aria-current") === "true");
   cell(1, 2).focus();

@@ -157,18 +157,19 @@ test("a joining node is shown everywhere, also as tables", async () => {
   await page.shows("#inspector-summary", /^up$/);
   await page.expand("#history");
   await page.shows("#log li", "n6 has its data and can answer reads now.");
-  // Only important messages are announced.
+  // The caption is announced.
   await page.shows("#narration-status", /./);
 });
 
 test("a stale read is marked everywhere, with a way to its explanation", async () => {
   const page = await openPage(await runAt(12, [], { scenario: "skewed-clock" }));
-  const sentence = "Stale read: B got x = apple, but B had already written pear.";
+  const sentence = /^Ben reads apple [\d.]+ ms, which is stale\.? Ben wrote pear [\d.]+ ms later, but/;
   await until(() => page.app.view.timeline.from_us === 0 && !page.app.due.size);
   assert.equal(page.all("#stage .stale-read").length, 0);
   await page.fill("#speed", "-1");
   await page.press("#run");
-  await page.reads("#caption", `${sentence} Why?`);
+  await page.shows("#caption", sentence);
+  await page.reads("#caption button", "Why?");
   await page.shows("#narration-status", sentence);
   assert.match(page.one("#stage [data-client=B]").getAttribute("aria-label"), /Stale: apple/);
   page.one("#stage [data-why=op3]").focus();

@@ -12,8 +12,7 @@ import { ELSEWHERE } from "../connection.js";
 import { byId, setText } from "../lib/dom.js";
 import { shortUrl, urlOf } from "../lib/urls.js";
 import { milliseconds, t } from "../lib/words.js";
-import { lineText } from "../model/descriptions.js";
-import { headline, importantLines } from "../rooms/analysis/narration.js";
+import { captionIn, drawCaption } from "../rooms/analysis/caption.js";
 import { titleOf, WORDS } from "../rooms/analysis/verdict.js";
 import { forgetToken } from "./access_tokens.js";
 import { BoardText } from "./projector_text.js";
@@ -182,9 +181,8 @@ class BoardStage {
 
   /** @param {View} view */
   draw(view) {
-    const { timeline, scene } = view;
-    const latest = headline(timeline, importantLines(view, this.app));
-    setText(byId("caption", HTMLElement), latest ? lineText(timeline, latest) : "");
+    const { scene } = view;
+    drawCaption(byId("caption", HTMLElement), captionIn(view));
     // A lesson tells its own results, and a verdict on its whole run would seem to contradict them.
     this.verdict.hidden = !scene.verdict || Boolean(this.classroom.classView?.slug);
     if (scene.verdict) this.judge(scene.verdict.word, view);

@@ -5,12 +5,12 @@
  * @import { RoomCommand } from "../protocol.js"
  * @import { EmbeddedRun, Move } from "./embedded_run.js"
  */
+
 import { byId, setText, toast } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { milliseconds, t } from "../lib/words.js";
-import { lineText } from "../model/descriptions.js";
 import { afterIdleTime } from "../model/idle.js";
-import { headline, importantLines } from "../rooms/analysis/narration.js";
+import { captionIn, drawCaption } from "../rooms/analysis/caption.js";
 import { notifyHost, onWatched } from "./host.js";
 
 /** @implements {Part} */
@@ -176,13 +176,10 @@ export class Player {
     const { timeline, at_us, isMoving } = view;
     const { title, stopped } = this.embedded.ending;
     setText(this.button, t(isMoving ? "embed.pause" : "embed.play"));
-    const line = headline(timeline, importantLines(view));
     // Only the player that the reader is using may interrupt a screen reader.
     this.caption.setAttribute("aria-live", document.hasFocus() ? "polite" : "off");
-    setText(
-      this.caption,
-      (stopped && at_us >= stopped.at_us && this.stoppedText) || (line ? lineText(timeline, line) : title),
-    );
+    if (stopped && at_us >= stopped.at_us && this.stoppedText) setText(this.caption, this.stoppedText);
+    else drawCaption(this.caption, captionIn(view, title));
     const isDone = typeof timeline.at("goal", "task", at_us)?.done_us === "number";
     if (isDone && !this.task.classList.contains("done")) notifyHost("done");
     this.task.classList.toggle("done", isDone);

@@ -1,12 +1,18 @@
 /**
  * What a moment is about: the event that the caption tells, and that the stage marks.
  *
+ * @import { NoteState } from "../protocol.js"
  * @import { Line, Timeline } from "./timeline.js"
+ *
+ * @typedef {object} Focus
+ * @property {Line | null} line the latest note that matters; null: nothing has happened yet
+ * @property {NoteState[]} notes those of the same operation, gossip round, or node, up to that one
+ * @property {boolean} isGossiping whether they're about a gossip round that hasn't ended
  */
-/** How many notes to search. */
-const SEARCHED = 200;
+/** How many notes to search. Automatic gossip fills the log with details. */
+const SEARCHED = 2000;
 
-/** Notes between an operation's start and its outcome. They're smaller in the log, and never the focus. */
+/** Notes between an operation's start and its outcome. They're smaller in the log. */
 export const DETAILS = new Set([
   "ack",
   "late_ack",
@@ -23,15 +29,52 @@ export const DETAILS = new Set([
   "gossip_refused",
   "gossip_same",
 ]);
+const HOLDS = new Set(["held", "released", "duplicated"]);
+const RESTARTS = new Set(["node_up", "all_up"]);
+/** Data that moves to other nodes looks like gossip, but belongs to no round. */
+const MOVES = new Set(["node_joins", "node_leaves", "moves", "settings"]);
+
+/** Return true if a note or a message is part of gossip. @param {string} name its code or type */
+export const isGossip = (name) => /^(gossip|merkle)_(?!runs|by_hand)/.test(name);
 
 /**
- * Return the latest note that matters; null: nothing has happened yet.
- * @param {Timeline} timeline @param {number} at_us @returns {Line | null}
+ * @param {Timeline} timeline @param {number} at_us
+ * @param {boolean} [hidesHolds] whether messages are held only to put them in order
+ * @returns {Focus}
  */
-export function focusAt(timeline, at_us) {
-  // A round of gossip matters if someone asked for it.
-  const isByHand = timeline.at("cluster", "cluster", at_us)?.gossip_every_us === 0;
-  const matters = (/** @type {Line} */ { note: { code } }) =>
-    !DETAILS.has(code) || code === "requests" || (isByHand && code.startsWith("gossip_"));
-  return timeline.notesBy(at_us, SEARCHED).findLast(matters) ?? null;
+export function focusAt(timeline, at_us, hidesHolds = false) {
+  const lines = timeline.notesBy(at_us, SEARCHED);
+  const isByHand = (/** @type {Line} */ line) => !timeline.at("cluster", "cluster", line.at_us)?.gossip_every_us;
+  /** @param {Line} line @param {number} i */
+  const matters = (line, i) => {
+    const { code, facts } = line.note;
+    const before = lines[i - 1]?.at_us === line.at_us ? lines[i - 1]?.note : undefined;
+    // A node that restarts asks for what it missed, but the news is that it's back.
+    if (code === "catches_up" && RESTARTS.has(before?.code ?? "")) return false;
+    if (!DETAILS.has(code)) return !(hidesHolds && HOLDS.has(code));
+    if (!isGossip(code)) return code === "requests";
+    // Automatic rounds begin at different times on each node, so several at once mean that someone asked for them.
+    return isByHand(line) || (code === "gossip_asks" && before?.code === code && before.facts.node !== facts.node);
+  };
+  const place = lines.findLastIndex(matters);
+  const line = lines[place];
+  if (!line) return { line: null, notes: [], isGossiping: false };
+  if (!isGossip(line.note.code)) {
+    const topic = "operation" in line.note.facts ? "operation" : "node";
+    const same = lines.slice(0, place + 1).filter(({ note }) => note.facts[topic] === line.note.facts[topic]);
+    return { line, notes: same.map(({ note }) => note), isGossiping: false };
+  }
+  if (!isByHand(line)) return { line, notes: [line.note], isGossiping: false };
+  const isGossiping = timeline.inFlight(at_us).some(([, { type, fate }]) => isGossip(type) && fate === "in_flight");
+  return { line, notes: roundOf(lines.slice(0, place + 1)), isGossiping };
+}
+
+/** Return the notes of the last gossip round. @param {Line[]} lines */
+function roundOf(lines) {
+  const start = lines.findLast(
+    ({ note: { code } }, i) =>
+      MOVES.has(code) ||
+      (["gossip_asks", "gossip_alone"].includes(code) && lines[i - 1]?.note.code !== "gossip_refused"),
+  );
+  return lines.filter(({ at_us, note }) => at_us >= (start?.at_us ?? 0) && isGossip(note.code)).map(({ note }) => note);
 }

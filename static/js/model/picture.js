@@ -2,7 +2,7 @@
  * The one description of a moment. The stage draws it and the caption puts it into words, so they can't disagree.
  * Neither counts anything itself.
  *
- * @import { Answer, ClusterState, MessageState, OperationState, RecordState, Version } from "../protocol.js"
+ * @import { Answer, ClusterState, MessageState, NoteState, OperationState, RecordState, Version } from "../protocol.js"
  * @import { QuorumRequest } from "./quorums.js"
  * @import { Scene, SceneNode } from "./scene.js"
  * @import { Selection } from "./selection.js"
@@ -16,6 +16,7 @@
  * @property {boolean} isMoving
  * @property {Selection} selection
  * @property {boolean} [hidesThreshold] don't tell how many answers an operation needs, because a question asks that
+ * @property {boolean} [hidesHolds] don't mention held messages, because an activity holds them only to order them
  *
  * @typedef {object} Picture
  * @property {string} key the key whose values the nodes show
@@ -24,6 +25,8 @@
  * @property {NodeCard[]} nodes from left to right
  * @property {ClientCard[]} clients from left to right
  * @property {Line | null} line the latest note that matters; null: nothing has happened, or an operation is selected
+ * @property {NoteState[]} notes those of the same operation, gossip round, or node, up to that line
+ * @property {boolean} isGossiping whether they're about a gossip round that hasn't ended
  * @property {Operation | null} operation the one that the moment is about. It's on its client's card
  * @property {Area[]} areas the operation's quorum. Before a read's, that of the write which it returned or missed
  * @property {string[]} shared the nodes in both areas
@@ -65,8 +68,10 @@
  * @property {number | null} needed null: unknown, or hidden
  * @property {["ask", "store"] | ["read", "write_back"] | null} rounds their names, if there are two
  * @property {0 | 1} round the index of the current one
- * @property {{ value: Value, client: string } | null} missed the newer value that a stale read didn't return, and the
- *   client that had written or read it
+ * @property {boolean} isRetry whether it's a write that was sent again with a higher version
+ * @property {string[]} holders the nodes that show what it wrote
+ * @property {{ value: Value, client: string, reason: string } | null} missed the newer value that a stale read didn't
+ *   return, and the client that had written or read it
  *
  * @typedef {object} Reply
  * @property {string} node
@@ -96,7 +101,7 @@ const pictures = new WeakMap();
 
 /** Return the description of a moment. It's made only once, so this is cheap. @param {Shown} shown */
 export function pictureOf(shown) {
-  const inputs = [shown.selection.thing, isRushing(shown), shown.hidesThreshold];
+  const inputs = [shown.selection.thing, isRushing(shown), shown.hidesThreshold, shown.hidesHolds];
   const [before, known] = pictures.get(shown.scene) ?? [];
   if (known && inputs.every((input, i) => input === before?.[i])) return known;
   const picture = describe(shown);
@@ -129,8 +134,10 @@ function describe(shown) {
       staleRead: operation?.missed && !isRushing(shown) ? operation.id : staleRead,
     };
   });
-  const line = selected ? null : focusAt(timeline, at_us);
-  const client = (selected ?? timeline.at("operation", String(line?.note.facts.operation), at_us))?.client;
+  const focus = selected ? { line: null, notes: [], isGossiping: false } : focusAt(timeline, at_us, shown.hidesHolds);
+  // A lost write is news about a node. Its client has moved on.
+  const facts = focus.line?.note.code === "write_lost" ? null : focus.line?.note.facts;
+  const client = (selected ?? timeline.at("operation", String(facts?.operation), at_us))?.client;
   const operation = clients.find(({ id }) => id === client)?.operation ?? null;
   const marked = isRushing(shown) && !selected ? null : operation;
   // A cut is the point while it lasts, and a leader's quorum isn't, unless someone asks.
@@ -144,7 +151,7 @@ function describe(shown) {
     cluster,
     nodes: bySide(nodesOf(scene, toValue), sides, "nodes"),
     clients: bySide(clients, sides, "clients"),
-    line,
+    ...focus,
     operation,
     areas,
     shared: areas[1]?.operation.counted.filter((node) => areas[0]?.operation.counted.includes(node)) ?? [],
@@ -228,7 +235,7 @@ function overlapping({ operations, workload }, id, { client, invoked_us }) {
  * @param {Shown} shown @param {string} id @param {OperationState} state @param {Picture["toValue"]} toValue
  * @returns {Operation}
  */
-function describeOperation({ timeline, scene: { at_us }, hidesThreshold }, id, state, toValue) {
+function describeOperation({ timeline, scene: { at_us, nodes }, hidesThreshold }, id, state, toValue) {
   const request = requestOf(timeline, id, state, at_us);
   const cluster = timeline.at("cluster", "cluster", state.invoked_us) ?? timeline.at("cluster", "cluster", at_us);
   const isRead = reads(state.type);
@@ -253,9 +260,14 @@ function describeOperation({ timeline, scene: { at_us }, hidesThreshold }, id, s
     needed: hidesThreshold || !isCounted(state, request, cluster) ? null : request.needed,
     rounds: asksFirst ? ["ask", "store"] : writesBack ? ["read", "write_back"] : null,
     round: writesBack || (asksFirst && request.round > 0) ? 1 : 0,
+    isRetry: !isRead && request.round > 1,
+    holders: nodes
+      .filter(({ record }) => record && [record, ...record.siblings].some(({ write }) => write === id))
+      .map((node) => node.id),
     missed: stale && {
       value: toValue(stale.value, timeline.at("operation", stale.write, at_us)?.version ?? null),
       client: stale.client,
+      reason: stale.reason,
     },
   };
 }

@@ -1,75 +1,35 @@
 /**
- * The narration: a list of all messages so far, a caption with the latest important one, and announcements for screen
- * readers.
+ * The narration: a list of all messages so far, the caption, and announcements for screen readers.
  *
  * @import { App, Part, View } from "../../app.js"
+ * @import { Caption } from "../../model/caption.js"
  * @import { Line, Timeline } from "../../model/timeline.js"
  */
 import { html, repeat } from "lit";
-import { byId, createElement, isFolded } from "../../lib/dom.js";
+import { byId, isFolded } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
-import { lineText, staleReadIn } from "../../model/descriptions.js";
-import { isRushing } from "../../model/scene.js";
-import { sideNames } from "./comparison_titles.js";
+import { captionText } from "../../model/caption.js";
+import { lineText } from "../../model/descriptions.js";
+import { DETAILS } from "../../model/focus.js";
+import { captionIn, drawCaption } from "./caption.js";
 
 const SHOWN = 200;
 /** Shortest time between two announcements while time runs, in wall-clock time. */
 const PAUSE_MS = 1500;
-/**
- * Details between an operation's start and its outcome. They're smaller in the list, and not in the caption or
- * announcements.
- */
-const DETAILS = new Set([
-  "ack",
-  "late_ack",
-  "stale",
-  "reply",
-  "reply_empty",
-  "reply_siblings",
-  "late_reply",
-  "refused",
-  "repaired",
-  "requests",
-  "coordinator_answers",
-  "gossip_asks",
-  "gossip_refused",
-  "gossip_same",
-]);
-/** An activity holds messages only to put its answers in order. */
-const REPLAY_DETAILS = new Set([...DETAILS, "held", "released", "duplicated"].filter((code) => code !== "stale"));
-
-/** Return the latest messages, without details. @param {View} view @param {App} [app] */
-export function importantLines({ timeline, at_us }, app) {
-  const details = app?.classroom?.classView?.activity ? REPLAY_DETAILS : DETAILS;
-  return timeline.notesBy(at_us, SHOWN).filter(({ note }) => !details.has(note.code));
-}
-
-/** Return the message for the caption. @param {Timeline} timeline @param {Line[]} important */
-export function headline(timeline, important) {
-  const latest = important.at(-1);
-  // The repairs that follow a stale read don't replace its result.
-  return (
-    important.findLast(
-      (one) => one.note.facts.operation === latest?.note.facts.operation && staleReadIn(timeline, one),
-    ) ?? latest
-  );
-}
 
 /** @implements {Part} */
 export class Narration {
+  /** The caption changes in the same frame as the stage. */
+  everyMs = 0;
+
   /** @param {App} app */
   constructor(app) {
     this.app = app;
     this.list = byId("log-lines", HTMLOListElement);
     this.caption = byId("caption", HTMLElement);
-    /** The caption before anything has happened. */
+    /** What the page says before anything has happened. */
     this.start = location.hash === "#guarantees" ? t("guarantees.start") : (this.caption.textContent ?? "");
-    /** The stale read that the caption is about. */
-    this.stale = "";
-    this.why = createElement("button", "why-button");
-    this.why.textContent = t("why.title");
-    this.why.addEventListener("click", () => app.explain(this.stale));
     this.announcements = new Announcements(app);
     /** The messages in the list. @type {Line[]} */
     this.shown = [];
@@ -80,20 +40,9 @@ export class Narration {
 
   /** @param {View} view */
   draw(view) {
-    const { timeline, isMoving } = view;
-    const important = importantLines(view, this.app);
-    const line = headline(timeline, important);
-    this.stale = line && !isRushing(view) ? staleReadIn(timeline, line) : "";
-    const sentence = line && lineText(timeline, line);
-    // The caption spans both clusters of a comparison.
-    const text =
-      sentence && view.other
-        ? t("stage.in_first", { side: sideNames(view)[0] ?? "", sentence })
-        : (sentence ?? this.start);
-    if (this.caption.firstChild?.textContent !== text || this.why.isConnected !== Boolean(this.stale)) {
-      this.caption.replaceChildren(text, ...(this.stale ? [" ", this.why] : []));
-    }
-    this.announcements.add(timeline, important, isMoving);
+    const caption = captionIn(view, this.start);
+    drawCaption(this.caption, caption, (id) => this.app.explain(id));
+    this.announcements.add(caption, view);
   }
 
   /** The list is a separate part, because it takes long to draw. @returns {Part} */
@@ -149,7 +98,7 @@ export class Narration {
   }
 }
 
-/** Announce important messages, but not faster than people can listen. */
+/** Announce the caption, but not faster than people can listen. */
 class Announcements {
   /** @param {App} app */
   constructor(app) {
@@ -157,39 +106,29 @@ class Announcements {
     this.status = byId("narration-status", HTMLElement);
     /** @type {Timeline | null} */
     this.timeline = null;
-    /** The last message handled. @type {Line | undefined} */
-    this.handled = undefined;
-    /** Messages to announce. @type {Line[]} */
+    /** The text of the last caption handled. */
+    this.handled = "";
+    /** The latest caption, after a stale read that must not get lost. @type {Caption[]} */
     this.waiting = [];
     this.announced_ms = -Infinity;
   }
 
-  /** @param {Timeline} timeline @param {Line[]} important @param {boolean} isMoving */
-  add(timeline, important, isMoving) {
-    const last = important.at(-1);
-    const known = timeline === this.timeline;
+  /** @param {Caption} caption @param {View} view */
+  add(caption, { timeline, isMoving }) {
+    const text = captionText(caption);
+    const stale = this.waiting.findLast(({ staleRead }) => staleRead && staleRead !== caption.staleRead);
+    // The first caption of a run is no news.
+    if (timeline === this.timeline && text !== this.handled) this.waiting = stale ? [stale, caption] : [caption];
     this.timeline = timeline;
-    if (last === this.handled) return;
-    const place = this.handled ? important.lastIndexOf(this.handled) : -1;
-    const isNew = known && (place >= 0 || this.handled === undefined);
-    // The user went back or far ahead. Announce only the current message, and only if time is paused.
-    const lines = isNew ? important.slice(place + 1) : known && !isMoving && last ? [last] : [];
-    this.handled = last;
-    this.waiting.push(...lines);
+    this.handled = text;
     if (!isMoving) this.announced_ms = -Infinity;
   }
 
   announce() {
-    const { timeline } = this;
-    const last = this.waiting.at(-1);
-    if (!last || !timeline) return;
     const wall_ms = this.app.playhead.wall_ms();
-    if (wall_ms - this.announced_ms < PAUSE_MS) return;
+    if (!this.waiting.length || wall_ms - this.announced_ms < PAUSE_MS) return;
     this.announced_ms = wall_ms;
-    const stale = this.waiting.findLast((line) => staleReadIn(timeline, line)) ?? last;
-    const text = [...new Set([stale, last])].map((line) => lineText(timeline, line)).join(" ");
-    const skipped = this.waiting.length - (stale === last ? 1 : 2);
-    this.status.textContent = skipped ? t("log.skipped", { text }, skipped) : text;
+    this.status.textContent = this.waiting.map(captionText).join(" ");
     this.waiting = [];
   }
 }

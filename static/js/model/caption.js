@@ -1,0 +1,320 @@
+/**
+ * Put a picture into words: a short headline, and a line of detail. It has only the picture to go by, so it can't
+ * disagree with the stage.
+ *
+ * @import { Facts } from "../lib/words.js"
+ * @import { NoteState } from "../protocol.js"
+ * @import { NodeCard, Operation, Picture } from "./picture.js"
+ * @import { Value } from "./values.js"
+ *
+ * @typedef {object} Caption
+ * @property {(string | Value)[]} headline
+ * @property {string} detail
+ * @property {string | null} staleRead the read that “Why?” explains
+ */
+import { hasLeaderQuorum, hasSiblings, protocolOf, uses } from "../lib/protocols.js";
+import { capitalized, hasText, isolated, listed, noteText, t, textOr } from "../lib/words.js";
+import { isGossip } from "./focus.js";
+import { reads, TOMBSTONE } from "./operations.js";
+import { clientName } from "./picture.js";
+import { inOrder } from "./quorums.js";
+import { valuesText } from "./values.js";
+
+/** The most nodes or pairs to name. */
+const NAMED = 5;
+/** Marks the place of a value in a headline. Its character is private, so no translation has it. */
+const CHIP = "\ue000";
+/** Notes that say why an operation takes longer. */
+const DETOURS = new Set(["retries", "redirected", "no_leader_known", "write_fallback", "read_fallback"]);
+
+/**
+ * Return the caption of a moment.
+ * @param {Picture} picture @param {string} [start] the detail before anything has happened @returns {Caption}
+ */
+export function captionOf(picture, start = "") {
+  const { line, operation, nodes, cluster } = picture;
+  if (picture.isRushing && line) {
+    const cut = picture.sides.length > 0 && t("caption.workload.cut");
+    return caption(t("caption.workload"), [areDown(nodes), cut, t("caption.workload.detail")]);
+  }
+  if (operation) return aboutOperation(picture, operation);
+  if (line) return isGossip(line.note.code) ? aboutGossip(picture) : aboutNote(picture, line.note);
+  const isEmpty = nodes.every(({ values, otherKeys }) => !values.length && !otherKeys);
+  const kind = !isEmpty ? "used" : uses(cluster, "r") ? "leaderless" : "empty";
+  return caption(t(`caption.start.${kind}`, {}, nodes.length), [isEmpty ? start : standing(picture)]);
+}
+
+/**
+ * Return the caption of two clusters side by side.
+ * @param {Caption} first @param {Caption} second @param {readonly string[]} titles @returns {Caption}
+ */
+export function captionOfBoth(first, second, [left = "", right = ""]) {
+  if (captionText(first) === captionText(second)) return first;
+  const isSame = headlineText(first) === headlineText(second);
+  return {
+    headline: [t("caption.first", { side: left }), " ", ...first.headline],
+    detail: t("caption.second", { side: right, sentence: isSame ? second.detail : `${headlineText(second)}.` }),
+    staleRead: first.staleRead,
+  };
+}
+
+/** Return a caption's headline as plain text. @param {Caption} caption */
+export function headlineText({ headline }) {
+  return headline.map((part) => (typeof part === "string" ? part : isolated(valuesText([part])))).join("");
+}
+
+/** Return a whole caption as plain text. @param {Caption} caption */
+export const captionText = (caption) => `${headlineText(caption)}. ${caption.detail}`.trim();
+
+/**
+ * @param {string} headline with a CHIP for each value
+ * @param {unknown[]} sentences of the detail. Only texts count
+ * @param {readonly Value[]} [values]
+ * @returns {Caption}
+ */
+export function caption(headline, sentences = [], values = []) {
+  return {
+    headline: headline.split(CHIP).flatMap((text, i) => [...(i ? values.slice(i - 1, i) : []), text]),
+    detail: sentences.filter((sentence) => sentence && typeof sentence === "string").join(" "),
+    staleRead: null,
+  };
+}
+
+/** Name some nodes, or count them if they're many. @param {readonly string[]} ids */
+const names = (ids) => (ids.length > NAMED ? t("caption.nodes", {}, ids.length) : listed(ids));
+
+/** Say something about some nodes; "": there are none. @param {string} code @param {readonly string[]} ids */
+function about(code, ids, /** @type {Facts} */ facts = {}) {
+  return ids.length ? t(code, { ...facts, nodes: names(ids) }, ids.length) : "";
+}
+
+/** @param {NodeCard[]} nodes @param {(node: NodeCard) => unknown} fits */
+const idsOf = (nodes, fits) => nodes.filter(fits).map(({ id }) => id);
+/** @param {NodeCard} node */
+const isDown = ({ state }) => state.status === "down";
+/** @param {NodeCard[]} nodes */
+const areDown = (nodes) => about("caption.down", idsOf(nodes, isDown));
+/** Name a value within a sentence. @param {Value} value */
+const named = (value) => valuesText([value.text === TOMBSTONE ? { ...value, text: t("caption.tombstone") } : value]);
+
+/** Say which nodes are behind. @param {Picture} picture */
+function standing({ nodes, cluster, hasKeys, key }) {
+  const held = nodes.filter((node) => node.standing !== "aside").map(({ values }) => valuesText(values));
+  // Concurrent versions have no order, so no one can tell from them which node is behind.
+  const sentence = hasSiblings(cluster)
+    ? t(new Set(held).size > 1 ? "caption.differ" : "caption.agree")
+    : about(
+        "caption.behind",
+        idsOf(nodes, (node) => node.standing === "behind"),
+      ) || t("caption.behind.zero");
+  return hasKeys ? t("caption.for_key", { key, sentence }) : sentence;
+}
+
+/** @param {Picture} picture @param {Operation} operation @returns {Caption} */
+function aboutOperation(picture, operation) {
+  const { state, outcome, values } = operation;
+  const describe = outcome === "pending" ? pending : state.outcome !== "ok" ? failed : reads(state.type) ? read : wrote;
+  const [code, facts, sentences] = describe(picture, operation, factsOf(operation));
+  const earlier = picture.clients.find(({ id }) => id === state.client)?.earlier;
+  // The card shows the latest operation, even if an earlier one has just ended.
+  const aside = earlier && t("caption.earlier", { outcome: earlier.state.outcome, ...factsOf(earlier, true) });
+  const key = (picture.hasKeys || state.key !== picture.key) && t("caption.key", { key: state.key });
+  const chips = values.length > 2 ? t("caption.siblings", {}, values.length) : listed(values.map(() => CHIP));
+  return {
+    ...caption(
+      t(code, { ...factsOf(operation), ...facts, value: chips || t("value.none") }),
+      [key, ...sentences.filter(Boolean).slice(0, aside ? 1 : 2), aside],
+      values,
+    ),
+    staleRead: operation.missed && !picture.isRushing ? operation.id : null,
+  };
+}
+
+/** @param {Operation} operation @param {boolean} [withValue] whether to call a write by its value */
+function factsOf({ state: { client, type, via }, by, values: [first], have, needed }, withValue = false) {
+  const value = first ? named({ ...first, version: "" }) : "";
+  const name = textOr(`caption.type.${type}`, type);
+  const what = withValue && first && first.text !== TOMBSTONE ? t("caption.what", { name, value }) : name;
+  const who = { client: clientName(client), hub: by ?? clientName(client), via: via ?? "" };
+  return { type, what, ...who, value, have, needed: needed ?? "" };
+}
+
+/**
+ * @typedef {(picture: Picture, operation: Operation, facts: Facts) => [string, Facts, unknown[]]} Describe return the
+ *   code and further facts of the headline, and the sentences of the detail, the most important first
+ */
+
+/** @type {Describe} */
+function pending({ nodes, line, cluster, hidesThreshold }, operation, facts) {
+  const { id, state, by, asked, counted, holders, have, needed, rounds, round } = operation;
+  const isRead = reads(state.type);
+  const detour = line?.note.facts.operation === id && DETOURS.has(line.note.code) && sentenceOf(line.note);
+  const isLed = protocolOf(cluster).has_leader;
+  if (state.via && !by)
+    return [`caption.${isRead ? "asks" : "sends"}_via`, {}, [detour || t("caption.via.detail", facts)]];
+  const phase = rounds?.[round] ?? (isRead ? "read" : "store");
+  const absent = nodes.filter(({ id }) => asked.includes(id) && !counted.includes(id) && !holders.includes(id));
+  const down = about(`caption.${phase === "store" && !hidesThreshold ? "will_miss" : "down"}`, idsOf(absent, isDown));
+  const isAll = asked.length === nodes.length && asked.length > NAMED / 2;
+  const targets = isAll ? t("caption.all", {}, asked.length) : names(asked.toSorted(inOrder));
+  const goal = phase === "read" && hasSiblings(cluster) ? "collect" : phase;
+  const wait = needed === null ? "waits" : !by ? `${goal}.detail` : have < needed ? "coordinates" : "answers";
+  const name = operation.isRetry
+    ? "again"
+    : phase === "store"
+      ? rounds
+        ? "store_second"
+        : isLed
+          ? "copies"
+          : phase
+      : phase;
+  const reason = detour || (operation.isRetry && t("caption.again.detail"));
+  return [
+    `caption.${name}`,
+    { targets, count: asked.length },
+    [reason || down, t(`caption.${wait}`, facts, needed ?? 0)],
+  ];
+}
+
+/** @type {Describe} */
+function wrote({ nodes }, { counted, have, needed, values: [value] }, facts) {
+  const hinted = nodes.filter(({ hints }) =>
+    hints.some((hint) => valuesText([hint.value]) === valuesText(value ? [value] : [])),
+  );
+  const acks = about(`caption.${have === needed ? "enough" : "acknowledged"}`, counted, facts);
+  return ["caption.ok", {}, [acks || t("caption.answered"), about("caption.hints", idsOf(hinted, Boolean))]];
+}
+
+/** @type {Describe} */
+function failed({ nodes, sides }, { state, by, replies, counted, holders, have, needed, rounds, round }, facts) {
+  const isRead = reads(state.type);
+  if (state.outcome === "unknown") {
+    const stored = about("caption.stored", holders, facts);
+    return ["caption.unknown", {}, [t(`caption.unknown.${isRead ? "read" : "write"}`, facts), stored]];
+  }
+  const phase = rounds?.[round] ?? (isRead ? "read" : "store");
+  const isCounted = needed !== null && have < needed && state.via === by;
+  const silent = replies.filter(({ status }) => status !== "counted" && status !== "outdated");
+  const refused = silent.filter(({ status }) => status === "refused").map(({ node }) => node);
+  const isStillDown = refused.every((id) => idsOf(nodes, isDown).includes(id));
+  const side = sides.find((one) => [...one.nodes, ...one.clients].includes(by ?? state.client));
+  const isCutOff = isCounted && side && side.nodes.length < needed && counted.every((id) => side.nodes.includes(id));
+  const late = silent.map(({ node }) => node);
+  const reason =
+    (isCutOff && state.code === "timeout" && t("caption.cut_off", facts)) ||
+    (state.code === "quorum_impossible" && about(`caption.${isStillDown ? "down" : "were_down"}`, refused)) ||
+    (state.code === "timeout" && about("caption.silent", late)) ||
+    `${capitalized(textOr(`reason.${state.code}`, state.code))}.`;
+  const isUnsent = phase === "ask" && state.via === null;
+  const rest = isUnsent ? t("caption.unsent", facts) : about("caption.stays", holders, facts);
+  return [isCounted ? `caption.fails.${phase}` : "caption.fails", {}, [reason, rest]];
+}
+
+/** @type {Describe} */
+function read(picture, { state, outcome, values, replies, counted, missed }, facts) {
+  const { areas, shared, notes, line, nodes, cluster, hidesThreshold } = picture;
+  const [write, own] = areas.map(({ operation }) => operation);
+  const repaired = notes.filter((note) => note.code === "repairs" && line?.note.code === note.code);
+  const repairs = about("caption.repairs", [...new Set(repaired.map((note) => String(note.facts.node)))], facts);
+  if (missed) {
+    const known = { ...facts, newer: named(missed.value), other: clientName(missed.client) };
+    const why =
+      (missed.reason === "missed" && about("caption.why.lacked", counted, known)) ||
+      t(`caption.why.${missed.reason}`, known);
+    return [`caption.${outcome}`, {}, [why, repairs || (own && !shared.length && t("caption.apart"))]];
+  }
+  const [value] = values;
+  if (values.length > 1) return ["caption.reads", {}, [t("caption.siblings.detail", facts), repairs]];
+  if (!value) return ["caption.reads", {}, [about("caption.empty", counted)]];
+  const isDeleted = value.text === TOMBSTONE;
+  const source = about(`caption.${isDeleted ? "deleted" : "newest"}`, counted);
+  if (!write || !own || write.id !== state.write || isDeleted) return ["caption.reads", {}, [source, repairs]];
+  if (!shared.length) return ["caption.reads", {}, [source, repairs || t("caption.apart.luck")]];
+  const fresh = replies.filter((reply) => counted.includes(reply.node) && reply.value?.version === value.version);
+  const isDecisive = fresh.length < counted.length && fresh.every(({ node }) => shared.includes(node));
+  // Fallback nodes aren't among the n replicas, so a sloppy quorum can be anywhere.
+  const n = (!cluster.sloppy && idsOf(nodes, ({ isHome }) => isHome).length) || nodes.length;
+  const sizes = { w: write.counted.length, r: counted.length, n };
+  const isSure = sizes.w + sizes.r > (cluster.sloppy ? n : cluster.n);
+  const rule = !isSure ? "luck" : sizes.w + sizes.r > n ? "always" : "always_unnumbered";
+  const sentences = [about("caption.shared", shared), repairs || (!hidesThreshold && t(`caption.${rule}`, sizes))];
+  return [`caption.overlap.${isDecisive ? "because" : "and"}`, {}, sentences];
+}
+
+/** @param {Picture} picture */
+function aboutGossip(picture) {
+  const { notes, nodes, cluster, isGossiping } = picture;
+  const having = (/** @type {string[]} */ ...codes) => notes.filter(({ code }) => codes.includes(code));
+  const isHere = (/** @type {unknown} */ node) => nodes.some(({ id }) => id === node);
+  /** @param {string} code @param {NoteState[]} all */
+  const pairs = (code, all) => {
+    const known = all.filter(({ facts }) => isHere(facts.node) && isHere(facts.peer));
+    const named = [...new Set(known.map(({ facts }) => t(code, facts)))];
+    return (
+      named.length && `${listed([...named.slice(0, NAMED), ...(named.length > NAMED ? [t("caption.so_on")] : [])])}.`
+    );
+  };
+  const repairs = having("gossip_pulled", "gossip_received");
+  const repaired = nodes.filter(({ id }) => repairs.some(({ facts }) => facts.node === id));
+  if (isGossiping || (cluster.gossip_every_us && !repaired.length))
+    return caption(t("caption.gossip"), [t("caption.gossip.detail"), standing(picture)]);
+  if (repaired.length) {
+    const isFixed = !hasSiblings(cluster) && !picture.hasKeys && repaired.every((node) => node.standing === "newest");
+    const headline = about(`caption.gossip.${isFixed ? "fixed" : "brought"}`, idsOf(repaired, Boolean));
+    return caption(headline, [pairs("caption.gossip.got", repairs), standing(picture)]);
+  }
+  const refusals = having("gossip_refused");
+  const asks = having("gossip_asks").filter(({ facts }) => !refusals.some((one) => one.facts.peer === facts.peer));
+  // What matters is whom the nodes asked that needed something.
+  const needy = asks.filter(({ facts }) => nodes.some((node) => node.id === facts.node && node.standing === "behind"));
+  const who = pairs("caption.gossip.asked", needy.length ? needy : asks) || t("caption.gossip.alone");
+  return caption(t("caption.gossip.nothing"), [who, standing(picture)]);
+}
+
+/** @param {Picture} picture @param {NoteState} note */
+function aboutNote(picture, note) {
+  const { nodes, notes, sides, cluster, hidesThreshold } = picture;
+  const node = nodes.find(({ id }) => id === note.facts.node);
+  const newest = nodes.find(({ standing }) => standing === "newest")?.values ?? [];
+  const isWiped = notes.some(({ code }) => code === "disk_lost" || code === "disk_wiped");
+  if (note.code === "node_up" && isWiped && !node?.values.length && !node?.otherKeys)
+    return caption(t("caption.back_wiped", note.facts), [standing(picture)]);
+  if (note.code === "node_up" && node?.standing === "behind" && !hasSiblings(cluster)) {
+    const risk =
+      !hidesThreshold && t(uses(cluster, "r") ? "caption.back_behind.risk" : "caption.back_behind.detail", note.facts);
+    return caption(t("caption.back_behind", { node: node.id, value: CHIP }), [risk], newest);
+  }
+  if (["partitioned", "link_cut"].includes(note.code) && sides.length) {
+    const small = sides.filter((side) => side.canWrite === false).flatMap((side) => side.clients.map(clientName));
+    const apart = about(
+      "caption.cut.detail",
+      sides.toSorted((a, b) => a.nodes.length - b.nodes.length)[0]?.nodes ?? [],
+    );
+    return caption(t("caption.cut", { count: sides.length }), [apart, about("caption.cut.small", small)]);
+  }
+  if (note.code === "node_down") {
+    const up = nodes.length - idsOf(nodes, isDown).length;
+    const isKnown = !hidesThreshold && uses(cluster, "w") && (up < cluster.w || cluster.n === nodes.length);
+    const code = `caption.up${isKnown ? (up < cluster.w ? ".too_few" : ".enough") : ""}`;
+    return caption(t("caption.crash", note.facts), [t("caption.crash.detail"), t(code, {}, up)]);
+  }
+  const isCopies = note.code === "settings" && hasLeaderQuorum(cluster);
+  const text =
+    note.code === "settings" && hidesThreshold
+      ? t("caption.settings")
+      : isCopies
+        ? t("log.copies", {}, cluster.w)
+        : sentenceOf(note, { standing: standing(picture) });
+  const [first = "", ...rest] = text.split(/(?<=\.) /);
+  return caption(first.replace(/\.$/, ""), rest);
+}
+
+/** Return a note's own caption, or else its sentence in the log. @param {NoteState} note @param {Facts} [more] */
+function sentenceOf({ code, facts }, more = {}) {
+  const known = { ...facts };
+  for (const name of ["client", "actor", "source", "target", "groups"])
+    if (name in facts) known[name] = String(facts[name]).replace(/\b[A-Z]\b/g, clientName);
+  if (!hasText(`caption.note.${code}`)) return noteText({ code, facts: known });
+  const type = textOr(`message.${facts.type}`, String(facts.type));
+  return t(`caption.note.${code}`, { ...known, ...more, type });
+}
