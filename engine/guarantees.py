@@ -55,8 +55,8 @@ class Survives(Struct, frozen=True):
     writes: int
 
 
-PromiseName: TypeAlias = Literal["available", "fresh", "monotonic", "durable"]
-"""The rows of the guarantees card."""
+PromiseName: TypeAlias = Literal["available", "fresh", "monotonic", "durable", "once"]
+"""The rows of the guarantees card. It only has "once" if a write can take effect twice."""
 
 
 class Guarantees:
@@ -79,6 +79,10 @@ class Guarantees:
     def replies(self, settings: ClusterState) -> int:
         """Return how many replies a read waits for."""
         return 1
+
+    def renumbers_writes(self, settings: ClusterState) -> bool:
+        """Return True if a write that replicas turn down is sent again with a higher version."""
+        return False
 
     def reason(self, name: PromiseName, settings: ClusterState) -> str:
         """Return the code for why a promise holds, or for "available" also why it doesn't. "durable" needs none."""

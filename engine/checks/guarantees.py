@@ -1,4 +1,4 @@
-"""What the protocols guarantee: the whole table, the four rows of one cluster's card, and changes that keep a promise.
+"""What the protocols guarantee: the whole table, the rows of one cluster's card, and changes that keep a promise.
 
 Each protocol states its own part (``engine.guarantees``). ``python -m tests.engine.properties.guarantees`` checks the
 table with random runs.
@@ -84,12 +84,15 @@ def promises(settings: ClusterState) -> dict[PromiseName, Promise]:
         return Promise(name, "no" if is_certain else "unproven", risk, count)
 
     crashes = min(structs.astuple(stated.survives(settings)))
-    rows = (
+    rows = [
         Promise("available", "yes" if crashes else "no", stated.reason("available", settings), crashes),
         row("fresh", "read_your_writes", max(0, settings.w + stated.replies(settings) - settings.n)),
         row("monotonic", "monotonic_reads", 0),
         row("durable", "no_lost_writes", settings.w),
-    )
+    ]
+    # With w = 1, a replica that has stored the first try has also made it OK.
+    if stated.renumbers_writes(settings) and settings.w > 1:
+        rows.append(Promise("once", "no", "renumbered", 0))
     return {row.name: row for row in rows}
 
 
@@ -103,12 +106,15 @@ class Fix(Struct, frozen=True):
 def fixes(name: PromiseName, settings: ClusterState) -> list[Fix]:
     """Return changes that keep a promise. Those that break the fewest others come first, and of these the smallest."""
     before, stated = promises(settings), protocol_of(settings).guarantees
+    if stated is None:
+        return []
+    kept = {row.name for row in before.values() if row.holds == "yes"}
     ranked: list[tuple[tuple[int, ...], Fix]] = []
-    for change in _changes(stated, settings) if stated else ():
+    for change in _changes(stated, settings):
         changed = structs.replace(settings, **change)
         after = promises(changed)
-        if after[name].holds == "yes":
-            price = tuple(row for row in after.values() if row.holds != "yes" and before[row.name].holds == "yes")
+        if not stated.renumbers_writes(changed) if name == "once" else after[name].holds == "yes":
+            price = tuple(row for row in after.values() if row.holds != "yes" and row.name in kept)
             distance = (changed.w - settings.w) ** 2 + (changed.r - settings.r) ** 2
             ranked.append(((len(price), len(change.keys() - {"w", "r"}), distance), Fix(change, price)))
     return [fix for _, fix in sorted(ranked, key=lambda pair: pair[0])]

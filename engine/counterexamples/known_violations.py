@@ -12,7 +12,7 @@ from engine.changes import ClusterState, Fact, HintState, MessageState, RecordSt
 from engine.checks.guarantees import promises, replies
 from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster import first_settings, protocol_of
-from engine.commands import Crash, Drop, Heal, Hold, Partition, Read, Skew, Wipe, Write
+from engine.commands import Crash, Drop, Heal, Hold, Partition, Read, Release, Skew, Wipe, Write
 from engine.counterexamples.fault_plan import Gap, Intercept, Overlapping, PlannedRun, PlanStep, plan_of
 from engine.guarantees import PromiseName
 from engine.operations import reads, writes
@@ -24,6 +24,8 @@ EFFORT_MAX = 150_000
 SHRINK_EFFORT_MAX = 30_000
 
 _OLD, _NEW, _READ = Write("A", "x", "apple"), Write("A", "x", "pear"), Read("B", "x")
+_REPLACING = Write("B", "x", "pear")
+_OPERATIONS: dict[PromiseName, list[PlanStep]] = {"monotonic": [_OLD, _NEW, _READ, _READ], "once": [_OLD, _READ]}
 _CARRY_WRITES = ("put_request", "repair_request", "handoff", "gossip_delta", "gossip_push", "append")
 # Long enough for a write to reach the replicas, also through a coordinator.
 _STORED = Gap(7 * MS)
@@ -36,7 +38,7 @@ def known_violation(name: PromiseName, cluster: Scenario) -> PlannedRun | None:
     seed = effort = 0
     while effort < EFFORT_MAX:
         seed += 1
-        dry_run = PlannedRun(cluster, seed, [_OLD, _NEW, *[_READ] * (2 if name == "monotonic" else 1)])
+        dry_run = PlannedRun(cluster, seed, _OPERATIONS.get(name, [_OLD, _NEW, _READ]))
         effort += len(dry_run.changes)
         plans = _with_leader(name, settings) if has_leader else _leaderless(name, settings, dry_run)
         runs = [PlannedRun(cluster, seed, plan) for plan in plans]
@@ -72,6 +74,13 @@ def breach(name: PromiseName, run: PlannedRun) -> dict[str, Fact] | None:
     *earlier, (last_id, last) = run.operations.items()
     if name == "available":
         return {"client": last.client} if last.outcome != "ok" and earlier[0][1].outcome == "ok" else None
+    if name == "once":
+        seen = [
+            state.write for state in run.operations.values() if state.outcome == "ok" and state.client == last.client
+        ]
+        is_back = last.outcome == "ok" and last.write in seen[:-2] and seen[-2] != last.write
+        first = earlier[0][1]
+        return {"client": first.client, "value": first.value or ""} if is_back and last.write == first.write else None
     watched = LiveStaleReads().watch(run.changes)
     stale = next((one.fields for one in watched if one.id == last_id and isinstance(one.fields, StaleReadState)), None)
     if name == "durable":
@@ -130,6 +139,11 @@ def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) 
         if settings.sloppy:
             behind = replicas[settings.n - len(replying) + 1 :] + others(replicas)
             yield [_OLD, *_keep_behind(behind), *partial, _READ, *_delay("get_request", "op4", others(behind)), _READ]
+    elif name == "once":
+        # The late requests find a newer version, so their write is sent again, and replaces the one that replaced it.
+        late = _delay("put_request", "op1", others(replying[:1]))
+        released = [structs.replace(one, action=Release) for one in late]
+        yield [*late, Overlapping(_OLD), _STORED, _READ, _REPLACING, *released, Gap(20 * MS), _READ]
     elif promises(settings)[name].reason == "one_copy":
         yield [_OLD, *_keep_behind(others(written[:1]), Drop), _NEW, Wipe(written[0])]
     elif name == "fresh":

@@ -6,15 +6,31 @@ from engine.commands import Configure, Crash, Freeze, Hold, Link, Partition, Rea
 from engine.scenario import Scenario, timed
 from engine.units import MS
 
-FIVE_MASTERS = Scenario(
-    name="five-masters",
+FIVE_NODES = Scenario(
+    name="five-nodes",
     title="Five equal nodes",
     claim="Any node accepts a write, and the write counts once a majority has acknowledged it.",
     text=(
         "Nothing is scripted here: this cluster is yours. Each of the five nodes stores every record, and no node is in"
-        " charge. Write as client A: it first asks the nodes for their version, then sends them the value. The write is"
-        " OK when three nodes have acknowledged it. Then read as client B. It waits for three replies, and the newest"
-        " one wins."
+        " charge. A write goes to all of them, and it’s OK when three have acknowledged it. A read waits for three"
+        " replies, and the newest one wins."
+    ),
+    # This is the first sandbox, where 1 ms lasts a second, so every wait is one that a learner will sit through. A
+    # round takes 1 to 3 ms. The timeout allows a second one, for a write whose version was too low.
+    settings=Configure(
+        versions="counter", latency="UNIFORM", timeout_us=6 * MS, suspect_after_us=3 * MS, handoff_every_us=10 * MS
+    ),
+)
+
+# Stored rooms and links name this scenario, so its settings have to stay as they are.
+FIVE_MASTERS = Scenario(
+    name="five-masters",
+    title="Five nodes, two rounds",
+    claim="A write first asks a majority for their versions, and then sends its value with a newer one.",
+    text=(
+        "Nothing is scripted here: this cluster is yours. Each write has two rounds: the client asks the nodes for"
+        " their versions, and then sends them the value. It’s OK when three nodes have acknowledged it. Messages take"
+        " as long as in a real data center, so a few of them are very slow."
     ),
 )
 

@@ -27,12 +27,47 @@ test("Show me plays a stale read, then the same faults with a fix that the room 
   assert.equal(room.scene.cluster.w, 1);
   await until(() => room.app.timeline.at("stale_read", "op3", Infinity));
   await page.press(".walkthrough-ending button", "Fix it: w = 2, r = 2");
+  await page.shows("#counterexample-title", "After the fix: w = 2, r = 2 n = 3");
+  await page.shows(CAPTION, "B gets pear");
   await page.press(".walkthrough-dots :last-child");
   await page.shows(CAPTION, "Same faults, but now the read isn’t stale.");
   assert.equal(page.scene.cluster.w, 1);
   await page.press(".walkthrough-ending button", "Use these settings");
   await page.shows(FRESH, "Reads see the newest version A read and a write share at least 1 node.");
   assert.equal(page.all("#overlap .both").length, 1);
+});
+
+test("in the first sandbox, the fix for a write that happens twice asks for versions, even after a write", async () => {
+  const sandbox = await openPage();
+  await sandbox.command({ type: "configure", w: 4 });
+  await sandbox.command({ type: "write", client: "A", key: "x", value: "plum" });
+  await until(() => sandbox.app.view.timeline.invoked.length === 1);
+  await sandbox.shows("[data-promise=once]", "A write can happen twice");
+  await sandbox.press("[data-promise=once] button", "Show me");
+  await sandbox.press(".walkthrough-dots :last-child");
+  await sandbox.shows(CAPTION, "took effect twice");
+  await sandbox.press(".walkthrough-ending button", "Fix it: Ask for versions first");
+  await sandbox.shows("#counterexample", "The writer first asks r replicas for their version");
+  await sandbox.press(".walkthrough-dots :last-child");
+  await sandbox.press(".walkthrough-ending button", "Use these settings");
+  await sandbox.gone("[data-promise=once]");
+  assert.deepEqual([sandbox.scene.cluster.versions, sandbox.scene.cluster.w], ["ask", 4]);
+});
+
+test("if reads ask one replica, r is 1 everywhere, and the cluster keeps its own", async () => {
+  const sandbox = await openPage();
+  await sandbox.command({ type: "configure", read_from: "one" });
+  await sandbox.shows("#fixed-r", "Each read asks one replica.");
+  const [w, r] = [sandbox.one("#set-w"), sandbox.one("#set-r")];
+  assert.deepEqual([r.value, r.disabled, sandbox.one("#show-r").textContent], ["1", true, "1"]);
+  await sandbox.shows("#overlap", "3 + 1 ≤ 5");
+  await sandbox.press(`${FRESH} button`, "Show me");
+  await sandbox.shows("#counterexample-title", "n = 5, w = 3, r = 1");
+  w.value = "4";
+  w.dispatchEvent(new sandbox.window.Event("change"));
+  await until(() => sandbox.scene.cluster.w === 4);
+  await sandbox.command({ type: "configure", read_from: "all" });
+  await until(() => r.value === "3" && !r.disabled);
 });
 
 test("the card follows a slider before it's released", async () => {

@@ -54,9 +54,9 @@ test("each setting explains its value, and goes back to its first one", async ()
   const back = await until(() => page.all(".more-setting button")[0]);
   back.focus();
   back.click();
-  await until(() => page.scene.cluster.timeout_us === 200_000);
+  await until(() => page.scene.cluster.timeout_us === 6000);
   assert.equal(page.document.activeElement.id, "setting-timeout_us");
-  assert.equal(page.document.activeElement.value, "200");
+  assert.equal(page.document.activeElement.value, "6");
 });
 
 test("an invalid value is explained and reset", async () => {

@@ -14,17 +14,19 @@ from engine.counterexamples.known_violations import breach, known_violation
 from engine.counterexamples.space import Program
 from engine.guarantees import Guarantee, PromiseName
 from engine.operations import writes
+from engine.units import MS
 from webapp.rooms.searching import FindCounterexample
-from webapp.rooms.walkthrough import Sentence, walkthrough
+from webapp.rooms.walkthrough import Sentence, Walkthrough, walkthrough
 from webapp.server.jobs import Answer, Emit
 
 FIXES_TRIED = 40
+TIMEOUT_MIN_US = 200 * MS
 
 _WRITE, _READ = Write("A", "x", "pear"), Read("B", "x")
 
 
 def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
-    """Return where to search for a run that breaks a promise. The search has no check for availability."""
+    """Return where to search for a run that breaks a promise. It has no check for "available" and "once"."""
     goals: dict[PromiseName, tuple[Guarantee, Program]] = {
         "fresh": ("linearizability", (_WRITE, _READ)),
         "monotonic": ("monotonic_reads", (_WRITE, _READ, _READ)),
@@ -32,17 +34,19 @@ def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
     guarantee, operations = goals.get(name, ("no_lost_writes", ()))
     # Any latency allows the same orders of messages, and an even one is the easiest to follow.
     fields: dict[str, Any] = {field: getattr(settings, field) for field in Configure.__struct_fields__}
-    even = structs.replace(Configure(**fields), latency="EVEN")
+    # A run takes its steps one after another, which a timeout that was chosen for watching may not allow.
+    even = structs.replace(Configure(**fields), latency="EVEN", timeout_us=max(settings.timeout_us, TIMEOUT_MIN_US))
     return SearchSpace(nodes=settings.nodes, settings=even, guarantee=guarantee, operations=operations)
 
 
 def break_promise(name: PromiseName, settings: ClusterState, emit: Emit) -> Answer:
     """Try the known violations, and then search. docs/HTTP.md describes the answer. Raises Refused("too_long")."""
     space = space_of(name, settings)
-    if promises(settings)[name].holds == "no" and (run := known_violation(name, space.scenario((_WRITE, _READ)))):
+    promise = promises(settings).get(name)
+    if promise and promise.holds == "no" and (run := known_violation(name, space.scenario((_WRITE, _READ)))):
         scenario, seed = run.scenario, run.simulation.seed
         conclusion = Sentence(f"guarantees.broken.{name}", breach(name, run) or {})
-    elif name == "available":
+    elif name in ("available", "once"):
         return {"broken": None, "runs": 0}
     else:
         result = FindCounterexample(space).result(emit)
@@ -50,7 +54,17 @@ def break_promise(name: PromiseName, settings: ClusterState, emit: Emit) -> Answ
             return {"broken": None, "runs": result.runs}
         scenario, seed = found.scenario, found.seed
         conclusion = Sentence(f"check.{found.verdict.code}", found.verdict.facts)
-    return {"broken": walkthrough(scenario, seed, conclusion), "fix": _fixed(name, settings, scenario, seed)}
+    broken, fix = walkthrough(scenario, seed, conclusion), _fixed(name, settings, scenario, seed)
+    return {"broken": broken, "fix": fix and fix | {"step": _first_difference(broken, fix["run"])}}
+
+
+def _first_difference(broken: Walkthrough, fixed: Walkthrough) -> int:
+    """Return the first step in which the fix changes what happens, and not just which nodes take part."""
+    before, after = (
+        [[(one.code, one.facts.get("value")) for one in step.sentences] for step in run.steps]
+        for run in (broken, fixed)
+    )
+    return next(place for place, pair in enumerate(zip(before, after, strict=False)) if pair[0] != pair[1])
 
 
 def _fixed(name: PromiseName, settings: ClusterState, broken: Scenario, seed: int) -> dict[str, Any] | None:

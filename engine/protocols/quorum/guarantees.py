@@ -90,6 +90,9 @@ class QuorumGuarantees(Guarantees):
             writes if tries_other_nodes or settings.write_to == "all" else 0,
         )
 
+    def renumbers_writes(self, settings: ClusterState) -> bool:
+        return settings.versions == "counter"
+
     def reason(self, name: PromiseName, settings: ClusterState) -> str:
         if name == "available":
             left = self.survives(settings)

@@ -7,7 +7,7 @@
  * @typedef {{ question: string, choices: string[] }} PollTexts
  */
 import { html, keyed, nothing } from "lit";
-import { hasLeaderQuorum, uses } from "../lib/protocols.js";
+import { hasLeaderQuorum, readQuorumOf, uses } from "../lib/protocols.js";
 import { share } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 
@@ -123,9 +123,9 @@ export function letter(place) {
 export function clusterFacts({ view }) {
   const cluster = view?.scene.cluster;
   if (!cluster) return "";
-  const { nodes, n, w, r, read_from } = cluster;
+  const { nodes, n, w } = cluster;
   const kind = hasLeaderQuorum(cluster) ? "leader" : uses(cluster, "w") && uses(cluster, "r") ? "quorum" : "nodes";
-  return t(`board.facts.${kind}`, { n, w, r: read_from === "one" ? 1 : r }, nodes);
+  return t(`board.facts.${kind}`, { n, w, r: readQuorumOf(cluster) }, nodes);
 }
 
 /**

@@ -39,6 +39,14 @@ export function quorumsOf(cluster) {
   return /** @type {const} */ (["n", "w", "r"]).filter((name) => uses(cluster, name));
 }
 
+/**
+ * Return how many replies a read waits for. If reads ask one replica, it's 1, whatever r is.
+ * @param {Settings & { r: number, read_from?: string }} cluster
+ */
+export function readQuorumOf(cluster) {
+  return cluster.read_from === "one" && uses(cluster, "read_from") ? 1 : cluster.r;
+}
+
 /** Return true if a leader waits until w nodes have a write, including itself. @param {Settings} cluster */
 export function hasLeaderQuorum(cluster) {
   return protocolOf(cluster).has_leader && uses(cluster, "w");

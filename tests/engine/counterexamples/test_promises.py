@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from msgspec import structs
 
-from engine import Scenario
+from engine import SCENARIOS, Scenario
 from engine.changes import ClusterState
 from engine.checks.guarantees import RULES, fixes, promises
 from engine.cluster import first_settings
@@ -132,7 +132,8 @@ VARIANTS = (
 def test_the_search_finds_no_run_with_fewer_faults_than_the_known_violation(variant: dict[str, Any]) -> None:
     for w, r in product(range(1, variant.get("nodes", 3) + 1), repeat=2):
         settings = cluster(w=w, r=r, **variant)
-        for name, run in known_violations(settings):
+        # The search has no check for a write that takes effect twice.
+        for name, run in (known for known in known_violations(settings) if known[0] != "once"):
             seed = run.simulation.seed
             # The same operations, so that the cluster makes the same random choices.
             space = structs.replace(space_of(name, settings), seed=seed, old_value=None if name == "durable" else "fig")
@@ -171,6 +172,20 @@ def test_a_lost_write_is_explained_and_survives_the_fix() -> None:
     assert sentences_of(answer["broken"])[-2].startswith("B reads. To check every copy, this read uses r = 5.")
     assert sentences_of(answer["broken"])[-2].endswith("The later pear loses, because it got a lower version.")
     assert sentences_of(answer["fix"]["run"])[-1] == "Same faults, but now the write survives."
+
+
+def test_in_the_first_sandbox_a_write_can_happen_twice_unless_it_asks_for_versions_first() -> None:
+    settings = first_settings(SCENARIOS["five-nodes"])
+    assert [name for name, row in promises(settings).items() if row.holds != "yes"] == ["monotonic", "once"]
+    answer = break_promise("once", settings, print)
+    broken, fix = sentences_of(answer["broken"]), answer["fix"]
+    gets = [step.split("B gets ")[1].split(".")[0] for step in broken + sentences_of(fix["run"]) if "B gets" in step]
+    assert gets == ["apple", "apple", "apple", "pear"]
+    assert (fix["settings"], fix["price"]) == ({"versions": "ask"}, ())
+    assert broken[fix["step"]] == "The nodes already have x v2, so A tries again with v3."
+    fixed = structs.replace(settings, **fix["settings"])
+    assert "once" not in promises(fixed)
+    assert break_promise("once", fixed, print)["broken"] is None
 
 
 def test_a_write_with_one_copy_gets_no_ok_after_the_fix() -> None:

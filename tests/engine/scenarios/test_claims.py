@@ -25,9 +25,16 @@ def run(request: pytest.FixtureRequest) -> Run:
     return Run(scenario_of(request.node.name))
 
 
+def test_five_nodes(run: Run) -> None:
+    cluster = run.entity("cluster", "cluster")
+    assert (cluster.nodes, cluster.quorums, cluster.strategy, cluster.versions) == (5, (5, 3, 3), "client", "counter")
+    assert run.scenario.script == () and run.operations == {}
+
+
 def test_five_masters(run: Run) -> None:
     cluster = run.entity("cluster", "cluster")
     assert (cluster.nodes, cluster.n, cluster.w, cluster.r, cluster.strategy) == (5, 5, 3, 3, "client")
+    assert cluster.versions == "ask"
     assert run.scenario.script == () and run.operations == {}
 
 

@@ -37,7 +37,7 @@ SETTINGS = UNLIMITED
 
 def test_the_sandbox_gets_its_initial_data(server: Server) -> None:
     data = boot(fetch(server, "/sandbox").text)
-    assert [data[name] for name in ("room", "scenario", "seed", "run")] == [None, "five-masters", None, None]
+    assert [data[name] for name in ("room", "scenario", "seed", "run")] == [None, "five-nodes", None, None]
     assert [one["name"] for one in data["scenarios"]] == list(SCENARIOS)
     assert set(data["scenarios"][0]) == {"name", "title", "claim", "text", "ends_us"}
     assert "LNKD-DISK" in next(one["choices"] for one in data["settings"] if one["name"] == "latency")

@@ -6,14 +6,15 @@
  * @import { Walkthrough } from "./walkthrough.js"
  *
  * @typedef {{ name: string, holds: "yes" | "no" | "unproven", reason: string, count: number }} Row a guarantee
- * @typedef {{ settings: Partial<ClusterState>, price: Row[], run: Walkthrough }} Fix
+ * @typedef {{ settings: Partial<ClusterState>, price: Row[], run: Walkthrough, step: number }} Fix
  */
 import { html, nothing } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
 import { createElement } from "../../lib/dom.js";
-import { quorumsOf } from "../../lib/protocols.js";
+import { quorumsOf, readQuorumOf } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
-import { t } from "../../lib/words.js";
+import { t, textOr } from "../../lib/words.js";
+import { changeSettings } from "../settings/more_settings.js";
 import { titlesOf } from "./comparison_titles.js";
 import { WalkthroughPlayer } from "./walkthrough.js";
 
@@ -30,39 +31,48 @@ export class CounterexampleDialog {
 
   /** @param {Row} row @param {ClusterState} cluster @param {{ broken: Walkthrough, fix: Fix | null }} found */
   open({ name }, cluster, { broken, fix }) {
-    this.play(t(`guarantees.no.${name}`), cluster, broken, fix ? this.offer(cluster, fix) : nothing);
+    this.showHead(t(`guarantees.no.${name}`), cluster);
+    void this.player.load(broken, fix ? this.offer(cluster, fix) : nothing);
     this.dialog.showModal();
   }
 
   /** @param {ClusterState} cluster @param {Fix} fix */
-  offer(cluster, { settings, price, run }) {
+  offer(cluster, { settings, price, run, step }) {
     const fixed = { ...cluster, ...settings };
+    const change = { settings: titlesOf(cluster, fixed)[1] ?? "" };
     const use = () => {
       this.dialog.close();
-      void this.app.actions.configure(settings);
+      void changeSettings(this.app, settings);
     };
-    // Versioning can't change in a cluster that has data.
-    const canUse = this.app.can("arrange") && !settings.versions && !this.app.boot.lesson;
-    const ending = canUse
-      ? html`<button class="button primary" type="button" @click=${use}>${t("guarantees.use")}</button>`
-      : nothing;
+    const ending =
+      this.app.can("arrange") && !this.app.boot.lesson
+        ? html`<button class="button primary" type="button" @click=${use}>${t("guarantees.use")}</button>`
+        : nothing;
+    const replay = () => {
+      const meanings = Object.entries(settings).map(([name, value]) => textOr(`setting.${name}.${value}`, ""));
+      this.showHead(t("guarantees.again", change), fixed, meanings.join(" ").trim());
+      void this.player.load(run, ending, step);
+    };
     const costs = price.map(({ holds, name }) => t(`guarantees.${holds}.${name}`)).join(" · ");
     return html`${costs ? html`<p class="soft">${t("guarantees.price", { costs })}</p>` : nothing}
-      <button class="button primary" type="button"
-        @click=${() => this.play(t("guarantees.again"), fixed, run, ending)}>${t("guarantees.fix", { settings: titlesOf(cluster, fixed)[1] ?? "" })}</button>`;
+      <button class="button primary" type="button" @click=${replay}>${t("guarantees.fix", change)}</button>`;
   }
 
-  /** @param {string} title @param {ClusterState} cluster @param {Walkthrough} run @param {unknown} ending */
-  play(title, cluster, run, ending) {
-    const quorums = quorumsOf(cluster).map((name) => `${name} = ${cluster[name]}`);
+  /** @param {string} title @param {ClusterState} cluster @param {string} [explanation] what a fix does */
+  showHead(title, cluster, explanation) {
+    const sizes = { ...cluster, r: readQuorumOf(cluster) };
+    // The title of a fix already has the sizes that it changes.
+    const quorums = quorumsOf(cluster)
+      .map((name) => `${name} = ${sizes[name]}`)
+      .filter((size) => !title.includes(size));
     show(
       html`<div class="dialog-head">
           <h2 id="counterexample-title">${title} <span class="soft">${quorums.join(", ")}</span></h2>
           <button class="button quiet" type="button" data-close>${t("dialog.close")}</button>
         </div>
+        ${explanation ? html`<p class="soft">${explanation}</p>` : nothing}
         ${this.player.root}`,
       this.dialog,
     );
-    void this.player.load(run, ending);
   }
 }

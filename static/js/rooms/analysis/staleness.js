@@ -12,7 +12,7 @@
 import { html } from "lit";
 import { Chart, HeatMap, percent, span } from "../../draw/charts.js";
 import { byId, isFolded, setText } from "../../lib/dom.js";
-import { protocolOf, uses } from "../../lib/protocols.js";
+import { protocolOf, readQuorumOf, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
 import { lines } from "../../model/history.js";
@@ -62,8 +62,9 @@ export class Staleness {
   }
 
   /** @param {View} view */
-  draw({ scene: { cluster }, timeline, isLive }) {
+  draw({ scene, timeline, isLive }) {
     if (isFolded(this.box)) return;
+    const cluster = { ...scene.cluster, r: readQuorumOf(scene.cluster) };
     const hasModel = uses(cluster, "w");
     for (const card of this.box.querySelectorAll("section")) card.hidden = hasModel === (card.id === "no-staleness");
     if (!hasModel) return;

@@ -42,11 +42,12 @@ export class WalkthroughPlayer {
   }
 
   /**
-   * Load a run, and play its first step. If it doesn't load, the player says so.
+   * Load a run, and play a step. If it doesn't load, the player says so.
    * @param {Walkthrough} walkthrough
    * @param {unknown} [ending] a template to show with the last step
+   * @param {number} [place] the step to begin with
    */
-  async load(walkthrough, ending = nothing) {
+  async load(walkthrough, ending = nothing, place = 0) {
     this.stop();
     const loading = history("history", { method: "POST", body: walkthrough.packed }).catch(() => null);
     this.loading = loading;
@@ -54,7 +55,7 @@ export class WalkthroughPlayer {
     if (this.loading !== loading) return;
     if (!found) return show(html`<p class="caption" role="alert">${t("walkthrough.failed")}</p>`, this.root);
     this.run = { ...walkthrough, timeline: found.timeline, ending };
-    this.go(0);
+    this.go(place);
     /** @type {HTMLElement | null} */ (this.root.querySelector(".walkthrough-next"))?.focus();
   }
 

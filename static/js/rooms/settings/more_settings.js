@@ -3,7 +3,7 @@
  * before.
  *
  * @import { App, Part, View } from "../../app.js"
- * @import { ClusterState, ConfigureCommand } from "../../protocol.js"
+ * @import { ClusterState } from "../../protocol.js"
  * @import { Setting } from "./setting_fields.js"
  */
 import { html, nothing } from "lit";
@@ -99,21 +99,40 @@ export class MoreSettings {
   }
 
   /** @param {Setting} setting @param {unknown} value */
-  async send({ name, is_fixed }, value) {
+  async send({ name }, value) {
     const { app, requested } = this;
-    const isLate = is_fixed && app.view?.timeline.invoked.length !== 0;
-    // It's too late in this run, so start a branch at the beginning.
-    if (isLate) app.playhead.seek(0);
     this.room = app.run.room;
     requested.set(name, { value, until_us: Infinity });
-    const answer = await app.actions.send(/** @type {ConfigureCommand} */ ({ type: "configure", [name]: value }));
+    const answer = await changeSettings(app, { [name]: value });
     const isDone = answer && !("error" in answer);
     if (isDone && "at_us" in answer) requested.set(name, { value, until_us: answer.at_us });
     else requested.delete(name);
-    if (isLate && isDone) toast(t("settings.from_the_beginning"));
-    if (isLate && !isDone) app.playhead.goLive();
     return isDone;
   }
+}
+
+/**
+ * Change settings, and return the answer. If it's too late for one of them in this run, start a branch at the
+ * beginning, which also gets the other settings that the cluster has now.
+ * @param {App} app
+ * @param {Record<string, unknown>} changes
+ */
+export async function changeSettings(app, changes) {
+  const { actions, boot, playhead, view } = app;
+  const isFixed = boot.settings.some(({ name, is_fixed }) => is_fixed && name in changes);
+  if (!isFixed || !view?.timeline.invoked.length) return actions.configure(changes);
+  const { cluster } = view.scene;
+  const first = view.timeline.versions("cluster", "cluster")[0]?.fields;
+  // The quorums may not fit if nodes have joined or left since then.
+  const kept = boot.settings.filter(({ group }) => group !== ELSEWHERE || first?.nodes === cluster.nodes);
+  playhead.seek(0);
+  const answer = await actions.configure({
+    ...Object.fromEntries(kept.map(({ name }) => [name, currentValue(cluster, name)])),
+    ...changes,
+  });
+  if (answer && !("error" in answer)) toast(t("settings.from_the_beginning"));
+  else playhead.goLive();
+  return answer;
 }
 
 /** @param {Setting} setting @param {ClusterState} cluster */

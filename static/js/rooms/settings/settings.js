@@ -6,8 +6,8 @@
  *
  * @typedef {Record<"n" | "w" | "r", number>} Quorum
  */
-import { byId, setText } from "../../lib/dom.js";
-import { quorumsOf, uses } from "../../lib/protocols.js";
+import { byId, createElement, setText } from "../../lib/dom.js";
+import { quorumsOf, readQuorumOf, uses } from "../../lib/protocols.js";
 import { t } from "../../lib/words.js";
 
 /** The interval of automatic gossip. It's long enough to follow at normal speed. */
@@ -21,6 +21,11 @@ export class SettingsControls {
     const { actions } = app;
     this.app = app;
     this.sliders = NAMES.map((name) => byId(`set-${name}`, HTMLInputElement));
+    this.r = byId("set-r", HTMLInputElement);
+    /** Says why r can't be changed. */
+    this.fixedR = Object.assign(createElement("p", "soft"), { id: "fixed-r", hidden: true });
+    this.r.parentElement?.after(this.fixedR);
+    this.r.setAttribute("aria-describedby", this.fixedR.id);
     this.reset = byId("quorum-was", HTMLButtonElement);
     this.gossipRun = byId("gossip-run", HTMLInputElement);
     this.gossip_every_us = GOSSIP_EVERY_US;
@@ -72,7 +77,9 @@ export class SettingsControls {
    * @returns {Quorum}
    */
   chosen(moved) {
-    const [n, w, r] = /** @type {[number, number, number]} */ (this.sliders.map(({ value }) => Number(value)));
+    const [n, w, shown] = /** @type {[number, number, number]} */ (this.sliders.map(({ value }) => Number(value)));
+    // The cluster keeps its r for when reads ask a quorum again.
+    const r = this.fixedR.hidden ? shown : (this.cluster?.r ?? shown);
     return moved === "n" ? { n, w: Math.min(w, n), r: Math.min(r, n) } : { n: Math.max(n, w, r), w, r };
   }
 
@@ -89,6 +96,11 @@ export class SettingsControls {
       slider.max = String(nodes);
       /** @type {HTMLElement} */ (slider.parentElement).hidden = !uses(cluster, String(NAMES[i]));
     }
+    const asksOne = cluster.read_from === "one" && uses(cluster, "read_from");
+    this.fixedR.hidden = !asksOne;
+    setText(this.fixedR, asksOne ? t("quorum.fixed_r") : "");
+    // The page disables all sliders while it's offline.
+    this.r.disabled = asksOne || Boolean(this.sliders[0]?.disabled);
     this.show({ n, w, r });
     const quorums = quorumsOf(cluster);
     byId("quorum", HTMLElement).hidden = quorums.length === 0;
@@ -105,12 +117,13 @@ export class SettingsControls {
 
   /** @param {Quorum} quorum */
   show(quorum) {
+    const { cluster } = this;
+    const shown = { ...quorum, r: readQuorumOf({ ...cluster, ...quorum }) };
     for (const [i, name] of NAMES.entries()) {
-      const [slider, value] = [/** @type {HTMLInputElement} */ (this.sliders[i]), String(quorum[name])];
+      const [slider, value] = [/** @type {HTMLInputElement} */ (this.sliders[i]), String(shown[name])];
       if (slider.value !== value) slider.value = value;
       setText(byId(`show-${name}`, HTMLElement), value);
     }
-    const { cluster } = this;
     if (!cluster || this.app.introduced?.has("quorum") === false) return;
     this.card ??= import("./guarantees.js").then(({ GuaranteesCard }) => new GuaranteesCard(this.app, this.isLinked));
     void this.card.then((card) => card.update({ ...cluster, ...quorum }));
