@@ -92,12 +92,13 @@ class Workload(_Command, frozen=True, tag="workload"):
 
     Clients start ``rate`` operations per virtual second on average, at random (exponential) intervals. ``read_share``
     of them are reads. Each operation has a random client and a random key: k1, k2, and so on, or x if ``keys`` is 1. If
-    the client is busy, the operation is skipped.
+    the client is busy, the operation is skipped. Writes store ``value``, with their number in place of the #.
     """
 
     rate: Annotated[int, Meta(ge=0, le=20_000)]
     read_share: Probability = 0.5
     keys: Annotated[int, Meta(ge=1, le=100)] = 1
+    value: Annotated[str, Meta(max_length=40, pattern=r"^[^#]*#[^#]*\Z")] = "w#"
 
 
 class AddClient(_Command, frozen=True, tag="add_client"):

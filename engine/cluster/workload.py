@@ -31,10 +31,12 @@ class WorkloadGenerator:
         self.skipped = 0
         self._run = 0
         self._values = 0
+        self._template = ""
 
     def begin(self, command: Workload, schedule: Schedule, streams: Streams) -> None:
         """Start a workload, and end the current one. A rate of 0 starts none."""
         self._run += 1
+        self._template = command.value
         if self.workload is None:
             self.invoked = self.skipped = 0
         self.workload = WorkloadState(command.rate, float(command.read_share), command.keys) if command.rate else None
@@ -64,4 +66,4 @@ class WorkloadGenerator:
         if reads:
             return Read(client.id, key)
         self._values += 1
-        return Write(client.id, key, f"w{self._values}")
+        return Write(client.id, key, self._template.replace("#", str(self._values)))

@@ -58,6 +58,7 @@
  * @property {string[]} choices
  * @property {"stage" | "spacetime" | "both" | null} view
  * @property {string | null} select a goal: the page selects what reached it
+ * @property {boolean} hides_threshold whether the number of answers needed would give this prediction away
  * @property {boolean} show whether the engine can play it
  * @property {Suggestion[]} writes the writes that the step asks for, in order
  * @property {{ rate: number, read_share: number, keys: number } | null} workload the workload that the step is about
@@ -77,6 +78,7 @@
  * @property {(Side & { scene: Scene }) | null} other
  * @property {Selection} selection
  * @property {boolean} [hidesHolds] whether an activity holds messages, only to put its answers in order
+ * @property {boolean} [hidesThreshold] whether to leave out how many answers an operation needs
  *
  * @typedef {object} Part
  * @property {number} [everyMs] shortest time between two draws; 0: draw immediately. The default is EVERY_MS
@@ -161,6 +163,8 @@ export class App {
     this.introduced = null;
     /** Whether the lesson asks something that the page must not give away. */
     this.hasOpenQuestion = false;
+    /** Whether the answer to that question is how many answers an operation needs. */
+    this.hidesThreshold = false;
     /** The values that the lesson's step asks for. @type {readonly Suggestion[]} */
     this.suggestions = [];
     /** @type {Classroom | null} */
@@ -362,6 +366,7 @@ export class App {
       other: other && otherScene ? { ...other, scene: otherScene } : null,
       selection,
       hidesHolds: Boolean(this.classroom?.classView?.activity),
+      hidesThreshold: this.hidesThreshold,
     };
     for (const part of this.parts) this.due.add(part);
     return this.view;

@@ -1050,13 +1050,14 @@ export interface DeleteCommand {
  *
  * Clients start `rate` operations per virtual second on average, at random (exponential) intervals. `read_share`
  * of them are reads. Each operation has a random client and a random key: k1, k2, and so on, or x if `keys` is 1. If
- * the client is busy, the operation is skipped.
+ * the client is busy, the operation is skipped. Writes store `value`, with their number in place of the #.
  */
 export interface WorkloadCommand {
   readonly type: "workload";
   readonly rate: number;
   readonly read_share?: number;
   readonly keys?: number;
+  readonly value?: string;
 }
 
 /**

@@ -70,7 +70,7 @@ steps:
       - {at_ms: 1, task: back, command: {type: restart, node: n3}}
       - {at_ms: 4, task: replaced, command: {type: promote, node: n2}}
       - {at_ms: 7, task: invoked, command: {type: read, client: B, key: x}}
-    lasts_ms: 7
+    lasts_ms: 7.4
     stops: true
 
   - id: guess
@@ -82,7 +82,7 @@ steps:
 
   - id: count
     kind: number
-    select: promised  # the cause: an OK with a single copy
+    select: gone
     proofs:
       - {id: gone, kind: operation, where: {type: read, client: B, outcome: ok, value: pear, stale: {min: 1}}, after: replaced}
     numbers:
@@ -177,4 +177,3 @@ stated:
   "3": nodes
   two: puzzle.w
   three: nodes
-  six: actions

@@ -25,7 +25,7 @@ steps:
       - {at_ms: 4, task: two-down, command: {type: crash, node: n1}}
       - {at_ms: 4, task: two-down, command: {type: crash, node: n2}}
       - {at_ms: 5, task: sent, command: {type: write, client: A, key: x, value: pear}}
-    lasts_ms: 5
+    lasts_ms: 5.4
     stops: true
 
   - id: guess
@@ -33,6 +33,7 @@ steps:
     choices: ["no", "yes", reads]
     right: "yes"
     proof: still
+    hides_threshold: true
     lasts_ms: 3
 
   - id: count
@@ -111,5 +112,4 @@ stated:
   three: [w, acks]
   "3": w
   "4": general
-  four: actions
   five: nodes

@@ -47,7 +47,7 @@ steps:
       - {at_ms: 0, task: back, command: {type: restart, node: n1}}
       - {at_ms: 0, task: back, command: {type: restart, node: n2}}
       - {at_ms: 1, task: invoked, command: {type: read, client: B, key: x}}
-    lasts_ms: 1
+    lasts_ms: 1.4
     stops: true
 
   - id: guess
@@ -155,4 +155,4 @@ stated:
   "2": general
   two: olds
   three: [nodes, r]
-  five: actions
+  five: general

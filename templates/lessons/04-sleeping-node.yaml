@@ -37,7 +37,7 @@ steps:
     script:
       - {at_ms: 0, task: awake, command: {type: restart, node: n2}}
       - {at_ms: 1, task: invoked, command: {type: read, client: B, key: x}}
-    lasts_ms: 1
+    lasts_ms: 1.4
     stops: true
 
   - id: guess
@@ -49,7 +49,6 @@ steps:
 
   - id: count
     kind: number
-    select: awake
     proofs:
       - {id: read-ok, kind: operation, where: {type: read, client: B, outcome: ok, value: pear}, after: awake}
       - {id: behind, kind: record, where: {node: n2, value: nut}, together: true, after: read-ok}
@@ -110,7 +109,6 @@ steps:
 
   - id: price
     kind: number
-    select: repaired
     numbers:
       - {id: fixes, kind: message, where: {type: repair_request}, after: awake-again, until: repaired, what: count, is: 1}
       - {id: current-now, kind: record, where: {value: cherry}, together: true, until: repaired, what: count, is: 5}
@@ -149,7 +147,6 @@ steps:
     lasts_ms: 4
 
 stated:
-  two: actions
   three: [w, r]
   four: current
   five: nodes

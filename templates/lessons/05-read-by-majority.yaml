@@ -46,7 +46,7 @@ steps:
       - {at_ms: 1, task: others-down, command: {type: crash, node: n1}}
       - {at_ms: 1, task: others-down, command: {type: crash, node: n2}}
       - {at_ms: 2, task: invoked, command: {type: read, client: B, key: x}}
-    lasts_ms: 2
+    lasts_ms: 2.4
     stops: true
 
   - id: guess
@@ -102,6 +102,9 @@ steps:
     numbers:
       - {id: down, kind: node, where: {status: down}, together: true, until: refused, what: count, is: 3}
 
+  - id: pull
+    kind: claim
+
   - id: why
     kind: why
     select: met
@@ -141,6 +144,5 @@ stated:
   two: [lacking, puzzle.r]
   "2": puzzle.r
   three: [w, r, replies]
-  four: actions
   five: nodes
   six: general

@@ -24,9 +24,8 @@ steps:
       - {id: some-old, kind: operation, where: {type: read, stale: {min: 1}}, after: load, until: reads, at_least: 7}
     numbers:
       - {id: old-reads, kind: operation, where: {type: read, stale: {min: 1}}, after: load, until: reads, what: count, is: 9, comparison: 0}
-      - {id: requests, kind: operation, where: {type: read, outcome: ok}, after: load, until: reads, what: sum, of: asked.count, is: 100, comparison: 500}
     script:
-      - {at_ms: 0, task: load, command: {type: workload, rate: 1000, read_share: 0.8}}
+      - {at_ms: 0, task: load, command: {type: workload, rate: 1000, read_share: 0.8, value: "# sold"}}
     lasts_ms: 156
     stops: true
 
@@ -71,7 +70,7 @@ steps:
     allowed:
       - {type: configure, w: [1, 2, 4, 5]}
       - {type: configure, read_repair: async}
-      - {type: workload, rate: 1000, read_share: 0.8}
+      - {type: workload, rate: 1000, read_share: 0.8, value: "# sold"}
     actions: 2
     tasks:
       - {id: everywhere, kind: operation, where: {type: write, outcome: ok, needed: 5}}
@@ -83,11 +82,11 @@ steps:
          example: [{command: {type: configure, w: 4}}]}
       - {id: repair, kind: cluster, where: {read_repair: async}, together: true,
          example: [{command: {type: configure, read_repair: async}}]}
-      - {id: unchanged, kind: note, where: {code: write_begins, facts.needed: 3, facts.value: w1}, until: everywhere,
-         example: [{command: {type: workload, rate: 1000, read_share: 0.8}}]}
+      - {id: unchanged, kind: note, where: {code: write_begins, facts.needed: 3, facts.value: 1 sold}, until: everywhere,
+         example: [{command: {type: workload, rate: 1000, read_share: 0.8, value: "# sold"}}]}
     script:
       - {at_ms: 0, command: {type: configure, w: 5}}
-      - {at_ms: 1, command: {type: workload, rate: 1000, read_share: 0.8}}
+      - {at_ms: 1, command: {type: workload, rate: 1000, read_share: 0.8, value: "# sold"}}
     lasts_ms: 70
     stops: true
 
@@ -98,7 +97,7 @@ stated:
   "10": general
   "3": puzzle.w
   "5": puzzle.w
-  two: [general, actions]
+  two: general
   three: [w, comparison.r]
   four: general
   five: [nodes, comparison.requests-per-read]

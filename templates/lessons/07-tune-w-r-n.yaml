@@ -26,7 +26,7 @@ steps:
       - {id: write-1, kind: operation, where: {type: write, outcome: ok}, after: load, until: reads, what: mean, of: took_ms}
       - {id: read-1, kind: operation, where: {type: read, outcome: ok}, after: load, until: reads, what: mean, of: took_ms}
     script:
-      - {at_ms: 0, task: load, command: {type: workload, rate: 1000, read_share: 0.8}}
+      - {at_ms: 0, task: load, command: {type: workload, rate: 1000, read_share: 0.8, value: "# sold"}}
     lasts_ms: 156
     stops: true
 
@@ -129,7 +129,7 @@ stated:
   "4": puzzle.w
   "5": puzzle.nodes
   two: [w, r]
-  three: [nodes, actions]
+  three: nodes
   four: general
   five: puzzle.nodes
   six: general

@@ -39,7 +39,7 @@ steps:
       - {at_ms: 0, task: two-down, command: {type: crash, node: n4}}
       - {at_ms: 1, task: still-reads, command: {type: read, client: B, key: x}}
       - {at_ms: 4, task: sent, command: {type: write, client: A, key: x, value: plum}}
-    lasts_ms: 4
+    lasts_ms: 4.4
     stops: true
 
   - id: guess
@@ -47,6 +47,7 @@ steps:
     choices: [fail, ok, wait]
     right: fail
     proof: write-fails
+    hides_threshold: true
     lasts_ms: 3
 
   - id: count
@@ -78,7 +79,6 @@ steps:
 
   - id: share
     kind: change
-    select: read-fails
     tasks:
       - {id: shared, kind: cluster, where: {n: 5, w: 3, r: 3}, after: read-fails}
       - {id: both-write, kind: operation, where: {type: write, client: A, value: apple, outcome: ok}, after: shared}
@@ -146,4 +146,4 @@ stated:
   two: r
   three: [up, puzzle.nodes]
   four: w
-  five: [nodes, actions]
+  five: nodes

@@ -41,7 +41,7 @@ steps:
       - {at_ms: 0, task: light, command: {type: restart, node: n2}}
       - {at_ms: 0, task: light, command: {type: restart, node: n3}}
       - {at_ms: 1, task: invoked, command: {type: read, client: B, key: x}}
-    lasts_ms: 1.1
+    lasts_ms: 1.4
     stops: true
 
   - id: guess
@@ -53,7 +53,7 @@ steps:
 
   - id: count
     kind: number
-    select: failed
+    select: surfaces
     proofs:
       - {id: surfaces, kind: operation, where: {type: read, client: B, outcome: ok, value: 200 eggs, saw: fail}, after: light}
     numbers:
@@ -98,7 +98,7 @@ steps:
 
   - id: price
     kind: number
-    select: third-try
+    select: once
     numbers:
       - {id: tries, kind: operation, where: {type: write, client: A, value: sugar}, what: count, is: 3}
       - {id: fails, kind: operation, where: {type: write, client: A, value: sugar, outcome: fail}, what: count, is: 2}
@@ -146,4 +146,3 @@ stated:
   "400": general
   two: [w, puzzle.r]
   three: [nodes, r]
-  four: actions

@@ -38,7 +38,7 @@ steps:
          example: [{command: {type: read, client: A, key: x}}, {at_ms: 5, command: {type: write, client: A, key: x, value: plum}}]}
     script:
       - {at_ms: 0, task: sent, command: {type: write, client: A, key: x, value: plum, via: n1}}
-    lasts_ms: 1.1
+    lasts_ms: 1.3
     stops: true
 
   - id: fuse
@@ -51,7 +51,7 @@ steps:
          example: [{command: {type: crash, node: n2}}]}
     script:
       - {at_ms: 0, task: down, command: {type: crash, node: n1}}
-    lasts_ms: 0.1
+    lasts_ms: 0
     stops: true
 
   - id: guess
@@ -133,5 +133,5 @@ steps:
 
 stated:
   three: w
-  four: [others, actions]
+  four: others
   five: nodes

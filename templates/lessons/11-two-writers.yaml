@@ -22,7 +22,7 @@ steps:
     script:
       - {at_ms: 0, task: both, command: {type: write, client: A, key: x, value: plum}}
       - {at_ms: 0, task: both, command: {type: write, client: B, key: x, value: pear}}
-    lasts_ms: 0.1
+    lasts_ms: 0.4
     stops: true
 
   - id: guess
@@ -77,7 +77,7 @@ steps:
 
   - id: price
     kind: number
-    select: merged
+    select: one
     numbers:
       - {id: final, kind: operation, where: {type: read, client: A, outcome: ok, siblings.count: 0}, until: one, what: last, of: value, comparison: plum and pear}
       - {id: writes, kind: operation, where: {type: write}, until: one, what: count, comparison: 3}
@@ -118,4 +118,4 @@ steps:
 
 stated:
   two: [clients, oks]
-  three: [nodes, actions]
+  three: nodes

@@ -47,7 +47,7 @@ steps:
     script:
       - {at_ms: 0, task: down, command: {type: crash, node: n2}}
       - {at_ms: 1, task: invoked, command: {type: read, client: B, key: x}}
-    lasts_ms: 1
+    lasts_ms: 1.4
     stops: true
 
   - id: guess
@@ -129,4 +129,3 @@ stated:
   "80": general
   two: [w, r]
   three: nodes
-  four: actions

@@ -25,7 +25,7 @@ steps:
     script:
       - {at_ms: 0, task: buns, command: {type: write, client: B, key: x, value: buns}}
       - {at_ms: 3, task: invoked, command: {type: write, client: A, key: x, value: soup}}
-    lasts_ms: 3.1
+    lasts_ms: 3.4
     stops: true
 
   - id: guess
@@ -127,6 +127,6 @@ steps:
 
 stated:
   "2": [w, r]
-  two: [w, hints, actions]
+  two: [w, hints]
   three: n
   five: nodes

@@ -103,7 +103,6 @@ steps:
 
   - id: why
     kind: why
-    select: found
 
   - id: puzzle
     kind: puzzle
@@ -139,6 +138,5 @@ stated:
   "48": calls
   "50": general
   "240": puzzle.called
-  two: actions
   three: rounds
   sixteen: nodes

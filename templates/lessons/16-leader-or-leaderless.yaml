@@ -51,7 +51,7 @@ steps:
     script:
       - {at_ms: 0, task: down, command: {type: crash, node: n1}}
       - {at_ms: 1, task: invoked, command: {type: write, client: A, key: x, value: plum}}
-    lasts_ms: 1.1
+    lasts_ms: 1.4
     stops: true
 
   - id: guess
@@ -145,4 +145,3 @@ stated:
   "3": puzzle.nodes
   two: [w, comparison.values, puzzle.w]
   three: nodes
-  five: actions

@@ -44,7 +44,7 @@ steps:
 
   - id: why
     kind: why
-    select: failed            # show the details of what met this goal
+    select: failed            # show the cluster at the moment when this goal was met
 
   - id: puzzle                # starts with a new cluster
     kind: puzzle

@@ -147,7 +147,7 @@ test("students take a lesson at their own pace", async () => {
   await isAt(ben, "claim");
   await does(teacher, "bring_back_member", { member, on: false });
   await isAt(ben, "puzzle");
-  await ben.shows(".solved", "Solved!");
+  await ben.shows(".solved", "You solved it in 2 actions");
 });
 
 test("watching the teacher's solution doesn't finish the lesson", async () => {
@@ -224,7 +224,7 @@ test("“Show me” doesn't finish the lesson, and the report says who solved th
   await cleo.press(".options [aria-label='Restart n2']");
   await until(() => cleo.app.run.timeline.at("node", "n2", Infinity).status === "up");
   await cleo.press(".options [aria-label='Write “pear” as A']");
-  await cleo.shows(".solved", "Solved!");
+  await cleo.shows(".solved", "You solved it in 2 actions");
   await until(() => cleo.app.classroom.ownView.progress.finished);
   await report.goto(`teach/${lab.id}/report`, (page) => page.all("#report-members td").length);
   await report.shows("#report-members", "Finished after watching the solution");

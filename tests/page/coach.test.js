@@ -142,11 +142,92 @@ test("after a workload, the picture shows the read that the text is about", asyn
   await page.shows("#caption", "which is stale");
   const { playhead, selection, timeline } = page.app;
   assert.equal(playhead.now(), timeline.at("operation", selection.thing.id, Infinity).responded_us);
-  await page.gone(".time[data-in]");
+  await page.gone(".time[data-in], #inspector");
   await page.press("#lesson-next");
   await until(() => playhead.isLive && page.all("#stage .message").length);
   // Clock times would make the dots so wide that they cover each other.
   assert.deepEqual(page.all("#stage .message rect"), []);
+});
+
+test("a step that explains an earlier read shows the cluster at that time, and details on request", async () => {
+  const page = await openAt("why", 9, "read-by-majority");
+  await until(() => !page.app.playhead.isLive);
+  await until(() => page.one("#stage g.node[data-node=n3]").dataset.status === "up");
+  await page.gone("#inspector");
+  await page.press("#lesson-details");
+  await page.shows("#why", "n3");
+});
+
+test("each dot is a read of the run, and as many are stale as the text says", async () => {
+  const page = await openAt("stale", 3, "one-random-node");
+  await until(() => page.all("[data-read=fresh]").length === 91);
+  assert.equal(page.all("[data-read=stale]").length, 9);
+  assert.equal(page.all("[data-number=old-reads]")[0].textContent, "9");
+  assert.match(page.all("[data-read=stale]")[0].title, /^Stale: (\d+ sold|–) instead of \d+ sold$/);
+});
+
+test("two majorities can't be pulled apart, but smaller quorums can", async () => {
+  const page = await openAt("pull", 8, "read-by-majority");
+  const push = async (/** @type {string} */ side, /** @type {string} */ key) => {
+    (await until(() => page.one(`figure [data-quorum=${side}]`))).focus();
+    for (let i = 0; i < 5; i++) page.key(key);
+  };
+  await push("write", "ArrowLeft");
+  await push("read", "ArrowRight");
+  await page.shows("figure", "The quorums share n3, so Ben reads pear 3 + 3 > 5");
+  await page.press("figure button", "2 nodes");
+  await push("read", "ArrowRight");
+  await page.shows("figure", "The quorums share no node, so Ben reads nut");
+  assert(page.app.playhead.isLive);
+  await page.press("#lesson-next");
+  await page.gone(".world figure");
+});
+
+/**
+ * Solve a lesson's puzzle from a friend's link, with all clicks at once, or with a pause after each.
+ * @param {string} slug
+ * @param {number} pause_s in seconds at the lesson's speed
+ */
+async function solve(slug, pause_s) {
+  const page = await openPage(`lessons/${slug}#!puzzle`);
+  const { app } = page;
+  await until(() => app.playhead.pace.running && page.all(".slot").length);
+  const { speed } = app.playhead.pace;
+  await page.command({ type: "set_speed", speed: 20 * speed });
+  for (const command of app.boot.lesson.steps.at(-1).solution) {
+    const answer = app.actions.send(command);
+    if (!pause_s) continue;
+    await answer;
+    const until_us = app.playhead.now() + pause_s * speed * 1e6;
+    await until(() => app.playhead.now() > until_us || !app.playhead.pace.running);
+  }
+  await page.shows(".solved", "You solved it");
+  return page;
+}
+
+test("a puzzle's actions wait for their turn, and its end leads to the next lesson", async () => {
+  const page = await solve("one-leader", 0);
+  assert.equal(page.one(".journey").getAttribute("aria-label"), "Lessons finished: 1 of 16");
+  assert.equal(page.all("[data-goal].met").length, 2);
+  await page.shows(".up-next", /Five nodes, no leader Ben doesn’t want .* Start lesson 2/);
+  await page.press("#lesson-back");
+  await page.gone(".lesson-end");
+});
+
+test("every puzzle can be solved with fast and with slow clicks (long)", async () => {
+  const list = await openPage("lessons", { isReady: (page) => page.all("[data-lesson]").length });
+  for (const { dataset } of list.all("[data-lesson]"))
+    for (const pause_s of [0, 10]) (await solve(dataset.lesson, pause_s)).close();
+});
+
+test("time stops for a prediction once the messages have left their sender (long)", async () => {
+  const page = await openAt("ask", 2, "version-numbers");
+  await page.command({ type: "run" });
+  for (const command of page.app.boot.lesson.steps[2].moves.back.flat()) void page.app.actions.send(command);
+  await page.app.actions.send(read("B"));
+  await until(() => !page.app.playhead.pace.running);
+  const { timeline } = page.app.run;
+  assert(page.app.playhead.limit_us - timeline.operationsBy(Infinity, 1)[0][1].invoked_us >= 400);
 });
 
 test("jumping over a prediction's result doesn't leave time stopped", async () => {
@@ -183,13 +264,13 @@ test("time stops only once both clusters have had all their reads (long)", async
   await until(() => page.app.run.timeline.at("goal", "reads", Infinity).count >= 95);
   await page.command({ type: "set_speed", speed: 0.001 });
   await until(() => isMet(page, "reads") && !page.app.playhead.pace.running);
-  await page.reads("[data-number=requests][data-side=comparison]", "500");
+  await until(() => page.all("[data-side=comparison] [data-read=fresh]").length === 100);
 });
 
 test("a lost puzzle doesn't ask the learner to wait for the end of a workload (long)", async () => {
   const page = await openAt("puzzle", 20, "one-random-node");
   await act(page, { type: "configure", w: 4 });
-  await act(page, { type: "workload", rate: 1000, read_share: 0.8 });
+  await act(page, { type: "workload", rate: 1000, read_share: 0.8, value: "# sold" });
   await page.shows("#lesson-do", "Try again");
   await page.shows(".puzzle", "No actions left");
 });

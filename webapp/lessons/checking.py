@@ -117,7 +117,7 @@ def _step(lesson: Lesson, step: LessonStep) -> Found:
         yield "", "only a puzzle can have allowed, actions, and its own scenario and speed"
     if step.kind == "predict":
         yield from _question(step)
-    elif step.choices or step.right or step.proof:
+    elif step.choices or step.right or step.proof or step.hides_threshold:
         yield "", "only steps of the kind predict can have choices"
     if step.kind == "number" and not (section is not None and [*section.iter("q-number")]):
         yield "", "a step of the kind number must show a number: <q-number of=…>"
@@ -126,6 +126,8 @@ def _step(lesson: Lesson, step: LessonStep) -> Found:
             yield f".controls[{number}]", f"unknown control {control}. Choose from {', '.join(CONTROLS)}"
     if step.select and step.select not in {goal.id for goal in lesson.experiment.goals}:
         yield ".select", f"unknown goal {step.select}"
+    elif step.select and acts:
+        yield ".select", "a step with tasks shows the cluster as it is now, so it can't select anything"
 
 
 def _rules(step: LessonStep) -> Found:
@@ -204,14 +206,14 @@ def _results(lesson: Lesson, run: ScriptRun) -> Found:
 
 
 def _rehearsals(lesson: Lesson) -> Found:
-    """Check the same claims for learners who press the tasks' buttons."""
+    """Check the same claims for learners who do the tasks by hand."""
     for pace, think_s in _PACES.items():
         run = lesson.run_part(lesson.experiment.story, think_s)
         yield from ((path, f"at a {pace} learner's pace, {reason}") for path, reason in _results(lesson, run))
 
 
 def _puzzle(lesson: Lesson) -> Found:
-    """Check that the solution wins the puzzle, and that doing nothing doesn't."""
+    """Check that the solution wins the puzzle at any pace, and that doing nothing doesn't."""
     puzzle = lesson.experiment.puzzle
     (step,), path = puzzle.steps, f"$.steps[{len(lesson.experiment.steps) - 1}]"
     try:
@@ -219,9 +221,13 @@ def _puzzle(lesson: Lesson) -> Found:
     except RefusedCue as error:
         yield f"{path}.script[{error.cue}]", str(error)
         return
+    by_hand = {pace: lesson.run_part(puzzle, think_s) for pace, think_s in _PACES.items()}
     for number, goal in enumerate(step.tasks):
         if goal.id not in solved.results[-1].met:
             yield f"{path}.tasks[{number}]", f"the script doesn't meet {goal.id}"
+        else:
+            paces = (pace for pace, run in by_hand.items() if goal.id not in run.results[-1].met)
+            yield from ((f"{path}.tasks[{number}]", f"a {pace} learner doesn't meet {goal.id}") for pace in paces)
     for near in dict.fromkeys(filter(None, _answers(step, solved, solved.results[0].at_us))):
         yield f"{path}.near", f"the solution looks like the mistake {near}"
     idle = structs.replace(puzzle, steps=(structs.replace(step, script=()),))
@@ -338,9 +344,14 @@ def reference_problems(lesson: Lesson) -> Iterator[Problem]:
     measures = {measure.id for measure in experiment.measures}
     choices = {f"{step.id}:{choice}": place for place, step in enumerate(experiment.steps) for choice in step.choices}
     unsure = {f"{step.id}:{UNSURE}" for step in experiment.steps if step.kind == "predict"}
+    reads = {goal.id for goal in experiment.goals if goal.kind == "operation" and goal.where.get("type") == "read"}
     answered = set()
-    for element in prose.root.iter("q-term", "q-number", "q-run", "p"):
+    for element in prose.root.iter("q-term", "q-number", "q-run", "q-goal", "figure", "p"):
         of, side = element.get("of"), element.get("side")
+        if element.tag == "q-goal" and of not in {goal.id for goal in experiment.steps[-1].tasks}:
+            yield prose.problem(element, f"the puzzle has no goal {of}")
+        if element.tag == "figure" and of not in (reads if element.get("data-figure") == "reads" else {None}):
+            yield prose.problem(element, "only the figure reads has `of`, and it needs a goal that counts reads")
         if element.tag == "q-term" and of not in TERMS:
             yield prose.problem(element, f"the glossary has no term {of}. Choose from {', '.join(TERMS)}")
         if element.tag in ("q-number", "q-run") and of not in measures:

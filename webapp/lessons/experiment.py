@@ -250,7 +250,8 @@ class LessonStep(_Part, frozen=True, kw_only=True):
         actions: For a puzzle: how many of these commands they may use.
         proofs: Further goals that the script meets. Learners don't see them as tasks.
         view: The view that the step opens.
-        select: A goal. Whatever met it is selected in the view.
+        select: A goal. Whatever met it is selected, and the view goes back to that moment if it has changed since.
+        hides_threshold: For a prediction: whether to hide how many answers an operation needs until it's answered.
     """
 
     id: Id
@@ -272,6 +273,7 @@ class LessonStep(_Part, frozen=True, kw_only=True):
     actions: Annotated[int, Meta(ge=0, le=20)] = 0
     view: Picture | None = None
     select: Id | None = None
+    hides_threshold: bool = False
 
     def moves(self, task: str) -> list[list[Command]]:
         """Return what each press of a task's button sends. Commands at the same time are one move."""

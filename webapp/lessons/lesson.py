@@ -9,12 +9,13 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from functools import cache, cached_property
 from pathlib import Path
+from typing import TypeVar
 
 from msgspec import Struct, structs
 
 from engine import Scenario, Scripted
-from engine.changes import Change, ClusterState, GoalState, MeasureState, MessageState
-from engine.commands import Gossip, OperationCommand, Promote
+from engine.changes import Change, ClusterState, GoalState, MeasureState, MessageState, OperationState, WorkloadState
+from engine.commands import Command, Gossip, OperationCommand, Promote
 from engine.outcomes import Refused
 from engine.units import MS, SECOND, Us
 from webapp.i18n.catalog import explain, rounded
@@ -34,12 +35,17 @@ PREPARED_US = 10 * MS
 REACTION_S = 0.1
 PATIENCE_S = 30
 
+# Time stops when a message has come this far. At their sender, messages would cover each other.
+SPREAD = 0.4
+
 # The limit for slugs in the ``lesson`` event and in the browser's storage.
 SLUG_MAX = 64
 
 _NAME = re.compile(r"(?P<number>\d\d)-(?P<slug>[a-z][a-z0-9]*(?:-[a-z0-9]+)*)")
 
 SHIPPED = TEMPLATES / "lessons"
+
+_S = TypeVar("_S")
 
 
 class StepResults(Struct, frozen=True):
@@ -145,22 +151,29 @@ class _Player:
 
     def _take_step(self, step: LessonStep, think_s: float) -> None:
         """Take a step by the same rules as the page (static/js/lessons/coach.js)."""
+        for cue in step.script if step.kind == "puzzle" else ():
+            self._make([cue.command], think_s)
         for task in step.tasks:
-            for number, move in enumerate(step.moves(task.id)):
-                if number and isinstance(move[0], OperationCommand | Gossip):
-                    self._wait_until(self._is_quiet)
-                self._wait(think_s)
-                for command in move if not self._is_met(task.id) else ():
-                    # The task then stays open, which the check reports.
-                    with suppress(Refused):
-                        self._run.apply("lesson", command)
-                        self._is_stopped = False
+            for move in step.moves(task.id):
+                self._make(move, think_s, task.id)
             self._wait_until(lambda task=task: self._is_met(task.id))
         self._wait(REACTION_S if step.stops else think_s)
+        if step.stops:
+            self._wait_until(self._has_spread)
         self._is_stopped |= step.stops
         if step.lasts_ms and (proof := step.proof):
             self._is_stopped = False
             self._wait_until(lambda: self._is_met(proof))
+
+    def _make(self, move: list[Command], think_s: float, task: str | None = None) -> None:
+        """Make a move once the last one has finished (static/js/lessons/turns.js), unless its task is already done."""
+        self._wait(think_s)
+        self._wait_until(self._is_settled)
+        for command in move if task is None or not self._is_met(task) else ():
+            # The task then stays open, which the check reports.
+            with suppress(Refused):
+                self._run.apply("lesson", command)
+                self._is_stopped = False
 
     def _wait(self, wall_s: float) -> None:
         if not self._is_stopped:
@@ -175,9 +188,21 @@ class _Player:
     def _is_met(self, goal: str) -> bool:
         return goal in _results(self._run.first).met
 
-    def _is_quiet(self) -> bool:
-        states = (entity.fields for entity in self._run.first.present())
-        return not any(isinstance(state, MessageState) and state.fate == "in_flight" for state in states)
+    def _states(self, kind: type[_S]) -> list[_S]:
+        return [entity.fields for entity in self._run.first.present() if isinstance(entity.fields, kind)]
+
+    def _in_flight(self) -> list[MessageState]:
+        return [message for message in self._states(MessageState) if message.fate == "in_flight"]
+
+    def _is_settled(self) -> bool:
+        next_us = self._run.next_event_us
+        is_soon = next_us is not None and next_us < self._run.now_us + _virtual_us(self._experiment, PATIENCE_S)
+        is_pending = any(operation.outcome == "pending" for operation in self._states(OperationState))
+        return bool(self._states(WorkloadState)) or not (self._in_flight() or (is_pending and is_soon))
+
+    def _has_spread(self) -> bool:
+        now_us, flying = self._run.now_us, self._in_flight()
+        return not flying or any(now_us - one.sent_us >= SPREAD * (one.due_us - one.sent_us) for one in flying)
 
 
 def _results(cluster: MonitoredCluster) -> StepResults:
@@ -228,7 +253,7 @@ class Lesson:
     def run_part(self, part: Experiment, think_s: float | None = None) -> ScriptRun:
         """Run the scripts of the puzzle, the story, or a variation of it. Raises RefusedCue or Refused.
 
-        With ``think_s``, act like a learner who presses each task's button that many seconds after the page offers it.
+        With ``think_s``, act like a learner who thinks for that many seconds before each move.
         """
         return _Player(self._scenario(part), part).play(think_s)
 

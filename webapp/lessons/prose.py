@@ -18,9 +18,9 @@ from webapp.lessons.experiment import BrokenLesson, Problem
 Element: TypeAlias = Any
 
 # Only BLOCKS contain text, and only INLINE elements can be inside them. FRAMES contain blocks.
-BLOCKS = frozenset({"h1", "h2", "h3", "p", "li", "td", "th"})
-FRAMES = frozenset({"article", "section", "ul", "ol", "table", "thead", "tbody", "tr"})
-MARKS = frozenset({"q-node", "q-client", "q-value", "q-key", "q-term", "q-number", "q-run"})
+BLOCKS = frozenset({"h1", "h2", "h3", "p", "li", "td", "th", "figcaption"})
+FRAMES = frozenset({"article", "section", "ul", "ol", "table", "thead", "tbody", "tr", "figure"})
+MARKS = frozenset({"q-node", "q-client", "q-value", "q-key", "q-term", "q-number", "q-run", "q-goal"})
 INLINE = MARKS | {"strong", "em", "code", "sup", "sub", "br", "a"}
 
 # Paragraphs with ``data-hint`` and so on appear only when they're needed.
@@ -34,8 +34,13 @@ ATTRIBUTES = {
     "q-term": {"of"},
     "q-number": {"of", "side"},
     "q-run": {"of", "side"},
+    "q-goal": {"of"},
+    "figure": {"data-figure", "of", "side"},
     "a": {"href"},
 }
+
+# The pictures that a step can name. static/js/lessons/figures.js loads them.
+FIGURES = ("majorities", "reads")
 
 # The glossary terms that ``q-term`` can explain in place.
 TERMS = tuple(sorted(re.findall(r"^term\.(.+)\.word$", "\n".join(ENGLISH.words), re.MULTILINE)))
@@ -106,7 +111,9 @@ class Prose:
             yield self.problem(element, f"text in <{tag}> must be inside a paragraph")
         if tag == "section" and not element.get("id"):
             yield self.problem(element, "a <section> needs the ID of its step")
-        if tag in ("q-term", "q-number", "q-run") and not element.get("of"):
+        if tag == "figure" and element.get("data-figure") not in FIGURES:
+            yield self.problem(element, f"data-figure must be one of {', '.join(FIGURES)}")
+        if tag in ("q-term", "q-number", "q-run", "q-goal") and not element.get("of"):
             yield self.problem(element, f"<{tag}> needs the attribute of")
 
     def blocks(self) -> Iterator[Element]:

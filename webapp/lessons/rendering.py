@@ -20,8 +20,10 @@ def _section(lesson: Lesson, step: LessonStep, translate: Translate, unsure: str
         # The block's attributes stay.
         translated = _translated(block, translate)
         block.text, block[:] = translated.text, [*translated]
-    for mark in [*section.iter("q-client", "q-number", "q-run", "q-term")]:
+    for mark in [*section.iter("q-client", "q-goal", "q-number", "q-run", "q-term")]:
         _mark(mark, lesson)
+    for figure in section.iter("figure"):
+        _figure(figure, lesson)
     # The prefix avoids clashes with other IDs on the page.
     name = f"step-{step.id}"
     section.attrib.update({"id": name, "class": "step", "data-step": step.id, "data-kind": step.kind, "hidden": ""})
@@ -29,6 +31,9 @@ def _section(lesson: Lesson, step: LessonStep, translate: Translate, unsure: str
         section.set("data-awaits", awaited)
     if step.kind == "puzzle":
         section.set("data-goals", " ".join(goal.id for goal in step.tasks))
+        section.insert(0, _takeaway(lesson, translate))
+        for line in section.xpath("p[*[@data-goal]]"):
+            line.set("class", "goal")
     for heading in section.iter("h2"):
         heading.attrib.update({"id": f"{name}-title", "tabindex": "-1"})
     for kind in CONDITIONAL:
@@ -48,6 +53,24 @@ def _translated(block: Element, translate: Translate) -> Element:
     return etree.fromstring(f"<x>{translate(source(block))}</x>")
 
 
+def _takeaway(lesson: Lesson, translate: Translate) -> Element:
+    """Return the sentence to remember, which is the heading of the explanation."""
+    why = next(step for step in lesson.experiment.steps if step.kind == "why")
+    takeaway = etree.Element("p", {"class": "takeaway"})
+    takeaway.text = plain_translation(lesson.prose.sections[why.id][0], translate)
+    return takeaway
+
+
+def _figure(figure: Element, lesson: Lesson) -> None:
+    """Tell the figure's script which part of the run to draw."""
+    if side := figure.attrib.pop("side", ""):
+        figure.set("data-side", side)
+    if of := figure.attrib.pop("of", ""):
+        goal = next(goal for goal in lesson.experiment.goals if goal.id == of)
+        figure.attrib.update({"data-until": of, "data-after": goal.after or ""})
+    figure.append(etree.Element("div", {"class": "drawing"}))
+
+
 def _mark(mark: Element, lesson: Lesson) -> None:
     of = mark.attrib.pop("of", "")
     side = mark.attrib.pop("side", "")
@@ -56,6 +79,9 @@ def _mark(mark: Element, lesson: Lesson) -> None:
             clients = lesson.experiment.scenario.clients
             place = clients.index(mark.text) if mark.text in clients else 0
             mark.set("class", f"client-{place % 2}")
+        case "q-goal":
+            mark.tag = "b"
+            mark.set("data-goal", of)
         case "q-number":
             mark.tag, mark.text = "output", "–"
             mark.attrib.update({"class": "number", "data-number": of, "aria-live": "off"})

@@ -62,7 +62,7 @@ def lesson(slug: str, embedded: bool = False) -> str:
     following = next(map(lesson_summary, order[order.index(lesson) + 1 :]), None)
     data = lesson_boot(lesson)
     boot = sandbox_boot(scenario=None) | data.pop("boot")
-    return page("lessons/lesson", boot, next=following, embedded=embedded, **data)
+    return page("lessons/lesson", boot, next=following, course=order, embedded=embedded, **data)
 
 
 @feature.get("/lessons/<slug>/prose")
@@ -109,7 +109,7 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
     """Return a step for the page. See LessonStep in static/js/app.js."""
     step = experiment.steps[place]
     is_puzzle = step.kind == "puzzle"
-    same = ("id", "kind", "controls", "choices", "view", "select", "stops", "actions")
+    same = ("id", "kind", "controls", "choices", "view", "select", "stops", "actions", "hides_threshold")
     tasks = [goal.id for goal in step.tasks]
     commands = [cue.command for cue in step.script]
     workloads = [one for one in commands if isinstance(one, Workload) and one.rate]

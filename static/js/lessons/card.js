@@ -8,6 +8,7 @@
 import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { Coach } from "./coach.js";
+import { largeFigures } from "./figures.js";
 
 export class Card {
   /** @param {App} app @param {Course} course */
@@ -23,6 +24,11 @@ export class Card {
     this.next = byId("lesson-next", HTMLButtonElement);
     this.on = byId("lesson-on", HTMLAnchorElement);
     this.note = byId("lesson-note", HTMLElement);
+    /** Figures that take the stage's place, each with its step. */
+    this.large = this.sections.flatMap((section) =>
+      largeFigures(section).map((figure) => /** @type {const} */ ([figure, section])),
+    );
+    byId("stages", HTMLElement).after(...this.large.map(([figure]) => figure));
     this.choices = new Choices(course, this.sections);
     this.waiting = byId("lesson-waiting", HTMLElement);
     course.onChange(() => this.show());
@@ -104,6 +110,7 @@ export class Card {
     if (!isWaiting && document.activeElement === this.waiting) this.arrive(true);
     this.waiting.hidden = !isWaiting;
     this.card.dataset.kind = step.kind;
+    for (const [figure, section] of this.large) figure.hidden = section.hidden;
     setText(this.count, t("lesson.count", { place: place + 1, steps: steps.length }));
     for (const [i, dot] of this.dots.entries()) this.dot(dot, i, place, this.furthest);
     this.choices.show();
@@ -125,11 +132,10 @@ export class Card {
       ),
     );
     this.on.hidden = !isLast;
-    this.on.classList.toggle("primary", isDone);
     const isOvertaken =
       steps.slice(place + 1).some(({ tasks }) => tasks.some((task) => course.met.has(task))) && place < course.reached;
     const prediction = !isDone ? "lesson.choose" : course.isLocked(place) ? "lesson.chosen" : "lesson.may_change";
-    const note = step.kind === "predict" ? t(prediction) : isOvertaken ? t("lesson.looking_back") : "";
+    const note = step.kind === "predict" ? t(prediction) : isOvertaken && !step.select ? t("lesson.looking_back") : "";
     setText(this.note, note);
     this.note.hidden = !note;
   }
@@ -149,7 +155,7 @@ export class Card {
     else dot.removeAttribute("href");
     // Don't reveal the titles of later steps.
     dot.title = t(i <= reached ? "lesson.dot" : "lesson.dot_ahead", { place: i + 1, title });
-    dot.setAttribute("aria-label", dot.title);
+    setText(/** @type {Element} */ (dot.firstElementChild), dot.title);
   }
 }
 
@@ -181,6 +187,7 @@ class Help {
     const { step, place, known } = this.course;
     this.row.hidden = step.tasks.length === 0 || this.course.isWaiting;
     this.play.hidden = !step.show;
+    setText(this.play, t(step.kind === "puzzle" ? "lesson.solution" : "lesson.play"));
     for (const [i, hints] of this.hints.entries()) {
       const shown = known.hints[this.course.steps[i]?.id ?? ""] ?? 0;
       for (const [number, hint] of hints.entries()) hint.hidden = number >= shown;

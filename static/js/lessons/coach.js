@@ -3,7 +3,7 @@
  * and stops time before a prediction. After a detour, the next step gets the scripts' cluster, so its text is still
  * true.
  *
- * `rehearse` in webapp/lessons/lesson.py checks lessons by the same rules.
+ * `_Player` in webapp/lessons/lesson.py checks lessons by the same rules.
  *
  * @import { App, LessonStep, Part } from "../app.js"
  * @import { Course } from "./course.js"
@@ -13,6 +13,7 @@ import { byId, setText, toast } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { changesOf, isInEffect, isRepeatable, labelOf, matches } from "./moves.js";
 import { Puzzle } from "./puzzle.js";
+import { hasSpread, Turns } from "./turns.js";
 
 /** Another tab or an assistant may have been faster. */
 const ALREADY = new Set(["already_running", "already_paused"]);
@@ -34,6 +35,7 @@ export class Coach {
     this.status = byId("lesson-status", HTMLElement);
     this.answers = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("#prose [data-near]")]);
     this.puzzle = new Puzzle(app, course);
+    this.turns = new Turns(app, () => this.show());
     /**
      * The commands of this step in this room, and the task that was open.
      * @type {{ command: Command, task?: string, isAsked: boolean }[]}
@@ -55,7 +57,7 @@ export class Coach {
     this.paced = "";
     /** @type {unknown[]} */
     this.last_drawn = [];
-    app.actions.supervise = (command, send) => this.supervise(changesOf(command, this.timeline), send);
+    app.actions.supervise = (command, send) => this.enqueue(changesOf(command, this.timeline), send);
     // The second click of a double click would do the next task.
     this.button.addEventListener("click", ({ detail }) => detail < 2 && this.press());
     course.onChange(() => this.show());
@@ -132,6 +134,7 @@ export class Coach {
     const isOff = place > from && (this.isSkipped || isGivenAway || this.hasStrayed);
     const isReset = this.leads() && isOff && this.hasStrayed && !isPuzzle;
     Object.assign(this, { sent: [], isShowing: false, paced: "" });
+    this.turns.clear();
     if (this.leads() && (isOff || isPuzzle || isPlaying || this.beginning)) void this.begin(false, true);
     this.wasReset = isReset;
     this.show();
@@ -145,6 +148,7 @@ export class Coach {
   async begin(show, isNeeded = this.beginning?.isNeeded ?? false) {
     const { app, course } = this;
     app.leave();
+    this.turns.clear();
     this.wasReset = false;
     const request = { isNeeded };
     this.beginning = request;
@@ -183,6 +187,8 @@ export class Coach {
     const { step, place } = course;
     const mode = app.classroom?.classView?.mode;
     const { running } = app.playhead.pace;
+    this.turns.move();
+    const isSpread = !running || this.hasWorkload || hasSpread(timeline, app.playhead.present());
     const now = [
       timeline,
       timeline.size,
@@ -193,6 +199,7 @@ export class Coach {
       app.joined,
       app.held,
       this.isOver,
+      isSpread,
     ];
     if (this.beginning || app.run.room !== app.joined?.room || now.every((one, i) => one === this.last_drawn[i]))
       return;
@@ -206,8 +213,9 @@ export class Coach {
     if (step.kind === "puzzle" && app.classroom && this.leads() && this.counted !== app.run.room)
       void this.countActions();
     const stops = this.isAtStop && !this.isComparisonBehind;
-    if (stops) this.pace("pause");
-    else if (step.awaits && !this.isMet(step.awaits)) {
+    if (stops) {
+      if (isSpread) this.pace("pause");
+    } else if (step.awaits && !this.isMet(step.awaits)) {
       // If time has stopped too late, the result may never come.
       if (this.isOver && this.leads()) return void this.begin(false, true);
       this.pace("run");
@@ -232,6 +240,16 @@ export class Coach {
     if (used) this.sent = used.map(({ command }) => ({ command, task: this.task, isAsked: false }));
     else if (this.leads()) void this.begin(false, true);
     this.show();
+  }
+
+  /**
+   * Let a command wait until the one before it has finished, so that the result doesn't depend on fast clicks.
+   * @param {Command} command
+   * @param {() => Promise<any>} send
+   */
+  enqueue(command, send) {
+    if (!this.leads() || this.refusal(command)) return this.supervise(command, send);
+    return this.turns.take([command], () => this.supervise(command, send));
   }
 
   /**
@@ -279,7 +297,9 @@ export class Coach {
   refusal(command) {
     const { step, isWaiting } = this.course;
     if (step.kind === "puzzle")
-      return this.isCounting ? t("puzzle.busy") : this.puzzle.refusal(command, this.sent.length);
+      return this.isCounting
+        ? t("puzzle.busy")
+        : this.puzzle.refusal(command, this.sent.length + this.turns.queued.length);
     if (isWaiting && this.leads()) return t("lesson.watch_first");
     return !this.app.playhead.pace.running && (step.kind === "predict" ? step.stopped : step.stops && !this.task)
       ? t("lesson.stopped")
@@ -333,7 +353,11 @@ export class Coach {
     if (offer === "again") void this.begin(false);
     else if (offer !== "wait" && this.button.getAttribute("aria-disabled") !== "true") {
       this.button.setAttribute("aria-disabled", "true");
-      for (const command of offer) void app.actions.send(command);
+      void this.turns.take(offer, () =>
+        Promise.all(offer.map((command) => this.supervise(command, () => app.actions.deliver(command)))).then((all) =>
+          all.at(-1),
+        ),
+      );
     }
   }
 
@@ -374,9 +398,11 @@ export class Coach {
     if (isPuzzle)
       this.puzzle.show(
         used,
+        this.turns.queued,
         mayAct && !this.beginning && !this.isCounting,
         this.hasWorkload ? !mistake : this.isInFlight,
       );
+    else this.puzzle.ending.show(false, false);
     const isOffered =
       mayAct && !course.isDone && step.tasks.length > 0 && (!isPuzzle || this.sent.length >= step.actions);
     if (!isOffered && document.activeElement === button)

@@ -9,6 +9,7 @@
  */
 import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+import { showFigures } from "./figures.js";
 
 const SETTING = "settings:";
 /** @type {readonly Kind[]} */
@@ -48,6 +49,7 @@ export class Controls {
     const limit = this.limit();
     const isAsked = step.kind === "puzzle" && !this.course.isDone;
     app.hasOpenQuestion = isAsked || steps.slice(reached).some(({ kind }) => kind === "predict");
+    app.hidesThreshold = steps.slice(reached).some((later) => later.hides_threshold);
     const shown = `${place} ${reached} ${isAsked} ${limit ? [...limit].join() : ""}`;
     if (shown === this.last_shown) return;
     this.last_shown = shown;
@@ -122,6 +124,8 @@ export class Results {
       ]),
     );
     this.prose = prose;
+    course.onChange(() => showFigures(document.body, app.run));
+    showFigures(document.body, app.run);
     this.room = "";
     /** @type {[timeline: Timeline | null, size: number, comparison: number]} */
     this.last_drawn = [null, 0, 0];
@@ -155,11 +159,13 @@ export class Results {
         met.has(task) ? t("lesson.done") : t("lesson.not_done"),
       );
     }
+    for (const goal of this.prose.querySelectorAll("[data-goal]"))
+      goal.classList.toggle("met", met.has(goal.getAttribute("data-goal") ?? ""));
     course.meet(met);
     if (!newlyMet.length || course.step.kind === "puzzle") return;
     const open = this.tasks.get(course.step.tasks.find((task) => !met.has(task)) ?? "");
     // On a phone, bring the next task into view, or the numbers that it counts.
-    (open?.closest(".step")?.querySelector("table") ?? open)?.scrollIntoView({ block: "nearest" });
+    (open?.closest(".step")?.querySelector("table, figure") ?? open)?.scrollIntoView({ block: "nearest" });
     const texts = newlyMet.map((task) =>
       t("lesson.did", { task: this.tasks.get(task)?.querySelector(".text")?.textContent ?? "" }),
     );
@@ -169,8 +175,9 @@ export class Results {
   }
 }
 
-/** Fill in the numbers that the run has measured. @param {HTMLElement} prose @param {App["run"]} run */
+/** Fill in the numbers and figures from the run. @param {HTMLElement} prose @param {App["run"]} run */
 export function showNumbers(prose, { timeline, comparison }) {
+  showFigures(prose, { timeline, comparison });
   for (const output of /** @type {NodeListOf<HTMLElement>} */ (prose.querySelectorAll("[data-number]"))) {
     const run = output.dataset.side === "comparison" ? comparison : timeline;
     const { number = "", after } = output.dataset;
@@ -200,8 +207,8 @@ function numberText(value) {
 }
 
 /**
- * Show the view that a step needs, and select what the step is about. If a workload has overwritten that since, go back
- * to its moment.
+ * Show the view that a step needs, and select what the step is about. If the cluster has changed since, go back to its
+ * moment, or the picture would contradict the text.
  * @implements {Part}
  */
 export class StepView {
@@ -215,6 +222,9 @@ export class StepView {
     /** The room in which it was selected. */
     this.room = "";
     this.hasGoneBack = false;
+    const details = byId("lesson-details", HTMLButtonElement);
+    details.addEventListener("click", () => document.dispatchEvent(new CustomEvent("inspect")));
+    app.selection.onChange((thing) => (details.hidden = !(thing?.kind === "operation" && thing.isOffered)));
     course.onChange(() => this.show());
     this.show();
   }
@@ -233,8 +243,8 @@ export class StepView {
   }
 
   move() {
-    const { timeline, room } = this.app.run;
-    if (this.pendingGoal === null || room === this.room || this.course.isWaiting) return;
+    const { timeline, room, waiting } = this.app.run;
+    if (this.pendingGoal === null || room === this.room || waiting || this.course.isWaiting) return;
     const by = timeline.at("goal", this.pendingGoal, Infinity)?.by;
     const thing = by == null ? null : thingOf(timeline, by);
     if (!thing) return;
@@ -242,11 +252,19 @@ export class StepView {
     const { selection, playhead } = this.app;
     if (!selection.is(thing.kind, thing.id)) selection.change({ ...thing, isOffered: true });
     const ended_us = endOf(timeline, thing);
-    if (ended_us === null || !timeline.at("workload", "workload", ended_us) || this.course.step.tasks.length > 0)
-      return;
+    if (ended_us === null || !hasChangedSince(timeline, ended_us)) return;
     this.hasGoneBack = true;
     playhead.seek(ended_us);
   }
+}
+
+/** Whether an operation has started, or a node has changed, after a moment. @param {Timeline} timeline @param {number} at_us */
+function hasChangedSince(timeline, at_us) {
+  return (
+    timeline.turnAfter(at_us) !== null ||
+    timeline.at("workload", "workload", at_us) !== null ||
+    timeline.ids("node").some((id) => timeline.changedAt("node", id, Infinity) > at_us)
+  );
 }
 
 /**

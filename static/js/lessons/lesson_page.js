@@ -6,6 +6,7 @@ import { openPage } from "../page.js";
 import { parts } from "../parts.js";
 import { Card } from "./card.js";
 import { Course } from "./course.js";
+import { PUZZLE_HASH } from "./ending.js";
 import { Controls, Results, StepView } from "./experiment.js";
 import { Progress } from "./progress.js";
 import { startTerms } from "./terms.js";
@@ -14,7 +15,9 @@ import { startTerms } from "./terms.js";
 const boot = readBoot();
 
 const course = new Course(boot.lesson, Progress.load());
-course.goTo(course.placeOf(location.hash.slice(1)) ?? course.place);
+// A friend's link leads straight to the puzzle.
+if (location.hash === PUZZLE_HASH) course.goTo(course.steps.length - 1);
+else course.goTo(course.placeOf(location.hash.slice(1)) ?? course.place);
 // A puzzle always starts from the beginning, because the page doesn't store how many actions were used.
 const room = course.step.kind === "puzzle" ? null : course.known.room;
 const where = { ...boot, room, study: { slug: course.slug, step: course.step.id } };

@@ -20,6 +20,8 @@ const STATUS = { crash: "down", restart: "up", freeze: "frozen", thaw: "up" };
 /** Return the label of a move, such as “Crash n2 and n3”. @param {Command[]} move */
 export function labelOf(move) {
   const [first] = move;
+  if (first?.loss && move.every(({ source, loss }) => source === first.source && loss === first.loss))
+    return label({ ...first, target: listed(move.map(({ target }) => target)) });
   if (first && move.every(({ type, node }) => node && type === first.type))
     return label({ ...first, node: listed(move.map(({ node }) => node)) });
   return move.map(label).join(" + ");

@@ -6,10 +6,11 @@
  * @import { Command } from "./moves.js"
  */
 import { html, nothing } from "lit";
-import { byId, createElement } from "../lib/dom.js";
+import { createElement } from "../lib/dom.js";
 import { fetchFrom } from "../lib/http.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
+import { Ending } from "./ending.js";
 import { isInEffect, labelOf, matches } from "./moves.js";
 
 const RETRY_MS = 3000;
@@ -28,7 +29,7 @@ export class Puzzle {
     this.board.tabIndex = -1;
     const section = document.querySelector("#prose [data-kind=puzzle]");
     section?.insertBefore(this.board, section.querySelector(".hint, .near, .won, .next"));
-    this.ending = /** @type {HTMLElement[]} */ ([...(section?.querySelectorAll(".won, .next") ?? [])]);
+    this.ending = new Ending(course);
   }
 
   /**
@@ -99,49 +100,45 @@ export class Puzzle {
 
   /**
    * @param {Command[]} used the actions so far
+   * @param {Command[]} queued the actions that wait for their turn
    * @param {boolean} mayAct
    * @param {boolean} isBusy whether messages are in flight
    */
-  show(used, mayAct, isBusy) {
-    const { step } = this.course;
+  show(used, queued, mayAct, isBusy) {
+    const { step, known } = this.course;
     const isDone = this.course.isDone && this.solution.isOwn !== null;
-    const left = step.actions - used.length;
-    const slots = Array.from({ length: step.actions }, (_, i) => used[i]).filter((command) => command || !isDone);
-    const slot = (/** @type {Command | undefined} */ command) =>
-      command ? html`<li class="slot">${labelOf([command])}</li>` : html`<li class="slot" aria-hidden="true"></li>`;
-    const board = html`
-      ${
-        isDone || !mayAct || left <= 0
-          ? nothing
-          : html`<div class="options" role="group"
-            aria-label=${t("puzzle.options")}>${step.allowed.map((row) => this.row(row))}</div>`
-      }
+    const actions = [...used, ...queued];
+    const left = Math.max(0, step.actions - actions.length);
+    const slots = Array.from({ length: step.actions }, (_, i) => actions[i]).filter((command) => command || !isDone);
+    const slot = (/** @type {Command | undefined} */ command, /** @type {number} */ i) =>
+      command
+        ? html`<li class="slot" ?data-queued=${i >= used.length}>${labelOf([command])}</li>`
+        : html`<li class="slot" aria-hidden="true"></li>`;
+    const rows = isDone || !mayAct || left === 0 ? [] : step.allowed.map((row) => this.row(row, queued.length > 0));
+    const isNext = mayAct && !known.finished && this.app.classroom?.ownView?.member !== null;
+    const status = isDone
+      ? html`<p class="solved"><strong>${t("puzzle.shown")}</strong> ${isNext ? t("puzzle.your_turn") : ""}</p>`
+      : html`<p class="soft" role="status">${isBusy && left === 0 ? t("puzzle.busy") : t("puzzle.left", {}, left)}</p>`;
+    const board = html`${status}
       <ol class="slots" aria-label=${t("puzzle.used")}>${slots.map(slot)}</ol>
-      ${
-        isDone
-          ? this.celebration(mayAct)
-          : html`<p class="soft" role="status">${isBusy ? t("puzzle.busy") : t("puzzle.left", {}, Math.max(0, left))}</p>`
-      }`;
+      ${rows.length ? html`<div class="options" role="group" aria-label=${t("puzzle.options")}>${rows}</div>` : nothing}`;
     // Students who share a cluster don't know how many actions were used.
-    show(mayAct || isDone ? board : html``, this.board);
-    const isNews = isDone && this.ending.some(({ hidden }) => hidden);
-    for (const text of this.ending) text.hidden = !isDone;
-    if (!isNews) return;
-    byId("lesson-status", HTMLElement).textContent = [
-      this.title,
-      ...this.ending.map(({ textContent }) => textContent),
-    ].join(" ");
-    this.ending.at(-1)?.scrollIntoView({ block: "nearest" });
+    show((mayAct || isDone) && !(isDone && this.solution.isOwn) ? board : html``, this.board);
+    this.ending.show(isDone, this.solution.isOwn === true);
   }
 
-  /** Labels that differ only in their last word share the rest: “Crash [n1] [n2]”. @param {Command[]} commands */
-  row(commands) {
+  /**
+   * Labels that differ only in their last word share the rest: “Crash [n1] [n2]”.
+   * @param {Command[]} commands
+   * @param {boolean} hasQueue whether actions are waiting, which may change what's useful
+   */
+  row(commands, hasQueue) {
     const { app } = this;
     const starts = new Set(commands.map((command) => labelOf([command]).replace(/\S+$/, "")));
     const [shared = ""] = commands.length > 1 && starts.size === 1 ? starts : [];
     const option = (/** @type {Command} */ command) => {
       const label = labelOf([command]);
-      const isUseless = isInEffect(command, app.run.timeline);
+      const isUseless = !hasQueue && isInEffect(command, app.run.timeline);
       const send = (/** @type {MouseEvent} */ { detail }) => detail < 2 && !isUseless && app.actions.send(command);
       return html`<button class="button" type="button" aria-label=${label} aria-disabled=${isUseless}
         @click=${send}>${label.slice(shared.length)}</button>`;
@@ -149,23 +146,5 @@ export class Puzzle {
     return shared
       ? html`<div class="option-row"><span>${shared}</span>${commands.map(option)}</div>`
       : commands.map(option);
-  }
-
-  get title() {
-    return t(this.solution.isOwn ? "puzzle.solved" : "puzzle.shown");
-  }
-
-  /** @param {boolean} mayAct */
-  celebration(mayAct) {
-    if (!this.solution.isOwn) {
-      const isNext = mayAct && !this.course.known.finished && this.app.classroom?.ownView?.member !== null;
-      return html`<p class="solved"><strong>${this.title}</strong> ${
-        isNext ? html`<span class="soft">${t("puzzle.your_turn")}</span>` : nothing
-      }</p>`;
-    }
-    const finished = [...this.course.progress.lessons.values()].filter((lesson) => lesson.finished).length;
-    const count = this.app.classroom ? nothing : html`<span class="soft">${t("puzzle.finished", {}, finished)}</span>`;
-    return html`<p class="solved"><span class="medal"
-      aria-hidden="true">✓</span><strong>${this.title}</strong> ${count}</p>`;
   }
 }

@@ -93,6 +93,8 @@ export class Run {
   constructor(onHistory) {
     this.onHistory = onHistory;
     this.room = "";
+    /** How many of the room's commands the frames so far include. */
+    this.seq = 0;
     this.timeline = new Timeline();
     /** @type {Timeline | null} */
     this.comparison = null;
@@ -143,6 +145,7 @@ export class Run {
 
   /** @param {Frame} frame */
   receive(frame) {
+    this.seq = frame.seq;
     if (!frame.is_keyframe) {
       this.follow(frame);
       if (this.waiting) this.since.push(frame);

@@ -179,13 +179,16 @@ class Learner:
         self.page.wait_for_function(IN_SIGHT, arg=selector)
 
     def check_evidence(self) -> None:
-        """Check that the page shows details of what met the step's goal."""
+        """Check that the page shows details of what met the step's goal. For an operation, that takes a click."""
         if self.step.select is None:
             return
         met = "goal => quorumscope.run.timeline.at('goal', goal, Infinity)?.by"
         self.page.wait_for_function(met, arg=self.step.select)
         by: str = self.page.evaluate(met, self.step.select)
         title = self.page.locator("#inspector-title")
+        if by.startswith("op"):
+            expect(title).to_be_hidden()
+            self.hands.press(self.page.locator("#lesson-details"))
         expect(title).to_have_text(re.compile(rf"^(Client )?{re.split('[/@]', by)[0]}$"))
         expect(title).to_be_visible()
         if by.startswith("op"):

@@ -44,8 +44,8 @@ export class Inspector {
     /** @type {import("./inspector_things.js").CardInput} */
     this.input = {};
     /**
-     * Whether to keep the card closed, because the user is working with the list of deliveries and the card would push
-     * it away.
+     * Whether to keep the card closed, because it would push away the list of deliveries that the user is working with,
+     * or because a lesson's text already explains the operation.
      */
     this.isQuiet = false;
     /** In a lesson, the prose is above the card. */
@@ -65,7 +65,8 @@ export class Inspector {
   change(thing) {
     this.input = {};
     this.isQuiet =
-      thing?.kind === "message" && document.querySelector("#deliveries:is(:hover, :focus-within)") !== null;
+      (thing?.kind === "message" && document.querySelector("#deliveries:is(:hover, :focus-within)") !== null) ||
+      (thing?.kind === "operation" && thing.isOffered === true && this.app.boot.lesson !== undefined);
     if (thing) void this.load();
     if (!thing || this.isQuiet) this.box.hidden = true;
     // On a wide screen, the card is at the top of the panel, which may have been scrolled down.

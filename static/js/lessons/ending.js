@@ -1,0 +1,64 @@
+/**
+ * The end of a lesson: a ring with one more dot, what the puzzle showed, and the question of the next lesson.
+ *
+ * @import { Course } from "./course.js"
+ */
+import { byId, setText, toast } from "../lib/dom.js";
+import { t } from "../lib/words.js";
+
+/** Opens a lesson at its puzzle. No step can have this ID. */
+export const PUZZLE_HASH = "#!puzzle";
+
+export class Ending {
+  /** @param {Course} course */
+  constructor(course) {
+    this.course = course;
+    this.card = byId("lesson", HTMLElement);
+    this.title = /** @type {HTMLElement} */ (this.card.querySelector("#lesson-solved h2"));
+    this.texts = /** @type {HTMLElement[]} */ ([...this.card.querySelectorAll(".won, .next")]);
+    // In a class, the teacher decides what comes next.
+    document.getElementById("lesson-teaser")?.replaceWith(...this.card.querySelectorAll(".next"));
+    const share = document.getElementById("lesson-share");
+    share?.addEventListener("click", () => copyLink(new URL(share.dataset.link + PUZZLE_HASH, location.href).href));
+  }
+
+  /** @param {boolean} isSolved @param {boolean} isOwn whether the learner solved the puzzle, and didn't just watch */
+  show(isSolved, isOwn) {
+    const isNews = isSolved && this.texts.some(({ hidden }) => hidden);
+    for (const text of this.texts) text.hidden = !isSolved;
+    this.card.toggleAttribute("data-solved", isSolved && isOwn);
+    byId("lesson-solved", HTMLElement).hidden = !(isSolved && isOwn);
+    document.getElementById("lesson-ahead")?.toggleAttribute("hidden", !isSolved);
+    if (!isNews) return;
+    setText(this.title, isOwn ? t("ending.solved", {}, this.course.step.actions) : t("puzzle.shown"));
+    setText(byId("lesson-status", HTMLElement), [this.title, ...this.texts].map((one) => one.textContent).join(" "));
+    this.fillRing();
+    if (isOwn) this.card.scrollIntoView();
+    else this.texts[0]?.scrollIntoView({ block: "nearest" });
+  }
+
+  fillRing() {
+    const { progress, slug } = this.course;
+    const ring = this.card.querySelector(".journey");
+    if (!ring) return;
+    const dots = [...ring.querySelectorAll("circle")];
+    const here = dots.findIndex(({ dataset }) => dataset.slug === slug);
+    for (const [i, dot] of dots.entries()) {
+      dot.classList.toggle("finished", progress.lesson(dot.dataset.slug ?? "").finished);
+      dot.style.setProperty("--distance", String(Math.abs(i - here)));
+    }
+    const done = ring.querySelectorAll(".finished").length;
+    setText(/** @type {Element} */ (ring.querySelector("text")), String(done));
+    ring.setAttribute("aria-label", t("ending.finished", { done, lessons: dots.length }));
+  }
+}
+
+/** @param {string} link */
+async function copyLink(link) {
+  try {
+    await navigator.clipboard.writeText(link);
+    toast(t("ending.copied"));
+  } catch {
+    toast(t("ending.copy_by_hand", { link }));
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * Two quorums over five nodes, to drag apart. Each is a slider, so the keyboard and screen readers can move it, too.
+ *
+ * @typedef {"write" | "read"} Side
+ */
+import { html, render } from "lit";
+import { listed, t } from "../lib/words.js";
+
+const NODES = ["n1", "n2", "n3", "n4", "n5"];
+/** How far a quorum follows the pointer past the last node, in nodes. Then it springs back. */
+const GIVE = 0.12;
+/** @type {Record<string, number>} */
+const KEYS = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1, Home: -NODES.length, End: NODES.length };
+
+/** Each quorum's first node, and how many it has. While it's dragged, it can start between two nodes. */
+const quorums = { write: { start: 1, size: 3 }, read: { start: 1, size: 3 } };
+
+/** @param {Side} side */
+const lastStart = (side) => NODES.length - quorums[side].size;
+
+/** @param {Side} side */
+function nodesOf(side) {
+  const first = Math.round(quorums[side].start);
+  return NODES.slice(first, first + quorums[side].size);
+}
+
+/** @param {HTMLElement} box */
+export function draw(box) {
+  const [written, asked] = [nodesOf("write"), nodesOf("read")];
+  const shared = written.filter((node) => asked.includes(node));
+  const sum = { w: written.length, r: asked.length, n: NODES.length };
+  const node = (/** @type {string} */ id) =>
+    html`<li ?data-both=${shared.includes(id)}><b>${id}</b>
+      <span class="copy">${written.includes(id) ? "pear" : "nut"}</span>
+      <small>${t("figure.both")}</small></li>`;
+  const resize = (/** @type {number} */ size) => {
+    quorums.read.size = size;
+    place(box, "read", quorums.read.start);
+  };
+  const choice = (/** @type {number} */ size) =>
+    html`<button class="button" type="button" aria-pressed=${size === sum.r}
+      @click=${() => resize(size)}>${t("figure.nodes", {}, size)}</button>`;
+  render(
+    html`<p role="status"><strong>${t(shared.length ? "figure.shared" : "figure.apart", { nodes: listed(shared) })}</strong>
+        ${t(sum.w + sum.r > sum.n ? "figure.overlap" : "figure.gap", sum)}</p>
+      <div class="majorities">${area(box, "write")}${area(box, "read")}<ol>${NODES.map(node)}</ol></div>
+      <p role="group" aria-label=${t("figure.size")}>${t("figure.size")} ${[3, 2].map(choice)}</p>`,
+    box,
+  );
+  for (const [side, { start, size }] of Object.entries(quorums)) {
+    box.style.setProperty(`--${side}-start`, String(start));
+    box.style.setProperty(`--${side}-size`, String(size));
+  }
+}
+
+/** @param {HTMLElement} box @param {Side} side @param {number} start @param {number} [give] */
+function place(box, side, start, give = 0) {
+  quorums[side].start = Math.max(-give, Math.min(lastStart(side) + give, start));
+  draw(box);
+}
+
+/** @param {HTMLElement} box @param {Side} side */
+function area(box, side) {
+  const { start, size } = quorums[side];
+  const press = (/** @type {KeyboardEvent} */ event) => {
+    const by = KEYS[event.key];
+    if (!by) return;
+    event.preventDefault();
+    // The same keys move the page through time.
+    event.stopPropagation();
+    place(box, side, start + by);
+  };
+  const grab = (/** @type {PointerEvent & { currentTarget: HTMLElement }} */ { currentTarget, pointerId, clientX }) => {
+    const node_px = currentTarget.offsetWidth / size;
+    currentTarget.setPointerCapture(pointerId);
+    currentTarget.onpointermove = (move) => place(box, side, start + (move.clientX - clientX) / node_px, GIVE);
+    currentTarget.onlostpointercapture = () => {
+      currentTarget.onpointermove = null;
+      place(box, side, Math.round(quorums[side].start));
+    };
+  };
+  return html`<div data-quorum=${side} role="slider" tabindex="0" aria-label=${t(`figure.${side}`)} aria-valuemin="0"
+    aria-valuemax=${lastStart(side)} aria-valuenow=${Math.round(start)} aria-valuetext=${listed(nodesOf(side))}
+    @keydown=${press} @pointerdown=${grab}><span>${t(`figure.${side}`)}</span></div>`;
+}

@@ -1,0 +1,81 @@
+/**
+ * The pace of a lesson: each move finishes before the next one begins, however fast the learner clicks. While time is
+ * paused, moves don't wait, so the learner can still act at an exact moment.
+ *
+ * `_Player` in webapp/lessons/lesson.py checks lessons by the same rules.
+ *
+ * @import { App } from "../app.js"
+ * @import { Timeline } from "../model/timeline.js"
+ * @import { Command } from "./moves.js"
+ */
+/** How long to wait for an operation without any messages in flight, in seconds of wall-clock time. */
+const PATIENCE_S = 30;
+/** How far a message has come when time stops. At their sender, messages would cover each other. */
+const SPREAD = 0.4;
+
+export class Turns {
+  /** @param {App} app @param {() => void} onChange */
+  constructor(app, onChange) {
+    this.app = app;
+    this.onChange = onChange;
+    /** @type {{ move: Command[], send: () => Promise<any>, done: (answer: any) => void }[]} */
+    this.waiting = [];
+    /** The last move's place in its room's log; Infinity: the server hasn't answered yet. */
+    this.last = { room: "", seq: 0 };
+  }
+
+  /** The commands that are waiting for their turn. */
+  get queued() {
+    return this.waiting.flatMap(({ move }) => move);
+  }
+
+  /** Whether the last move has had all its effects. */
+  get isSettled() {
+    const { run, playhead } = this.app;
+    const { timeline } = run;
+    if (run.room === this.last.room && run.seq < this.last.seq) return false;
+    if (!playhead.pace.running || timeline.at("workload", "workload", Infinity)) return true;
+    const now_us = playhead.present();
+    // Some operations are meant to hang, such as a write that reaches too few nodes.
+    const isSoon = playhead.limit_us - now_us < PATIENCE_S * 1e6 * playhead.pace.speed;
+    const isPending = timeline.all("operation", Infinity).some(([, { outcome }]) => outcome === "pending");
+    return timeline.inFlight(timeline.until_us).length === 0 && !(isPending && isSoon);
+  }
+
+  /**
+   * Send a move when it's its turn, and return the server's answer; null: it was dropped.
+   * @param {Command[]} move
+   * @param {() => Promise<any>} send
+   */
+  take(move, send) {
+    return new Promise((done) => {
+      this.waiting.push({ move, send, done });
+      this.move();
+      this.onChange();
+    });
+  }
+
+  move() {
+    const next = this.waiting.length > 0 && this.isSettled && this.waiting.shift();
+    if (!next) return;
+    const last = { room: this.app.run.room, seq: Infinity };
+    this.last = last;
+    void next.send().then((answer) => {
+      last.seq = answer?.seq ?? 0;
+      next.done(answer);
+      this.move();
+      this.onChange();
+    });
+  }
+
+  /** Drop the moves that are waiting, because they were meant for another step or room. */
+  clear() {
+    for (const { done } of this.waiting.splice(0)) done(null);
+  }
+}
+
+/** Whether the latest messages are far enough from their sender. @param {Timeline} timeline @param {number} at_us */
+export function hasSpread(timeline, at_us) {
+  const flying = timeline.inFlight(timeline.until_us);
+  return !flying.length || flying.some(([, { sent_us, due_us }]) => at_us - sent_us >= SPREAD * (due_us - sent_us));
+}
