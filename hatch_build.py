@@ -22,6 +22,7 @@ LIBRARIES = {
     "lit": [
         "lit-html/lit-html.js",
         "lit-html/directive.js",
+        "lit-html/directives/guard.js",
         "lit-html/directives/keyed.js",
         "lit-html/directives/live.js",
         "lit-html/directives/repeat.js",

@@ -47,7 +47,7 @@ def outside_or_touching(page: Page) -> list[str]:
     """Return nodes and clients that leave the stage or overlap."""
     return page.evaluate(
         """() => {
-          const stage = document.querySelector("#stage svg").getBoundingClientRect();
+          const stage = document.querySelector("#stage > svg").getBoundingClientRect();
           const boxes = [...document.querySelectorAll("#stage :is(.node, .client) > .body")].map((body) => {
             const { left, top, right, bottom } = body.getBoundingClientRect();
             const round = body.tagName === "circle";

@@ -69,7 +69,7 @@ def test_messages_are_where_the_data_says_while_the_mouse_scrubs(server: Server,
     for later_us in (150, 400):
         page.locator("#scrub").fill(str(began + later_us))
         page.wait_for_function(
-            "at => Number(document.querySelector('#stage svg').dataset.nowUs) === at", arg=began + later_us
+            "at => Number(document.querySelector('#stage > svg').dataset.nowUs) === at", arg=began + later_us
         )
         check_dots(page, 1)
 
@@ -85,7 +85,7 @@ def test_a_hidden_tab_returns_to_the_current_moment(server: Server, open_page: O
     browser.send("Page.setWebLifecycleState", {"state": "active"})
     # 1.5 s of wall-clock time are 1.5 ms here. The page skips what it missed.
     page.wait_for_function(
-        "at => Number(document.querySelector('#stage svg').dataset.nowUs) > at", arg=hidden_us + 1200
+        "at => Number(document.querySelector('#stage > svg').dataset.nowUs) > at", arg=hidden_us + 1200
     )
     for _ in range(5):
         check_dots(page, 0)

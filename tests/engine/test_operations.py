@@ -25,8 +25,8 @@ from webapp.histories.jepsen import write_edn
 from webapp.i18n.catalog import ENGLISH, narrate, sentence
 
 COMMANDS = {command.kind: command for command in get_args(OperationCommand)}
-TEXTS = ("operation.{}", "operation.doing.{}", "action.{}", "move.{}", "move.{}_key", "history.kind.{}")
-TEXTS += ("walkthrough.{}", "walkthrough.{}_via")
+TEXTS = ("operation.{}", "action.{}", "move.{}", "move.{}_key", "history.kind.{}")
+TEXTS += ("walkthrough.{}", "walkthrough.{}_via", "card.{}.pending", "card.{}.ok", "card.{}.tried")
 
 
 def test_each_operation_has_one_row_one_command_and_its_own_letter() -> None:

@@ -23,7 +23,7 @@ async function openStage(...run) {
   const { first } = page.app.parts.find((part) => part.first);
   Object.assign(first, { size: { width: 900, height: 640 }, roster: "" });
   page.app.redraw();
-  await until(() => page.one("#stage svg").dataset.detail === "full");
+  await until(() => page.one("#stage > svg").dataset.detail === "full");
   return page;
 }
 

@@ -1,239 +1,269 @@
 /**
- * Clients outside the ring: a square, and the progress of their latest operation.
+ * The clients' cards: what each one sees, in large type. A card has a socket for each node, where its answer lands.
  *
- * @import { Selection } from "../model/selection.js"
- * @import { Layout, Point } from "./geometry.js"
- * @import { Mark } from "./stage_types.js"
- * @import { Selection as Drawn } from "d3-selection"
- *
- * @typedef {import("../model/scene.js").SceneClient & { word: string }} SceneClient word: the outcome to show
+ * @import { ClientCard, Operation, Picture, Reply } from "../model/picture.js"
+ * @import { Box, Layout, Place } from "./geometry.js"
+ * @import { Drawing, Mark } from "./stage_types.js"
  */
-import { t } from "../lib/words.js";
-import { outcomeOf, progress, valuesOf } from "../model/descriptions.js";
+import { guard, nothing, repeat, svg } from "lit";
+import { capitalized, listed, t, textOr } from "../lib/words.js";
 import { reads } from "../model/operations.js";
-import { ahead, CLOCK, drawBadges } from "./nodes.js";
-import { appendTexts, callByTexts, changed, fit } from "./svg.js";
+import { clientName } from "../model/picture.js";
+import { valuesText, wordOf } from "../model/values.js";
+import { CARD_HEAD, center, socketX } from "./geometry.js";
+import { around, chipWidth, fitted, grown, ICONS, icon, label, paragraph, pill, rect, valueBox } from "./labels.js";
+import { ahead } from "./nodes.js";
+import { colorOf, shapeOf } from "./values.js";
 
-const PIP = 11;
-const GAP = 4;
-/** Maximum width of the text. */
-const LINE = 148;
-/** The font size in each layout. Reading it makes the browser compute all styles. @type {WeakMap<Layout, number>} */
-const fontSizes = new WeakMap();
+/** By the card's size: its padding, the middle of its title and of its result, their font sizes, and the result's height. */
+const SIZES = {
+  wide: { padding: 16, titleY: 35, resultY: 73, title: 15, result: 27, height: 42 },
+  narrow: { padding: 8, titleY: 27, resultY: 60, title: 13.5, result: 22, height: 34 },
+};
+const VERDICT_ICONS = {
+  ok: ICONS.ok,
+  fail: ICONS.no,
+  unknown: ICONS.unknown,
+  stale: ICONS.clock,
+  inversion: ICONS.clock,
+};
+/** The size of the button that explains a stale read. */
+const WHY = { width: 52, height: 26 };
+/** With more nodes than this, a sentence counts them instead of naming them. */
+const NAMED = 4;
+
+/** Return where a card's buttons are. @param {Layout} layout @param {Place} place @returns {Box} */
+export function actionsBox({ card, actionsHeight }, { x, y, width, height }) {
+  const { padding } = SIZES[card === "wide" ? card : "narrow"];
+  const [top, bottom] = card === "wide" ? [8, 14] : [4, 8];
+  const inner = actionsHeight - top;
+  return { x: x + padding, y: y + height - bottom - inner, width: width - 2 * padding, height: inner };
+}
+
+/** Return where a card's “Why?” button is; null: there's no room. @param {Layout} layout @param {Place} place */
+export function whyBox({ card }, { x, y, width }) {
+  if (card === "tiny") return null;
+  const { padding, titleY, resultY } = SIZES[card];
+  const at = { x: x + width - padding - WHY.width / 2, y: y + (card === "wide" ? titleY + 1 : resultY) };
+  return around(at, WHY.width, WHY.height);
+}
 
 /** @type {Mark} */
-export function drawClients(layer, { scene, timeline, layout, selection }) {
-  const clients = scene.clients.map((client) => ({
-    ...client,
-    word: client.latest ? outcomeOf(timeline, ...client.latest) : "none",
-  }));
-  const groups = layer
-    .selectAll("g.client")
-    .data(clients, (client) => /** @type {SceneClient} */ (client).id)
-    .join((enter) => {
-      const group = enter.append("g").attr("data-client", ({ id }) => id);
-      if (layout.detail !== "small") group.attr("tabindex", 0).attr("role", "button");
-      for (const name of ["halo", "body"]) group.append("rect").attr("class", name);
-      appendTexts(group, ["name", "what", "outcome"]);
-      group.append("g").attr("class", "pips");
-      group.append("g").attr("class", "badges").attr("aria-hidden", "true");
-      return group;
-    });
-  const geometry = [layout.client, layout.meter, layout.narrow];
-  const moved = changed(groups, ({ id, state }) => [
-    geometry,
-    state,
-    selection.is("client", id),
-    layout.clients[state.place],
-  ]);
-  if (!moved.empty()) place(moved, layout, selection);
-  if (layout.meter === "none") return;
-  const progressed = changed(
-    groups,
-    (client) => [
-      geometry,
-      layout.width,
-      what(client),
-      outcome(client),
-      client.latest?.[1].have,
-      client.latest?.[1].needed,
-      client.latest?.[1].via,
-    ],
-    "meter",
+export function drawClients(drawing) {
+  const { picture, layout, selection, isSmall } = drawing;
+  return repeat(
+    picture.clients,
+    ({ id }) => id,
+    (client) => {
+      const { id, operation } = client;
+      const isSelected = selection.is("client", id);
+      const words = wordsOf(client, drawing);
+      const signature = [
+        words,
+        operation?.values,
+        operation?.replies,
+        isSelected,
+        picture.isRushing,
+        !client.staleRead,
+      ];
+      return guard([layout, JSON.stringify(signature)], () => {
+        const place = /** @type {Place} */ (layout.places.get(id));
+        const result = words.blank || valuesText(operation?.values ?? []);
+        const name = [words.letter, words.name, words.verb, words.skew, result, words.verdict, words.reason];
+        return svg`<g class=${`client${isSelected ? " selected" : ""}${picture.isRushing ? " rushing" : ""}`} data-client=${id}
+          data-outcome=${operation?.outcome ?? "none"} role=${isSmall ? nothing : "button"} tabindex=${isSmall ? nothing : 0}
+          aria-pressed=${isSmall ? nothing : isSelected} aria-label=${name.filter(Boolean).join(" ")}>
+          ${rect("halo", grown(place, 4), 21)}${rect("body", place, 17)}
+          ${layout.card === "tiny" ? tinyCard(client, words, place) : fullCard(client, words, place, drawing)}
+          <g aria-hidden="true">${layout.socket.step < 2 ? nothing : sockets(operation, place, picture, layout)}</g></g>`;
+      });
+    },
   );
-  if (!progressed.empty()) drawProgress(progressed, layout);
 }
 
-/** @param {SceneClient} client */
-function isLeft(client) {
-  return client.state.place % 2 === 0;
-}
-
-/** @param {Drawn<any, SceneClient, SVGGElement, unknown>} groups @param {Layout} layout @param {Selection} selection */
-function place(groups, layout, selection) {
-  const size = layout.client;
-  groups
-    .attr(
-      "class",
-      (client) =>
-        `client client-${client.state.place % 2}${selection.is("client", client.id) ? " selected" : ""}${size < 24 ? " compact" : ""}`,
-    )
-    .attr("transform", (client) => {
-      const { x, y } = /** @type {Point} */ (layout.clients[client.state.place]);
-      return `translate(${x} ${y})`;
-    });
-  for (const [name, half] of /** @type {[string, number][]} */ ([
-    ["body", size],
-    ["halo", size + 6],
-  ])) {
-    groups
-      .select(`rect.${name}`)
-      .attr("x", -half)
-      .attr("y", -half)
-      .attr("width", 2 * half)
-      .attr("height", 2 * half)
-      .attr("rx", half * 0.35);
+/** Return all that a card says. @param {ClientCard} client @param {Drawing} drawing */
+function wordsOf({ id, name, skew_us, operation, earlier, staleRead }, { picture, actions }) {
+  const words = { letter: id.charAt(0), name: name.length > 1 ? name : "", skew: skew_us ? ahead(skew_us) : "" };
+  if (!operation) {
+    const reason = actions.get(id)?.length ? t("card.start") : "";
+    return { ...words, verb: "", blank: t("card.nothing"), verdict: "", reason };
   }
-  if (layout.meter === "none") return;
-  groups
-    .attr("aria-description", (client) =>
-      client.state.skew_us ? t("node.clock", { skew: ahead(client.state.skew_us) }) : null,
-    )
-    .attr("aria-pressed", (client) => String(selection.is("client", client.id)));
-  groups
-    .select("text.name")
-    .attr("dy", "0.35em")
-    .text((client) => client.id);
-  const isBelow = layout.meter === "below";
-  // Below the client and away from the ring, where no messages pass.
-  const anchor = (/** @type {SceneClient} */ client) => (layout.narrow ? "middle" : isLeft(client) ? "end" : "start");
-  const side = (/** @type {SceneClient} */ client) =>
-    layout.narrow ? 0 : (isLeft(client) ? -1 : 1) * (isBelow ? -meterAt(client, layout).inward : size + 7);
-  groups
-    .select("text.what")
-    .attr("x", side)
-    .attr("y", size + 20)
-    .style("text-anchor", anchor);
-  groups.select("g.pips").attr("transform", (client) => `translate(${side(client)} ${size + 26})`);
-  groups.select("text.outcome").attr("x", side).style("text-anchor", anchor);
-  drawBadges(
-    groups.select("g.badges"),
-    ({ state }) => (state.skew_us ? [{ name: "skew", turn: 0, mark: CLOCK, text: ahead(state.skew_us) }] : []),
-    size,
-    isBelow,
-    false,
-  );
-}
-
-/**
- * Return how wide the text below a client can be, and how far it may extend toward the ring. That's at most the
- * client's own edge, and only if there's too little room on the other side.
- * @param {SceneClient} client @param {Layout} layout
- */
-function meterAt(client, layout) {
-  const { x } = /** @type {Point} */ (layout.clients[client.state.place]);
-  if (layout.narrow) return { inward: 0, room: Math.min(112, 2 * x, 2 * (layout.width - x)) };
-  const beside = isLeft(client) ? x : layout.width - x;
-  const inward = Math.max(0, Math.min(layout.client, LINE - beside));
-  return { inward, room: Math.min(LINE, beside + inward) };
-}
-
-/**
- * Draw the progress, the only part that changes often.
- * @param {Drawn<any, SceneClient, SVGGElement, unknown>} groups @param {Layout} layout
- */
-function drawProgress(groups, layout) {
-  const isBelow = layout.meter === "below";
-  // The text is larger in presentation mode.
-  const size =
-    fontSizes.get(layout) ??
-    parseFloat(getComputedStyle(/** @type {Element} */ (groups.select("text.what").node())).fontSize);
-  if (size) fontSizes.set(layout, size);
-  const fitted = (/** @type {string} */ text, /** @type {SceneClient} */ client) =>
-    fit(text, meterAt(client, layout).room, size);
-  // If there's too little room, the values that a read returned matter more than the word.
-  const result = (/** @type {SceneClient} */ client) => {
-    const [text, operation] = [outcome(client), client.latest?.[1]];
-    const isTight = operation?.outcome === "ok" && reads(operation.type) && fitted(text, client) !== text;
-    return fitted(isTight ? `${mark(client.word)} ${valuesOf(operation)}` : text, client);
+  const { state, outcome, values, have, needed } = operation;
+  const tense = state.outcome === "pending" || state.outcome === "ok" ? state.outcome : "tried";
+  const verb = t(`card.${state.type}.${tense}`);
+  const count = state.via || needed === null ? "" : t("card.count", { have: Math.min(have, needed), needed });
+  const before = earlier && {
+    what: reads(earlier.state.type) ? t("card.a_read") : earlier.values.map(wordOf).join(),
+    outcome: t(`operation.${earlier.outcome}`),
   };
-  groups.select("text.what").text((client) => (isBelow ? fitted(what(client), client) : ""));
-  groups
-    .select("text.outcome")
-    .attr("y", ({ latest }) =>
-      isBelow
-        ? layout.client + 37 + (latest?.[1].via ? 0 : PIP + GAP)
-        : layout.meter === "mark"
-          ? layout.client + 13
-          : 4,
-    )
-    .attr("data-outcome", ({ word }) => word)
-    .text((client) => (isBelow ? result(client) : short(client)));
-  callByTexts(groups, (client) => [client.id, what(client), outcome(client)]);
-  if (isBelow) drawPips(groups, layout.narrow);
-  else groups.select("g.pips").selectAll("rect").remove();
+  // In a workload, sentences would change faster than anyone can read.
+  const reason = picture.isRushing ? (staleRead ? t("card.was_stale") : "") : reasonOf(operation);
+  return {
+    ...words,
+    verb: picture.hasKeys || state.key !== picture.key ? t("card.of_key", { verb, key: state.key }) : verb,
+    blank: values.length ? "" : t(`card.blank.${tense}`),
+    verdict: outcome === "pending" ? count : t(`operation.${outcome}`),
+    reason: before ? `${t("card.earlier", before)} ${reason}` : reason,
+  };
+}
+
+/** Say why a client sees what it sees. @param {Operation} operation */
+function reasonOf({ state, outcome, values, counted, have, needed, rounds, round, missed }) {
+  const { via, code, type } = state;
+  const isRead = reads(type);
+  const answers = isRead || (rounds && round === 0) ? "replies" : "acks";
+  if (missed) return t(`card.${outcome}`, { value: valuesText([missed.value]), client: clientName(missed.client) });
+  if (outcome === "unknown") return t("card.unknown", { node: via ?? "" });
+  if (outcome === "pending") {
+    if (via) return t("card.waits_for", { node: via });
+    if (rounds) return t(`card.round.${rounds[round]}`);
+    return needed === null ? t("card.waits") : t(`card.waits_${answers}`, {}, Math.max(1, needed - have));
+  }
+  if (outcome === "fail") {
+    const isCounted = !via && needed !== null && have < needed && !(isRead && rounds);
+    return isCounted ? t(`card.few_${answers}`, { needed }, have) : `${capitalized(textOr(`reason.${code}`, code))}.`;
+  }
+  if (values.length > 1) return t("card.siblings", {}, values.length);
+  if (via) return t("card.from", { nodes: state.answers.at(-1)?.node ?? via });
+  const nodes = counted.length > NAMED ? t("card.nodes", {}, counted.length) : listed(counted);
+  return t(!isRead ? "card.acknowledged" : counted.length > 1 ? "card.newest_from" : "card.from", { nodes });
 }
 
 /**
- * Draw a pip for each replica that the client itself waits for, and fill them as answers arrive.
- * @param {Drawn<any, SceneClient, any, unknown>} groups @param {boolean} centerd
+ * A title, the value, the verdict, and a sentence. A narrow card has its verdict next to the title.
+ * @param {ClientCard} client @param {ReturnType<typeof wordsOf>} words @param {Place} place @param {Drawing} drawing
  */
-function drawPips(groups, centerd) {
-  groups
-    .select("g.pips")
-    .selectAll("rect")
-    .data((client) => {
-      if (!client.latest || client.latest[1].via) return [];
-      const [, operation] = client.latest;
-      const have = operation.outcome === "ok" ? operation.needed : Math.min(operation.have, operation.needed);
-      const step = Math.min(PIP + GAP, 112 / operation.needed);
-      const width = operation.needed * step - GAP;
-      const start = centerd ? -width / 2 : isLeft(client) ? -width : 0;
-      return Array.from({ length: operation.needed }, (_, i) => ({
-        full: i < have,
-        x: start + i * step,
-        width: Math.max(1.5, step - GAP),
-      }));
-    })
-    .join("rect")
-    .attr("x", (pip) => pip.x)
-    .attr("width", (pip) => pip.width)
-    .attr("height", PIP)
-    .attr("rx", (pip) => Math.min(3, pip.width / 2))
-    .attr("class", (pip) => (pip.full ? "pip full" : "pip"));
+function fullCard({ operation, staleRead }, words, place, { layout, canExplain }) {
+  const isWide = layout.card === "wide";
+  const sizes = SIZES[isWide ? "wide" : "narrow"];
+  const [left, right] = [place.x + sizes.padding, place.x + place.width - sizes.padding];
+  const [titleY, resultY] = [place.y + sizes.titleY, place.y + sizes.resultY];
+  const outcome = operation?.outcome ?? "pending";
+  const verdict = pill(`verdict ${outcome}`, words.verdict, {
+    ...(isWide ? { size: 21, height: 40 } : { size: 13.5, height: 23 }),
+    width: (right - left) * (isWide ? 0.42 : 0.66),
+    weight: outcome === "pending" ? 600 : 700,
+    path: outcome === "pending" || place.width < 130 ? undefined : VERDICT_ICONS[outcome],
+  });
+  const verdictEdge = words.verdict ? right - verdict.width - 4 : right;
+  const whyEdge = staleRead && canExplain ? right - WHY.width - 4 : right;
+  const [titleEnd, resultEnd] = isWide ? [whyEdge, verdictEdge] : [verdictEdge, whyEdge];
+  const result = { x: left, y: resultY - sizes.height / 2, width: resultEnd - left, height: sizes.height };
+  const reason = {
+    x: left,
+    y: place.y + CARD_HEAD[layout.card] + (isWide ? 2 : 0),
+    width: right - left,
+    height: layout.reasonHeight,
+  };
+  const lettering = /** @type {const} */ ({
+    size: sizes.result * 0.85,
+    width: result.width,
+    weight: 600,
+    anchor: "start",
+  });
+  return [
+    title(words, left, titleEnd, titleY, sizes.title, isWide),
+    words.blank
+      ? label("blank", words.blank, { x: left, y: resultY }, lettering)
+      : chips(operation?.values ?? [], result, sizes.result),
+    words.verdict ? verdict.draw({ x: right - verdict.width / 2, y: isWide ? resultY : titleY }) : nothing,
+    reason.height ? svg`<g class="reason">${paragraph(words.reason, reason, isWide ? 14 : 12)}</g>` : nothing,
+  ];
 }
 
-/** @param {SceneClient} client */
-function what({ latest }) {
-  if (!latest) return "";
-  const [, { type, key, value }] = latest;
-  return t(`operation.doing.${type}`, { key, value: value ?? "" });
+/**
+ * Draw who the client is and what it does, as far as there's room.
+ * @param {ReturnType<typeof wordsOf>} words @param {number} left @param {number} right @param {number} y
+ * @param {number} size @param {boolean} isWide
+ */
+function title({ letter, name, verb, skew }, left, right, y, size, isWide) {
+  const badge = isWide || !name ? size * 1.5 : 0;
+  const at = { x: left + badge / 2, y };
+  let x = left + badge * 1.3;
+  /** @param {string} kind @param {string[]} wordings @param {number} weight */
+  const next = (kind, wordings, weight) => {
+    const lettering = /** @type {const} */ ({ size, weight, width: right - x, anchor: "start" });
+    const drawn = label(kind, wordings, { x, y }, lettering);
+    x += fitted(wordings, lettering).width + size * 0.3;
+    return drawn;
+  };
+  return [
+    badge
+      ? svg`<g class="letter"><circle cx=${at.x} cy=${y} r=${badge / 2}></circle>${label("", letter, at, { size: size * 0.8, weight: 700 })}</g>`
+      : nothing,
+    name ? next("name", [name], 700) : nothing,
+    verb ? next("verb", [verb, verb.split(" ")[0] ?? "", ""], 400) : nothing,
+    skew ? next("skew", [t("card.clock", { skew }), skew, ""], 600) : nothing,
+  ];
 }
 
-/** @param {SceneClient} client */
-function outcome(client) {
-  const { latest } = client;
-  if (!latest) return "";
-  const [, operation] = latest;
-  if (operation.outcome === "pending") {
-    // It waits only for the coordinator's answer, however many replicas the write needs.
-    if (operation.via !== null) return t("operation.via", { node: operation.via });
-    return progress(operation);
-  }
-  const read = reads(operation.type) && operation.outcome === "ok" ? `: ${valuesOf(operation)}` : "";
-  return `${mark(client.word)} ${t(`operation.${client.word}`)}${read}`;
+/** Draw values side by side. @param {Operation["values"]} values @param {Box} box @param {number} size */
+function chips(values, box, size) {
+  const widths = values.map((value) => chipWidth(value) * size);
+  const share = Math.min(1, (box.width + 4) / widths.reduce((sum, width) => sum + width + 4, 0));
+  let { x } = box;
+  return values.map((value, i) => {
+    const step = (Number(widths[i]) + 4) * share;
+    x += step;
+    return valueBox(value, { ...box, x: x - step, width: Math.max(1, step - 4) }, size);
+  });
 }
 
-/** Return the outcome for clients without room for words. @param {SceneClient} client */
-function short(client) {
-  const { latest } = client;
-  if (!latest) return "";
-  const [, operation] = latest;
-  if (operation.outcome !== "pending") return mark(client.word);
-  return operation.via !== null ? "…" : `${operation.have}/${operation.needed}`;
+/**
+ * With many clients, a card has only its letter, its value, and the icon of its verdict.
+ * @param {ClientCard} client @param {ReturnType<typeof wordsOf>} words @param {Place} place
+ */
+function tinyCard({ operation }, { letter, verdict }, place) {
+  const { x } = center(place);
+  const width = place.width * 0.88;
+  const outcome = operation?.outcome ?? "pending";
+  const size = Math.min(11, width * 0.75);
+  const path = outcome === "pending" ? undefined : VERDICT_ICONS[outcome];
+  const mark = pill(`verdict ${outcome}`, [verdict, ""], { size, width, weight: 700, height: 16, path });
+  return [
+    label("name", letter, { x, y: place.y + 14 }, { size: 12, weight: 700, width }),
+    chips(operation?.values ?? [], around({ x, y: place.y + 38 }, width, 32), 13),
+    mark.draw({ x, y: place.y + 65 }),
+  ];
 }
 
-/** @param {string} outcome */
-function mark(outcome) {
-  return outcome === "ok" ? "✓" : outcome === "unknown" ? "?" : "✗";
+/** @param {Operation | null} operation @param {Place} place @param {Picture} picture @param {Layout} layout */
+function sockets(operation, place, picture, layout) {
+  const { width, height } = layout.socket;
+  return picture.nodes.map(({ id }, index) => {
+    const reply = operation?.received.find(({ node }) => node === id);
+    const at = { x: socketX(layout, place, index), y: place.y };
+    const [wordings, path] = socketText(id, reply);
+    const size = Math.min(12.5, height * 0.52);
+    const hasIcon = path && width >= 11 && height > 10;
+    const text = fitted([...wordings, ""], {
+      size,
+      weight: 600,
+      width: height > 10 ? width - (hasIcon ? size + 4 : 5) : 0,
+    });
+    const lead = hasIcon && text.text ? size : 0;
+    const isShape = reply?.kind === "value" && reply.status === "counted";
+    return svg`<g class="socket" data-socket=${id} data-status=${reply?.status ?? "idle"} data-kind=${reply?.kind ?? nothing}
+      data-color=${colorOf(reply?.kind === "version" ? null : reply?.value)}>${rect("", around(at, width, height), 8)}${
+        hasIcon
+          ? icon(
+              isShape ? "shape" : "icon",
+              path,
+              { x: at.x - (text.text ? text.width / 2 + 1 : 0), y: at.y },
+              size * 0.85,
+            )
+          : nothing
+      }${label("", text.text, { x: at.x + lead / 2, y: at.y }, { size: text.size, weight: 600 })}</g>`;
+  });
+}
+
+/** @param {string} node @param {Reply | undefined} reply @returns {[wordings: string[], icon?: string]} */
+function socketText(node, reply) {
+  if (!reply) return [[node]];
+  const { status, kind, value } = reply;
+  if (status === "late") return [[t("card.late", { node }), t("card.late_short")]];
+  if (status !== "counted") return [[node], ICONS.no];
+  if (kind === "ack") return [[node], ICONS.ok];
+  if (!value) return [[t("card.none"), "–"]];
+  return kind === "value" ? [[value.version], shapeOf(value.style)] : [[value.version]];
 }

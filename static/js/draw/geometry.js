@@ -1,288 +1,253 @@
 /**
- * The layout of the stage, from its size and the numbers of nodes and clients. Pure.
+ * The layout of the stage, and the paths on it. Pure.
+ *
+ * There are four bands. From the top: the arcs between nodes, the row of nodes, the lane between nodes and clients, and
+ * the clients' cards. Paths stay in the first and third, so they can't touch a third node or card.
+ *
+ * @import { Side } from "../model/picture.js"
  *
  * @typedef {{ x: number, y: number }} Point
+ * @typedef {{ x: number, y: number, width: number, height: number }} Box
+ * @typedef {Box & { index: number, isClient: boolean }} Place a node or a card; index: from the left
  *
  * @typedef {object} Layout
  * @property {number} width
  * @property {number} height
- * @property {boolean} narrow clients are below the ring, not next to it
- * @property {Point} center
- * @property {number} ring its radius
- * @property {number} node radius of a node
- * @property {"full" | "compact" | "dots" | "small"} detail how much fits into a node; small: a thumbnail
- * @property {number} client half the side of a client
- * @property {boolean} named whether the nodes' names and versions fit
- * @property {"below" | "beside" | "mark" | "none"} meter where a client's progress is; mark: only its outcome
- * @property {number} dot the radius of a message
- * @property {Point[]} nodes by position
- * @property {Point[]} clients by place
+ * @property {Map<string, Place>} places by the name of the node or client
+ * @property {Place[]} nodes
+ * @property {Place[]} cards
+ * @property {number} top where the nodes begin
+ * @property {number} bottom where they end
+ * @property {number} gap between two nodes
+ * @property {"full" | "compact" | "slim" | "bar"} detail how much fits into a node
+ * @property {"wide" | "narrow" | "tiny"} card how much fits into a card
+ * @property {number} reasonHeight the space for a card's sentence; 0: none
+ * @property {number} actionsHeight the space for its buttons; 0: none
+ * @property {{ step: number, width: number, height: number }} socket step: from one to the next
+ *
+ * @typedef {object} Route a path from one edge to another. It leaves and arrives vertically
+ * @property {Point} from
+ * @property {[Point, Point, Point, Point]} curve a cubic Bézier curve. Messages stay on this part
+ * @property {Point} to
+ * @property {"arcs" | "lane"} band
  */
-const NARROW = 620;
-/** If the page's text is at least this large, and the stage larger than ROOMY, draw everything larger. */
-const LARGE_LETTER = 18;
+/** The straight ends of a path. A message is less than twice as high, so it never covers a node or a card. */
+const STUB = 13;
+/** The least that the picture needs. In a smaller box, it's scaled down. */
+const SMALLEST = { width: 300, height: 280 };
+/** In a larger box, it's scaled up. */
+const USUAL = { width: 940, height: 590 };
+/** If the page's text is larger than LARGE_LETTER, the picture grows with it, but keeps at least this much room. */
 const ROOMY = { width: 760, height: 400 };
-/** On a lower stage, clients show only a mark for their outcome. */
-const LOW = 380;
+const LARGE_LETTER = 18;
+/** A card without its sentence and buttons. */
+export const CARD_HEAD = { wide: 96, narrow: 80, tiny: 72 };
+/** What the nodes and both bands of paths need. A card drops its sentence rather than leave them less. */
+const ABOVE_CARDS = 220;
+
 /**
- * Space for the label below a node. LETTERS says how far its center is below the node, and how far its text extends
- * from there.
+ * Return how many pixels one unit of the drawing has.
+ * @param {{ width: number, height: number }} size @param {number} letter the font size of the page
  */
-const LABEL = 22;
-const LETTERS = { below: 12, x: 26, y: 8 };
-/** Space for the progress below a client. */
-const METER = 62;
-/** Space for a name outside the ring, and the shortest distance between two names. */
-const NAME = 14;
-const NAMES_APART = 18;
-/** From radius FULL on, a node has room for a value and a label. From COMPACT on, for a name and a version. */
-const FULL = 25;
-const COMPACT = 13;
-/** Half the side of a client in tight layouts. */
-const SMALL_CLIENT = 16;
+export function scaleOf({ width, height }, letter) {
+  const fits = (/** @type {typeof USUAL} */ size) => Math.min(width / size.width, height / size.height);
+  return Math.min(fits(SMALLEST), Math.max(1, fits(USUAL), Math.min(letter / LARGE_LETTER, fits(ROOMY)))) || 1;
+}
 
 /**
  * @param {number} width
  * @param {number} height
- * @param {number} nodeCount
- * @param {number} clientCount
- * @param {boolean} [small] a thumbnail
+ * @param {string[]} nodeIds from left to right
+ * @param {string[]} clientIds
+ * @param {number} actionCount how many buttons a card has at most
  * @returns {Layout}
  */
-export function layOut(width, height, nodeCount, clientCount, small = false) {
-  if (small) return thumbnail(width, height, nodeCount, clientCount);
-  const narrow = width < NARROW;
-  const base = narrow ? clamp(width * 0.093, 26, 36) : clamp(Math.min(width, height) * 0.085, 40, 56);
-  const squat = narrow && isSquat(width, height, clientCount);
-  const row = narrow && !squat ? rowsBelow(width, height, clientCount) : null;
-  const free = height - (row ? row.space : squat ? -6 : 8);
-  // Three or five nodes leave the bottom of the ring empty, so it can be larger.
-  const stretch = squat && (nodeCount === 3 || nodeCount === 5) ? 1.08 : 1;
-  const found = ringIn(
-    width / 2 - (squat ? 2 * SMALL_CLIENT + 14 : narrow ? 10 : 150),
-    ((free - LABEL) / 2 - 10) * stretch,
-    squat && nodeCount > 4 ? Math.min(base, 32) : base,
-    nodeCount,
-  );
-  const { node } = found;
-  const detail = node >= FULL ? "full" : node >= COMPACT ? "compact" : "dots";
-  // The names of the smallest nodes are outside the ring, if they don't overlap there.
-  const named = detail !== "dots" || chord(found.ring + node - 4, nodeCount) >= NAMES_APART;
-  const names = detail === "dots" && named ? NAME : 0;
-  const ring = found.ring - names;
-  const center = { x: width / 2, y: 10 + node + ring + names };
-  if (!narrow) center.y = Math.max(center.y, (height - LABEL) / 2);
-  return {
-    width,
-    height,
-    narrow,
-    center,
-    ring,
-    node,
-    detail,
-    named,
-    dot: clamp(node * 0.3, 5, narrow ? 8 : 10),
-    nodes: Array.from({ length: nodeCount }, (_, position) => onRing(center, ring, position / nodeCount)),
-    ...(row ??
-      (squat
-        ? clientsAtEdges(width, center, clientCount)
-        : columnsBeside(width, height, center, ring, node, nodeCount, clientCount))),
-  };
-}
-
-/**
- * Return how much to enlarge the stage to match the page's text size, as far as there's room.
- * @param {{ width: number, height: number }} size
- * @param {number} letter the font size of the page
- */
-export function enlarged({ width, height }, letter) {
-  return Math.max(1, Math.min(letter / LARGE_LETTER, width / ROOMY.width, height / ROOMY.height));
-}
-
-/**
- * @param {number} width
- * @param {number} height
- * @param {number} nodeCount
- * @param {number} clientCount
- * @returns {Layout}
- */
-function thumbnail(width, height, nodeCount, clientCount) {
-  const center = { x: width / 2, y: height / 2 };
-  const base = Math.min(width, height) * 0.11;
-  const client = clamp((height - 8) / (Math.ceil(clientCount / 2) || 1) / 2 - 2, 2, base * 0.75);
-  const { ring, node } = ringIn(width / 2 - 3 * client - 4, height / 2 - 3, base, nodeCount, 0);
-  const rows = Math.ceil(clientCount / 2);
-  return {
-    width,
-    height,
-    narrow: true,
-    center,
-    ring,
-    node,
-    detail: "small",
-    named: false,
-    client,
-    meter: "none",
-    dot: Math.max(2, node * 0.35),
-    nodes: Array.from({ length: nodeCount }, (_, position) => onRing(center, ring, position / nodeCount)),
-    clients: Array.from({ length: clientCount }, (_, place) => ({
-      x: place % 2 === 0 ? client + 3 : width - client - 3,
-      y: center.y + (Math.floor(place / 2) - (rows - 1) / 2) * (2 * client + 4),
-    })),
-  };
-}
-
-/**
- * Find the largest ring that fits into a box, with nodes that fit on it, if possible with their labels.
- * @param {number} acrossHalf
- * @param {number} downHalf
- * @param {number} base the largest radius of a node
- * @param {number} count
- * @param {number} [least] the smallest radius of the ring
- */
-function ringIn(acrossHalf, downHalf, base, count, least = 60) {
-  let node = base;
-  let ring = least;
-  // The sizes of the ring and its nodes depend on each other, so approximate them in a few rounds.
-  for (let i = 0; i < 3; i++) {
-    ring = Math.max(least, Math.min(acrossHalf, downHalf) - node);
-    const apart = chord(ring, count);
-    const labelled = (apart - LABEL - 4) / 2;
-    node = Math.min(
-      base,
-      labelled >= FULL || least === 0
-        ? Math.max(2, labelled, least === 0 ? apart * 0.4 : 0)
-        : clamp((apart - 6) / 2, 5, FULL - 1),
-    );
-  }
-  return { ring, node };
-}
-
-/**
- * Place clients in rows below the ring.
- * @param {number} width
- * @param {number} height
- * @param {number} count
- * @returns {{ space: number, client: number, meter: Layout["meter"], clients: Point[] }}
- */
-function rowsBelow(width, height, count) {
-  if (height >= LOW && count <= Math.floor(width / 118)) {
-    const client = 20;
-    const x = (/** @type {number} */ place) =>
-      count === 2 ? (place === 0 ? 58 : width - 58) : ((place + 0.5) * width) / count;
-    const clients = Array.from({ length: count }, (_, place) => ({ x: x(place), y: height - METER - client }));
-    return { space: METER + 2 * client + 4, client, meter: "below", clients };
-  }
-  const client = count > 16 ? 13 : SMALL_CLIENT;
-  const columns = Math.max(1, Math.min(count, Math.floor(width / (2 * client + 12))));
-  const pitch = 2 * client + 22;
-  const rows = Math.ceil(count / columns);
-  const clients = Array.from({ length: count }, (_, place) => ({
-    x: (((place % columns) + 0.5) * width) / columns,
-    y: height - (rows - Math.floor(place / columns)) * pitch + client + 2,
-  }));
-  return { space: rows * pitch + 4, client, meter: "mark", clients };
-}
-
-/**
- * Return true if a narrow stage is so low that its few clients fit better at its sides than below the ring.
- * @param {number} width @param {number} height @param {number} count
- */
-function isSquat(width, height, count) {
-  return height < LOW && width > height * 1.25 && count <= 4;
-}
-
-/**
- * Place a few clients along both sides.
- * @param {number} width
- * @param {Point} center
- * @param {number} count
- * @returns {{ client: number, meter: Layout["meter"], clients: Point[] }}
- */
-function clientsAtEdges(width, center, count) {
-  const rows = Math.ceil(count / 2);
-  const edge = SMALL_CLIENT + 10;
-  const clients = Array.from({ length: count }, (_, place) => ({
-    x: place % 2 === 0 ? edge : width - edge,
-    y: center.y + (Math.floor(place / 2) - (rows - 1) / 2) * (2 * SMALL_CLIENT + 30),
-  }));
-  return { client: SMALL_CLIENT, meter: "mark", clients };
-}
-
-/**
- * Place clients alternately to the left and right of the ring.
- * @param {number} width
- * @param {number} height
- * @param {Point} center
- * @param {number} ring
- * @param {number} node
- * @param {number} nodeCount
- * @param {number} count
- * @returns {{ client: number, meter: Layout["meter"], clients: Point[] }}
- */
-function columnsBeside(width, height, center, ring, node, nodeCount, count) {
-  const rows = Math.ceil(count / 2);
-  const pitch = Math.min(132, (height - 12) / Math.max(1, rows));
-  const full = pitch >= 116;
-  const client = full ? 26 : clamp(pitch / 2 - 4, 9, 22);
-  const gap = onRing(center, Math.min(ring * 1.4, width / 2 - 120), gapBeside(nodeCount));
-  gap.y = Math.min(gap.y, height - client - METER);
-  const isFree = [0, 1].every((step) => {
-    const { x, y } = onRing(center, ring, (Math.floor(nodeCount / 4) + step) / nodeCount);
-    const isBesideLabel =
-      Math.abs(x - gap.x) > client + LETTERS.x || Math.abs(y + node + LETTERS.below - gap.y) > client + LETTERS.y;
-    return (
-      isBesideLabel &&
-      Math.hypot(Math.max(0, Math.abs(x - gap.x) - client), Math.max(0, Math.abs(y - gap.y) - client)) > node + 10
-    );
+export function layOut(width, height, nodeIds, clientIds, actionCount) {
+  const margin = width < 560 ? 8 : 24;
+  const inner = width - 2 * margin;
+  const count = Math.max(1, clientIds.length);
+  const cardGap = Math.min(width < 560 ? 12 : 36, inner / count / 8);
+  const cardWidth = Math.min(480, (inner - cardGap * (count - 1)) / count);
+  const card = cardWidth >= 290 ? "wide" : cardWidth >= 100 ? "narrow" : "tiny";
+  const isStacked = card === "narrow" && actionCount > 2 && height >= 520;
+  const actionsHeight = !actionCount || card === "tiny" ? 0 : isStacked ? 96 : card === "wide" ? 48 : 46;
+  const foot = Math.min(margin, 16, height / 40);
+  const spare = height - foot - CARD_HEAD[card] - actionsHeight - ABOVE_CARDS;
+  const reasonHeight = card === "wide" && spare >= 22 ? 22 : card === "narrow" && spare >= 32 ? 32 : 0;
+  const cardHeight = CARD_HEAD[card] + reasonHeight + actionsHeight + (card === "wide" ? 10 : 4);
+  const cardTop = height - foot - cardHeight;
+  const top = Math.round(clamp(cardTop * 0.24, 36, 130));
+  const nodeHeight = Math.round(clamp(cardTop * 0.37, 68, 200));
+  const pitch = Math.min(300, inner / nodeIds.length);
+  const nodeWidth = Math.min(210, pitch - clamp(pitch * (pitch < 100 ? 0.12 : 0.18), 1.5, 36));
+  /** @param {string[]} ids @param {number} step @param {Omit<Place, "x" | "index">} shape @returns {Place[]} */
+  const row = (ids, step, shape) =>
+    ids.map((_, index) => ({ ...shape, index, x: (width - shape.width) / 2 + step * (index - (ids.length - 1) / 2) }));
+  const nodes = row(nodeIds, pitch, { y: top, width: nodeWidth, height: nodeHeight, isClient: false });
+  const cards = row(clientIds, cardWidth + cardGap, {
+    y: cardTop,
+    width: cardWidth,
+    height: cardHeight,
+    isClient: true,
   });
-  // A single row can be close to a wide enough gap in the ring. A column needs more distance.
-  const clear = Math.min(width / 2 + ring + node + client + 20, width - client - 76);
-  const isInGap = rows < 2 && nodeCount > 1 && isFree && ring * 0.4 > client + 8;
-  const x = isInGap ? gap.x : clear;
-  const below = full ? METER : 0;
-  // Farther away, place a single row halfway down to the gap. At a node's height, that node would hide the others.
-  const level = rows < 2 && nodeCount > 1 ? (center.y + gap.y) / 2 : center.y - ((rows - 1) * pitch + below) / 2;
-  const top = isInGap ? gap.y : clamp(level, client + 6, height - (rows - 1) * pitch - client - below);
-  const clients = Array.from({ length: count }, (_, place) => ({
-    x: place % 2 === 0 ? width - x : x,
-    y: top + Math.floor(place / 2) * pitch,
-  }));
-  return { client, meter: full ? "below" : "beside", clients };
+  const step = Math.min(92, (cardWidth - (card === "wide" ? 32 : 8)) / nodeIds.length);
+  const all = [...nodes, ...cards];
+  return {
+    width,
+    height,
+    places: new Map([...nodeIds, ...clientIds].map((id, i) => [id, /** @type {Place} */ (all[i])])),
+    nodes,
+    cards,
+    top,
+    bottom: top + nodeHeight,
+    gap: pitch - nodeWidth,
+    detail: nodeWidth >= 96 ? "full" : nodeWidth >= 58 ? "compact" : nodeWidth >= 26 ? "slim" : "bar",
+    card,
+    reasonHeight,
+    actionsHeight,
+    socket: { step, width: Math.min(62, step * 0.9), height: card === "wide" ? 28 : card === "narrow" ? 22 : 10 },
+  };
+}
+
+/** Return the middle of a box. @param {Box} box @returns {Point} */
+export const center = ({ x, y, width, height }) => ({ x: x + width / 2, y: y + height / 2 });
+
+/**
+ * Return the middle of the socket where a node's answers land on a card.
+ * @param {Layout} layout @param {Place} card @param {number} index the node's
+ */
+export function socketX({ socket, nodes }, card, index) {
+  return center(card).x + socket.step * (index - (nodes.length - 1) / 2);
 }
 
 /**
- * Return the gap between two nodes that's nearest to the right, as a fraction of a full turn. Seen from there, no node
- * hides another.
- * @param {number} nodeCount
+ * Return the path between two nodes, or a node and a client; null: one of them is gone, or both are clients.
+ * @param {Layout} layout @param {string} source @param {string} target
+ * @param {number} [aside] how far to move it, so that both directions of a link can be drawn
+ * @returns {Route | null}
  */
-function gapBeside(nodeCount) {
-  return (Math.floor(nodeCount / 4) + 0.5) / nodeCount;
+export function routeOf(layout, source, target, aside = 0) {
+  const [a, b] = [layout.places.get(source), layout.places.get(target)];
+  if (!a || !b || (a.isClient && b.isClient)) return null;
+  if (!a.isClient && !b.isClient) return arc(layout, a, b, a.index < b.index ? aside : -aside);
+  const [card, node] = a.isClient ? [a, b] : [b, a];
+  const shift = a.isClient ? -aside : aside;
+  // Each client has its own port on a node.
+  const port = center(node).x + node.width * 0.5 * ((card.index + 0.5) / layout.cards.length - 0.5);
+  const down = lane(layout, port + shift, socketX(layout, card, node.index) + shift);
+  const [p, q, r, s] = down.curve;
+  return a.isClient ? { ...down, from: down.to, curve: [s, r, q, p], to: down.from } : down;
 }
 
-/** Return a point on a line. @param {Point} a @param {Point} b @param {number} part from 0 (a) to 1 (b) */
-export function between(a, b, part) {
-  return { x: a.x + (b.x - a.x) * part, y: a.y + (b.y - a.y) * part };
+/** Return a path down the lane. @param {Layout} layout @param {number} x0 @param {number} x1 @returns {Route} */
+export function lane({ bottom, cards, socket, height }, x0, x1) {
+  const end = (cards[0]?.y ?? height) - socket.height / 2;
+  const [y0, y1] = [bottom + STUB, end - STUB];
+  const bend = (y1 - y0) * 0.4;
+  return {
+    from: { x: x0, y: bottom + 1 },
+    curve: [
+      { x: x0, y: y0 },
+      { x: x0, y: y0 + bend },
+      { x: x1, y: y1 - bend },
+      { x: x1, y: y1 },
+    ],
+    to: { x: x1, y: end - 1 },
+    band: "lane",
+  };
 }
 
 /**
- * Return the line between two circles, from edge to edge.
- * @param {Point} a @param {number} ra @param {Point} b @param {number} rb
+ * Return an arc above the nodes. Longer ones are higher, and end farther out, so that they nest.
+ * @param {Layout} layout @param {Place} a @param {Place} b @param {number} aside @returns {Route}
  */
-export function edgeToEdge(a, ra, b, rb) {
-  const length = distance(a, b) || 1;
-  return { from: between(a, b, ra / length), to: between(a, b, 1 - rb / length) };
+function arc({ top, nodes }, a, b, aside) {
+  const reach = Math.max(0, Math.abs(b.index - a.index) - 1) / Math.max(1, nodes.length - 2);
+  const inward = (Math.sign(b.index - a.index) || 0.4) * (a.width * 0.3 * (1 - reach) + aside);
+  const [x0, x1, y] = [center(a).x + inward, center(b).x - inward, top - STUB];
+  // A cubic curve rises three quarters of the way to its control points.
+  const rise = ((top - 2 * STUB - 4) * (a === b ? 0.15 : 0.3 + 0.7 * reach) - aside) / 0.75;
+  return {
+    from: { x: x0, y: top - 1 },
+    curve: [
+      { x: x0, y },
+      { x: x0, y: y - rise },
+      { x: x1, y: y - rise },
+      { x: x1, y },
+    ],
+    to: { x: x1, y: top - 1 },
+    band: "arcs",
+  };
 }
 
 /**
- * Return the point on a line segment that's nearest to another point.
- * @param {Point} point
- * @param {Point} a
- * @param {Point} b
+ * Return a point of a curve's polar form (its blossom). With one parameter, that's the point on the curve.
+ * @param {Route} route @param {number} a from 0 to 1 @returns {Point}
  */
-export function footOn(point, a, b) {
-  const [dx, dy] = [b.x - a.x, b.y - a.y];
-  return between(a, b, clamp(((point.x - a.x) * dx + (point.y - a.y) * dy) / (dx * dx + dy * dy || 1), 0, 1));
+export function pointAt({ curve: [p, q, r, s] }, a, b = a, c = a) {
+  const [u, v, w] = [1 - a, 1 - b, 1 - c];
+  const [first, second, third] = [u * v * w, a * v * w + u * b * w + u * v * c, a * b * w + a * v * c + u * b * c];
+  const last = a * b * c;
+  return {
+    x: first * p.x + second * q.x + third * r.x + last * s.x,
+    y: first * p.y + second * q.y + third * r.y + last * s.y,
+  };
+}
+
+/** @param {Point} point */
+export const xy = ({ x, y }) => `${Math.round(x * 10) / 10} ${Math.round(y * 10) / 10}`;
+
+/** Return the SVG path of a route, up to a part of its curve. @param {Route} route @param {number} [part] */
+export function pathOf(route, part = 1) {
+  const curve = [pointAt(route, part, 0, 0), pointAt(route, part, part, 0), pointAt(route, part)].map(xy).join(" ");
+  return `M${xy(route.from)}L${xy(route.curve[0])}C${curve}${part < 1 ? "" : `L${xy(route.to)}`}`;
+}
+
+/** Return the SVG path of the arrowhead at a route's end. @param {Route} route @param {Layout} layout */
+export function arrowhead({ curve, to }, { detail }) {
+  const half = detail === "bar" ? 2.5 : 5;
+  return `M${xy(to)}l${-half} ${Math.sign(curve[3].y - to.y) * half * 1.8}h${2 * half}z`;
+}
+
+/**
+ * Return the lines between the sides of a partition. Each runs between two nodes. If every client is on a side, it goes
+ * on through the lane and between the cards.
+ * @param {Layout} layout @param {Side[]} sides @returns {{ x: number, lane: Route | null }[]}
+ */
+export function cutsOf(layout, sides) {
+  const hasClients = sides.some(({ clients }) => clients.length);
+  /** @param {Place[]} row @param {"nodes" | "clients"} kind @param {number} count how many sides are to the left */
+  const after = (row, kind, count) => {
+    const index = sides.slice(0, count).flatMap((side) => side[kind]).length;
+    const left = row[index - 1];
+    return ((left ? left.x + left.width : 0) + (row[index]?.x ?? layout.width)) / 2;
+  };
+  return sides.slice(1).map((_, i) => {
+    const x = after(layout.nodes, "nodes", i + 1);
+    return { x, lane: hasClients ? lane(layout, x, after(layout.cards, "clients", i + 1)) : null };
+  });
+}
+
+/**
+ * Return how far a message gets on a link that's cut: to the first line that it meets, or else halfway.
+ * @param {Layout} layout @param {Side[]} sides @param {Route} route
+ */
+export function cutAt(layout, sides, route) {
+  const isUpward = route.from.y > route.to.y;
+  const meets = cutsOf(layout, sides).flatMap(({ x, lane: line }) => {
+    if (route.band === "lane" && !line) return [];
+    const lineAt = (/** @type {number} */ part) =>
+      line && route.band === "lane" ? pointAt(line, isUpward ? 1 - part : part).x : x;
+    const isLeft = (/** @type {number} */ part) => pointAt(route, part).x < lineAt(part);
+    for (let part = 0; part <= 1; part += 1 / 128) if (isLeft(part) !== isLeft(0)) return [part];
+    return [];
+  });
+  return meets.length ? Math.min(...meets) : 0.5;
+}
+
+/** Return true if two boxes overlap. @param {Box} a @param {Box} b */
+export function overlaps(a, b) {
+  return a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
 }
 
 /** @param {Point} a @param {Point} b */
@@ -297,67 +262,7 @@ export function cross(a, b, c, d) {
   return side(a, b, c) > 0 !== side(a, b, d) > 0 && side(c, d, a) > 0 !== side(c, d, b) > 0;
 }
 
-/**
- * Return the convex hull of some points, in order (Andrew's monotone chain).
- * @param {Point[]} points @returns {Point[]}
- */
-export function hull(points) {
-  const sorted = [...points].sort((a, b) => a.x - b.x || a.y - b.y);
-  if (sorted.length < 3) return sorted;
-  const half = (/** @type {Point[]} */ along) => {
-    /** @type {Point[]} */
-    const chain = [];
-    for (const point of along) {
-      while (chain.length > 1) {
-        const [b, a] = [/** @type {Point} */ (chain.at(-1)), /** @type {Point} */ (chain.at(-2))];
-        if ((b.x - a.x) * (point.y - a.y) - (b.y - a.y) * (point.x - a.x) > 0) break;
-        chain.pop();
-      }
-      chain.push(point);
-    }
-    return chain.slice(0, -1);
-  };
-  return [...half(sorted), ...half(sorted.reverse())];
-}
-
-/**
- * Return a path with round corners, at a distance around some points.
- * @param {Point[]} points their hull, in order
- * @param {number} away
- */
-export function around(points, away) {
-  const format = (/** @type {Point} */ { x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`;
-  const [only] = points;
-  if (!only) return "";
-  const arc = `A${away} ${away} 0 0 1 `;
-  if (points.length === 1) {
-    const [a, b] = [
-      { x: only.x - away, y: only.y },
-      { x: only.x + away, y: only.y },
-    ];
-    return `M${format(a)}${arc}${format(b)}${arc}${format(a)}z`;
-  }
-  const edges = points.map((a, i) => {
-    const b = /** @type {Point} */ (points[(i + 1) % points.length]);
-    const length = distance(a, b) || 1;
-    const [dx, dy] = [((b.y - a.y) / length) * away, ((a.x - b.x) / length) * away];
-    return `${format({ x: a.x + dx, y: a.y + dy })}L${format({ x: b.x + dx, y: b.y + dy })}`;
-  });
-  return `M${edges.join(arc)}${arc}${/** @type {string} */ (edges[0]).split("L")[0]}z`;
-}
-
-/** Return the distance between two neighbors on a ring. @param {number} radius @param {number} count */
-function chord(radius, count) {
-  return count < 2 ? Infinity : 2 * radius * Math.sin(Math.PI / count);
-}
-
-/** @param {Point} center @param {number} radius @param {number} turn 0 at the top, clockwise */
-export function onRing(center, radius, turn) {
-  const angle = 2 * Math.PI * turn - Math.PI / 2;
-  return { x: center.x + radius * Math.cos(angle), y: center.y + radius * Math.sin(angle) };
-}
-
 /** @param {number} value @param {number} low @param {number} high */
-function clamp(value, low, high) {
+export function clamp(value, low, high) {
   return Math.max(low, Math.min(high, value));
 }

@@ -1,144 +1,82 @@
 /**
- * Links with faults, and the links of the selected node or client. Other links aren't drawn.
+ * Lines that don't move: the idle network, links with faults, the links of the selected node or client, and the trails
+ * of an operation's messages.
  *
  * @import { LinkState } from "../protocol.js"
- * @import { Point } from "./geometry.js"
- * @import { Mark, Picture } from "./stage_types.js"
- *
- * @typedef {object} Line
- * @property {string} id
- * @property {LinkState | null} state null: no faults
- * @property {Point} from
- * @property {Point} to
- * @property {boolean} selected
- * @property {boolean} isPartitioned whether it crosses a partition that's drawn as one line
+ * @import { Box, Point, Route } from "./geometry.js"
+ * @import { Drawing, Mark } from "./stage_types.js"
  */
+import { guard, nothing, repeat, svg } from "lit";
 import { t } from "../lib/words.js";
-import { isPartitioned } from "../model/scene.js";
-import { between, distance, edgeToEdge } from "./geometry.js";
-import { changed } from "./svg.js";
+import { endsOf } from "../model/scene.js";
+import { arrowhead, clamp, cutAt, overlaps, pathOf, pointAt, routeOf } from "./geometry.js";
+import { around, ICONS, icon, pill } from "./labels.js";
+import { colorOf } from "./values.js";
 
+/** With more nodes or lines than this, the idle network is only a tangle. */
+const IDLE = { nodes: 7, lines: 32 };
 /** Distance between the two directions of a link. */
-const APART = 10;
-/** With more lines than this, draw them without labels. */
-const LABELS = 16;
+const APART = 8;
 
 /** @type {Mark} */
-export function drawLinks(layer, picture) {
-  const { isSmall } = picture;
-  const lines = linesOf(picture);
-  const groups = layer
-    .selectAll("g.link-mark")
-    .data(lines, (line) => /** @type {Line} */ (line).id)
-    .join((enter) => {
-      const group = enter.append("g").attr("data-link", ({ id }) => id);
-      if (!isSmall) group.attr("role", "button");
-      for (const name of ["hit", "wire"]) group.append("path").attr("class", name);
-      group.append("path").attr("class", "break");
-      group.append("text");
-      return group;
-    });
-  const withLabel = !isSmall && lines.filter(({ state }) => state).length <= LABELS;
-  const others = changed(groups, (line) => [line, withLabel]);
-  if (others.empty()) return;
-  others
-    .attr(
-      "class",
-      ({ state, selected }) =>
-        `link-mark ${state ? (state.cut ? "cut" : "lossy") : "whole"}${selected ? " selected" : ""}`,
-    )
-    .attr("tabindex", ({ state }) => (isSmall ? null : state ? 0 : -1))
-    .attr("aria-label", (line) => (isSmall ? null : name(line)))
-    .attr("aria-pressed", ({ selected }) => (isSmall ? null : String(selected)));
-  others.select("path.hit").attr("d", ({ from, to }) => `M${at(from)}L${at(to)}`);
-  others.select("path.wire").attr("d", wire);
-  others.select("path.break").attr("d", ({ state, from, to }) => (state?.cut ? barrier(from, to) : ""));
-  others
-    .select("text")
-    .attr("transform", ({ state, from, to }) => {
-      const { x, y } = between(from, to, state?.cut ? 0.5 : 0.36);
-      return `translate(${x.toFixed(1)} ${(y - 8).toFixed(1)})`;
-    })
-    .text(({ state, isPartitioned }) => (withLabel && state && !isPartitioned ? faults(state) : ""));
+export function drawIdleLinks({ picture: { nodes, clients, areas, sides }, layout }) {
+  const isQuiet = !areas.length && !sides.length;
+  return guard([layout, isQuiet], () => {
+    const wires = (/** @type {{ id: string }[]} */ sources) =>
+      sources
+        .flatMap((a) => nodes.flatMap((b) => (a.id !== b.id && routeOf(layout, a.id, b.id)) || []))
+        .filter(({ band, from, to }) => band === "lane" || from.x < to.x)
+        .map((route) => pathOf(route))
+        .join("");
+    return svg`<path class="in-arcs" d=${isQuiet && nodes.length <= IDLE.nodes ? wires(nodes) : ""}></path>
+      <path class="in-lane" d=${isQuiet && nodes.length * clients.length <= IDLE.lines ? wires(clients) : ""}></path>`;
+  });
 }
 
-/** @param {Picture} picture @returns {Line[]} */
-function linesOf({ scene, places, selection }) {
-  /** @type {Map<string, Line>} */
-  const lines = new Map();
+/** Return the links to draw, by ID. @param {Drawing} drawing @returns {Map<string, LinkState | null>} */
+export function linksOf({ scene, picture: { sides }, layout, selection: { thing } }) {
+  const sideOf = new Map(sides.flatMap(({ nodes, clients }, i) => [...nodes, ...clients].map((id) => [id, i])));
+  /** @param {string} a @param {string} b */
+  const isDivided = (a, b) => sideOf.has(a) && sideOf.has(b) && sideOf.get(a) !== sideOf.get(b);
   const faulty = new Map(scene.links.map((state) => [`${state.source}>${state.target}`, state]));
-  const add = (/** @type {string} */ source, /** @type {string} */ target) => {
-    const [a, b] = [places.get(source), places.get(target)];
-    const id = `${source}>${target}`;
-    if (!a || !b || source === target || lines.has(id)) return;
-    const state = faulty.get(id) ?? null;
-    const back = faulty.has(`${target}>${source}`) || selection.is("link", `${target}>${source}`);
-    const { from, to } = edgeToEdge(a.point, a.radius + 3, b.point, b.radius + 3);
-    const ends = state || back ? aside(from, to, back ? APART / 2 : 0) : { from, to };
-    lines.set(id, {
-      id,
-      state,
-      ...ends,
-      selected: selection.is("link", id),
-      isPartitioned: isPartitioned(scene.groups, source, target),
-    });
+  const ids = [...faulty]
+    .filter(([, link]) => !isDivided(link.source, link.target) || link.loss || link.duplicate || link.reorder)
+    .map(([id]) => id);
+  if (thing?.kind === "link") ids.push(thing.id);
+  if (thing?.kind === "node" || thing?.kind === "client")
+    for (const other of layout.places.keys())
+      if (other !== thing.id && !ids.includes(`${other}>${thing.id}`)) ids.push(`${thing.id}>${other}`);
+  return new Map(ids.map((id) => [id, faulty.get(id) ?? null]));
+}
+
+/** @type {Mark} */
+export function drawLinks(drawing) {
+  const { picture, layout, selection, isSmall } = drawing;
+  const links = linksOf(drawing);
+  /** The labels so far. One that would cover another is left out. @type {Box[]} */
+  const taken = [];
+  /** @param {[string, LinkState | null]} link */
+  const draw = ([id, state]) => {
+    const [source, target] = endsOf(id);
+    const route = routeOf(layout, source, target, links.has(`${target}>${source}`) ? APART / 2 : 0);
+    if (!route) return nothing;
+    const isSelected = selection.is("link", id);
+    const what = state ? faults(state) : t("stage.link.whole");
+    const tag = pill("", what, { size: 11, weight: 600, height: 17 });
+    const middle = pointAt(route, state?.cut ? cutAt(layout, picture.sides, route) : 0.5);
+    const at = { ...middle, x: clamp(middle.x, tag.width / 2, layout.width - tag.width / 2) };
+    const box = around(at, tag.width, 17);
+    const hasTag = state && !taken.some((other) => overlaps(box, other)) && taken.push(box);
+    return svg`<g class=${`link-mark ${state ? (state.cut ? "cut" : "lossy") : "whole"}${isSelected ? " selected" : ""}`}
+      data-link=${id} role=${isSmall ? nothing : "button"} tabindex=${isSmall ? nothing : state ? 0 : -1}
+      aria-label=${t("stage.link", { source, target, what })} aria-pressed=${isSmall ? nothing : isSelected}>
+      <path class="hit" d=${pathOf(route)}></path><path class="wire" d=${pathOf(route)}></path>
+      ${state ? svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>` : nothing}
+      ${hasTag ? svg`<g class=${`in-${route.band}`}>${tag.draw(at)}</g>` : nothing}</g>`;
   };
-  for (const { source, target, cut, loss, duplicate, reorder } of scene.links) {
-    if (!cut || loss || duplicate || reorder || !isPartitioned(scene.groups, source, target)) add(source, target);
-  }
-  const { thing } = selection;
-  if (thing?.kind === "link") add(.../** @type {[string, string]} */ (thing.id.split(">")));
-  if (thing?.kind === "node" || thing?.kind === "client") {
-    for (const other of places.keys()) if (!lines.has(`${other}>${thing.id}`)) add(thing.id, other);
-  }
-  return [...lines.values()];
-}
-
-/** Move a line to its own left. @param {Point} from @param {Point} to @param {number} by */
-function aside(from, to, by) {
-  const length = distance(from, to) || 1;
-  const [dx, dy] = [((to.y - from.y) / length) * by, ((from.x - to.x) / length) * by];
-  return { from: { x: from.x + dx, y: from.y + dy }, to: { x: to.x + dx, y: to.y + dy } };
-}
-
-/** Return a line's path, with a gap and an arrow if the link is cut. @param {Line} line */
-function wire({ state, from, to }) {
-  if (!state) return `M${at(from)}L${at(to)}`;
-  const arrow = `M${at(head(from, to, 7, 4))}L${at(to)}L${at(head(from, to, 7, -4))}`;
-  if (!state.cut) return `M${at(from)}L${at(to)}${arrow}`;
-  return `M${at(from)}L${at(between(from, to, 0.46))}M${at(between(from, to, 0.54))}L${at(to)}${arrow}`;
-}
-
-/** Return the path of two bars across a gap. @param {Point} from @param {Point} to */
-function barrier(from, to) {
-  return [0.46, 0.54]
-    .map((part) => {
-      const middle = between(from, to, part);
-      const { from: a } = aside(middle, to, 7);
-      const { from: b } = aside(middle, to, -7);
-      return `M${at(a)}L${at(b)}`;
-    })
-    .join("");
-}
-
-/**
- * Return a point next to the end of a line.
- * @param {Point} from @param {Point} to @param {number} back @param {number} beside
- */
-function head(from, to, back, beside) {
-  const length = distance(from, to) || 1;
-  return aside(between(from, to, 1 - back / length), to, beside).from;
-}
-
-/** @param {Point} point */
-function at({ x, y }) {
-  return `${x.toFixed(1)} ${y.toFixed(1)}`;
-}
-
-/** @param {Line} line */
-function name({ id, state }) {
-  const [source = "", target = ""] = id.split(">");
-  return t("stage.link", { source, target, what: state ? faults(state) : t("stage.link.whole") });
+  return guard([layout, JSON.stringify([[...links], selection.thing, picture.sides])], () =>
+    repeat(links, ([id]) => id, draw),
+  );
 }
 
 /** @param {LinkState} state */
@@ -150,4 +88,31 @@ function faults({ cut, loss, duplicate, reorder }) {
   if (duplicate) labels.push(t("stage.link.duplicate", { percent: percent(duplicate) }));
   if (reorder) labels.push(t(reorder === 1 ? "stage.link.slow" : "stage.link.reorder", { percent: percent(reorder) }));
   return labels.join(", ");
+}
+
+/**
+ * Return how far a message can get on its route, from 0 to 1: to the end, unless its link is cut.
+ * @param {Drawing} drawing @param {{ source: string, target: string }} message @param {Route} route
+ */
+export function reachOf({ cut, picture, layout }, { source, target }, route) {
+  return cut.has(`${source}>${target}`) ? cutAt(layout, picture.sides, route) : 1;
+}
+
+/** Draw the mark of a lost message. @param {Point} at @param {Drawing["layout"]} layout */
+export function lostMark(at, { detail }) {
+  const radius = detail === "bar" ? 5 : 9;
+  return svg`<g class="lost"><circle cx=${at.x} cy=${at.y} r=${radius}></circle>${icon("icon", ICONS.no, at, radius * 1.3)}</g>`;
+}
+
+/** @type {Mark} */
+export function drawTrails(drawing) {
+  const { picture, layout } = drawing;
+  return picture.trails.map((trail) => {
+    const route = routeOf(layout, trail.source, trail.target);
+    if (!route) return nothing;
+    const end = trail.lostAt === null ? 1 : Math.min(0.999, trail.lostAt, reachOf(drawing, trail, route));
+    return svg`<g class=${end < 1 ? "trail broken" : "trail"} data-color=${colorOf(trail.value)}>
+      <path class="wire" d=${pathOf(route, end)}></path>
+      ${end < 1 ? lostMark(pointAt(route, end), layout) : svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>`}</g>`;
+  });
 }

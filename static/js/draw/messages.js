@@ -1,193 +1,250 @@
 /**
- * Messages in flight. Each dot is at (now − sent) / (due − sent) of its path. Requests are filled, replies are hollow,
- * and gossip is a diamond. A cross marks a lost message.
+ * Messages in flight. Each is at (now − sent) / (due − sent) of its curve, and says what it carries. Its path is solid
+ * behind it and dotted ahead. A message without room for its words is a bead with its value's shape.
  *
- * Dots move in every frame. So this code doesn't use D3 joins or read from the page, and it updates only the dots that
- * have moved. If there are too many, it draws them together (`Batches`).
+ * Messages move in every frame. So this code doesn't read from the page, and changes only what has moved. If there are
+ * too many, it draws them together.
  *
  * @import { Flight, Version } from "../model/timeline.js"
+ * @import { Value } from "../model/values.js"
  * @import { MessageState } from "../protocol.js"
- * @import { Point } from "./geometry.js"
- * @import { Picture, Places } from "./stage_types.js"
+ * @import { Box, Layout, Point, Route } from "./geometry.js"
+ * @import { Drawing } from "./stage_types.js"
  *
  * @typedef {object} Dot a message in flight
  * @property {string} id
  * @property {MessageState} state
- * @property {string} family whose color it has
- * @property {Point} from
- * @property {Point} to
+ * @property {Value | null} value what it carries
+ * @property {string} text what it says instead
+ * @property {string} color
+ * @property {Route} route
+ * @property {number} reach how far it can get, from 0 to 1
+ * @property {number} part how far it is
  * @property {Point} at
  * @property {number} round the last frame that contained it
- * @property {{ dot: SVGGElement, path: SVGLineElement, place: string } | null} drawn null: drawn with many others
+ * @property {Drawn | null} drawn null: drawn with many others
  *
- * @typedef {{ elements: SVGPathElement[], text: string, isDrawn: boolean }} Batch
+ * @typedef {object} Drawn
+ * @property {SVGGElement} element
+ * @property {{ group: SVGGElement, behind: SVGPathElement } | null} path
+ * @property {string} look what the element contains
+ * @property {string} place its transform
+ * @property {Box} box
  */
+import { nothing, svg } from "lit";
+import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
-import { progress } from "../model/scene.js";
+import { contentsOf } from "../model/message_contents.js";
+import { lastProgress, progress } from "../model/scene.js";
 import { countUntil } from "../model/timeline.js";
-import { between, distance, edgeToEdge, footOn } from "./geometry.js";
+import { valuesText } from "../model/values.js";
+import { arrowhead, clamp, distance, overlaps, pathOf, pointAt, routeOf, xy } from "./geometry.js";
+import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox } from "./labels.js";
+import { lostMark, reachOf } from "./links.js";
 import { mark, set } from "./svg.js";
+import { colorOf, shapeOf } from "./values.js";
 
-/** With more messages than this, their paths are only clutter. */
+/** With more messages than this, their paths and words are only clutter. */
 const PATHS_MAX = 40;
-/** With more messages than this, the text in the dots is unreadable. While they move, draw them together. */
+/** With more messages than this, draw them together while they move. */
 const DOTS_MAX = 60;
 /** Return to single dots only at this many messages below the limit, so that the picture doesn't flicker. */
 const LEEWAY = 12;
 /** How many lost messages to mark. */
 const LOST_MAX = 40;
+/** By the detail of the nodes: the font size, the height with words, and the size of a bead. */
+const SIZES = {
+  full: { letter: 14, height: 24, bead: 16 },
+  compact: { letter: 12, height: 21, bead: 15 },
+  slim: { letter: 11, height: 19, bead: 13 },
+  bar: { letter: 11, height: 19, bead: 8 },
+};
+const ORIGIN = { x: 0, y: 0 };
 
 export class Messages {
-  /** @param {SVGGElement} paths a layer below the nodes @param {SVGGElement} layer @param {boolean} isSmall */
-  constructor(paths, layer, isSmall) {
+  /** @param {SVGGElement} paths a layer below the nodes @param {SVGGElement} layer */
+  constructor(paths, layer) {
     this.paths = paths;
     this.lost = layer.appendChild(mark("g"));
-    this.batches = new Batches(layer.appendChild(mark("g", { class: "crowd" })));
+    this.crowd = layer.appendChild(mark("g", { class: "crowd" }));
     this.layer = layer.appendChild(mark("g", { class: "messages" }));
-    this.isSmall = isSmall;
     /** Whether there are too many to follow them one by one. */
     this.isCrowded = false;
     /** @type {Map<string, Dot>} */
     this.dots = new Map();
-    /** @type {Places | null} */
-    this.places = null;
+    /** The bands that have messages. @type {Set<Route["band"]>} */
+    this.bands = new Set();
+    /** The routes of links, for the current layout and cuts. @type {Map<string, Pick<Dot, "route" | "reach"> | null>} */
+    this.routes = new Map();
+    /** @type {Drawing | null} */
+    this.drawing = null;
     this.round = 0;
-    this.radius = 0;
     this.isMoving = true;
-    /** In a workload, wide dots would cover each other, so they leave out long versions. */
-    this.hasWorkload = false;
-    /** @type {string | null} */
-    this.selected = null;
     /** The only dot in the tab order while time is paused. @type {Dot | null} */
     this.stop = null;
   }
 
-  /** Move all dots to where they are now. @param {Picture} picture */
-  move({ scene, timeline, at_us, places, layout }) {
-    const isLaidOut = places === this.places;
-    this.places = places;
-    const hasWorkload = scene.workload !== null;
-    if (layout.dot !== this.radius || hasWorkload !== this.hasWorkload)
-      for (const dot of this.dots.values()) this.erase(dot);
-    this.radius = layout.dot;
-    this.hasWorkload = hasWorkload;
+  /** Take over what has changed. @param {Drawing} drawing */
+  draw(drawing) {
+    const before = this.drawing;
+    this.drawing = drawing;
+    const isSame = before?.layout === drawing.layout && before.timeline === drawing.timeline;
+    if (!isSame || [...before.cut].join() !== [...drawing.cut].join()) {
+      this.routes.clear();
+      for (const dot of this.dots.values()) {
+        this.erasePath(dot);
+        const made = dotOf(dot.id, dot.state, this.routeFor(drawing, dot.state), drawing);
+        if (made) Object.assign(dot, made, { drawn: dot.drawn && { ...dot.drawn, look: "", place: "" } });
+        else this.leave(dot);
+      }
+    }
+    if (drawing.isMoving && !this.isMoving) {
+      this.stop?.drawn?.element.setAttribute("tabindex", "-1");
+      this.stop = null;
+    }
+    this.isMoving = drawing.isMoving;
+  }
+
+  /** @param {Drawing} drawing @param {MessageState} state */
+  routeFor(drawing, state) {
+    const link = `${state.source}>${state.target}`;
+    if (!this.routes.has(link)) {
+      const route = routeOf(drawing.layout, state.source, state.target);
+      this.routes.set(link, route && { route, reach: reachOf(drawing, state, route) });
+    }
+    return this.routes.get(link) ?? null;
+  }
+
+  /** Move all dots to where they are now. @param {Drawing} drawing @param {number} at_us */
+  move(drawing, at_us) {
+    const flights = drawing.timeline.flightsBetween(at_us, at_us);
     this.round += 1;
-    const flights = timeline.flightsBetween(at_us, at_us);
     this.isCrowded = this.isMoving && flights.length > (this.isCrowded ? DOTS_MAX - LEEWAY : DOTS_MAX);
-    this.batches.begin(layout.dot);
+    this.bands.clear();
+    /** The path text of the beads that are drawn together, by color. @type {Map<string, string>} */
+    const crowd = new Map();
+    /** @type {Dot[]} */
+    const single = [];
     for (const { id, versions, until_us } of flights) {
       const version = until_us > at_us ? versionAt(versions, at_us) : null;
-      const dot = version?.fields && (this.dots.get(id) ?? this.enter(id, version.fields, places, timeline));
-      if (!dot || !(isLaidOut || pathOf(dot.state, places))) continue;
+      const state = version?.fields;
+      const dot = state && (this.dots.get(id) ?? dotOf(id, state, this.routeFor(drawing, state), drawing));
+      if (!dot) continue;
+      this.dots.set(id, dot);
+      dot.state = state;
       dot.round = this.round;
-      if (dot.state !== version.fields) {
-        dot.state = version.fields;
-        this.describe(dot);
+      dot.part = Math.min(dot.reach, progress(state, at_us, version.at_us));
+      dot.at = pointAt(dot.route, dot.part);
+      this.bands.add(dot.route.band);
+      if (!this.isCrowded || state.fate === "held" || drawing.selection.is("message", id)) single.push(dot);
+      else {
+        if (dot.drawn) this.erase(dot);
+        // A line of zero length with round caps is the shortest path text for a dot.
+        crowd.set(dot.color, `${crowd.get(dot.color) ?? ""}M${xy(dot.at)}h0`);
       }
-      if (!isLaidOut) this.layOut(dot, places);
-      this.place(dot, progress(dot.state, at_us, version.at_us));
     }
-    this.batches.end();
     for (const dot of this.dots.values()) if (dot.round !== this.round) this.leave(dot);
-    toggle(this.paths, "crowded", this.dots.size > PATHS_MAX);
-    toggle(this.layer, "crowded", this.dots.size > DOTS_MAX);
+    this.place(single, drawing);
+    const size = SIZES[drawing.layout.detail].bead * 0.7;
+    show(
+      [...crowd].map(([color, path]) => svg`<path data-color=${color} stroke-width=${size} d=${path}></path>`),
+      this.crowd,
+    );
     if (!this.isMoving && !this.stop) this.makeStop();
   }
 
-  /** @param {Dot} dot @param {number} part how far it is on its path */
-  place(dot, part) {
-    const { from, to, state, at } = dot;
-    // Precise enough for a dot, and short to write.
-    const fine = this.isCrowded ? 10 : 100;
-    at.x = Math.round((from.x + (to.x - from.x) * part) * fine) / fine;
-    at.y = Math.round((from.y + (to.y - from.y) * part) * fine) / fine;
-    if (this.isCrowded && state.fate !== "held" && dot.id !== this.selected) {
-      if (dot.drawn) this.erase(dot);
-      this.batches.add(state, dot.family, at.x, at.y);
-      return;
+  /** Draw dots one by one, with their words if these cover no other dot. @param {Dot[]} dots @param {Drawing} drawing */
+  place(dots, drawing) {
+    const { layout, picture, selection, isSmall } = drawing;
+    const { bead, height } = SIZES[layout.detail];
+    const hasPaths = this.dots.size <= PATHS_MAX;
+    const hasWords = hasPaths && !isSmall && !picture.isRushing;
+    const boxes = dots.map(({ at }) => around(at, bead, bead));
+    for (const [i, dot] of dots.entries()) {
+      const drawn = dot.drawn ?? this.enter(dot, isSmall);
+      const isStopped = dot.reach < 1 && dot.part === dot.reach;
+      let look = isStopped ? "stopped" : "bead";
+      if (hasWords && !isStopped) {
+        const { width } = wordsOf(dot, layout);
+        const box = around({ ...dot.at, x: clamp(dot.at.x, width / 2, layout.width - width / 2) }, width, height);
+        // Words need more room to appear than to stay, so that they don't flicker.
+        const room = drawn.look.startsWith("words") || !this.isMoving ? box : grown(box, 3);
+        const covers = (/** @type {Box} */ other, /** @type {number} */ k) => k !== i && overlaps(room, other);
+        if (!boxes.some(covers)) [look, boxes[i]] = ["words", box];
+      }
+      drawn.box = /** @type {Box} */ (boxes[i]);
+      this.describe(dot, drawn, look, selection.is("message", dot.id), drawing);
+      const place = `translate(${xy({ x: drawn.box.x + drawn.box.width / 2, y: dot.at.y })})`;
+      if (!hasPaths) this.erasePath(dot);
+      if (place === drawn.place && hasPaths === (drawn.path !== null)) continue;
+      drawn.place = place;
+      drawn.element.setAttribute("transform", place);
+      if (hasPaths)
+        (drawn.path ?? this.showPath(dot, drawn, layout)).behind.setAttribute("d", pathOf(dot.route, dot.part));
     }
-    const drawn = dot.drawn ?? this.show(dot);
-    const place = `translate(${at.x} ${at.y})`;
-    if (place === drawn.place) return;
-    drawn.place = place;
-    drawn.dot.setAttribute("transform", place);
   }
 
-  /** @param {string} id @param {MessageState} state @param {Places} places @param {Picture["timeline"]} timeline */
-  enter(id, state, places, timeline) {
-    if (!places.has(state.source) || !places.has(state.target)) return null;
-    const origin = { x: 0, y: 0 };
-    /** @type {Dot} */
-    const dot = {
-      id,
-      state,
-      family: familyOf(state, places, timeline),
-      from: origin,
-      to: origin,
-      at: { x: 0, y: 0 },
-      round: 0,
-      drawn: null,
-    };
-    this.layOut(dot, places);
-    this.dots.set(id, dot);
-    return dot;
-  }
-
-  /** @param {Dot} dot @param {Places} places */
-  layOut(dot, places) {
-    Object.assign(dot, pathOf(dot.state, places));
-    if (dot.drawn) trace(dot, dot.drawn.path);
-  }
-
-  /** Give a message its own element. @param {Dot} message */
-  show(message) {
-    const { id, state, family } = message;
-    const { type, source, target, role } = state;
-    const dot = mark("g", {
-      class: `message ${role} ${family}`,
-      "data-message": id,
+  /** Give a message its own element. @param {Dot} dot @param {boolean} isSmall */
+  enter(dot, isSmall) {
+    const { type, source, target } = dot.state;
+    const element = mark("g", {
+      "data-message": dot.id,
       "data-type": type,
       "data-source": source,
       "data-target": target,
     });
-    const path = mark("line", { class: `path ${family}` });
-    const width = pillWidth(state);
-    const isBlank = this.isSmall || (this.hasWorkload && width > 0);
-    dot.append(shapeOf(state, this.radius, isBlank ? 0 : width));
-    if (!isBlank) dot.append(mark("text", { dy: "0.35em" }, contents(state)));
-    if (!this.isSmall) set(dot, { role: "button", tabindex: -1 });
-    message.drawn = { dot, path, place: "" };
-    trace(message, path);
-    this.describe(message);
-    if (id === this.selected) this.highlight(dot, true);
-    this.layer.append(dot);
-    this.paths.append(path);
-    return message.drawn;
+    if (!isSmall) set(element, { role: "button", tabindex: -1 });
+    this.layer.append(element);
+    dot.drawn = { element, path: null, look: "", place: "", box: around(ORIGIN, 0, 0) };
+    return dot.drawn;
   }
 
-  /** Update everything but the position. @param {Dot} dot */
-  describe({ id, state, drawn }) {
-    if (!drawn) return;
-    const { dot } = drawn;
-    const { type, source, target, sent_us, due_us, fate } = state;
+  /** @param {Dot} dot @param {Drawn} drawn @param {Layout} layout */
+  showPath({ route, reach, color }, drawn, layout) {
+    const group = this.paths.appendChild(mark("g", { class: "trail", "data-color": color }));
+    group.append(mark("path", { class: "wire ahead", d: pathOf(route, reach) }));
+    if (reach === 1) group.append(mark("path", { class: "arrowhead", d: arrowhead(route, layout) }));
+    drawn.path = { group, behind: group.appendChild(mark("path", { class: "wire" })) };
+    return drawn.path;
+  }
+
+  /**
+   * Update everything but the position, if it has changed.
+   * @param {Dot} dot @param {Drawn} drawn @param {string} look @param {boolean} isSelected @param {Drawing} drawing
+   */
+  describe(dot, drawn, look, isSelected, { layout, isSmall }) {
+    const { type, source, target, sent_us, due_us, fate, role } = dot.state;
+    const signature = `${look} ${fate} ${due_us} ${isSelected}`;
+    if (signature === drawn.look) return;
+    drawn.look = signature;
+    const { element, box } = drawn;
     const isHeld = fate === "held";
-    set(dot, { "data-sent-us": sent_us, "data-due-us": due_us });
-    toggle(dot, "held", isHeld);
-    dot.querySelector(".bars")?.remove();
-    if (isHeld)
-      dot.append(mark("path", { class: "bars", d: `M-2.5 ${-this.radius - 4}v-7M2.5 ${-this.radius - 4}v-7` }));
-    if (this.isSmall) return;
-    const facts = { message: id, type: type.replaceAll("_", " "), source, target };
-    // The name contains the dot's text, so that voice control finds it.
-    dot.setAttribute(
-      "aria-label",
-      `${isHeld ? t("stage.message.held", facts) : t("stage.message", facts)} ${contents(state)}`,
-    );
+    const own = around(ORIGIN, box.width, box.height);
+    const bead = () =>
+      svg`<circle class="bead" r=${box.width / (dot.value ? 2 : 3)}></circle>${
+        dot.value ? icon("shape", shapeOf(dot.value.style), ORIGIN, box.width * 0.6) : nothing
+      }`;
+    const body = look === "words" ? wordsOf(dot, layout).draw() : look === "bead" ? bead() : lostMark(ORIGIN, layout);
+    const corner = { x: own.x + own.width, y: 0 };
+    const held = svg`<g class="bars"><circle cx=${corner.x + 4} r="7"></circle>${icon("icon", ICONS.pause, { x: corner.x + 4, y: 0 }, 9)}</g>`;
+    show(svg`${rect("halo", grown(own, 4), 14)}${body}${isHeld ? held : nothing}`, element);
+    set(element, {
+      class: `message ${role}${isHeld ? " held" : ""}${isSelected ? " selected" : ""}`,
+      "data-color": dot.color,
+      "data-sent-us": sent_us,
+      "data-due-us": due_us,
+    });
+    if (isSmall) return;
+    const facts = { message: dot.id, type: type.replaceAll("_", " "), source, target };
+    // The name contains the message's words, so that voice control finds it.
+    const words = dot.value ? valuesText([dot.value]) : dot.text;
+    const name = isHeld ? t("stage.message.held", facts) : t("stage.message", facts);
+    set(element, { "aria-label": `${name}: ${words}`, "aria-pressed": String(isSelected) });
   }
 
   /** @param {Dot} dot */
   leave(dot) {
-    const hadFocus = dot.drawn !== null && document.activeElement === dot.drawn.dot;
+    const hadFocus = dot.drawn !== null && document.activeElement === dot.drawn.element;
     this.dots.delete(dot.id);
     this.erase(dot);
     if (!hadFocus || this.isMoving) return;
@@ -195,95 +252,66 @@ export class Messages {
     // After the last message, focus its target.
     const { target } = dot.state;
     const next =
-      this.stop?.drawn?.dot ??
+      this.stop?.drawn?.element ??
       this.layer.ownerSVGElement?.querySelector(`:is([data-node="${target}"], [data-client="${target}"])`);
     /** @type {SVGElement | null | undefined} */ (next)?.focus();
   }
 
   /** @param {Dot} dot */
   erase(dot) {
-    dot.drawn?.dot.remove();
-    dot.drawn?.path.remove();
+    this.erasePath(dot);
+    dot.drawn?.element.remove();
     dot.drawn = null;
     if (this.stop === dot) this.stop = null;
   }
 
+  /** @param {Dot} dot */
+  erasePath({ drawn }) {
+    drawn?.path?.group.remove();
+    if (drawn) drawn.path = null;
+  }
+
   /**
    * Mark where messages were lost, with a cross that fades over time.
-   * @param {Picture} picture
+   * @param {Drawing} drawing
+   * @param {number} at_us
    * @param {number} fade_us how long to show it; 0: never
    * @param {boolean} isReducedMotion
    */
-  markLost({ timeline, at_us, places }, fade_us, isReducedMotion) {
-    const flights = fade_us > 0 ? timeline.flightsBetween(at_us - fade_us, at_us) : [];
+  markLost(drawing, at_us, fade_us, isReducedMotion) {
+    const flights = fade_us > 0 ? drawing.timeline.flightsBetween(at_us - fade_us, at_us) : [];
     const isLost = (/** @type {Flight} */ { until_us, versions }) =>
-      until_us <= at_us && versions.at(-1)?.fields?.fate === "lost" && pathOf(versions.at(-1)?.fields, places);
-    const lost = flights.filter(isLost).slice(-LOST_MAX);
-    while (this.lost.childElementCount > lost.length) this.lost.lastElementChild?.remove();
-    for (const [i, { id, versions, until_us }] of lost.entries()) {
-      const state = /** @type {MessageState} */ (versions.at(-1)?.fields);
-      const before = versions.at(-2);
-      const ended_us = before?.fields?.fate === "held" ? before.at_us : until_us;
-      const { from, to } = /** @type {{ from: Point, to: Point }} */ (pathOf(state, places));
-      const { x, y } = between(from, to, progress(state, ended_us, ended_us));
-      const age = (at_us - until_us) / fade_us;
-      set(
-        this.lost.children[i] ?? this.lost.appendChild(mark("path", { class: "ending", d: "M-5 -5 5 5M-5 5 5 -5" })),
-        {
-          "data-lost": id,
-          transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})`,
-          opacity: isReducedMotion ? 1 : (1 - age * age).toFixed(2),
-        },
-      );
-    }
+      until_us <= at_us && versions.at(-1)?.fields?.fate === "lost";
+    const draw = (/** @type {Flight} */ flight) => {
+      const way = this.routeFor(drawing, flight.versions.at(-1)?.fields);
+      if (!way) return nothing;
+      const age = (at_us - flight.until_us) / fade_us;
+      const at = pointAt(way.route, Math.min(way.reach, lastProgress(flight)));
+      return svg`<g data-lost=${flight.id} opacity=${isReducedMotion ? 1 : (1 - age * age).toFixed(2)}>${lostMark(at, drawing.layout)}</g>`;
+    };
+    show(flights.filter(isLost).slice(-LOST_MAX).map(draw), this.lost);
   }
 
   // Input
 
-  /** @param {Picture} picture */
-  draw({ isMoving, selection: { thing } }) {
-    const selected = thing?.kind === "message" ? thing.id : null;
-    if (selected !== this.selected) {
-      for (const id of [this.selected, selected]) {
-        const dot = this.dots.get(id ?? "")?.drawn?.dot;
-        if (dot) this.highlight(dot, id === selected);
-      }
-      this.selected = selected;
-    }
-    if (isMoving && !this.isMoving) {
-      this.stop?.drawn?.dot.setAttribute("tabindex", "-1");
-      this.stop = null;
-    }
-    this.isMoving = isMoving;
-  }
-
-  /** @param {SVGGElement} dot @param {boolean} isSelected */
-  highlight(dot, isSelected) {
-    toggle(dot, "selected", isSelected);
-    dot.setAttribute("aria-pressed", String(isSelected));
-    dot.querySelector(".halo")?.remove();
-    if (isSelected) dot.prepend(mark("circle", { class: "halo", r: this.radius + 5 }));
-  }
-
   /** Put one dot into the tab order. @param {string} [id] default: the first one */
   makeStop(id) {
-    if (this.isSmall) return;
-    this.stop?.drawn?.dot.setAttribute("tabindex", "-1");
+    if (this.drawing?.isSmall) return;
+    this.stop?.drawn?.element.setAttribute("tabindex", "-1");
     this.stop = this.dots.get(id ?? "") ?? this.dots.values().next().value ?? null;
-    this.stop?.drawn?.dot.setAttribute("tabindex", "0");
+    this.stop?.drawn?.element.setAttribute("tabindex", "0");
   }
 
   /** Return the nearest message within reach of a point. @param {Point} point @param {number} reach */
   near(point, reach) {
-    return nearest(this.dots.values(), ({ at }) => distance(point, at), reach + this.radius)?.id;
+    return nearest(this.dots.values(), ({ at }) => distance(point, at), reach + SIZES.full.bead / 2)?.id;
   }
 
   /** Return the link whose path is nearest to a point. @param {Point} point @param {number} reach */
   linkNear(point, reach) {
-    if (this.dots.size > PATHS_MAX) return undefined;
     const found = nearest(
-      [...this.dots.values()].filter(({ state }) => state.source !== state.target),
-      ({ from, to }) => distance(point, footOn(point, from, to)),
+      [...this.dots.values()].filter(({ state, drawn }) => drawn?.path && state.source !== state.target),
+      ({ route }) => Math.min(...Array.from({ length: 129 }, (_, i) => distance(point, pointAt(route, i / 128)))),
       reach,
     );
     return found && `${found.state.source}>${found.state.target}`;
@@ -310,159 +338,33 @@ function versionAt(versions, at_us) {
 }
 
 /**
- * Return a message's path, from edge to edge; null: one end is gone.
- * @param {MessageState} state
- * @param {Places} places
+ * @param {string} id @param {MessageState} state @param {Pick<Dot, "route" | "reach"> | null} way
+ * @param {Drawing} drawing @returns {Dot | null}
  */
-function pathOf(state, places) {
-  const { source, target, role } = state;
-  const [a, b] = [places.get(source), places.get(target)];
-  if (a && a === b) {
-    // A node's message to itself passes next to it: a request downward, and the reply back up.
-    const x = a.point.x + a.inward * (a.radius + Math.max(10, pillWidth(state) / 2) + 4);
-    const half = a.radius * (role === "request" ? 0.6 : -0.6);
-    return { from: { x, y: a.point.y - half }, to: { x, y: a.point.y + half } };
-  }
-  return a && b ? edgeToEdge(a.point, a.radius, b.point, b.radius) : null;
+function dotOf(id, state, way, { picture, timeline }) {
+  if (!way) return null;
+  const { value, text, acknowledged } = contentsOf(timeline, id, state, picture);
+  return {
+    id,
+    state,
+    value,
+    text,
+    color: colorOf(value ?? acknowledged),
+    ...way,
+    part: 0,
+    at: ORIGIN,
+    round: 0,
+    drawn: null,
+  };
 }
 
-/** @param {Dot} dot @param {SVGLineElement} path */
-function trace({ from, to }, path) {
-  set(path, { x1: from.x.toFixed(1), y1: from.y.toFixed(1), x2: to.x.toFixed(1), y2: to.y.toFixed(1) });
-}
-
-/**
- * Return how wide a message must be for a long version, such as a clock time; 0: a dot is enough.
- * @param {MessageState} state
- */
-function pillWidth(state) {
-  const { length } = contents(state);
-  return state.version && length > 2 ? length * 8 + 8 : 0;
-}
-
-/** @param {MessageState} state @param {number} radius @param {number} width */
-function shapeOf({ operation }, radius, width) {
-  if (width) return mark("rect", { class: "shape", x: -width / 2, y: -8, width, height: 16, rx: operation ? 8 : 0 });
-  if (operation) return mark("circle", { class: "shape", r: radius });
-  const side = radius * 1.7;
-  return mark("rect", {
-    class: "shape",
-    x: -side / 2,
-    y: -side / 2,
-    width: side,
-    height: side,
-    transform: "rotate(45)",
-  });
-}
-
-/**
- * Return whose color a message has: its client's, even between two nodes, or gossip's.
- * @param {MessageState} state @param {Places} places @param {Picture["timeline"]} timeline
- */
-function familyOf({ operation, source, target }, places, timeline) {
-  if (!operation) return "gossip";
-  const client = timeline.at("operation", operation, Infinity)?.client ?? source;
-  return `client-${places.get(client)?.colorIndex ?? places.get(target)?.colorIndex ?? 0}`;
-}
-
-/** Return the text in a dot. @param {MessageState} state */
-function contents({ type, role, version, count }) {
-  switch (type) {
-    case "put_ack":
-    case "repair_ack":
-    case "handoff_ack":
-    case "transfer_ack":
-      return "✓";
-    case "put_stale":
-      return "!";
-    case "refusal":
-      return "×";
-    case "put_request":
-    case "repair_request":
-    case "handoff":
-    case "get_reply":
-    case "client_reply":
-      return version ? String(version.counter) : "–";
-    case "gossip_delta":
-    case "gossip_push":
-    case "append":
-      return `+${count ?? 0}`;
-    default:
-      return version ? String(version.counter) : role === "request" ? "?" : "↩";
+/** Return a message with its words, and their width. @param {Dot} dot @param {Layout} layout */
+function wordsOf({ value, text, color }, { detail }) {
+  const { letter, height } = SIZES[detail];
+  if (value) {
+    const width = Math.min(chipWidth(value), 11) * letter;
+    return { width, draw: () => valueBox(value, around(ORIGIN, width, height), letter) };
   }
-}
-
-/**
- * Toggle a class, but touch the element only if it changes.
- * @param {Element} element
- * @param {string} name
- * @param {boolean} on
- */
-function toggle(element, name, on) {
-  if (element.classList.contains(name) !== on) element.classList.toggle(name, on);
-}
-
-/** Outline width. */
-const LINE = 2;
-
-/**
- * Many moving messages, too many for one element each. All messages of a kind share one path.
- *
- * A dot is a line of zero length with round caps, as wide as the dot. That's the shortest path text for it. A hollow
- * dot needs two: a wide one in its color, and a narrower one in the background's.
- */
-class Batches {
-  /** @param {SVGGElement} layer */
-  constructor(layer) {
-    this.layer = layer;
-    /** By message kind. @type {Map<string, Batch>} */
-    this.kinds = new Map();
-    this.radius = 0;
-    /** The path around a diamond, starting at its top. */
-    this.diamond = "";
-  }
-
-  /** @param {number} radius the radius of a dot */
-  begin(radius) {
-    for (const batch of this.kinds.values()) batch.text = "";
-    if (radius === this.radius) return;
-    this.radius = radius;
-    const side = radius * 1.2;
-    this.diamond = `l${side} ${side}l${-side} ${side}l${-side} ${-side}z`;
-    this.layer.replaceChildren();
-    this.kinds.clear();
-  }
-
-  /** @param {MessageState} state @param {string} family @param {number} x @param {number} y */
-  add(state, family, x, y) {
-    const kind = `${state.role} ${family}`;
-    let batch = this.kinds.get(kind);
-    if (!batch) {
-      batch = this.enter(kind, state);
-      this.kinds.set(kind, batch);
-    }
-    batch.text += state.operation ? `M${x} ${y}h0` : `M${x} ${y - this.radius * 1.2}${this.diamond}`;
-  }
-
-  end() {
-    for (const batch of this.kinds.values()) {
-      if (!batch.text && !batch.isDrawn) continue;
-      batch.isDrawn = batch.text !== "";
-      for (const element of batch.elements) {
-        if (batch.isDrawn) element.setAttribute("d", batch.text);
-        else element.removeAttribute("d");
-      }
-    }
-  }
-
-  /** @param {string} kind @param {MessageState} state @returns {Batch} */
-  enter(kind, { operation, role }) {
-    const dot = (/** @type {string} */ name, /** @type {number} */ wider) =>
-      mark("path", { class: name, "stroke-width": 2 * this.radius + wider });
-    const elements = !operation
-      ? [mark("path", { class: "shape" })]
-      : [dot("dots", LINE), ...(role === "reply" ? [dot("dots inner", -LINE)] : [])];
-    this.layer.appendChild(mark("g", { class: `crowd-mark ${kind}` })).append(...elements);
-    return { elements, text: "", isDrawn: false };
-  }
+  const words = pill("", text, { size: letter, weight: 600, height, path: color === "none" ? undefined : ICONS.ok });
+  return { width: words.width, draw: () => words.draw(ORIGIN) };
 }

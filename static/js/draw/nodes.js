@@ -1,177 +1,175 @@
 /**
- * Nodes on the ring: a circle with the stored value and version, how fresh they are, and the node's status as small
- * badges on its edge. Clients have badges, too. For screen readers, the page says the same in words.
+ * The row of nodes. Each shows its name, what it stores, and how it's doing. Everything stays inside the node, where no
+ * path can cross it.
  *
- * @import { SceneNode } from "../model/scene.js"
- * @import { Selection } from "../model/selection.js"
- * @import { Layout, Point } from "./geometry.js"
+ * @import { NodeCard, Picture } from "../model/picture.js"
+ * @import { Box, Layout, Place } from "./geometry.js"
  * @import { Mark } from "./stage_types.js"
- * @import { Selection as Drawn } from "d3-selection"
  *
- * @typedef {object} Badge
- * @property {string} name its CSS class
- * @property {number} turn position on the edge: 0 at the top, clockwise
- * @property {string | null} mark an SVG path of 12 by 12
- * @property {string} text
+ * @typedef {{ name: string, wordings: string[], path?: string }} Tag name: its CSS class; path: its icon
  */
+import { guard, nothing, repeat, svg } from "lit";
 import { leads } from "../lib/protocols.js";
 import { milliseconds, t } from "../lib/words.js";
-import { roleName, valuesOf } from "../model/descriptions.js";
-import { onRing } from "./geometry.js";
-import { appendTexts, callByTexts, changed, fit } from "./svg.js";
+import { roleName } from "../model/descriptions.js";
+import { valuesText } from "../model/values.js";
+import { center } from "./geometry.js";
+import { grown, ICONS, label, pill, rect, valueBox } from "./labels.js";
 
-const STATUS = { down: "node.down", frozen: "node.frozen", joining: "node.joining", leaving: "node.leaving", up: "" };
-/** Nodes smaller than this have smaller text. */
-const COMPACT = 36;
-/** Nodes smaller than this show a version instead of a value. */
-const TINY = 16;
-/** With this much room next to the ring, badges are outside their nodes. */
-const BADGE_ROOM = 44;
+/** By detail: the heights of a node's header and footer, its padding, and the size of its small text. */
+const SIZES = {
+  full: { header: 36, footer: 28, padding: 6, letter: 13 },
+  compact: { header: 32, footer: 24, padding: 4, letter: 11.5 },
+  slim: { header: 18, footer: 18, padding: 2, letter: 10.5 },
+  bar: { header: 14, footer: 0, padding: 0, letter: 9 },
+};
+/** A low node has a smaller header and footer. */
+const LOW = 110;
+/** The height of a slim node's switch, which is below its name. */
+const SWITCH = 24;
+const TAG = 18;
+/** The least height of a value. Tags that would leave it less are left out. */
+const VALUE = 24;
+
+/** @param {Layout} layout */
+function sizesOf({ detail, top, bottom }) {
+  const sizes = SIZES[detail];
+  return bottom - top < LOW
+    ? { ...sizes, header: Math.min(sizes.header, 26), footer: Math.min(sizes.footer, 19) }
+    : sizes;
+}
+
+/** Return where a node's power switch is; null: there's no room. @param {Layout} layout @param {Place} place */
+export function switchBox(layout, { x, y, width }) {
+  const { header } = sizesOf(layout);
+  if (layout.detail === "bar") return null;
+  if (layout.detail === "slim") return { x, y: y + header - 2, width, height: SWITCH };
+  const wide = layout.detail === "full" ? 54 : 38;
+  return { x: x + width - wide, y, width: wide, height: header };
+}
 
 /** @type {Mark} */
-export function drawNodes(layer, { scene, layout, selection }) {
-  const isFirst = layer.select("g").empty();
-  const groups = layer
-    .selectAll("g.node")
-    .data(scene.nodes, (node) => /** @type {SceneNode} */ (node).id)
-    .join((enter) => {
-      const group = enter.append("g").attr("data-node", ({ id }) => id);
-      if (!isFirst) group.attr("data-joins", "");
-      if (layout.detail !== "small") group.attr("tabindex", 0).attr("role", "button");
-      for (const name of ["halo", "stack", "body", "stripes"]) group.append("circle").attr("class", name);
-      group.append("path").attr("class", "sign");
-      appendTexts(group, ["name", "value", "version", "label"]);
-      group.append("g").attr("class", "badges").attr("aria-hidden", "true");
-      return group;
-    });
-  const geometry = [scene.nodes.length, layout.node, layout.ring, layout.center];
-  const others = changed(groups, ({ id, ...node }) => [node, selection.is("node", id), geometry]);
-  if (!others.empty()) update(others, layout, selection);
-}
-
-/** @param {Drawn<any, SceneNode, SVGGElement, unknown>} groups @param {Layout} layout @param {Selection} selection */
-function update(groups, layout, selection) {
-  const { node: radius, detail, named } = layout;
-  const isFull = detail === "full";
-  const hasValue = radius >= TINY;
-  const isCompact = layout.narrow || radius < COMPACT;
-  const compact = isCompact ? " compact" : "";
-  groups
-    .attr(
-      "class",
-      (node) =>
-        `node ${node.state.status} ${freshness(node)}${isSplit(node) ? " split" : ""}${selection.is("node", node.id) ? " selected" : ""}${compact}`,
-    )
-    .attr("data-status", (node) => node.state.status)
-    .attr("data-version", (node) => node.record?.version.counter ?? 0)
-    .attr("transform", ({ position }) => {
-      const { x, y } = /** @type {Point} */ (layout.nodes[position]);
-      return `translate(${x} ${y})`;
-    });
-  groups.selectAll("circle").attr("r", radius);
-  groups.select("circle.halo").attr("r", radius + (isFull ? 7 : 4));
-  groups
-    .select("circle.stack")
-    .attr("cx", radius * 0.12)
-    .attr("cy", -radius * 0.12);
-  groups.select("path.sign").attr("d", (node) => sign(node.state.status, radius));
-  if (detail === "small") return;
-  groups
-    .attr("aria-description", (node) => description(node))
-    .attr("aria-pressed", (node) => String(selection.is("node", node.id)));
-  const outward = (/** @type {SceneNode} */ { position }) =>
-    onRing({ x: 0, y: 0 }, radius + 10, position / layout.nodes.length);
-  groups
-    .select("text.name")
-    .attr("x", (node) => (detail === "dots" ? outward(node).x : 0))
-    .attr("y", (node) =>
-      detail === "dots" ? outward(node).y + 3 : isFull || isSplit(node) ? -radius * 0.45 : hasValue ? -4 : -1,
-    )
-    .text((node) => (named ? node.id : ""));
-  // Siblings take two lines. In a small node, they matter more than their versions.
-  const isStacked = (/** @type {SceneNode} */ node) => isSplit(node) && detail !== "dots";
-  const lines = (/** @type {SceneNode} */ node) =>
-    isStacked(node)
-      ? siblingLines(node, radius)
-      : [hasValue ? fit(value(node), radius * 1.85, !isFull ? 11 : isCompact ? 13 : 16) : ""];
-  groups
-    .select("text.value")
-    .classed("stacked", isStacked)
-    .attr("y", (node) => (isStacked(node) && !isCompact ? -3 : isFull || isStacked(node) ? radius * 0.08 : 8))
-    .selectAll("tspan")
-    .data(lines)
-    .join("tspan")
-    .attr("x", 0)
-    .attr("dy", (_, i) => `${i}em`)
-    .text((line) => line);
-  groups
-    .select("text.version")
-    .attr("y", (node) => (isFull && !isSplit(node) ? radius * 0.52 : detail === "dots" ? 3 : radius * 0.6))
-    .text((node) =>
-      isStacked(node) && isCompact
-        ? ""
-        : isFull
-          ? fit(version(node), radius * 1.7, 12)
-          : named && !hasValue && node.record
-            ? String(node.record.version.counter)
-            : "",
-    );
-  // The text may be wider than the node, but not leave the picture.
-  const room = (/** @type {SceneNode} */ { position }) => {
-    const { x } = /** @type {Point} */ (layout.nodes[position]);
-    return 2 * Math.min(x, layout.width - x);
-  };
-  groups
-    .select("text.label")
-    .attr("y", radius + 16)
-    .text((node) => (isFull ? fit(label(node), room(node), isCompact ? 11 : 12) : ""));
-  drawBadges(groups.select("g.badges"), badges, radius, isFull, layout.center.x - layout.ring - radius > BADGE_ROOM);
-  callByTexts(groups, (node) => [
-    node.id,
-    value(node),
-    version(node),
-    label(node),
-    leads(node.state) || node.state.term === null ? roleName({ ...node.state, term: null }) : "",
-  ]);
+export function drawNodes({ picture, layout, selection, isSmall, hasSwitches }) {
+  return repeat(
+    picture.nodes,
+    ({ id }) => id,
+    (node) => {
+      const status = statusOf(node, picture);
+      const isSelected = selection.is("node", node.id);
+      return guard([layout, JSON.stringify([node, status, isSelected, hasSwitches])], () => {
+        const place = /** @type {Place} */ (layout.places.get(node.id));
+        const tags = tagsOf(node);
+        const hints = node.hints.map(({ target, value }) => `${t("node.hint_for", { target })} ${valuesText([value])}`);
+        const stored = node.values.length || !hints.length ? [valuesText(node.values)] : [];
+        const words = [...tags, status].map(({ wordings }) => wordings[0]);
+        return svg`<g class=${`node ${status.name}${isSelected ? " selected" : ""}`} data-node=${node.id}
+          data-status=${node.state.status} data-standing=${node.standing} data-version=${node.counter}
+          role=${isSmall ? nothing : "button"} tabindex=${isSmall ? nothing : 0} aria-pressed=${isSmall ? nothing : isSelected}
+          aria-label=${[node.id, ...stored, ...hints, ...words].join(" ")} aria-description=${description(node)}>
+          ${rect("halo", grown(place, Math.min(4, layout.gap / 2)), 19)}${rect("body", place, 15)}${rect("stripes", place, 15)}
+          ${contents(node, place, layout, tags, status, hasSwitches)}</g>`;
+      });
+    },
+  );
 }
 
 /**
- * Return the path of a node's status icon: two bars if it's frozen, or an arrow at its lower edge, pointing in if it's
- * joining and out if it's leaving.
- * @param {string} status @param {number} radius
+ * @param {NodeCard} node @param {Place} place @param {Layout} layout @param {Tag[]} tags @param {Tag} status
+ * @param {boolean} hasSwitch
  */
-function sign(status, radius) {
-  if (status === "frozen")
-    return `M${-radius * 0.3} ${-radius * 0.55}V${radius * 0.55}M${radius * 0.3} ${-radius * 0.55}V${radius * 0.55}`;
-  const size = radius * 0.2;
-  const [base, tip] = status === "joining" ? [radius, radius - 1.6 * size] : [radius - 1.6 * size, radius];
-  return status === "joining" || status === "leaving" ? `M${-size} ${base}H${size}L0 ${tip}Z` : null;
+function contents(node, place, layout, tags, status, hasSwitch) {
+  const { header, footer, padding, letter } = sizesOf(layout);
+  const isWide = layout.detail === "full" || layout.detail === "compact";
+  const top = place.y + header + (hasSwitch && layout.detail === "slim" ? SWITCH : 0);
+  const bottom = place.y + place.height - footer;
+  const width = place.width - 2 * padding;
+  const fitting = tags.filter(({ path }) => footer || path).slice(0, Math.max(0, (bottom - top - VALUE) / TAG));
+  const disk = { x: place.x + padding, y: top, width, height: bottom - top - fitting.length * TAG };
+  const { x } = center(place);
+  /** @param {Tag} tag @param {number} y */
+  const drawTag = ({ name, wordings, path }, y) =>
+    pill(name, wordings, { size: letter, width: place.width - 2, weight: 600, height: letter + 5, path }).draw({
+      x,
+      y,
+    });
+  const name = label(
+    "name",
+    [node.id, node.id.replace(/^\D+/, "")],
+    { x: isWide && hasSwitch ? place.x + padding * 2 - 1 : x, y: place.y + header / 2 + 1 },
+    {
+      size: letter + 2,
+      weight: 700,
+      width: width - (isWide && hasSwitch ? 30 : 0),
+      anchor: isWide && hasSwitch ? "start" : "middle",
+    },
+  );
+  return [
+    name,
+    stored(node, disk),
+    fitting.map((tag, i) => drawTag(tag, disk.y + disk.height + (i + 0.5) * TAG + 3)),
+    footer ? drawTag(status, bottom + footer / 2) : nothing,
+  ];
 }
 
-/** @param {SceneNode} node @returns {Badge[]} */
-function badges({ state, hints, replica }) {
-  /** @type {Badge[]} */
-  const found = [];
-  if (state.role) found.push(roleBadge(state.role, state.term));
-  if (replica) found.push({ name: "home", turn: 0, mark: HOUSE, text: "" });
-  if (hints) found.push({ name: "hints", turn: 0.13, mark: ENVELOPE, text: String(hints) });
-  if (state.skew_us) found.push({ name: "skew", turn: 0.37, mark: CLOCK, text: ahead(state.skew_us) });
-  if (state.slow !== 1)
-    found.push({ name: "slow", turn: 0.63, mark: null, text: t("node.slow", { factor: state.slow }) });
-  return found;
+/** Draw a node's values and hints, one above the other. @param {NodeCard} node @param {Box} disk */
+function stored({ values, hints }, disk) {
+  const largest = Math.min(26, Math.max(13, disk.width * 0.17), disk.height / 2);
+  const all = [
+    ...values.map((value) => ({ value, title: "" })),
+    ...hints.map(({ value, target }) => ({ value, title: t("node.hint_for", { target }) })),
+  ];
+  if (!all.length) {
+    const word = label("", [t("value.none"), "–"], center(disk), { size: largest * 0.8 + 1, width: disk.width - 4 });
+    return svg`<g class="value" data-color="none">${rect("", disk, 11)}${word}</g>`;
+  }
+  const most = Math.max(1, Math.floor(disk.height / 17));
+  const shown = all.length > most ? all.slice(0, Math.max(1, most - 1)) : all;
+  const more = all.length - shown.length;
+  const height = disk.height / (shown.length + Math.sign(more));
+  const slice = (/** @type {number} */ i) => ({
+    ...disk,
+    y: disk.y + i * height,
+    height: height - (all.length > 1 ? 2 : 0),
+  });
+  return [
+    shown.map(
+      ({ value, title }, i) =>
+        svg`<g class=${title ? "held-hint" : ""}>${valueBox(value, slice(i), Math.max(largest, 12), title)}</g>`,
+    ),
+    more ? label("more", `+${more}`, center(slice(shown.length)), { size: 11, width: disk.width }) : nothing,
+  ];
 }
 
-/**
- * The roles of an election have marks. Any other role shows its name.
- * @param {string} role
- * @param {number | null} term
- * @returns {Badge}
- */
-function roleBadge(role, term) {
-  const mark = ELECTION_MARKS.get(role);
-  if (mark === undefined || (mark === null && term === null))
-    return { name: "role", turn: 0, mark: null, text: fit(roleName({ role, term }), ROLE_WIDTH, 11) };
-  return { name: role, turn: 0, mark, text: term === null ? "" : t("node.term", { term }) };
+/** Return the most important thing about a node now. @param {NodeCard} node @param {Picture} picture @returns {Tag} */
+function statusOf({ id, state, standing, values }, { operation, shared, isRushing }) {
+  /** @param {string} name @param {string[]} wordings */
+  const tag = (name, ...wordings) => ({ name, wordings });
+  if (state.status !== "up") return tag(state.status, t(`node.${state.status}`));
+  if (shared.includes(id)) return tag("both", t("node.both"), t("node.both_short"));
+  const isHub = !isRushing && operation?.by === id;
+  if (isHub && operation.outcome === "pending" && operation.needed !== null)
+    return tag("coordinating", t("card.count", { have: operation.have, needed: operation.needed }));
+  if (standing === "behind") {
+    const isBlamed = !isRushing && operation?.missed && operation.counted.includes(id);
+    return tag(isBlamed ? "behind blamed" : "behind", t("node.behind"), t("node.behind_short"));
+  }
+  if (isHub && !state.role) return tag("coordinating", t("node.coordinator"));
+  if (values.length > 1) return tag("split", t("node.siblings"));
+  return tag(standing, t(`node.${standing}`), "");
+}
+
+/** Return what else is special about a node, the most important first. @param {NodeCard} node @returns {Tag[]} */
+function tagsOf({ state, showsTerm, isHome, otherKeys }) {
+  const role = roleName({ role: state.role, term: null });
+  const term = showsTerm && state.term !== null ? t("node.term", { term: state.term }) : "";
+  return [
+    { name: leads(state) ? "leader" : "role", wordings: [role], path: leads(state) ? ICONS.crown : undefined },
+    { name: "in-term", wordings: [term] },
+    { name: "slow", wordings: [state.slow === 1 ? "" : t("node.slow", { factor: state.slow })] },
+    { name: "skew", wordings: [state.skew_us ? ahead(state.skew_us) : ""], path: ICONS.clock },
+    { name: "replica", wordings: isHome ? [t("node.home"), t("node.home_short")] : [""] },
+    { name: "keys", wordings: [otherKeys ? t("node.keys", {}, otherKeys) : ""] },
+  ].filter(({ wordings }) => wordings[0]);
 }
 
 /** Format a clock's skew with its sign. @param {number} skew_us */
@@ -179,112 +177,12 @@ export function ahead(skew_us) {
   return t("node.skew", { ms: `${skew_us > 0 ? "+" : "−"}${Number(milliseconds(Math.abs(skew_us)))}` });
 }
 
-/** @param {SceneNode} node */
-function freshness(node) {
-  if (!node.record) return "empty";
-  return node.behind === 0 ? "newest" : "behind";
-}
-
-/** @param {SceneNode} node */
-function isSplit({ record }) {
-  return (record?.siblings.length ?? 0) > 1;
-}
-
-/** @param {SceneNode} node */
-function value({ record }) {
-  return record ? valuesOf(record) : "–";
-}
-
-/** Return the first two siblings, and how many more there are. @param {SceneNode} node @param {number} radius */
-function siblingLines({ record }, radius) {
-  const [first = "", second = "", ...rest] = record?.siblings.map((sibling) => sibling.value) ?? [];
-  const width = Math.max(32, radius * 1.6);
-  return [
-    `${fit(first, width, 11)} / `,
-    rest.length ? `${fit(second, width - 12, 11)} +${rest.length}` : fit(second, width, 11),
-  ];
-}
-
-/** @param {SceneNode} node */
-function version({ record }) {
-  if (!record) return "";
-  const versions = record.siblings.length > 1 ? record.siblings.map((sibling) => sibling.version) : [record.version];
-  return versions.map(({ counter, writer }) => `v${counter}·${writer}`).join(" ");
-}
-
-/** @param {SceneNode} node */
-function label(node) {
-  const status = STATUS[node.state.status];
-  if (status) return t(status);
-  if (!node.record) return t(node.replica === false ? "node.aside" : "node.empty");
-  return node.behind === 0 ? t("node.newest") : t("node.behind", {}, node.behind);
-}
-
-/** Describe a node's badges for screen readers. @param {SceneNode} node */
-function description({ id, state, hints, replica }) {
+/** Explain a node's tags for screen readers. @param {NodeCard} node */
+function description({ id, state, hints }) {
   const sentences = [t(`node.tip.${state.status}`, { node: id })];
   if (state.role) sentences.push(t("node.role", { role: roleName(state) }));
-  if (replica) sentences.push(t("node.home"));
-  if (hints) sentences.push(t("node.hints", {}, hints));
+  if (hints.length) sentences.push(t("node.hints", {}, hints.length));
   if (state.slow !== 1) sentences.push(t("node.takes", { factor: state.slow }));
   if (state.skew_us) sentences.push(t("node.clock", { skew: ahead(state.skew_us) }));
   return sentences.join(" ");
-}
-
-const CROWN = "M-6 4 -7 -3.5 -3 0 0 -5.5 3 0 7 -3.5 6 4z";
-const HOUSE = "M0 -6 7 0H4.5V5H1.5V1H-1.5V5H-4.5V0H-7z";
-const ENVELOPE = "M-6 -4H6V4H-6zM-6 -4 0 1 6 -4";
-export const CLOCK = "M0 -5.5a5.5 5.5 0 1 0 .01 0zM0 -3V0H2.5";
-export const QUESTION = "M-2.5 -3a2.5 2.5 0 1 1 3.6 2.3Q0 0 0 1.2M0 3.6v.6";
-const ELECTION_MARKS = new Map(Object.entries({ leader: CROWN, candidate: QUESTION, follower: null }));
-
-const ROLE_WIDTH = 110;
-const LETTER = 6.4;
-const HIGH = 16;
-
-/**
- * @template T
- * @param {Drawn<any, T, any, unknown>} layers one layer in each group
- * @param {(datum: T) => Badge[]} badgesOf
- * @param {number} radius the radius of the group's shape
- * @param {boolean} withText
- * @param {boolean} isOutside whether badges are outside the edge, not on it
- */
-export function drawBadges(layers, badgesOf, radius, withText, isOutside) {
-  const groups = layers
-    .selectAll("g")
-    .data(badgesOf, (badge) => /** @type {Badge} */ (badge).name)
-    .join((enter) => {
-      const group = enter.append("g").attr("class", (badge) => `badge-mark ${badge.name}`);
-      group
-        .append("rect")
-        .attr("height", HIGH)
-        .attr("y", -HIGH / 2)
-        .attr("rx", HIGH / 2);
-      group.append("path").attr("stroke-linejoin", "round");
-      appendTexts(group, ["says"]);
-      group.select("text").attr("dy", "0.36em");
-      return group;
-    });
-  const wide = (/** @type {Badge} */ badge) =>
-    (badge.mark ? 19 : badge.name === "role" ? 8 : 0) + (withText || !badge.mark ? badge.text.length * LETTER : 0) + 8;
-  groups.attr("transform", (badge) => {
-    const edge = onRing({ x: 0, y: 0 }, radius, badge.turn);
-    const x = edge.x + (isOutside ? Math.sign(Math.round(edge.x)) * Math.max(0, wide(badge) / 2 - 9) : 0);
-    // Leave room for the name below the top badge.
-    const y = badge.turn === 0 ? edge.y - 3 : edge.y;
-    return `translate(${x.toFixed(1)} ${y.toFixed(1)})${withText ? "" : " scale(0.7)"}`;
-  });
-  groups
-    .select("rect")
-    .attr("x", (badge) => -wide(badge) / 2)
-    .attr("width", wide);
-  groups
-    .select("path")
-    .attr("d", (badge) => badge.mark ?? "")
-    .attr("transform", (badge) => `translate(${withText && badge.text ? 12 - wide(badge) / 2 : 0} 0)`);
-  groups
-    .select("text")
-    .attr("x", (badge) => (badge.mark ? 9 : 0))
-    .text((badge) => (withText || !badge.mark ? badge.text : ""));
 }

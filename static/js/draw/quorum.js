@@ -1,94 +1,78 @@
 /**
- * The quorum of the selected operation: the nodes it asked, those that answered, and where a read met the write that it
- * returned.
+ * Quorums as areas: a beam from a client's sockets to the nodes whose answers counted. Neighbors share one, and others
+ * get their own, so an area never covers a node that isn't in it.
  *
- * @import { Part } from "../model/quorums.js"
- * @import { Mark, Picture, Place } from "./stage_types.js"
+ * @import { Area } from "../model/picture.js"
+ * @import { Layout, Place } from "./geometry.js"
+ * @import { Mark } from "./stage_types.js"
  */
+import { nothing, svg } from "lit";
 import { t } from "../lib/words.js";
-import { partsIn } from "../model/quorums.js";
-import { onRing } from "./geometry.js";
-import { changed } from "./svg.js";
-
-/** Labels next to the ring, so that color isn't the only sign. @type {Record<Part, string>} */
-const TAGS = { asked: "…", yes: "✓", late: "", no: "×", wrote: "W", read: "R", both: "W + R" };
-/**
- * The places for a tag, best first: the outer side of a node, or the inner one if the stage ends there.
- * Hints have their badge at the first one.
- */
-const TURNS = [0.13, 0.25, 0.33, -0.2];
-/** On a narrower stage, such as half of a phone, tags would cover each other. */
-const WIDTH_MIN = 280;
+import { clientName } from "../model/picture.js";
+import { valuesText } from "../model/values.js";
+import { lane, socketX, xy } from "./geometry.js";
+import { label } from "./labels.js";
+import { colorOf } from "./values.js";
 
 /** @type {Mark} */
-export function drawQuorum(layer, picture) {
-  const {
-    scene,
-    timeline,
-    at_us,
-    selection: { thing },
-    places,
-    layout,
-  } = picture;
-  const withTag = layout.detail === "full" && layout.width >= WIDTH_MIN;
-  const parts = thing?.kind === "operation" ? partsIn(timeline, thing.id, at_us) : new Map();
-  const marks = [...parts].flatMap(([node, { part, wins }]) => {
-    const place = places.get(node);
-    return place ? [{ node, part, wins, place, hasHints: scene.hints.some(({ holder }) => holder === node) }] : [];
+export function drawQuorums({ picture, layout }) {
+  return picture.areas.map((area) => {
+    const { kind, operation } = area;
+    const places = operation.counted.flatMap((node) => layout.places.get(node) ?? []);
+    const runs = runsOf(places);
+    const longest = Math.max(...runs.map(({ length }) => length));
+    const named = runs.find(({ length }) => length === longest);
+    return svg`<g class="area" data-kind=${kind} data-nodes=${operation.counted.join(" ")}
+      data-color=${kind === "write" ? colorOf(operation.values[0]) : nothing}>${runs.map((run) =>
+        drawRun(area, run, layout, run === named),
+      )}</g>`;
   });
-  const groups = layer
-    .selectAll("g.quorum-mark")
-    .data(marks, (mark) => /** @type {any} */ (mark).node)
-    .join((enter) => {
-      const group = enter.append("g").attr("data-quorum", ({ node }) => node);
-      for (const name of ["round", "round second"]) group.append("circle").attr("class", name);
-      const tag = group.append("g").attr("class", "tag");
-      tag.append("rect").attr("y", -9).attr("height", 18).attr("rx", 9);
-      tag.append("text").attr("dy", "0.36em");
-      return group;
-    });
-  const others = changed(groups, (mark) => [mark, withTag, places.size]);
-  if (others.empty()) return;
-  const text = (/** @type {{ part: Part, wins: boolean }} */ { part, wins }) =>
-    (TAGS[part] || t("stage.quorum.late")) + (wins ? " ★" : "");
-  const wide = (/** @type {{ part: Part, wins: boolean }} */ mark) => text(mark).length * 7 + 12;
-  others
-    .attr("class", ({ part }) => `quorum-mark ${part}`)
-    .attr("data-part", ({ part }) => part)
-    .attr("transform", ({ place: { point } }) => `translate(${point.x} ${point.y})`);
-  others.select("circle.round").attr("r", ({ place }) => place.radius + 6);
-  others.select("circle.second").attr("r", ({ part, place }) => (part === "both" ? place.radius + 10 : 0));
-  others
-    .select("g.tag")
-    .attr("transform", (mark) => {
-      const { x, y } = tagSpot(picture, mark, wide(mark) / 2);
-      return `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
-    })
-    .attr("display", withTag ? null : "none");
-  others
-    .select("g.tag rect")
-    .attr("x", (mark) => -wide(mark) / 2)
-    .attr("width", wide);
-  others.select("g.tag text").text(text);
 }
 
-/**
- * Return where a node's tag fits: outside the ring, and clear of other things and the text below them.
- * @param {Picture} picture
- * @param {{ place: Place, hasHints: boolean }} mark
- * @param {number} half half of the tag's width
- */
-function tagSpot({ layout, places }, { place: { point, radius, inward }, hasHints }, half) {
-  const spots = TURNS.slice(hasHints && inward < 0 ? 1 : 0).map((turn) => {
-    const edge = onRing(point, radius + 11, -inward * turn);
-    const preferredX = edge.x - inward * Math.sign(turn) * (half - 3);
-    const x = Math.max(half + 2, Math.min(layout.width - half - 2, preferredX));
-    const gaps = [...places.values()].map((one) =>
-      one.point === point
-        ? -Math.abs(x - preferredX)
-        : Math.max(Math.abs(one.point.x - x) - half, Math.abs(one.point.y + 9 - edge.y) - 18) - one.radius,
-    );
-    return { x: x - point.x, y: edge.y - point.y, room: Math.min(...gaps) };
-  });
-  return spots.reduce((best, spot) => (spot.room > best.room ? spot : best));
+/** Split nodes into runs of neighbors. @param {Place[]} places */
+function runsOf(places) {
+  /** @type {Place[][]} */
+  const runs = [];
+  for (const place of places.toSorted((a, b) => a.index - b.index)) {
+    if (runs.at(-1)?.at(-1)?.index === place.index - 1) runs.at(-1)?.push(place);
+    else runs.push([place]);
+  }
+  return runs;
+}
+
+/** @param {Area} area @param {Place[]} run @param {Layout} layout @param {boolean} isNamed whether it has the long label */
+function drawRun({ kind, operation, isOnCard }, run, layout, isNamed) {
+  const [first, last] = /** @type {[Place, Place]} */ ([run[0], run.at(-1)]);
+  const isWrite = kind === "write";
+  // The write's area is larger, so both outlines and labels stay visible where they overlap.
+  const margin = Math.min(isWrite ? 14 : 8, layout.gap * (isWrite ? 0.48 : 0.25));
+  const line = Math.min(30, (layout.top - 4) / 2);
+  const [left, right] = [Math.max(1, first.x - margin), Math.min(layout.width - 1, last.x + last.width + margin)];
+  const top = layout.top - line * (isWrite ? 2 : 1) - 2;
+  const round = Math.min(14, (right - left) / 2);
+  const card = isOnCard && layout.places.get(operation.state.client);
+  let foot = `V${layout.bottom + margin - round}q0 ${round} ${-round} ${round}H${left + round}q${-round} 0 ${-round} ${-round}`;
+  if (card) {
+    const down = lane(layout, right, socketX(layout, card, last.index + 0.5)).curve;
+    const up = lane(layout, left, socketX(layout, card, first.index - 0.5)).curve.toReversed();
+    const curve = (/** @type {typeof up} */ [start, ...rest]) => `V${start?.y}C${rest.map(xy).join(" ")}`;
+    foot = `${curve(down)}V${card.y}H${up[0]?.x}${curve(up)}`;
+  }
+  const cap = `M${left} ${top + round}q0 ${-round} ${round} ${-round}H${right - round}q${round} 0 ${round} ${round}`;
+  const facts = { value: valuesText(operation.values), client: clientName(operation.state.client) };
+  const name = !isWrite && operation.counted.length === 1 ? "read_one" : kind;
+  const wordings = [t(`area.${name}.long`, facts), t(`area.${name}.name`), t(`area.${kind}.short`), ""];
+  const padding = Math.min(12, (right - left) * 0.06);
+  const isRight = left + right > layout.width + 1;
+  return svg`<path d=${`${cap}${foot}z`}></path><g class="in-arcs">${label(
+    "area-label",
+    wordings.slice(isNamed ? 0 : 1),
+    { x: isRight ? right - padding : left + padding, y: top + line / 2 + 1 },
+    {
+      size: Math.min(14, line * 0.66),
+      weight: 650,
+      width: right - left - 2 * padding,
+      anchor: isRight ? "end" : "start",
+    },
+  )}</g>`;
 }

@@ -6,14 +6,14 @@
  * @import { Kind } from "../model/selection.js"
  * @import { Point } from "./geometry.js"
  * @import { Messages } from "./messages.js"
- * @import { Handlers, Places } from "./stage_types.js"
+ * @import { Drawing, Handlers } from "./stage_types.js"
  *
  * @typedef {{ kind: Kind, id: string }} Thing
  *
- * @typedef {{ svg: SVGSVGElement, messages: Messages, places: Places, times: number }} Surface what input needs of
+ * @typedef {{ svg: SVGSVGElement, messages: Messages, drawing: Drawing | null, times: number }} Surface what input needs of
  *   the stage. times: pixels per unit of the drawing
  */
-import { cross, distance } from "./geometry.js";
+import { center, cross, distance } from "./geometry.js";
 import { mark } from "./svg.js";
 
 const LONG_PRESS_MS = 500;
@@ -21,7 +21,7 @@ const LONG_PRESS_MS = 500;
 const STILL = 8;
 /** How far a click may be from a mark, by mouse and by finger. */
 const REACH = { mouse: 5, finger: 12 };
-const THINGS = "[data-message], [data-node], [data-client], [data-link], [data-why]";
+const THINGS = "[data-message], [data-node], [data-client], [data-link]";
 
 export class StageInput {
   /** @param {Surface} stage @param {Handlers} handlers */
@@ -87,14 +87,8 @@ export class StageInput {
       return;
     }
     const thing = this.thingAt(event);
-    if (thing) this.choose(thing);
+    if (thing) this.handlers.onSelect?.(thing.kind, thing.id);
     else this.handlers.onNothing?.();
-  }
-
-  /** @param {Thing} thing */
-  choose({ kind, id }) {
-    if (kind === "operation" && this.handlers.onWhy) this.handlers.onWhy(id);
-    else this.handlers.onSelect?.(kind, id);
   }
 
   /** @param {MouseEvent} event */
@@ -119,7 +113,7 @@ export class StageInput {
       if (element.getAttribute("aria-pressed") === "true" && event.key === "Enter") return;
       event.preventDefault();
       event.stopPropagation();
-      this.choose(thing);
+      this.handlers.onSelect?.(thing.kind, thing.id);
     } else if (event.key === "ContextMenu" || (event.key === "F10" && event.shiftKey)) {
       event.preventDefault();
       this.isMenuRequested = true;
@@ -181,7 +175,7 @@ export class StageInput {
       document.addEventListener("keydown", this.escape, true);
     }
     stroke.line.setAttribute("d", `M${stroke.points.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`).join("L")}`);
-    this.tint(sidesOf(stroke.points, this.stage.places));
+    this.tint(sidesOf(stroke.points, this.stage.drawing));
   }
 
   /** @param {PointerEvent} event */
@@ -189,7 +183,7 @@ export class StageInput {
     this.endPress();
     const { stroke } = this;
     if (!stroke || stroke.pointer !== event.pointerId) return;
-    const sides = stroke.line ? sidesOf(stroke.points, this.stage.places) : null;
+    const sides = stroke.line ? sidesOf(stroke.points, this.stage.drawing) : null;
     this.isSpent = stroke.line !== null;
     this.cancel();
     if (sides) this.handlers.onStroke?.(sides);
@@ -225,8 +219,7 @@ export class StageInput {
  */
 function thingOf(target) {
   const found = target instanceof Element ? /** @type {SVGElement | null} */ (target.closest(THINGS)) : null;
-  const { message, node, client, link, why } = found?.dataset ?? {};
-  if (why) return { kind: "operation", id: why };
+  const { message, node, client, link } = found?.dataset ?? {};
   if (message) return { kind: "message", id: message };
   if (node) return { kind: "node", id: node };
   if (client) return { kind: "client", id: client };
@@ -240,16 +233,17 @@ const FAR = 10_000;
 
 /**
  * Return who is on which side; null: they're all on one side. A closed line separates inside from outside.
- * @param {Point[]} points @param {Places} places @returns {[string[], string[]] | null}
+ * @param {Point[]} points @param {Drawing | null} drawing @returns {[string[], string[]] | null}
  */
-function sidesOf(points, places) {
+function sidesOf(points, drawing) {
   const [first, last] = [points[0], points.at(-1)];
   if (!first || !last || lengthOf(points) < SHORTEST) return null;
   const line = isRing(points, first, last) ? [...points, first] : [beyond(first, last), ...points, beyond(last, first)];
   const origin = { x: -FAR / 3, y: -FAR / 7 };
   /** @type {[string[], string[]]} */
   const sides = [[], []];
-  for (const [actor, { point }] of places) {
+  for (const [actor, place] of drawing?.layout.places ?? []) {
+    const point = center(place);
     let crossings = 0;
     for (let i = 1; i < line.length; i++) {
       if (cross(point, origin, /** @type {Point} */ (line[i - 1]), /** @type {Point} */ (line[i]))) crossings += 1;

@@ -1,7 +1,5 @@
 /**
  * Make SVG elements, fit text into them, and skip those that haven't changed.
- *
- * @import { Selection as Drawn } from "d3-selection"
  */
 /** The width of an average letter, as a share of the font size. */
 export const LETTER = 0.56;
@@ -11,54 +9,6 @@ export function fit(text, width, size) {
   const most = Math.max(2, Math.floor(width / (size * LETTER)));
   const letters = [...text];
   return letters.length <= most ? text : `${letters.slice(0, most - 1).join("")}…`;
-}
-
-/**
- * Add texts to a group, with spaces between them, because together they're the group's accessible name.
- * @param {Drawn<SVGGElement, any, any, any>} group @param {readonly string[]} names
- */
-export function appendTexts(group, names) {
-  for (const name of names) {
-    group.append("text").attr("class", name);
-    group.each((_, i, all) => /** @type {Element} */ (all[i]).append(" "));
-  }
-}
-
-/**
- * Name groups by their visible text, followed by the text that didn't fit.
- * @template T @param {Drawn<any, T, any, any>} groups @param {(datum: T) => string[]} whole
- */
-export function callByTexts(groups, whole) {
-  groups.attr("aria-label", function (datum) {
-    const texts = [.../** @type {Element} */ (this).querySelectorAll("text")].map((text) => text.textContent ?? "");
-    const rest = whole(datum).filter((text) => !texts.includes(text));
-    return [...texts, ...rest].filter(Boolean).join(" ");
-  });
-}
-
-/** By aspect. @type {Map<string, WeakMap<Element, string>>} */
-const aspects = new Map();
-
-/**
- * Return the groups that have changed since the last call.
- * @template T
- * @param {Drawn<any, T, SVGGElement, any>} groups
- * @param {(datum: T) => unknown} sign everything that the group's look depends on
- * @param {string} [aspect] names a part of the group that's drawn separately
- */
-export function changed(groups, sign, aspect = "") {
-  let signatures = aspects.get(aspect);
-  if (!signatures) {
-    signatures = new WeakMap();
-    aspects.set(aspect, signatures);
-  }
-  const known = signatures;
-  return groups.filter(function (datum) {
-    const now = JSON.stringify(sign(datum));
-    if (known.get(this) === now) return false;
-    known.set(this, now);
-    return true;
-  });
 }
 
 /**

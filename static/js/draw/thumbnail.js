@@ -2,7 +2,7 @@
  * A small picture of another room's current state.
  *
  * @import { Frame } from "../protocol.js"
- * @import { Shown } from "./stage_types.js"
+ * @import { Shown } from "../model/picture.js"
  */
 import { createElement } from "../lib/dom.js";
 import { sceneAt } from "../model/scene.js";

@@ -2,6 +2,7 @@
 declare module "lit" {
   export * from "lit-html";
   export * from "lit-html/directive.js";
+  export * from "lit-html/directives/guard.js";
   export * from "lit-html/directives/keyed.js";
   export * from "lit-html/directives/live.js";
   export * from "lit-html/directives/repeat.js";

@@ -13,12 +13,12 @@ import { Directive, directive, html, noChange, nothing, render, repeat } from "l
  * Render a template into an element. If the focused element was moved or removed, focus it again, or the element
  * itself.
  * @param {unknown} template
- * @param {HTMLElement} root
+ * @param {HTMLElement | SVGElement} root
  */
 export function show(template, root) {
   const focused = /** @type {HTMLElement | null} */ (document.activeElement);
   const wasInside = root.contains(focused);
-  render(template, root);
+  render(template, /** @type {HTMLElement} */ (root));
   if (wasInside && focused !== document.activeElement)
     (root.contains(focused) ? focused : root)?.focus({ preventScroll: true });
 }

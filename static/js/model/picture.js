@@ -63,6 +63,7 @@
  * @property {string | null} by the coordinator that collects the answers; null: there is none
  * @property {readonly string[]} asked
  * @property {Reply[]} replies what its client or coordinator has from each node
+ * @property {Reply[]} received what the client itself has: the same, or only the answer of the node that it asked
  * @property {string[]} counted the nodes whose answers count
  * @property {number} have how many answers count
  * @property {number | null} needed null: unknown, or hidden
@@ -92,8 +93,8 @@ import { textOr } from "../lib/words.js";
 import { outcomeOf } from "./descriptions.js";
 import { focusAt } from "./focus.js";
 import { reads, TOMBSTONE, writes } from "./operations.js";
-import { counted, hasQuorums, inOrder, isCounted, pairs, requestOf } from "./quorums.js";
-import { cutLinks, islands, isRushing, progress } from "./scene.js";
+import { counted, hasQuorums, inOrder, isCounted, pairs, replier, requestOf } from "./quorums.js";
+import { cutLinks, islands, isRushing, lastProgress } from "./scene.js";
 import { paletteOf, versionLabel } from "./values.js";
 
 /** The last picture of each scene, and what else it depends on. @type {WeakMap<Scene, [unknown[], Picture]>} */
@@ -155,7 +156,7 @@ function describe(shown) {
     operation,
     areas,
     shared: areas[1]?.operation.counted.filter((node) => areas[0]?.operation.counted.includes(node)) ?? [],
-    trails: traced.flatMap((one) => trailsOf(shown, one, one === marked)),
+    trails: traced.flatMap((one) => trailsOf(shown, one, one === marked, areas.length > 0)),
     sides,
     isRushing: isRushing(shown),
     hidesThreshold,
@@ -254,6 +255,7 @@ function describeOperation({ timeline, scene: { at_us, nodes }, hidesThreshold }
     by: request.by,
     asked: request.asked,
     replies,
+    received: state.via ? answerOf(state, values[0] ?? null) : replies,
     counted,
     // A replica and its fallback count as one.
     have: writesBack ? request.have : new Set(counted.map((node) => request.fallbacks[node] ?? node)).size,
@@ -304,6 +306,17 @@ function repliesOf(request, { type, code }, written, toValue, r) {
 }
 
 /**
+ * Return what a client has from the one node that it asked.
+ * @param {OperationState} state @param {Value | null} value @returns {Reply[]}
+ */
+function answerOf(state, value) {
+  if (state.outcome === "pending") return [];
+  const node = replier(state) ?? String(state.via);
+  const status = state.outcome === "ok" ? "counted" : "missing";
+  return [{ node, status, kind: reads(state.type) ? "value" : "ack", value }];
+}
+
+/**
  * @param {Shown} shown @param {Operation} operation @param {ClientCard[]} clients
  * @param {(id: string, state: OperationState) => Operation} operationOf @returns {Area[]}
  */
@@ -321,9 +334,15 @@ function areasOf({ timeline, scene: { at_us, key, cluster } }, operation, client
 
 /**
  * Return the paths that explain an operation: where its value went or came from, and where its messages were lost.
- * @param {Shown} shown @param {Operation} operation @param {boolean} isFocus @returns {Trail[]}
+ * @param {Shown} shown @param {Operation} operation @param {boolean} isFocus @param {boolean} hasAreas
+ * @returns {Trail[]}
  */
-function trailsOf({ timeline, scene: { at_us, links } }, { id, state, by, counted, replies, values }, isFocus) {
+function trailsOf(
+  { timeline, scene: { at_us, links } },
+  { id, state, by, counted, replies, values },
+  isFocus,
+  hasAreas,
+) {
   const hub = by ?? state.client;
   const isRead = reads(state.type);
   /** @type {Map<string, Trail>} */
@@ -332,19 +351,19 @@ function trailsOf({ timeline, scene: { at_us, links } }, { id, state, by, counte
   const add = (source, target, value = values[0] ?? null, lostAt = null) =>
     source !== target && trails.set(`${source}>${target}`, { id, source, target, value, lostAt });
   if (isFocus && state.outcome !== "ok")
-    for (const { versions, until_us } of timeline.flightsBetween(state.invoked_us, state.responded_us ?? at_us)) {
+    for (const flight of timeline.flightsBetween(state.invoked_us, state.responded_us ?? at_us)) {
       /** @type {MessageState | null} */
-      const message = until_us <= at_us ? versions.at(-1)?.fields : null;
-      if (message?.operation !== id || message.fate === "delivered") continue;
-      const before = versions.at(-2);
-      const ended_us = before?.fields?.fate === "held" ? before.at_us : until_us;
-      add(message.source, message.target, undefined, progress(message, ended_us, ended_us));
+      const message = flight.until_us <= at_us ? flight.versions.at(-1)?.fields : null;
+      if (message?.operation === id && message.fate !== "delivered")
+        add(message.source, message.target, undefined, lastProgress(flight));
     }
   if (state.outcome === "pending") return [...trails.values()];
-  for (const { node, kind, value } of replies.filter(({ node }) => counted.includes(node)))
+  // Above the nodes, an area says the same as the arrows, which would cross its label.
+  for (const { node, kind, value } of replies.filter(({ node }) => counted.includes(node) && !(by && hasAreas)))
     if (kind === "ack") add(hub, node);
     else add(node, hub, kind === "value" ? value : null);
-  if (by && state.outcome === "ok") add(isRead ? by : state.client, isRead ? state.client : by);
+  const answerer = replier(state);
+  if (by && answerer) add(isRead ? answerer : state.client, isRead ? state.client : by);
   // An arrow through a cut would say that messages cross it.
   const cut = cutLinks({ links });
   return [...trails].filter(([link, { lostAt }]) => lostAt !== null || !cut.has(link)).map(([, trail]) => trail);

@@ -24,9 +24,6 @@
  *   "unanswered"} Relation
  * @typedef {{ write: Entry, read: Entry, relation: Relation }} Pair a write and a read of the same key
  *
- * @typedef {"asked" | "yes" | "late" | "no" | "wrote" | "read" | "both"} Part a node's part in an operation; late: it
- *   answered after the outcome; wrote, read: it's in only one of the two quorums
- *
  * @typedef {object} Column a node in the picture
  * @property {string} node
  * @property {"counted" | "late" | "refused" | null} ack its answer to the write; late: after the outcome
@@ -48,7 +45,7 @@
  * @property {string[]} forgot nodes in both quorums whose reply didn't contain the write
  */
 import { hasSiblings, protocolOf, uses } from "../lib/protocols.js";
-import { reads, typeOf, writes } from "./operations.js";
+import { reads, writes } from "./operations.js";
 import { compare } from "./scene.js";
 
 /** How many operations to search for the other half of a pair, and how many pairs to offer. */
@@ -290,52 +287,6 @@ export function inOrder(a, b) {
 }
 
 /**
- * Return each node's part in an operation, as far as it's known at a moment.
- * @param {Timeline} timeline
- * @param {string} id
- * @param {number} at_us
- * @returns {Map<string, { part: Part, wins: boolean }>}
- */
-export function partsIn(timeline, id, at_us) {
-  const operation = timeline.at("operation", id, at_us);
-  if (!operation) return new Map();
-  const [pair] = reads(operation.type) ? pairs(timeline, id, operation, at_us) : [];
-  if (pair && hasQuorums(timeline, pair, at_us))
-    return new Map(
-      overlap(timeline, pair, at_us).columns.map((column) => [
-        column.node,
-        { part: partIn(column), wins: column.won && stillHas(timeline, column.node, operation, at_us) },
-      ]),
-    );
-  const request = requestOf(timeline, id, operation, at_us);
-  const winner = winnerOf(operation, request);
-  // A write that first looks for the newest version waits for replies, like a read.
-  const yes = new Map(
-    counted(request, request.round === 0 ? "value" : typeOf(operation.type).reply_kind).map((answer) => [
-      answer.node,
-      answer,
-    ]),
-  );
-  const no = new Set(
-    request.answers
-      .filter(({ reply_kind }) => reply_kind === "refused" || reply_kind === "stale")
-      .map(({ node }) => node),
-  );
-  /** @param {string} node @returns {Part} */
-  const part = (node) => {
-    const answer = yes.get(node);
-    if (answer) return isLate(request, answer) ? "late" : "yes";
-    return no.has(node) ? "no" : "asked";
-  };
-  return new Map(
-    [...new Set([...request.asked, ...yes.keys()])].map((node) => [
-      node,
-      { part: part(node), wins: node === winner && stillHas(timeline, node, operation, at_us) },
-    ]),
-  );
-}
-
-/**
  * Return true if a node still stores what a read returned, as a record or a hint.
  * @param {Timeline} timeline @param {string} node @param {OperationState} read @param {number} at_us
  */
@@ -346,13 +297,4 @@ export function stillHas(timeline, node, { key, write }, at_us) {
     .map(([, hint]) => hint)
     .filter(({ holder }) => holder === node);
   return [record, ...(record?.siblings ?? []), ...hints].some((one) => one?.write === write);
-}
-
-/** @param {Column} column @returns {Part} */
-function partIn({ both, ack, reply }) {
-  if (both) return "both";
-  if (ack === "counted") return "wrote";
-  if (reply === "counted") return "read";
-  if (ack === "late" || reply === "late") return "late";
-  return ack === "refused" || reply === "refused" ? "no" : "asked";
 }

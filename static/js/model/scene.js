@@ -3,11 +3,11 @@
  *
  * @import { ClientState, ClusterState, HintState, LinkState, MessageState, NodeState } from "../protocol.js"
  * @import { OperationState, RecordState, VerdictState, Version, WorkloadState } from "../protocol.js"
- * @import { Timeline } from "./timeline.js"
+ * @import { Flight, Timeline } from "./timeline.js"
  *
  * @typedef {object} SceneNode
  * @property {string} id
- * @property {number} position its position on the ring: nodes are counted in the order in which they joined, without
+ * @property {number} position nodes are counted in the order in which they joined, without
  *   those that left
  * @property {NodeState} state
  * @property {RecordState | null} record what it stores for the selected key
@@ -26,14 +26,12 @@
  * @property {number} at_us
  * @property {string} key
  * @property {ClusterState} cluster
- * @property {SceneNode[]} nodes in ring order
+ * @property {SceneNode[]} nodes in the order in which they joined
  * @property {SceneClient[]} clients
  * @property {[id: string, state: OperationState][]} operations the latest ones, newest first
  * @property {RecordState[]} records of all keys on all nodes
  * @property {HintState[]} hints
  * @property {readonly string[][]} partition groups that can't reach each other; []: there's no partition
- * @property {string[][]} groups groups that can't reach each other because their links are cut, one by one or by a
- *   partition; []: a single link explains it
  * @property {LinkState[]} links only links with faults. Those that cross the partition are cut
  * @property {VerdictState | null} verdict
  * @property {WorkloadState | null} workload
@@ -78,7 +76,6 @@ export function sceneAt(timeline, at_us, key) {
     records,
     hints,
     partition: timeline.at("partition", "partition", at_us)?.groups ?? [],
-    groups: groupsIn(timeline, links, actorsOf({ nodes, clients })),
     links,
     verdict: timeline.at("verdict", "verdict", at_us),
     workload: timeline.at("workload", "workload", at_us),
@@ -168,25 +165,6 @@ function replicasOf(timeline, at_us, cluster, operations, records) {
   return found.size === n ? found : null;
 }
 
-/** @type {WeakMap<Timeline, { links: LinkState[], groups: string[][] }>} */
-const lastGroups = new WeakMap();
-
-/**
- * Return the groups again if no link has changed.
- * @param {Timeline} timeline
- * @param {LinkState[]} links
- * @param {string[]} actors
- */
-function groupsIn(timeline, links, actors) {
-  const last = lastGroups.get(timeline);
-  if (last && last.links.length === links.length && links.every((link, i) => link === last.links[i]))
-    return last.groups;
-  const cut = cutLinks({ links });
-  const groups = cut.size > 2 ? islands(cut, actors) : [];
-  lastGroups.set(timeline, { links, groups });
-  return groups;
-}
-
 /** Return the names of all nodes and clients. @param {Pick<Scene, "nodes" | "clients">} scene */
 export function actorsOf({ nodes, clients }) {
   return [...nodes, ...clients].map(({ id }) => id);
@@ -254,6 +232,13 @@ export function islands(cut, actors) {
 export function progress(message, at_us, since_us) {
   const when_us = message.fate === "held" ? since_us : at_us;
   return Math.max(0, Math.min(1, (when_us - message.sent_us) / (message.due_us - message.sent_us)));
+}
+
+/** Return how far a message had got when it ended, from 0 to 1. @param {Flight} flight */
+export function lastProgress({ versions, until_us }) {
+  const before = versions.at(-2);
+  const ended_us = before?.fields?.fate === "held" ? before.at_us : until_us;
+  return progress(versions.at(-1)?.fields, ended_us, ended_us);
 }
 
 /** @param {Version} a @param {Version} b negative: a is older */

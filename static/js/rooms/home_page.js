@@ -8,18 +8,12 @@ import { byId, setText } from "../lib/dom.js";
 import { recentRooms } from "../lib/storage.js";
 import { show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
-import { t, useWords } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { openPage } from "../page.js";
 import { HomeStory } from "./home_story.js";
 
 /** @type {import("../app.js").Boot} */
 const boot = readBoot();
-// The story has only one record, so the stage doesn't name its key.
-useWords({
-  ...boot.words,
-  "operation.doing.write": boot.words["home_story.writing"] ?? "",
-  "operation.doing.read": boot.words["home_story.reading"] ?? "",
-});
 startPops();
 
 const app = openPage(boot, boot, ({ joined, selection }, { room }) => {

@@ -38,7 +38,7 @@ def until_versions(page: Page, *expected: int) -> None:
 
 
 DRAWN = """() => new Promise((tell) => requestAnimationFrame(() => requestAnimationFrame(
-  () => tell(Number(document.querySelector("#stage svg").dataset.nowUs)))))"""
+  () => tell(Number(document.querySelector("#stage > svg").dataset.nowUs)))))"""
 
 
 def moment(page: Page) -> float:
@@ -60,7 +60,7 @@ def stand(page: Page) -> None:
 
 def at(page: Page, across: float, down: float) -> tuple[float, float]:
     """Return a point of the stage. ``across`` and ``down`` are fractions of its size."""
-    box = page.locator("#stage svg").bounding_box()
+    box = page.locator("#stage > svg").bounding_box()
     assert box is not None
     return box["x"] + box["width"] * across, box["y"] + box["height"] * down
 
@@ -70,7 +70,7 @@ def resize(page: Page, width: int, height: int) -> None:
     page.set_viewport_size({"width": width, "height": height})
     page.wait_for_function(
         """([width, height]) => {
-          const [box, svg] = [document.querySelector("#stage"), document.querySelector("#stage svg")];
+          const [box, svg] = [document.querySelector("#stage"), document.querySelector("#stage > svg")];
           const off = [box.clientWidth - svg.getAttribute("width"), box.clientHeight - svg.getAttribute("height")];
           return innerWidth === width && innerHeight === height && off.every((by) => Math.abs(by) <= 1);
         }""",
@@ -117,7 +117,7 @@ def take(page: Page, what: str) -> Download:
 # Each message's position between its two nodes, compared with (now - sent) / (due - sent).
 SAMPLE = """() => {
   const place = (g) => g.getAttribute("transform").match(/-?[\\d.]+/g).map(Number);
-  const now = Number(document.querySelector("#stage svg").dataset.nowUs);
+  const now = Number(document.querySelector("#stage > svg").dataset.nowUs);
   const body = (name) => document.querySelector(`g[data-node="${name}"], g[data-client="${name}"]`);
   const reach = (g) => {
     const shape = g.querySelector(".body");

@@ -1,0 +1,58 @@
+/**
+ * The buttons on the stage, on the things that they affect: a power switch on each node, and each client's actions on
+ * its card. They're HTML above the drawing, so they work like any other button, and aren't part of an exported picture.
+ *
+ * @import { Box, Place } from "./geometry.js"
+ * @import { Action, Drawing, Handlers } from "./stage_types.js"
+ */
+import { guard, html, nothing, repeat } from "lit";
+import { t } from "../lib/words.js";
+import { actionsBox, whyBox } from "./clients.js";
+import { ICONS } from "./labels.js";
+import { switchBox } from "./nodes.js";
+import { valueShape } from "./values.js";
+
+/** Place an element. This sets a property, because the content security policy forbids style attributes. @param {Box} box */
+const placed = ({ x, y, width, height }) => `left:${x}px;top:${y}px;width:${width}px;height:${height}px`;
+
+/** @param {Drawing} drawing @param {Handlers} handlers */
+export function drawControls({ picture, layout, actions }, handlers) {
+  const placeOf = (/** @type {string} */ id) => /** @type {Place} */ (layout.places.get(id));
+  /** @param {Drawing["picture"]["nodes"][number]} node */
+  const powerSwitch = ({ id, state }) => {
+    const box = handlers.switchOf?.(id) && switchBox(layout, placeOf(id));
+    return guard([layout, !box, state.status], () =>
+      box
+        ? html`<button class="power" type="button" role="switch" data-switch=${id} .style=${placed(box)}
+          aria-checked=${state.status !== "down"} aria-label=${t("stage.power", { node: id })}
+          title=${t(state.status === "down" ? "stage.restart" : "stage.crash", { node: id })}
+          @click=${() => handlers.switchOf?.(id)?.()}><span><svg viewBox="0 0 16 16"
+          aria-hidden="true"><path d=${ICONS.power}></path></svg></span></button>`
+        : nothing,
+    );
+  };
+  /** @param {Action} action */
+  const button = ({ name, label, shortLabel, value, isPrimary, isDisabled, run }) =>
+    html`<button class=${isPrimary ? "button primary" : "button"} type="button" data-do=${name}
+      aria-disabled=${isDisabled ? "true" : nothing} @click=${() => isDisabled || run()}>${
+        layout.card === "wide" ? label : (shortLabel ?? label)
+      }${value ? html` <span class="next-value">${valueShape(picture.toValue(value, null).style)}${value}</span>` : nothing}</button>`;
+  /** @param {Drawing["picture"]["clients"][number]} client */
+  const card = ({ id, name, staleRead }) => {
+    const own = layout.actionsHeight ? (actions.get(id) ?? []) : [];
+    const why = handlers.onWhy && staleRead && whyBox(layout, placeOf(id));
+    const box = actionsBox(layout, placeOf(id));
+    return html`${
+      own.length
+        ? html`<div class=${box.height > 60 ? "stage-actions stacked" : "stage-actions"} role="group" data-client=${id}
+          aria-label=${name} .style=${placed(box)}>${repeat(own, (one) => one.name, button)}</div>`
+        : nothing
+    }${
+      why
+        ? html`<button class="stale-tag" type="button" data-why=${staleRead} .style=${placed(why)}
+          aria-description=${t("stage.why", { client: name })} @click=${() => handlers.onWhy?.(staleRead)}>${t("why.title")}</button>`
+        : nothing
+    }`;
+  };
+  return html`${repeat(picture.nodes, ({ id }) => id, powerSwitch)}${repeat(picture.clients, ({ id }) => id, card)}`;
+}

@@ -1,0 +1,216 @@
+/**
+ * Text, icons, and values that fit into a given space on the stage, as SVG templates. SVG has no layout, so this
+ * measures the text.
+ *
+ * @import { Value } from "../model/values.js"
+ * @import { Box, Point } from "./geometry.js"
+ *
+ * @typedef {object} Lettering
+ * @property {number} size the font size. It shrinks if the text is too wide
+ * @property {number} [width] the room; default: enough
+ * @property {number} [weight]
+ * @property {"start" | "middle" | "end"} [anchor]
+ *
+ * @typedef {{ name: string, text: string, weight: number, width: number }} Piece a shape or a text; width: in ems
+ */
+import { nothing, svg } from "lit";
+import { wordOf } from "../model/values.js";
+import { center } from "./geometry.js";
+import { LETTER, px } from "./svg.js";
+import { colorOf, shapeOf } from "./values.js";
+
+/** The smallest font size. Text that doesn't fit at this size is shortened or left out. */
+const LEGIBLE = 9;
+/** The space between the pieces of a value, and the height of a line, in ems. */
+const SPACE = 0.28;
+const LINE = 1.25;
+/** How many widths to remember. A workload writes new values all the time. */
+const WIDTHS_MAX = 5000;
+
+/** Paths of 16 by 16. */
+export const ICONS = {
+  ok: "M3 8.5 6.5 12 13 4.5",
+  no: "M4 4l8 8M12 4l-8 8",
+  unknown: "M5 5.5a3 3 0 1 1 4.4 2.7C8.5 8.7 8 9.2 8 10.2M8 13.4v.1",
+  clock: "M8 4.8V8l2.2 1.5M8 2a6 6 0 1 0 .01 0",
+  power: "M8 2v5.5M4.6 4.2a5.2 5.2 0 1 0 6.8 0",
+  crown: "M3 12.5 2 5l3.5 3L8 3.5 10.5 8 14 5l-1 7.5z",
+  pause: "M5.5 3.5v9M10.5 3.5v9",
+};
+
+/** @type {Map<string, number>} */
+const widths = new Map();
+/** @type {CanvasRenderingContext2D | null | undefined} */
+let context;
+let family = "";
+
+/** Measure all text again, because a font has loaded. */
+export function forgetWidths() {
+  widths.clear();
+}
+
+/** Return the width of a text in ems. @param {string} text @param {number} [weight] */
+export function widthOf(text, weight = 400) {
+  let width = widths.get(weight + text);
+  if (width !== undefined) return width;
+  if (context === undefined) {
+    context = document.createElement("canvas").getContext("2d");
+    family = getComputedStyle(document.body).fontFamily;
+  }
+  if (context) context.font = `${weight} 100px ${family}`;
+  width = context ? context.measureText(text).width / 100 : text.length * LETTER;
+  if (widths.size > WIDTHS_MAX) forgetWidths();
+  widths.set(weight + text, width);
+  return width;
+}
+
+/** Shorten a text; "": too little of it fits. @param {string} text @param {number} ems @param {number} [weight] */
+function shortened(text, ems, weight) {
+  if (widthOf(text, weight) <= ems + 0.001) return text;
+  const letters = [...text].slice(0, Math.ceil(ems * 4));
+  while (letters.length > 1 && widthOf(`${letters.join("")}…`, weight) > ems) letters.pop();
+  return letters.length > 1 ? `${letters.join("")}…` : "";
+}
+
+/**
+ * Return the first of several wordings that fits, or else the last one shortened, with its font size and width.
+ * @param {string | string[]} wordings @param {Lettering} lettering
+ */
+export function fitted(wordings, { size, width = Infinity, weight }) {
+  const all = [wordings].flat();
+  const smallest = Math.max(LEGIBLE, size * 0.78);
+  const text =
+    all.find((one) => widthOf(one, weight) * smallest <= width) ??
+    shortened(all.at(-1) ?? "", width / smallest, weight);
+  const fits = Math.min(size, width / widthOf(text, weight));
+  return { text, size: fits, width: text ? widthOf(text, weight) * fits : 0 };
+}
+
+/**
+ * Draw a line of text. The space after it separates it from the next one, for screen readers.
+ * @param {string} name its CSS class @param {string | string[]} wordings @param {Point} at y: the middle of the line
+ * @param {Lettering} lettering
+ */
+export function label(name, wordings, { x, y }, lettering) {
+  const { text, size } = fitted(wordings, lettering);
+  if (!text) return nothing;
+  return svg`<text class=${name} x=${px(x)} y=${px(y + size * 0.36)} font-size=${Math.floor(size * 10) / 10}
+    font-weight=${lettering.weight ?? 400} text-anchor=${lettering.anchor ?? "middle"}>${text}</text> `;
+}
+
+/** Draw a sentence on as many lines as fit into a box. @param {string} text @param {Box} box @param {number} largest */
+export function paragraph(text, box, largest) {
+  const most = Math.max(1, Math.floor(box.height / (largest * LINE)));
+  const size = Math.max(largest * 0.85, Math.min(largest, (box.width * most * 0.88) / widthOf(text)));
+  /** @type {string[]} */
+  const lines = [];
+  for (const word of text.split(" ")) {
+    const longer = `${lines.at(-1)} ${word}`;
+    if (lines.length === most || (lines.length && widthOf(longer) * size <= box.width))
+      lines[lines.length - 1] = longer;
+    else lines.push(word);
+  }
+  const lettering = /** @type {const} */ ({ size, width: box.width, anchor: "start" });
+  return lines.map((line, i) => label("", line, { x: box.x, y: box.y + (i + 0.6) * largest * LINE }, lettering));
+}
+
+/** @param {string} name its CSS class @param {Box} box @param {number} radius */
+export function rect(name, { x, y, width, height }, radius) {
+  return svg`<rect class=${name} x=${px(x)} y=${px(y)} width=${px(width)} height=${px(height)}
+    rx=${px(Math.min(radius, width / 3, height / 2))}></rect>`;
+}
+
+/** Return a box around a point. @param {Point} at @param {number} width @param {number} height @returns {Box} */
+export const around = ({ x, y }, width, height) => ({ x: x - width / 2, y: y - height / 2, width, height });
+
+/** @param {Box} box @param {number} by @returns {Box} */
+export const grown = (box, by) => around(center(box), box.width + 2 * by, box.height + 2 * by);
+
+/** Draw a path of 16 by 16. @param {string} name its CSS class @param {string} path @param {Point} at @param {number} size */
+export function icon(name, path, { x, y }, size) {
+  const transform = `translate(${px(x - size / 2)} ${px(y - size / 2)}) scale(${(size / 16).toFixed(2)})`;
+  return svg`<path class=${name} d=${path} transform=${transform}></path>`;
+}
+
+/**
+ * Return a rounded label with an optional icon, and its width.
+ * @param {string} name its CSS class @param {string | string[]} wordings
+ * @param {Lettering & { height: number, path?: string }} lettering path: the icon
+ */
+export function pill(name, wordings, { height, path, ...lettering }) {
+  const lead = path ? lettering.size * 1.1 : 0;
+  const padding = Math.min(lettering.size * 0.55, (lettering.width ?? Infinity) * 0.07);
+  const room = (lettering.width ?? Infinity) - 2 * padding - lead;
+  const text = fitted(wordings, { ...lettering, width: room });
+  const width = text.width + lead + 2 * padding;
+  const draw = (/** @type {Point} */ at) => {
+    if (!text.text && !path) return nothing;
+    const mark = { x: text.text ? at.x - width / 2 + padding + lead * 0.4 : at.x, y: at.y };
+    return svg`<g class=${`pill ${name}`}>${rect("", around(at, width, height), height * 0.36)}${
+      path ? icon("icon", path, mark, lettering.size) : nothing
+    }${label("", text.text, { x: at.x + lead / 2, y: at.y }, { ...lettering, size: text.size, width: Infinity })}</g>`;
+  };
+  return { width, draw };
+}
+
+/** @param {string} name @param {string} text @param {number} weight @returns {Piece[]} */
+const piece = (name, text, weight) => (text ? [{ name, text, weight, width: widthOf(text, weight) }] : []);
+/** @type {Piece} */
+const SHAPE = { name: "shape", text: "", weight: 0, width: 0.85 };
+/** @param {Piece[]} row */
+const rowWidth = (row) => row.reduce((sum, { width }) => sum + width + SPACE, -SPACE);
+/** A shape that has a line to itself is larger. @param {Piece[]} row */
+const rowHeight = (row) => (row.length === 1 && row[0] === SHAPE ? 1.45 : LINE);
+
+/** Return the width of a value on one line, in ems. @param {Value} value */
+export function chipWidth(value) {
+  return rowWidth([SHAPE, ...piece("", wordOf(value), 700), ...piece("", value.version, 500)]) + 0.95;
+}
+
+/**
+ * Draw a value in a box: its color, and its shape, word, and version as large as they fit, on one line or several. In a
+ * small box, it shortens the word, then drops it, and then the version.
+ * @param {Value} value @param {Box} box @param {number} largest font size @param {string} [title] a line above it
+ */
+export function valueBox(value, box, largest, title = "") {
+  const room = { width: box.width - Math.min(largest * 0.6, box.width * 0.12), height: box.height - 2 };
+  const [head, version] = [piece("title", title, 500), piece("version", value.version, 500)];
+  const sized = (/** @type {Piece[][]} */ lines) => {
+    const rows = [head, ...lines].filter((row) => row.length);
+    const height = rows.reduce((sum, row) => sum + rowHeight(row), 0);
+    return {
+      rows,
+      height,
+      size: Math.min(largest, room.width / Math.max(...rows.map(rowWidth)), room.height / height),
+    };
+  };
+  /** @param {Piece[]} word @param {Piece[]} tail */
+  const best = (word, tail) =>
+    [[[SHAPE], [...word, ...tail]], [[SHAPE], word, tail], [word, [SHAPE, ...tail]], [[SHAPE, ...word, ...tail]]]
+      .map(sized)
+      .reduce((a, b) => (b.size > a.size * 1.12 ? b : a));
+  const lineRoom = room.width / (LEGIBLE + 1);
+  const rooms = [Infinity, lineRoom, lineRoom - rowWidth([SHAPE, ...version]) - SPACE, 0];
+  let found = sized([[SHAPE]]);
+  for (const ems of rooms) {
+    const one = best(piece("word", shortened(wordOf(value), ems, 700), 700), version);
+    if (one.size < Math.min(LEGIBLE, largest)) continue;
+    found = one;
+    break;
+  }
+  const { rows, height, size } = found;
+  const middle = center(box);
+  let top = middle.y - (height * size) / 2;
+  const drawn = rows.flatMap((row) => {
+    const y = top + (rowHeight(row) * size) / 2;
+    top += rowHeight(row) * size;
+    let left = middle.x - (rowWidth(row) * size) / 2;
+    return row.map((one) => {
+      const at = { x: left + (one.width * size) / 2, y };
+      left += (one.width + SPACE) * size;
+      if (one !== SHAPE) return size < LEGIBLE ? nothing : label(one.name, one.text, at, { size, weight: one.weight });
+      return icon("shape", shapeOf(value.style), at, Math.min(room.width, size * (row.length > 1 ? 0.8 : 1.15)));
+    });
+  });
+  return svg`<g class="value" data-color=${colorOf(value)} data-value=${value.text}>${rect("", box, 11)}${drawn}</g>`;
+}

@@ -1,0 +1,41 @@
+/**
+ * What a message says on the stage: the value that it carries, or a few words.
+ *
+ * @import { MessageState } from "../protocol.js"
+ * @import { Picture } from "./picture.js"
+ * @import { Timeline } from "./timeline.js"
+ * @import { Value } from "./values.js"
+ */
+import { hasText, readable, t } from "../lib/words.js";
+import { writes } from "./operations.js";
+
+/** Messages with a number of records, which end with the sender's newest one. */
+const BATCHES = new Set(["gossip_delta", "gossip_push", "append"]);
+
+/**
+ * @param {Timeline} timeline @param {string} id @param {MessageState} message @param {Picture} picture
+ * @returns {{ value: Value | null, text: string, acknowledged: Value | null }} acknowledged: what it says is stored
+ */
+export function contentsOf(timeline, id, message, { toValue, hasKeys, key }) {
+  const { type, source, version, count } = message;
+  const operation = timeline.at("operation", message.operation ?? "", Infinity);
+  const isWrite = operation !== null && writes(operation.type);
+  /** @param {string} code @param {import("../lib/words.js").Facts} [facts] */
+  const words = (code, facts) => ({
+    value: null,
+    text: hasText(`carries.${code}`) ? t(`carries.${code}`, facts, count ?? undefined) : readable(type),
+    acknowledged: type === "put_ack" && operation?.value ? toValue(operation.value, null) : null,
+  });
+  if (type === "get_request" && isWrite) return words("version_request");
+  if (type === "put_stale" || (type === "get_reply" && isWrite))
+    return version ? words("version", { version: toValue("", version).version }) : words("get_reply");
+  if (type === "client_reply" && isWrite) return words(type);
+  if (BATCHES.has(type) && count && !hasKeys) {
+    // With only one key, that's the record which the sender had. Holding a message changes its `sent_us`.
+    const sent_us = timeline.versions("message", id)[0]?.at_us ?? message.sent_us;
+    const record = timeline.at("record", `${source}/${key}`, sent_us);
+    if (record && !record.siblings.length) return { ...words(type), value: toValue(record.value, record.version) };
+  }
+  if (message.value === null) return words(type);
+  return count ? words("siblings") : { value: toValue(message.value, version), text: "", acknowledged: null };
+}
