@@ -430,8 +430,8 @@ export interface States {
  *
  * - `epoch` and `number`: Frames are numbered without gaps. If one is missing, request a `resync`. When the server
  *   loads the room again, a new epoch starts.
- * - `quiet_until_us`: Nothing happens before this time unless someone sends a command. If it is null, nothing is
- *   scheduled.
+ * - `quiet_until_us`: Nothing happens before this time unless someone sends a command. If nothing is scheduled, a
+ *   running clock rests at this time until the next command, and a paused one has null here.
  * - `seq`: The number of log entries so far.
  * - `comparison`: The changes in the comparison cluster, or null if there is none. After a null, the first frame
  *   starts its whole history, which the next frames may continue. If the comparison cluster is replaced, there is a

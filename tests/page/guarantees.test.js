@@ -34,7 +34,7 @@ test("Show me plays a stale read, then the same faults with a fix that the room 
   assert.equal(page.scene.cluster.w, 1);
   await page.press(".walkthrough-ending button", "Use these settings");
   await page.shows(FRESH, "Reads see the newest version A read and a write share at least 1 node.");
-  assert.equal(page.all("#overlap .both").length, 1);
+  assert.match(page.text("#overlap"), /> \d Quorums overlap$/);
 });
 
 test("in the first sandbox, the fix for a write that happens twice asks for versions, even after a write", async () => {

@@ -26,6 +26,10 @@ CHANGES_PER_TICK = 1_000
 # Limit for changes per frame in the history of a comparison cluster.
 COMPARISON_CHANGES_MAX = 2_000
 
+# If nothing is scheduled, the clock runs on for this many seconds of wall-clock time, and then rests until the next
+# command. That leaves a gap between two operations, but doesn't fill the run with a viewer's reading time.
+REST_AFTER_S = 1.0
+
 # A rough, high estimate of a room's memory in bytes: at its start, for each unit of work, and for each log entry.
 _BYTES = 200_000
 _BYTES_PER_WORK = 30
@@ -93,6 +97,7 @@ class Room:
         self._anchor_s, self._anchor_us = wall_s, run.now_us
         self._epoch = secrets.token_urlsafe(6)
         self._number = 0
+        self._active_us = run.now_us
         run.drain()
         self._published = self._status()
         self._published_comparison = run.comparison
@@ -121,8 +126,9 @@ class Room:
         """
         if self.is_read_only:
             raise Refused("replay_stopped")
+        was_resting = self.now_us == self._rests_at_us()
         entry = self.run.apply(actor, command, comparison, partial(self._store.append, self.row.id))
-        if isinstance(command, PaceCommand):
+        if was_resting or isinstance(command, PaceCommand):
             self.anchor(wall_s)
         return Accepted(entry.seq, entry.at_us)
 
@@ -137,7 +143,14 @@ class Room:
         if self.waiting or not self.viewers or not self.run.pace.running:
             return self.now_us
         elapsed_s = max(0.0, wall_s - self._anchor_s)
-        return max(self.now_us, self._anchor_us + int(elapsed_s * self.run.pace.speed * SECOND))
+        due_us = self._anchor_us + int(elapsed_s * self.run.pace.speed * SECOND)
+        return max(self.now_us, min(due_us, self._rests_at_us() or due_us))
+
+    def _rests_at_us(self) -> Us | None:
+        """Return where the clock will rest, or None if it's paused or something is scheduled."""
+        if not self.run.pace.running or self.run.next_event_us is not None:
+            return None
+        return max(self.now_us, self._active_us + int(REST_AFTER_S * self.run.pace.speed * SECOND))
 
     def advance(self, until_us: Us) -> int | None:
         """Advance toward a time for a millisecond or two. Return the cost, or None if the room got there."""
@@ -179,6 +192,7 @@ class Room:
         status = self._status()
         if not changes and not comparison and status == self._published:
             return []
+        self._active_us = self.now_us
         before, self._published, self._published_comparison = self._published_comparison, status, self.run.comparison
         if comparison is None:
             return [self._next(changes, None)]
@@ -208,4 +222,7 @@ class Room:
 
     def _frame(self, changes: list[Change], comparison: list[Change] | None, *, is_keyframe: bool) -> Frame:
         position = self.row.id, self._epoch, self._number
-        return Frame(*position, is_keyframe, self.now_us, *self._status(), changes, comparison)
+        next_us, seq, pace = self._status()
+        return Frame(
+            *position, is_keyframe, self.now_us, self._rests_at_us() or next_us, seq, pace, changes, comparison
+        )

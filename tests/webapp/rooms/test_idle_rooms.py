@@ -4,12 +4,12 @@ from pathlib import Path
 
 import pytest
 
-from engine.commands import Write
+from engine.commands import Configure, Write
 from engine.units import MS, SECOND, Us
 from tests.support.rooms import Site, busy_room
 from webapp.rooms.commands import SPEED_DEFAULT, Pause, RunClock
 from webapp.rooms.frames import Frame
-from webapp.rooms.room import Room
+from webapp.rooms.room import REST_AFTER_S, Room
 
 
 def settled(site: Site) -> str:
@@ -23,8 +23,28 @@ def settled(site: Site) -> str:
     return room
 
 
-def test_an_idle_room_is_skipped_but_its_clock_is_right(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+def waiting(site: Site) -> str:
+    """A room whose next event is far away."""
     room = settled(site)
+    site.rooms.submit(room, "t", Configure(gossip_every_us=10 * SECOND))
+    site.pass_time(1)
+    return room
+
+
+def test_the_clock_rests_while_nothing_is_scheduled(site: Site) -> None:
+    room = settled(site)
+    last = site.frames[-1]
+    site.pass_time(100)
+    assert site.keyframe(room).now_us == last.quiet_until_us == last.now_us + REST_AFTER_S * MS
+    # It goes on from there, and doesn't catch up on the time that has passed.
+    at_us = site.rooms.submit(room, "t", Write("A", "x", "pear")).at_us
+    site.pass_time(0.5)
+    assert at_us == last.quiet_until_us
+    assert site.keyframe(room).now_us == pytest.approx(at_us + MS / 2, abs=1)
+
+
+def test_an_idle_room_is_skipped_but_its_clock_is_right(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    room = waiting(site)
     before_us, frames = site.keyframe(room).now_us, len(site.frames)
     site.pass_time(0.05)
     with monkeypatch.context() as alone:
@@ -38,7 +58,7 @@ def test_an_idle_room_is_skipped_but_its_clock_is_right(site: Site, monkeypatch:
 
 
 def test_the_clock_stops_without_viewers_and_while_paused(site: Site) -> None:
-    room = settled(site)
+    room = waiting(site)
     site.pass_time(3)
     site.rooms.leave(room)
     left_us = site.rooms.row(room).clock_us

@@ -10,6 +10,7 @@ import pytest
 from engine import SCENARIOS
 from engine.changes import OperationState
 from engine.outcomes import Refused
+from engine.units import SECOND
 from tests.support.clients import Client
 from tests.support.custom_scenario import DONE, OWN, goals
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
@@ -17,6 +18,7 @@ from tests.support.rooms import Site
 from tests.support.server import Server
 from webapp.rooms.commands import SPEED_DEFAULT, Pace
 from webapp.rooms.frames import Frame
+from webapp.rooms.room import REST_AFTER_S
 from webapp.rooms.scenarios import RoomStart
 
 # Rooms that the test ticks
@@ -149,7 +151,8 @@ def test_a_step_can_be_shown(learner: Client) -> None:
 
 
 def test_without_show_it_waits_for_the_learner(learner: Client) -> None:
-    assert start(learner, "change")["quiet_until_us"] is None
+    frame = start(learner, "change")
+    assert frame["quiet_until_us"] == frame["now_us"] + REST_AFTER_S * frame["pace"]["speed"] * SECOND, "it rests"
 
 
 def test_an_unknown_step_is_refused_and_the_room_stays(learner: Client) -> None:

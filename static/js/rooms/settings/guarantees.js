@@ -12,7 +12,7 @@ import { byId } from "../../lib/dom.js";
 import { fetchAnswer } from "../../lib/http.js";
 import { hasLeaderQuorum, uses } from "../../lib/protocols.js";
 import { loadStyles } from "../../lib/styles.js";
-import { share, show } from "../../lib/templates.js";
+import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
 import { lines } from "../../model/history.js";
 
@@ -102,19 +102,31 @@ export class GuaranteesCard {
 
   render() {
     show(this.isWithheld ? html`<p class="soft">${t("guarantees.withheld")}</p>` : this.content(), this.root);
+    show(this.isWithheld ? nothing : this.sum(), byId("quorum-sum", HTMLElement));
+  }
+
+  /** Say whether the quorums have to overlap. */
+  sum() {
+    const { cluster, promises, replies = 0 } = this.shown ?? {};
+    if (!cluster || !promises?.length || !uses(cluster, "w") || !uses(cluster, "r")) return nothing;
+    const { n, w } = cluster;
+    // A fallback node isn't one of the n replicas.
+    const overlaps = w + replies > n && !(cluster.sloppy && uses(cluster, "sloppy"));
+    return html`<p class="overlap" id="overlap" data-overlaps=${overlaps}>
+      <strong dir="ltr">${`${w} + ${replies} ${w + replies > n ? ">" : "≤"} ${n}`}</strong>
+      ${t(overlaps ? "guarantees.overlap" : "guarantees.no_overlap")}</p>`;
   }
 
   content() {
     if (!this.shown) return nothing;
-    const { cluster, promises, replies = 0 } = this.shown;
+    const { cluster, promises } = this.shown;
     if (!promises)
       return html`<p class="row soft">${t("guarantees.offline")} <button class="button" type="button"
         @click=${() => this.load(cluster)}>${t("guarantees.retry")}</button></p>`;
     if (!promises.length) return html`<p class="soft">${t("guarantees.none")}</p>`;
     return html`${hasLeaderQuorum(cluster) ? html`<p class="soft">${t("guarantees.leader")}</p>` : nothing}
-      ${uses(cluster, "w") && uses(cluster, "r") ? overlapPicture(cluster, replies) : nothing}
       <ul class="promises" aria-label=${t("guarantees.title")}>${promises.map((row) => this.row(row, cluster))}</ul>
-      <p class="soft">${t("guarantees.fine_print")}</p>`;
+      <details class="fine-print soft"><summary>${t("guarantees.limits")}</summary>${t("guarantees.fine_print")}</details>`;
   }
 
   /** @param {Row} row @param {ClusterState} cluster */
@@ -128,13 +140,12 @@ export class GuaranteesCard {
       <div aria-live="polite" aria-busy=${Boolean(search?.stop)}>
         <strong id="promise-${name}">${t(`guarantees.${holds}.${name}`, {}, count)}</strong>
         <span class="soft">${search?.text || t(`guarantees.why.${reason}`, {}, count)}</span>
+        ${
+          holds === "yes"
+            ? nothing
+            : html`<button class="to" type="button" aria-describedby="promise-${name}" @click=${press}>${label}</button>`
+        }
       </div>
-      ${
-        holds === "yes"
-          ? nothing
-          : html`<button class="button" type="button" aria-describedby="promise-${name}"
-            @click=${press}>${label}</button>`
-      }
     </li>`;
   }
 }
@@ -155,21 +166,4 @@ function queryOf({ boot }, cluster) {
   return ["nodes", ...boot.settings.map(({ name }) => name)]
     .map((name) => `${name}=${encodeURIComponent(cluster[name])}`)
     .join("&");
-}
-
-/**
- * The worst case: a write counts replicas from the left, and a read from the right.
- * @param {ClusterState} cluster
- * @param {number} r
- */
-function overlapPicture({ n, w }, r) {
-  const sign = w + r > n ? ">" : "≤";
-  return html`<div class="overlap" id="overlap">
-    <div class="overlap-picture" aria-hidden="true">
-      <b class="client-0" ${share((100 * w) / n)}>${t("guarantees.write")}</b>
-      <div>${Array.from({ length: n }, (_, i) => html`<i class=${i < w && i >= n - r ? "both" : ""}></i>`)}</div>
-      <b class="client-1" ${share((100 * r) / n)}>${t("guarantees.read")}</b>
-    </div>
-    <p><span class="soft">${`w + r ${sign} n`}</span> <strong>${`${w} + ${r} ${sign} ${n}`}</strong></p>
-  </div>`;
 }
