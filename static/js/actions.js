@@ -61,7 +61,7 @@ export class Actions {
     return this.send({ type: "write", client, key, value, ...how });
   }
 
-  /** @param {string} client @param {string} key @param {{ via?: string, r?: number }} [how] */
+  /** @param {string} client @param {string} key @param {{ via?: string, r?: number, read_from?: "one" }} [how] */
   read(client, key, how = {}) {
     return this.send({ type: "read", client, key, ...how });
   }

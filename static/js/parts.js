@@ -48,8 +48,9 @@ export function parts(app) {
   new Views(app);
   const narration = new Narration(app);
   const measure = byId("measure", HTMLDetailsElement);
+  const clients = new ClientControls(app);
   return [
-    new Stages(app),
+    new Stages(app, clients),
     new TimeControls(app, travel),
     new Branches(app),
     new Inspector(app),
@@ -57,7 +58,7 @@ export function parts(app) {
     narration,
     narration.lines,
     new OperationCards(app),
-    new ClientControls(app),
+    clients,
     new SettingsControls(app),
     new WorkloadControls(app),
     onFirstView(

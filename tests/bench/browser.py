@@ -86,7 +86,7 @@ def click_to_dot(page: Page, clicks: int = 40) -> None:
     page.evaluate(
         """() => {
           window.delays = [];
-          const button = document.querySelector("form[data-client=A] [data-do=write]");
+          const button = document.querySelector("#stage .stage-actions[data-client=A] [data-do=write]");
           button.addEventListener("click", () => {
             const began = performance.now();
             const known = new Set([...document.querySelectorAll("#stage g.message")].map((g) => g.dataset.message));
@@ -100,7 +100,7 @@ def click_to_dot(page: Page, clicks: int = 40) -> None:
         }"""
     )
     for click in range(1, clicks + 1):
-        page.locator("form[data-client=A] [data-do=write]").click()
+        page.locator("#stage .stage-actions[data-client=A] [data-do=write]").click()
         page.wait_for_function("count => window.delays.length >= count", arg=click)
         # Vary the pause, to stay out of step with the server's ticks.
         page.wait_for_timeout(350 + 37 * (click % 10))
@@ -209,7 +209,7 @@ def open_room(page: Page, address: str) -> None:
     page.goto(address)
     page.wait_for_selector("#gossip:not([disabled])", timeout=60_000)
     page.wait_for_selector("g.node", timeout=60_000)
-    page.wait_for_selector("form[data-client=A] [data-do=write]", timeout=60_000)
+    page.wait_for_selector("#stage .stage-actions[data-client=A] [data-do=write]", timeout=60_000)
 
 
 def command(page: Page, **fields: Any) -> None:

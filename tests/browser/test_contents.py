@@ -97,7 +97,7 @@ def test_a_teacher_embeds_a_lesson_in_another_site(server: Server, open_page: Op
     page.goto(course)
     inside = page.frame_locator("iframe")
     inside.locator("#lesson-next").click()
-    inside.locator("form[data-client=A] [data-do=write]").click()
+    inside.locator("#stage .stage-actions[data-client=A] [data-do=write]").click()
     expect(inside.locator("[data-task=first].met")).to_be_visible()
     with page.context.expect_page() as opening:
         inside.get_by_role("link", name="Open full page").click()

@@ -12,7 +12,7 @@ test("a write in the past creates a branch, and the tree leads back", async () =
   await page.fill("#scrub", "0");
   await page.shows("#where", "In the past");
   await page.fill("form[data-client=B] input", "pear");
-  await page.press("form[data-client=B] [data-do=write]");
+  await page.press("#stage .stage-actions[data-client=B] [data-do=write]");
   await until(() => page.app.joined.room !== first);
   await until(() => value(page) === "pear");
   await page.shows("#where", /^Live$/);

@@ -81,8 +81,10 @@ test("two quick clicks in the past start one branch", async () => {
   const page = await openPage(await runAt(50, [[0, write]]));
   const { room } = page.app.joined;
   await page.fill("#scrub", "0");
-  await until(() => !page.app.playhead.isLive && page.all("form[data-client=B] [data-do=write]").length);
-  for (const client of "AB") page.one(`form[data-client=${client}] [data-do=write]`).click();
+  await until(
+    () => !page.app.playhead.isLive && page.all("#stage .stage-actions[data-client=B] [data-do=write]").length,
+  );
+  for (const client of "AB") page.one(`#stage .stage-actions[data-client=${client}] [data-do=write]`).click();
   // The branch may also have the write at the beginning.
   const clients = () =>
     page.app.run.timeline

@@ -133,7 +133,7 @@ test("changing the past starts a branch of the lesson", async () => {
   page.key("Home");
   // The page shows the way back to live, even if the lesson hasn't introduced time travel.
   await page.shows("#where", "In the past");
-  await page.press("form[data-client=B] [data-do=write]");
+  await page.press("#stage .stage-actions[data-client=B] [data-do=write]");
   await until(() => page.app.joined.room !== room);
   assert.equal(page.window.location.href.split(/[?#]/)[0], `${SERVER}${LESSON}`);
 });

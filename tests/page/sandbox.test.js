@@ -30,14 +30,14 @@ test("everyone with a room's address sees the same, and other sandboxes are inde
   assert.equal(first.window.location.href, `${SERVER}${path}`);
   const second = await openPage(path);
   await first.command({ type: "set_speed", speed: 0.1 });
-  await first.press("form[data-client=A] [data-do=write]");
+  await first.press("#stage .stage-actions[data-client=A] [data-do=write]");
   await until(() => second.scene.operations[0]?.[1].outcome === "ok");
   await second.command({ type: "crash", node: "n4" });
-  await second.press("form[data-client=B] [data-do=read]");
+  await second.press("#stage .stage-actions[data-client=B] [data-do=read]");
   await until(() => first.scene.operations[0]?.[1].type === "read");
   await second.press("#run");
   await first.shows("#link", "Paused");
-  await first.press("form[data-client=A] [data-do=write]");
+  await first.press("#stage .stage-actions[data-client=A] [data-do=write]");
   await first.press("#step");
   const latecomer = await openPage(path);
   const worlds = () => [first, second, latecomer].map(world);
@@ -76,13 +76,13 @@ function world(page) {
 test("a delete is among the further controls, and leaves a tombstone", async () => {
   const page = await openPage();
   await page.command({ type: "set_speed", speed: 0.1 });
-  await page.press("form[data-client=A] [data-do=write]");
+  await page.press("#stage .stage-actions[data-client=A] [data-do=write]");
   assert.equal(page.all("form[data-client=A] button").length, 2);
   await until(() => page.scene.operations[0]?.[1].outcome === "ok");
   page.one("#how").open = true;
   await page.press("#how [data-do=delete]", "Delete x as A");
   await until(() => page.texts("#stage .node .value").join("") === "∅∅∅∅∅");
-  await page.press("form[data-client=B] [data-do=read]");
+  await page.press("#stage .stage-actions[data-client=B] [data-do=read]");
   await page.shows("#caption", /^Ben reads deleted.* is a tombstone, so there’s no value/);
   assert.equal(page.scene.verdict?.word, "ok");
 });

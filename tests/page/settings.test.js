@@ -72,7 +72,7 @@ test("automatic gossip updates a node that missed a write", async () => {
   const versions = () =>
     page.scene.nodes.map(({ id }) => page.scene.records.find(({ node }) => node === id)?.version.counter ?? 0).join("");
   await page.command({ type: "crash", node: "n5" });
-  await page.press("form[data-client=A] [data-do=write]");
+  await page.press("#stage .stage-actions[data-client=A] [data-do=write]");
   await until(() => latest()?.outcome === "ok" && page.app.timeline.inFlight(page.scene.at_us).length === 0);
   await page.command({ type: "restart", node: "n5" });
   assert.equal(versions(), "11110");
@@ -87,19 +87,19 @@ test("nodes and clients can be added", async () => {
   await page.shows("#how-many-nodes", "6 nodes");
   await page.expand("#how");
   await page.press("#add-client");
-  await page.press("form[data-client=C] [data-do=write]");
+  await page.press("#stage .stage-actions[data-client=C] [data-do=write]");
   await until(() => latest()?.client === "C");
 });
 
 test("an operation can have its own quorum, and its own coordinator", async () => {
   await page.fill("#how-w", "5");
-  await page.press("form[data-client=A] [data-do=write]");
+  await page.press("#stage .stage-actions[data-client=A] [data-do=write]");
   await until(() => latest()?.client === "A" && latest().needed === 5);
   await page.fill("#how-w", "");
   await page.fill("#how-r", "1");
-  await page.press("form[data-client=B] [data-do=read]");
+  await page.press("#stage .stage-actions[data-client=B] [data-do=read]");
   await until(() => latest()?.type === "read" && latest().needed === 1);
-  await page.press("form[data-client=B] [data-do=write]");
+  await page.press("#stage .stage-actions[data-client=B] [data-do=write]");
   await until(() => latest()?.type === "write" && latest().needed === 3);
 });
 
@@ -131,7 +131,7 @@ test("a coordinator can be chosen", async () => {
   const other = await openPage("scenario/coordinator-dies");
   await other.expand("#how");
   await other.fill("#how-via", "n3");
-  await other.press("form[data-client=B] [data-do=read]");
+  await other.press("#stage .stage-actions[data-client=B] [data-do=read]");
   await until(() => other.scene.operations.some(([, { client, via }]) => client === "B" && via === "n3"));
 });
 

@@ -23,7 +23,7 @@ test("a link shows the same run up to the moment on screen, and doesn't change i
   await other.shows("#where", "In the past");
   await until(() => other.scene.operations.length === 0);
   await other.shows("#where", /^Live$/);
-  await other.press("form[data-client=A] [data-do=write]");
+  await other.press("#stage .stage-actions[data-client=A] [data-do=write]");
   await until(async () => (await digest(other)) !== shared);
   assert.equal(await digest(page), shared);
 

@@ -97,7 +97,7 @@ test("a paused room takes single steps, and is shown at its exact time", async (
   await other.command({ type: "set_speed", speed: 0.1 });
   await other.press("#step");
   await other.shows(".toast", "No messages in flight. Write, read, or gossip to send some.");
-  await other.press("form[data-client=A] [data-do=write]");
+  await other.press("#stage .stage-actions[data-client=A] [data-do=write]");
   await until(() => other.all("g.message").length === 5);
   for (let step = 1; other.all("g.message").length > 0; step++) {
     const before_us = other.app.playhead.limit_us;

@@ -181,6 +181,7 @@ CONTROLS = (
     "nodes-count",
     "operations",
     "quorum",
+    "read-one",
     "spacetime",
     "time",
     "verdict",

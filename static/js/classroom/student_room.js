@@ -20,7 +20,7 @@ const RETRY_MS = 1000;
 const RETRY_MAX_MS = 16000;
 
 const TO_LOOK = ["spacetime", "time", "inspector", "operations", "log", "verdict", "conditions", "lab"];
-const TO_OPERATE = ["clients", "how"];
+const TO_OPERATE = ["clients", "read-one", "how"];
 const TO_BREAK = ["nodes", "gossip", "deliveries"];
 
 /**

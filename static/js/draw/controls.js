@@ -23,7 +23,7 @@ export function drawControls({ picture, layout, actions }, handlers) {
     const box = handlers.switchOf?.(id) && switchBox(layout, placeOf(id));
     return guard([layout, !box, state.status], () =>
       box
-        ? html`<button class="power" type="button" role="switch" data-switch=${id} .style=${placed(box)}
+        ? html`<button class="power needs-connection" type="button" role="switch" data-switch=${id} .style=${placed(box)}
           aria-checked=${state.status !== "down"} aria-label=${t("stage.power", { node: id })}
           title=${t(state.status === "down" ? "stage.restart" : "stage.crash", { node: id })}
           @click=${() => handlers.switchOf?.(id)?.()}><span><svg viewBox="0 0 16 16"
@@ -44,7 +44,7 @@ export function drawControls({ picture, layout, actions }, handlers) {
     const box = actionsBox(layout, placeOf(id));
     return html`${
       own.length
-        ? html`<div class=${box.height > 60 ? "stage-actions stacked" : "stage-actions"} role="group" data-client=${id}
+        ? html`<div class="stage-actions needs-connection ${box.height > 60 ? "stacked" : ""}" role="group" data-client=${id}
           aria-label=${name} .style=${placed(box)}>${repeat(own, (one) => one.name, button)}</div>`
         : nothing
     }${

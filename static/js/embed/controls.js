@@ -11,7 +11,7 @@ import { byId } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { typeOf } from "../model/operations.js";
-import { VALUES } from "../rooms/clients.js";
+import { VALUES } from "../model/values.js";
 import { actionsOffered, perform } from "../rooms/inspector/thing_actions.js";
 
 /** The control that offers each of a node's actions. @type {Record<string, string>} */

@@ -1,20 +1,19 @@
 /**
- * The clients' controls: a value to write, the buttons to read and write, and options for a single operation. A
- * workload sends operations automatically.
+ * The clients' controls: the buttons on their cards, and in the panel, their own values and the options for a single
+ * operation. A workload sends operations automatically.
  *
  * @import { App, Part, Suggestion, View } from "../app.js"
- * @import { SceneClient } from "../model/scene.js"
- * @import { RoomCommand } from "../protocol.js"
+ * @import { Action } from "../draw/stage_types.js"
+ * @import { Scene } from "../model/scene.js"
+ * @import { ClusterState, RoomCommand } from "../protocol.js"
  */
 import { html, live, repeat } from "lit";
 import { byId, options, setText } from "../lib/dom.js";
-import { protocolOf, uses } from "../lib/protocols.js";
+import { protocolOf, readQuorumOf, uses } from "../lib/protocols.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { FURTHER, typeOf } from "../model/operations.js";
-
-/** Suggested values, in this order. */
-export const VALUES = ["apple", "pear", "plum", "fig", "lime", "mango", "quince", "kiwi", "peach", "grape"];
+import { VALUES } from "../model/values.js";
 
 /** With more clients than this, the list scrolls. */
 const SHOWN = 5;
@@ -30,7 +29,9 @@ export class ClientControls {
     this.r = byId("how-r", HTMLSelectElement);
     /** The next value of each client: suggested, or typed by the user. @type {Map<string, string>} */
     this.values = new Map();
-    this.suggested = 0;
+    /** The latest operation of each client when the controls were last drawn. @type {Map<string, string | undefined>} */
+    this.seen = new Map();
+    this.hadButtons = true;
     /** What the lesson's step still asks for, and the room in which it does. @type {Suggestion[]} */
     this.requestedWrites = [];
     this.requestedBy = /** @type {readonly unknown[]} */ ([]);
@@ -47,22 +48,81 @@ export class ClientControls {
         [...keys].sort().map((name) => [name, ""]),
       );
     });
+    this.r.addEventListener("change", () => app.redraw());
     byId("add-client", HTMLButtonElement).addEventListener(
       "click",
       () => void app.actions.send({ type: "add_client" }),
     );
   }
 
+  /** Return true if the user may read and write as this client. @param {string} client */
+  mayUse(client) {
+    const { app } = this;
+    return app.can("operate") && (app.own ?? client) === client && app.introduced?.has("clients") !== false;
+  }
+
+  /** Return the buttons on a client's card. @param {string} client @returns {Action[]} */
+  actionsOf(client) {
+    const { app } = this;
+    if (!app.view || !this.mayUse(client)) return [];
+    const { cluster } = app.view.scene;
+    const asksOne = uses(cluster, "read_from") && cluster.read_from === "one";
+    const canAskOne = uses(cluster, "follower_reads") ? cluster.follower_reads : uses(cluster, "read_from");
+    const hasChoice = canAskOne && !asksOne && app.introduced?.has("read-one") !== false;
+    const plain = t(asksOne && !app.view.other ? "clients.read_one" : "clients.read");
+    // Two clusters have different quorums, and a question may be about the quorum.
+    const label = hasChoice && !app.view.other && !app.hidesThreshold ? this.readLabel(cluster) : plain;
+    const readOne = () => void app.actions.read(client, app.key, { ...chosen("via", this.via), read_from: "one" });
+    return [
+      {
+        name: "write",
+        label: t("clients.write"),
+        value: this.valueOf(client),
+        isPrimary: true,
+        run: () => this.write(client),
+      },
+      { name: "read", label, shortLabel: plain, run: () => this.read(client) },
+      ...(hasChoice ? [{ name: "read-one", label: t("clients.read_one"), run: readOne }] : []),
+    ];
+  }
+
+  /** Say how many replies a read waits for. @param {ClusterState} cluster */
+  readLabel(cluster) {
+    if (!uses(cluster, "r")) return t("clients.read");
+    const { n } = cluster;
+    const r = chosen("r", this.r).r ?? readQuorumOf(cluster);
+    return r === Math.floor(n / 2) + 1 ? t("clients.read_majority") : t("clients.read_some", { r, n });
+  }
+
+  /** @param {string} client */
+  write(client) {
+    const { app } = this;
+    void app.actions.write(client, app.key, this.valueOf(client), {
+      ...chosen("via", this.via),
+      ...chosen("w", this.w),
+    });
+    this.values.set(client, this.suggest(client));
+    if (app.view) this.draw(app.view);
+    app.redraw();
+  }
+
+  /** @param {string} client */
+  read(client) {
+    void this.app.actions.read(client, this.app.key, { ...chosen("via", this.via), ...chosen("r", this.r) });
+  }
+
   /** @param {View} view */
   draw({ scene: { cluster, nodes, clients } }) {
-    const { app } = this;
-    this.follow();
-    const own = clients.filter(({ id }) => (app.own === null ? app.can("operate") : id === app.own));
+    const own = clients.filter(({ id }) => this.mayUse(id));
+    // If the cards are too small for buttons, these are the only ones.
+    const hasButtons = own.length === 0 || document.querySelector(".stage-actions") !== null;
+    if (this.hadButtons && !hasButtons) byId("how", HTMLDetailsElement).open = true;
+    this.hadButtons = hasButtons;
     show(
       repeat(
         own,
         ({ id }) => id,
-        (client) => this.row(client),
+        ({ id }) => this.row(id),
       ),
       this.box,
     );
@@ -88,34 +148,39 @@ export class ClientControls {
       this.values.set(client, this.suggest(client));
   }
 
-  /** @param {SceneClient} client */
-  row({ id, state: { place } }) {
+  /** Return the value that a client writes next. It only changes when this client has written it. @param {string} client */
+  valueOf(client) {
     const { app, values } = this;
-    // Suggest a different value to each student, so that they can tell their writes apart.
-    if (app.own !== null && !values.has(id)) this.suggested = place;
-    if (!values.has(id)) values.set(id, this.suggest(id));
+    this.follow();
+    const [id, state] = app.view?.scene.clients.find((one) => one.id === client)?.latest ?? [];
+    // A lesson's own button may have written it.
+    const isUsed = app.suggestions.length > 0 && id !== this.seen.get(client) && state?.value === values.get(client);
+    if (!values.has(client) || isUsed) values.set(client, this.suggest(client));
+    this.seen.set(client, id);
+    return values.get(client)?.trim() || unusedValue(client, values, app.view?.scene);
+  }
+
+  /** @param {string} id */
+  row(id) {
+    const { app, values } = this;
+    const placeholder = this.valueOf(id);
     const write = (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();
-      void app.actions.write(id, app.key, values.get(id)?.trim() || this.suggest(id), {
-        ...chosen("via", this.via),
-        ...chosen("w", this.w),
-      });
-      values.set(id, this.suggest(id));
-      if (app.view) this.draw(app.view);
+      this.write(id);
     };
     const type = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
       // A suggestion that isn't drawn yet must not replace what the user types.
       this.follow();
       values.set(id, target.value);
+      app.redraw();
     };
-    const read = () => void app.actions.read(id, app.key, { ...chosen("via", this.via), ...chosen("r", this.r) });
-    return html`<form class="client-row client-${place % 2}" data-client=${id} @submit=${write}>
+    return html`<form class="client-row" data-client=${id} @submit=${write}>
       <span class="badge" aria-label=${t("clients.name", { client: id })}>${id}</span>
       <input maxlength="64" autocomplete="off" spellcheck="false" aria-label=${t("clients.value_of", { client: id })}
-        .value=${live(values.get(id) ?? "")} @input=${type}>
+        placeholder=${placeholder} .value=${live(values.get(id) ?? "")} @input=${type}>
       <button class="button" data-do="write" aria-label=${t("clients.write_of", { client: id })}>${t("clients.write")}</button>
       <button class="button" type="button" data-do="read" aria-label=${t("clients.read_of", { client: id })}
-        @click=${read}>${t("clients.read")}</button>
+        @click=${() => this.read(id)}>${t("clients.read")}</button>
     </form>`;
   }
 
@@ -124,7 +189,7 @@ export class ClientControls {
     const { app } = this;
     const { quorum, takes_value } = typeOf(type);
     const send = () => {
-      const value = takes_value && { value: this.values.get(client)?.trim() || this.suggest(client) };
+      const value = takes_value && { value: this.valueOf(client) };
       const how = { ...chosen("via", this.via), ...chosen(quorum, this[quorum]) };
       void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...value, ...how }));
     };
@@ -136,9 +201,21 @@ export class ClientControls {
   suggest(client) {
     const place = this.requestedWrites.findIndex((one) => one.client === client);
     const [requested] = place < 0 ? [] : this.requestedWrites.splice(place, 1);
-    if (requested) return requested.value;
-    return /** @type {string} */ (VALUES[this.suggested++ % VALUES.length]);
+    return requested?.value ?? unusedValue(client, this.values, this.app.view?.scene);
   }
+}
+
+/**
+ * Return the next value for a client that no node stores and no client is about to write, if there is one.
+ * @param {string} client @param {Map<string, string>} values the next value of each client @param {Scene} [scene]
+ */
+function unusedValue(client, values, scene) {
+  const place = scene?.clients.find(({ id }) => id === client)?.state.place ?? 0;
+  // Clients start far apart in the list, so that students can tell their writes apart.
+  const start = VALUES.indexOf(values.get(client) ?? "") + 1 || (4 * place + Math.floor(place / 5)) % VALUES.length;
+  const taken = new Set([...values.values(), ...(scene?.records.map(({ value }) => value) ?? [])]);
+  const inOrder = [...VALUES.slice(start), ...VALUES.slice(0, start)];
+  return /** @type {string} */ (inOrder.find((value) => !taken.has(value)) ?? inOrder[0]);
 }
 
 /**

@@ -3,6 +3,7 @@
  * is loaded when it's first needed.
  *
  * @import { App, Part, View } from "../app.js"
+ * @import { ClientControls } from "./clients.js"
  */
 import { Stage } from "../draw/stage.js";
 import { byId, createElement, setText } from "../lib/dom.js";
@@ -73,9 +74,10 @@ const FASTEST_FADE = 0.05;
 export class Stages {
   everyMs = 0;
 
-  /** @param {App} app */
-  constructor(app) {
+  /** @param {App} app @param {ClientControls} [clients] missing: the stage has no buttons */
+  constructor(app, clients) {
     this.app = app;
+    this.clients = clients;
     this.row = byId("stages", HTMLElement);
     /** @type {import("../draw/stage_types.js").Handlers} */
     this.handlers = {
@@ -96,13 +98,25 @@ export class Stages {
 
   /** @param {HTMLElement} box @param {boolean} isOther */
   stageIn(box, isOther) {
-    // A player or a projector has no inspector.
-    return new Stage(
-      box,
-      document.getElementById("inspector")
-        ? { ...this.handlers, onWhy: (id) => this.app.explain(id, isOther) }
-        : this.handlers,
-    );
+    const { app, clients } = this;
+    // A player or a projector has no buttons, and no inspector.
+    if (!clients) return new Stage(box, this.handlers);
+    // Commands go to both clusters of a comparison, but not to another branch.
+    const takesCommands = () => !isOther || app.comparedBranch === null;
+    return new Stage(box, {
+      ...this.handlers,
+      onWhy: (id) => app.explain(id, isOther),
+      actionsOf: (client) => (takesCommands() ? clients.actionsOf(client) : []),
+      switchOf: (node) =>
+        takesCommands() && app.can("break") && app.introduced?.has("nodes") !== false ? () => this.toggle(node) : null,
+    });
+  }
+
+  /** Crash a node, or restart it. @param {string} node */
+  toggle(node) {
+    const { actions, view } = this.app;
+    const isDown = view?.scene.nodes.some(({ id, state }) => id === node && state.status === "down");
+    void actions.send({ type: isDown ? "restart" : "crash", node });
   }
 
   /** @param {View} view */

@@ -196,9 +196,13 @@ class Gestures:
                 self.hands.press(button)
             case Write() | Read():
                 self._ask(command)
-            case Crash(node, disk):
-                self._act("node", node, "crash" if disk == "kept" else "crash_lost")
-            case Restart(node) | Wipe(node) | Freeze(node) | Promote(node):
+            case Crash(node, "kept") | Restart(node):
+                switch = self.page.locator(f"#stage [data-switch={self.instead.get(node, node)}]")
+                expect(switch).to_be_checked(checked=isinstance(command, Crash))
+                self.hands.press(switch)
+            case Crash(node):
+                self._act("node", node, "crash_lost")
+            case Wipe(node) | Freeze(node) | Promote(node):
                 self._act("node", node, type(command).__name__.lower())
             case Skew(actor, skew_us):
                 self._skew(actor, skew_us / 1000)
@@ -231,13 +235,16 @@ class Gestures:
         expect(title).to_be_visible()
 
     def _ask(self, command: Write | Read) -> None:
+        if self.page.locator("#key").input_value() != command.key:
+            self.hands.type(reveal(self.page, "#key", self.hands.press), command.key)
+        name = "write" if isinstance(command, Write) else "read-one" if command.read_from else "read"
         row = self.page.locator(f"form[data-client={command.client}]")
-        key = self.page.locator("#key")
-        if key.input_value() != command.key:
-            self.hands.type(key, command.key)
-        if isinstance(command, Write):
+        if isinstance(command, Write) and row.locator("input").input_value() != command.value:
+            reveal(self.page, "#clients", self.hands.press)
             self.hands.type(row.locator("input"), command.value)
-        self.hands.press(row.locator(f"[data-do={'write' if isinstance(command, Write) else 'read'}]"))
+        # If the card is too small for buttons, the panel has them.
+        on_card = self.page.locator(f"#stage .stage-actions[data-client={command.client}] [data-do={name}]")
+        self.hands.press(on_card.or_(row.locator(f"[data-do={name}]:visible")).first)
 
     def _see_who_took_it(self, meant: str, before: int) -> None:
         self.page.wait_for_function("before => quorumscope.run.timeline.invoked.length > before", arg=before)

@@ -4,24 +4,34 @@ import re
 
 from playwright.sync_api import Download, Locator, Page, expect
 
-from tests.support.browser.pages import address_of, arrived, faster, gone_from, settled
+from tests.support.browser.pages import address_of, arrived, faster, gone_from, reveal, settled
+
+
+def button(page: Page, client: str, what: str) -> Locator:
+    """Return a button on a client's card: write, read, or read-one."""
+    return page.locator(f"#stage .stage-actions[data-client={client}] [data-do={what}]")
+
+
+def switch(page: Page, node: str) -> Locator:
+    return page.locator(f"#stage [data-switch={node}]")
 
 
 def act(page: Page, client: str, what: str, value: str | None = None) -> None:
-    row = page.locator(f"form[data-client={client}]")
-    if value is not None:
+    """Press a button on a client's card, or write another value from the panel."""
+    if value is None or button(page, client, what).locator(f"text='{value}'").count():
+        button(page, client, what).click()
+    else:
+        row = reveal(page, "#clients").locator(f"form[data-client={client}]")
         row.locator("input").fill(value)
-    row.locator(f"[data-do={what}]").click()
+        row.locator(f"[data-do={what}]").click()
 
 
 def toggle(page: Page, *nodes: str) -> None:
-    """Crash or restart nodes with the inspector."""
+    """Crash or restart nodes with their switches."""
     for node in nodes:
-        page.locator(f"#stage g.node[data-node={node}]").click()
-        expect(page.locator("#inspector-title")).to_have_text(node)
-        page.locator("#inspector :is([data-action=crash], [data-action=restart]):not([aria-disabled=true])").click()
-    page.keyboard.press("Escape")
-    expect(page.locator("#inspector")).to_be_hidden()
+        was_on = switch(page, node).is_checked()
+        switch(page, node).click()
+        expect(switch(page, node)).to_be_checked(checked=not was_on)
 
 
 def card(page: Page, operation: str):
