@@ -11,7 +11,7 @@ import { reads } from "../model/operations.js";
 import { clientName } from "../model/picture.js";
 import { valuesText, wordOf } from "../model/values.js";
 import { CARD_HEAD, center, socketX } from "./geometry.js";
-import { around, chipWidth, fitted, grown, ICONS, icon, label, paragraph, pill, rect, valueBox } from "./labels.js";
+import { around, chipWidth, fitted, ICONS, icon, label, paragraph, pill, plate, rect, valueBox } from "./labels.js";
 import { ahead } from "./nodes.js";
 import { colorOf, shapeOf } from "./values.js";
 
@@ -35,7 +35,7 @@ const NAMED = 4;
 /** Return where a card's buttons are. @param {Layout} layout @param {Place} place @returns {Box} */
 export function actionsBox({ card, actionsHeight }, { x, y, width, height }) {
   const { padding } = SIZES[card === "wide" ? card : "narrow"];
-  const [top, bottom] = card === "wide" ? [8, 14] : [4, 8];
+  const [top, bottom] = card === "wide" ? [10, 14] : [4, 8];
   const inner = actionsHeight - top;
   return { x: x + padding, y: y + height - bottom - inner, width: width - 2 * padding, height: inner };
 }
@@ -73,7 +73,7 @@ export function drawClients(drawing) {
         return svg`<g class=${`client${isSelected ? " selected" : ""}${picture.isRushing ? " rushing" : ""}`} data-client=${id}
           data-outcome=${operation?.outcome ?? "none"} role=${isSmall ? nothing : "button"} tabindex=${isSmall ? nothing : 0}
           aria-pressed=${isSmall ? nothing : isSelected} aria-label=${name.filter(Boolean).join(" ")}>
-          ${rect("halo", grown(place, 4), 21)}${rect("body", place, 17)}
+          ${plate(place, 17, 4)}
           ${layout.card === "tiny" ? tinyCard(client, words, place) : fullCard(client, words, place, drawing)}
           <g aria-hidden="true">${layout.socket.step < 2 ? nothing : sockets(operation, place, picture, layout)}</g></g>`;
       });
@@ -116,7 +116,7 @@ function reasonOf({ state, outcome, values, counted, have, needed, rounds, round
   if (outcome === "unknown") return t("card.unknown", { node: via ?? "" });
   if (outcome === "pending") {
     if (via) return t("card.waits_for", { node: via });
-    if (rounds) return t(`card.round.${rounds[round]}`);
+    if (rounds) return t("card.round", { round: round + 1, name: t(`card.round.${rounds[round]}`) });
     return needed === null ? t("card.waits") : t(`card.waits_${answers}`, {}, Math.max(1, needed - have));
   }
   if (outcome === "fail") {
@@ -133,7 +133,7 @@ function reasonOf({ state, outcome, values, counted, have, needed, rounds, round
  * A title, the value, the verdict, and a sentence. A narrow card has its verdict next to the title.
  * @param {ClientCard} client @param {ReturnType<typeof wordsOf>} words @param {Place} place @param {Drawing} drawing
  */
-function fullCard({ operation, staleRead }, words, place, { layout, canExplain }) {
+function fullCard({ operation, earlier, staleRead }, words, place, { picture, layout, canExplain }) {
   const isWide = layout.card === "wide";
   const sizes = SIZES[isWide ? "wide" : "narrow"];
   const [left, right] = [place.x + sizes.padding, place.x + place.width - sizes.padding];
@@ -161,14 +161,35 @@ function fullCard({ operation, staleRead }, words, place, { layout, canExplain }
     weight: 600,
     anchor: "start",
   });
+  const hasSteps = outcome === "pending" && !operation?.state.via && !earlier && !picture.isRushing;
+  const steps = hasSteps && operation ? roundsOf(operation, reason) : null;
   return [
     title(words, left, titleEnd, titleY, sizes.title, isWide),
     words.blank
       ? label("blank", words.blank, { x: left, y: resultY }, lettering)
       : chips(operation?.values ?? [], result, sizes.result),
     words.verdict ? verdict.draw({ x: right - verdict.width / 2, y: isWide ? resultY : titleY }) : nothing,
-    reason.height ? svg`<g class="reason">${paragraph(words.reason, reason, isWide ? 14 : 12)}</g>` : nothing,
+    reason.height ? svg`<g class="reason">${steps ?? paragraph(words.reason, reason, isWide ? 14 : 12)}</g>` : nothing,
   ];
+}
+
+/** Name both rounds of an operation, and mark the current one. @param {Operation} operation @param {Box} box */
+function roundsOf({ rounds, round }, box) {
+  const isStacked = box.height > 30;
+  const lettering = {
+    size: isStacked ? 11.5 : 13.5,
+    height: isStacked ? 16 : 20,
+    weight: 600,
+    width: box.width / (isStacked ? 1 : 2),
+  };
+  let { x } = box;
+  return rounds?.map((name, i) => {
+    const text = t("card.step", { round: i + 1, name: t(`card.round.${name}`) });
+    const { width, draw } = pill(i === round ? "round current" : "round", text, lettering);
+    const at = { x: x + width / 2, y: box.y + lettering.height * (isStacked ? i + 0.5 : 0.5) };
+    x += isStacked ? 0 : width;
+    return draw(at);
+  });
 }
 
 /**
@@ -243,7 +264,7 @@ function sockets(operation, place, picture, layout) {
     });
     const lead = hasIcon && text.text ? size : 0;
     const isShape = reply?.kind === "value" && reply.status === "counted";
-    return svg`<g class="socket" data-socket=${id} data-status=${reply?.status ?? "idle"} data-kind=${reply?.kind ?? nothing}
+    return svg`<g class=${width < 12 ? "socket thin" : "socket"} data-socket=${id} data-status=${reply?.status ?? "idle"} data-kind=${reply?.kind ?? nothing}
       data-color=${colorOf(reply?.kind === "version" ? null : reply?.value)}>${rect("", around(at, width, height), 8)}${
         hasIcon
           ? icon(

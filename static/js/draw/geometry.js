@@ -32,7 +32,7 @@
  * @property {"arcs" | "lane"} band
  */
 /** The straight ends of a path. A message is less than twice as high, so it never covers a node or a card. */
-const STUB = 13;
+const STUB = 16;
 /** The least that the picture needs. In a smaller box, it's scaled down. */
 const SMALLEST = { width: 300, height: 280 };
 /** In a larger box, it's scaled up. */
@@ -70,13 +70,13 @@ export function layOut(width, height, nodeIds, clientIds, actionCount) {
   const cardWidth = Math.min(480, (inner - cardGap * (count - 1)) / count);
   const card = cardWidth >= 290 ? "wide" : cardWidth >= 100 ? "narrow" : "tiny";
   const isStacked = card === "narrow" && actionCount > 2 && height >= 520;
-  const actionsHeight = !actionCount || card === "tiny" ? 0 : isStacked ? 96 : card === "wide" ? 48 : 46;
+  const actionsHeight = !actionCount || card === "tiny" ? 0 : isStacked ? 96 : card === "wide" ? 50 : 46;
   const foot = Math.min(margin, 16, height / 40);
   const spare = height - foot - CARD_HEAD[card] - actionsHeight - ABOVE_CARDS;
   const reasonHeight = card === "wide" && spare >= 22 ? 22 : card === "narrow" && spare >= 32 ? 32 : 0;
-  const cardHeight = CARD_HEAD[card] + reasonHeight + actionsHeight + (card === "wide" ? 10 : 4);
+  const cardHeight = CARD_HEAD[card] + reasonHeight + actionsHeight + (card === "wide" ? 14 : 8);
   const cardTop = height - foot - cardHeight;
-  const top = Math.round(clamp(cardTop * 0.24, 36, 130));
+  const top = Math.round(clamp(cardTop * 0.24, 46, 130));
   const nodeHeight = Math.round(clamp(cardTop * 0.37, 68, 200));
   const pitch = Math.min(300, inner / nodeIds.length);
   const nodeWidth = Math.min(210, pitch - clamp(pitch * (pitch < 100 ? 0.12 : 0.18), 1.5, 36));

@@ -126,6 +126,12 @@ export const around = ({ x, y }, width, height) => ({ x: x - width / 2, y: y - h
 /** @param {Box} box @param {number} by @returns {Box} */
 export const grown = (box, by) => around(center(box), box.width + 2 * by, box.height + 2 * by);
 
+/** Draw the card of a node or client, with room for its focus ring. @param {Box} box @param {number} radius @param {number} room */
+export function plate(box, radius, room) {
+  const shadow = { ...box, y: box.y + 3 };
+  return [rect("halo", grown(box, room), radius + room), rect("shadow", shadow, radius), rect("body", box, radius)];
+}
+
 /** Draw a path of 16 by 16. @param {string} name its CSS class @param {string} path @param {Point} at @param {number} size */
 export function icon(name, path, { x, y }, size) {
   const transform = `translate(${px(x - size / 2)} ${px(y - size / 2)}) scale(${(size / 16).toFixed(2)})`;
@@ -173,7 +179,10 @@ export function chipWidth(value) {
  * @param {Value} value @param {Box} box @param {number} largest font size @param {string} [title] a line above it
  */
 export function valueBox(value, box, largest, title = "") {
-  const room = { width: box.width - Math.min(largest * 0.6, box.width * 0.12), height: box.height - 2 };
+  const room = {
+    width: box.width - Math.min(largest * 0.6, box.width * 0.12),
+    height: box.height - Math.max(2, box.height * 0.1),
+  };
   const [head, version] = [piece("title", title, 500), piece("version", value.version, 500)];
   const sized = (/** @type {Piece[][]} */ lines) => {
     const rows = [head, ...lines].filter((row) => row.length);
@@ -186,7 +195,17 @@ export function valueBox(value, box, largest, title = "") {
   };
   /** @param {Piece[]} word @param {Piece[]} tail */
   const best = (word, tail) =>
-    [[[SHAPE], [...word, ...tail]], [[SHAPE], word, tail], [word, [SHAPE, ...tail]], [[SHAPE, ...word, ...tail]]]
+    [
+      ...(box.width > box.height * 2.4
+        ? []
+        : [
+            [[SHAPE], [...word, ...tail]],
+            [[SHAPE], word, tail],
+          ]),
+      [[SHAPE, ...word, ...tail]],
+      [[SHAPE, ...word], tail],
+      [word, [SHAPE, ...tail]],
+    ]
       .map(sized)
       .reduce((a, b) => (b.size > a.size * 1.12 ? b : a));
   const lineRoom = room.width / (LEGIBLE + 1);

@@ -13,7 +13,7 @@ import { arrowhead, clamp, cutAt, overlaps, pathOf, pointAt, routeOf } from "./g
 import { around, ICONS, icon, pill } from "./labels.js";
 import { colorOf } from "./values.js";
 
-/** With more nodes or lines than this, the idle network is only a tangle. */
+/** With more nodes or lines than this, lines that aren't needed are only a tangle. */
 const IDLE = { nodes: 7, lines: 32 };
 /** Distance between the two directions of a link. */
 const APART = 8;
@@ -107,6 +107,8 @@ export function lostMark(at, { detail }) {
 /** @type {Mark} */
 export function drawTrails(drawing) {
   const { picture, layout } = drawing;
+  // With many nodes, the areas say enough.
+  if (picture.areas.length && picture.nodes.length > IDLE.nodes) return nothing;
   return picture.trails.map((trail) => {
     const route = routeOf(layout, trail.source, trail.target);
     if (!route) return nothing;

@@ -156,21 +156,29 @@ export class Messages {
   /** Draw dots one by one, with their words if these cover no other dot. @param {Dot[]} dots @param {Drawing} drawing */
   place(dots, drawing) {
     const { layout, picture, selection, isSmall } = drawing;
-    const { bead, height } = SIZES[layout.detail];
+    const { bead } = SIZES[layout.detail];
     const hasPaths = this.dots.size <= PATHS_MAX;
     const hasWords = hasPaths && !isSmall && !picture.isRushing;
+    // Values come first, and may hide the beads of messages that have none.
+    if (hasWords) dots.sort((a, b) => Number(!a.value) - Number(!b.value));
     const boxes = dots.map(({ at }) => around(at, bead, bead));
     for (const [i, dot] of dots.entries()) {
       const drawn = dot.drawn ?? this.enter(dot, isSmall);
       const isStopped = dot.reach < 1 && dot.part === dot.reach;
       let look = isStopped ? "stopped" : "bead";
       if (hasWords && !isStopped) {
-        const { width } = wordsOf(dot, layout);
+        const { width, height } = wordsOf(dot, layout);
         const box = around({ ...dot.at, x: clamp(dot.at.x, width / 2, layout.width - width / 2) }, width, height);
         // Words need more room to appear than to stay, so that they don't flicker.
         const room = drawn.look.startsWith("words") || !this.isMoving ? box : grown(box, 3);
-        const covers = (/** @type {Box} */ other, /** @type {number} */ k) => k !== i && overlaps(room, other);
+        const covers = (/** @type {Box} */ other, /** @type {number} */ k) =>
+          k !== i && (!dot.value || dots[k]?.value) && overlaps(room, other);
         if (!boxes.some(covers)) [look, boxes[i]] = ["words", box];
+        else if (
+          !dot.value &&
+          boxes.some((other, k) => dots[k]?.value && other.width > bead && overlaps(other, around(dot.at, bead, bead)))
+        )
+          look = "hidden";
       }
       drawn.box = /** @type {Box} */ (boxes[i]);
       this.describe(dot, drawn, look, selection.is("message", dot.id), drawing);
@@ -224,7 +232,7 @@ export class Messages {
       svg`<circle class="bead" r=${box.width / (dot.value ? 2 : 3)}></circle>${
         dot.value ? icon("shape", shapeOf(dot.value.style), ORIGIN, box.width * 0.6) : nothing
       }`;
-    const body = look === "words" ? wordsOf(dot, layout).draw() : look === "bead" ? bead() : lostMark(ORIGIN, layout);
+    const body = { words: () => wordsOf(dot, layout).draw(), bead, stopped: () => lostMark(ORIGIN, layout) }[look]?.();
     const corner = { x: own.x + own.width, y: 0 };
     const held = svg`<g class="bars"><circle cx=${corner.x + 4} r="7"></circle>${icon("icon", ICONS.pause, { x: corner.x + 4, y: 0 }, 9)}</g>`;
     show(svg`${rect("halo", grown(own, 4), 14)}${body}${isHeld ? held : nothing}`, element);
@@ -358,13 +366,22 @@ function dotOf(id, state, way, { picture, timeline }) {
   };
 }
 
-/** Return a message with its words, and their width. @param {Dot} dot @param {Layout} layout */
+/** Return a message with its words, and their size. @param {Dot} dot @param {Layout} layout */
 function wordsOf({ value, text, color }, { detail }) {
   const { letter, height } = SIZES[detail];
   if (value) {
-    const width = Math.min(chipWidth(value), 11) * letter;
-    return { width, draw: () => valueBox(value, around(ORIGIN, width, height), letter) };
+    // Between narrow nodes, a value fits better on two lines.
+    const isStacked = detail !== "full" && value.version !== "";
+    const lines = isStacked
+      ? [
+          { ...value, version: "" },
+          { ...value, text: "" },
+        ]
+      : [value];
+    const ems = Math.max(...lines.map((line, i) => chipWidth(line) - (isStacked && i === 0 ? 1.1 : 0)));
+    const box = around(ORIGIN, Math.min(ems, 11) * letter, isStacked ? 31 : height);
+    return { ...box, draw: () => valueBox(value, box, letter) };
   }
   const words = pill("", text, { size: letter, weight: 600, height, path: color === "none" ? undefined : ICONS.ok });
-  return { width: words.width, draw: () => words.draw(ORIGIN) };
+  return { width: words.width, height, draw: () => words.draw(ORIGIN) };
 }

@@ -14,7 +14,7 @@ import { milliseconds, t } from "../lib/words.js";
 import { roleName } from "../model/descriptions.js";
 import { valuesText } from "../model/values.js";
 import { center } from "./geometry.js";
-import { grown, ICONS, label, pill, rect, valueBox } from "./labels.js";
+import { ICONS, label, pill, plate, rect, valueBox } from "./labels.js";
 
 /** By detail: the heights of a node's header and footer, its padding, and the size of its small text. */
 const SIZES = {
@@ -28,6 +28,8 @@ const LOW = 110;
 /** The height of a slim node's switch, which is below its name. */
 const SWITCH = 24;
 const TAG = 18;
+/** The width of a number with two digits. Narrower nodes have no name. */
+const NAMED = 12;
 /** The least height of a value. Tags that would leave it less are left out. */
 const VALUE = 24;
 
@@ -55,10 +57,10 @@ export function drawNodes({ picture, layout, selection, isSmall, hasSwitches }) 
     ({ id }) => id,
     (node) => {
       const status = statusOf(node, picture);
+      const tags = tagsOf(node, picture, layout);
       const isSelected = selection.is("node", node.id);
-      return guard([layout, JSON.stringify([node, status, isSelected, hasSwitches])], () => {
+      return guard([layout, JSON.stringify([node, tags, status, isSelected, hasSwitches])], () => {
         const place = /** @type {Place} */ (layout.places.get(node.id));
-        const tags = tagsOf(node);
         const hints = node.hints.map(({ target, value }) => `${t("node.hint_for", { target })} ${valuesText([value])}`);
         const stored = node.values.length || !hints.length ? [valuesText(node.values)] : [];
         const words = [...tags, status].map(({ wordings }) => wordings[0]);
@@ -66,7 +68,7 @@ export function drawNodes({ picture, layout, selection, isSmall, hasSwitches }) 
           data-status=${node.state.status} data-standing=${node.standing} data-version=${node.counter}
           role=${isSmall ? nothing : "button"} tabindex=${isSmall ? nothing : 0} aria-pressed=${isSmall ? nothing : isSelected}
           aria-label=${[node.id, ...stored, ...hints, ...words].join(" ")} aria-description=${description(node)}>
-          ${rect("halo", grown(place, Math.min(4, layout.gap / 2)), 19)}${rect("body", place, 15)}${rect("stripes", place, 15)}
+          ${plate(place, 15, Math.min(4, layout.gap / 2))}${rect("stripes", place, 15)}
           ${contents(node, place, layout, tags, status, hasSwitches)}</g>`;
       });
     },
@@ -94,7 +96,7 @@ function contents(node, place, layout, tags, status, hasSwitch) {
     });
   const name = label(
     "name",
-    [node.id, node.id.replace(/^\D+/, "")],
+    layout.detail === "bar" ? node.id.replace(/^\D+/, "") : node.id,
     { x: isWide && hasSwitch ? place.x + padding * 2 - 1 : x, y: place.y + header / 2 + 1 },
     {
       size: letter + 2,
@@ -104,7 +106,7 @@ function contents(node, place, layout, tags, status, hasSwitch) {
     },
   );
   return [
-    name,
+    place.width < NAMED ? nothing : name,
     stored(node, disk),
     fitting.map((tag, i) => drawTag(tag, disk.y + disk.height + (i + 0.5) * TAG + 3)),
     footer ? drawTag(status, bottom + footer / 2) : nothing,
@@ -113,13 +115,13 @@ function contents(node, place, layout, tags, status, hasSwitch) {
 
 /** Draw a node's values and hints, one above the other. @param {NodeCard} node @param {Box} disk */
 function stored({ values, hints }, disk) {
-  const largest = Math.min(26, Math.max(13, disk.width * 0.17), disk.height / 2);
+  const largest = Math.min(26, Math.max(17, disk.width * 0.17), disk.height / 2);
   const all = [
     ...values.map((value) => ({ value, title: "" })),
     ...hints.map(({ value, target }) => ({ value, title: t("node.hint_for", { target }) })),
   ];
   if (!all.length) {
-    const word = label("", [t("value.none"), "–"], center(disk), { size: largest * 0.8 + 1, width: disk.width - 4 });
+    const word = label("", [t("value.none"), "–"], center(disk), { size: largest * 0.8, width: disk.width - 4 });
     return svg`<g class="value" data-color="none">${rect("", disk, 11)}${word}</g>`;
   }
   const most = Math.max(1, Math.floor(disk.height / 17));
@@ -158,17 +160,23 @@ function statusOf({ id, state, standing, values }, { operation, shared, isRushin
   return tag(standing, t(`node.${standing}`), "");
 }
 
-/** Return what else is special about a node, the most important first. @param {NodeCard} node @returns {Tag[]} */
-function tagsOf({ state, showsTerm, isHome, otherKeys }) {
+/**
+ * Return what else is special about a node, the most important first.
+ * @param {NodeCard} node @param {Picture} picture @param {Layout} layout @returns {Tag[]}
+ */
+function tagsOf({ state, showsTerm, isHome, otherKeys }, { key, hasKeys }, { detail }) {
   const role = roleName({ role: state.role, term: null });
-  const term = showsTerm && state.term !== null ? t("node.term", { term: state.term }) : "";
+  const hasTerm = showsTerm && state.term !== null;
+  const isOneLine = hasTerm && detail === "full";
+  const path = leads(state) ? ICONS.crown : undefined;
+  const ofKey = t("node.key", { key });
   return [
-    { name: leads(state) ? "leader" : "role", wordings: [role], path: leads(state) ? ICONS.crown : undefined },
-    { name: "in-term", wordings: [term] },
+    { name: path ? "leader" : "role", wordings: isOneLine ? [roleName(state), role] : [role], path },
+    { name: "in-term", wordings: [hasTerm && !isOneLine ? t("node.term", { term: Number(state.term) }) : ""] },
     { name: "slow", wordings: [state.slow === 1 ? "" : t("node.slow", { factor: state.slow })] },
     { name: "skew", wordings: [state.skew_us ? ahead(state.skew_us) : ""], path: ICONS.clock },
     { name: "replica", wordings: isHome ? [t("node.home"), t("node.home_short")] : [""] },
-    { name: "keys", wordings: [otherKeys ? t("node.keys", {}, otherKeys) : ""] },
+    { name: "keys", wordings: hasKeys ? [t("node.keys", { key }, otherKeys), ofKey] : [""] },
   ].filter(({ wordings }) => wordings[0]);
 }
 

@@ -394,7 +394,7 @@ function sidesOf({ scene, hidesThreshold }) {
       nodes: group,
       clients: homes.includes(undefined) ? [] : clients.filter((_, i) => homes[i] === group).map(({ id }) => id),
       up,
-      canWrite: isCountEnough && !hidesThreshold ? up >= needed : null,
+      canWrite: isCountEnough && !hidesThreshold && !homes.includes(undefined) ? up >= needed : null,
     };
   });
 }

@@ -45,17 +45,23 @@ import { uses } from "../lib/protocols.js";
 
 /** How many operations a scene contains. */
 const OPERATIONS = 60;
+/** The key that a page shows until the user chooses another. */
+const FIRST_KEY = "x";
 
 /**
  * Return the scene without the messages in flight, which move all the time. Return null before the first frame.
- * @param {Timeline} timeline @param {number} at_us @param {string} key @returns {Scene | null}
+ * @param {Timeline} timeline @param {number} at_us @param {string} chosenKey @returns {Scene | null}
  */
-export function sceneAt(timeline, at_us, key) {
+export function sceneAt(timeline, at_us, chosenKey) {
   const cluster = timeline.at("cluster", "cluster", at_us);
   if (!cluster) return null;
   const records = timeline.all("record", at_us).map(([, record]) => record);
   const hints = timeline.all("hint", at_us).map(([, hint]) => hint);
   const operations = timeline.operationsBy(at_us, OPERATIONS);
+  // A workload with several keys doesn't use the first key, and its nodes would look empty.
+  const isUsed = (/** @type {{ key: string }} */ one) => one.key === FIRST_KEY;
+  const isUnused = chosenKey === FIRST_KEY && !records.some(isUsed) && !operations.some(([, one]) => isUsed(one));
+  const key = (isUnused && records[0]?.key) || chosenKey;
   const nodes = nodesAt(timeline, at_us, key, cluster, records, hints, operations);
   const earlier = staleInWorkload(timeline, at_us);
   const clients = timeline

@@ -45,7 +45,8 @@ export class Palette {
   /** Return the style of a value, or the one that it would get now. @param {string} text @returns {Style} */
   styleOf(text) {
     if (text === TOMBSTONE) return "deleted";
-    return (this.visible.has(text) ? this.styles.get(text) : undefined) ?? this.free(text);
+    const isSettled = this.visible.has(text) || this.visible.size >= STYLES;
+    return isSettled ? (this.styles.get(text) ?? preferredStyle(text)) : this.free(text);
   }
 
   /** Return a style that no visible value has, if possible with a color of its own. @param {string} text */
