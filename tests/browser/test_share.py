@@ -65,10 +65,10 @@ def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme
     open_dialog(page)
     unfold(page, "Download images and data")
     svg = ElementTree.fromstring(content(take(page, "[data-export=stage-svg]")))
-    size = page.evaluate(
-        "(({ clientWidth, clientHeight }) => [clientWidth, clientHeight])(document.querySelector('#stage'))"
-    )
-    assert [round(float(svg.get(side, "0"))) for side in ("width", "height")] == size
+    size = [round(float(svg.get(side, "0"))) for side in ("width", "height")]
+    assert size == [940, 584]
+    assert any(text.startswith("Ben reads apple v1") for text in texts(svg))
+    assert "data:font/woff2;base64,d09GMg" in svg.findtext(f"{SVG}style", "")
     assert {"n1", "n2", "n3", "n4", "n5"} <= texts(svg)
     # The file needs no style sheet and contains nothing from the page.
     assert not {
@@ -89,7 +89,7 @@ def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme
     faster(page)
     page.click("#share")
     film = inspect_picture(page, content(take(page, "[data-export=gif]")), "gif")
-    assert (film["width"], film["height"]) == (640, 440)
+    assert (film["width"], film["height"]) == (720, 504)
     assert film["frames"] > 10
     assert film["colours"] > 10
     expect(page.locator("#gif-state")).to_contain_text("Covers 0.00 to ")

@@ -38,16 +38,19 @@ test("a link shows the same run up to the moment on screen, and doesn't change i
 
 test("a GIF shows the last events, however long ago they were, and no idle time", async () => {
   const writes = [1, 150, 300].map((ms) => [ms, { type: "write", client: "A", key: "x", value: `at${ms}` }]);
-  const { app } = await openPage(await runAt(500, writes));
+  const page = await openPage(await runAt(500, writes));
+  const { app } = page;
   await until(() => !app.run.waiting);
-  for (const speed of [0.01, 1]) {
-    const frames = framesOf(app.timeline, 500_000, speed);
-    assert.deepEqual([frames[0].at_us, frames.at(-1).at_us], [0, app.timeline.until_us]);
-    assert.equal(frames.filter(({ isStill }) => isStill).length, 4);
-    assert.ok(frames.length > 30);
-  }
-  const slow = framesOf(app.timeline, 500_000, 0.00001);
-  assert.deepEqual([slow.length, slow.at(-1).at_us], [FRAMES_MAX, app.timeline.until_us]);
+  const frames = framesOf(app.timeline, 500_000);
+  assert.deepEqual([frames[0].at_us, frames.at(-1).at_us], [0, app.timeline.until_us]);
+  assert.equal(frames.filter(({ isStill }) => isStill).length, 4);
+  assert.ok(frames.length > 30);
+  await page.command({ type: "workload", rate: 2000, read_share: 0.5, keys: 1 });
+  await page.command({ type: "run" });
+  await page.command({ type: "set_speed", speed: 0.1 });
+  await until(() => app.timeline.flights.length > 400);
+  const { length } = framesOf(app.timeline, app.timeline.until_us);
+  assert.ok(FRAMES_MAX / 2 < length && length <= FRAMES_MAX);
 });
 
 test("a copy has the same run in a new room", async () => {

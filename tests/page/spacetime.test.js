@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beside, courseOf, eventsOn, isMessageIn, pastOf, sent } from "../../static/js/draw/spacetime/causality.js";
-import { drawAll, HEAD, RULER } from "../../static/js/draw/spacetime/diagram.js";
+import { drawAll } from "../../static/js/draw/spacetime/diagram.js";
 import {
   GAP_IDLE,
   GAP_MAX,
@@ -63,13 +63,15 @@ test("idle time takes little space, and each operation has room for its text", (
   const scale = new TimeScale(0);
   scale.extend([timeline]);
   assert.equal(scale.x(timeline.until_us + 25_000), scale.width + GAP_IDLE);
-  const lanes = layLanes(timeline, new Map(), RULER + HEAD, 0);
+  const lanes = new Map(
+    [...svg.querySelectorAll(".st-name")].map((name) => [name.textContent, name.getAttribute("y")]),
+  );
   for (const [id, { client, invoked_us, responded_us }] of timeline.all("operation", Infinity)) {
     assert.ok(scale.x(responded_us) - scale.x(invoked_us) > OPERATION_MIN - 0.1);
     const text = svg.querySelector(`[data-op=${id}] .st-text`);
     assert.doesNotMatch(text.textContent, /…/);
     // Messages start and end on the lane's line, below the text.
-    assert.ok(Number(text.getAttribute("y")) < lanes.of.get(client).y - 6);
+    assert.ok(Number(text.getAttribute("y")) < lanes.get(client) - 6);
   }
 });
 

@@ -1,11 +1,16 @@
 /**
- * Export a drawing as an SVG that needs no style sheet, or as a PNG. What isn't in the page is drawn in a hidden box.
+ * Export a drawing as an SVG that needs no style sheet or font, or as a PNG. What isn't in the page is drawn in a hidden box.
  *
+ * @import { Caption } from "../model/caption.js"
  * @import { Selection } from "../model/selection.js"
  * @import { Timeline } from "../model/timeline.js"
  */
+import { captionOf, headlineText } from "../model/caption.js";
+import { pictureOf } from "../model/picture.js";
 import { sceneAt } from "../model/scene.js";
 import { Stage } from "./stage.js";
+import { fit, mark, set } from "./svg.js";
+import { wrap } from "./wrap.js";
 
 /** CSS properties that elements inherit. */
 const INHERITED = [
@@ -17,7 +22,9 @@ const INHERITED = [
   "stroke-opacity",
   "stroke-dasharray",
   "stroke-linecap",
+  "stroke-linejoin",
   "paint-order",
+  "text-rendering",
   "marker-end",
   "font-family",
   "font-size",
@@ -32,35 +39,66 @@ const OWN = { display: "inline", opacity: "1" };
 /** Elements that only catch clicks. */
 const NOT_SHOWN = "[data-hit], .hit";
 
+/** The height of a caption: a headline and two lines. It's fixed, because all frames of a GIF have the same size. */
+const CAPTION = 84;
+
+/** The site's font as a CSS rule. Without it, a picture uses the viewer's fonts. */
+const FONT = await fetch(document.querySelector("link[as=font]")?.getAttribute("href") ?? "")
+  .then(async (answer) => btoa(String.fromCharCode(...new Uint8Array(await answer.arrayBuffer()))))
+  .then((data) => `@font-face { font-family: Inter; font-weight: 400 700; src: url(data:font/woff2;base64,${data}); }`)
+  .catch(() => "");
+
 /** @typedef {{ text: string, width: number, height: number }} Picture */
 
 /**
  * Return the drawing as it looks now, with its background.
  * @param {SVGSVGElement} svg a drawing in the page
- * @param {string} [title]
+ * @param {string} title
+ * @param {Caption} [caption]
  * @returns {Picture}
  */
-function standalone(svg, title = "") {
-  const { width, height } = svg.viewBox.baseVal;
+function standalone(svg, title, caption) {
+  const { width } = svg.viewBox.baseVal;
+  const top = caption ? -CAPTION : 0;
+  const height = svg.viewBox.baseVal.height - top;
   const copy = /** @type {SVGSVGElement} */ (svg.cloneNode(true));
   const copies = [...copy.querySelectorAll("*")];
   inlineStyles(svg, copy, null);
   for (const [place, original] of [...svg.querySelectorAll("*")].entries())
     inlineStyles(original, /** @type {Element} */ (copies[place]), original.parentElement);
   for (const element of copy.querySelectorAll(`${NOT_SHOWN}, [display="none"]`)) element.remove();
-  const ground = document.createElementNS("http://www.w3.org/2000/svg", "rect");
-  for (const [name, value] of Object.entries({ width: "100%", height: "100%", fill: surface(), stroke: "none" }))
-    ground.setAttribute(name, value);
-  copy.prepend(ground);
-  if (title) {
-    const name = document.createElementNS("http://www.w3.org/2000/svg", "title");
-    name.textContent = title;
-    copy.prepend(name);
-  }
-  copy.setAttribute("xmlns", "http://www.w3.org/2000/svg");
-  copy.setAttribute("width", String(width));
-  copy.setAttribute("height", String(height));
+  copy.prepend(
+    mark("title", {}, title),
+    mark("style", {}, FONT),
+    mark("rect", { y: top, width, height, fill: computedColor("--surface"), stroke: "none" }),
+    ...(caption ? captionLines(caption, width) : []),
+  );
+  set(copy, { width, height, viewBox: `0 ${top} ${width} ${height}` });
   return { text: new XMLSerializer().serializeToString(copy), width, height };
+}
+
+/** Return a caption as lines of text above the drawing. @param {Caption} caption @param {number} width */
+function captionLines(caption, width) {
+  /** @param {string} text @param {number} y @param {number} size @param {number} weight @param {string} color */
+  const line = (text, y, size, weight, color) =>
+    mark(
+      "text",
+      {
+        x: width / 2,
+        y,
+        "text-anchor": "middle",
+        "font-size": size,
+        "font-weight": weight,
+        fill: computedColor(color),
+      },
+      fit(text, width, size),
+    );
+  const [first = "", ...rest] = wrap(caption.detail, width, 14);
+  return [
+    line(headlineText(caption), -50, 20, 700, "--ink"),
+    line(first, -26, 14, 400, "--ink-soft"),
+    line(rest.join(" "), -8, 14, 400, "--ink-soft"),
+  ];
 }
 
 /**
@@ -87,10 +125,10 @@ function inlineStyles(original, copy, parent) {
   }
 }
 
-/** Return the drawing's background color, as the browser computes it. */
-function surface() {
+/** Return a color of the theme, as the browser computes it. @param {string} token */
+function computedColor(token) {
   const probe = document.createElement("div");
-  probe.style.color = "var(--surface)";
+  probe.style.color = `var(${token})`;
   document.body.append(probe);
   const color = getComputedStyle(probe).color;
   probe.remove();
@@ -153,15 +191,16 @@ export class OffscreenStage {
     this.stage = new Stage(this.box, null);
   }
 
-  /** @param {number} at_us @param {boolean} isMoving @param {string} [title] @returns {Picture} */
-  at(at_us, isMoving, title) {
+  /** @param {number} at_us @param {boolean} isMoving @returns {Picture} */
+  at(at_us, isMoving) {
     const { timeline, selection } = this;
     const scene = sceneAt(timeline, at_us, this.key);
     if (!scene) throw new Error("nothing to draw");
     const shown = { scene, timeline, at_us, isMoving, selection };
     this.stage.draw(shown);
     this.stage.move(shown);
-    return standalone(/** @type {SVGSVGElement} */ (this.box.querySelector("svg")), title);
+    const caption = captionOf(pictureOf(shown));
+    return standalone(/** @type {SVGSVGElement} */ (this.box.querySelector("svg")), headlineText(caption), caption);
   }
 
   close() {

@@ -6,12 +6,12 @@
  * @import { Timeline } from "../model/timeline.js"
  */
 import { applyPalette, GIFEncoder, quantize } from "gifenc";
-import { FRAMES_PER_S } from "../model/idle.js";
 import { Selection } from "../model/selection.js";
 import { OffscreenStage, raster } from "./export.js";
 
-const SIZE = { width: 640, height: 440 };
-const COLORS = 64;
+const FRAMES_PER_S = 15;
+const SIZE = { width: 720, height: 420 };
+const COLORS = 127;
 /** Long enough to read the caption. */
 const HOLD_MS = 2000;
 
@@ -27,6 +27,7 @@ export async function gif(timeline, key, frames, onProgress, shouldContinue) {
   const offscreen = new OffscreenStage(timeline, key, SIZE, new Selection());
   try {
     const encoder = GIFEncoder();
+    let before = new Uint32Array();
     for (const [place, { at_us, isStill }] of frames.entries()) {
       if (!shouldContinue()) return null;
       const canvas = await raster(offscreen.at(at_us, !isStill), 1);
@@ -38,7 +39,15 @@ export async function gif(timeline, key, frames, onProgress, shouldContinue) {
       );
       const palette = quantize(data, COLORS);
       const delay = isStill || place === frames.length - 1 ? HOLD_MS : 1000 / FRAMES_PER_S;
-      encoder.writeFrame(applyPalette(data, palette), canvas.width, canvas.height, { palette, delay });
+      // Pixels that haven't changed are transparent, which makes the file many times smaller.
+      const pixels = new Uint32Array(data.buffer);
+      const transparentIndex = palette.length;
+      const indexes = applyPalette(data, palette).map((index, i) =>
+        pixels[i] === before[i] ? transparentIndex : index,
+      );
+      before = pixels;
+      const options = { palette: [...palette, [0, 0, 0]], delay, transparent: true, transparentIndex, dispose: 1 };
+      encoder.writeFrame(indexes, canvas.width, canvas.height, options);
       onProgress(place / frames.length);
       await new Promise((resolve) => setTimeout(resolve));
     }

@@ -27,6 +27,7 @@ import { byId, copy, createElement } from "../lib/dom.js";
 import { fetchFrom, withCurrentLanguage } from "../lib/http.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
+import { clientName } from "../model/picture.js";
 import { Timeline } from "../model/timeline.js";
 import { QuizRecord } from "./quiz_record.js";
 
@@ -164,8 +165,14 @@ function draw() {
 /** @param {boolean | undefined} right */
 const judged = (right) => (right === undefined ? nothing : right ? "right" : "wrong");
 
-/** @param {Sentence} sentence */
-const textOf = ({ code, facts }) => t(code, facts);
+/** Return a sentence in which clients have the names on their cards. @param {Sentence} sentence */
+function textOf({ code, facts }) {
+  const named = Object.entries(facts).map(([name, fact]) => [
+    name,
+    typeof fact === "string" ? fact.replace(/\b[AB]\b/g, clientName) : fact,
+  ]);
+  return t(code, Object.fromEntries(named));
+}
 
 /** Return true for a rule that nearly every question has. @param {Sentence} rule */
 const isUsual = ({ code }) => /\.is_(even|counter)$/.test(code);

@@ -102,9 +102,14 @@ export function staleReadIn(timeline, { note, at_us }) {
 
 /** @param {Timeline} timeline @param {Line} line */
 export function lineText(timeline, line) {
-  const cluster = line.note.code === "settings" && timeline.at("cluster", "cluster", line.at_us);
-  if (cluster && hasLeaderQuorum(cluster)) return t("log.copies", {}, Number(line.note.facts.w));
-  return staleText(timeline, staleReadIn(timeline, line), line.at_us) || noteText(line.note);
+  const { code, facts } = line.note;
+  const cluster = timeline.at("cluster", "cluster", line.at_us);
+  if (code === "settings" && hasLeaderQuorum(cluster)) return t("log.copies", {}, Number(facts.w));
+  let text = staleText(timeline, staleReadIn(timeline, line), line.at_us) || noteText(line.note);
+  // The command line shares these texts, so they have plain numbers where the stage may show times.
+  for (const counter of [facts.counter, facts.stored].filter((fact) => typeof fact === "number"))
+    text = text.replace(t("value.version", { counter }), versionLabel({ counter, writer: "" }, cluster));
+  return text;
 }
 
 /**

@@ -9,11 +9,10 @@
 /** While no message moves, show this much viewing time after an event and before the next one, and skip the rest. */
 const IDLE_US = 2_000_000;
 
-export const FRAMES_PER_S = 15;
 /** More frames would make a file too large. */
 export const FRAMES_MAX = 300;
-/** However fast time runs on screen, a message's flight takes this many frames. */
-const FLIGHT_FRAMES = 8;
+/** A message's flight takes at least this many frames. A straggler doesn't take many more. */
+const FLIGHT_FRAMES = 10;
 
 /** Return the messages that move at a moment. @param {Timeline} timeline @param {number} at_us */
 export function movingAt(timeline, at_us) {
@@ -37,9 +36,9 @@ export function afterIdleTime({ timeline, other }, { from_us, now_us, to_us, spe
 
 /**
  * Return the frames that lead up to a moment, as far back as they fit.
- * @param {Timeline} timeline @param {number} to_us @param {number} speed in virtual seconds per second
+ * @param {Timeline} timeline @param {number} to_us
  */
-export function framesOf(timeline, to_us, speed) {
+export function framesOf(timeline, to_us) {
   /** @type {Frame[]} */
   const frames = [];
   for (let at_us = Math.floor(to_us); at_us >= timeline.from_us; ) {
@@ -52,8 +51,9 @@ export function framesOf(timeline, to_us, speed) {
       return start >= 0 && start < FRAMES_MAX / 2 ? frames.slice(start) : frames;
     }
     frames.unshift({ at_us, isStill });
-    const step_us = Math.min((speed * 1e6) / FRAMES_PER_S, Math.max(...flights_us) / FLIGHT_FRAMES);
-    at_us -= isStill ? 1 : Math.ceil(step_us);
+    // Never step over an event.
+    const before_us = timeline.momentBefore(at_us) ?? at_us - 1;
+    at_us = isStill ? at_us - 1 : Math.max(before_us, Math.floor(at_us - Math.min(...flights_us) / FLIGHT_FRAMES));
   }
   return frames;
 }

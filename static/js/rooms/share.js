@@ -11,8 +11,8 @@ import { urlOf } from "../lib/urls.js";
 import { milliseconds, t } from "../lib/words.js";
 import { framesOf } from "../model/idle.js";
 
-/** The size of the picture if the page shows no stage. */
-const SIZE = { width: 960, height: 640 };
+/** The size of the stage in a picture, whatever the size of the screen. */
+const SIZE = { width: 940, height: 500 };
 /** With more messages, the space-time diagram would be unreadable. */
 const MESSAGES_MAX = 150;
 
@@ -95,13 +95,12 @@ export class Share {
     return download(blob, `quorumscope-${view}.${format}`);
   }
 
-  /** Return the stage as it looks now, in the same size. */
+  /** Return the stage as it looks now, with its caption. */
   async stage() {
     const { OffscreenStage } = await import("../draw/export.js");
     const { timeline, key, selection, playhead } = this.app;
-    const { clientWidth: width, clientHeight: height } = byId("stage", HTMLElement);
-    const offscreen = new OffscreenStage(timeline, key, width && height ? { width, height } : SIZE, selection);
-    const picture = offscreen.at(playhead.now(), false, t("app.name"));
+    const offscreen = new OffscreenStage(timeline, key, SIZE, selection);
+    const picture = offscreen.at(playhead.now(), false);
     offscreen.close();
     return picture;
   }
@@ -122,7 +121,7 @@ export class Share {
   async film() {
     const { gif } = await import("../draw/gif.js");
     const { timeline, key, playhead } = this.app;
-    const frames = framesOf(timeline, playhead.now(), playhead.speed);
+    const frames = framesOf(timeline, playhead.now());
     const bar = byId("gif-progress", HTMLProgressElement);
     const state = byId("gif-state", HTMLElement);
     const [from_us = 0, to_us = 0] = [frames[0]?.at_us, frames.at(-1)?.at_us];

@@ -22,6 +22,9 @@ export const RULER = 30;
 /** Space above the first lane for text about the whole cluster. */
 export const HEAD = 12;
 
+/** The height of the lanes in a separate picture, if they fit. */
+const PICTURE_HEIGHT = 320;
+
 /** IDs of patterns are unique in the whole page, so each diagram needs its own. */
 let diagrams = 0;
 
@@ -152,7 +155,7 @@ export function drawAll(timeline, from_us, to_us, of) {
   const svg = mark("svg", { class: "st-drawing", role: "img", "aria-label": t("spacetime.title") });
   const inner = mark("svg", { x: LABELS, y: 0, width: px(width), overflow: "hidden" });
   const diagram = new Diagram(inner.appendChild(mark("g")), timeline);
-  const lanes = diagram.layOut(RULER, 0);
+  const lanes = diagram.layOut(RULER, PICTURE_HEIGHT);
   diagram.draw({
     scale,
     from: 0,
