@@ -23,15 +23,19 @@ def test_a_phone_shows_the_nodes_and_its_own_client_and_the_others_on_request(se
             PHONE,
             ready=lambda page: page.wait_for_selector("g.node"),
         )
-        expect(page.locator("#stage g.client .name")).to_have_text(["A"])
-        expect(page.locator("#stage > svg")).to_have_attribute("data-detail", "full")
+        expect(page.locator("#stage g.client")).to_have_count(2)
+        expect(page.locator(".stage-actions[data-client=A] [data-do=write]")).to_be_in_viewport(ratio=1)
         page.get_by_role("button", name="All 12 clients").press("Enter")
         expect(page.locator("#stage g.client")).to_have_count(12)
         owner.do("pause")
         owner.do("read", client="K", key="x")
         expect(page.locator("#stage g.message")).not_to_have_count(0)
         page.keyboard.press("Enter")
-        expect(page.locator("#stage g.message")).to_have_count(0)
+        # The client that acted last stays in view, next to the student's own.
+        expect(page.locator("#stage g.client")).to_have_count(2)
+        expect(page.locator("#stage g.client[data-client=K]")).to_be_visible()
+        owner.do("read", client="J", key="x")
+        expect(page.locator("#stage g.client[data-client=K]")).to_have_count(0)
 
 
 @pytest.mark.long

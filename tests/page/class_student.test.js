@@ -67,24 +67,25 @@ test("students who work together have one client each, and wait while the class 
   await does(teacher, "set_mode", { mode: "together", groups: 2, control: "clients" });
   for (const page of [anna, ben]) {
     await page.shows("#attend-title", /^You’re client \w in group \d$/);
-    await until(() => isInClass(page) && page.all("#clients > *").length === 1);
+    await until(() => isInClass(page) && page.all(".stage-actions").length === 1);
     assert.equal(pastOf(page), null);
   }
   assert.notEqual(anna.app.run.room, ben.app.run.room);
-  await anna.fill("#clients input", "pear");
-  await anna.press("#clients [data-do=write]");
-  await holds(anna, "pear");
+  const next = (/** @type {typeof anna} */ page) => page.text(".stage-actions .next-value");
+  const value = next(anna);
+  await anna.press(".stage-actions [data-do=write]");
+  await holds(anna, value);
   assert.equal((await anna.app.actions.crash("n1")).error.code, "clients_only");
   await does(teacher, "pause_students", { on: true });
   await anna.shows("#attend-title", "Eyes on the teacher, please");
-  await until(() => anna.one("#clients [data-do=write]").disabled);
+  await until(() => anna.one(".stage-actions [data-do=write]").disabled);
   await does(teacher, "pause_students", { on: false });
-  await until(() => !anna.one("#clients [data-do=write]").disabled);
+  await until(() => !anna.one(".stage-actions [data-do=write]").disabled);
   await does(teacher, "set_mode", { mode: "together", groups: 1, control: "nodes" });
   await anna.shows("#attend-title", /^You’re client \w$/);
   await until(() => isInClass(anna) && isInClass(ben));
   // In one cluster, they get different suggested values.
-  await until(() => anna.one("#clients input").value !== ben.one("#clients input").value);
+  await until(() => next(anna) !== next(ben));
   await anna.app.actions.crash("n1");
   await anna.expand("#more-settings");
   await anna.shows("#conditions-list", "n1");

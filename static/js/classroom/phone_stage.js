@@ -1,6 +1,6 @@
 /**
- * A student's stage. On a phone, many clients leave no room for the nodes, so it shows only those that matter to the
- * student. A button shows the others.
+ * A student's stage. Many cards leave no room for their buttons, so it shows only the student's own client, and the one
+ * that acted last. A button shows the others.
  *
  * @import { App, Part, View } from "../app.js"
  * @import { Scene } from "../model/scene.js"
@@ -9,10 +9,8 @@
 import { createElement, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 
-/** Up to this many clients fit next to the ring. */
-const CLIENTS_FIT = 4;
-/** How many clients to show to a student who has none. */
-const WATCHED = 2;
+/** Up to this many cards fit, with their buttons. */
+const CLIENTS_FIT = { narrow: 2, wide: 4 };
 
 /** @implements {Part} */
 export class PhoneStage {
@@ -38,13 +36,19 @@ export class PhoneStage {
   /** @param {View} view */
   draw(view) {
     const { scene, other } = view;
-    const isCrowded = this.narrow.matches && scene.clients.length > CLIENTS_FIT;
+    const isCrowded = scene.clients.length > CLIENTS_FIT[this.narrow.matches ? "narrow" : "wide"];
     this.button.hidden = !isCrowded || this.stages.row.hidden;
     setText(this.button, this.showsAll ? t("student.few_clients") : t("student.all_clients", {}, scene.clients.length));
-    const shown = [...(this.app.own ? [this.app.own] : activeClients(scene)), view.selection.thing?.id];
+    const { own } = this.app;
+    const shown = [...new Set([own, view.selection.thing?.id, ...activeClients(scene)])]
+      .filter((id) => scene.clients.some((client) => client.id === id))
+      .slice(0, CLIENTS_FIT.narrow);
+    // The student's own card comes first, so that its buttons never move.
     const reduce = (/** @type {Scene} */ whole) => ({
       ...whole,
-      clients: whole.clients.filter(({ id }) => shown.includes(id)),
+      clients: whole.clients
+        .filter(({ id }) => shown.includes(id))
+        .sort((a, b) => Number(b.id === own) - Number(a.id === own)),
     });
     this.reduced =
       isCrowded && !this.showsAll
@@ -60,10 +64,10 @@ export class PhoneStage {
 }
 
 /**
- * Return the clients that acted last. In a workload, they'd change all the time, so take the first ones.
+ * Return all clients, starting with those that acted last. In a workload, that order would change all the time.
  * @param {Scene} scene
  */
 function activeClients({ operations, clients, workload }) {
   const latest = workload ? [] : operations.map(([, { client }]) => client);
-  return [...new Set([...latest, ...clients.map(({ id }) => id)])].slice(0, WATCHED);
+  return [...latest, ...clients.map(({ id }) => id)];
 }

@@ -129,7 +129,7 @@ async function toggle() {
   else await document.documentElement.requestFullscreen?.().catch(() => undefined);
 }
 
-/** Draw at this size in pixels, then scale up. The clients are next to the ring or, in a narrow frame, below it. */
+/** Draw at this size in pixels, then scale up. In a narrow frame, nodes and cards are narrow too. */
 const DRAWN = { width: 630, narrow: 440, height: 370 };
 const LARGEST = 4;
 

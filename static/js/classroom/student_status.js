@@ -11,6 +11,7 @@ import { byId, setText, toast } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { JOINED_AS, REMOVED, readStored, writeStored } from "../lib/storage.js";
 import { t } from "../lib/words.js";
+import { clientName } from "../model/picture.js";
 import { forgetToken, tokenFor } from "./access_tokens.js";
 import { TYPED } from "./classroom.js";
 import { Following } from "./shared_view.js";
@@ -105,7 +106,9 @@ function stateOf(classView, ownView, isExploring) {
     return [
       "client",
       title,
-      t(classView.control === "nodes" ? "student.client_breaks" : "student.client_hint", { client }),
+      t(classView.control === "nodes" ? "student.client_breaks" : "student.client_hint", {
+        client: clientName(client),
+      }),
     ];
   }
   if (isExploring) return ["wanders", t("student.wander"), t("student.wander_hint")];

@@ -12,6 +12,9 @@ import { ICONS } from "./labels.js";
 import { switchBox } from "./nodes.js";
 import { valueShape } from "./values.js";
 
+/** The narrowest card on which three buttons fit with their full labels. */
+const FULL_LABELS = 360;
+
 /** Place an element. This sets a property, because the content security policy forbids style attributes. @param {Box} box */
 const placed = ({ x, y, width, height }) => `left:${x}px;top:${y}px;width:${width}px;height:${height}px`;
 
@@ -31,11 +34,12 @@ export function drawControls({ picture, layout, actions }, handlers) {
         : nothing,
     );
   };
+  const placeWidth = layout.cards[0]?.width ?? 0;
   /** @param {Action} action */
   const button = ({ name, label, shortLabel, value, isPrimary, isDisabled, run }) =>
     html`<button class=${isPrimary ? "button primary" : "button"} type="button" data-do=${name}
       aria-disabled=${isDisabled ? "true" : nothing} @click=${() => isDisabled || run()}>${
-        layout.card === "wide" ? label : (shortLabel ?? label)
+        placeWidth >= FULL_LABELS ? label : (shortLabel ?? label)
       }${value ? html` <span class="next-value">${valueShape(picture.toValue(value, null).style)}${value}</span>` : nothing}</button>`;
   /** @param {Drawing["picture"]["clients"][number]} client */
   const card = ({ id, name, staleRead }) => {

@@ -14,7 +14,7 @@ export class Thumbnail {
   /** @param {{ key: string }} app it has the key that the picture is about */
   constructor(app) {
     this.app = app;
-    this.box = createElement("div", "thumbnail");
+    this.box = createElement("div", "stage thumbnail");
     this.box.setAttribute("aria-hidden", "true");
     /** @type {Shown | null} */
     this.view = null;

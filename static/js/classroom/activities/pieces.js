@@ -6,11 +6,15 @@
  * @typedef {{ title: string, text: string, isBad?: boolean }} Outcome
  * @typedef {{ title: string, text: string, details?: unknown }} Overview what the teacher and the projector show
  */
+
 import { html, live, nothing } from "lit";
+import { valueChip } from "../../draw/values.js";
 import { listed, t } from "../../lib/words.js";
+import { Palette } from "../../model/values.js";
 
 /** @param {Versioned} record */
-export const versioned = ({ value, version }) => html`<b>${value}</b> <code>v${version}</code>`;
+export const versioned = ({ value, version }) =>
+  valueChip({ text: value, version: t("value.version", { counter: version }), style: new Palette().styleOf(value) });
 
 /** @param {Outcome} what */
 export const outcome = ({ title, text, isBad }) =>
