@@ -21,11 +21,11 @@ def test_two_clicks_lead_from_home_to_a_stale_read(server: Server, open_page: Op
     show_me.click()
     dialog = page.get_by_role("dialog", name="Reads can be stale n = 3, w = 1, r = 1")
     # Jobs only get idle CPU time.
-    expect(dialog.get_by_role("status")).to_contain_text("A writes apple", timeout=60_000)
+    expect(dialog.get_by_role("status")).to_contain_text("Ada writes apple", timeout=60_000)
     expect(dialog.locator("g.node")).to_have_count(3)
     for _ in range(4):
         page.keyboard.press("ArrowRight")
-    expect(dialog.locator(".stale-tag")).to_be_in_viewport()
+    expect(dialog.locator("g[data-client=B]").get_by_text("Stale")).to_be_in_viewport()
     expect(dialog.get_by_role("button", name="Fix it")).to_be_in_viewport()
     check_fits(page, width)
     page.keyboard.press("Escape")

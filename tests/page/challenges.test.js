@@ -24,16 +24,16 @@ async function attempt(page, ...targets) {
 test("a learner fails, learns why, wins, compares, and shares", async () => {
   const page = await open("challenges#play=two_against_four");
   await attempt(page, "n1");
-  await page.shows(RESULT, "The cluster held B got pear from n2.");
+  await page.shows(RESULT, "The cluster held Ben got pear from n2.");
   await page.press("button", "Try again");
   for (const node of ["n1", "n3", "n2", "n3"]) await page.press(OPTION, node);
   await page.press("button", "Continue");
-  await page.shows(".caption", "Next: B reads");
+  await page.shows(".caption", "Next: Ben reads");
   await attempt(page, "n4");
   await page.shows(RESULT, "Solved, 1 over par");
   await page.press("button", "Compare with the best");
   await page.shows(".challenge-solutions", /Your solution 3 faults.*Crash n4 during step 2.*Best solution 2 faults/);
-  await page.shows(".walkthrough .caption", "A writes apple");
+  await page.shows(".walkthrough .caption", "Ada writes apple");
 
   const friend = await open(page.one("#challenge-link").value);
   await friend.shows(".challenge-solutions", "Shared solution 3 faults");
@@ -45,7 +45,7 @@ test("faults run out, and going back returns them", async () => {
   const page = await open("challenges#play=two_against_four");
   for (const node of ["n1", "n2", "n3"]) await page.press(OPTION, node);
   await page.press("button", "Continue");
-  await page.shows(".caption", "Next: B reads");
+  await page.shows(".caption", "Next: Ben reads");
   for (const node of ["n1", "n2"]) await page.press(OPTION, node);
   await page.shows(".toast", "used all your faults");
   await page.press("button", "Back");
@@ -53,12 +53,44 @@ test("faults run out, and going back returns them", async () => {
   assert.deepEqual(page.texts(`${OPTION}[aria-pressed=true]`), ["n1", "n2", "n3"]);
 });
 
+test("a node's power switch picks a crash, and takes it back", async () => {
+  const page = await open("challenges#play=two_against_four");
+  for (const node of ["n1", "n3"]) await page.press(`[data-switch=${node}]`);
+  await page.press("[data-switch=n3][aria-checked=false]");
+  await page.press("[data-switch=n2]");
+  await until(() => page.texts(`${OPTION}[aria-pressed=true]`).join() === "n1,n2");
+  await attempt(page);
+  await page.shows(RESULT, "Solved at par");
+  await page.gone("[data-switch]");
+});
+
+test("if only the nodes are cut apart, the line ends before it reaches the clients", async () => {
+  const page = await open("challenges#play=two_captains");
+  await page.press("button", "Continue");
+  await page.shows(".caption", "Next: Ben writes plum");
+  assert.equal(page.all("[data-switch]").length, 0);
+  await attempt(page, "n1");
+  await page.shows(RESULT, "Solved at par");
+  const numbers = (/** @type {string} */ path) => (path.match(/-?[\d.]+/g) ?? []).map(Number);
+  const lowest = Math.max(...numbers(page.one(".cut-line").getAttribute("d")).filter((_, i) => i % 2));
+  const cards = page.all("g[data-client] > .body").map((card) => Number(card.getAttribute("y")));
+  assert.equal(cards.filter((top) => top > lowest).length, 2);
+});
+
+test("a design shows its nodes as they're bought", async () => {
+  const page = await open("challenges#play=one_spare");
+  await until(() => page.all("g[data-node]").length === 1);
+  await page.press("[name=nodes][value='3']");
+  await until(() => page.all("g[data-node]").length === 3);
+  await (await open("challenges#play=succession")).shows("g[data-node=n1]", "leader");
+});
+
 test("a design is attacked until it holds", async () => {
   const page = await open("challenges#play=front_page");
   await page.press("[name=w][value='4']");
   await page.press("button", "Test cluster");
   await page.shows("[data-state=failed]", "A read never misses");
-  await page.shows(".walkthrough .caption", "A writes");
+  await page.shows(".walkthrough .caption", "Ada writes");
   await page.press("button", "Try again");
   await page.press("[name=r][value='2']");
   await page.shows(".challenge-budget", "10 coins");
@@ -98,7 +130,7 @@ test("a teacher makes a challenge from a sandbox, and a student solves it", asyn
     await forged.shows(".problem", "Couldn’t open");
   }
   await attempt(student, "n2");
-  await student.shows(RESULT, "Solved at par B read apple");
+  await student.shows(RESULT, "Solved at par Ben read apple");
 });
 
 test("a damaged link leads to the list", async () => {

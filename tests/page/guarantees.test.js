@@ -11,29 +11,24 @@ const CAPTION = "#counterexample .caption";
 test("Show me plays a stale read, then the same faults with a fix that the room can take over", async () => {
   await page.press(`${FRESH} button`, "Show me");
   await page.press(".walkthrough-next");
-  await page.shows(CAPTION, "A writes pear. The message to n2 is delayed (write request).");
+  await page.shows(CAPTION, "Ada writes pear. The message to n2 is delayed (write request).");
   await page.press(".walkthrough-dots :last-child");
   await page.shows(CAPTION, "That read is stale");
   // All replies arrive in the same moment, but only the first one counts.
-  await until(
-    () =>
-      page
-        .all("#counterexample .quorum-mark")
-        .map(({ dataset }) => dataset.part)
-        .sort()
-        .join() === "late,read,wrote",
-  );
+  const areas = () => page.all("#counterexample .area").map(({ dataset }) => `${dataset.kind} ${dataset.nodes}`);
+  await until(() => areas().join() === "write n1,read n2");
+  await page.shows("#counterexample g[data-client=B]", /apple.*Stale/);
   const room = await openPage(page.one(".walkthrough-ending a").href);
   assert.equal(room.scene.cluster.w, 1);
   await until(() => room.app.timeline.at("stale_read", "op3", Infinity));
   await page.press(".walkthrough-ending button", "Fix it: w = 2, r = 2");
   await page.shows("#counterexample-title", "After the fix: w = 2, r = 2 n = 3");
-  await page.shows(CAPTION, "B gets pear");
+  await page.shows(CAPTION, "Ben gets pear");
   await page.press(".walkthrough-dots :last-child");
   await page.shows(CAPTION, "Same faults, but now the read isn’t stale.");
   assert.equal(page.scene.cluster.w, 1);
   await page.press(".walkthrough-ending button", "Use these settings");
-  await page.shows(FRESH, "Reads see the newest version A read and a write share at least 1 node.");
+  await page.shows(FRESH, "Reads see the newest version Quorums share at least 1 node.");
   assert.match(page.text("#overlap"), /> \d Quorums overlap$/);
 });
 
@@ -46,6 +41,7 @@ test("in the first sandbox, the fix for a write that happens twice asks for vers
   await sandbox.press("[data-promise=once] button", "Show me");
   await sandbox.press(".walkthrough-dots :last-child");
   await sandbox.shows(CAPTION, "took effect twice");
+  await sandbox.shows("#counterexample g[data-client=B]", "The later pear v2 lost");
   await sandbox.press(".walkthrough-ending button", "Fix it: Ask for versions first");
   await sandbox.shows("#counterexample", "The writer first asks r replicas for their version");
   await sandbox.press(".walkthrough-dots :last-child");

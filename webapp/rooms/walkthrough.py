@@ -14,6 +14,7 @@ from engine.changes import (
     MessageState,
     NoteState,
     OperationState,
+    RecordState,
     StaleReadState,
 )
 from engine.operations import reads, writes
@@ -71,6 +72,7 @@ class _Narrator:
         self._r = 0
         self._outcomes: dict[str, str] = {}
         self._coordinations: dict[str, CoordinationState] = {}
+        self._records: dict[tuple[str, str], RecordState] = {}
         self._operation_of: dict[Fact, str | None] = {}
         self._mentioned: set[tuple[Fact | None, ...]] = set()
 
@@ -88,6 +90,8 @@ class _Narrator:
                     self._r = state.r
                 case MessageState():
                     self._operation_of[change.id] = state.operation
+                case RecordState():
+                    self._records[state.node, state.key] = state
                 case StaleReadState(reason="outranked"):
                     events.append(Sentence("walkthrough.outranked", {"value": state.value}))
                 case CoordinationState():
@@ -103,11 +107,21 @@ class _Narrator:
                         fan_out = self._coordinations.get(change.id, state)
                         if reads(state.type) and fan_out.round == 1 and fan_out.needed > self._r:
                             events.append(Sentence("walkthrough.read_more", {"needed": fan_out.needed}))
-                        events.append(_outcome(state, fan_out))
+                        outcome = _outcome(state, fan_out)
+                        events += [outcome, *self._superseded(state, outcome.nodes)]
         events += self._in_groups(notes)
         if events:
             self.steps.append(WalkthroughStep(at_us, (*self._begun, *events), ended))
             self._begun = []
+
+    def _superseded(self, operation: OperationState, nodes: tuple[str, ...]) -> Iterator[Sentence]:
+        """Say so if all nodes that acknowledged a write keep another value, because the picture shows that one."""
+        kept = [
+            record for node in nodes if (record := self._records.get((node, operation.key))) and not record.siblings
+        ]
+        agree = len(kept) == len(nodes) and len({record.write for record in kept}) == 1
+        if writes(operation.type) and agree and operation.version and kept[0].version > operation.version:
+            yield Sentence("walkthrough.superseded", {"value": kept[0].value, "count": len(nodes)}, nodes)
 
     def _in_groups(self, notes: Iterable[NoteState]) -> Iterator[Sentence]:
         """Yield one sentence for all nodes that the same thing happens to. Skip messages that are only sent again."""

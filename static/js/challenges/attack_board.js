@@ -11,6 +11,7 @@ import { protocolOf } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
 import { messageName } from "../model/message_descriptions.js";
 import { reads } from "../model/operations.js";
+import { clientName } from "../model/picture.js";
 import { Timeline } from "../model/timeline.js";
 import { sentenceText } from "../rooms/analysis/walkthrough.js";
 import { clusterChips, pips, stepText } from "./labels.js";
@@ -32,7 +33,13 @@ export class AttackBoard {
     this.result = null;
     this.timeline = new Timeline();
     this.box = createElement("div", "stage");
-    this.playback = new Playback(this.box, { onSelect: (_, id) => game.act(() => this.cycle(id)) });
+    this.playback = new Playback(this.box, {
+      onSelect: (_, id) => game.act(() => this.cycle(id)),
+      switchOf: (node) => {
+        const crash = this.options.find(({ kind, target }) => kind === "crash" && target === node);
+        return crash ? () => game.act(() => this.toggle(crash)) : null;
+      },
+    });
   }
 
   /** The choice point on screen; undefined: they're all in the past. */
@@ -120,7 +127,7 @@ export class AttackBoard {
   }
 
   rules() {
-    const { space, slug } = this.challenge;
+    const { space } = this.challenge;
     const turn = this.game.shown ? null : this.point?.turn;
     const cluster = this.timeline.at("cluster", "cluster", 0);
     // All messages take equally long, so replies come in the order of the requests. Learners shouldn't have to guess
@@ -133,7 +140,7 @@ export class AttackBoard {
       <ol class="challenge-steps">${space.operations.map(
         (operation, i) => html`<li aria-current=${i === turn ? "step" : nothing}>${stepText(operation)}</li>`,
       )}</ol>
-      <p class="soft">${slug && t("challenges.cast")} ${asksAll ? t("challenges.order", { nodes: first.asked.join(", ") }) : nothing}</p>`;
+      ${asksAll ? html`<p class="soft">${t("challenges.order", { nodes: first.asked.join(", ") })}</p>` : nothing}`;
   }
 
   picture() {
@@ -156,17 +163,20 @@ export class AttackBoard {
   }
 
   controls() {
-    const { game, result, budget, options } = this;
+    const { game, result, budget } = this;
+    // In the order of the nodes on the stage.
+    const nameOf = (/** @type {Fault} */ option) => factsOf(option, result).target;
+    const options = this.options.toSorted((a, b) => nameOf(a).localeCompare(nameOf(b), "en", { numeric: true }));
     const labelOf = (/** @type {Fault} */ option) =>
       t(`challenges.option.${this.variant(option)}`, factsOf(option, result));
     const button = (/** @type {Fault} */ option) =>
       html`<button class="button" type="button" aria-pressed=${this.isPicked(option)}
-        @click=${() => game.act(() => this.toggle(option))}>${factsOf(option, result).target}</button>`;
+        @click=${() => game.act(() => this.toggle(option))}>${nameOf(option)}</button>`;
     const group = (/** @type {string} */ label) =>
       html`<div class="row" role="group"
         aria-label=${label}><strong aria-hidden="true">${label}</strong>${options.filter((option) => labelOf(option) === label).map(button)}</div>`;
     const used = this.picks.flat().length;
-    return html`<div class="challenge-options">${[...new Set(options.map(labelOf))].map(group)}</div>
+    return html`<div class="challenge-options">${[...new Set(this.options.map(labelOf))].map(group)}</div>
       <p class="row challenge-budget">${pips(budget, used, this.challenge.best.length)} <span class="soft"
         role="status">${t("challenges.left", {}, budget - used)}</span></p>
       <p class="row">
@@ -211,8 +221,8 @@ function excludes(a, b) {
 function factsOf({ target, turn }, result) {
   const state = result?.changes.find(({ id }) => id === target)?.fields;
   const message = state?.kind === "message" && {
-    target: t("challenges.message", { source: state.source, target: state.target }),
+    target: t("challenges.message", { source: clientName(state.source), target: clientName(state.target) }),
     type: messageName(state.type),
   };
-  return { target, type: "", step: turn + 1, ...message };
+  return { target: clientName(target), type: "", step: turn + 1, ...message };
 }

@@ -1,10 +1,15 @@
 /**
  * Build it: the learner buys settings, and then watches the search attack them.
  *
+ * @import { Change } from "../protocol.js"
  * @import { Board, BoardHost, BuildChallenge, Design, Requirement } from "./model.js"
  */
 import { html, live } from "lit";
+import { Playback } from "../draw/playback.js";
+import { createElement } from "../lib/dom.js";
+import { protocolOf } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
+import { Timeline } from "../model/timeline.js";
 import { valueText } from "../rooms/settings/setting_fields.js";
 import { clusterChips, pips, settingName, settingNames, settingText } from "./labels.js";
 import { judge, parOf, priceOf } from "./model.js";
@@ -23,10 +28,35 @@ export class DesignBoard {
       Object.entries(challenge.prices).map(([name, [cheapest]]) => [name, cheapest?.[0] ?? 0]),
     );
     this.isTesting = false;
+    this.box = createElement("div", "stage");
+    // The settings below it say everything that the picture shows.
+    this.box.inert = true;
+    this.playback = new Playback(this.box, null);
   }
 
   /** The next attempt starts from the last one's settings. */
-  async start() {}
+  async start() {
+    this.drawCluster();
+  }
+
+  /** Draw the nodes that have been bought, before anything has happened. */
+  drawCluster() {
+    const cluster = { ...this.challenge.fixed, ...this.design };
+    const hasLeader = protocolOf(cluster).has_leader;
+    const nodes = Array.from({ length: Number(cluster.nodes) }, (_, place) => [
+      `n${place + 1}`,
+      { kind: "node", place, status: "up", slow: 1, skew_us: 0, role: hasLeader && place === 0 ? "leader" : null },
+    ]);
+    const clients = ["A", "B"].map((id, place) => [id, { kind: "client", place, skew_us: 0 }]);
+    const states = /** @type {[string, NonNullable<Change["fields"]>][]} */ ([
+      ["cluster", { kind: "cluster", n: cluster.nodes, ...cluster }],
+      ...nodes,
+      ...clients,
+    ]);
+    const timeline = new Timeline();
+    timeline.append(states.map(([id, fields]) => /** @type {Change} */ ({ at_us: 0, kind: fields.kind, id, fields })));
+    this.playback.play(timeline, 0, 0);
+  }
 
   /** @param {string} name @param {unknown} value */
   isTooLarge(name, value) {
@@ -37,6 +67,7 @@ export class DesignBoard {
   choose(name, value) {
     this.design = { ...this.design, [name]: value };
     for (const quorum of QUORUMS) if (this.isTooLarge(quorum, this.design[quorum])) this.design[quorum] = value;
+    this.drawCluster();
   }
 
   async test() {
@@ -77,7 +108,8 @@ export class DesignBoard {
       )}
     </fieldset>`,
     );
-    return html`<p class="caption" tabindex="-1">${t("challenges.choose")}</p><div class="challenge-shop">${settings}</div>`;
+    return html`<p class="caption" tabindex="-1">${t("challenges.choose")}</p>${this.box}
+      <div class="challenge-shop">${settings}</div>`;
   }
 
   controls() {

@@ -5,8 +5,9 @@
  */
 import { html } from "lit";
 import { copy } from "../lib/dom.js";
-import { protocolOf, protocols, quorumsOf, uses } from "../lib/protocols.js";
+import { protocolOf, protocols, quorumsOf, readQuorumOf, uses } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
+import { clientName } from "../model/picture.js";
 import { nameOf, valueText } from "../rooms/settings/setting_fields.js";
 import { listLink } from "./links.js";
 
@@ -44,6 +45,8 @@ export function settingText(name, value) {
 /** @param {Record<string, any>} cluster some of its settings */
 export function clusterChips(cluster) {
   const sizes = [...(uses(cluster, "n") && cluster.nodes === cluster.n ? [] : ["nodes"]), ...quorumsOf(cluster)];
+  /** @type {Record<string, unknown>} */
+  const shown = { ...cluster, r: readQuorumOf({ ...cluster, r: cluster.r }) };
   const special = [
     ...(protocolOf(cluster) === protocols[0] ? [] : ["strategy"]),
     ...Object.entries(PLAIN).flatMap(([name, plain]) =>
@@ -52,12 +55,12 @@ export function clusterChips(cluster) {
   ];
   return html`<ul class="cluster-chips">${[...sizes, ...special]
     .filter((name) => name in cluster)
-    .map((name) => html`<li>${settingText(name, cluster[name])}</li>`)}</ul>`;
+    .map((name) => html`<li>${settingText(name, shown[name])}</li>`)}</ul>`;
 }
 
 /** @param {Operation} operation */
 export function stepText({ type, client, value = "" }) {
-  return t(`challenges.step.${type}`, { client, value });
+  return t(`challenges.step.${type}`, { client: clientName(client), value });
 }
 
 /**

@@ -112,7 +112,11 @@ function reasonOf({ state, outcome, values, counted, have, needed, rounds, round
   const { via, code, type } = state;
   const isRead = reads(type);
   const answers = isRead || (rounds && round === 0) ? "replies" : "acks";
-  if (missed) return t(`card.${outcome}`, { value: valuesText([missed.value]), client: clientName(missed.client) });
+  if (missed) {
+    const facts = { value: valuesText([missed.value]), client: clientName(missed.client) };
+    // A write that lost to a higher version isn't "newer" in the picture.
+    return t(`card.${missed.reason === "outranked" ? "outranked" : outcome}`, facts);
+  }
   if (outcome === "unknown") return t("card.unknown", { node: via ?? "" });
   if (outcome === "pending") {
     if (via) return t("card.waits_for", { node: via });

@@ -16,7 +16,7 @@ import { hasLeaderQuorum, hasSiblings, protocolOf, uses } from "../lib/protocols
 import { capitalized, hasText, isolated, listed, noteText, t, textOr } from "../lib/words.js";
 import { isGossip } from "./focus.js";
 import { reads, TOMBSTONE } from "./operations.js";
-import { clientName } from "./picture.js";
+import { clientName, withClientNames } from "./picture.js";
 import { inOrder } from "./quorums.js";
 import { valuesText } from "./values.js";
 
@@ -311,9 +311,7 @@ function aboutNote(picture, note) {
 
 /** Return a note's own caption, or else its sentence in the log. @param {NoteState} note @param {Facts} [more] */
 function sentenceOf({ code, facts }, more = {}) {
-  const known = { ...facts };
-  for (const name of ["client", "actor", "source", "target", "groups"])
-    if (name in facts) known[name] = String(facts[name]).replace(/\b[A-Z]\b/g, clientName);
+  const known = withClientNames(facts);
   if (!hasText(`caption.note.${code}`)) return noteText({ code, facts: known });
   const type = textOr(`message.${facts.type}`, String(facts.type));
   return t(`caption.note.${code}`, { ...known, ...more, type });

@@ -2,6 +2,7 @@
  * The one description of a moment. The stage draws it and the caption puts it into words, so they can't disagree.
  * Neither counts anything itself.
  *
+ * @import { Facts } from "../lib/words.js"
  * @import { Answer, ClusterState, MessageState, NoteState, OperationState, RecordState, Version } from "../protocol.js"
  * @import { QuorumRequest } from "./quorums.js"
  * @import { Scene, SceneNode } from "./scene.js"
@@ -112,6 +113,17 @@ export function pictureOf(shown) {
 
 /** Return the name on a client's card: A is Ada. @param {string} id */
 export const clientName = (id) => textOr(`name.${id}`, id);
+
+/** The facts of a sentence that can have the IDs of clients. */
+const ABOUT_CLIENTS = ["client", "actor", "source", "target", "groups", "reader", "writer", "other", "last"];
+
+/** Return a sentence's facts with the names that clients have on the stage. @param {Facts} facts */
+export function withClientNames(facts) {
+  const known = { ...facts };
+  for (const name of ABOUT_CLIENTS)
+    if (name in facts) known[name] = String(facts[name]).replace(/\b[A-Z]\b/g, clientName);
+  return known;
+}
 
 /** @param {Shown} shown @returns {Picture} */
 function describe(shown) {

@@ -135,7 +135,7 @@ export class ClientControls {
     for (const name of ["w", "r"]) byId(`how-${name}-row`, HTMLElement).hidden = !uses(cluster, name);
     options(this.via, [["", t("clients.any")], ...nodes.map(({ id }) => /** @type {[string, string]} */ ([id, id]))]);
     options(this.w, counts(cluster.w, cluster.n));
-    options(this.r, counts(cluster.r, cluster.n));
+    options(this.r, counts(readQuorumOf(cluster), cluster.n));
   }
 
   /** In a new step of a lesson, or if it starts over, fill in what it asks for. */

@@ -183,6 +183,7 @@ def test_in_the_first_sandbox_a_write_can_happen_twice_unless_it_asks_for_versio
     assert gets == ["apple", "apple", "apple", "pear"]
     assert (fix["settings"], fix["price"]) == ({"versions": "ask"}, ())
     assert broken[fix["step"]] == "The nodes already have x v2, so A tries again with v3."
+    assert sentences_of(fix["run"])[fix["step"]].endswith("keep pear, which has a higher version.")
     fixed = structs.replace(settings, **fix["settings"])
     assert "once" not in promises(fixed)
     assert break_promise("once", fixed, print)["broken"] is None

@@ -16,6 +16,7 @@ import { loadStyles } from "../../lib/styles.js";
 import { show } from "../../lib/templates.js";
 import { listed, t, textOr } from "../../lib/words.js";
 import { history } from "../../model/history.js";
+import { clientName, withClientNames } from "../../model/picture.js";
 
 /** Longer lists of nodes are only counted. */
 const NAMED_MAX = 5;
@@ -103,13 +104,13 @@ export class WalkthroughPlayer {
 /** @param {Sentence} sentence */
 export function sentenceText({ code, facts, nodes }) {
   const sorted = [...nodes].sort(new Intl.Collator("en", { numeric: true }).compare);
-  const named = nodes.length > NAMED_MAX ? t("walkthrough.nodes", {}, nodes.length) : listed(sorted);
+  const named = nodes.length > NAMED_MAX ? t("walkthrough.nodes", {}, nodes.length) : listed(sorted.map(clientName));
   const count = facts.count ?? facts.records;
   return t(
     code,
     {
       nodes: named,
-      ...facts,
+      ...withClientNames(facts),
       type: textOr(`message.${facts.type}`, String(facts.type)),
       reason: t(`reason.${facts.code}`),
     },
