@@ -1,11 +1,15 @@
-"""Inspect a node: its clock, its Merkle tree, and what it believes about the leader."""
+"""Inspect what the changes don't show: the inside of a node, and a key's place on the hash ring."""
 
 from msgspec import Struct
 
 from engine.cluster.cluster import Cluster
+from engine.cluster.placement import TOKEN_SPACE, Topology, token_of
 from engine.outcomes import Refused
 from engine.protocols.quorum.merkle import Tree, leaf
 from engine.units import Us
+
+# How many of the nodes after the replicas a walk names.
+FALLBACKS = 2
 
 
 class MerkleLeaf(Struct, frozen=True):
@@ -37,6 +41,26 @@ class Inspection(Struct, frozen=True, kw_only=True):
     leader: str | None = None
 
 
+class RingWalk(Struct, frozen=True, kw_only=True):
+    """The way clockwise from a key to its ``replicas``, and on to the first two ``fallbacks``.
+
+    ``position`` is where the key is on the hash ring, and ``tokens`` is where the virtual nodes are, in whole degrees.
+    Each degree is listed once. The last replica is ``span`` degrees after the key.
+
+    While nodes join or leave, or n changes, this is the new ring. If the key's replicas change with it, ``moving_from``
+    has the old ones, which still answer reads.
+    """
+
+    key: str
+    at_us: Us
+    position: int
+    span: int
+    tokens: tuple[int, ...]
+    replicas: tuple[str, ...]
+    fallbacks: tuple[str, ...]
+    moving_from: tuple[str, ...]
+
+
 def inspect(cluster: Cluster, node: str, at_us: Us) -> Inspection:
     """Inspect a node without changing anything. Raises Refused("unknown_node")."""
     replica = cluster.nodes.get(node)
@@ -58,6 +82,26 @@ def inspect(cluster: Cluster, node: str, at_us: Us) -> Inspection:
         merkle_branches={path: _hex(digest) for path, digest in tree.branches().items()},
         **{name: value for role in replica.roles for name, value in role.inspect().items()},
     )
+
+
+def walk_ring(topology: Topology, key: str, at_us: Us) -> RingWalk:
+    """Find a key's nodes on the ring without changing anything."""
+    placement, old = topology.placements[-1], topology.placements[0].replicas(key)
+    ring, replicas = placement.ring, placement.replicas(key)
+    return RingWalk(
+        key=key,
+        at_us=at_us,
+        position=_degrees(token_of(key)),
+        span=_degrees(ring.distance(token_of(key), replicas[-1])),
+        tokens=tuple(dict.fromkeys(map(_degrees, ring.tokens))),
+        replicas=replicas,
+        fallbacks=ring.order(key)[placement.n :][:FALLBACKS],
+        moving_from=() if set(old) == set(replicas) else old,
+    )
+
+
+def _degrees(token: int) -> int:
+    return 360 * token // TOKEN_SPACE
 
 
 def _hex(digest: int) -> str:

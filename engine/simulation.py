@@ -9,7 +9,7 @@ from engine.cluster.cluster import Cluster
 from engine.cluster.preconditions import check
 from engine.cluster.workload import ArrivalDue
 from engine.commands import COMMANDS, Command
-from engine.inspection import Inspection, inspect
+from engine.inspection import Inspection, RingWalk, inspect, walk_ring
 from engine.journal import Journal
 from engine.kernel.network import Envelope
 from engine.kernel.rng import Streams
@@ -194,6 +194,10 @@ class Simulation:
     def inspect(self, node: str) -> Inspection:
         """Inspect a node. Raises Refused("unknown_node")."""
         return inspect(self._cluster, node, self.now_us)
+
+    def walk_ring(self, key: str) -> RingWalk:
+        """Return where a key is on the hash ring, and which nodes follow it."""
+        return walk_ring(self._cluster.topology, key, self.now_us)
 
     def digest(self) -> str:
         """Return a digest of the whole run so far, in 32 hex digits. The same log gives the same digest anywhere."""

@@ -10,8 +10,10 @@ from msgspec import Struct, structs
 
 from engine.settings import Settings
 
+TOKEN_SPACE = 2**64
 
-def _token(name: str) -> int:
+
+def token_of(name: str) -> int:
     return int.from_bytes(hashlib.blake2b(name.encode(), digest_size=8).digest(), "big")
 
 
@@ -20,7 +22,7 @@ class HashRing:
 
     def __init__(self, nodes: tuple[str, ...], vnodes: int) -> None:
         self._nodes = len(nodes)
-        tokens = sorted((_token(f"{node}#{number}"), node) for node in nodes for number in range(vnodes))
+        tokens = sorted((token_of(f"{node}#{number}"), node) for node in nodes for number in range(vnodes))
         self.tokens = [token for token, _ in tokens]
         self._owners = [node for _, node in tokens]
         self._orders: dict[str, tuple[str, ...]] = {}
@@ -29,7 +31,7 @@ class HashRing:
         """Return all nodes, in the order in which they follow the key: its preference list, then the fallbacks."""
         known = self._orders.get(key)
         if known is None:
-            known = self._orders[key] = self.after(_token(key), self._nodes)
+            known = self._orders[key] = self.after(token_of(key), self._nodes)
         return known
 
     def after(self, token: int, n: int) -> tuple[str, ...]:
@@ -41,6 +43,11 @@ class HashRing:
             if len(found) == n:
                 break
         return tuple(found)
+
+    def distance(self, token: int, node: str) -> int:
+        """Return how far it is clockwise from a token to a node's next virtual node."""
+        owned = (own for own, owner in zip(self.tokens, self._owners, strict=True) if owner == node)
+        return min((own - token) % TOKEN_SPACE for own in owned)
 
 
 @lru_cache(maxsize=64)

@@ -5,7 +5,9 @@
  */
 import { startDialog, startPops } from "./lib/dialogs.js";
 import { byId } from "./lib/dom.js";
+import { usesRing } from "./lib/protocols.js";
 import { startRows } from "./lib/rows.js";
+import { loadStyles } from "./lib/styles.js";
 import { ActiveFaults } from "./rooms/active_faults.js";
 import { Narration } from "./rooms/analysis/narration.js";
 import { OperationCards } from "./rooms/analysis/operations.js";
@@ -67,6 +69,14 @@ export function parts(app) {
       () => comparison().then(({ Comparison }) => new Comparison(app)),
     ),
     new ActiveFaults(app),
+    onFirstView(
+      app,
+      ({ scene }) => usesRing(scene.cluster),
+      () =>
+        Promise.all([import("./rooms/hash_ring.js"), loadStyles("hash_ring")]).then(
+          ([{ HashRing }]) => new HashRing(app),
+        ),
+    ),
     onFirstView(
       app,
       () => measure.open && app.introduced?.has("lab") !== false,

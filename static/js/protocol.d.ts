@@ -87,6 +87,26 @@ export interface Inspection {
 }
 
 /**
+ * The way clockwise from a key to its `replicas`, and on to the first two `fallbacks`.
+ *
+ * `position` is where the key is on the hash ring, and `tokens` is where the virtual nodes are, in whole degrees.
+ * Each degree is listed once. The last replica is `span` degrees after the key.
+ *
+ * While nodes join or leave, or n changes, this is the new ring. If the key's replicas change with it, `moving_from`
+ * has the old ones, which still answer reads.
+ */
+export interface RingWalk {
+  readonly key: string;
+  readonly at_us: number;
+  readonly position: number;
+  readonly span: number;
+  readonly tokens: readonly number[];
+  readonly replicas: readonly string[];
+  readonly fallbacks: readonly string[];
+  readonly moving_from: readonly string[];
+}
+
+/**
  * One row of the table. The operation's name is also that of its command, and its `:f` in Jepsen's histories.
  *
  * Attributes:

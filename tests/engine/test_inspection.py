@@ -89,3 +89,18 @@ def test_inspecting_changes_nothing_and_the_result_can_be_encoded(story: Story) 
     story.wait(9)
     fork.run_until(10_000)
     assert story.sim.digest() == fork.digest()
+
+
+@pytest.mark.parametrize(("nodes", "n", "vnodes"), [(2, 1, 1), (5, 3, 16), (8, 7, 1), (50, 3, 256)])
+def test_a_walk_on_the_ring_ends_at_a_virtual_node_and_changes_nothing(nodes: int, n: int, vnodes: int) -> None:
+    settings = Configure(n=n, w=1, r=1, vnodes=vnodes)
+    sim = Simulation(Scenario(name="ring", title="", claim="", nodes=nodes, settings=settings), 1)
+    digest = sim.digest()
+    for key in ("x", "y", "ключ"):
+        walk = sim.walk_ring(key)
+        assert (walk.replicas, walk.moving_from) == (sim.replicas_of(key), ())
+        assert len({*walk.fallbacks} - {*walk.replicas}) == min(2, nodes - n)
+        assert list(walk.tokens) == sorted({*walk.tokens} & {*range(360)})
+        # Both angles are rounded down.
+        assert {(walk.position + walk.span + rest) % 360 for rest in (0, 1)} & {*walk.tokens}
+    assert sim.digest() == digest

@@ -17,7 +17,7 @@ from engine.checks.guarantees import NEEDS, RULES, survives
 from engine.cluster import first_settings
 from engine.commands import Configure
 from engine.guarantees import GUARANTEES
-from engine.inspection import Inspection, MerkleLeaf
+from engine.inspection import Inspection, MerkleLeaf, RingWalk
 from engine.operations import OPERATION_TYPES, OperationType
 from engine.outcomes import OUTCOMES
 from engine.scenario import Scenario
@@ -36,7 +36,7 @@ from webapp.server.protocol import Done, Error, Reconnect, Rejected
 Struct = type[msgspec.Struct]
 
 ANSWERS: tuple[Struct, ...] = (Joined, Accepted, Branches, Peeked, Shared, Digest, Entered, Done, Rejected, Error)
-_SHARED: tuple[Struct, ...] = (Version, Answer, Sibling, Pace, Stopped, MerkleLeaf, Inspection)
+_SHARED: tuple[Struct, ...] = (Version, Answer, Sibling, Pace, Stopped, MerkleLeaf, Inspection, RingWalk)
 
 
 def _name(struct: Struct) -> str:
@@ -201,8 +201,9 @@ def docs() -> str:
         *(_section(struct, f"`{struct.kind}`") for struct in STATES),
         *map(_section, (Version, Answer, Sibling)),
         "## Inspections\n",
-        "The data inside a node is not part of the frames. To get it, see `inspect` in [HTTP.md](HTTP.md).\n",
-        *map(_section, (Inspection, MerkleLeaf)),
+        "The data inside a node and the hash ring are not part of the frames. To get them, see `inspect` and `ring` in"
+        " [HTTP.md](HTTP.md).\n",
+        *map(_section, (Inspection, MerkleLeaf, RingWalk)),
         "## Notes\n",
         "Each note is one message of the log panel. Its facts fill in its sentence, and `{reason}` explains the fact"
         " `code`. A note can have more facts, such as the `operation` that it's about.\n",

@@ -13,6 +13,7 @@ from engine.outcomes import Refused
 from engine.settings import Count, Settings
 from engine.simulation import SEED_MAX
 from engine.units import SECOND, Us
+from engine.values import Key
 from webapp.rooms import jobs
 from webapp.rooms.embed import EmbedRequest
 from webapp.rooms.protocol import Moment
@@ -64,6 +65,11 @@ class UntilArguments(Arguments, frozen=True):
 class InspectArguments(Arguments, frozen=True):
     node: Annotated[str, Meta(max_length=32)]
     seq: Seq | None = None
+    at_us: Moment | None = None
+
+
+class RingArguments(Arguments, frozen=True):
+    key: Key
     at_us: Moment | None = None
 
 
@@ -126,6 +132,13 @@ def inspect(call: ApiCall, query: InspectArguments, room: str) -> object:
     is_short = _is_short(call, room)
     job = JobStream(lambda: jobs.InspectNode(*_log(call, room, query.at_us), query.node, query.seq), is_short)
     return call.result(job)["inspection"]
+
+
+@endpoints.route("GET", "/r/<room>/ring", RingArguments)
+def ring(call: ApiCall, query: RingArguments, room: str) -> object:
+    """Return a key's nodes on the hash ring, now or at an earlier moment."""
+    job = JobStream(lambda: jobs.WalkRing(*_log(call, room, query.at_us), query.key), _is_short(call, room))
+    return call.result(job)["walk"]
 
 
 @endpoints.route("GET", "/staleness", StalenessArguments)

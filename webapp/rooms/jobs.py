@@ -81,6 +81,17 @@ class InspectNode(Job, frozen=True):
         return {"inspection": run.first.simulation.inspect(self.node)}
 
 
+class WalkRing(Job, frozen=True):
+    """Return a key's nodes on the hash ring, at the room's current time."""
+
+    row: RoomRow
+    entries: list[Entry]
+    key: str
+
+    def run(self, emit: Emit) -> Answer:
+        return {"walk": replay.replay(self.row, self.entries).first.simulation.walk_ring(self.key)}
+
+
 class PredictStaleness(Job, frozen=True):
     """Predict how stale reads are: a curve for r and w, and a map of all their combinations.
 

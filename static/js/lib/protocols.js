@@ -2,6 +2,8 @@
  * What each replication protocol has (`Protocol` in engine/cluster/protocol.py). An operator can add protocols, so
  * scripts ask here, and never compare names.
  *
+ * @import { ClusterState } from "../protocol.js"
+ *
  * @typedef {object} Protocol
  * @property {string} name
  * @property {string[]} settings the settings that have an effect
@@ -32,6 +34,11 @@ export function protocolOf(cluster) {
  */
 export function uses(cluster, setting) {
   return protocolOf(cluster).settings.includes(setting);
+}
+
+/** Return true if only some nodes store a key, so that the hash ring decides which. @param {ClusterState} cluster */
+export function usesRing(cluster) {
+  return cluster.n < cluster.nodes && uses(cluster, "n");
 }
 
 /** Return which of n, w, and r have an effect. @param {Settings} cluster */

@@ -15,6 +15,7 @@ TELLING = (
     "r/{room}/log.jsonl",
     "r/{room}/operations.jsonl",
     "r/{room}/inspect?node=n1",
+    "r/{room}/ring?key=x",
     "staleness?room={room}&trials=10",
 )
 

@@ -112,7 +112,7 @@ def test_when_break_it_is_over_no_group_is_pending_and_the_slow_nodes_are_named(
 
 
 # The endpoints about a room that stay open during a vote, with their arguments. Pages need them to show the past.
-LOOKING_BACK = {"/r/<room>/history": "until=", "/r/<room>/inspect": "node=n1&at_us="}
+LOOKING_BACK = {"/r/<room>/history": "until=", "/r/<room>/inspect": "node=n1&at_us=", "/r/<room>/ring": "key=x&at_us="}
 
 
 @pytest.mark.parametrize("mode", ["watch", "together", "solo"])

@@ -22,7 +22,6 @@
 
 import { html, keyed, live, nothing, repeat } from "lit";
 import { merklePicture } from "../../draw/merkle_tree.js";
-import { fetchFrom } from "../../lib/http.js";
 import { hasLeaderQuorum, uses } from "../../lib/protocols.js";
 import { facts, more, table, unlessTyped } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
@@ -30,6 +29,7 @@ import { linkText, outcomeOf, roleName, what } from "../../model/descriptions.js
 import { carries, messageName } from "../../model/message_descriptions.js";
 import { actorsOf, compare, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
 import { versionLabel } from "../../model/values.js";
+import { Lookup } from "../lookup.js";
 import { actionsOffered, perform, setLink } from "./thing_actions.js";
 
 /** The server's limit. */
@@ -382,14 +382,16 @@ function traffic({ timeline, at_us }, id) {
     }</p>`;
 }
 
-/** @type {MerkleTree | null} */
+/** @type {Lookup<Inspection> | null} */
 let tree = null;
 
-/** @param {App} app @param {View} view @param {string} id */
-function treeOf(app, view, id) {
-  tree ??= new MerkleTree(app);
-  tree.follow(view, id);
-  return tree;
+/** Return a node's Merkle tree and its view of the cluster. @param {App} app @param {View} view @param {string} id */
+function treeOf(app, { scene, at_us }, id) {
+  tree ??= new Lookup(app);
+  const records = scene.records.filter((record) => record.node === id);
+  const versions = records.map(({ key, version, siblings }) => [key, version, siblings]);
+  tree.follow(`inspect?node=${encodeURIComponent(id)}`, at_us, [scene.cluster.strategy, versions]);
+  return { answer: tree.answer, problem: tree.problem || (tree.answer?.node === id ? "" : t("inspector.asking")) };
 }
 
 /**
@@ -447,64 +449,4 @@ function clockText(at_us, skew_us) {
   const reads = t("inspector.reads", { ms: milliseconds(Math.max(0, at_us + skew_us)) });
   if (skew_us === 0) return reads;
   return `${reads}, ${t(skew_us > 0 ? "inspector.ahead" : "inspector.behind_clock", { by_us: Math.abs(skew_us) })}`;
-}
-
-/** Shortest time between two requests. */
-const EVERY_MS = 500;
-
-/**
- * A node's Merkle tree and its view of the cluster. The server computes them when the inspector shows them.
- */
-class MerkleTree {
-  /** @param {App} app */
-  constructor(app) {
-    this.app = app;
-    /** @type {Inspection | null} */
-    this.answer = null;
-    /** Why there's no current answer; "": there is. */
-    this.problem = "";
-    /** The node and its records that the last request was about. */
-    this.requested = "";
-    /** When the next request is allowed, in wall-clock time. */
-    this.next_ms = -Infinity;
-  }
-
-  /** Request the tree of a node, if the node or its records have changed. @param {View} view @param {string} id */
-  follow({ scene, at_us, timeline }, id) {
-    const { joined, playhead } = this.app;
-    const records = timeline.all("record", at_us).filter(([, record]) => record.node === id);
-    const signature = JSON.stringify([
-      joined?.room,
-      id,
-      scene.cluster.strategy,
-      records.map(([key, { version, siblings }]) => [key, version, siblings]),
-    ]);
-    if (!joined || signature === this.requested) return;
-    const wait_ms = this.next_ms - playhead.wall_ms();
-    if (wait_ms > 0) {
-      setTimeout(() => this.app.redraw(), wait_ms);
-      return;
-    }
-    this.requested = signature;
-    this.next_ms = playhead.wall_ms() + EVERY_MS;
-    if (this.answer?.node !== id) this.problem = t("inspector.asking");
-    void this.request(`r/${joined.room}/inspect?node=${encodeURIComponent(id)}&at_us=${Math.floor(at_us)}`, signature);
-  }
-
-  /** @param {string} path @param {string} signature */
-  async request(path, signature) {
-    const answer = await fetchFrom(path).catch(() => null);
-    const found = await answer?.json().catch(() => null);
-    if (this.requested !== signature) return;
-    if (answer?.ok && found) {
-      this.answer = found;
-      this.problem = "";
-    } else {
-      this.problem = found?.error?.sentence ?? t("inspector.no_answer");
-      // Try again, but not before the server allows it.
-      this.requested = "";
-      this.next_ms = this.app.playhead.wall_ms() + Math.max(EVERY_MS, 1000 * (found?.error?.retry_s ?? 0));
-    }
-    this.app.redraw();
-  }
 }
