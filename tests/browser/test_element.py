@@ -23,7 +23,7 @@ def test_it_loads_and_plays_only_on_screen_and_follows_the_page(server: Server, 
         page = open_page(address, ready=listen)
     page.evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))")
     assert len(page.frames) == page.evaluate("performance.getEntriesByType('resource').length") == 1
-    expect(page.locator("quorum-scope")).to_have_css("height", "480px")
+    expect(page.locator("quorum-scope")).to_have_css("height", "540px")
 
     player = scroll_to(page, 0)
     expect(player.locator("#play")).to_have_text("Pause")
@@ -39,9 +39,11 @@ def test_it_loads_and_plays_only_on_screen_and_follows_the_page(server: Server, 
     expect(player.locator("#play")).to_have_css("background-color", "rgb(255, 215, 0)")
     expect(player.locator("html")).to_have_css("color-scheme", "dark")
 
-    player.get_by_role("button", name="Crash").press("Enter")
+    power = player.get_by_role("switch").first
+    power.press("Enter")
     page.wait_for_function("window.done")
-    expect(player.get_by_role("button", name="Restart")).to_be_focused()
+    expect(power).not_to_be_checked()
+    expect(power).to_be_focused()
 
     page.locator("quorum-scope").evaluate("element => element.setAttribute('sped', '1')")
     page.wait_for_function("window.error?.detail.includes('“sped” is unknown')")
@@ -71,6 +73,6 @@ def test_the_pages_and_their_players_fit_and_are_accessible(
     for address in (None, player):
         if address:
             page.goto(address)
-            page.wait_for_selector("#controls button")
+            page.wait_for_selector(".stage-actions button")
         assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
         check_accessible(page)

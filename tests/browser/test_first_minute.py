@@ -16,7 +16,7 @@ SECONDS_MAX = 60
 # A slow reader: 150 words a minute.
 WORDS_PER_S = 2.5
 
-SURPRISE = "Cleo ordered plum. She gets"
+SURPRISE = "Cleo ordered plum, but she gets"
 
 
 class Hand:
@@ -46,8 +46,8 @@ def is_alive(page: Page) -> None:
     ("viewport", "target"),
     [
         pytest.param(PHONE, "#home-story-next", id="phone"),
-        # Ben asks n3 last, so this takes longest.
-        pytest.param(DESKTOP, "g.node[data-node=n3]", id="desktop", marks=pytest.mark.long),
+        # Ben asks n1 last, so this takes longest.
+        pytest.param(DESKTOP, "[data-switch=n1]", id="desktop", marks=pytest.mark.long),
     ],
 )
 def test_the_first_surprise_takes_under_a_minute(server: Server, open_page: Open, viewport: dict, target: str) -> None:
@@ -75,7 +75,7 @@ def test_the_first_surprise_takes_under_a_minute(server: Server, open_page: Open
 def test_the_keyboard_leads_to_the_first_lesson_and_back(server: Server, open_page: Open) -> None:
     page = open_page(server.address, ready=is_alive)
     page.focus("#home-story-next")
-    for label, key in (("Crash a node", "Enter"), ("Restart n2", "Enter"), ("Why?", "Enter"), ("Play again", "Tab")):
+    for label, key in (("Crash a node", "Enter"), ("Restart n3", "Enter"), ("Why?", "Enter"), ("Play again", "Tab")):
         expect(page.locator(":focus")).to_have_text(label)
         page.keyboard.press(key)
     for scheme in ("light", "dark"):

@@ -3,38 +3,51 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { openPage } from "../support/page/page.js";
 
+const N1 = "[data-switch=n1]";
+
 /** @param {Record<string, string>} options */
 function openEmbed(options) {
   const given = new URLSearchParams({ scenario: "five-masters", settings: "latency=EVEN", speed: "0.05", ...options });
-  return openPage(`embed#${given}`, { isReady: (page) => page.all("g.node, .failed").length > 0 });
+  return openPage(`embed#${given}`, { isReady: (page) => page.all("g.node, #controls button, .failed").length > 0 });
 }
 
 test("a reader gets only the author's controls, solves the task, and starts over", async () => {
   const page = await openEmbed({ controls: "write crash w", task: "<b>Fail.</b>", goal: "operation outcome=fail" });
-  assert.deepEqual(page.texts("#controls button"), ["Write “apple” as A", "Crash"]);
+  const offered = () => [
+    page.texts(".stage-actions button, #controls button"),
+    page.one(N1).getAttribute("aria-checked"),
+  ];
+  assert.deepEqual(offered(), [["Write apple"], "true"]);
   assert.equal(page.all("#scrub, #open").length, 0);
   assert.equal(page.text("#task"), "<b>Fail.</b> (not done yet)");
   // These don't wait for each other.
   await page.fill("#controls > label select", "5");
-  await page.press("#controls button", "Crash");
-  await page.press("#controls button", "Write");
+  await page.press(N1);
+  await page.press("[data-client=A] [data-do=write]");
   await page.shows("#task-state", "(done)");
-  assert.deepEqual(page.texts("#controls button"), ["Write “pear” as A", "Restart"]);
+  assert.deepEqual(offered(), [["Write plum"], "false"]);
   await page.press("#again");
   await page.shows("#task-state", "(not done yet)");
-  assert.deepEqual(page.texts("#controls button"), ["Write “apple” as A", "Crash"]);
+  assert.deepEqual(offered(), [["Write apple"], "true"]);
 });
 
 test("a command in the past replaces the later ones", async () => {
   const page = await openEmbed({ controls: "time write crash" });
-  await page.press("#controls button", "Write");
+  await page.press("[data-client=A] [data-do=write]");
   await page.shows("#clock", "4.00 ms");
+  await page.press(N1);
+  await page.shows("#caption", "n1 is down");
+  await page.fill("#scrub", "3500");
+  await page.press("[data-client=A] [data-do=write]");
+  await page.shows("#clock", "7.50 ms");
+  assert.equal(page.one(N1).getAttribute("aria-checked"), "true");
+});
+
+test("without a stage, the buttons are below the diagram", async () => {
+  const page = await openEmbed({ view: "spacetime", controls: "write read crash" });
+  assert.deepEqual(page.texts("#controls button"), ["Write “apple” as Ada", "Read as Ben", "Crash"]);
   await page.press("#controls button", "Crash");
   await page.shows(".node-controls button", "Restart");
-  await page.fill("#scrub", "3500");
-  await page.press("#controls button", "Write");
-  await page.shows("#clock", "7.50 ms");
-  assert.equal(page.text(".node-controls button"), "Crash");
 });
 
 test("the player skips five minutes in which nothing happens (long)", async () => {

@@ -11,17 +11,30 @@ const FAST = { type: "set_speed", speed: 0.1 };
 
 test("an impatient visitor gets the surprise, its reason, and another round", async () => {
   const page = await openPage("");
-  for (const node of ["n3", "n3", "n1"]) click(page, node);
+  for (const node of ["n1", "n1", "n3"]) click(page, node);
   await page.press(NEXT);
   await page.command(FAST);
-  await finish(page, "n3", 3);
+  await finish(page, "n1", 3);
   assert.equal(page.one("#home-story-lesson", "lesson 1").href, `${SERVER}lessons/one-leader`);
   await page.press(NEXT, "Play again");
   await page.press(NEXT, "Crash a node");
   await page.command(FAST);
-  await finish(page, "n2", 1);
+  await finish(page, "n3", 1);
   assert.equal(page.window.location.href, SERVER);
   assert.equal(page.localStorage.length, 0);
+});
+
+test("a node has a power switch while the story waits for it", async () => {
+  const page = await openPage("");
+  const switches = () => page.all("[data-switch]").map(({ dataset }) => dataset.switch);
+  assert.deepEqual(switches(), ["n1", "n2", "n3"]);
+  await page.command(FAST);
+  await page.press("[data-switch=n2]");
+  await page.reads(NEXT, "Restart n2");
+  assert.deepEqual(switches(), ["n2"]);
+  await page.press("[data-switch=n2]");
+  await page.reads(NEXT, "Why?");
+  assert.deepEqual(switches(), []);
 });
 
 test("the story can be paused, and the visitor's next move resumes it", async () => {
@@ -31,7 +44,7 @@ test("the story can be paused, and the visitor's next move resumes it", async ()
   assert.equal(page.app.playhead.isMoving, false);
   await page.command(FAST);
   await page.press(NEXT, "Crash a node");
-  await page.reads(NEXT, "Restart n2");
+  await page.reads(NEXT, "Restart n3");
   await page.reads("#home-story-pause", "Pause");
 });
 
@@ -42,15 +55,15 @@ test("the story waits for a slow visitor, and survives a lost connection (long)"
   const { connection, actions } = page.app;
   // The connection drops just as the page sends the crash.
   actions.supervise = (_, send) => connection.socket.disconnect() && send();
-  click(page, "n1");
+  click(page, "n2");
   await until(() => !connection.socket.connected);
   actions.supervise = (_, send) => send();
   connection.socket.connect();
-  await page.reads(NEXT, "Restart n1");
+  await page.reads(NEXT, "Restart n2");
   const { joined } = page.app;
   connection.socket.disconnect().connect();
   await until(() => page.app.joined !== joined);
-  await finish(page, "n1", 2);
+  await finish(page, "n2", 2);
 });
 
 test("learners continue the lesson that they worked on last", async () => {
@@ -96,10 +109,12 @@ async function finish(page, node, reads) {
   assert.deepEqual([write.type, write.value, write.outcome], ["write", "plum", "ok"]);
   assert.deepEqual([read.outcome, ...read.asked], ["ok", node]);
   assert.notEqual(read.value, "plum");
-  await page.reads("#caption", `Cleo ordered plum. She gets ${read.value}.`);
+  await page.reads("#caption .headline", `Cleo ordered plum, but she gets ${read.value}`);
+  assert.doesNotMatch(page.text("#stage"), /quorum/i, "it would give the answer away");
   for (const { id, state, record } of page.scene.nodes)
     assert.deepEqual([state.status, record.value], ["up", id === node ? read.value : "plum"]);
   await page.press(NEXT, "Why?");
   await page.shows("#caption", `${node} missed the new order`);
+  await page.shows("#stage", "Write quorum");
   assert.deepEqual(page.texts(".toast"), []);
 }

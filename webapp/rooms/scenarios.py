@@ -148,6 +148,6 @@ HOME = RoomStart(
         clients=("Ada", "Ben"),
         settings=Configure(versions="counter", w=2, r=1, read_from="one", latency="EVEN"),
     ),
-    # Ben's first reads go to n2, n1, and n3, so he soon finds whichever node the visitor crashed.
-    seed=8,
+    # Ben's first reads go to n3, n2, and n1, so he soon finds whichever node the visitor crashed.
+    seed=33,
 )

@@ -1,7 +1,8 @@
 /**
- * The buttons that the author gives the reader.
+ * The buttons that the author gives the reader. They're on the stage, or below it if it has no room for them.
  *
  * @import { App, Part, View } from "../app.js"
+ * @import { Action, Handlers } from "../draw/stage_types.js"
  * @import { Scene } from "../model/scene.js"
  * @import { Player } from "./player.js"
  */
@@ -11,8 +12,10 @@ import { byId } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { typeOf } from "../model/operations.js";
+import { clientName } from "../model/picture.js";
 import { VALUES } from "../model/values.js";
 import { actionsOffered, perform } from "../rooms/inspector/thing_actions.js";
+import { togglePower } from "../rooms/views.js";
 
 /** The control that offers each of a node's actions. @type {Record<string, string>} */
 const NODE_ACTIONS = { crash: "crash", restart: "crash", cut_off: "partition", rejoin: "partition" };
@@ -30,6 +33,25 @@ export class EmbedControls {
     // A line across the stage is a command, too.
     app.actions.supervise = async (command) =>
       command.type === "partition" && !this.has.has("partition") ? null : player.act(command);
+    /** @type {Handlers} */
+    this.handlers = { actionsOf: (client) => this.actionsOf(client) };
+    if (this.has.has("crash")) this.handlers.switchOf = (node) => () => togglePower(app, node);
+  }
+
+  /** The first client writes, and the second one reads. @param {string} client @returns {Action[]} */
+  actionsOf(client) {
+    const { actions, view } = this.app;
+    if (!view) return [];
+    const { clients, operations, key } = view.scene;
+    const [writer, reader = writer] = clients.map(({ id }) => id);
+    const latest = operations.find(([, { type }]) => typeOf(type).takes_value)?.[1].value ?? "";
+    const value = VALUES[(VALUES.indexOf(latest) + 1) % VALUES.length] ?? "";
+    return [
+      { name: "write", label: t("clients.write"), value, run: () => void actions.write(client, key, value) },
+      { name: "read", label: t("clients.read"), run: () => void actions.read(client, key) },
+    ]
+      .filter(({ name }) => this.has.has(name) && client === (name === "write" ? writer : reader))
+      .map((action, place) => ({ ...action, isPrimary: place === 0 }));
   }
 
   /** @param {View} view */
@@ -39,31 +61,34 @@ export class EmbedControls {
       app: { actions },
     } = this;
     const { scene } = view;
-    const [writer = "", reader = writer] = scene.clients.map(({ id }) => id);
-    const latest = scene.operations.find(([, { type }]) => typeOf(type).takes_value)?.[1].value ?? "";
-    const value = VALUES[(VALUES.indexOf(latest) + 1) % VALUES.length] ?? "";
+    const clients = document.querySelector(".stage-actions") ? [] : scene.clients;
+    const forNodes = ["partition", ...(document.querySelector(".power") ? [] : ["crash"])].filter((one) =>
+      has.has(one),
+    );
     const controls = [
-      has.has("write") &&
-        button(t("move.write", { value, client: writer }), () => actions.write(writer, scene.key, value)),
-      has.has("read") && button(t("move.read", { client: reader }), () => actions.read(reader, scene.key)),
-      (has.has("crash") || has.has("partition")) && this.nodeControls(view),
+      ...clients.flatMap(({ id }) =>
+        this.actionsOf(id).map(({ name, value = "", run }) =>
+          button(t(`move.${name}`, { value, client: clientName(id) }), run),
+        ),
+      ),
+      forNodes.length > 0 && this.nodeControls(view, forNodes),
       has.has("partition") && button(t("move.heal"), () => actions.send({ type: "heal" })),
-      has.has("gossip") && button(t("action.gossip"), () => actions.gossip()),
+      has.has("gossip") && button(t("gossip.title"), () => actions.gossip()),
       has.has("w") && this.quorum("w", scene),
       has.has("r") && this.quorum("r", scene),
     ];
     show(controls.filter(Boolean), this.box);
   }
 
-  /** The actions for the node that's selected, here or on the stage. @param {View} view */
-  nodeControls(view) {
+  /** The actions for the node that's selected, here or on the stage. @param {View} view @param {string[]} names the controls */
+  nodeControls(view, names) {
     const { app } = this;
     const nodes = view.scene.nodes.map(({ id }) => id);
     const thing = /** @type {const} */ ({
       kind: "node",
       id: nodes.find((id) => app.selection.is("node", id)) ?? nodes[0] ?? "",
     });
-    const offered = actionsOffered(app, thing, view).filter(({ code }) => this.has.has(NODE_ACTIONS[code] ?? ""));
+    const offered = actionsOffered(app, thing, view).filter(({ code }) => names.includes(NODE_ACTIONS[code] ?? ""));
     return html`<span class="node-controls">
       ${choice(t("embed.node"), nodes, thing.id, (id) => app.selection.select("node", id))}
       ${offered.map((action) => button(action.label, () => perform(app, thing, action)))}

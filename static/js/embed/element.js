@@ -10,7 +10,7 @@
     throw new Error('Load quorum-scope.js without type="module".');
 
   const PLAYER = new URL("../embed", document.currentScript.src);
-  const HEIGHT = { min: 240, usual: 480 };
+  const HEIGHT = { min: 240, usual: 540 };
   /** Attributes that belong to HTML or to a framework, but have no property of the same name. */
   const FOREIGN = /^(class|tabindex|contenteditable|accesskey|item\w+)$|[^a-z]/;
 

@@ -39,9 +39,11 @@ async function start() {
   );
   /** @type {Part[]} */
   const parts = [player];
-  if ([...player.controls].some((name) => name !== "time" && name !== "open"))
-    parts.push(new (await import("./controls.js")).EmbedControls(app, player));
-  if (view !== "spacetime") parts.push(new Stages(app));
+  const controls = [...player.controls].some((name) => name !== "time" && name !== "open")
+    ? new (await import("./controls.js")).EmbedControls(app, player)
+    : null;
+  if (view !== "spacetime") parts.push(new Stages(app, undefined, controls?.handlers));
+  if (controls) parts.push(controls);
   if (view !== "stage") parts.push(new (await import("../rooms/time/spacetime.js")).SpaceTime(app));
   app.start(parts);
   notifyHost("ready");

@@ -23,7 +23,7 @@ import { valuesText } from "./values.js";
 /** The most nodes or pairs to name. */
 const NAMED = 5;
 /** Marks the place of a value in a headline. Its character is private, so no translation has it. */
-const CHIP = "\ue000";
+export const CHIP = "\ue000";
 /** Notes that say why an operation takes longer. */
 const DETOURS = new Set(["retries", "redirected", "no_leader_known", "write_fallback", "read_fallback"]);
 

@@ -17,6 +17,7 @@
  * @property {boolean} isMoving
  * @property {Selection} selection
  * @property {boolean} [hidesThreshold] don't tell how many answers an operation needs, because a question asks that
+ * @property {boolean} [hidesQuorums] only show those of a selected operation, because no text has explained them yet
  * @property {boolean} [hidesHolds] don't mention held messages, because an activity holds them only to order them
  *
  * @typedef {object} Picture
@@ -103,7 +104,7 @@ const pictures = new WeakMap();
 
 /** Return the description of a moment. It's made only once, so this is cheap. @param {Shown} shown */
 export function pictureOf(shown) {
-  const inputs = [shown.selection.thing, isRushing(shown), shown.hidesThreshold, shown.hidesHolds];
+  const inputs = [shown.selection.thing, isRushing(shown), shown.hidesThreshold, shown.hidesQuorums, shown.hidesHolds];
   const [before, known] = pictures.get(shown.scene) ?? [];
   if (known && inputs.every((input, i) => input === before?.[i])) return known;
   const picture = describe(shown);
@@ -154,7 +155,7 @@ function describe(shown) {
   const operation = clients.find(({ id }) => id === client)?.operation ?? null;
   const marked = isRushing(shown) && !selected ? null : operation;
   // A cut is the point while it lasts, and a leader's quorum isn't, unless someone asks.
-  const hasAreas = marked && (selected || (!sides.length && !protocolOf(cluster).has_leader));
+  const hasAreas = marked && (selected || !(shown.hidesQuorums || sides.length || protocolOf(cluster).has_leader));
   const areas = hasAreas ? areasOf(shown, marked, clients, operationOf) : [];
   // Next to each other, the sides of a cut show what each client can still do.
   const traced = !marked ? [] : sides.length ? clients.flatMap((one) => one.operation ?? []) : [marked];

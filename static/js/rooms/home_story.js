@@ -17,14 +17,17 @@
 import { Stage } from "../draw/stage.js";
 import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+import { CHIP } from "../model/caption.js";
 import { reads } from "../model/operations.js";
+import { pictureOf } from "../model/picture.js";
 import { sceneAt } from "../model/scene.js";
+import { drawCaption } from "./analysis/caption.js";
 
 /** What Cleo orders until a node crashes. The list ends, so that a forgotten tab costs nothing. */
-const ORDERS = ["pear", "apple", "lemon", "cherry", "peach", "fig", "mango", "pear"];
+const ORDERS = ["apple", "mango", "pear", "lemon", "berry", "peach", "mango", "apple"];
 const ORDER = "plum";
-/** The node that the button crashes. */
-const NODE_TO_CRASH = "n2";
+/** The node that the button crashes. It's above Ben, so that the two quorums don't cross. */
+const NODE_TO_CRASH = "n3";
 /** Time to read an outcome before the next operation replaces it. */
 const REST_US = 1000;
 /** Time to start reading a new caption before something moves. */
@@ -41,12 +44,15 @@ export class HomeStory {
     this.app = app;
     this.stage = new Stage(byId("stage", HTMLElement), {
       onSelect: (kind, id) => kind === "node" && this.toggle(id),
+      switchOf: (node) => (this.commandFor(node) ? () => this.toggle(node) : null),
       onResize: () => app.redraw(),
     });
     /** @type {Beat | null} */
     this.beat = null;
-    /** When Ada and Ben may act in this beat. */
-    this.continues_us = 0;
+    /** When Ada and Ben may act again. It's wall-clock time, because the room's clock rests while nothing happens. */
+    this.continues_ms = 0;
+    /** When the latest operation ended; null: it hasn't. @type {number | null} */
+    this.ended_us = null;
     /** What the visitor asked for in this beat. @type {RoomCommand | null} */
     this.requested = null;
     /** The state in which the last command was sent; null: no command is in flight. @type {string | null} */
@@ -63,29 +69,43 @@ export class HomeStory {
     );
   }
 
-  /** Crash or restart a node, if the story is waiting for that. @param {string} node */
-  toggle(node) {
+  /** Return a node's crash or restart, if the story is waiting for that. @param {string} node @returns {RoomCommand | null} */
+  commandFor(node) {
     // A quick visitor clicks before the first frame is drawn.
-    if (!this.beat || this.beat.name === "ordering") this.requested ??= { type: "crash", node, disk: "kept" };
-    if (this.beat?.name === "saved" && node === this.beat.node) this.requested = { type: "restart", node };
+    if (!this.beat || this.beat.name === "ordering") return { type: "crash", node, disk: "kept" };
+    return this.beat.name === "saved" && node === this.beat.node ? { type: "restart", node } : null;
+  }
+
+  /** @param {string} node */
+  toggle(node) {
+    this.requested ??= this.commandFor(node);
+    // The switch is about to disappear, and the story goes on with the button.
+    if (document.activeElement?.matches(".power")) this.button.focus({ preventScroll: true });
     if (this.beat && this.requested && !this.app.playhead.isMoving) void this.app.connection.command({ type: "run" });
     this.app.redraw();
   }
 
   /** @param {View} view */
   draw(view) {
-    this.stage.draw(view);
     const beat = beatOf(view, this.app.reducedMotion.matches ? ORDERS.slice(0, 1) : ORDERS);
     const { name, node, value = "" } = beat;
     if (this.beat && name !== this.beat.name) {
       this.requested = null;
-      this.continues_us = name === "ordering" ? 0 : this.app.playhead.now() + CAPTION_US;
+      if (name !== "ordering") this.wait(CAPTION_US);
     }
+    const ended_us = view.scene.operations[0]?.[1].responded_us ?? null;
+    if (ended_us !== null && ended_us !== this.ended_us) this.wait(REST_US);
+    this.ended_us = ended_us;
     this.beat = beat;
-    const facts = { node, value, order: ORDER };
+    const shown = { ...view, hidesQuorums: true };
+    this.stage.draw(shown);
+    const facts = { node, order: ORDER };
     byId("home-story", HTMLElement).dataset.beat = name;
-    setText(byId("caption", HTMLElement), t(`home_story.caption.${name}`, facts));
-    setText(byId("home-story-detail", HTMLElement), t(`home_story.detail.${name}`, facts));
+    const headline = t(`home_story.caption.${name}`, { node, order: CHIP + ORDER + CHIP, value: CHIP + value + CHIP })
+      .split(CHIP)
+      .map((text, i) => (i % 2 ? pictureOf(shown).toValue(text, null) : text));
+    const detail = t(`home_story.detail.${name}`, facts);
+    drawCaption(byId("caption", HTMLElement), { headline, detail, staleRead: null });
     const [label, onPress] = (!this.requested && this.offer(beat, view)) || ["home_story.watch"];
     this.onPress = onPress;
     setText(this.button, t(label, facts));
@@ -117,7 +137,7 @@ export class HomeStory {
 
   /** @param {View} view */
   move(view) {
-    this.stage.move(view);
+    this.stage.move({ ...view, hidesQuorums: true });
     const { app } = this;
     const command = this.due(view.scene);
     const state = stateOf(view.scene);
@@ -141,8 +161,14 @@ export class HomeStory {
   due({ nodes, operations }) {
     // A node that crashes before it has any order would have no old one for Ben.
     if (this.requested && nodes.every(({ record }) => record)) return this.requested;
-    const ended_us = operations[0] ? (operations[0][1].responded_us ?? Infinity) : -Infinity;
-    return this.app.playhead.now() >= Math.max(ended_us + REST_US, this.continues_us) ? this.beat?.next : undefined;
+    const isIdle = operations[0]?.[1].outcome !== "pending";
+    return isIdle && this.app.playhead.wall_ms() >= this.continues_ms ? this.beat?.next : undefined;
+  }
+
+  /** Let Ada and Ben wait as long as this much virtual time takes on screen. @param {number} time_us */
+  wait(time_us) {
+    const { playhead } = this.app;
+    this.continues_ms = Math.max(this.continues_ms, playhead.wall_ms() + time_us / (playhead.speed * 1000));
   }
 }
 

@@ -70,7 +70,7 @@ export class Share {
       ? urlOf(shared.packed ? `run?replay#${shared.packed}` : `run/${shared.run}?replay`)
       : "";
     field("share-embed").value = shared
-      ? `<iframe src="${player(shared).replaceAll("&", "&amp;")}" width="640" height="480" title="${t("app.name")}" loading="lazy"></iframe>`
+      ? `<iframe src="${player(shared).replaceAll("&", "&amp;")}" width="640" height="540" title="${t("app.name")}" loading="lazy"></iframe>`
       : "";
   }
 

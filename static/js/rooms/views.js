@@ -3,6 +3,7 @@
  * is loaded when it's first needed.
  *
  * @import { App, Part, View } from "../app.js"
+ * @import { Handlers } from "../draw/stage_types.js"
  * @import { ClientControls } from "./clients.js"
  */
 import { Stage } from "../draw/stage.js";
@@ -65,6 +66,12 @@ export class Views {
   }
 }
 
+/** Crash a node, or restart it. @param {App} app @param {string} node */
+export function togglePower({ actions, view }, node) {
+  const isDown = view?.scene.nodes.some(({ id, state }) => id === node && state.status === "down");
+  void actions.send({ type: isDown ? "restart" : "crash", node });
+}
+
 /** How long to mark a lost message, in viewing time. */
 const FADE_US = 600_000;
 /** From this speed on (virtual seconds per second), the marks would only flicker. */
@@ -74,12 +81,16 @@ const FASTEST_FADE = 0.05;
 export class Stages {
   everyMs = 0;
 
-  /** @param {App} app @param {ClientControls} [clients] missing: the stage has no buttons */
-  constructor(app, clients) {
+  /**
+   * @param {App} app
+   * @param {ClientControls} [clients] missing: the stage doesn't have a room's buttons
+   * @param {Handlers} [own] a player's buttons
+   */
+  constructor(app, clients, own = {}) {
     this.app = app;
     this.clients = clients;
     this.row = byId("stages", HTMLElement);
-    /** @type {import("../draw/stage_types.js").Handlers} */
+    /** @type {Handlers} */
     this.handlers = {
       onSelect: (kind, id) => app.selection.select(kind, id),
       onNothing: () => app.selection.clear(),
@@ -87,6 +98,7 @@ export class Stages {
       onStroke: (groups) =>
         app.can("break") && app.held === null && void app.actions.send({ type: "partition", groups }),
       onResize: () => app.redraw(),
+      ...own,
     };
     this.first = this.stageIn(byId("stage", HTMLElement), false);
     /** @type {Stage | null} */
@@ -99,7 +111,7 @@ export class Stages {
   /** @param {HTMLElement} box @param {boolean} isOther */
   stageIn(box, isOther) {
     const { app, clients } = this;
-    // A player or a projector has no buttons, and no inspector.
+    // A player or a projector has no room to command, and no inspector.
     if (!clients) return new Stage(box, this.handlers);
     // Commands go to both clusters of a comparison, but not to another branch.
     const takesCommands = () => !isOther || app.comparedBranch === null;
@@ -108,15 +120,10 @@ export class Stages {
       onWhy: (id) => app.explain(id, isOther),
       actionsOf: (client) => (takesCommands() ? clients.actionsOf(client) : []),
       switchOf: (node) =>
-        takesCommands() && app.can("break") && app.introduced?.has("nodes") !== false ? () => this.toggle(node) : null,
+        takesCommands() && app.can("break") && app.introduced?.has("nodes") !== false
+          ? () => togglePower(app, node)
+          : null,
     });
-  }
-
-  /** Crash a node, or restart it. @param {string} node */
-  toggle(node) {
-    const { actions, view } = this.app;
-    const isDown = view?.scene.nodes.some(({ id, state }) => id === node && state.status === "down");
-    void actions.send({ type: isDown ? "restart" : "crash", node });
   }
 
   /** @param {View} view */
