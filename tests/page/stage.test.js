@@ -1,7 +1,8 @@
 /** The stage: where everything fits, what each mark says, and how to select it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { layOut } from "../../static/js/draw/geometry.js";
+import { layOut, overlaps, scaleOf } from "../../static/js/draw/geometry.js";
+import { Palette } from "../../static/js/model/values.js";
 import { openPage, runAt, until } from "../support/page/page.js";
 
 const WRITE = { type: "write", client: "A", key: "x", value: "apple" };
@@ -27,10 +28,6 @@ async function openStage(...run) {
   return page;
 }
 
-test("a narrow layout has the height of its stage", () => {
-  for (const height of [340, 500]) assert.equal(layOut(375, height, 3, 2).height, height);
-});
-
 test("every cluster fits, on any screen", () => {
   const sizes = [
     [1280, 800],
@@ -45,26 +42,35 @@ test("every cluster fits, on any screen", () => {
   for (const [width, height] of sizes) {
     for (const nodes of [1, 2, 3, 5, 9, 20, 50]) {
       for (const clients of [1, 2, 4, 9, 26]) {
-        // If there are more clients, the page makes the stage higher.
-        if (width < 620 && clients > (height < 300 ? 4 : 9)) continue;
         const about = `${nodes} nodes and ${clients} clients in ${width} × ${height}`;
-        const layout = layOut(width, height, nodes, clients);
-        const circles = layout.nodes.map(({ x, y }) => ({ x, y, r: layout.node }));
-        const squares = layout.clients.map(({ x, y }) => ({ x, y, r: layout.client }));
-        for (const { x, y, r } of [...circles, ...squares]) {
-          assert.ok(x - r >= 0 && x + r <= width && y - r >= 0 && y + r <= height, `${about}: ${x} ${y} is outside`);
+        const times = scaleOf({ width, height }, 16);
+        const names = (count, prefix) => Array.from({ length: count }, (_, i) => prefix + i);
+        const layout = layOut(width / times, height / times, names(nodes, "n"), names(clients, "c"), 3);
+        const boxes = [...layout.places.values()];
+        for (const [i, box] of boxes.entries()) {
+          assert.ok(box.x >= 0 && box.x + box.width <= layout.width && box.y + box.height <= layout.height, about);
+          assert.ok(box.width > 0 && !boxes.slice(i + 1).some((other) => overlaps(box, other)), about);
         }
-        for (const [i, a] of circles.entries()) {
-          for (const b of circles.slice(i + 1))
-            assert.ok(Math.hypot(a.x - b.x, a.y - b.y) >= a.r + b.r, `${about}: nodes overlap`);
-          for (const b of squares) {
-            const away = Math.hypot(Math.max(0, Math.abs(a.x - b.x) - b.r), Math.max(0, Math.abs(a.y - b.y) - b.r));
-            assert.ok(away >= a.r, `${about}: a client covers a node`);
-          }
-        }
+        const lane = layout.cards[0].y - layout.socket.height / 2 - layout.bottom;
+        assert.ok(lane >= 32, `${about}: the lane is only ${lane} high`);
       }
     }
   }
+});
+
+test("values on screen differ, and keep their style while they're there", () => {
+  const palette = new Palette();
+  const styles = (texts) => {
+    palette.show(new Set(texts));
+    return texts.map((text) => palette.styleOf(text));
+  };
+  assert.deepEqual(styles(["apple", "plum", "∅"]), [0, 1, "deleted"]);
+  const many = Array.from({ length: 40 }, (_, i) => `w${i}`);
+  const first = styles(many.slice(0, 10));
+  assert.deepEqual(first.toSorted(), [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+  const all = styles(["apple", ...many]);
+  assert.equal(new Set(all).size, 41);
+  assert.deepEqual(all.slice(1, 11), first);
 });
 
 test("the status of each node, and its part in an operation", async () => {
@@ -81,7 +87,7 @@ test("the status of each node, and its part in an operation", async () => {
     ...faults.map((fault) => [6, fault]),
   ]);
   const nodes = page.all("#stage .node");
-  assert.deepEqual(nodes.slice(0, 3).map(name), ["n1 apple v1·A newest", "n2 apple v1·A down", "n3 apple v1·A frozen"]);
+  assert.deepEqual(nodes.slice(0, 3).map(name), ["n1 apple v1 newest", "n2 apple v1 down", "n3 apple v1 frozen"]);
   assert.deepEqual(nodes.map(description), [
     "n1 is up.",
     "n2 is down.",
@@ -93,13 +99,62 @@ test("the status of each node, and its part in an operation", async () => {
     nodes.map(({ dataset }) => dataset.status),
     ["up", "down", "frozen", "up", "up"],
   );
-  assert.deepEqual(page.texts("#stage .badge-mark"), ["slow ×3", "+5 ms", "−250 ms"]);
+  assert.deepEqual(page.texts("#stage :is(.slow, .skew)"), ["slow ×3", "+5 ms", "clock −250 ms"]);
 
-  // The read got the write from a node that's in both quorums.
+  // Each area has the nodes whose answers count on its client's card.
   page.app.selection.select("operation", "op2");
-  const marks = await until(() => page.all("#stage [data-quorum]").length === 5 && page.all("#stage [data-quorum]"));
-  const parts = new Set(marks.map(({ dataset }) => dataset.part));
-  assert.ok(parts.has("both") && [...parts].every((part) => ["both", "wrote", "read", "late"].includes(part)));
+  const areas = await until(() => page.all("#stage .area").length === 2 && page.all("#stage .area"));
+  const counted = (client) =>
+    page.all(`#stage g[data-client=${client}] .socket[data-status=counted]`).map(({ dataset }) => dataset.socket);
+  assert.deepEqual(
+    areas.map(({ dataset }) => [dataset.kind, dataset.nodes.split(" ")]),
+    [
+      ["write", counted("A")],
+      ["read", counted("B")],
+    ],
+  );
+  assert.deepEqual([counted("A").length, counted("B").length], [3, 3]);
+});
+
+test("a card shows what its client sees", async () => {
+  const down = ["n3", "n4", "n5"].map((node) => [0, { type: "crash", node }]);
+  const page = await openStage(50, [...down, [1, WRITE]]);
+  assert.deepEqual(page.all("#stage g.client").map(name), [
+    "A Ada tried to write apple v1 FAIL Only 2 acknowledged, and it needed 3.",
+    "B Ben Nothing yet Write a value, or read one.",
+  ]);
+  assert.deepEqual(
+    page.all("#stage g[data-client=A] .socket").map(({ dataset }) => dataset.status),
+    ["counted", "counted", "refused", "refused", "refused"],
+  );
+  const unknown = await openStage(900, [
+    [0, { type: "configure", strategy: "coordinator", latency: "EVEN" }],
+    [0, { ...WRITE, via: "n2" }],
+    [1.5, { type: "crash", node: "n2" }],
+  ]);
+  assert.match(name(unknown.one("#stage g[data-client=A]")), /apple UNKNOWN n2 never answered/);
+});
+
+test("messages say what they carry, and two rounds look different", async () => {
+  const says = async (until_ms, commands) => {
+    const page = await openStage(until_ms, [[0, { type: "configure", latency: "EVEN" }], ...commands]);
+    const words = page.all("#stage .message").map((message) => name(message).split(": ")[1]);
+    return [...new Set(words), ...page.texts("#stage .round.current")].sort();
+  };
+  const asking = [
+    [0, { type: "configure", versions: "ask" }],
+    [0, WRITE],
+  ];
+  assert.deepEqual(await says(0.5, asking), ["1. Ask for versions", "version?"]);
+  assert.deepEqual(await says(2.5, asking), ["2. Store the value", "apple v1"]);
+  const missed = [
+    [0, { type: "crash", node: "n5" }],
+    [0, WRITE],
+    [5, { type: "restart", node: "n5" }],
+    [5, { type: "gossip", node: "n5" }],
+  ];
+  assert.deepEqual(await says(1.5, missed.slice(0, 2)), ["down", "stored"]);
+  assert.deepEqual(await says(6.5, missed), ["apple v1"]);
 });
 
 test("leaders, hints, and siblings are marked", async () => {
@@ -107,7 +162,9 @@ test("leaders, hints, and siblings are marked", async () => {
     [0, { type: "configure", strategy: "leader" }],
     [1, WRITE],
   ]);
-  assert.equal(led.all("#stage .badge-mark.leader").length, 1);
+  assert.equal(led.all("#stage .pill.leader").length, 1);
+  // A term only matters once there has been another one.
+  assert.doesNotMatch(led.text("#stage .nodes"), /term/);
   assert.deepEqual(led.all("#stage .node").slice(0, 2).map(description), [
     "n1 is up. Its role: leader, term 1.",
     "n2 is up. Its role: follower, term 1.",
@@ -121,16 +178,18 @@ test("leaders, hints, and siblings are marked", async () => {
     [1, WRITE],
   ]);
   assert.match(
-    description(hinted.all("#stage .node:has(.badge-mark.hints)")[0]),
+    description(hinted.all("#stage .node:has(.held-hint)")[0]),
     /It stores 1 hint for another node\./,
   );
+
+  assert.match(hinted.texts("#stage .held-hint")[0], /^hint for n[23] apple v1$/);
 
   const split = await openStage(30, [
     [0, { type: "configure", versions: "vector", w: 1 }],
     [1, WRITE],
     [1, { ...WRITE, client: "B", value: "pear" }],
   ]);
-  assert.deepEqual(split.texts("#stage .node.split .value"), Array(5).fill("apple / pear"));
+  assert.deepEqual(split.texts("#stage [data-node=n1] .value"), ["apple v1 by A", "pear v1 by B"]);
 });
 
 test("a partition is one line, and a faulty link is one arrow", async () => {
@@ -139,7 +198,13 @@ test("a partition is one line, and a faulty link is one arrow", async () => {
     [1, { type: "link", source: "n1", target: "n2", loss: 0.3 }],
     [1, { type: "link", source: "n3", target: "B", cut: true }],
   ]);
-  assert.deepEqual([page.all("#stage .cut-line").length, page.all("#stage .island").length], [1, 2]);
+  assert.equal(page.all("#stage .cut-line").length, 1);
+  // Each client's nodes are on its side.
+  assert.deepEqual(
+    page.all("#stage .node").map(({ dataset }) => dataset.node),
+    ["n4", "n5", "n1", "n2", "n3"],
+  );
+  assert.deepEqual(page.texts("#stage .side-label"), ["2 nodes up: too few to write", "3 nodes up: enough to write"]);
   assert.deepEqual(page.all("#stage [data-link]").map(name).sort(), [
     "Link from n1 to n2: 30% lost",
     "Link from n3 to B: cut",
@@ -151,7 +216,21 @@ test("a partition is one line, and a faulty link is one arrow", async () => {
     [0, CUT],
     [2, { type: "heal" }],
   ]);
-  assert.equal(healed.all("#stage :is(.cut-line, .island, [data-link])").length, 0);
+  assert.equal(healed.all("#stage :is(.cut-line, [data-link])").length, 0);
+});
+
+test("the line ends between the nodes if a client reaches both sides", async () => {
+  const groups = [
+    ["A", "n1"],
+    ["n2", "n3", "n4", "n5"],
+  ];
+  const page = await openStage(3, [[0, { type: "partition", groups }]]);
+  const end = Number(page.one("#stage .cut-line").getAttribute("d").split(" ").at(-1));
+  const body = page.one("#stage [data-node=n1] .body");
+  assert.ok(end <= Number(body.getAttribute("y")) + Number(body.getAttribute("height")));
+  assert.deepEqual(page.texts("#stage .side-label"), []);
+  const links = page.all("#stage .link-mark.cut").map(({ dataset }) => dataset.link);
+  assert.deepEqual(links.sort(), groups[1].flatMap((node) => [`A>${node}`, `${node}>A`]).sort());
 });
 
 test("everything can be selected with the keyboard", async () => {
@@ -161,7 +240,7 @@ test("everything can be selected with the keyboard", async () => {
   ]);
   const menus = [];
   page.document.addEventListener("menu", ({ detail: { kind, id } }) => menus.push(`${kind} ${id}`));
-  assert.equal(name(page.one("[data-message=m1]")), "m1, put request, A to n2, held 1");
+  assert.equal(name(page.one("[data-message=m1]")), "m1, put request, A to n2, held: apple v1");
   page.one("[data-node=n2]").focus();
   page.key("Enter");
   await until(() => isPressed(page.one("[data-node=n2]")));
@@ -218,7 +297,7 @@ test("home replicas, long versions, a message to oneself, and titles of a compar
   await page.shows("#caption", /^Last write wins · /);
   const homes = page
     .all("#stage .node")
-    .filter((node) => node.querySelector(".home") && /home replica/.test(description(node)));
+    .filter((node) => node.querySelector(".replica") && /home replica/.test(name(node)));
   assert.equal(homes.length, 3);
   assert.deepEqual(
     homes.map(({ dataset }) => dataset.node),
@@ -228,20 +307,14 @@ test("home replicas, long versions, a message to oneself, and titles of a compar
       .sort(),
   );
   const own = page.one("#stage .message[data-source=n1][data-target=n1]");
-  const width = Number(own.querySelector("rect").getAttribute("width"));
-  assert.equal(own.textContent, "5500");
-  const x = (element) => parseFloat(element.getAttribute("transform").slice("translate(".length));
-  assert.ok(
-    Math.abs(x(own) - x(page.one("#stage [data-node=n1]"))) - width / 2 >
-      Number(page.one("#stage [data-node=n1] .body").getAttribute("r")),
-  );
+  assert.match(name(own), /: apple 5\.5 ms$/);
 });
 
 test("a client shows the value of another run that differs in nothing else (long)", async () => {
   const page = await openStage(100, [[0, WRITE]]);
   const other = await openStage(100, [[0, { ...WRITE, value: "pear" }]]);
   page.app.parts.find((part) => part.first).draw(other.app.view);
-  assert.equal(page.text("#stage [data-client=A] .what"), "writes x = pear");
+  assert.equal(page.text("#stage g[data-client=A] .value"), "pear v1");
 });
 
 test("with Merkle gossip, a selected node shows its tree (long)", async () => {

@@ -208,8 +208,8 @@ export class Messages {
   }
 
   /** @param {Dot} dot @param {Drawn} drawn @param {Layout} layout */
-  showPath({ route, reach, color }, drawn, layout) {
-    const group = this.paths.appendChild(mark("g", { class: "trail", "data-color": color }));
+  showPath({ id, route, reach, color }, drawn, layout) {
+    const group = this.paths.appendChild(mark("g", { class: "trail", "data-path": id, "data-color": color }));
     group.append(mark("path", { class: "wire ahead", d: pathOf(route, reach) }));
     if (reach === 1) group.append(mark("path", { class: "arrowhead", d: arrowhead(route, layout) }));
     drawn.path = { group, behind: group.appendChild(mark("path", { class: "wire" })) };
@@ -232,7 +232,9 @@ export class Messages {
       svg`<circle class="bead" r=${box.width / (dot.value ? 2 : 3)}></circle>${
         dot.value ? icon("shape", shapeOf(dot.value.style), ORIGIN, box.width * 0.6) : nothing
       }`;
-    const body = { words: () => wordsOf(dot, layout).draw(), bead, stopped: () => lostMark(ORIGIN, layout) }[look]?.();
+    /** @type {Record<string, () => unknown>} */
+    const looks = { words: () => wordsOf(dot, layout).draw(), bead, stopped: () => lostMark(ORIGIN, layout) };
+    const body = looks[look]?.();
     const corner = { x: own.x + own.width, y: 0 };
     const held = svg`<g class="bars"><circle cx=${corner.x + 4} r="7"></circle>${icon("icon", ICONS.pause, { x: corner.x + 4, y: 0 }, 9)}</g>`;
     show(svg`${rect("halo", grown(own, 4), 14)}${body}${isHeld ? held : nothing}`, element);

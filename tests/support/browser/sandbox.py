@@ -124,23 +124,17 @@ def take(page: Page, what: str) -> Download:
     return downloading.value
 
 
-# Each message's position between its two nodes, compared with (now - sent) / (due - sent).
+# Each message's position on the curve of its path, compared with (now - sent) / (due - sent).
 SAMPLE = """() => {
-  const place = (g) => g.getAttribute("transform").match(/-?[\\d.]+/g).map(Number);
+  const numbers = (element, name) => element.getAttribute(name).match(/-?[\\d.]+/g).map(Number);
   const now = Number(document.querySelector("#stage > svg").dataset.nowUs);
-  const body = (name) => document.querySelector(`g[data-node="${name}"], g[data-client="${name}"]`);
-  const reach = (g) => {
-    const shape = g.querySelector(".body");
-    return Number(shape.getAttribute("r") ?? shape.getAttribute("width") / 2);
-  };
   return [...document.querySelectorAll("g.message")].map((dot) => {
-    const [a, b] = [body(dot.dataset.source), body(dot.dataset.target)];
-    const [[ax, ay], [bx, by], [x, y]] = [place(a), place(b), place(dot)];
-    const length = Math.hypot(bx - ax, by - ay);
-    const way = length - reach(a) - reach(b);
-    const { sentUs, dueUs } = dot.dataset;
+    const { message, sentUs, dueUs } = dot.dataset;
+    const curve = numbers(document.querySelector(`[data-path=${message}] .ahead`), "d").slice(2, 10);
     const gone = Math.min(1, Math.max(0, (now - sentUs) / (dueUs - sentUs)));
-    const along = (reach(a) + way * gone) / length;
-    return { gone, off: Math.hypot(x - ax - (bx - ax) * along, y - ay - (by - ay) * along) };
+    const weights = [(1 - gone) ** 3, 3 * (1 - gone) ** 2 * gone, 3 * (1 - gone) * gone ** 2, gone ** 3];
+    const along = (axis) => weights.reduce((sum, weight, i) => sum + weight * curve[2 * i + axis], 0);
+    const [x, y] = numbers(dot, "transform");
+    return { gone, off: Math.hypot(x - along(0), y - along(1)) };
   });
 }"""

@@ -1,0 +1,66 @@
+/**
+ * Draw a run on the page's stage, and return what overlaps, as the browser measures it. Runs in the page.
+ * @param {{ changes: object[], moments: number[] }} run
+ */
+export async function flawsOf({ changes, moments }) {
+  const entry = document.querySelector("script[type=module][src]").src;
+  const [{ Timeline }, { sceneAt }] = await Promise.all(
+    ["timeline", "scene"].map((name) => import(new URL(`../model/${name}.js`, entry))),
+  );
+  const app = window.quorumscope;
+  const { first: stage } = app.parts.find((part) => part.first);
+  const timeline = new Timeline();
+  timeline.append(changes);
+  const flaws = new Set();
+  const counts = { paths: 0, labels: 0 };
+  const overlap = (a, b) =>
+    Math.min(a.right, b.right) - Math.max(a.left, b.left) > 0.5 &&
+    Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 0.5;
+  // A straight path has a box without width.
+  const crosses = (path, b) => overlap({ ...path.toJSON(), left: path.left - 1, right: path.right + 1 }, b);
+  const all = (selector) =>
+    [...stage.box.querySelectorAll(selector)]
+      .filter((element) => getComputedStyle(element).visibility === "visible")
+      .map((element) => ({ element, box: element.getBoundingClientRect() }))
+      .filter(({ box }) => box.width || box.height);
+  const nameOf = ({ element }) => element.textContent.trim() || element.getAttribute("aria-label") || "a path";
+  for (const at_us of moments) {
+    const shown = { scene: sceneAt(timeline, at_us, "x"), timeline, at_us, isMoving: false, selection: app.selection };
+    stage.draw(shown);
+    stage.move(shown);
+    for (const animation of document.getAnimations()) animation.finish();
+    const flaw = (text) => flaws.add(`${at_us} µs: ${text}`);
+    const edge = stage.svg.getBoundingClientRect();
+    const bodies = all(":is(.node, .client) > .body");
+    const labels = all("text, button");
+    for (const [i, label] of labels.entries()) {
+      const { left, right, top, bottom } = label.box;
+      if (left < edge.left || right > edge.right || top < edge.top || bottom > edge.bottom)
+        flaw(`${nameOf(label)} leaves the stage`);
+      const body = label.element.closest("g.node, g.client")?.querySelector(".body").getBoundingClientRect();
+      if (body && (left < body.left || right > body.right || bottom > body.bottom))
+        flaw(`${nameOf(label)} leaves its card`);
+      for (const other of labels.slice(i + 1))
+        if (overlap(label.box, other.box)) flaw(`${nameOf(label)} overlaps ${nameOf(other)}`);
+    }
+    // Not even the box around a path touches a node, a card, or a label. Messages and a link's own tag are on paths.
+    const fixed = labels.filter(({ element }) => !element.closest(".message, .link-mark"));
+    const paths = all(".wire, .idle path");
+    for (const path of [...paths, ...all(".message .halo ~ *")])
+      for (const other of [...bodies, ...fixed]) if (crosses(path.box, other.box)) flaw(`a path touches ${nameOf(other)}`);
+    for (const [i, body] of bodies.entries())
+      if (bodies.slice(i + 1).some(({ box }) => overlap(body.box, box))) flaw("two cards overlap");
+    for (const area of stage.box.querySelectorAll(".area"))
+      for (const node of stage.box.querySelectorAll("g.node")) {
+        const { x, y, width, height } = node.querySelector(".body").getBBox();
+        const covered = [x, x + width / 2, x + width].map((one) =>
+          area.firstElementChild.isPointInFill(new DOMPoint(one, y + height / 2)),
+        );
+        const isMember = area.dataset.nodes.split(" ").includes(node.dataset.node);
+        if (covered.includes(!isMember)) flaw(`the ${area.dataset.kind} quorum is wrong about ${node.dataset.node}`);
+      }
+    counts.paths += paths.length;
+    counts.labels += labels.length;
+  }
+  return { flaws: [...flaws], ...counts };
+}
