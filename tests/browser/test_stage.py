@@ -32,7 +32,7 @@ def node(page: Page, name: str) -> Locator:
 
 
 def story(nodes: list[str], clients: list[str]) -> Iterator[Command]:
-    """Yield commands that bring every kind of mark onto the stage. Neither a quorum nor a side is a run of neighbors."""
+    """Yield commands that bring every kind of mark onto the stage, also for nodes that aren't neighbors."""
     writer, reader = clients[0], clients[-1]
     yield Write(writer, "x", "apple")
     yield Crash(nodes[len(nodes) // 2])

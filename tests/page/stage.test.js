@@ -43,7 +43,7 @@ test("every cluster fits, on any screen", () => {
     for (const nodes of [1, 2, 3, 5, 9, 20, 50]) {
       for (const clients of [1, 2, 4, 9, 26]) {
         const about = `${nodes} nodes and ${clients} clients in ${width} × ${height}`;
-        const times = scaleOf({ width, height }, 16);
+        const times = scaleOf({ width, height }, 16, true);
         const names = (count, prefix) => Array.from({ length: count }, (_, i) => prefix + i);
         const layout = layOut(width / times, height / times, names(nodes, "n"), names(clients, "c"), 3);
         const boxes = [...layout.places.values()];
@@ -99,7 +99,7 @@ test("the status of each node, and its part in an operation", async () => {
     nodes.map(({ dataset }) => dataset.status),
     ["up", "down", "frozen", "up", "up"],
   );
-  assert.deepEqual(page.texts("#stage :is(.slow, .skew)"), ["slow ×3", "+5 ms", "clock −250 ms"]);
+  assert.deepEqual(page.texts("#stage :is(.slow, .clock-skew)"), ["slow ×3", "+5 ms", "clock −250 ms"]);
 
   // Each area has the nodes whose answers count on its client's card.
   page.app.selection.select("operation", "op2");
@@ -177,10 +177,7 @@ test("leaders, hints, and siblings are marked", async () => {
     [0, { type: "crash", node: "n3" }],
     [1, WRITE],
   ]);
-  assert.match(
-    description(hinted.all("#stage .node:has(.held-hint)")[0]),
-    /It stores 1 hint for another node\./,
-  );
+  assert.match(description(hinted.all("#stage .node:has(.held-hint)")[0]), /It stores 1 hint for another node\./);
 
   assert.match(hinted.texts("#stage .held-hint")[0], /^hint for n[23] apple v1$/);
 

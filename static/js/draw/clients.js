@@ -218,7 +218,7 @@ function title({ letter, name, verb, skew }, left, right, y, size, isWide) {
       : nothing,
     name ? next("name", [name], 700) : nothing,
     verb ? next("verb", [verb, verb.split(" ")[0] ?? "", ""], 400) : nothing,
-    skew ? next("skew", [t("card.clock", { skew }), skew, ""], 600) : nothing,
+    skew ? next("clock-skew", [t("card.clock", { skew }), skew, ""], 600) : nothing,
   ];
 }
 

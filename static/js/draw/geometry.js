@@ -34,7 +34,8 @@
 /** The straight ends of a path. A message is less than twice as high, so it never covers a node or a card. */
 const STUB = 16;
 /** The least that the picture needs. In a smaller box, it's scaled down. */
-const SMALLEST = { width: 300, height: 280 };
+const SMALLEST = { width: 300, height: 284 };
+const SMALLEST_WITH_BUTTONS = { width: 300, height: 336 };
 /** In a larger box, it's scaled up. */
 const USUAL = { width: 940, height: 590 };
 /** If the page's text is larger than LARGE_LETTER, the picture grows with it, but keeps at least this much room. */
@@ -48,10 +49,16 @@ const ABOVE_CARDS = 220;
 /**
  * Return how many pixels one unit of the drawing has.
  * @param {{ width: number, height: number }} size @param {number} letter the font size of the page
+ * @param {boolean} hasButtons whether the cards have any
  */
-export function scaleOf({ width, height }, letter) {
+export function scaleOf({ width, height }, letter, hasButtons) {
   const fits = (/** @type {typeof USUAL} */ size) => Math.min(width / size.width, height / size.height);
-  return Math.min(fits(SMALLEST), Math.max(1, fits(USUAL), Math.min(letter / LARGE_LETTER, fits(ROOMY)))) || 1;
+  return (
+    Math.min(
+      fits(hasButtons ? SMALLEST_WITH_BUTTONS : SMALLEST),
+      Math.max(1, fits(USUAL), Math.min(letter / LARGE_LETTER, fits(ROOMY))),
+    ) || 1
+  );
 }
 
 /**

@@ -45,7 +45,7 @@ function sizesOf({ detail, top, bottom }) {
 export function switchBox(layout, { x, y, width }) {
   const { header } = sizesOf(layout);
   if (layout.detail === "bar") return null;
-  if (layout.detail === "slim") return { x, y: y + header - 2, width, height: SWITCH };
+  if (layout.detail === "slim") return { x, y: y + header, width, height: SWITCH };
   const wide = layout.detail === "full" ? 54 : 38;
   return { x: x + width - wide, y, width: wide, height: header };
 }
@@ -97,7 +97,7 @@ function contents(node, place, layout, tags, status, hasSwitch) {
   const name = label(
     "name",
     layout.detail === "bar" ? node.id.replace(/^\D+/, "") : node.id,
-    { x: isWide && hasSwitch ? place.x + padding * 2 - 1 : x, y: place.y + header / 2 + 1 },
+    { x: isWide && hasSwitch ? place.x + padding * 2 - 1 : x, y: place.y + header / 2 + (isWide ? 1 : 0) },
     {
       size: letter + 2,
       weight: 700,
@@ -174,7 +174,7 @@ function tagsOf({ state, showsTerm, isHome, otherKeys }, { key, hasKeys }, { det
     { name: path ? "leader" : "role", wordings: isOneLine ? [roleName(state), role] : [role], path },
     { name: "in-term", wordings: [hasTerm && !isOneLine ? t("node.term", { term: Number(state.term) }) : ""] },
     { name: "slow", wordings: [state.slow === 1 ? "" : t("node.slow", { factor: state.slow })] },
-    { name: "skew", wordings: [state.skew_us ? ahead(state.skew_us) : ""], path: ICONS.clock },
+    { name: "clock-skew", wordings: [state.skew_us ? ahead(state.skew_us) : ""], path: ICONS.clock },
     { name: "replica", wordings: isHome ? [t("node.home"), t("node.home_short")] : [""] },
     { name: "keys", wordings: hasKeys ? [t("node.keys", { key }, otherKeys), ofKey] : [""] },
   ].filter(({ wordings }) => wordings[0]);

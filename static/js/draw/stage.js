@@ -149,7 +149,7 @@ export class Stage {
       const { width, height } = this.box.getBoundingClientRect();
       this.size = { width, height };
     }
-    this.times = scaleOf(this.size, parseFloat(getComputedStyle(this.box).fontSize));
+    this.times = scaleOf(this.size, parseFloat(getComputedStyle(this.box).fontSize), buttons > 0);
     // A hidden stage has no size.
     const [width, height] = [this.size.width / this.times || 940, this.size.height / this.times || 590];
     const layout = layOut(width, height, nodes, clients, buttons);

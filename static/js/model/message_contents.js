@@ -29,7 +29,7 @@ export function contentsOf(timeline, id, message, { toValue, hasKeys, key }) {
   if (type === "get_request" && isWrite) return words("version_request");
   if (type === "put_stale" || (type === "get_reply" && isWrite))
     return version ? words("version", { version: toValue("", version).version }) : words("get_reply");
-  if (type === "client_reply" && isWrite) return words(type);
+  if (type.endsWith("_ack") || (type === "client_reply" && isWrite)) return words(type);
   if (BATCHES.has(type) && count && !hasKeys) {
     // With only one key, that's the record which the sender had. Holding a message changes its `sent_us`.
     const sent_us = timeline.versions("message", id)[0]?.at_us ?? message.sent_us;

@@ -95,7 +95,7 @@ import { textOr } from "../lib/words.js";
 import { outcomeOf } from "./descriptions.js";
 import { focusAt } from "./focus.js";
 import { reads, TOMBSTONE, writes } from "./operations.js";
-import { counted, hasQuorums, inOrder, isCounted, pairs, replier, requestOf } from "./quorums.js";
+import { counted, hasQuorums, inOrder, isCounted, isLate, pairs, replier, requestOf } from "./quorums.js";
 import { cutLinks, islands, isRushing, lastProgress } from "./scene.js";
 import { paletteOf, versionLabel } from "./values.js";
 
@@ -255,7 +255,7 @@ function describeOperation({ timeline, scene: { at_us, nodes }, hidesThreshold }
   const isRead = reads(state.type);
   const values =
     isRead && state.outcome !== "ok" ? [] : siblingsOf(state).map((one) => toValue(one.value, one.version));
-  const replies = repliesOf(request, state, values[0] ?? null, toValue, cluster?.r ?? 1);
+  const replies = repliesOf(request, state, values[0] ?? null, toValue, cluster);
   const counted = replies.filter(({ status }) => status === "counted").map(({ node }) => node);
   const stale = timeline.at("stale_read", id, at_us);
   const asksFirst = !isRead && cluster?.versions === "ask" && uses(cluster, "versions");
@@ -290,21 +290,24 @@ function describeOperation({ timeline, scene: { at_us, nodes }, hidesThreshold }
 /**
  * Return what each node has answered in the round that matters: a write's current one, or a read's first.
  * @param {QuorumRequest} request @param {OperationState} state @param {Value | null} written
- * @param {Picture["toValue"]} toValue @param {number} r @returns {Reply[]}
+ * @param {Picture["toValue"]} toValue @param {ClusterState | null} cluster @returns {Reply[]}
  */
-function repliesOf(request, { type, code }, written, toValue, r) {
+function repliesOf(request, { type, code }, written, toValue, cluster) {
   const round = reads(type) ? Math.min(request.round, 1) : request.round;
   const kind = reads(type) ? "value" : round === 0 ? "version" : "ack";
   const hasFailed = request.outcome === "fail" || request.outcome === "unknown";
-  // A client gives up as soon as too many nodes refuse. The answers that follow were too few, not too late.
-  const timely = code === "quorum_impossible" ? Infinity : request.timely;
+  const positive = counted(request, kind === "ack" ? "ack" : "value");
+  // A snapshot doesn't say in which order the answers of one moment and the outcome came, so count them. A read that
+  // writes back had its replies before it ended.
+  const isPlain = request.outcome === "ok" && request.asked.length <= (cluster?.n ?? 0);
+  const enough = round < request.round ? (cluster?.r ?? 1) : isPlain ? request.needed : Infinity;
   /** @param {Answer} answer @returns {Reply["status"]} */
   const statusOf = (answer) => {
     if (answer.reply_kind === "refused") return "refused";
     if (answer.reply_kind === "stale") return "outdated";
-    // A read that writes back had its replies before it ended.
-    if (round < request.round) return counted(request, "value").indexOf(answer) < r ? "counted" : "late";
-    return request.answers.indexOf(answer) < timely ? "counted" : "late";
+    // A client gives up as soon as too many nodes refuse. The answers that follow were too few, not too late.
+    const isInTime = code === "quorum_impossible" || !isLate(request, answer);
+    return isInTime && positive.indexOf(answer) < enough ? "counted" : "late";
   };
   /** @type {Map<string, Reply>} */
   const replies = new Map();

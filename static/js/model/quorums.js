@@ -109,7 +109,7 @@ export function isCounted({ type, via }, { by }, cluster) {
  * @param {QuorumRequest} request
  * @param {QuorumRequest["answers"][number]} answer
  */
-function isLate({ answers, timely, ended_us }, answer) {
+export function isLate({ answers, timely, ended_us }, answer) {
   return answer.at_us > ended_us || answers.indexOf(answer) >= timely;
 }
 

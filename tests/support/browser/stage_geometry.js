@@ -47,7 +47,8 @@ export async function flawsOf({ changes, moments }) {
     const fixed = labels.filter(({ element }) => !element.closest(".message, .link-mark"));
     const paths = all(".wire, .idle path");
     for (const path of [...paths, ...all(".message .halo ~ *")])
-      for (const other of [...bodies, ...fixed]) if (crosses(path.box, other.box)) flaw(`a path touches ${nameOf(other)}`);
+      for (const other of [...bodies, ...fixed])
+        if (crosses(path.box, other.box)) flaw(`a path touches ${nameOf(other)}`);
     for (const [i, body] of bodies.entries())
       if (bodies.slice(i + 1).some(({ box }) => overlap(body.box, box))) flaw("two cards overlap");
     for (const area of stage.box.querySelectorAll(".area"))
