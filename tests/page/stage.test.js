@@ -120,8 +120,8 @@ test("a card shows what its client sees", async () => {
   const down = ["n3", "n4", "n5"].map((node) => [0, { type: "crash", node }]);
   const page = await openStage(50, [...down, [1, WRITE]]);
   assert.deepEqual(page.all("#stage g.client").map(name), [
-    "A Ada tried to write apple v1 FAIL Only 2 acknowledged, and it needed 3.",
-    "B Ben Nothing yet Write a value, or read one.",
+    "A Ada tried to write apple v1 FAIL Only 2 acknowledged, and it needed 3. n1 n2 n3 n4 n5",
+    "B Ben Nothing yet Write a value, or read one. n1 n2 n3 n4 n5",
   ]);
   assert.deepEqual(
     page.all("#stage g[data-client=A] .socket").map(({ dataset }) => dataset.status),

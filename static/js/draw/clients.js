@@ -72,7 +72,7 @@ export function drawClients(drawing) {
         const name = [words.letter, words.name, words.verb, words.skew, result, words.verdict, words.reason];
         return svg`<g class=${`client${isSelected ? " selected" : ""}${picture.isRushing ? " rushing" : ""}`} data-client=${id}
           data-outcome=${operation?.outcome ?? "none"} role=${isSmall ? nothing : "button"} tabindex=${isSmall ? nothing : 0}
-          aria-pressed=${isSmall ? nothing : isSelected} aria-label=${name.filter(Boolean).join(" ")}>
+          aria-pressed=${isSmall ? nothing : isSelected} .facts=${name}>
           ${plate(place, 17, 4)}
           ${layout.card === "tiny" ? tinyCard(client, words, place) : fullCard(client, words, place, drawing)}
           <g aria-hidden="true">${layout.socket.step < 2 ? nothing : sockets(operation, place, picture, layout)}</g></g>`;

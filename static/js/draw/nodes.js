@@ -67,7 +67,7 @@ export function drawNodes({ picture, layout, selection, isSmall, hasSwitches }) 
         return svg`<g class=${`node ${status.name}${isSelected ? " selected" : ""}`} data-node=${node.id}
           data-status=${node.state.status} data-standing=${node.standing} data-version=${node.counter}
           role=${isSmall ? nothing : "button"} tabindex=${isSmall ? nothing : 0} aria-pressed=${isSmall ? nothing : isSelected}
-          aria-label=${[node.id, ...stored, ...hints, ...words].join(" ")} aria-description=${description(node)}>
+          .facts=${[node.id, ...stored, ...hints, ...words]} aria-description=${description(node)}>
           ${plate(place, 15, Math.min(4, layout.gap / 2))}${rect("stripes", place, 15)}
           ${contents(node, place, layout, tags, status, hasSwitches)}</g>`;
       });

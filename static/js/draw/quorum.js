@@ -11,7 +11,7 @@ import { t } from "../lib/words.js";
 import { clientName } from "../model/picture.js";
 import { valuesText } from "../model/values.js";
 import { lane, socketX, xy } from "./geometry.js";
-import { label } from "./labels.js";
+import { pill } from "./labels.js";
 import { colorOf } from "./values.js";
 
 /** More beams than this would be a tangle, so such an area only covers its nodes. */
@@ -63,22 +63,23 @@ function drawArea({ kind, operation, isOnCard }, layout) {
   const [left, right] = [runs[0]?.left ?? 0, runs.at(-1)?.right ?? 0];
   const facts = { value: valuesText(values), client: by ?? clientName(state.client) };
   const name = !isWrite && counted.length === 1 ? "read_one" : kind;
-  const padding = Math.min(12, (right - left) * 0.06);
+  const padding = Math.min(6, (right - left) * 0.04);
   const isRight = left + right > layout.width + 1;
+  const wordings = [t(`area.${name}.long`, facts), t(`area.${name}.name`), t(`area.${kind}.short`), ""];
+  const size = Math.min(14, line * 0.62);
+  const tag = pill("area-label", wordings, {
+    size,
+    weight: 650,
+    width: right - left - 2 * padding,
+    height: line * 0.76,
+  });
   const color = isWrite ? colorOf(values[0]) : nothing;
   return {
     shape: svg`<g class="area" data-kind=${kind} data-nodes=${counted.join(" ")} data-color=${color}><path
       d=${[...runs.map(outline), ...joins].join("")}></path></g>`,
-    name: svg`<g data-kind=${kind} data-color=${color}>${label(
-      "area-label",
-      [t(`area.${name}.long`, facts), t(`area.${name}.name`), t(`area.${kind}.short`), ""],
-      { x: isRight ? right - padding : left + padding, y: top + line / 2 + 1 },
-      {
-        size: Math.min(14, line * 0.66),
-        weight: 650,
-        width: right - left - 2 * padding,
-        anchor: isRight ? "end" : "start",
-      },
-    )}</g>`,
+    name: svg`<g data-kind=${kind} data-color=${color}>${tag.draw({
+      x: isRight ? right - padding - tag.width / 2 : left + padding + tag.width / 2,
+      y: top + line / 2 + 1,
+    })}</g>`,
   };
 }

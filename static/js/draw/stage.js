@@ -114,7 +114,11 @@ export class Stage {
       const draw = MARKS[name];
       if (draw) show(draw(drawing), layer);
     }
-    if (!this.isSmall) show(drawControls(drawing, handlers), this.controls);
+    if (!this.isSmall) {
+      show(drawControls(drawing, handlers), this.controls);
+      for (const name of ["nodes", "clients"])
+        for (const card of this.layers.get(name)?.children ?? []) nameByText(card);
+    }
     const lines = [
       ...[...linksOf(drawing).keys()].map(endsOf),
       ...picture.trails.map((one) => [one.source, one.target]),
@@ -159,6 +163,18 @@ export class Stage {
     this.controls.style.scale = String(this.times);
     return layout;
   }
+}
+
+/**
+ * Name a node or client by its visible text, so that voice control finds it, followed by the facts that didn't fit.
+ * @param {Element & { facts?: string[] }} card its template sets `facts` whenever it has changed
+ */
+function nameByText(card) {
+  if (!card.facts) return;
+  const visible = (card.textContent ?? "").replace(/\s+/g, " ").trim();
+  const rest = card.facts.filter((fact) => fact && !` ${visible} `.includes(` ${fact} `));
+  card.setAttribute("aria-label", [visible, ...rest].join(" ").trim());
+  card.facts = undefined;
 }
 
 let count = 0;
