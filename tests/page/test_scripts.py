@@ -27,7 +27,8 @@ TOGETHER = 3
 TRANSLATIONS = HERE / "translations.test.js"
 SITE_LESSON = HERE / "site_lesson.test.js"
 PROTOCOLS = HERE / "protocols.test.js"
-OTHERS = sorted({*HERE.glob("*.test.js")} - {TRANSLATIONS, SITE_LESSON, PROTOCOLS})
+CAPTIONS = HERE / "caption_property.test.js"
+OTHERS = sorted({*HERE.glob("*.test.js")} - {TRANSLATIONS, SITE_LESSON, PROTOCOLS, CAPTIONS})
 GROUPS = [[TRANSLATIONS], *(OTHERS[first : first + TOGETHER] for first in range(0, len(OTHERS), TOGETHER))]
 SCRIPTS = pytest.mark.parametrize(
     "scripts", GROUPS, ids=lambda scripts: " ".join(script.name.removesuffix(".test.js") for script in scripts)
@@ -61,6 +62,14 @@ def test_site_lesson(tmp_path: Path) -> None:
         run_with(server, [SITE_LESSON])
 
 
+@pytest.mark.parametrize(
+    "seeds", ["0 6", *(pytest.param(f"{first} 50", marks=pytest.mark.long) for first in range(0, 1_000, 50))]
+)
+def test_the_stage_shows_what_the_caption_says(seeds: str) -> None:
+    """Check random runs: the first seed, and how many."""
+    run_node([CAPTIONS], {"CAPTION_SEEDS": seeds})
+
+
 def run(request: pytest.FixtureRequest, scripts: list[Path], which: str) -> None:
     # Below a path, an address that a script builds in another way than static/js/lib/urls.js leads nowhere.
     server: Server = request.getfixturevalue("abroad" if TRANSLATIONS in scripts else "below_path")
@@ -68,7 +77,11 @@ def run(request: pytest.FixtureRequest, scripts: list[Path], which: str) -> None
 
 
 def run_with(server: Server, scripts: list[Path], *options: str) -> None:
-    settings = {"TEST_SERVER": server.address, "PYTHON": sys.executable, "NODE_COMPILE_CACHE": str(COMPILED)}
+    run_node(scripts, {"TEST_SERVER": server.address}, *options)
+
+
+def run_node(scripts: list[Path], settings: dict[str, str], *options: str) -> None:
+    settings |= {"PYTHON": sys.executable, "NODE_COMPILE_CACHE": str(COMPILED)}
     ran = subprocess.run(
         [*NODE, "--test-reporter=spec", "--test-force-exit", *options, RUNNER, *scripts],
         env=os.environ | settings,

@@ -113,7 +113,8 @@ export function drawTrails(drawing) {
     const route = routeOf(layout, trail.source, trail.target);
     if (!route) return nothing;
     const end = trail.lostAt === null ? 1 : Math.min(0.999, trail.lostAt, reachOf(drawing, trail, route));
-    return svg`<g class=${end < 1 ? "trail broken" : "trail"} data-color=${colorOf(trail.value)}>
+    return svg`<g class=${end < 1 ? "trail broken" : "trail"} data-trail=${`${trail.source}>${trail.target}`}
+      data-color=${colorOf(trail.value)}>
       <path class="wire" d=${pathOf(route, end)}></path>
       ${end < 1 ? lostMark(pointAt(route, end), layout) : svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>`}</g>`;
   });

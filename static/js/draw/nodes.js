@@ -149,7 +149,7 @@ function statusOf({ id, state, standing, values }, { operation, shared, isRushin
   if (state.status !== "up") return tag(state.status, t(`node.${state.status}`));
   if (shared.includes(id)) return tag("both", t("node.both"), t("node.both_short"));
   const isHub = !isRushing && operation?.by === id;
-  if (isHub && operation.outcome === "pending" && operation.needed !== null)
+  if (isHub && ["pending", "fail"].includes(operation.outcome) && operation.needed !== null)
     return tag("coordinating", t("card.count", { have: operation.have, needed: operation.needed }));
   if (standing === "behind") {
     const isBlamed = !isRushing && operation?.missed && operation.counted.includes(id);

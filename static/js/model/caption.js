@@ -81,7 +81,7 @@ export function caption(headline, sentences = [], values = []) {
 }
 
 /** Name some nodes, or count them if they're many. @param {readonly string[]} ids */
-const names = (ids) => (ids.length > NAMED ? t("caption.nodes", {}, ids.length) : listed(ids));
+const names = (ids) => (ids.length > NAMED ? t("caption.nodes", {}, ids.length) : listed(ids.toSorted(inOrder)));
 
 /** Say something about some nodes; "": there are none. @param {string} code @param {readonly string[]} ids */
 function about(code, ids, /** @type {Facts} */ facts = {}) {
@@ -114,104 +114,109 @@ function standing({ nodes, cluster, hasKeys, key }) {
 function aboutOperation(picture, operation) {
   const { state, outcome, values } = operation;
   const describe = outcome === "pending" ? pending : state.outcome !== "ok" ? failed : reads(state.type) ? read : wrote;
-  const [code, facts, sentences] = describe(picture, operation, factsOf(operation));
+  const [code, sentences, facts] = describe(picture, operation, factsOf(operation));
   const earlier = picture.clients.find(({ id }) => id === state.client)?.earlier;
+  const known = factsOf(earlier ?? operation);
   // The card shows the latest operation, even if an earlier one has just ended.
-  const aside = earlier && t("caption.earlier", { outcome: earlier.state.outcome, ...factsOf(earlier, true) });
-  const key = (picture.hasKeys || state.key !== picture.key) && t("caption.key", { key: state.key });
+  const aside = earlier && t(`caption.earlier.${earlier.state.outcome}`, { ...known, what: t("caption.what", known) });
+  const said = [...sentences.filter(Boolean).slice(0, aside ? 1 : 2), ...(aside ? [aside] : [])];
+  const key = said.length && (picture.hasKeys || state.key !== picture.key) && t("caption.key", { key: state.key });
   const chips = values.length > 2 ? t("caption.siblings", {}, values.length) : listed(values.map(() => CHIP));
   return {
-    ...caption(
-      t(code, { ...factsOf(operation), ...facts, value: chips || t("value.none") }),
-      [key, ...sentences.filter(Boolean).slice(0, aside ? 1 : 2), aside],
-      values,
-    ),
+    ...caption(t(code, { ...factsOf(operation), ...facts, value: chips || t("value.none") }), [key, ...said], values),
     staleRead: operation.missed && !picture.isRushing ? operation.id : null,
   };
 }
 
-/** @param {Operation} operation @param {boolean} [withValue] whether to call a write by its value */
-function factsOf({ state: { client, type, via }, by, values: [first], have, needed }, withValue = false) {
-  const value = first ? named({ ...first, version: "" }) : "";
-  const name = textOr(`caption.type.${type}`, type);
-  const what = withValue && first && first.text !== TOMBSTONE ? t("caption.what", { name, value }) : name;
+/** @param {Operation} operation */
+function factsOf({ state: { client, type, via }, by, values: [first], have, needed }) {
+  const value = first && !reads(type) ? named({ ...first, version: "" }) : "";
   const who = { client: clientName(client), hub: by ?? clientName(client), via: via ?? "" };
-  return { type, what, ...who, value, have, needed: needed ?? "" };
+  return { type, what: textOr(`caption.type.${type}`, type), ...who, value, have, needed: needed ?? "" };
+}
+
+/** @param {Operation} operation */
+const phaseOf = ({ state, rounds, round }) => rounds?.[round] ?? (reads(state.type) ? "read" : "store");
+
+/**
+ * Return true if the stage counts an operation's answers: on its card, or on a coordinator that is up.
+ * @param {NodeCard[]} nodes @param {Operation} operation
+ */
+const showsCount = (nodes, { by, needed }) =>
+  needed !== null && (!by || nodes.some(({ id, state }) => id === by && state.status === "up"));
+
+/**
+ * Return the nodes whose answers counted, unless the stage can't show them: no arrow crosses a cut.
+ * @param {Picture} picture @param {Operation} operation
+ */
+function countedIn({ areas, trails }, { by, counted }) {
+  const hasArrow = (/** @type {string} */ id) =>
+    id === by || trails.some((one) => [one.source, one.target].includes(id));
+  return !by || areas.length || counted.every(hasArrow) ? counted : [];
 }
 
 /**
- * @typedef {(picture: Picture, operation: Operation, facts: Facts) => [string, Facts, unknown[]]} Describe return the
- *   code and further facts of the headline, and the sentences of the detail, the most important first
+ * @typedef {(picture: Picture, operation: Operation, facts: Facts) => [string, unknown[], Facts?]} Describe return the
+ *   code of the headline, the sentences of the detail with the most important first, and more facts for the headline
  */
 
 /** @type {Describe} */
 function pending({ nodes, line, cluster, hidesThreshold }, operation, facts) {
-  const { id, state, by, asked, counted, holders, have, needed, rounds, round } = operation;
-  const isRead = reads(state.type);
+  const { id, state, by, asked, counted, holders, have, needed, rounds, isRetry } = operation;
+  const phase = phaseOf(operation);
   const detour = line?.note.facts.operation === id && DETOURS.has(line.note.code) && sentenceOf(line.note);
-  const isLed = protocolOf(cluster).has_leader;
-  if (state.via && !by)
-    return [`caption.${isRead ? "asks" : "sends"}_via`, {}, [detour || t("caption.via.detail", facts)]];
-  const phase = rounds?.[round] ?? (isRead ? "read" : "store");
+  if (state.via && !nodes.some((node) => node.id === by && !isDown(node)))
+    return [`caption.${reads(state.type) ? "asks" : "sends"}_via`, [detour || t("caption.via.detail", facts)]];
   const absent = nodes.filter(({ id }) => asked.includes(id) && !counted.includes(id) && !holders.includes(id));
   const down = about(`caption.${phase === "store" && !hidesThreshold ? "will_miss" : "down"}`, idsOf(absent, isDown));
-  const isAll = asked.length === nodes.length && asked.length > NAMED / 2;
-  const targets = isAll ? t("caption.all", {}, asked.length) : names(asked.toSorted(inOrder));
-  const goal = phase === "read" && hasSiblings(cluster) ? "collect" : phase;
-  const wait = needed === null ? "waits" : !by ? `${goal}.detail` : have < needed ? "coordinates" : "answers";
-  const name = operation.isRetry
-    ? "again"
-    : phase === "store"
-      ? rounds
-        ? "store_second"
-        : isLed
-          ? "copies"
-          : phase
-      : phase;
-  const reason = detour || (operation.isRetry && t("caption.again.detail"));
+  const isAll = asked.length === nodes.length && asked.length > 2;
+  const targets = isAll ? t("caption.all", {}, asked.length) : names(asked);
+  const goal = `${phase === "read" && hasSiblings(cluster) ? "collect" : phase}.detail`;
+  const wait = !showsCount(nodes, operation) ? "waits" : !by ? goal : have < Number(needed) ? "coordinates" : "answers";
+  const store = rounds ? "store_second" : protocolOf(cluster).has_leader ? "copies" : "store";
   return [
-    `caption.${name}`,
+    `caption.${isRetry ? "again" : phase === "store" ? store : phase}`,
+    [detour || (isRetry && t("caption.again.detail")) || down, t(`caption.${wait}`, facts, needed ?? 0)],
     { targets, count: asked.length },
-    [reason || down, t(`caption.${wait}`, facts, needed ?? 0)],
   ];
 }
 
 /** @type {Describe} */
-function wrote({ nodes }, { counted, have, needed, values: [value] }, facts) {
-  const hinted = nodes.filter(({ hints }) =>
-    hints.some((hint) => valuesText([hint.value]) === valuesText(value ? [value] : [])),
-  );
-  const acks = about(`caption.${have === needed ? "enough" : "acknowledged"}`, counted, facts);
-  return ["caption.ok", {}, [acks || t("caption.answered"), about("caption.hints", idsOf(hinted, Boolean))]];
+function wrote(picture, operation, facts) {
+  const counted = countedIn(picture, operation);
+  const text = valuesText(operation.values);
+  const hinted = idsOf(picture.nodes, ({ hints }) => hints.some(({ value }) => valuesText([value]) === text));
+  const acks = about(`caption.${counted.length === operation.needed ? "enough" : "acknowledged"}`, counted, facts);
+  return ["caption.ok", [acks, about("caption.hints", hinted)]];
 }
 
 /** @type {Describe} */
-function failed({ nodes, sides }, { state, by, replies, counted, holders, have, needed, rounds, round }, facts) {
-  const isRead = reads(state.type);
-  if (state.outcome === "unknown") {
-    const stored = about("caption.stored", holders, facts);
-    return ["caption.unknown", {}, [t(`caption.unknown.${isRead ? "read" : "write"}`, facts), stored]];
-  }
-  const phase = rounds?.[round] ?? (isRead ? "read" : "store");
-  const isCounted = needed !== null && have < needed && state.via === by;
-  const silent = replies.filter(({ status }) => status !== "counted" && status !== "outdated");
-  const refused = silent.filter(({ status }) => status === "refused").map(({ node }) => node);
+function failed({ nodes, sides }, operation, facts) {
+  const { state, by, replies, counted, holders, have } = operation;
+  const [phase, needed] = [phaseOf(operation), operation.needed ?? 0];
+  if (state.outcome === "unknown")
+    return ["caption.unknown", [t("caption.unknown.detail", facts), about("caption.stored", holders, facts)]];
+  const having = (/** @type {string[]} */ ...all) =>
+    replies.flatMap((one) => (all.includes(one.status) ? one.node : []));
+  const refused = having("refused");
   const isStillDown = refused.every((id) => idsOf(nodes, isDown).includes(id));
   const side = sides.find((one) => [...one.nodes, ...one.clients].includes(by ?? state.client));
-  const isCutOff = isCounted && side && side.nodes.length < needed && counted.every((id) => side.nodes.includes(id));
-  const late = silent.map(({ node }) => node);
+  const isCutOff = side && side.nodes.length < needed && counted.every((id) => side.nodes.includes(id));
+  // Only a card has sockets that show who was silent.
   const reason =
-    (isCutOff && state.code === "timeout" && t("caption.cut_off", facts)) ||
-    (state.code === "quorum_impossible" && about(`caption.${isStillDown ? "down" : "were_down"}`, refused)) ||
-    (state.code === "timeout" && about("caption.silent", late)) ||
+    (state.code === "timeout" && isCutOff && t("caption.cut_off", facts)) ||
+    (state.code === "timeout" && !state.via && about("caption.silent", having("missing", "late", "refused"))) ||
+    (state.code === "quorum_impossible" && isStillDown && about("caption.down", refused)) ||
     `${capitalized(textOr(`reason.${state.code}`, state.code))}.`;
-  const isUnsent = phase === "ask" && state.via === null;
-  const rest = isUnsent ? t("caption.unsent", facts) : about("caption.stays", holders, facts);
-  return [isCounted ? `caption.fails.${phase}` : "caption.fails", {}, [reason, rest]];
+  const rest = phase === "ask" && !state.via ? t("caption.unsent", facts) : about("caption.stays", holders, facts);
+  const isCounted = showsCount(nodes, operation) && have < needed && state.via === by;
+  return [isCounted ? `caption.fails.${phase}` : "caption.fails", [reason, rest]];
 }
 
 /** @type {Describe} */
-function read(picture, { state, outcome, values, replies, counted, missed }, facts) {
+function read(picture, operation, facts) {
+  const { state, outcome, values, replies, missed } = operation;
+  const counted = countedIn(picture, operation);
   const { areas, shared, notes, line, nodes, cluster, hidesThreshold } = picture;
   const [write, own] = areas.map(({ operation }) => operation);
   const repaired = notes.filter((note) => note.code === "repairs" && line?.note.code === note.code);
@@ -221,15 +226,15 @@ function read(picture, { state, outcome, values, replies, counted, missed }, fac
     const why =
       (missed.reason === "missed" && about("caption.why.lacked", counted, known)) ||
       t(`caption.why.${missed.reason}`, known);
-    return [`caption.${outcome}`, {}, [why, repairs || (own && !shared.length && t("caption.apart"))]];
+    return [`caption.${outcome}`, [why, repairs || (own && !shared.length && t("caption.apart"))]];
   }
   const [value] = values;
-  if (values.length > 1) return ["caption.reads", {}, [t("caption.siblings.detail", facts), repairs]];
-  if (!value) return ["caption.reads", {}, [about("caption.empty", counted)]];
+  if (values.length > 1) return ["caption.reads", [t("caption.siblings.detail", facts), repairs]];
+  if (!value) return ["caption.reads", [about("caption.empty", counted)]];
   const isDeleted = value.text === TOMBSTONE;
   const source = about(`caption.${isDeleted ? "deleted" : "newest"}`, counted);
-  if (!write || !own || write.id !== state.write || isDeleted) return ["caption.reads", {}, [source, repairs]];
-  if (!shared.length) return ["caption.reads", {}, [source, repairs || t("caption.apart.luck")]];
+  if (!write || !own || write.id !== state.write || isDeleted) return ["caption.reads", [source, repairs]];
+  if (!shared.length) return ["caption.reads", [source, repairs || t("caption.apart.luck")]];
   const fresh = replies.filter((reply) => counted.includes(reply.node) && reply.value?.version === value.version);
   const isDecisive = fresh.length < counted.length && fresh.every(({ node }) => shared.includes(node));
   // Fallback nodes aren't among the n replicas, so a sloppy quorum can be anywhere.
@@ -238,7 +243,7 @@ function read(picture, { state, outcome, values, replies, counted, missed }, fac
   const isSure = sizes.w + sizes.r > (cluster.sloppy ? n : cluster.n);
   const rule = !isSure ? "luck" : sizes.w + sizes.r > n ? "always" : "always_unnumbered";
   const sentences = [about("caption.shared", shared), repairs || (!hidesThreshold && t(`caption.${rule}`, sizes))];
-  return [`caption.overlap.${isDecisive ? "because" : "and"}`, {}, sentences];
+  return [`caption.overlap.${isDecisive ? "because" : "and"}`, sentences];
 }
 
 /** @param {Picture} picture */
@@ -254,6 +259,9 @@ function aboutGossip(picture) {
       named.length && `${listed([...named.slice(0, NAMED), ...(named.length > NAMED ? [t("caption.so_on")] : [])])}.`
     );
   };
+  const followers = idsOf(nodes, ({ id }) => having("catches_up").some(({ facts }) => facts.node === id));
+  if (followers.length)
+    return caption(about(`caption.${isGossiping ? "catch_up" : "caught_up"}`, followers), [standing(picture)]);
   const repairs = having("gossip_pulled", "gossip_received");
   const repaired = nodes.filter(({ id }) => repairs.some(({ facts }) => facts.node === id));
   if (isGossiping || (cluster.gossip_every_us && !repaired.length))
@@ -265,7 +273,7 @@ function aboutGossip(picture) {
   }
   const refusals = having("gossip_refused");
   const asks = having("gossip_asks").filter(({ facts }) => !refusals.some((one) => one.facts.peer === facts.peer));
-  // What matters is whom the nodes asked that needed something.
+  // The nodes that are behind had something to gain, so name their partners.
   const needy = asks.filter(({ facts }) => nodes.some((node) => node.id === facts.node && node.standing === "behind"));
   const who = pairs("caption.gossip.asked", needy.length ? needy : asks) || t("caption.gossip.alone");
   return caption(t("caption.gossip.nothing"), [who, standing(picture)]);

@@ -29,13 +29,17 @@ export const DETAILS = new Set([
   "gossip_refused",
   "gossip_same",
 ]);
+/** The notes that a gossip round begins with. */
+const ASKS = new Set(["gossip_asks", "gossip_alone", "catches_up"]);
+/** A node that restarts immediately asks for what it missed, for example. But the news is that it's back. */
+const SEQUELS = new Set(["catches_up", "recovers", "node_joined"]);
+const CAUSES = new Set(["node_up", "node_down", "steps_down"]);
 const HOLDS = new Set(["held", "released", "duplicated"]);
-const RESTARTS = new Set(["node_up", "all_up"]);
 /** Data that moves to other nodes looks like gossip, but belongs to no round. */
 const MOVES = new Set(["node_joins", "node_leaves", "moves", "settings"]);
 
-/** Return true if a note or a message is part of gossip. @param {string} name its code or type */
-export const isGossip = (name) => /^(gossip|merkle)_(?!runs|by_hand)/.test(name);
+/** Return true if a note or a message is part of gossip, or of what followers do instead. @param {string} name */
+export const isGossip = (name) => /^(gossip|merkle)_(?!runs|by_hand)|^(catch_up|catches_up|append)$/.test(name);
 
 /**
  * @param {Timeline} timeline @param {number} at_us
@@ -49,12 +53,11 @@ export function focusAt(timeline, at_us, hidesHolds = false) {
   const matters = (line, i) => {
     const { code, facts } = line.note;
     const before = lines[i - 1]?.at_us === line.at_us ? lines[i - 1]?.note : undefined;
-    // A node that restarts asks for what it missed, but the news is that it's back.
-    if (code === "catches_up" && RESTARTS.has(before?.code ?? "")) return false;
-    if (!DETAILS.has(code)) return !(hidesHolds && HOLDS.has(code));
+    if (SEQUELS.has(code) && CAUSES.has(before?.code ?? "")) return false;
+    if (!DETAILS.has(code) && !ASKS.has(code)) return code !== "moves" && !(hidesHolds && HOLDS.has(code));
     if (!isGossip(code)) return code === "requests";
-    // Automatic rounds begin at different times on each node, so several at once mean that someone asked for them.
-    return isByHand(line) || (code === "gossip_asks" && before?.code === code && before.facts.node !== facts.node);
+    // Automatic rounds begin at different times on each node, so several together come from a command.
+    return isByHand(line) || (ASKS.has(code) && before?.code === code && before.facts.node !== facts.node);
   };
   const place = lines.findLastIndex(matters);
   const line = lines[place];
@@ -65,16 +68,28 @@ export function focusAt(timeline, at_us, hidesHolds = false) {
     return { line, notes: same.map(({ note }) => note), isGossiping: false };
   }
   if (!isByHand(line)) return { line, notes: [line.note], isGossiping: false };
-  const isGossiping = timeline.inFlight(at_us).some(([, { type, fate }]) => isGossip(type) && fate === "in_flight");
-  return { line, notes: roundOf(lines.slice(0, place + 1)), isGossiping };
+  const round = roundOf(lines.slice(0, place + 1));
+  return { line, notes: round.map(({ note }) => note), isGossiping: isRunning(timeline, round, at_us) };
 }
 
-/** Return the notes of the last gossip round. @param {Line[]} lines */
+/** Return the lines of the last gossip round. @param {Line[]} lines */
 function roundOf(lines) {
   const start = lines.findLast(
-    ({ note: { code } }, i) =>
-      MOVES.has(code) ||
-      (["gossip_asks", "gossip_alone"].includes(code) && lines[i - 1]?.note.code !== "gossip_refused"),
+    ({ note: { code } }, i) => MOVES.has(code) || (ASKS.has(code) && lines[i - 1]?.note.code !== "gossip_refused"),
   );
-  return lines.filter(({ at_us, note }) => at_us >= (start?.at_us ?? 0) && isGossip(note.code)).map(({ note }) => note);
+  return lines.filter(({ at_us, note }) => at_us >= (start?.at_us ?? 0) && isGossip(note.code));
+}
+
+/**
+ * Return true if a message of a round is in flight. Each one is sent when a node asks, or when the last one arrives.
+ * @param {Timeline} timeline @param {Line[]} round @param {number} at_us
+ */
+function isRunning(timeline, round, at_us) {
+  const turns = new Set(round.map(({ at_us, note }) => `${note.facts.node} ${at_us}`));
+  return timeline.flightsBetween(round[0]?.at_us ?? at_us, at_us).some(({ id, from_us, until_us }) => {
+    const message = timeline.at("message", id, from_us);
+    if (!message || !isGossip(message.type) || !turns.has(`${message.source} ${from_us}`)) return false;
+    turns.add(`${message.target} ${until_us}`);
+    return timeline.at("message", id, at_us)?.fate === "in_flight";
+  });
 }

@@ -60,16 +60,18 @@ const OFFERED = 12;
  * @returns {QuorumRequest}
  */
 export function requestOf(timeline, id, state, at_us) {
-  const name = `${id}@${state.via}`;
-  const coordination = state.via ? timeline.at("coordination", name, at_us) : null;
+  // A client that has already tried another node may still get its answer from the first one.
+  const by = [replier(state), state.via].find((node) => node && timeline.at("coordination", `${id}@${node}`, at_us));
+  const name = `${id}@${by}`;
+  const coordination = timeline.at("coordination", name, at_us);
   const versions = coordination ? timeline.versions("coordination", name) : timeline.versions("operation", id);
   const ended = versions.find(({ fields }) => fields && fields.outcome !== "pending");
   const timely = ended?.fields?.answers.length ?? Infinity;
-  if (!state.via || !coordination) {
+  if (!by || !coordination) {
     const node = replier(state);
     return { ...state, asked: node ? [node] : state.asked, by: null, timely, ended_us: state.responded_us ?? Infinity };
   }
-  return { ...coordination, by: state.via, timely, ended_us: ended && ended.at_us <= at_us ? ended.at_us : Infinity };
+  return { ...coordination, by, timely, ended_us: ended && ended.at_us <= at_us ? ended.at_us : Infinity };
 }
 
 /**

@@ -62,6 +62,7 @@ export function useDocument() {
     matchMedia: window.matchMedia.bind(window),
   });
   Object.assign(globalThis, { Element: window.Element, ResizeObserver: window.ResizeObserver });
+  window.document.documentElement.lang = "en";
   useWords(
     Object.assign({}, ...readdirSync(WORDS).map((file) => JSON.parse(readFileSync(join(WORDS, file), "utf8")))),
     "en",

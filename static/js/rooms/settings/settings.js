@@ -6,8 +6,8 @@
  *
  * @typedef {Record<"n" | "w" | "r", number>} Quorum
  */
-import { byId, createElement, setText } from "../../lib/dom.js";
-import { quorumsOf, readQuorumOf, uses } from "../../lib/protocols.js";
+import { byId, createElement, setText, toast } from "../../lib/dom.js";
+import { leads, quorumsOf, readQuorumOf, uses } from "../../lib/protocols.js";
 import { t } from "../../lib/words.js";
 
 /** The interval of automatic gossip. It's long enough to follow at normal speed. */
@@ -64,7 +64,14 @@ export class SettingsControls {
       this.sliders[0]?.focus();
       void actions.configure(this.first);
     });
-    byId("gossip", HTMLButtonElement).addEventListener("click", () => void actions.gossip());
+    byId("gossip", HTMLButtonElement).addEventListener("click", () => {
+      const canAsk = app.view?.scene.nodes.some(
+        ({ state }) => !["down", "frozen"].includes(state.status) && !leads(state),
+      );
+      // Such a round would leave no trace in the run, so the caption couldn't tell of it.
+      if (canAsk) void actions.gossip();
+      else toast(t("gossip.no_one"));
+    });
     this.gossipRun.addEventListener(
       "change",
       () => void actions.configure({ gossip_every_us: this.gossipRun.checked ? this.gossip_every_us : 0 }),

@@ -1,0 +1,91 @@
+/** What the caption says. That it agrees with the stage at every moment is in caption_property.test.js. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { openPage, runAt, until } from "../support/page/page.js";
+
+const write = (value, more = {}) => ({ type: "write", client: "A", key: "x", value, ...more });
+const crash = (node, disk = "kept") => ({ type: "crash", node, disk });
+const restart = (node) => ({ type: "restart", node });
+const cut = (source, target) => ({ type: "link", source, target, cut: true });
+/** Every message takes 1 ms. */
+const EVEN = [0, { type: "configure", latency: "EVEN" }];
+
+/** Open a run, and return a function that checks the caption at a time in ms. */
+async function openRun(until_ms, commands) {
+  const page = await openPage(await runAt(until_ms, [EVEN, ...commands]));
+  await until(() => page.app.view.timeline.from_us === 0);
+  const says = async (at_ms, headline, detail) => {
+    page.app.playhead.seek(at_ms * 1000);
+    page.app.redraw();
+    await page.reads("#caption .headline", headline);
+    assert.match(page.text("#caption .detail"), detail);
+  };
+  return { page, says };
+}
+
+test("a write says who will miss it, and a node that restarts says what it missed", async () => {
+  const { page, says } = await openRun(40, [
+    [1, crash("n5")],
+    [2, write("apple")],
+    [10, restart("n5")],
+    [20, crash("n1", "lost")],
+    [21, restart("n1")],
+    [30, crash("n2")],
+    [31, { type: "restart_all" }],
+  ]);
+  await says(1, "n5 is down", /4 nodes are up, enough for a write quorum/);
+  await says(2, "Ada sends apple v1 to all 5 nodes", /^n5 is down and will miss it\. .* 3 nodes acknowledge it\.$/);
+  await says(9, "Ada’s write of apple v1 is OK", /^n1, n2, and n4 acknowledged it, and 3 is enough\.$/);
+  await says(10, "n5 is back, but it missed apple v1", /gets an old answer/);
+  await says(21, "n1 is back, but it lost its data", /^n1 and n5 are still behind\.$/);
+  await says(31, "Every node is back", /^n1 and n5 are still behind\.$/);
+
+  // While a question is open, nothing gives its answer away.
+  page.app.hidesThreshold = true;
+  await says(1, "n5 is down", /4 nodes are up\.$/);
+  await says(2, "Ada sends apple v1 to all 5 nodes", /^n5 is down\. Ada’s write is in progress\.$/);
+  await says(10, "n5 is back, but it missed apple v1", /^$/);
+});
+
+test("a failed write has the count of its card, and says where its value stays", async () => {
+  const { page, says } = await openRun(20, [...["n1", "n2", "n3"].map((node) => [1, crash(node)]), [2, write("plum")]]);
+  await says(
+    19,
+    "Ada’s write fails: 2 acknowledged, 3 needed",
+    /^n1, n2, and n3 are down\. FAIL undoes nothing: plum stays on n4 and n5\.$/,
+  );
+  assert.equal(page.all("#stage g.client[data-client=A] .socket[data-status=counted]").length, 2);
+});
+
+test("if an earlier write ends last, the caption stays with the one on the card", async () => {
+  const { page, says } = await openRun(60, [
+    [1, { type: "slow", node: "n3", factor: 10 }],
+    [1, crash("n1")],
+    [1, crash("n2")],
+    [2, write("plum")],
+    [3.5, crash("n4")],
+    [3.5, crash("n5")],
+    [4, write("fig")],
+  ]);
+  await says(7, "Ada’s write fails: 0 acknowledged, 3 needed", /Ada’s earlier write of plum is still in progress\.$/);
+  await says(59, "Ada’s write fails: 1 acknowledged, 3 needed", /Ada’s earlier write of plum is OK\.$/);
+  assert.equal(page.one("#stage g.client[data-client=A]").dataset.outcome, "fail");
+});
+
+test("a gossip round ends with a sentence, even if it repairs nothing", async () => {
+  const { page, says } = await openRun(50, [
+    ...["n1", "n2", "n3", "n4"].map((node) => [1, cut(node, "n5")]),
+    [1, cut("A", "n5")],
+    [2, write("apple")],
+    [10, { type: "gossip" }],
+    [20, { type: "heal" }],
+    [30, { type: "gossip" }],
+    ...["n1", "n2", "n3", "n4", "n5"].map((node) => [40, crash(node)]),
+  ]);
+  await says(10, "The nodes gossip", /n5 is still behind\.$/);
+  await says(19, "This gossip round changed nothing", /^n5 asked n\d\. n5 is still behind\.$/);
+  await says(39, "Gossip brought n5 up to date", /^n\d updated n5\. No node is behind\.$/);
+  await says(49, "n5 is down", /No node is up\.$/);
+  await page.press("#gossip");
+  await page.shows("#toasts", "No running node could ask");
+});

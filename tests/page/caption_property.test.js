@@ -1,0 +1,92 @@
+/**
+ * Words and picture come from the same moment: in random runs, the stage shows everything that the caption says.
+ * CAPTION_SEEDS has the first seed, and how many runs to check.
+ */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { registerHooks } from "node:module";
+import { test } from "node:test";
+import { sceneAt } from "../../static/js/model/scene.js";
+import { Selection } from "../../static/js/model/selection.js";
+import { Timeline } from "../../static/js/model/timeline.js";
+import { checkCaption, readStage } from "../support/page/claims.js";
+import { useDocument } from "../support/page/runs.js";
+
+// Scripts that draw need a document, and the libraries from a page's import map, before they load.
+const document = useDocument();
+registerHooks({
+  resolve: (name, context, next) =>
+    next(/^(lit|d3-selection)$/.test(name) ? import.meta.resolve(`../../static/vendor/${name}.js`) : name, context),
+});
+const { Stage } = await import("../../static/js/draw/stage.js");
+const { captionIn, drawCaption } = await import("../../static/js/rooms/analysis/caption.js");
+
+/** The sentence that each of a learner's actions must end with. */
+const ENDINGS = {
+  write: ({ value }) => new RegExp(`write of ${value} .*is OK|write fails|write is UNKNOWN`),
+  read: () => /^\w+ reads |read fails|read is UNKNOWN/,
+  gossip: () => /^Gossip brought|^This gossip round changed nothing|asked for missed writes|has lost its log/,
+  crash: ({ node }) => new RegExp(`^${node} is down`),
+  restart: ({ node }) => new RegExp(`^${node} is back`),
+  restart_all: () => /^Every node is back/,
+  partition: () => /^The network is cut/,
+  heal: () => /^The network is healed/,
+};
+
+function randomRuns(seeds) {
+  const script = ["-m", "tests.support.page.random_changes", ...seeds.split(" ")];
+  const lines = execFileSync(process.env.PYTHON ?? ".venv/bin/python", script, { maxBuffer: 2 ** 29 }).toString();
+  return lines
+    .trimEnd()
+    .split("\n")
+    .map((line) => JSON.parse(line));
+}
+
+/** Draw each moment of a run, and yield the stage and the caption. */
+function* momentsOf({ seed, changes, actions }) {
+  const timeline = new Timeline();
+  timeline.append(changes);
+  const [box, caption] = [document.createElement("div"), document.createElement("p")];
+  const stage = new Stage(box, null);
+  // Leave room for every text, because the stage shortens those that don't fit.
+  stage.size = { width: 1800, height: 800 };
+  const selection = new Selection();
+  for (const at_us of new Set(timeline.moments)) {
+    const scene = sceneAt(timeline, at_us, "x");
+    // Some runs hide the threshold, as during a prediction. In others, an older operation is selected at first.
+    const hidesThreshold = seed % 5 === 3;
+    const older = seed % 5 === 4 && at_us < (actions[0]?.from_us ?? 0) && scene.operations[1];
+    selection.thing = older ? { kind: "operation", id: older[0] } : null;
+    const view = { hidesThreshold, scene, timeline, at_us, selection, isMoving: false, other: null };
+    stage.draw(view);
+    drawCaption(caption, captionIn(view));
+    yield { at_us, caption, stage: readStage(stage.svg) };
+  }
+}
+
+test("the stage shows each number, outcome, value, and node in the caption, and each action ends with a sentence", () => {
+  const counts = { runs: 0, moments: 0, claims: 0, actions: 0 };
+  const problems = [];
+  for (const run of randomRuns(process.env.CAPTION_SEEDS ?? "0 4")) {
+    const said = [];
+    for (const { at_us, caption, stage } of momentsOf(run)) {
+      const { wrong, checked } = checkCaption(caption, stage);
+      if (wrong.length) problems.push({ seed: run.seed, at_us, wrong, caption: caption.textContent, stage });
+      if (caption.textContent !== said.at(-1)?.text) said.push({ at_us, text: caption.textContent });
+      counts.moments += 1;
+      counts.claims += checked.length;
+    }
+    for (const { from_us, to_us, command } of run.actions) {
+      const news = said.filter(({ at_us }) => at_us >= from_us && at_us < to_us);
+      // Cutting or healing the network a second time changes nothing.
+      if (["partition", "heal"].includes(command.type)) news.push(said.findLast(({ at_us }) => at_us < from_us));
+      if (!news.some(({ text }) => ENDINGS[command.type](command).test(text)))
+        problems.push({ seed: run.seed, at_us: from_us, command, news });
+    }
+    counts.runs += 1;
+    counts.actions += run.actions.length;
+  }
+  console.log(`Checked ${JSON.stringify(counts)}`);
+  assert.equal(problems.length, 0, JSON.stringify(problems[0], null, 1));
+  assert.ok(counts.claims > counts.moments);
+});

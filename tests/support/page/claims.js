@@ -1,0 +1,395 @@
+/**
+ * Check a caption against a stage, by what the DOM of each one shows. This knows nothing of the model behind them.
+ *
+ * Every sentence must match a text of the catalog. If it has a number, a name, a value, or an outcome, `CLAIMS` must say
+ * what the stage has to show for it.
+ */
+import { readFileSync } from "node:fs";
+
+const words = (name) => JSON.parse(readFileSync(new URL(`../../../static/words/en/${name}.json`, import.meta.url)));
+const WORDS = { ...words("notes"), ...words("why"), ...words("caption") };
+
+const textOf = (element) => (element?.textContent ?? "").replace(/\s+/g, " ").trim();
+const all = (root, selector) => [...root.querySelectorAll(selector)];
+const same = (a, b) => a.toSorted().join() === b.toSorted().join();
+
+/** Return what a stage shows. */
+export function readStage(svg) {
+  // A value that has no room for its word still has its color and shape.
+  const valueIn = (box) => {
+    const word = box.dataset.value === "∅" ? "deleted" : box.dataset.value;
+    return `${word} ${textOf(box.querySelector(".version"))}`.trim();
+  };
+  const nodes = all(svg, "g.node").map((node) => ({
+    id: node.dataset.node,
+    status: node.dataset.status,
+    standing: node.dataset.standing,
+    text: textOf(node),
+    values: all(node, ".value[data-value]")
+      .filter((box) => !box.closest(".held-hint"))
+      .map(valueIn),
+    hasMore: node.querySelector(".more") !== null,
+    hints: all(node, ".held-hint .value").map(valueIn),
+  }));
+  const cards = all(svg, "g.client").map((card) => ({
+    id: card.dataset.client,
+    name: textOf(card.querySelector(".name")),
+    verb: textOf(card.querySelector(".verb")),
+    text: textOf(card),
+    outcome: card.dataset.outcome,
+    verdict: textOf(card.querySelector(".verdict")),
+    reason: textOf(card.querySelector(".reason")),
+    round: textOf(card.querySelector(".round.current")),
+    values: all(card, ".value[data-value]").map(valueIn),
+    sockets: Object.fromEntries(all(card, ".socket").map(({ dataset }) => [dataset.socket, dataset.status])),
+  }));
+  const areas = Object.fromEntries(all(svg, ".area").map(({ dataset }) => [dataset.kind, dataset.nodes.split(" ")]));
+  const sides = all(svg, ".side-label").map(textOf);
+  return {
+    nodes,
+    cards,
+    areas,
+    sides,
+    cuts: all(svg, ".cut-line").length,
+    trails: all(svg, ".trail:not(.broken)").flatMap(({ dataset }) => dataset.trail.match(/n\d+/g)),
+  };
+}
+
+/** What a sentence can be checked against: the stage, and the card of the client that the caption names. */
+class Seen {
+  constructor(stage, caption) {
+    Object.assign(this, stage);
+    const named = caption.match(/Ada|Ben|Cleo|Dev/)?.[0];
+    this.card = this.cards.find(({ name }) => name === named);
+  }
+
+  node(id) {
+    return this.nodes.find((node) => node.id === id);
+  }
+
+  ids(fits) {
+    return this.nodes.filter(fits).map(({ id }) => id);
+  }
+
+  sockets(...statuses) {
+    return Object.keys(this.card.sockets).filter((id) => statuses.includes(this.card.sockets[id]));
+  }
+
+  /** Whether the text names exactly these nodes, or counts them. */
+  are(text, ids) {
+    return /^\d/.test(text) ? parseInt(text, 10) === ids.length : same(text.match(/n\d+/g), ids);
+  }
+
+  /** Whether the text names or counts some of these nodes. */
+  among(text, ids) {
+    return /^\d/.test(text) ? parseInt(text, 10) <= ids.length : text.match(/n\d+/g).every((id) => ids.includes(id));
+  }
+
+  /** Whether these are the nodes whose answers counted: in the operation's area, on its card, or at its arrows. */
+  counted(text) {
+    const area = this.areas.read ?? this.areas.write;
+    if (area) return this.are(text, area);
+    const [hub, ...more] = this.sockets("counted");
+    if (more.length) return this.are(text, [hub, ...more]);
+    // A coordinator needs no arrow to count itself. Next to a cut, the arrows of all clients are drawn.
+    const others = [...new Set(this.trails)].filter((id) => id !== hub);
+    return this.cuts
+      ? this.among(text, [...others, hub])
+      : [others, [...others, hub]].some((ids) => this.are(text, ids));
+  }
+
+  /** Whether the card has this outcome, and says so. */
+  is(outcome, verdict) {
+    return this.card.outcome === outcome && (!verdict || this.card.verdict === verdict);
+  }
+
+  /** Whether the card shows these values. */
+  shows(text) {
+    const { values } = this.card;
+    if (/^\d+ siblings$/.test(text)) return values.length === parseInt(text, 10);
+    return text === "no value" ? !values.length : same(text.split(" and "), values);
+  }
+
+  /** Whether the card is in this round. With a coordinator, it only shows that the client waits. */
+  isInRound(round) {
+    const { card } = this;
+    return card.round.startsWith(round) || new RegExp(`Round ${round} of 2|Waiting for n`).test(card.reason);
+  }
+
+  /** Whether these are the nodes that fit. A node with too many values may have the right one among its "+3". */
+  fit(text, fits) {
+    return (
+      this.are(text, this.ids(fits)) ||
+      (this.nodes.some(({ hasMore }) => hasMore) &&
+        this.among(
+          text,
+          this.ids((node) => fits(node) || node.hasMore),
+        ))
+    );
+  }
+
+  /** Whether exactly these nodes store the value that is on the card. */
+  stores({ nodes, value }) {
+    const word = tombstone(value);
+    const fits = (node) => node.values.some((one) => isValue(word, one));
+    // Tombstones of other deletes have the same word.
+    return (
+      isValue(word, this.card.values[0]) &&
+      (word === "deleted" ? this.among(nodes, this.ids(fits)) : this.fit(nodes, fits))
+    );
+  }
+}
+
+const status = (wanted) => (node) => node.status === wanted;
+const isBehind = (node) => node.standing === "behind";
+/** A node with many values has no room for their versions. */
+const isValue = (drawn, value) => `${value} `.startsWith(`${drawn} `);
+const tombstone = (text) => text.replace("the tombstone", "deleted");
+const exist = (facts, seen) =>
+  Object.values(facts)
+    .flatMap((text) => text.match(/\bn\d+\b/g) ?? [])
+    .every((id) => seen.node(id));
+const pending = (facts, seen) => seen.is("pending") && exist(facts, seen);
+const sends = (facts, seen) => pending(facts, seen) && (!facts.value || seen.shows(facts.value));
+const asks = (facts, seen) => {
+  const [, count] = facts.targets.match(/^all (\d+)/) ?? [];
+  const hasAnswered = (id) => facts.targets.match(/n\d+/g)?.includes(id) ?? true;
+  return (
+    sends(facts, seen) && (count ? Number(count) === seen.nodes.length : seen.sockets("counted").every(hasAnswered))
+  );
+};
+const needs = ({ needed = "1" }, seen) => seen.is("pending") && seen.card.verdict.endsWith(` of ${needed}`);
+const fails = ({ have, needed }, seen) => {
+  const onCard = new RegExp(`${have === "0" ? "No node" : `Only ${have}`} \\w+, and it needed ${needed}\\.`);
+  const isOnCard = onCard.test(seen.card.reason) && seen.sockets("counted").length >= Number(have);
+  return seen.is("fail", "FAIL") && (isOnCard || seen.nodes.some(({ text }) => text.endsWith(` ${have} of ${needed}`)));
+};
+const reads = (outcome) => (facts, seen) => seen.is(outcome) && seen.shows(facts.value);
+const overlaps = (facts, seen) =>
+  reads("ok")(facts, seen) && seen.areas.read.some((id) => seen.areas.write.includes(id));
+const apart = (_, { areas }) => !areas.read.some((id) => areas.write.includes(id));
+const counted = ({ nodes }, seen) => seen.counted(nodes);
+const missed = ({ newer }, seen) => seen.card.reason.includes(tombstone(newer));
+const up = ({ count }, seen) => seen.nodes.length - seen.ids(status("down")).length === Number(count);
+const has =
+  (wanted) =>
+  ({ node }, seen) =>
+    seen.node(node).status === wanted;
+const isUp = ({ node }, seen) => seen.node(node).status !== "down";
+const leads = ({ node }, seen) => seen.node(node).text.includes("leader");
+const inTerm = ({ node, term }, seen) => term === "1" || seen.node(node).text.includes(`term ${term} `);
+const earlier =
+  (outcome) =>
+  ({ what }, seen) => {
+    const name = { read: "a read", delete: "deleted" }[what] ?? what.replace("write of ", "");
+    return new RegExp(`^Earlier: ${name}, ${outcome}`, "i").test(seen.card.reason);
+  };
+/** The sentence repeats a command, with numbers or names that the stage doesn't draw. */
+const notDrawn = () => true;
+
+/** For each text of the catalog, without its variant: what the stage must show. */
+const CLAIMS = {
+  "caption.start.leaderless": ({ count }, seen) => seen.ids((node) => !node.values.length).length === Number(count),
+  "caption.start.empty": (facts, seen) => CLAIMS["caption.start.leaderless"](facts, seen),
+  "caption.start.used": ({ count }, seen) => seen.nodes.length === Number(count),
+  "caption.down": ({ nodes }, seen) => seen.among(nodes, seen.ids(status("down"))),
+  "caption.will_miss": ({ nodes }, seen) => seen.among(nodes, seen.ids(status("down"))),
+  "caption.behind": ({ nodes }, seen) => (nodes ? seen.are(nodes, seen.ids(isBehind)) : !seen.ids(isBehind).length),
+  "caption.earlier.pending": earlier("in progress"),
+  "caption.earlier.ok": earlier("(OK|stale|went back)"),
+  "caption.earlier.fail": earlier("FAIL"),
+  "caption.earlier.unknown": earlier("UNKNOWN"),
+  "caption.asks_via": ({ via }, seen) => seen.is("pending") && seen.card.reason.includes(`Waiting for ${via}.`),
+  "caption.sends_via": (facts, seen) => sends(facts, seen) && CLAIMS["caption.asks_via"](facts, seen),
+  "caption.via.detail": pending,
+  "caption.waits": pending,
+  "caption.coordinates": ({ needed = "1" }, seen) => seen.nodes.some(({ text }) => text.endsWith(` of ${needed}`)),
+  "caption.answers": pending,
+  "caption.store": asks,
+  "caption.store.detail": needs,
+  "caption.copies": sends,
+  "caption.ask": (facts, seen) => pending(facts, seen) && seen.isInRound(1),
+  "caption.ask.detail": needs,
+  "caption.store_second": (facts, seen) => sends(facts, seen) && seen.isInRound(2),
+  "caption.again": sends,
+  "caption.read": asks,
+  "caption.read.detail": needs,
+  "caption.collect.detail": needs,
+  "caption.write_back": (facts, seen) => pending(facts, seen) && seen.isInRound(2),
+  "caption.write_back.detail": needs,
+  "caption.ok": ({ value }, seen) => seen.is("ok", "OK") && (!value || seen.shows(value)),
+  "caption.enough": ({ nodes, needed }, seen) => seen.counted(nodes) && seen.counted(`${needed} nodes`),
+  "caption.acknowledged": counted,
+  "caption.hints": ({ nodes }, seen) =>
+    seen.fit(nodes, ({ hints }) => hints.some((hint) => isValue(hint, seen.card.values[0]))),
+  "caption.unknown": (_, seen) => seen.is("unknown", "UNKNOWN"),
+  "caption.unknown.detail": ({ via }, seen) => seen.card.reason.includes(`${via} never answered`),
+  "caption.stored": (facts, seen) => seen.stores(facts),
+  "caption.fails": (_, seen) => seen.is("fail", "FAIL"),
+  "caption.fails.store": fails,
+  "caption.fails.ask": fails,
+  "caption.fails.read": fails,
+  "caption.fails.write_back": (_, seen) => seen.is("fail", "FAIL"),
+  "caption.cut_off": (_, seen) => seen.is("fail") && seen.cuts > 0,
+  "caption.silent": ({ nodes }, seen) => seen.are(nodes, seen.sockets("missing", "late", "refused")),
+  "caption.unsent": ({ value }, seen) => seen.is("fail") && seen.shows(tombstone(value)),
+  "caption.stays": (facts, seen) => seen.is("fail", "FAIL") && seen.stores(facts),
+  "caption.reads": reads("ok"),
+  "caption.newest": counted,
+  "caption.deleted": counted,
+  "caption.empty": counted,
+  "caption.siblings.detail": (_, seen) => seen.card.values.length > 1,
+  "caption.overlap.because": overlaps,
+  "caption.overlap.and": overlaps,
+  "caption.shared": ({ nodes }, seen) =>
+    seen.are(
+      nodes,
+      seen.areas.read.filter((id) => seen.areas.write.includes(id)),
+    ),
+  "caption.always": ({ w, r, n }, seen) =>
+    seen.are(`${w}`, seen.areas.write) &&
+    seen.are(`${r}`, seen.areas.read) &&
+    (seen.are(n, seen.nodes) ||
+      seen.are(
+        n,
+        seen.ids(({ text }) => text.includes("home")),
+      )) &&
+    Number(w) + Number(r) > Number(n),
+  "caption.apart": apart,
+  "caption.apart.luck": apart,
+  "caption.repairs": exist,
+  "caption.stale": reads("stale"),
+  "caption.inversion": reads("inversion"),
+  "caption.why.lacked": (facts, seen) => counted(facts, seen) && missed(facts, seen),
+  "caption.why.missed": missed,
+  "caption.why.outranked": missed,
+  "caption.why.inversion": (facts, seen) => missed(facts, seen) && seen.card.reason.includes(`${facts.other} had`),
+  "caption.gossip.fixed": ({ nodes }, seen) =>
+    seen.among(
+      nodes,
+      seen.ids((node) => node.standing === "newest"),
+    ),
+  "caption.gossip.brought": exist,
+  "caption.gossip.got": exist,
+  "caption.gossip.asked": exist,
+  "caption.crash": has("down"),
+  "caption.up": up,
+  "caption.up.enough": up,
+  "caption.up.too_few": up,
+  "caption.back_behind": (facts, seen) =>
+    isUp(facts, seen) &&
+    isBehind(seen.node(facts.node)) &&
+    seen.nodes.some(({ standing, values }) => standing === "newest" && values.includes(facts.value)),
+  "caption.back_behind.risk": ({ node }, seen) => isBehind(seen.node(node)),
+  "caption.back_wiped": (facts, seen) => isUp(facts, seen) && !seen.node(facts.node).values.length,
+  "caption.cut": ({ count }, seen) => seen.cuts === Number(count) - 1,
+  "caption.cut.detail": ({ nodes }, seen) => seen.cuts > 0 && seen.among(nodes, seen.ids(Boolean)),
+  "caption.cut.small": (_, seen) => seen.sides.some((text) => text.includes("too few")),
+  "caption.note.node_up": isUp,
+  "caption.note.all_up": (_, seen) => !seen.ids(status("down")).length,
+  "caption.note.healed": (_, seen) => seen.cuts === 0,
+  "caption.note.node_thawed": (facts, seen) => isUp(facts, seen) && !has("frozen")(facts, seen),
+  "caption.note.node_joined": (facts, seen) => !has("joining")(facts, seen),
+  "caption.note.write_lost": ({ node, value }, seen) =>
+    !seen.node(node).values.some((one) => one.split(" ")[0] === value),
+  "note.node_frozen": has("frozen"),
+  "note.disk_lost": (facts, seen) => has("down")(facts, seen) && !seen.node(facts.node).values.length,
+  "note.disk_wiped": (facts, seen) => has("down")(facts, seen) && !seen.node(facts.node).values.length,
+  "note.node_slow": ({ node, factor }, seen) => (seen.node(node).text.match(/×(\d+)/)?.[1] ?? "1") === factor,
+  "note.node_gone": ({ node }, seen) => !seen.node(node),
+  "note.leads": leads,
+  "note.steps_down": (facts, seen) => !leads(facts, seen) && inTerm(facts, seen),
+  "note.client_joins": (_, seen) => seen.card !== undefined,
+};
+const NAMES_ONLY = `caption.catch_up caption.caught_up caption.note.hint_delivered caption.note.retries caption.note.write_fallback
+  caption.note.read_fallback caption.note.node_leaves caption.note.held caption.note.released caption.note.dropped
+  caption.note.duplicated caption.note.delivered_by_hand caption.note.partitioned note.redirected note.no_leader_known
+  caption.note.campaigns caption.note.votes note.promoted note.node_joins note.follower_leaves note.recovers note.link_cut note.link_faulty
+  note.link_restored`;
+for (const code of NAMES_ONLY.split(/\s+/)) CLAIMS[code] = exist;
+for (const code of "settings setting gossip_runs timeout_set latency_set skewed".split(" "))
+  CLAIMS[`note.${code}`] = notDrawn;
+CLAIMS["log.copies"] = notDrawn;
+
+const NODE = "n\\d+";
+const CLIENT = "Ada|Ben|Cleo|Dev";
+const NODES = `\\d+ nodes|(?:(?:${NODE}|${CLIENT})(?:, and |, | and )?)+`;
+const FACTS = [
+  [/^(node|via|peer|silent|leader|candidate)$/, NODE],
+  [/^(count|have|needed|w|r|n|sum|term|factor)$/, "\\d+"],
+  [/^other$/, CLIENT],
+  [/^(client|hub|source|target|actor)$/, `${NODE}|${CLIENT}`],
+  [/^nodes$/, NODES],
+  [/^targets$/, `all \\d+ nodes|${NODES}`],
+  [/^what$/, "read|delete|write(?: of \\w+)?"],
+  [/^(value|newer)$/, "[^,]+?"],
+  [/./, ".+?"],
+];
+const SENTENCE_END = /\.(?: |$)/;
+
+/** Each sentence that a caption may have. Plural forms spell out their count. */
+const PATTERNS = Object.entries(WORDS)
+  .filter(([key]) => /^(caption\.|note\.|reason\.|log\.copies)/.test(key))
+  .flatMap(([key, text]) => {
+    const count = key.match(/count=(\d+)/)?.[1] ?? { one: "1", zero: "0" }[key.split(".").at(-1)];
+    const code = key.replace(/\.(one|zero|\w+=.*)$/, "");
+    const sentences = text.split(SENTENCE_END).filter((sentence) => !/^({\w+})?$/.test(sentence));
+    return sentences.map((sentence) => {
+      const source = sentence
+        .replace(/[.+()|]/g, "\\$&")
+        .replace(/{(\w+)}/g, (_, name) => `(?<${name}>${FACTS.find(([names]) => names.test(name))[1]})`);
+      const hasFacts = /{|\d|OK|FAIL|UNKNOWN/.test(sentence);
+      return { code, count, hasFacts, isFirst: sentence === sentences[0], pattern: new RegExp(`^${source}$`, "i") };
+    });
+  });
+
+/** The texts that match each sentence so far. @type {Map<string, { code: string, facts: object }[]>} */
+const matches = new Map();
+
+/** Return the claims that a sentence may be. It's wrong if none of them holds. */
+function claimsIn(sentence) {
+  if (!matches.has(sentence)) {
+    const found = PATTERNS.flatMap(({ code, count, hasFacts, isFirst, pattern }) => {
+      const match = sentence.match(pattern);
+      const check = hasFacts || isFirst ? (CLAIMS[code] ?? (hasFacts ? null : notDrawn)) : notDrawn;
+      return match && check ? [{ code, check, facts: { ...(count && { count }), ...match.groups } }] : [];
+    });
+    matches.set(sentence, found);
+  }
+  return matches.get(sentence);
+}
+
+/**
+ * Return the sentences of a caption that the stage doesn't bear out, and the codes of those that it does.
+ * @param {Element} box the caption @param {ReturnType<typeof readStage>} stage
+ */
+export function checkCaption(box, stage) {
+  const [headline, detail] = [".headline", ".detail"].map((part) => textOf(box.querySelector(part)));
+  const seen = new Seen(stage, `${headline} ${detail}`);
+  const [wrong, checked] = [[], []];
+  const [, key] = detail.match(/Key (\w+):/) ?? [];
+  const isOfNodes = /^Key \w+: (.* behind|The replicas|All replicas)/.test(detail.slice(detail.indexOf("Key ")));
+  const hasKey = isOfNodes ? seen.nodes[0].text.includes(`key ${key}`) : seen.card?.verb.endsWith(` ${key}`);
+  if (key && !hasKey) wrong.push(`Key ${key}`);
+  const sentences = [
+    headline,
+    ...detail
+      .replace(/Key \w+: ?/, "")
+      .split(SENTENCE_END)
+      .filter(Boolean),
+  ];
+  const isPairs = (sentence) => /^n\d+ (asked|updated) n/.test(sentence);
+  for (const sentence of sentences.flatMap((one) => (isPairs(one) ? one.match(/n\d+ \w+ n\d+/g) : one))) {
+    const holding = claimsIn(sentence).find(({ check, facts }) => {
+      try {
+        return check(facts, seen);
+      } catch {
+        // The sentence is about a node, a card, or an area that isn't there.
+        return false;
+      }
+    });
+    if (!holding) wrong.push(sentence);
+    else if (holding.check !== notDrawn) checked.push(holding.code);
+  }
+  return { wrong, checked };
+}

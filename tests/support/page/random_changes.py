@@ -1,0 +1,52 @@
+"""Print random runs as JSON lines, for tests/page/caption.test.js. The arguments are the first seed, and how many."""
+
+import random
+import sys
+
+import msgspec
+
+from engine import commands
+from engine.checks.stale_reads import LiveStaleReads
+from engine.guarantees import LOST_DISKS, Rule
+from engine.units import MS
+from tests.support.random_runs import SETTINGS, Run
+
+# It needs nothing, so the runs have all settings, and all that can go wrong with them.
+ANYTHING = Rule("convergence", tuple(SETTINGS["strategy"]), (), (*LOST_DISKS, "promotions"))
+STEPS = 16
+ACTIONS = 6
+
+
+def describe(seed: int) -> dict[str, object]:
+    """Return a hectic run, in which a learner then takes some actions, and waits for the end of each."""
+    run, rng = Run(ANYTHING, seed, skipped=range(STEPS, 50)), random.Random(f"actions {seed}")
+    run.do(commands.Configure(gossip_every_us=0, failover_us=0, latency="EVEN", timeout_us=20 * MS))
+    run.do(*(commands.Slow(node, 1) for node in run.nodes), 200 * MS)
+    actions = []
+    for i in range(ACTIONS):
+        client, began_us, before = rng.choice(run.clients), run.sim.now_us, len(run.log)
+        groups = tuple(run.nodes)[:1], tuple(run.nodes)[1:]
+        command = rng.choice(
+            (
+                commands.Write(client, "x", f"w{i}"),
+                commands.Read(client, "x"),
+                commands.Read(client, "x", read_from="one"),
+                commands.Gossip(),
+                commands.Crash(run.node("up")),
+                commands.Restart(run.node("down")),
+                rng.choice((commands.RestartAll(), commands.Heal(), commands.Partition(groups))),
+            )
+        )
+        # If no node could ask another one, the page says so, and sends no command.
+        can_ask = any(node.status == "up" and node.role != "leader" for node in run.nodes.values())
+        if can_ask or not isinstance(command, commands.Gossip):
+            run.do(command, 100 * MS)
+        if len(run.log) > before:
+            actions.append({"from_us": began_us, "to_us": run.sim.now_us, "command": command})
+    return {"seed": seed, "changes": LiveStaleReads().watch(run.changes), "actions": actions}
+
+
+if __name__ == "__main__":
+    first, count = map(int, sys.argv[1:])
+    for seed in range(first, first + count):
+        sys.stdout.buffer.write(msgspec.json.encode(describe(seed)) + b"\n")
