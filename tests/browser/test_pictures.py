@@ -35,9 +35,6 @@ COARSER = 4
 # Fonts and edges vary between machines. A missing or moved element changes more pixels than this.
 SHARE_MAX = 0.005
 
-# The caption and the cluster on a desktop.
-STAGE = {"x": 24, "y": 113, "width": 812, "height": 470}
-
 SCREENS = {
     "desktop": (DESKTOP, "light"),
     "desktop-dark": (DESKTOP, "dark"),
@@ -89,17 +86,17 @@ def verdict(page: Page) -> None:
 
 
 STATES: dict[str, tuple[str, list, float, State]] = {
-    "messages-in-flight": ("five-masters", FLYING, 31.0, nothing),
-    "write-fails": ("five-masters", FAILED, 44.0, nothing),
-    "trouble": ("five-masters", TROUBLED, 43.0, select("node", "n2")),
-    "partition": ("five-masters", CUT, 44.0, nothing),
-    "space-and-time": ("five-masters", BUSY, 40.0, view("spacetime")),
-    "both-views": ("five-masters", BUSY, 40.0, view("both")),
-    "why": ("five-masters", READ, 34.0, select("operation", "op2")),
+    "messages-in-flight": ("five-nodes", FLYING, 30.7, nothing),
+    "write-fails": ("five-nodes", FAILED, 44.0, nothing),
+    "trouble": ("five-nodes", TROUBLED, 43.0, select("node", "n2")),
+    "partition": ("five-nodes", CUT, 44.0, nothing),
+    "space-and-time": ("five-nodes", BUSY, 40.0, view("spacetime")),
+    "both-views": ("five-nodes", BUSY, 40.0, view("both")),
+    "why": ("five-nodes", READ, 34.0, select("operation", "op2")),
     "violation": ("new-old-inversion", [], 26.0, verdict),
-    "side-by-side": ("five-masters", FLYING, 31.0, compare),
-    "staleness": ("five-masters", BUSY, 40.0, measured),
-    "branches": ("five-masters", FLYING, 60.0, branched),
+    "side-by-side": ("five-nodes", FLYING, 30.7, compare),
+    "staleness": ("five-nodes", BUSY, 40.0, measured),
+    "branches": ("five-nodes", FLYING, 60.0, branched),
     "leader": ("leader-dies", [], 12.0, nothing),
     "siblings": ("siblings", [], 20.0, select("node", "n1")),
 }
@@ -127,13 +124,13 @@ def refuted(page: Page) -> None:
     page.evaluate("quorumscope.playhead.seek(0)")
     page.click("[data-promise=fresh] button")
     page.get_by_role("button", name="Step 5 of 5").click()
-    expect(page.locator("#counterexample .stage")).to_contain_text("★")
+    expect(page.locator("#counterexample .stage")).to_contain_text("Stale")
     # The page behind the dialog may have scrolled before it had its final height.
     page.locator("#guarantees").evaluate("card => card.scrollIntoView({ block: 'center' })")
 
 
 def delayed(page: Page) -> None:
-    page.get_by_role("button", name="A → n2").click()
+    page.get_by_role("button", name="Ada → n2").click()
     expect(page.locator(".message.held")).to_have_count(1)
 
 
@@ -237,15 +234,19 @@ def test_the_animation_in_the_readme_shows_what_its_description_says(
         *((13.8, runs.Restart(node)) for node in ("n1", "n2")),
         (14.6, runs.Read("B", "x")),
     ]
-    page = open_page(runs.link(server, *story, until_ms=18))
+    page = open_page(runs.link(server, *story, until_ms=18, scenario="five-nodes"))
     page.wait_for_function("() => window.quorumscope.timeline.from_us === 0")
+    # The caption and the cluster.
+    top, stage = (page.locator(part).bounding_box() for part in ("#caption", "#stage"))
+    assert top and stage
+    clip = stage | {"y": top["y"], "height": stage["y"] + stage["height"] - top["y"]}
     frames = []
     for at_us in range(10_000, 17_000, 40):
         page.evaluate("at_us => window.quorumscope.playhead.seek(at_us)", at_us)
         painted(page)
         settled(page)
-        frames.append(Image.open(io.BytesIO(page.screenshot(clip=STAGE))).convert("RGB"))
-    expect(page.locator("g.client[data-client=B] .outcome")).to_have_text("✓ OK: plum")
+        frames.append(Image.open(io.BytesIO(page.screenshot(clip=clip))).convert("RGB"))
+    expect(page.locator("g.client[data-client=B][data-outcome=ok]")).to_contain_text("plum")
     expect(page.locator("g.node", has_text="apple")).to_have_count(2)
     # With one palette, a frame only stores what has changed.
     samples = Image.new("RGB", (frames[0].width, frames[0].height * 7))

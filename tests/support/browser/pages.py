@@ -91,7 +91,12 @@ def in_scheme(page: Page, scheme: str) -> None:
     settled(page)
 
 
-def reveal(page: Page, selector: str, press: Callable[[Locator], None] = Locator.click) -> Locator:
+def _click_at_start(control: Locator) -> None:
+    """Click near the left edge. The middle of a row can have its own button, such as the verdict."""
+    control.click(position={"x": 16, "y": 16})
+
+
+def reveal(page: Page, selector: str, press: Callable[[Locator], None] = _click_at_start) -> Locator:
     """Return a control. If it's in a row of the panel or among the time controls, expand those with one press."""
     control = page.locator(selector)
     row = page.locator(".rows > details:not([open])", has=control)
