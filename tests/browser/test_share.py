@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import Download, Page, expect
 
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.pages import DESKTOP, PHONE, Open, arrived, drawn, faster
+from tests.support.browser.pages import DESKTOP, PHONE, Open, arrived, drawn
 from tests.support.browser.runs import Crash, Read, Write, link
 from tests.support.browser.sandbox import open_dialog, take
 from tests.support.server import CONSOLE, Server
@@ -86,7 +86,8 @@ def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme
     assert picture["colours"] > 20
 
     page.keyboard.press("Escape")
-    faster(page)
+    # The first millisecond of the write is enough, and takes little time to draw.
+    page.evaluate("quorumscope.playhead.seek(2000)")
     page.click("#share")
     film = inspect_picture(page, content(take(page, "[data-export=gif]")), "gif")
     assert (film["width"], film["height"]) == (720, 504)

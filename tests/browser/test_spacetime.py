@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.pages import PHONE, Open, arrived, faster, in_scheme
+from tests.support.browser.pages import PHONE, Open, arrived, faster, in_scheme, reveal
 from tests.support.browser.runs import link
 from tests.support.server import Server
 
@@ -29,7 +29,7 @@ def painted(page: Page) -> None:
 
 
 def show(page: Page, view: str) -> None:
-    page.locator(".view").filter(has=page.locator(f"[value={view}]")).click()
+    reveal(page, f"#views [value={view}]").click()
     page.wait_for_selector(".st-label")
     painted(page)
 
