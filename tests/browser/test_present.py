@@ -57,15 +57,16 @@ def test_everything_fits_and_is_large_until_the_presentation_ends(server: Server
     settled(page)
     assert letters(page) > 1.3 * usual
     # Clicks hit the right place.
-    page.mouse.move(*at(page, 0.43, 0.02))
+    page.mouse.move(*at(page, 0.405, 0.02))
     page.mouse.down()
-    page.mouse.move(*at(page, 0.5, 0.5), steps=6)
+    page.mouse.move(*at(page, 0.405, 0.45), steps=6)
+    page.mouse.move(*at(page, 0.5, 0.55), steps=6)
     page.mouse.move(*at(page, 0.5, 0.97), steps=6)
     expect(page.locator("#stage [data-side='0']")).to_have_count(3)
     sides = page.locator("#stage [data-side='0']").evaluate_all(
         "actors => actors.map(({ dataset }) => dataset.node ?? dataset.client).sort()"
     )
-    assert sides == ["A", "n4", "n5"]
+    assert sides == ["A", "n1", "n2"]
     page.keyboard.press("Escape")
     page.mouse.up()
     page.evaluate("document.exitFullscreen()")
