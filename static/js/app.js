@@ -46,7 +46,7 @@
  * @property {string[]} tasks IDs of goals
  * @property {string | null} [proof] the goal that settles a prediction
  * @property {string[]} proofs other goals that later steps rely on
- * @property {Record<string, RoomCommand[][]>} moves for each task, what each press of its button sends
+ * @property {Record<string, RoomCommand[][]>} moves for each task, the moves that it asks for
  * @property {{ id: string, at_least: number, until: string | null }[]} near typical mistakes: measures that count them.
  *   Their texts are shown until a goal is met
  * @property {boolean} stops whether time stops when all tasks are done
@@ -167,6 +167,11 @@ export class App {
     this.hidesThreshold = false;
     /** The values that the lesson's step asks for. @type {readonly Suggestion[]} */
     this.suggestions = [];
+    /**
+     * Returns the buttons and switches that a lesson puts on the stage; null: the usual ones.
+     * @type {() => import("./lessons/hands.js").Hands | null}
+     */
+    this.lessonControls = () => null;
     /** @type {Classroom | null} */
     this.classroom = null;
     /** The only client that the user may control; null: any. @type {string | null} */

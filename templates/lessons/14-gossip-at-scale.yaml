@@ -37,6 +37,7 @@ steps:
 
   - id: spread
     kind: do
+    controls: [gossip]
     tasks:
       - {id: all-have, kind: record, where: {key: x, value: nuts}, together: true, at_least: 16}
     proofs:

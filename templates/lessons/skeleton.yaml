@@ -19,7 +19,7 @@ steps:
     tasks:                    # each gets a checkmark when the learner has done it
       - {id: down, kind: node, where: {status: down}}
       - {id: written, kind: operation, where: {type: write, outcome: ok}, after: down}
-    script:                   # what the tasks' buttons and "Show me" do
+    script:                   # the moves that the page highlights, and that "Show me" makes
       - {at_ms: 0, task: down, command: {type: crash, node: n1}}
       - {at_ms: 1, task: written, command: {type: write, client: A, key: x, value: apple}}
     lasts_ms: 5

@@ -94,8 +94,8 @@ def teach_lesson(hall: LectureHall) -> None:
         hall.step(f"lesson-step-{number}", "Next step")
     expect(hall.projector.locator("#board-verdict")).to_be_hidden()
     hall.press("Let students try")
-    for action in ("Set w to 4", "Set r to 2", "Write “buns”"):
-        mia.locator(".puzzle .options").get_by_role("button", name=action).click()
+    for action in ("Set w to 4", "Set r to 2", "Write buns"):
+        mia.locator(".puzzle .options, #stage").get_by_role("button", name=action).click()
     expect(hall.lecturer.locator("#overview-sum")).to_have_text("1 of 30 finished")
     expect(step.locator(".won")).to_be_hidden()
     hall.step("puzzle", "Show solution")

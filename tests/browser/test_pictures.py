@@ -105,8 +105,8 @@ STATES: dict[str, tuple[str, list, float, State]] = {
 def shown(page: Page) -> None:
     """The second step of a lesson, after its first task."""
     page.click("#lesson-next")
-    page.click("#lesson-do")
-    expect(page.locator("#lesson-do")).to_have_text("Crash n1 and n2")
+    page.click("[data-next-move]")
+    expect(page.locator("[data-switch][data-next-move]")).to_have_count(2)
     expect(page.locator("g.message")).to_have_count(0)
 
 

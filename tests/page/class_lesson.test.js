@@ -81,7 +81,7 @@ test("the class takes a lesson together", async () => {
   await isAt(anna, "ask");
   assert.equal(anna.text("#lesson-note"), "Your teacher does this step. You can watch.");
   await anna.gone("#lesson-do");
-  await teacher.press("#lesson-do", "Run a gossip round");
+  await teacher.press("#gossip[data-next-move]");
   await until(() => anna.all("[data-task=caught-up].met").length);
   await until(() => teacher.app.run.room === anna.app.run.room);
   assert.equal(teacher.localStorage.getItem("quorumscope.progress"), null);
@@ -125,7 +125,7 @@ test("students take a lesson at their own pace", async () => {
     await ben.press("#lesson-next");
     await isAt(ben, step);
   }
-  await ben.press(".options [aria-label='Restart n2']");
+  await ben.press("[data-switch=n2][aria-checked=false]");
   // On another device, he's at the same step, and has used the same actions. That's also true after a reload.
   await until(
     () =>
@@ -136,7 +136,7 @@ test("students take a lesson at their own pace", async () => {
   laptop.close();
   await ben.goto(`class/${week.id}/lesson/${LESSON}`, isInClass);
   await ben.shows(".slots", "Restart n2");
-  await ben.press(".options [aria-label='Write “pear” as A']");
+  await ben.press(".stage-actions button:not([aria-disabled])", "pear");
   await ben.shows("#lesson-with", "You’ve finished the lesson.");
   await teacher.shows("#progress-summary", "1 of 2 has finished. 1 has reached step 1.");
   assert.deepEqual(rows(), ["Ben,Anna", "Finished,Step 1 of 10"]);
@@ -159,7 +159,7 @@ test("watching the teacher's solution doesn't finish the lesson", async () => {
   // The puzzle's cluster arrives after its text, and the copies must start from it.
   await until(() => anna.app.joined.room !== story && anna.app.joined.room === teacher.app.joined.room);
   await teacher.press("#lecture-next", "Let students try");
-  await anna.press(".options [aria-label='Write “nut” as A']");
+  await anna.press(".stage-actions button:not([aria-disabled])", "nut");
   await anna.shows(".slots", "nut");
   await teacher.press("#lecture-next[aria-disabled=false]", "Show solution");
   await anna.shows(".solved", "The solution");
@@ -209,7 +209,7 @@ test("“Show me” doesn't finish the lesson, and the report says who solved th
   staff.close();
   const path = `class/${lab.id}/lesson/${LESSON}`;
   const cleo = await lab.open(`${path}#student=${await lab.join("Cleo")}`);
-  await until(() => cleo.all(".options button").length && cleo.app.joined.scenario === `lesson-${LESSON}`);
+  await until(() => cleo.all(".slot").length && cleo.app.joined.scenario === `lesson-${LESSON}`);
   await cleo.press("#lesson-show");
   await cleo.shows(".solved", "The solution");
   await cleo.goto(path, isInClass);
@@ -221,9 +221,9 @@ test("“Show me” doesn't finish the lesson, and the report says who solved th
   await report.shows("#report-members", "Watched the solution");
 
   await cleo.press("#lesson-again");
-  await cleo.press(".options [aria-label='Restart n2']");
+  await cleo.press("[data-switch=n2][aria-checked=false]");
   await until(() => cleo.app.run.timeline.at("node", "n2", Infinity).status === "up");
-  await cleo.press(".options [aria-label='Write “pear” as A']");
+  await cleo.press(".stage-actions button:not([aria-disabled])", "pear");
   await cleo.shows(".solved", "You solved it in 2 actions");
   await until(() => cleo.app.classroom.ownView.progress.finished);
   await report.goto(`teach/${lab.id}/report`, (page) => page.all("#report-members td").length);

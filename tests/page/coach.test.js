@@ -39,9 +39,9 @@ async function begin(page, button) {
   await until(() => page.app.joined.room !== room && page.app.run.room === page.app.joined.room);
 }
 
-test("a mistake gets an answer until the task is done, and the fields suggest what the step asks for", async () => {
+test("a mistake gets an answer until the task is done, and the cards offer what the step asks for", async () => {
   const page = await openAt("slow", 1);
-  await until(() => page.one("#clients [data-client=A] input").value === "plum");
+  await page.shows("#stage [data-client=A] [data-do=write]", "plum");
   await page.gone(".near");
   await act(page, read("B"));
   await page.shows(".near", "Too early");
@@ -70,10 +70,10 @@ test("any other command gets an answer, too, and the next step starts with the s
 test("time stops for the prediction, and the text tells the result only after the run", async () => {
   const page = await openAt("fuse", 2);
   const outcome = () => page.app.run.timeline.operationsBy(Infinity, 1)[0][1].outcome;
-  await page.press("#lesson-do", "Crash n2");
+  await page.press("[data-switch=n2][data-next-move]");
   await page.command({ type: "set_speed", speed: 0.0001 });
   await page.command({ type: "run" });
-  await page.press("#lesson-do", "Read as B");
+  await page.press("[data-client=B] [data-do=read][data-next-move]");
   await until(() => !page.app.playhead.pace.running);
   await page.press("#lesson-next", "Next");
   await page.shows(".step h2", "What does Ben read this time?");
@@ -96,9 +96,40 @@ test("if time stopped too late, the question gets a cluster that doesn't show th
   assert.equal(page.app.run.timeline.operationsBy(Infinity, 1)[0][1].outcome, "pending");
 });
 
+test("a task highlights its control, and the button only helps", async () => {
+  const page = await openAt("slow", 1);
+  await page.shows("#stage [data-next-move]", "Write plum");
+  assert.equal(page.text("#lesson-do"), "Show me");
+  await page.gone(".lesson .primary");
+  await page.press("#lesson-do");
+  await until(() => page.app.run.timeline.operationsBy(Infinity, 1)[0][1].value === "plum");
+  await pass(page.app, 5);
+  await page.shows("#stage [data-client=B] [data-next-move]", "Read");
+});
+
+test("time waits until both clients have written, so they write at the same moment", async () => {
+  const page = await openAt("once", 1, "two-writers");
+  await page.command({ type: "run" });
+  await page.press("#stage [data-client=A] [data-next-move]", "plum");
+  await page.press("#stage [data-client=B] [data-next-move]:not([aria-disabled])", "pear");
+  await until(() => isMet(page, "both"));
+  const [[, ben], [, ada]] = page.app.run.timeline.operationsBy(Infinity, 2);
+  assert.equal(ben.invoked_us, ada.invoked_us);
+});
+
+test("nothing says how many acknowledgments a write needs before the prediction", async () => {
+  const page = await openAt("write", 1, "five-masters");
+  await act(page, write("A", "apple"));
+  await until(() => page.one("#stage g.client[data-client=A]").dataset.outcome === "ok");
+  assert.doesNotMatch(page.texts("#caption, #stage g.client").join(), /\b3\b|three|late|and n3/);
+  assert.equal(page.all("#stage .area").length, 0);
+});
+
 test("a puzzle allows only some actions, and can start over", async () => {
   const page = await openAt("puzzle", 8);
   await page.shows(".puzzle", "4 actions left");
+  await until(() => page.texts(".stage-actions button, .options button").join() === "Write plum,Read,n1,n2,n3");
+  await page.gone("[data-switch]");
   assert.equal(await page.app.actions.crash("n1"), null);
   await page.shows("#toasts", "This puzzle doesn’t allow that.");
   for (let i = 0; i < 4; i++) assert((await act(page, read("B"))).accepted);
@@ -198,8 +229,7 @@ async function solve(slug, pause_s) {
     const answer = app.actions.send(command);
     if (!pause_s) continue;
     await answer;
-    const until_us = app.playhead.now() + pause_s * speed * 1e6;
-    await until(() => app.playhead.now() > until_us || !app.playhead.pace.running);
+    await new Promise((done) => setTimeout(done, (1000 * pause_s) / 20));
   }
   await page.shows(".solved", "You solved it");
   return page;

@@ -50,18 +50,16 @@ const anotherRoom = (page, before) =>
 
 test("a lesson introduces its steps and controls one by one, and continues where the learner left off", async () => {
   const page = await openPage(LESSON);
-  const isIntroduced = (/** @type {string} */ control) =>
-    page.one(control).closest("[data-control]").hasAttribute("data-in");
   assert.equal(page.document.title, "Five nodes, no leader · Quorumscope");
-  assert(!isIntroduced("#clients"));
+  assert.equal(page.all(".stage-actions, [data-switch], #how[data-in]").length, 0);
   assert.equal(page.all("#lesson-dots [href]").length, 1);
   next(page);
   assert.equal(page.window.location.hash, "#write");
   assert.equal(page.document.activeElement, page.one("#step-write-title"));
-  assert(isIntroduced("#clients"));
+  await until(() => page.all(".stage-actions, [data-switch], #how[data-in]").length === 2 + 5 + 1);
   page.one("#lesson-hint").click();
   await act(page, { type: "write", client: "A", key: "x", value: "apple" });
-  await page.shows("#lesson-status", "Done: Write apple as client A.");
+  await page.shows("#lesson-status", "Done: On Ada’s card, press Write apple.");
   const { room } = saved(page);
   await page.goto(LESSON);
   assert.deepEqual([step(page), page.app.joined.room, page.all(".hint").length], ["write", room, 1]);
@@ -133,7 +131,7 @@ test("changing the past starts a branch of the lesson", async () => {
   page.key("Home");
   // The page shows the way back to live, even if the lesson hasn't introduced time travel.
   await page.shows("#where", "In the past");
-  await page.press("#stage .stage-actions[data-client=B] [data-do=write]");
+  await page.press("#stage .stage-actions[data-client=B] [data-do=read]");
   await until(() => page.app.joined.room !== room);
   assert.equal(page.window.location.href.split(/[?#]/)[0], `${SERVER}${LESSON}`);
 });
@@ -221,9 +219,12 @@ test("the picture shows all values that a read returned", async () => {
   const page = await openPage("lessons/leader-or-leaderless", {
     saved: earlier({ step: "answers", reached: 2 }, "leader-or-leaderless"),
   });
-  const outcomes = () =>
-    page.all("g.client[data-client=A]").map((client) => client.getAttribute("aria-label").split("✓ ").at(-1));
-  await until(() => outcomes().join() === "OK: pear,OK: plum / pear");
+  const values = (/** @type {any} */ card) =>
+    card
+      .getAttribute("aria-label")
+      .match(/plum|pear/g)
+      .join(" / ");
+  await until(() => page.all("g.client[data-client=A]").map(values).join() === "pear,plum / pear");
 });
 
 test("nodes that a write doesn't reach are still replicas", async () => {
@@ -240,7 +241,7 @@ test("a slider does a task just like its button, and goes back when the step sta
   });
   await page.reads("#show-r", "3");
   await page.fill("#set-r", "1");
-  await page.shows("#lesson-do", "Read as B");
+  await page.shows("#stage [data-client=B] [data-next-move]", "Read");
   await pass(page.app, 0);
   // After a detour, the room wouldn't be saved.
   assert.equal(JSON.parse(page.localStorage.getItem(KEY) ?? "").lessons["version-numbers"].room, page.app.joined.room);

@@ -210,7 +210,7 @@ class Setup(_Part, frozen=True, kw_only=True):
 
 
 class Cue(_Part, frozen=True, kw_only=True):
-    """A command in a script. ``at_ms`` counts from the start of the step. The button for ``task`` sends the command."""
+    """A command in a script. ``at_ms`` counts from the start of the step. ``task`` asks the learner for the command."""
 
     command: Command
     at_ms: Ms = 0
@@ -277,7 +277,7 @@ class LessonStep(_Part, frozen=True, kw_only=True):
     hides_threshold: bool = False
 
     def moves(self, task: str) -> list[list[Command]]:
-        """Return what each press of a task's button sends. Commands at the same time are one move."""
+        """Return the moves that a task asks for. Commands at the same time are one move."""
         cues = (cue for cue in self.script if cue.task == task)
         return [[cue.command for cue in move] for _, move in groupby(cues, key=lambda cue: cue.at_ms)]
 

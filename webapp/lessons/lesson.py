@@ -25,7 +25,7 @@ from webapp.paths import TEMPLATES
 from webapp.rooms.run import MonitoredCluster, Run
 from webapp.rooms.scenarios import RoomStart
 
-# “Show me” waits this long before the first command, in wall-clock time, so that learners see the starting point.
+# “Play step” waits this long before the first command, in wall-clock time, so that learners see the starting point.
 LEAD_S = 0.4
 
 # The time for the messages of a prepared command.

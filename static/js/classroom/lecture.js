@@ -157,7 +157,7 @@ export class Lecture {
     }
     const { playhead } = app;
     const watch =
-      activity?.replay != null && playhead.pace.running && playhead.limit_us !== Infinity
+      activity?.replay != null && playhead.pace.running && !playhead.isResting
         ? { label: t("lesson.watch"), go: null }
         : undefined;
     if (activity && (activity.next !== "end" || kind !== "activity")) {

@@ -52,7 +52,7 @@ export class TaughtLesson {
       if (card.isWaiting) return { label: t("lesson.watch"), go: null };
       if (!coach.button.hidden)
         return {
-          label: coach.button.textContent ?? "",
+          label: coach.label,
           go: coach.button.getAttribute("aria-disabled") === "true" ? null : () => coach.press(),
         };
     }

@@ -87,6 +87,9 @@ function contents(node, place, layout, tags, status, hasSwitch) {
   const width = place.width - 2 * padding;
   const fitting = tags.filter(({ path }) => footer || path).slice(0, Math.max(0, (bottom - top - VALUE) / TAG));
   const disk = { x: place.x + padding, y: top, width, height: bottom - top - fitting.length * TAG };
+  // If there's no room for the crown, it matters more than “newest”.
+  const isPlain = status.name === "newest" || status.name === "empty";
+  const last = !fitting.length && isPlain && tags[0]?.path ? tags[0] : status;
   const { x } = center(place);
   /** @param {Tag} tag @param {number} y */
   const drawTag = ({ name, wordings, path }, y) =>
@@ -109,7 +112,7 @@ function contents(node, place, layout, tags, status, hasSwitch) {
     place.width < NAMED ? nothing : name,
     stored(node, disk),
     fitting.map((tag, i) => drawTag(tag, disk.y + disk.height + (i + 0.5) * TAG + 3)),
-    footer ? drawTag(status, bottom + footer / 2) : nothing,
+    footer ? drawTag(last, bottom + footer / 2) : nothing,
   ];
 }
 

@@ -100,6 +100,8 @@ export class Card {
     this.panel.scrollTop = 0;
     if (this.panel.scrollHeight <= this.panel.clientHeight || getComputedStyle(this.panel).overflowY === "visible")
       this.card.scrollIntoView();
+    // The task has to be in sight together with its control.
+    this.sections[this.course.place]?.querySelector(".task:not(.met)")?.scrollIntoView({ block: "nearest" });
   }
 
   show() {

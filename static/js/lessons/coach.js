@@ -1,5 +1,5 @@
 /**
- * Keeps a learner's cluster and the lesson's text together. It offers the current task as a button, answers mistakes,
+ * Keeps a learner's cluster and the lesson's text together. It highlights the current task's control, answers mistakes,
  * and stops time before a prediction. After a detour, the next step gets the scripts' cluster, so its text is still
  * true.
  *
@@ -11,6 +11,8 @@
  */
 import { byId, setText, toast } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+import { isOperation } from "../model/operations.js";
+import { controlsOf, Hands } from "./hands.js";
 import { changesOf, isInEffect, isRepeatable, labelOf, matches } from "./moves.js";
 import { Puzzle } from "./puzzle.js";
 import { hasSpread, Turns } from "./turns.js";
@@ -25,6 +27,8 @@ function goalsOf({ awaits, tasks }) {
 
 /** @implements {Part} */
 export class Coach {
+  everyMs = 0;
+
   /** @param {App} app @param {Course} course @param {() => boolean} leads whether this page controls its room */
   constructor(app, course, leads) {
     this.app = app;
@@ -35,6 +39,15 @@ export class Coach {
     this.status = byId("lesson-status", HTMLElement);
     this.answers = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("#prose [data-near]")]);
     this.puzzle = new Puzzle(app, course);
+    this.hands = new Hands(this);
+    /** The commands whose controls are highlighted. @type {Command[]} */
+    this.targets = [];
+    /** What the button does, in words. */
+    this.label = "";
+    /** What the stage's controls depended on when they were last drawn. */
+    this.offered = "";
+    /** Whether time waits for the learner to finish a move of several operations. */
+    this.isHolding = false;
     this.turns = new Turns(app, () => this.show());
     /**
      * The commands of this step in this room, and the task that was open.
@@ -57,6 +70,7 @@ export class Coach {
     this.paced = "";
     /** @type {unknown[]} */
     this.last_drawn = [];
+    app.lessonControls = () => (leads() ? this.hands : null);
     app.actions.supervise = (command, send) => this.enqueue(changesOf(command, this.timeline), send);
     // The second click of a double click would do the next task.
     this.button.addEventListener("click", ({ detail }) => detail < 2 && this.press());
@@ -70,6 +84,11 @@ export class Coach {
   /** @param {string | null} goal */
   isMet(goal) {
     return goal !== null && this.timeline.at("goal", goal, Infinity)?.done_us != null;
+  }
+
+  /** Whether the learner can act in the room that's on screen. */
+  get mayAct() {
+    return this.leads() && this.app.held === null && !this.beginning && !this.isCounting;
   }
 
   /** The step's first open task. */
@@ -87,7 +106,8 @@ export class Coach {
 
   /** Whether nothing more will happen without a command. */
   get isOver() {
-    return this.app.playhead.limit_us === Infinity;
+    // On a slow connection, a frame can be overdue for another reason.
+    return this.app.playhead.isResting && this.turns.isSettled;
   }
 
   /** The steps that have the same cluster as this one. A puzzle has its own. */
@@ -133,7 +153,7 @@ export class Coach {
     const isPlaying = this.isShowing && steps[from]?.tasks.some((task) => !this.isMet(task));
     const isOff = place > from && (this.isSkipped || isGivenAway || this.hasStrayed);
     const isReset = this.leads() && isOff && this.hasStrayed && !isPuzzle;
-    Object.assign(this, { sent: [], isShowing: false, paced: "" });
+    Object.assign(this, { sent: [], isShowing: false, isHolding: false, paced: "" });
     this.turns.clear();
     if (this.leads() && (isOff || isPuzzle || isPlaying || this.beginning)) void this.begin(false, true);
     this.wasReset = isReset;
@@ -163,6 +183,7 @@ export class Coach {
       sent: [],
       counted: answer?.room ?? "",
       hasStrayed: false,
+      isHolding: false,
       isShowing: show && answer !== null,
     });
     // After a reload, the page would offer the commands that the script is about to send.
@@ -182,13 +203,18 @@ export class Coach {
     });
   }
 
+  /** The stage has just drawn its controls. */
+  draw() {
+    this.show();
+  }
+
   move() {
     const { app, course, timeline } = this;
     const { step, place } = course;
     const mode = app.classroom?.classView?.mode;
     const { running } = app.playhead.pace;
     this.turns.move();
-    const isSpread = !running || this.hasWorkload || hasSpread(timeline, app.playhead.present());
+    const isSpread = this.hasWorkload || hasSpread(timeline, app.playhead.present());
     const now = [
       timeline,
       timeline.size,
@@ -223,7 +249,7 @@ export class Coach {
       // Students who work together can't start the clock.
       this.pace("run");
     }
-    course.holdsTime = !running && (course.holdsTime || stops || step.stopped);
+    course.holdsTime = !running && (course.holdsTime || this.isHolding || stops || step.stopped);
     this.show();
   }
 
@@ -273,8 +299,14 @@ export class Coach {
       app.playhead.isLive && !this.isShowing && this.movesLeft.flat().some((expected) => matches(command, expected));
     const isFirst = this.sent.length === 0;
     const entry = { command, task, isAsked };
+    // Time waits while the learner starts operations that happen at the same moment.
+    const wasHolding = this.isHolding;
+    if (isAsked && isOperation(command.type)) this.isHolding = (this.movesLeft[0]?.length ?? 0) > 1;
+    if (this.isHolding) this.pace("pause");
     this.sent.push(entry);
-    const answer = await send();
+    const sending = send();
+    if (wasHolding && !this.isHolding) this.pace("run");
+    const answer = await sending;
     if (!answer || answer.error) this.sent = this.sent.filter((one) => one !== entry);
     else {
       if (!isAsked) this.stray();
@@ -337,10 +369,10 @@ export class Coach {
   /** What the button does now: send a move, start over, or nothing. @returns {Command[] | "again" | "wait"} */
   get offer() {
     const { step } = this.course;
-    if (this.isShowing || this.beginning || !this.task) return "wait";
+    if (this.isShowing || this.beginning || !this.task || this.turns.queued.length > 0) return "wait";
     if (step.kind === "puzzle") return this.isBusy && !this.mistake ? "wait" : "again";
     const [move] = this.movesLeft;
-    if (move) return this.isBusy && move.some(isRepeatable) && !this.hasWorkload ? "wait" : move;
+    if (move) return this.isBusy && move.some(isRepeatable) && !this.hasWorkload && !this.isHolding ? "wait" : move;
     if (this.isBusy || !(this.isOver || this.hasStrayed)) return "wait";
     // All moves are made, and the task is still open.
     const last = step.moves[this.task]?.at(-1);
@@ -389,37 +421,49 @@ export class Coach {
   }
 
   show() {
-    const { app, course, button, task, offer, mistake } = this;
+    const { app, course, mistake } = this;
     const { step } = course;
     const isPuzzle = step.kind === "puzzle";
-    const mayAct = this.leads() && app.held === null;
     const used = course.isWatching ? [] : this.isShowing ? step.solution : this.sent.map(({ command }) => command);
     if (isPuzzle && !this.beginning) void this.puzzle.credit(this.isShowing);
-    if (isPuzzle)
-      this.puzzle.show(
-        used,
-        this.turns.queued,
-        mayAct && !this.beginning && !this.isCounting,
-        this.hasWorkload ? !mistake : this.isInFlight,
-      );
+    if (isPuzzle) this.puzzle.show(used, this.turns.queued, this.mayAct, this.hasWorkload ? !mistake : this.isInFlight);
     else this.puzzle.ending.show(false, false);
-    const isOffered =
-      mayAct && !course.isDone && step.tasks.length > 0 && (!isPuzzle || this.sent.length >= step.actions);
-    if (!isOffered && document.activeElement === button)
-      byId(isPuzzle ? "lesson-on" : "lesson-next", HTMLElement).focus({ preventScroll: true });
-    button.hidden = !isOffered;
-    button.setAttribute("aria-disabled", String(offer === "wait"));
-    const { count = 0, needed = 0 } = this.timeline.at("goal", task ?? "", Infinity) ?? {};
-    const waiting = needed > 1 && this.hasWorkload ? t("lesson.counting", { done: count, needed }) : t("lesson.watch");
-    setText(button, offer === "wait" ? waiting : offer === "again" ? t("lesson.try_again") : labelOf(offer));
-    const targets = isOffered && Array.isArray(offer) ? offer.map(({ node }) => node) : [];
-    for (const node of document.querySelectorAll(".stages g.node"))
-      node.toggleAttribute("data-target", targets.includes(node.getAttribute("data-node")));
+    this.showOffer(this.leads() && app.held === null && !course.isDone && step.tasks.length > 0);
     for (const answer of this.answers) this.reveal(answer, answer.dataset.near === mistake);
     const remark = mistake ? "" : this.remark;
     if (remark !== this.detour.textContent) this.detour.hidden = true;
     setText(this.detour, remark);
     this.reveal(this.detour, remark !== "");
+  }
+
+  /** Highlight the next move's control. Only a move without one is made with the button. @param {boolean} isOpen */
+  showOffer(isOpen) {
+    const { app, button, hands, offer, task } = this;
+    const { kind, actions } = this.course.step;
+    const isOffered = isOpen && (kind !== "puzzle" || this.sent.length >= actions);
+    if (!isOffered && document.activeElement === button)
+      byId(kind === "puzzle" ? "lesson-on" : "lesson-next", HTMLElement).focus({ preventScroll: true });
+    const move = isOffered && Array.isArray(offer) ? offer : [];
+    const isAtHand = move.length > 0 && move.every((command) => controlsOf(command).length > 0);
+    this.targets = move.filter((command, i) => i === 0 || !isOperation(command.type));
+    hands.highlight(this.targets);
+    this.label = offer === "wait" ? this.waitingText(task) : offer === "again" ? t("lesson.try_again") : labelOf(offer);
+    button.hidden = !isOffered;
+    button.setAttribute("aria-disabled", String(offer === "wait"));
+    button.classList.toggle("primary", offer !== "wait" && !isAtHand);
+    button.title = isAtHand ? this.label : "";
+    setText(button, isAtHand ? t("lesson.show") : this.label);
+    const offered = JSON.stringify([this.targets, hands.commands, this.leads(), this.mayAct]);
+    if (offered !== this.offered) app.redraw();
+    this.offered = offered;
+  }
+
+  /** Say what the learner is waiting for. @param {string} [task] */
+  waitingText(task = "") {
+    const { count = 0, needed = 0 } = this.timeline.at("goal", task, Infinity) ?? {};
+    const [next] = this.turns.queued;
+    if (next) return t("lesson.queued", { move: labelOf([next]) });
+    return needed > 1 && this.hasWorkload ? t("lesson.counting", { done: count, needed }) : t("lesson.watch");
   }
 
   /** @param {HTMLElement} answer @param {boolean} isShown */

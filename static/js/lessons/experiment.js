@@ -9,6 +9,7 @@
  */
 import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+import { colorOf, paletteOf } from "../model/values.js";
 import { showFigures } from "./figures.js";
 
 const SETTING = "settings:";
@@ -58,6 +59,8 @@ export class Controls {
     const fresh = controlsOf([step], limit);
     app.introduced = introduced;
     app.suggestions = step.writes;
+    const hasGossip = step.allowed.flat().some(({ type }) => type === "gossip");
+    byId("gossip", HTMLElement).toggleAttribute("data-allowed", hasGossip);
     for (const element of this.elements) {
       const isIn = (/** @type {Set<string>} */ set) =>
         (element.dataset.control ?? "").split(" ").some((name) => set.has(name));
@@ -129,6 +132,12 @@ export class Results {
     this.room = "";
     /** @type {[timeline: Timeline | null, size: number, comparison: number]} */
     this.last_drawn = [null, 0, 0];
+  }
+
+  /** Give the values in the text the colors that they have on the stage. @param {View} view */
+  draw({ timeline }) {
+    for (const value of this.prose.querySelectorAll(".step:not([hidden]) q-value"))
+      value.setAttribute("data-color", colorOf({ style: paletteOf(timeline).styleOf(value.textContent ?? "") }));
   }
 
   move() {

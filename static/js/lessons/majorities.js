@@ -1,10 +1,13 @@
 /**
  * Two quorums over five nodes, to drag apart. Each is a slider, so the keyboard and screen readers can move it, too.
  *
+ * @import { Value } from "../model/values.js"
  * @typedef {"write" | "read"} Side
  */
 import { html, render } from "lit";
+import { valueChip } from "../draw/values.js";
 import { listed, t } from "../lib/words.js";
+import { paletteOf } from "../model/values.js";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 /** How far a quorum follows the pointer past the last node, in nodes. Then it springs back. */
@@ -15,6 +18,11 @@ const KEYS = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1, Home: -N
 /** Each quorum's first node, and how many it has. While it's dragged, it can start between two nodes. */
 const quorums = { write: { start: 1, size: 3 }, read: { start: 1, size: 3 } };
 
+/** @type {Value} */
+const older = { text: "nut", version: "v1", style: 0 };
+/** @type {Value} */
+const newer = { text: "pear", version: "v2", style: 1 };
+
 /** @param {Side} side */
 const lastStart = (side) => NODES.length - quorums[side].size;
 
@@ -24,14 +32,20 @@ function nodesOf(side) {
   return NODES.slice(first, first + quorums[side].size);
 }
 
+/** @type {import("./figures.js").Draw} */
+export function draw(box, _options, { timeline }) {
+  for (const value of [older, newer]) value.style = paletteOf(timeline).styleOf(value.text);
+  show(box);
+}
+
 /** @param {HTMLElement} box */
-export function draw(box) {
+function show(box) {
   const [written, asked] = [nodesOf("write"), nodesOf("read")];
   const shared = written.filter((node) => asked.includes(node));
   const sum = { w: written.length, r: asked.length, n: NODES.length };
   const node = (/** @type {string} */ id) =>
     html`<li ?data-both=${shared.includes(id)}><b>${id}</b>
-      <span class="copy">${written.includes(id) ? "pear" : "nut"}</span>
+      ${valueChip(written.includes(id) ? newer : older)}
       <small>${t("figure.both")}</small></li>`;
   const resize = (/** @type {number} */ size) => {
     quorums.read.size = size;
@@ -56,7 +70,7 @@ export function draw(box) {
 /** @param {HTMLElement} box @param {Side} side @param {number} start @param {number} [give] */
 function place(box, side, start, give = 0) {
   quorums[side].start = Math.max(-give, Math.min(lastStart(side) + give, start));
-  draw(box);
+  show(box);
 }
 
 /** @param {HTMLElement} box @param {Side} side */
@@ -79,7 +93,7 @@ function area(box, side) {
       place(box, side, Math.round(quorums[side].start));
     };
   };
-  return html`<div data-quorum=${side} role="slider" tabindex="0" aria-label=${t(`figure.${side}`)} aria-valuemin="0"
+  return html`<div data-quorum=${side} data-color=${newer.style} role="slider" tabindex="0" aria-label=${t(`figure.${side}`)} aria-valuemin="0"
     aria-valuemax=${lastStart(side)} aria-valuenow=${Math.round(start)} aria-valuetext=${listed(nodesOf(side))}
     @keydown=${press} @pointerdown=${grab}><span>${t(`figure.${side}`)}</span></div>`;
 }

@@ -1,11 +1,12 @@
 /**
- * A move is what one press of a lesson's button sends: a command, or several at the same time. Pure.
+ * A move is one thing that a task asks for: a command, or several at the same time. Pure.
  *
  * @import { Timeline } from "../model/timeline.js"
  * @typedef {import("../protocol.js").RoomCommand & Record<string, any>} Command
  */
 import { listed, t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
+import { clientName } from "../model/picture.js";
 import { nameOf, valueText } from "../rooms/settings/setting_fields.js";
 
 /**
@@ -33,6 +34,7 @@ function label({ type, ...fields }) {
     return Object.entries(fields)
       .map(([name, value]) => settingLabel(name, value))
       .join(" + ");
+  for (const name of ["client", "actor", "source"]) fields[name] &&= clientName(fields[name]);
   const facts = { ...fields, percent: Math.round(100 * fields.loss), by_us: Math.abs(fields.skew_us) };
   const text = t(`move.${variantOf(type, fields) || type}`, facts);
   return fields.via ? t("move.via", { move: text, node: fields.via }) : text;

@@ -11,9 +11,14 @@ import { fetchFrom } from "../lib/http.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { Ending } from "./ending.js";
+import { stageControl } from "./hands.js";
 import { isInEffect, labelOf, matches } from "./moves.js";
 
 const RETRY_MS = 3000;
+
+/** Name an action as its button does. @param {Command} command */
+const shortLabel = (command) =>
+  command.client ? `${t(`hands.${command.type}`)} ${command.value ?? ""}`.trim() : labelOf([command]);
 
 export class Puzzle {
   /** @param {App} app @param {Course} course */
@@ -112,9 +117,10 @@ export class Puzzle {
     const slots = Array.from({ length: step.actions }, (_, i) => actions[i]).filter((command) => command || !isDone);
     const slot = (/** @type {Command | undefined} */ command, /** @type {number} */ i) =>
       command
-        ? html`<li class="slot" ?data-queued=${i >= used.length}>${labelOf([command])}</li>`
+        ? html`<li class="slot" ?data-queued=${i >= used.length}>${shortLabel(command)}</li>`
         : html`<li class="slot" aria-hidden="true"></li>`;
-    const rows = isDone || !mayAct || left === 0 ? [] : step.allowed.map((row) => this.row(row, queued.length > 0));
+    const offStage = isDone || !mayAct || left === 0 ? [] : step.allowed.filter((row) => !row.every(stageControl));
+    const rows = offStage.map((row) => this.row(row, queued.length > 0));
     const isNext = mayAct && !known.finished && this.app.classroom?.ownView?.member !== null;
     const status = isDone
       ? html`<p class="solved"><strong>${t("puzzle.shown")}</strong> ${isNext ? t("puzzle.your_turn") : ""}</p>`
@@ -122,8 +128,10 @@ export class Puzzle {
     const board = html`${status}
       <ol class="slots" aria-label=${t("puzzle.used")}>${slots.map(slot)}</ol>
       ${rows.length ? html`<div class="options" role="group" aria-label=${t("puzzle.options")}>${rows}</div>` : nothing}`;
+    const isNew = this.board.childElementCount === 0;
     // Students who share a cluster don't know how many actions were used.
     show((mayAct || isDone) && !(isDone && this.solution.isOwn) ? board : html``, this.board);
+    if (isNew && mayAct && !isDone) this.board.scrollIntoView({ block: "nearest" });
     this.ending.show(isDone, this.solution.isOwn === true);
   }
 

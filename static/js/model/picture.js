@@ -155,7 +155,8 @@ function describe(shown) {
   const operation = clients.find(({ id }) => id === client)?.operation ?? null;
   const marked = isRushing(shown) && !selected ? null : operation;
   // A cut is the point while it lasts, and a leader's quorum isn't, unless someone asks.
-  const hasAreas = marked && (selected || !(shown.hidesQuorums || sides.length || protocolOf(cluster).has_leader));
+  const isHidden = shown.hidesQuorums || hidesThreshold;
+  const hasAreas = marked && (selected || !(isHidden || sides.length || protocolOf(cluster).has_leader));
   const areas = hasAreas ? areasOf(shown, marked, clients, operationOf) : [];
   // Next to each other, the sides of a cut show what each client can still do.
   const traced = !marked ? [] : sides.length ? clients.flatMap((one) => one.operation ?? []) : [marked];
@@ -255,7 +256,9 @@ function describeOperation({ timeline, scene: { at_us, nodes }, hidesThreshold }
   const isRead = reads(state.type);
   const values =
     isRead && state.outcome !== "ok" ? [] : siblingsOf(state).map((one) => toValue(one.value, one.version));
-  const replies = repliesOf(request, state, values[0] ?? null, toValue, cluster);
+  // Marking acknowledgments as late would tell how many were needed.
+  const timely = hidesThreshold && !isRead ? Infinity : request.timely;
+  const replies = repliesOf({ ...request, timely }, state, values[0] ?? null, toValue, cluster);
   const counted = replies.filter(({ status }) => status === "counted").map(({ node }) => node);
   const stale = timeline.at("stale_read", id, at_us);
   const asksFirst = !isRead && cluster?.versions === "ask" && uses(cluster, "versions");

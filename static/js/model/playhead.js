@@ -96,6 +96,11 @@ export class Playhead {
     return this.past === null;
   }
 
+  /** Whether the room's clock rests: it has reached its limit, and the frame that would move it on is overdue. */
+  get isResting() {
+    return this.pace.running && this.serverTime(this.clock() - JUMP_MS) > this.limit_us;
+  }
+
   /** Whether the moment on screen is moving. */
   get isMoving() {
     return this.past ? this.past.playing : this.pace.running;

@@ -115,7 +115,8 @@ export class ClientControls {
   draw({ scene: { cluster, nodes, clients } }) {
     const own = clients.filter(({ id }) => this.mayUse(id));
     // If the cards are too small for buttons, these are the only ones.
-    const hasButtons = own.length === 0 || document.querySelector(".stage-actions") !== null;
+    const isOffered = own.some(({ id }) => (this.app.lessonControls() ?? this).actionsOf(id).length > 0);
+    const hasButtons = !isOffered || document.querySelector(".stage-actions") !== null;
     if (this.hadButtons && !hasButtons) byId("how", HTMLDetailsElement).open = true;
     this.hadButtons = hasButtons;
     show(

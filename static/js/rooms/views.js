@@ -115,14 +115,13 @@ export class Stages {
     if (!clients) return new Stage(box, this.handlers);
     // Commands go to both clusters of a comparison, but not to another branch.
     const takesCommands = () => !isOther || app.comparedBranch === null;
+    const hasSwitch = (/** @type {string} */ node) =>
+      app.lessonControls()?.hasSwitch(node) ?? (app.can("break") && app.introduced?.has("nodes") !== false);
     return new Stage(box, {
       ...this.handlers,
       onWhy: (id) => app.explain(id, isOther),
-      actionsOf: (client) => (takesCommands() ? clients.actionsOf(client) : []),
-      switchOf: (node) =>
-        takesCommands() && app.can("break") && app.introduced?.has("nodes") !== false
-          ? () => togglePower(app, node)
-          : null,
+      actionsOf: (client) => (takesCommands() ? (app.lessonControls() ?? clients).actionsOf(client) : []),
+      switchOf: (node) => (takesCommands() && hasSwitch(node) ? () => togglePower(app, node) : null),
     });
   }
 

@@ -1,4 +1,4 @@
-"""A learner who takes a lesson step by step, with its buttons or by hand."""
+"""A learner who takes a lesson step by step, with the highlighted controls or with any others."""
 
 import json
 import re
@@ -7,7 +7,7 @@ from typing import Any
 
 from playwright.sync_api import BrowserContext, Locator, Page, expect
 
-from engine.commands import Heal, Workload
+from engine.commands import Configure, Crash, Gossip, Link, Promote, Read, Restart, Workload, Write
 from tests.support.browser.gestures import Gestures, Keys, Mouse
 from tests.support.browser.pages import address_of, watch
 from tests.support.server import Server
@@ -20,11 +20,15 @@ PASS = f"""async (ms) => {{
   await pass(quorumscope, ms);
 }}"""
 
+# The stage has no controls for these commands, so tasks have a button for them.
+OFF_STAGE = (Configure, Link, Promote, Workload)
+
 # What the learner can do next, once there is something.
 OFFER = """() => {
   const button = document.getElementById("lesson-do");
   if (!document.querySelector(".step:not([hidden]) .task:not(.met)")) return "continue";
-  return !button.hidden && button.ariaDisabled === "false" && "press";
+  if (button.hidden || button.ariaDisabled !== "false") return false;
+  return button.classList.contains("primary") ? "#lesson-do" : "[data-next-move]";
 }"""
 
 # Whether an element is on the screen, and nothing covers it.
@@ -212,20 +216,29 @@ class Learner:
         )
 
     def do(self) -> None:
-        """Press the button of each task, which must be in sight, like the picture. Or solve the puzzle."""
+        """Use each task's highlighted control, which must be in sight with the task. Or solve the puzzle."""
         if self.step.kind == "puzzle":
             self.perform(self.step.script)
         else:
             self._set_speed(1 if self.step.stops else 5)
-            for _ in self.step.script:
-                self.page.wait_for_function(OFFER)
-                if self.page.evaluate(OFFER) == "continue":
+            for cue in self.step.script:
+                painted(self.page)
+                control = self.page.wait_for_function(OFFER).json_value()
+                if control == "continue":
                     break
-                self.check_in_sight("#lesson-do")
+                self.check_in_sight(f"[data-step={self.step.id}] .task:not(.met)")
                 expect(self.page.locator(".world")).to_be_in_viewport(ratio=0.95)
                 expect(self.section.locator(".near:visible")).to_have_count(0)
-                self.hands.press(self.page.locator("#lesson-do"))
+                self._use(control, cue)
         self.check_done()
+
+    def _use(self, control: str, cue: Cue) -> None:
+        if control != "#lesson-do" and isinstance(cue.command, Configure):
+            self.gestures.give(cue.command)
+            return
+        assert (control == "#lesson-do") == isinstance(cue.command, OFF_STAGE), f"{cue.command} is made with {control}"
+        self.check_in_sight(control)
+        self.gestures.give(cue.command, self.page.locator(control).first)
 
     def perform(self, script: tuple[Cue, ...]) -> None:
         """Give commands with the picture and the usual controls, or the puzzle's. Then let time run."""
@@ -236,20 +249,27 @@ class Learner:
             now_ms = cue.at_ms
             painted(self.page)
             if self.step.kind == "puzzle":
-                place = [command for row in self.step.options for command in row].index(cue.command)
-                self.gestures.give(cue.command, self.section.locator(".options button").nth(place))
+                self.gestures.give(cue.command, self._option(cue))
             elif self._is_offered(cue):
                 self.gestures.give(cue.command, self.page.locator("#lesson-do"))
             else:
                 self.gestures.give(cue.command)
         self._run()
 
+    def _option(self, cue: Cue) -> Locator | None:
+        """Return the button for a puzzle's action, or None if it has a switch or the button in the bar."""
+        if isinstance(cue.command, Write | Read):
+            buttons = self.page.locator(f"#stage .stage-actions[data-client={cue.command.client}] button")
+            return buttons.filter(has_text=cue.command.value or "Read")
+        on_stage = (Crash, Gossip, Read, Restart, Write)
+        options = [command for row in self.step.options for command in row if not isinstance(command, on_stage)]
+        buttons = self.section.locator(".options button")
+        return buttons.nth(options.index(cue.command)) if cue.command in options else None
+
     def _is_offered(self, cue: Cue) -> bool:
         """Return True if only the task's button can give this command."""
         is_scripted = any(cue.command == one.command for one in self.step.script)
-        return is_scripted and (
-            isinstance(cue.command, Workload | Heal) or getattr(cue.command, "via", None) is not None
-        )
+        return is_scripted and (isinstance(cue.command, Workload) or getattr(cue.command, "via", None) is not None)
 
     def start_over(self) -> None:
         """Restart the step in a new room."""

@@ -1,0 +1,93 @@
+/**
+ * The controls that a learner uses: the buttons and switches that a step puts on the stage, and which ones are next.
+ *
+ * @import { Action } from "../draw/stage_types.js"
+ * @import { Coach } from "./coach.js"
+ * @import { Command } from "./moves.js"
+ */
+import { t } from "../lib/words.js";
+import { isOperation } from "../model/operations.js";
+
+/** On a narrow screen, the panel's controls are out of sight while the learner reads the task. */
+const NARROW = "(max-width: 60rem)";
+
+/** Return the selector of a command's control on the stage or in its bar; "": there is none. @param {Command} command */
+export function stageControl({ type, client, node, disk }) {
+  if (isOperation(type)) return `.stage-actions[data-client="${client}"] [data-do="${type}"]`;
+  if (type === "restart" || (type === "crash" && disk !== "lost")) return `[data-switch="${node}"]`;
+  return type === "heal" ? "#network" : type === "gossip" && !node ? "#gossip" : "";
+}
+
+/** Return a command's controls, if the page shows any. @param {Command} command */
+export function controlsOf(command) {
+  const { type, ...settings } = command;
+  const names = type === "configure" && !matchMedia(NARROW).matches ? Object.keys(settings) : [];
+  const selector = stageControl(command) || names.map((name) => `#set-${name}, #setting-${name}`).join();
+  const found = selector ? [...document.querySelectorAll(selector)] : [];
+  return found.filter((control) => !control.closest("[data-control]:not([data-in]), details:not([open])"));
+}
+
+export class Hands {
+  /** @param {Coach} coach */
+  constructor(coach) {
+    this.coach = coach;
+  }
+
+  /** The commands that the step has controls for. In a story, those that come next are first. */
+  get commands() {
+    const { course, movesLeft, task } = this.coach;
+    const { kind, allowed, tasks, moves } = course.step;
+    if (kind === "puzzle") return allowed.flat();
+    const all = (/** @type {string[]} */ ids) => ids.flatMap((id) => moves[id]?.flat() ?? []);
+    return [
+      ...movesLeft.flat(),
+      ...all(tasks.slice(task ? tasks.indexOf(task) + 1 : tasks.length)),
+      ...all(tasks).reverse(),
+    ];
+  }
+
+  /** Whether the step lets the learner use a kind of control. @param {string} control */
+  offers(control) {
+    const { app, course } = this.coach;
+    return course.step.tasks.length > 0 && (course.step.kind === "puzzle" || app.introduced?.has(control) === true);
+  }
+
+  /** @param {string} client @returns {Action[]} */
+  actionsOf(client) {
+    const { app, course, movesLeft, targets } = this.coach;
+    if (!this.offers("clients") || !this.commands.some(({ type }) => isOperation(type))) return [];
+    /** @type {Command[]} */
+    const own = this.commands.filter(
+      (command) => isOperation(command.type) && Reflect.get(command, "client") === client,
+    );
+    const write = own.filter(({ type }) => type !== "read");
+    const read = own.find(({ type }) => type === "read");
+    /** @type {(Command | undefined)[]} */
+    const offered =
+      course.step.kind === "puzzle" ? [...write, read] : [write[0], read ?? { type: "read", client, key: app.key }];
+    return offered
+      .filter((command) => command !== undefined)
+      .map((command, i) => ({
+        name: i > 0 && command.type !== "read" ? `${command.type}-${i}` : command.type,
+        label: t(`hands.${command.type}`),
+        value: command.value,
+        isPrimary: targets.includes(command),
+        // Operations at the same moment still have an order, and the story depends on it.
+        isDisabled: !this.coach.mayAct || (movesLeft[0]?.indexOf(command) ?? 0) > 0,
+        run: () => void app.actions.send(command),
+      }));
+  }
+
+  /** Whether a node has a switch. @param {string} node */
+  hasSwitch(node) {
+    const isAllowed = (/** @type {Command} */ command) => command.node === node && stageControl(command) !== "";
+    return this.offers("nodes") && (this.coach.course.step.kind !== "puzzle" || this.commands.some(isAllowed));
+  }
+
+  /** Highlight the controls of these commands, and no others. @param {Command[]} commands */
+  highlight(commands) {
+    const controls = commands.flatMap(controlsOf);
+    for (const control of new Set([...document.querySelectorAll(".sandbox [data-next-move]"), ...controls]))
+      control.toggleAttribute("data-next-move", controls.includes(control));
+  }
+}
