@@ -6,7 +6,7 @@
  *
  * @typedef {Record<"n" | "w" | "r", number>} Quorum
  */
-import { byId, createElement, setText, toast } from "../../lib/dom.js";
+import { byId, setText, toast } from "../../lib/dom.js";
 import { leads, quorumsOf, readQuorumOf, uses } from "../../lib/protocols.js";
 import { t } from "../../lib/words.js";
 
@@ -22,10 +22,7 @@ export class SettingsControls {
     this.app = app;
     this.sliders = NAMES.map((name) => byId(`set-${name}`, HTMLInputElement));
     this.r = byId("set-r", HTMLInputElement);
-    /** Says why r can't be changed. */
-    this.fixedR = Object.assign(createElement("p", "soft"), { id: "fixed-r", hidden: true });
-    this.r.parentElement?.after(this.fixedR);
-    this.r.setAttribute("aria-describedby", this.fixedR.id);
+    this.fixedR = byId("fixed-r", HTMLElement);
     this.reset = byId("quorum-was", HTMLButtonElement);
     this.gossipRun = byId("gossip-run", HTMLInputElement);
     this.gossip_every_us = GOSSIP_EVERY_US;
