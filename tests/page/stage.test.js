@@ -291,7 +291,7 @@ test("home replicas, long versions, a message to oneself, and titles of a compar
     [4.5, { ...WRITE, via: "n1" }],
   ]);
   await until(() => page.texts(".stage-title").join() === "Last write wins,Version vectors");
-  await page.shows("#caption", /^Last write wins · /);
+  await page.shows("#caption", /^Both clusters · n1 sends apple/);
   const homes = page
     .all("#stage .node")
     .filter((node) => node.querySelector(".replica") && /home replica/.test(name(node)));

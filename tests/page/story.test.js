@@ -165,13 +165,13 @@ test("a stale read is marked everywhere, with a way to its explanation", async (
   const page = await openPage(await runAt(12, [], { scenario: "skewed-clock" }));
   const sentence = /^Ben reads apple [\d.]+ ms, which is stale\.? Ben wrote pear [\d.]+ ms later, but/;
   await until(() => page.app.view.timeline.from_us === 0 && !page.app.due.size);
-  assert.equal(page.all("#stage .stale-read").length, 0);
+  assert.equal(page.all("#stage g.client[data-outcome=stale]").length, 0);
   await page.fill("#speed", "-1");
   await page.press("#run");
   await page.shows("#caption", sentence);
   await page.reads("#caption button", "Why?");
   await page.shows("#narration-status", sentence);
-  assert.match(page.one("#stage [data-client=B]").getAttribute("aria-label"), /Stale: apple/);
+  assert.match(page.text("#stage g.client[data-client=B]"), /apple .* Stale/);
   page.one("#stage [data-why=op3]").focus();
   page.key("Enter");
   await page.shows("#why p", "pear was written later and got OK, but it’s lost.");
@@ -182,14 +182,14 @@ test("a stale read is marked everywhere, with a way to its explanation", async (
   await page.press("[data-operation=op4] .why-button");
   await page.shows("#why .missed", "A got x = apple");
   assert.deepEqual(page.texts("#operations .outcome"), ["Stale", "Stale", "OK", "OK"]);
-  assert.equal(page.all("#stage .stale-frame").length, 2);
+  assert.equal(page.all("#stage g.client[data-outcome=stale]").length, 2);
 
   // Nothing flashes during a workload.
   await page.command({ type: "workload", rate: 200, read_share: 1, keys: 1 });
   await until(() => page.scene.workload && page.all("#operations.rushing").length);
   await page.command({ type: "read", client: "A", key: "x" });
-  await page.shows("#stage .stale-tag", "Was stale");
-  await page.gone("#stage .stale-frame, #caption button");
+  await page.shows("#stage g.client .reason", "An earlier read was stale.");
+  await page.gone("#stage g.client:not(.rushing), #caption button");
 });
 
 test("the explanation fits what happened (long)", async () => {

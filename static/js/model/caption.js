@@ -49,7 +49,8 @@ export function captionOf(picture, start = "") {
  * @param {Caption} first @param {Caption} second @param {readonly string[]} titles @returns {Caption}
  */
 export function captionOfBoth(first, second, [left = "", right = ""]) {
-  if (captionText(first) === captionText(second)) return first;
+  if (captionText(first) === captionText(second))
+    return { ...first, headline: [t("caption.both"), " ", ...first.headline] };
   const isSame = headlineText(first) === headlineText(second);
   return {
     headline: [t("caption.first", { side: left }), " ", ...first.headline],
