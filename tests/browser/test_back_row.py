@@ -86,7 +86,7 @@ def test_losing_the_connection_changes_neither_focus_nor_moment(tmp_path: Path, 
         reveal(page, "#step").click()
         shown = moment(page)
         nodes = page.locator("#stage g.node").all_text_contents()
-        typed = page.locator("form[data-client=A] input")
+        typed = reveal(page, "form[data-client=A] input")
         typed.fill("half a val")
         server.kill()
         expect(typed).to_be_disabled()

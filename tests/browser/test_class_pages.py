@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.pages import PHONE, Open, in_scheme
+from tests.support.browser.pages import PHONE, Open, in_scheme, reveal
 from tests.support.classroom import Person, new_class
 from tests.support.server import Server
 
@@ -98,7 +98,7 @@ def test_students_can_use_their_page_with_the_keyboard(
     page.keyboard.press("Enter")
     page.wait_for_url("**/class/*")
     page.wait_for_selector("g.node")
-    for hidden in ("#clients", "#speed", "#branches", "#measure", "#gossip"):
+    for hidden in (".stage-actions", "#network", "#clients", "#speed", "#branches", "#measure", "#gossip"):
         expect(page.locator(hidden)).to_be_hidden()
 
     page.keyboard.press("ArrowLeft")
@@ -121,8 +121,8 @@ def test_students_can_use_their_page_with_the_keyboard(
         owner.does("show_answer")
         owner.does("hide_question")
         owner.mode("together")
-        expect(page.locator("#clients input")).to_be_in_viewport()
-        page.locator("#clients input").fill("pear")
+        expect(page.locator(".stage-actions")).to_be_in_viewport(ratio=1)
+        reveal(page, "#clients input").fill("pear")
         page.keyboard.press("Enter")
         expect(page.locator("#stage .node .value", has_text="pear").first).to_be_visible()
         owner.does("pause_students", on=True)

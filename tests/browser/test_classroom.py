@@ -270,7 +270,7 @@ def test_a_class_takes_a_whole_lesson(
         assert page.evaluate("quorumscope.actions.crash('n5')")["error"]["code"] == "clients_only"
     for (page, hand), client in zip(story.students.values(), clients, strict=True):
         before = teacher.evaluate("quorumscope.run.timeline.invoked.length")
-        hand.press(page.locator(f"#clients [data-client={client}] [data-do=read]"))
+        hand.press(page.locator(f".stage-actions[data-client={client}] [data-do=read]"))
         teacher.wait_for_function(
             """([client, before]) => {
               const { timeline } = quorumscope.run;

@@ -129,7 +129,7 @@ def test_the_panel_and_its_dialogs_are_accessible(
     page.locator("#theme").select_option(theme)
     check("header")
     page.keyboard.press("Escape")
-    for card in ("measure", "more-settings"):
+    for card in ("how", "measure", "more-settings"):
         open_card(page, card)
     page.locator("#about summary").click()
     page.locator("#set-w").fill("1")
@@ -157,7 +157,7 @@ def test_the_header_fits(server: Server, open_page: Open, viewport: dict) -> Non
         assert min(box["width"], box["height"]) >= 36
     # Labels that a narrow header hides are still there for screen readers.
     expect(page.get_by_role("button", name="Share")).to_be_visible()
-    for card in ("measure", "more-settings"):
+    for card in ("how", "measure", "more-settings"):
         open_card(page, card)
     expect(page.locator("#setting-latency")).to_be_visible()
     assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]

@@ -71,6 +71,7 @@ test("students who work together have one client each, and wait while the class 
     assert.equal(pastOf(page), null);
   }
   assert.notEqual(anna.app.run.room, ben.app.run.room);
+  await anna.gone("[data-switch], #network, #restart-all");
   const next = (/** @type {typeof anna} */ page) => page.text(".stage-actions .next-value");
   const value = next(anna);
   await anna.press(".stage-actions [data-do=write]");
@@ -86,7 +87,7 @@ test("students who work together have one client each, and wait while the class 
   await until(() => isInClass(anna) && isInClass(ben));
   // In one cluster, they get different suggested values.
   await until(() => next(anna) !== next(ben));
-  await anna.app.actions.crash("n1");
+  await anna.press("[data-switch=n1]");
   await anna.expand("#more-settings");
   await anna.shows("#conditions-list", "n1");
 });

@@ -255,14 +255,18 @@ test("a client’s card deletes the key as that client, and a read then finds no
   const page = await openPage();
   await page.command({ type: "set_speed", speed: 0.1 });
   await page.command({ type: "write", client: "A", key: "x", value: "pear" });
-  const values = () => page.texts("#stage .node .value").join(" ");
+  const values = () =>
+    page
+      .texts("#stage .node .value")
+      .map((text) => text.replace(/ ?v\d$/, ""))
+      .join(" ");
   await until(() => values() === "pear pear pear pear pear");
   await select(page, "client", "B");
   await expand(page, "More actions");
   await page.press("#inspector [data-action=delete]", "Delete x");
   await page.shows("#inspector .facts", "B deletes x");
   await page.reads(SUMMARY, "OK");
-  await until(() => values() === "∅ ∅ ∅ ∅ ∅");
+  await until(() => values() === "deleted deleted deleted deleted deleted");
   await act(page, "read");
   await page.shows("#caption", /^Ben reads deleted.* is a tombstone, so there’s no value/);
   assert.equal(page.scene.verdict?.word, "ok");

@@ -1,7 +1,7 @@
 /** The sandbox: scenarios, and rooms that several people see. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, SERVER, showsRoom, until } from "../support/page/page.js";
+import { openPage, runAt, SERVER, showsRoom, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
 
@@ -77,11 +77,11 @@ test("a delete is among the further controls, and leaves a tombstone", async () 
   const page = await openPage();
   await page.command({ type: "set_speed", speed: 0.1 });
   await page.press("#stage .stage-actions[data-client=A] [data-do=write]");
-  assert.equal(page.all("form[data-client=A] button").length, 2);
+  await page.gone("[data-do=delete]");
   await until(() => page.scene.operations[0]?.[1].outcome === "ok");
-  page.one("#how").open = true;
+  await page.expand("#how");
   await page.press("#how [data-do=delete]", "Delete x as A");
-  await until(() => page.texts("#stage .node .value").join("") === "∅∅∅∅∅");
+  await until(() => page.texts("#stage .node .value").filter((text) => text.startsWith("deleted")).length === 5);
   await page.press("#stage .stage-actions[data-client=B] [data-do=read]");
   await page.shows("#caption", /^Ben reads deleted.* is a tombstone, so there’s no value/);
   assert.equal(page.scene.verdict?.word, "ok");
@@ -97,4 +97,37 @@ test("the bar cuts off a minority, heals the network, and restarts all nodes", a
   await page.reads("#conditions-count", "2 faults");
   await page.press("#restart-all");
   await page.reads("#conditions-count", "");
+});
+
+test("a card offers the next value, whatever others write, and the reads that the cluster allows", async () => {
+  const page = await openPage();
+  const [ada, ben] = ["A", "B"].map((client) => `.stage-actions[data-client=${client}]`);
+  await page.reads(ada, "Write appleRead majorityRead one");
+  for (const value of ["apple", "plum", "mango"]) await page.press(`${ada} [data-do=write]`, value);
+  await page.command({ type: "write", client: "A", key: "x", value: "berry" });
+  await until(() => page.scene.operations.length === 4);
+  await page.reads(`${ben} [data-do=write]`, "Write berry");
+  await page.command({ type: "configure", r: 2 });
+  await page.reads(`${ben} [data-do=read]`, "Read 2 of 5");
+  await page.command({ type: "configure", read_from: "one" });
+  await page.reads(ben, "Write berryRead one");
+  const led = await openPage();
+  await led.command({ type: "configure", strategy: "leader" });
+  await led.reads(ben, "Write berryRead");
+});
+
+test("if the cards are too small for buttons, every client can act from the panel", async () => {
+  const page = await openPage();
+  for (let i = 0; i < 24; i++) await page.command({ type: "add_client" });
+  await page.press("form[data-client=Z] [data-do=read]");
+  await until(() => page.scene.operations[0]?.[1].client === "Z");
+});
+
+test("a switch in the past starts a branch", async () => {
+  const page = await openPage(await runAt(5, [[1, { type: "crash", node: "n1" }]]));
+  const { room } = page.app.joined;
+  await until(() => !page.app.run.waiting && page.app.run.starts_us === 0);
+  page.key("Home");
+  await page.press("[data-switch=n1][aria-checked=true]");
+  await until(() => page.app.joined.room !== room && page.one("[data-switch=n1][aria-checked=false]"));
 });

@@ -12,7 +12,8 @@ test("n, w, and r say what they guarantee, and can be reset", async () => {
   await page.shows("#overlap", "3 + 3 > 5");
   await page.gone("#quorum-was");
   await page.fill("#set-r", "2");
-  await page.shows("#guarantees", /3 \+ 2 ≤ 5.*can miss/);
+  await page.reads("#overlap", "3 + 2 ≤ 5 Quorums may not overlap");
+  await page.shows("#guarantees", "can miss");
   await page.fill("#set-n", "2");
   await page.shows("#caption", "Now n = 2, w = 2, and r = 2, so w + r = 4");
   await page.fill("#set-w", "4");

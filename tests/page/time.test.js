@@ -118,6 +118,7 @@ test("failed operations are marked above the scrubber", async () => {
 });
 
 test("shortcuts are off while the user types, and can be turned off", async () => {
+  await page.expand("#how");
   const field = page.one("form[data-client=A] input");
   field.focus();
   for (const key of ["b", " ", "2", "?"]) page.key(key);

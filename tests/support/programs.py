@@ -1,8 +1,8 @@
-"""The programs that some tests need besides Python: a browser, services, and tools for containers.
+"""The programs that some tests need besides Python: a browser, Firefox, services, and tools for containers.
 
-``python -m tests.support.programs browser services containers`` gets what's missing, if it can. The browser comes from
-Playwright's installer, into the user's cache. System packages are only installed by root, with apt. A test whose
-program is still missing doesn't run, and the last lines of the report say so (tests/conftest.py).
+``python -m tests.support.programs browser firefox services containers`` gets what's missing, if it can. The browser
+comes from Playwright's installer, into the user's cache. System packages are only installed by root, with apt. A test
+whose program is still missing doesn't run, and the last lines of the report say so (tests/conftest.py).
 """
 
 import argparse
@@ -18,6 +18,7 @@ from tests.support.browser import chromium
 
 # The programs of each group, with their packages in Debian and Ubuntu.
 GROUPS = {
+    "firefox": {"firefox": "firefox-esr"},
     "services": {
         "postgres": "postgresql",
         "redis-server": "redis-server",

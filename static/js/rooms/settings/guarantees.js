@@ -111,7 +111,9 @@ export class GuaranteesCard {
     if (!cluster || !promises?.length || !uses(cluster, "w") || !uses(cluster, "r")) return nothing;
     const { n, w } = cluster;
     // A fallback node isn't one of the n replicas.
-    const overlaps = w + replies > n && !(cluster.sloppy && uses(cluster, "sloppy"));
+    const hasFallbacks =
+      cluster.sloppy && uses(cluster, "sloppy") && (cluster.write_to === "all" ? n : w) < cluster.nodes;
+    const overlaps = w + replies > n && !hasFallbacks;
     return html`<p class="overlap" id="overlap" data-overlaps=${overlaps}>
       <strong dir="ltr">${`${w} + ${replies} ${w + replies > n ? ">" : "≤"} ${n}`}</strong>
       ${t(overlaps ? "guarantees.overlap" : "guarantees.no_overlap")}</p>`;
