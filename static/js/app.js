@@ -354,10 +354,12 @@ export class App {
       if (this.view.other && this.view.other.timeline.changesBy(at_us) !== this.otherChanges) this.redraw();
       return this.view;
     }
-    const scene = sceneAt(timeline, at_us, this.key);
-    if (!scene) return null;
     const { selection } = this;
-    const otherScene = other && sceneAt(other.timeline, at_us, this.key);
+    // An operation's quorum only makes sense next to the values of its key.
+    const key = timeline.at("operation", selection.thing?.id ?? "", at_us)?.key ?? this.key;
+    const scene = sceneAt(timeline, at_us, key);
+    if (!scene) return null;
+    const otherScene = other && sceneAt(other.timeline, at_us, key);
     this.otherChanges = other?.timeline.changesBy(at_us);
     this.drawn = { changes, timeline, other: other?.timeline ?? null, isLive, isMoving };
     this.made_ms = wall_ms;

@@ -33,7 +33,7 @@ test("explanations name the node that answered, and no quorums", async () => {
   chain.app.explain("op1");
   await chain.shows("#why", /The write is OK because n5 confirmed it\..*It got apple from n5\./);
   assert.doesNotMatch(chain.text("#why"), /quorum|w \+ r|leader/);
-  await chain.gone(".why-picture");
+  await chain.gone("#stage .area[data-kind=read]");
   await chain.expand("#history");
   await chain.shows("#log-lines", "n1 passes the write of x on to n2.");
   await chain.shows("[data-operation=op1]", /n5 ✓.*through n1.*10 messages · [\d.]+ ms/);
@@ -87,7 +87,7 @@ test("a protocol that keeps its quorum to itself gets no counts, round trips, or
     await page.shows("#inspector-title", id);
     await page.shows("#why", text);
     assert.doesNotMatch(page.text("#why"), /quorum|w \+ r|too few/);
-    await page.gone(".why-picture");
+    await page.gone("#stage .area[data-kind=read]");
   }
 });
 

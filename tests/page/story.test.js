@@ -31,11 +31,13 @@ test("a stale read is explained by its quorums", async () => {
   await until(() => page.all("#operations [aria-pressed=true]").length);
   assert.equal(page.one("#operations [aria-pressed=true]"), page.one("[data-operation=op3] .what"));
   await page.shows("#why p", "No node is in both");
-  assert.equal(page.all("#why .both-word").length, 0);
+  await until(() => page.all("#stage .area").length === 2);
+  assert.equal(page.all("#stage .node.both").length, 0);
   // Compare the read with a write that it did see.
   await page.fill("#why select", "op1");
   await page.shows("#why p", "The read saw this write");
-  await until(() => page.all("#why .won").length === 1);
+  const { value } = page.app.timeline.at("operation", "op1", Infinity);
+  await page.shows("#stage .area-label", `acknowledged ${value}`);
   assert.equal(page.one("#why select").value, "op1");
   page.one("#operations [data-operation=op3]").click();
   assert.equal(page.all("#inspector").length, 0);
@@ -45,8 +47,7 @@ test("a read that had to see a write says why", async () => {
   const page = await ended("overlap");
   await page.press("#operations [data-operation=op2] .what");
   await page.shows("#why p", /had to do both, because w \+ r = \d \+ \d > \d/);
-  assert.equal(textOf(page.all("#why .both-word")[0]), "in both");
-  assert.match(page.one("#why svg").getAttribute("aria-label"), /In both: n\d/);
+  await page.shows("#stage .node.both", "in both");
 });
 
 test("FAIL and UNKNOWN say what may still happen", async () => {

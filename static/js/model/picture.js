@@ -95,7 +95,7 @@ import { textOr } from "../lib/words.js";
 import { outcomeOf } from "./descriptions.js";
 import { focusAt } from "./focus.js";
 import { reads, TOMBSTONE, writes } from "./operations.js";
-import { counted, hasQuorums, inOrder, isCounted, isLate, pairs, replier, requestOf } from "./quorums.js";
+import { chosenPair, counted, hasQuorums, inOrder, isCounted, isLate, pairs, replier, requestOf } from "./quorums.js";
 import { cutLinks, islands, isRushing, lastProgress } from "./scene.js";
 import { paletteOf, versionLabel } from "./values.js";
 
@@ -339,12 +339,15 @@ function answerOf(state, value) {
  * @param {Shown} shown @param {Operation} operation @param {ClientCard[]} clients
  * @param {(id: string, state: OperationState) => Operation} operationOf @returns {Area[]}
  */
-function areasOf({ timeline, scene: { at_us, key, cluster } }, operation, clients, operationOf) {
+function areasOf({ timeline, scene: { at_us, key, cluster }, selection }, operation, clients, operationOf) {
   const { id, state } = operation;
   if (state.outcome !== "ok" || state.key !== key || !uses(cluster, "w") || state.via !== operation.by) return [];
-  const [pair] = reads(state.type) ? pairs(timeline, id, state, at_us) : [];
-  const hasWrite = pair?.write[1].outcome === "ok" && hasQuorums(timeline, pair, at_us);
-  return [...(hasWrite ? [operationOf(...pair.write)] : []), operation].map((one) => ({
+  // A write is only compared with a read if someone asks.
+  const found = reads(state.type) || selection.is("operation", id) ? pairs(timeline, id, state, at_us) : [];
+  const pair = chosenPair(found, selection.thing?.pairedWith);
+  const both = pair && hasQuorums(timeline, pair, at_us) ? [pair.write, pair.read] : [];
+  const isPaired = both.length > 0 && both.every(([, { outcome }]) => outcome === "ok");
+  return (isPaired ? both.map((entry) => operationOf(...entry)) : [operation]).map((one) => ({
     kind: writes(one.state.type) ? "write" : "read",
     operation: one,
     isOnCard: one.by === null && clients.some((client) => client.operation?.id === one.id),

@@ -24,17 +24,7 @@
  *   "unanswered"} Relation
  * @typedef {{ write: Entry, read: Entry, relation: Relation }} Pair a write and a read of the same key
  *
- * @typedef {object} Column a node in the picture
- * @property {string} node
- * @property {"counted" | "late" | "refused" | null} ack its answer to the write; late: after the outcome
- * @property {"counted" | "late" | "refused" | null} reply its answer to the read
- * @property {Version | null} held the version in its reply
- * @property {boolean} both whether it's in both quorums
- * @property {boolean} won whether the read returned this node's value
- * @property {boolean} forgot whether it's in both quorums, but its reply didn't contain the write
- *
  * @typedef {object} Overlap
- * @property {Column[]} columns
  * @property {number} n
  * @property {number} w
  * @property {number} r
@@ -166,6 +156,14 @@ export function pairs(timeline, id, state, at_us) {
   return found;
 }
 
+/**
+ * Return the pair with an operation that the user chose, or else the most useful one.
+ * @param {Pair[]} found @param {string} [id]
+ */
+export function chosenPair(found, id) {
+  return found.find(({ write, read }) => write[0] === id || read[0] === id) ?? found[0];
+}
+
 /** Return true if the read should have returned the write. @param {Pair} pair */
 export function isMissed({ relation }) {
   return relation === "missed" || relation === "outranked" || relation === "inversion";
@@ -238,19 +236,16 @@ export function overlap(timeline, { write: [writeId, write], read: [readId, read
     ]),
   ];
   const after = isAfter(write, read);
-  const winner = winnerOf(read, readRequest);
   const columns = names.sort(inOrder).map((node) => {
     const ack = answerStatus(writeRequest, "ack", node);
     const reply = answerStatus(readRequest, "value", node);
     const held = counted(readRequest, "value").find((answer) => answer.node === node)?.version ?? null;
     const hasWrite = shows(read, write, writeId, held);
-    const both =
-      (ack === "counted" || ack === "late") && reply === "counted" && (hasWrite || (ack === "counted" && after));
-    return { node, ack, reply, held, both, won: node === winner, forgot: both && !hasWrite };
+    const both = ack !== null && reply === "counted" && (hasWrite || (ack === "counted" && after));
+    return { node, both, forgot: both && !hasWrite };
   });
   const shifted = columns.length > n;
   return {
-    columns,
     n,
     // A write that looks for the newest version first needs r replies. A read that writes back needs acknowledgments,
     // too.
@@ -272,15 +267,10 @@ function shows(read, write, id, held) {
   return compare(held, write.version) >= 0 || read.siblings.some((sibling) => sibling.write === id);
 }
 
-/** @param {QuorumRequest} request @param {Answer["reply_kind"]} reply_kind @param {string} node @returns {Column["ack"]} */
+/** @param {QuorumRequest} request @param {Answer["reply_kind"]} reply_kind @param {string} node */
 function answerStatus(request, reply_kind, node) {
   const answer = counted(request, reply_kind).find((one) => one.node === node);
-  if (answer) return isLate(request, answer) ? "late" : "counted";
-  return request.answers.some(
-    (one) => one.node === node && (one.reply_kind === "refused" || one.reply_kind === "stale"),
-  )
-    ? "refused"
-    : null;
+  return answer ? (isLate(request, answer) ? "late" : "counted") : null;
 }
 
 /** Sort n2 before n10. @param {string} a @param {string} b */

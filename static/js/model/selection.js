@@ -2,9 +2,12 @@
  * The selected thing. There's only one at a time, and all views share it.
  *
  * @typedef {"node" | "client" | "message" | "link" | "operation"} Kind
- * @typedef {{ kind: Kind, id: string, isOffered?: boolean, isOther?: boolean }} Thing a link's ID is `source>target`;
- *   isOffered: the page selected it, not the user, so don't scroll to it; isOther: it's an operation of the comparison
- *   cluster
+ * @typedef {object} Thing
+ * @property {Kind} kind
+ * @property {string} id a link's is `source>target`
+ * @property {boolean} [isOffered] the page selected it, not the user, so don't scroll to it
+ * @property {boolean} [isOther] it's an operation of the comparison cluster
+ * @property {string} [pairedWith] the read or write to compare the operation with
  */
 export class Selection {
   constructor() {

@@ -3,18 +3,27 @@
  *
  * @import { App, View } from "../../app.js"
  * @import { QuorumRequest, Overlap, Pair } from "../../model/quorums.js"
+ * @import { Thing } from "../../model/selection.js"
  * @import { OperationState } from "../../protocol.js"
  */
 import { html, live, nothing, render, repeat } from "lit";
 import { selectedSide } from "../../app.js";
-import { drawOverlap } from "../../draw/quorum_overlap.js";
 import { byId } from "../../lib/dom.js";
 import { leads, protocolOf } from "../../lib/protocols.js";
 import { t } from "../../lib/words.js";
 import { foundBy, reason, staleText, what } from "../../model/descriptions.js";
 import { reads, typeOf, writes } from "../../model/operations.js";
 import { pictureOf } from "../../model/picture.js";
-import { hasQuorums, isMissed, overlap, pairs, requestOf, stillHas, winnerOf } from "../../model/quorums.js";
+import {
+  chosenPair,
+  hasQuorums,
+  isMissed,
+  overlap,
+  pairs,
+  requestOf,
+  stillHas,
+  winnerOf,
+} from "../../model/quorums.js";
 import { explainWrite, list } from "../../model/write_outcome.js";
 
 /** The inspector draws this together with its heading, so both are always about the same operation. */
@@ -26,10 +35,6 @@ export class Why {
     this.box.classList.add("why");
     /** The operation that's explained. */
     this.operation = "";
-    /** The operation that the user chose to compare with. By default, it's the most useful one. */
-    this.chosen = "";
-    /** What the picture shows. */
-    this.drawn = "";
   }
 
   /** @param {View} both */
@@ -40,10 +45,9 @@ export class Why {
     const { id } = thing;
     const isAnother = id !== this.operation;
     this.operation = id;
-    if (isAnother) this.chosen = "";
     const state = view.timeline.at("operation", id, view.at_us);
     const found = state ? pairs(view.timeline, id, state, view.at_us) : [];
-    const pair = found.find((one) => other(one, id)[0] === this.chosen) ?? found[0];
+    const pair = chosenPair(found, thing.pairedWith);
     const shown = pair && hasQuorums(view.timeline, pair, view.at_us) ? overlap(view.timeline, pair, view.at_us) : null;
     const stale = staleText(view.timeline, id, view.at_us);
     const alone = state && writes(state.type) ? "why.no_read" : stale ? "why.long_ago" : "why.no_write";
@@ -56,69 +60,26 @@ export class Why {
       html`${stale ? html`<p class="missed">${stale}</p>` : nothing}
       <h3>${t("why.title")}</h3>
       <div class="why-text">${sentences.map((sentence) => html`<p>${sentence}</p>`)}</div>
-      <div class="why-picture" ?hidden=${!shown}><svg></svg></div>
-      ${pair && found.length > 1 ? this.choice(found, id, pair) : nothing}`,
+      ${pair && found.length > 1 ? this.choice(found, thing, pair) : nothing}`,
       this.box,
     );
-    if (pair && shown) this.drawPicture(view, pair, shown);
     if (isAnother && !thing.isOffered) this.box.parentElement?.scrollIntoView({ block: "nearest" });
   }
 
-  /** The operations to compare with. @param {Pair[]} found @param {string} id @param {Pair} shown */
-  choice(found, id, shown) {
-    const choose = (/** @type {{ target: HTMLSelectElement }} */ { target }) => {
-      this.chosen = target.value;
-      this.app.redraw();
-    };
+  /**
+   * The operations to compare with. The stage shows the quorums of both.
+   * @param {Pair[]} found @param {Thing} thing @param {Pair} shown
+   */
+  choice(found, thing, shown) {
+    const { id } = thing;
+    const choose = (/** @type {{ target: HTMLSelectElement }} */ { target }) =>
+      this.app.selection.change({ ...thing, pairedWith: target.value });
     const option = (/** @type {Pair} */ pair) => {
       const [name, state] = other(pair, id);
       return html`<option value=${name} .selected=${live(pair === shown)}>${what(state)} (${name}): ${relationName(pair)}</option>`;
     };
     return html`<label class="why-choice"><span>${t(reads(other(shown, id)[1].type) ? "why.with_read" : "why.with_write")}</span>
       <select @change=${choose}>${repeat(found, (pair) => other(pair, id)[0], option)}</select></label>`;
-  }
-
-  /** @param {View} view @param {Pair} pair @param {Overlap} shown */
-  drawPicture(view, { write: [writeId, write], read: [readId, read] }, shown) {
-    const { timeline, at_us } = view;
-    const { toValue } = pictureOf(view);
-    const writer = requestOf(timeline, writeId, write, at_us).by;
-    const reader = requestOf(timeline, readId, read, at_us).by;
-    const drawn = JSON.stringify([writeId, readId, writer, reader, shown]);
-    if (drawn === this.drawn) return;
-    this.drawn = drawn;
-    const names = (/** @type {"ack" | "reply"} */ side) =>
-      shown.columns
-        .filter((column) => column[side] === "counted" || column[side] === "late")
-        .map(({ node }) => node)
-        .join(", ") || t("why.nobody");
-    const heldBy = (/** @type {string} */ node) => {
-      const reply = requestOf(timeline, readId, read, at_us).answers.find((one) => one.node === node && one.version);
-      return reply ? toValue(reply.value ?? "", reply.version) : null;
-    };
-    drawOverlap(
-      /** @type {SVGSVGElement} */ (this.box.querySelector("svg")),
-      shown,
-      {
-        write: writer
-          ? t("why.acknowledged_to", { operation: writeId, node: writer })
-          : t("why.acknowledged", { operation: writeId }),
-        read: reader
-          ? t("why.answered_to", { operation: readId, node: reader })
-          : t("why.answered", { operation: readId }),
-        whole: t("why.picture", {
-          acks: names("ack"),
-          replies: names("reply"),
-          both: shown.both.join(", ") || t("why.nobody"),
-        }),
-        both: t("why.both_word"),
-        late: t("why.late"),
-        down: t("why.down"),
-        won: t("why.won"),
-        nothing: t("why.nothing"),
-      },
-      { written: toValue(write.value ?? "", null), heldBy },
-    );
   }
 }
 
