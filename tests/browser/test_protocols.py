@@ -18,13 +18,13 @@ def test_chain_replication_runs_steps_back_and_can_be_shared(tmp_path: Path, ope
     server.command = [*COMMAND, "--protocol", str(CHAIN)]
     with server:
         page = open_page(f"{server.sandbox}?strategy=chain&seed=1")
-        expect(page.locator("#stage .badge-mark.role")).to_have_text(["head", "middle", "middle", "middle", "tail"])
+        expect(page.locator("#stage .pill.role")).to_have_text(["head", "middle", "middle", "middle", "tail"])
         written(page)
         open_dialog(page)
         other = open_page(page.locator("#share-run").input_value(), PHONE)
         arrived(other)
         until_versions(other, 1, 1, 1, 1, 1)
-        expect(other.locator("#stage .badge-mark.role").last).to_be_visible()
+        expect(other.locator("#stage .pill.role").last).to_be_visible()
         page.keyboard.press("Escape")
         expect(page.locator("#verdict")).to_contain_text("Consistent so far")
         reveal(page, "#operations")

@@ -229,10 +229,10 @@ test("the explanation fits what happened (long)", async () => {
     [9, read],
   ]);
   await explained(page, "op2", "That doesn’t remove it from the nodes that stored it");
-  assert.match(page.text("[data-quorum=n1]"), /★/);
+  assert.match(page.text("#stage [data-node=n1]"), /fig/);
   await page.command({ type: "wipe", node: "n1" });
   await page.shows("#why p", "n1 had fig when it replied, but no longer does.");
-  assert.doesNotMatch(page.text("[data-quorum=n1]"), /★/);
+  assert.doesNotMatch(page.text("#stage [data-node=n1]"), /fig/);
 });
 
 test("a stale read of the comparison cluster is explained by that cluster (long)", async () => {
@@ -309,7 +309,7 @@ test("with a leader, the page doesn't talk about read quorums (long)", async () 
     [101, FIG],
   ]);
   await page.shows("#log li", "The leader now waits until 2 nodes have a write");
-  assert.match(page.one("#stage [data-node=n1]").getAttribute("aria-label"), /leader$/);
+  assert.match(page.one("#stage [data-node=n1]").getAttribute("aria-label"), / leader /);
   assert.match(
     await whyOf(page, page.scene.operations.find(([, { value }]) => value === "fig")[0]),
     /^The write is OK. It needed 2 nodes, and n1.* n\d acknowledged it/,
@@ -319,7 +319,7 @@ test("with a leader, the page doesn't talk about read quorums (long)", async () 
 test("a read that went back isn't called stale (long)", async () => {
   const page = await ended("new-old-inversion");
   assert.equal(textIn(page, "op4", ".outcome"), "Went back");
-  await page.shows("#stage .stale-tag", "Went back");
+  await page.shows("#stage .verdict", "Went back");
   const workload = [0, { type: "workload", rate: 500, read_share: 0.8, keys: 1 }];
   const busy = await ended("five-masters", [
     [0, { type: "configure", w: 1, r: 1, versions: "clock", latency: "LNKD-DISK" }],
