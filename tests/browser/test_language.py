@@ -142,6 +142,20 @@ def test_the_steps_of_a_lesson_fit(abroad: Server, open_page: Open, slug: str, v
             page.click("#lesson-next")
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("path", ["", "challenges", "glossary", "lessons/sleeping-node"])
+def test_the_header_and_its_menu_fit(abroad: Server, open_page: Open, path: str) -> None:
+    page = open_page(in_language(abroad.address + path), ready=lambda page: page.click("#more > summary"))
+    # 961 px is the least that shows all pages.
+    for width, height in ((1280, 54), (961, 54), (390, 48), (360, 48)):
+        page.set_viewport_size({"width": width, "height": 800})
+        expect(page.locator("header")).to_have_css("height", f"{height}px")
+        expect(page.locator("#more .pop-body")).to_be_in_viewport(ratio=1)
+        expect(page.locator("header a[href$='/sandbox']:visible")).to_have_count(1)
+        painted(page)
+        assert_fits(page)
+
+
 def test_the_player_and_the_error_page_fit(abroad: Server, open_page: Open) -> None:
     page = open_page(
         in_language(f"{abroad.address}embed/scenario/overlap?view=both"),

@@ -83,7 +83,7 @@ def test_the_folder_has_what_its_pages_link_to_and_nothing_that_needs_a_server(f
     assert [link for link in links if not Path(link).exists()] == []
     assert not {"join", "teach", "account", "classes"} & {path.name for path in folder.iterdir()}
     licenses = (folder / "LICENSES.txt").read_text()
-    assert all(name in licenses for name in ("The Quorumscope authors", "Pyodide", "msgspec", "lit-html"))
+    assert all(name in licenses for name in ("The Quorumscope authors", "Pyodide", "msgspec", "lit-html", "Inter"))
     assert POLICY in " ".join((ROOT / "docs" / "STATIC_SITE.md").read_text().split())
 
 
@@ -159,6 +159,7 @@ def test_after_one_small_visit_everything_works_offline(folder: Path, open_page:
     page.click("#sandboxes a")
     live(page)
     assert address_of(page) == room
+    assert page.evaluate("document.fonts.load('1em Inter').then((faces) => faces.length)") == 1
     write(page, "pear", "op2")
     open_dialog(page)
     copy = open_tab(page, page.input_value("#share-run"))
@@ -254,7 +255,7 @@ def test_a_recording_plays_until_python_starts_or_fails(host: StaticHost, open_p
     held = []
     page.context.route(f"**/{file}", lambda route: held.append(route))
     page.goto(host.sandbox)
-    expect(page.locator(".preview")).to_contain_text("✓ OK")
+    expect(page.locator(".preview g.client[data-outcome=ok]").first).to_be_visible()
     expect(page.locator("#gossip")).to_be_disabled()
     # The page's own picture has nothing to draw yet, so don't wait for it.
     page.evaluate("delete window.quorumscope")
@@ -333,7 +334,7 @@ def test_a_cluster_continues_if_the_one_with_the_engine_is_removed(host: StaticH
     (worker,) = page.workers
     # Keep the worker busy, so that the command is still waiting when its frame goes away.
     worker.evaluate("void setTimeout(() => { for (;;); })")
-    player.get_by_role("button", name="Crash").click()
+    player.locator("[data-switch=n1]").click()
     page.evaluate("document.querySelector('iframe').remove()")
     expect(player.locator("#task")).to_have_text("Go. (done)")
     page.goto(player.locator("#open").get_attribute("href"))

@@ -79,7 +79,7 @@ export class HomeStory {
   /** @param {string} node */
   toggle(node) {
     this.requested ??= this.commandFor(node);
-    // The switch is about to disappear, and the story goes on with the button.
+    // The switch is about to disappear, and the story continues with the button.
     if (document.activeElement?.matches(".power")) this.button.focus({ preventScroll: true });
     if (this.beat && this.requested && !this.app.playhead.isMoving) void this.app.connection.command({ type: "run" });
     this.app.redraw();
