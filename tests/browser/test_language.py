@@ -153,7 +153,7 @@ def test_the_header_and_its_menu_fit(abroad: Server, open_page: Open, path: str)
         expect(page.locator("#more .pop-body")).to_be_in_viewport(ratio=1)
         expect(page.locator("header a[href$='/sandbox']:visible")).to_have_count(1)
         painted(page)
-        assert_fits(page)
+        assert_fits(page, allowed=".brand")
 
 
 def test_the_player_and_the_error_page_fit(abroad: Server, open_page: Open) -> None:

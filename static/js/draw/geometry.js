@@ -202,7 +202,7 @@ export function pointAt({ curve: [p, q, r, s] }, a, b = a, c = a) {
 }
 
 /** @param {Point} point */
-export const xy = ({ x, y }) => `${Math.round(x * 10) / 10} ${Math.round(y * 10) / 10}`;
+export const xy = ({ x, y }) => `${Math.round(x * 100) / 100} ${Math.round(y * 100) / 100}`;
 
 /** Return the SVG path of a route, up to a part of its curve. @param {Route} route @param {number} [part] */
 export function pathOf(route, part = 1) {
