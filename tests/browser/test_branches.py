@@ -37,5 +37,5 @@ def test_branches_and_comparisons_fit_and_are_accessible(server: Server, open_pa
     check_accessible(page, "#compare-dialog")
     page.locator(".compare-value input").fill("2")
     page.keyboard.press("Enter")
-    expect(page.locator("#sides")).to_contain_text("w: 2")
+    expect(page.locator("#sides")).to_contain_text("w = 2")
     assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]

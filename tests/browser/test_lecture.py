@@ -37,7 +37,7 @@ def test_a_whole_lecture(server: Server, open_page: Open) -> None:
             expect(lecturer.locator(control)).to_be_in_viewport(ratio=1)
         hall.step("join", "Start: How many copies")
         expect(hall.projector.locator("#board-note")).to_contain_text("How many copies are enough?")
-        hall.step("note", "Next: Five equal nodes")
+        hall.step("note", "Next: Five nodes, two rounds")
         expect(hall.projector.locator("g.node[data-status=down]")).to_have_count(2)
         hall.step("cluster", "Let time run")
         for part in (teach_lesson, ask_twice, ask_unplanned, be_the_node, break_it, design_it, read_report):
@@ -48,7 +48,7 @@ def prepare(page: Page) -> None:
     def add(kind: str, before: int | None = None, **fields: str) -> None:
         page.get_by_role("button", name=f"Add {kind}").click()
         if before is not None:
-            page.select_option("[name=scenario]", label="Your latest sandbox: Five equal nodes")
+            page.select_option("[name=scenario]", label="Your latest sandbox: Five nodes, two rounds")
             with page.expect_response("**/plan/cluster*"):
                 page.select_option("[name=before]", index=before + 1)
         for name, text in fields.items():

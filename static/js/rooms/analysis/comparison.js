@@ -49,7 +49,7 @@ export class Comparison {
       void app.connection.command({ type: "compare", settings: null });
     }
     // The button is gone. Keyboard users continue at the time bar.
-    byId("where", HTMLButtonElement).focus();
+    byId("run", HTMLButtonElement).focus();
   }
 
   /** @param {View} view */
