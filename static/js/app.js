@@ -5,6 +5,7 @@
  *
  * @import { Actions } from "./actions.js"
  * @import { Connection } from "./connection.js"
+ * @import { Action } from "./draw/stage_types.js"
  * @import { Classroom } from "./model/classroom.js"
  * @import { Playhead } from "./model/playhead.js"
  * @import { Scene } from "./model/scene.js"
@@ -38,6 +39,7 @@
  * @property {string} slug
  * @property {string} title
  * @property {LessonStep[]} steps
+ * @property {boolean} hides_quorums
  *
  * @typedef {object} LessonStep
  * @property {string} id
@@ -58,12 +60,14 @@
  * @property {string[]} choices
  * @property {"stage" | "spacetime" | "both" | null} view
  * @property {string | null} select a goal: the page selects what reached it
- * @property {boolean} hides_threshold whether the number of answers needed would give this prediction away
+ * @property {boolean} hides_threshold whether the number of answers needed would give a prediction away
  * @property {boolean} show whether the engine can play it
  * @property {Suggestion[]} writes the writes that the step asks for, in order
  * @property {{ rate: number, read_share: number, keys: number } | null} workload the workload that the step is about
  *
  * @typedef {{ client: string, value: string }} Suggestion a value that a client may write next
+ *
+ * @typedef {{ actionsOf: (client: string) => Action[], hasSwitch: (node: string) => boolean }} LessonControls
  *
  * @typedef {object} Side a comparison cluster
  * @property {[here: string, other: string]} [branchNames] if it's another branch
@@ -78,6 +82,7 @@
  * @property {(Side & { scene: Scene }) | null} other
  * @property {Selection} selection
  * @property {boolean} [hidesHolds] whether an activity holds messages, only to put its answers in order
+ * @property {boolean} [hidesQuorums] whether no text has explained their areas yet
  * @property {boolean} [hidesThreshold] whether to leave out how many answers an operation needs
  *
  * @typedef {object} Part
@@ -169,7 +174,7 @@ export class App {
     this.suggestions = [];
     /**
      * Returns the buttons and switches that a lesson puts on the stage; null: the usual ones.
-     * @type {() => import("./lessons/hands.js").Hands | null}
+     * @type {() => LessonControls | null}
      */
     this.lessonControls = () => null;
     /** @type {Classroom | null} */
@@ -374,6 +379,7 @@ export class App {
       selection,
       hidesHolds: Boolean(this.classroom?.classView?.activity),
       hidesThreshold: this.hidesThreshold,
+      hidesQuorums: this.boot.lesson?.hides_quorums === true,
     };
     for (const part of this.parts) this.due.add(part);
     return this.view;

@@ -4,6 +4,7 @@ scenario:
   settings: {strategy: leader, w: 1, timeout_us: 6000, latency: EVEN}
 # With this seed, clients that look for the leader happen to try the right node first.
 seed: 139
+hides_quorums: true
 steps:
   - id: claim
     kind: claim

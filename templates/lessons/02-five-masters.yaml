@@ -2,6 +2,7 @@ scenario:
   nodes: 5
   clients: [A, B]
   settings: {versions: counter, w: 3, r: 3, latency: EVEN}
+hides_quorums: true
 steps:
   - id: claim
     kind: claim

@@ -6,6 +6,7 @@ scenario:
     - {type: write, client: A, key: x, value: apple}
     # So that learners can see which reply comes first.
     - {type: slow, node: n3, factor: 2}
+hides_quorums: true
 steps:
   - id: claim
     kind: claim

@@ -4,6 +4,7 @@ scenario:
   settings: {versions: counter, w: 3, r: 3, latency: EVEN}
   prepared:
     - {type: write, client: A, key: x, value: nut}
+hides_quorums: true
 steps:
   - id: claim
     kind: claim

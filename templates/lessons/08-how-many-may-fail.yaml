@@ -47,7 +47,6 @@ steps:
     choices: [fail, ok, wait]
     right: fail
     proof: write-fails
-    hides_threshold: true
     lasts_ms: 3
 
   - id: count

@@ -49,6 +49,7 @@ steps:
     choices: [old, error, new]
     right: new
     proof: surfaces
+    hides_threshold: true
     lasts_ms: 3
 
   - id: count

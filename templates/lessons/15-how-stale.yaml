@@ -25,7 +25,7 @@ steps:
       - {id: old-1, kind: operation, where: {type: read, stale: {min: 1}}, after: begun, until: reads, what: count}
       - {id: worst-1, kind: operation, where: {type: read, outcome: ok}, after: begun, until: reads, what: max, of: behind_ms}
     script:
-      - {at_ms: 0, task: begun, command: {type: workload, rate: 1000, read_share: 0.8, value: "batch #"}}
+      - {at_ms: 0, task: begun, command: {type: workload, rate: 1000, read_share: 0.8, value: "tray # warm"}}
     lasts_ms: 156
     stops: true
 

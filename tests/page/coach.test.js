@@ -125,6 +125,12 @@ test("nothing says how many acknowledgments a write needs before the prediction"
   assert.equal(page.all("#stage .area").length, 0);
 });
 
+test("while a prediction is open, the caption doesn't tell the rule that decides it", async () => {
+  const page = await openAt("guess", 3, "version-numbers");
+  await page.shows("#caption", "Ben asks");
+  assert.doesNotMatch(page.text("#caption"), /newest|wins/);
+});
+
 test("a puzzle allows only some actions, and can start over", async () => {
   const page = await openAt("puzzle", 8);
   await page.shows(".puzzle", "4 actions left");

@@ -219,12 +219,9 @@ test("the picture shows all values that a read returned", async () => {
   const page = await openPage("lessons/leader-or-leaderless", {
     saved: earlier({ step: "answers", reached: 2 }, "leader-or-leaderless"),
   });
-  const values = (/** @type {any} */ card) =>
-    card
-      .getAttribute("aria-label")
-      .match(/plum|pear/g)
-      .join(" / ");
-  await until(() => page.all("g.client[data-client=A]").map(values).join() === "pear,plum / pear");
+  await until(() => page.texts("g.client[data-client=A]").length === 2);
+  await page.shows("#stage g.client[data-client=A]", /^(?!.*plum).*pear/);
+  await page.shows("#stage-other g.client[data-client=A]", /plum.*pear/);
 });
 
 test("nodes that a write doesn't reach are still replicas", async () => {

@@ -252,7 +252,7 @@ class LessonStep(_Part, frozen=True, kw_only=True):
         proofs: Further goals that the script meets. Learners don't see them as tasks.
         view: The view that the step opens.
         select: A goal. Whatever met it is selected, and the view goes back to that moment if it has changed since.
-        hides_threshold: For a prediction: whether to hide how many answers an operation needs until it's answered.
+        hides_threshold: For a prediction: whether the earlier steps must hide how many answers an operation needs, too.
     """
 
     id: Id
@@ -292,13 +292,19 @@ class LessonStep(_Part, frozen=True, kw_only=True):
 
 
 class Experiment(_Part, frozen=True, kw_only=True):
-    """A lesson's file. ``stated`` maps each number in the text to the measures or settings that it comes from."""
+    """A lesson's file.
+
+    Attributes:
+        stated: Maps each number in the text to the measures or settings that it comes from.
+        hides_quorums: Whether the picture leaves out the quorums' areas, because no lesson has explained them yet.
+    """
 
     scenario: Setup = Setup()
     seed: Annotated[int, Meta(ge=0, le=2**53 - 1)] = 1
     speed: Speed = SPEED_DEFAULT
     steps: Annotated[tuple[LessonStep, ...], Meta(min_length=1, max_length=20)]
     stated: dict[str, str | tuple[str, ...]] = {}
+    hides_quorums: bool = False
 
     def place(self, step: str) -> int:
         """Return the position of a step. Raises Refused("unknown_step")."""
@@ -319,6 +325,11 @@ class Experiment(_Part, frozen=True, kw_only=True):
     def is_stopped(self, place: int) -> bool:
         """Return True if an earlier step has stopped time, and it hasn't continued before this one."""
         return next((step.stops for step in reversed(self.steps[:place]) if step.script or step.lasts_ms), False)
+
+    def hides_threshold(self, place: int) -> bool:
+        """Return True if saying how an operation gets its outcome would give a prediction away in this step."""
+        is_in_flight = any(step.kind == "predict" and step.lasts_ms for step in self.steps[place : place + 2])
+        return is_in_flight or any(step.hides_threshold for step in self.steps[place:])
 
     @property
     def story(self) -> "Experiment":

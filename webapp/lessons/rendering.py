@@ -27,8 +27,11 @@ def _section(lesson: Lesson, step: LessonStep, translate: Translate, unsure: str
     # The prefix avoids clashes with other IDs on the page.
     name = f"step-{step.id}"
     section.attrib.update({"id": name, "class": "step", "data-step": step.id, "data-kind": step.kind, "hidden": ""})
-    if awaited := lesson.experiment.awaited(lesson.experiment.place(step.id)):
+    place = lesson.experiment.place(step.id)
+    if awaited := lesson.experiment.awaited(place):
         section.set("data-awaits", awaited)
+    if lesson.experiment.hides_threshold(place):
+        section.set("data-hides-threshold", "")
     if step.kind == "puzzle":
         section.set("data-goals", " ".join(goal.id for goal in step.tasks))
         section.insert(0, _takeaway(lesson, translate))

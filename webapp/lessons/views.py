@@ -87,7 +87,8 @@ def lesson_boot(lesson: Lesson, *, feedback: bool = True) -> dict[str, Any]:
     if feedback:
         # The name of this goal can give a prediction away.
         steps = [each | {"proof": step.proof} for each, step in zip(steps, lesson.experiment.steps, strict=True)]
-    boot = {"lesson": {"slug": lesson.slug, "title": data["title"], "steps": steps}}
+    hides_quorums = lesson.experiment.hides_quorums
+    boot = {"lesson": {"slug": lesson.slug, "title": data["title"], "steps": steps, "hides_quorums": hides_quorums}}
     text = render(lesson, translating(lesson.context), current_language().words["lesson.unsure"], feedback=feedback)
     return {"boot": boot, "lesson": data, "prose": text}
 
@@ -109,7 +110,7 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
     """Return a step for the page. See LessonStep in static/js/app.js."""
     step = experiment.steps[place]
     is_puzzle = step.kind == "puzzle"
-    same = ("id", "kind", "controls", "choices", "view", "select", "stops", "actions", "hides_threshold")
+    same = ("id", "kind", "controls", "choices", "view", "select", "stops", "actions")
     tasks = [goal.id for goal in step.tasks]
     commands = [cue.command for cue in step.script]
     workloads = [one for one in commands if isinstance(one, Workload) and one.rate]
@@ -118,6 +119,7 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
         "proofs": [goal.id for goal in step.proofs if tasks],
         "moves": msgspec.to_builtins({task: step.moves(task) for task in tasks}),
         "stopped": experiment.is_stopped(place) and not is_puzzle,
+        "hides_threshold": experiment.hides_threshold(place),
         "awaits": experiment.awaited(place),
         "allowed": msgspec.to_builtins(step.options),
         "solution": msgspec.to_builtins(commands if is_puzzle else []),

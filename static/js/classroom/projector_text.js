@@ -54,6 +54,9 @@ export class BoardText {
     // A step must not tell a result before the run does.
     const section =
       app.run.timeline.at("goal", found?.getAttribute("data-awaits") ?? "", Infinity)?.done_us === null ? null : found;
+    const hidesThreshold = found?.hasAttribute("data-hides-threshold") ?? false;
+    if (hidesThreshold !== app.hidesThreshold) app.redraw();
+    app.hidesThreshold = hidesThreshold;
     setText(byId("board-lesson", HTMLElement), lesson?.title ?? "");
     // The steps that answer a lesson's question take its place.
     this.question.hidden =

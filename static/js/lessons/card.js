@@ -181,7 +181,11 @@ class Help {
       [this.again, false],
     ])) {
       // Ignore the second click of a double click.
-      button.addEventListener("click", ({ detail }) => void (detail < 2 && coach.begin(show)));
+      button.addEventListener("click", ({ detail }) => {
+        if (detail > 1) return;
+        sections[course.place]?.querySelector(".task")?.scrollIntoView({ block: "nearest" });
+        void coach.begin(show);
+      });
     }
   }
 

@@ -50,7 +50,7 @@ export class Controls {
     const limit = this.limit();
     const isAsked = step.kind === "puzzle" && !this.course.isDone;
     app.hasOpenQuestion = isAsked || steps.slice(reached).some(({ kind }) => kind === "predict");
-    app.hidesThreshold = steps.slice(reached).some((later) => later.hides_threshold);
+    app.hidesThreshold = steps[reached]?.hides_threshold === true;
     const shown = `${place} ${reached} ${isAsked} ${limit ? [...limit].join() : ""}`;
     if (shown === this.last_shown) return;
     this.last_shown = shown;

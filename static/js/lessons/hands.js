@@ -6,7 +6,7 @@
  * @import { Command } from "./moves.js"
  */
 import { t } from "../lib/words.js";
-import { isOperation } from "../model/operations.js";
+import { isOperation, reads } from "../model/operations.js";
 
 /** On a narrow screen, the panel's controls are out of sight while the learner reads the task. */
 const NARROW = "(max-width: 60rem)";
@@ -60,15 +60,15 @@ export class Hands {
     const own = this.commands.filter(
       (command) => isOperation(command.type) && Reflect.get(command, "client") === client,
     );
-    const write = own.filter(({ type }) => type !== "read");
-    const read = own.find(({ type }) => type === "read");
+    const write = own.filter(({ type }) => !reads(type));
+    const read = own.find(({ type }) => reads(type));
     /** @type {(Command | undefined)[]} */
     const offered =
       course.step.kind === "puzzle" ? [...write, read] : [write[0], read ?? { type: "read", client, key: app.key }];
     return offered
       .filter((command) => command !== undefined)
       .map((command, i) => ({
-        name: i > 0 && command.type !== "read" ? `${command.type}-${i}` : command.type,
+        name: i > 0 && !reads(command.type) ? `${command.type}-${i}` : command.type,
         label: t(`hands.${command.type}`),
         value: command.value,
         isPrimary: targets.includes(command),

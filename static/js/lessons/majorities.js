@@ -34,7 +34,9 @@ function nodesOf(side) {
 
 /** @type {import("./figures.js").Draw} */
 export function draw(box, _options, { timeline }) {
-  for (const value of [older, newer]) value.style = paletteOf(timeline).styleOf(value.text);
+  const palette = paletteOf(timeline);
+  palette.show(new Set([...palette.visible, newer.text, older.text]));
+  for (const value of [older, newer]) value.style = palette.styleOf(value.text);
   show(box);
 }
 

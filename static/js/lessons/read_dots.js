@@ -5,15 +5,16 @@
  */
 import { html, render } from "lit";
 import { t } from "../lib/words.js";
+import { reads } from "../model/operations.js";
 
 /** @type {import("./figures.js").Draw} */
 export function draw(box, { after = "", until = "", side }, { timeline, comparison }) {
   const cluster = side ? comparison : timeline;
   const needed = cluster?.at("goal", until, Infinity)?.needed ?? 0;
-  const reads = cluster ? readsOf(cluster, after, needed) : [];
+  const ended = cluster ? readsOf(cluster, after, needed) : [];
   const counts = { fresh: 0, stale: 0, failed: 0 };
-  for (const { kind } of reads) counts[kind] += 1;
-  const dots = Array.from({ length: needed }, (_, i) => reads[i]).map(
+  for (const { kind } of ended) counts[kind] += 1;
+  const dots = Array.from({ length: needed }, (_, i) => ended[i]).map(
     (read) => html`<i data-read=${read?.kind ?? "open"} title=${read?.title ?? ""}></i>`,
   );
   render(html`<div class="read-dots" role="img" aria-label=${t("figure.reads", counts)}>${dots}</div>`, box);
@@ -24,7 +25,7 @@ function readsOf(timeline, after, most) {
   const from_us = after ? (timeline.at("goal", after, Infinity)?.done_us ?? Infinity) : 0;
   return timeline
     .all("operation", Infinity)
-    .filter(([, { type, invoked_us, outcome }]) => type === "read" && invoked_us >= from_us && outcome !== "pending")
+    .filter(([, { type, invoked_us, outcome }]) => reads(type) && invoked_us >= from_us && outcome !== "pending")
     .sort(([, a], [, b]) => Number(a.responded_us) - Number(b.responded_us))
     .slice(0, most)
     .map(([id, { outcome, value }]) => {

@@ -192,7 +192,7 @@ function wrote(picture, operation, facts) {
 }
 
 /** @type {Describe} */
-function failed({ nodes, sides }, operation, facts) {
+function failed({ hidesThreshold, nodes, sides }, operation, facts) {
   const { state, by, replies, counted, holders, have } = operation;
   const [phase, needed] = [phaseOf(operation), operation.needed ?? 0];
   if (state.outcome === "unknown")
@@ -209,7 +209,9 @@ function failed({ nodes, sides }, operation, facts) {
     (state.code === "timeout" && !state.via && about("caption.silent", having("missing", "late", "refused"))) ||
     (state.code === "quorum_impossible" && isStillDown && about("caption.down", refused)) ||
     `${capitalized(textOr(`reason.${state.code}`, state.code))}.`;
-  const rest = phase === "ask" && !state.via ? t("caption.unsent", facts) : about("caption.stays", holders, facts);
+  // What a failed write leaves behind can be the answer to an open question.
+  const stays = about("caption.stays", hidesThreshold ? [] : holders, facts);
+  const rest = phase === "ask" && !state.via ? t("caption.unsent", facts) : stays;
   const isCounted = showsCount(nodes, operation) && have < needed && state.via === by;
   return [isCounted ? `caption.fails.${phase}` : "caption.fails", [reason, rest]];
 }

@@ -30,6 +30,9 @@ export function contentsOf(timeline, id, message, { toValue, hasKeys, key }) {
   if (type === "put_stale" || (type === "get_reply" && isWrite))
     return version ? words("version", { version: toValue("", version).version }) : words("get_reply");
   if (type.endsWith("_ack") || (type === "client_reply" && isWrite)) return words(type);
+  // A write has no version until its coordinator or leader gives it one.
+  if (type === "client_request" && isWrite && operation.value !== null)
+    return { ...words(type), value: toValue(operation.value, version) };
   if (BATCHES.has(type) && count && !hasKeys) {
     // With only one key, that's the record which the sender had. Holding a message changes its `sent_us`.
     const sent_us = timeline.versions("message", id)[0]?.at_us ?? message.sent_us;

@@ -17,7 +17,7 @@
  * @property {boolean} isMoving
  * @property {Selection} selection
  * @property {boolean} [hidesThreshold] don't tell how many answers an operation needs, because a question asks that
- * @property {boolean} [hidesQuorums] only show those of a selected operation, because no text has explained them yet
+ * @property {boolean} [hidesQuorums] only show those of an operation that the user selects, because no text has explained them yet
  * @property {boolean} [hidesHolds] don't mention held messages, because an activity holds them only to order them
  *
  * @typedef {object} Picture
@@ -156,7 +156,8 @@ function describe(shown) {
   const marked = isRushing(shown) && !selected ? null : operation;
   // A cut is the point while it lasts, and a leader's quorum isn't, unless someone asks.
   const isHidden = shown.hidesQuorums || hidesThreshold;
-  const hasAreas = marked && (selected || !(isHidden || sides.length || protocolOf(cluster).has_leader));
+  const isAsked = selected && !(isHidden && selection.thing?.isOffered);
+  const hasAreas = marked && (isAsked || !(isHidden || sides.length || protocolOf(cluster).has_leader));
   const areas = hasAreas ? areasOf(shown, marked, clients, operationOf) : [];
   // Next to each other, the sides of a cut show what each client can still do.
   const traced = !marked ? [] : sides.length ? clients.flatMap((one) => one.operation ?? []) : [marked];
@@ -257,8 +258,8 @@ function describeOperation({ timeline, scene: { at_us, nodes }, hidesThreshold }
   const values =
     isRead && state.outcome !== "ok" ? [] : siblingsOf(state).map((one) => toValue(one.value, one.version));
   // Marking acknowledgments as late would tell how many were needed.
-  const timely = hidesThreshold && !isRead ? Infinity : request.timely;
-  const replies = repliesOf({ ...request, timely }, state, values[0] ?? null, toValue, cluster);
+  const unlimited = hidesThreshold && !isRead ? { timely: Infinity, needed: Infinity } : {};
+  const replies = repliesOf({ ...request, ...unlimited }, state, values[0] ?? null, toValue, cluster);
   const counted = replies.filter(({ status }) => status === "counted").map(({ node }) => node);
   const stale = timeline.at("stale_read", id, at_us);
   const asksFirst = !isRead && cluster?.versions === "ask" && uses(cluster, "versions");

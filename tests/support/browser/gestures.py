@@ -242,9 +242,13 @@ class Gestures:
         if isinstance(command, Write) and row.locator("input").input_value() != command.value:
             reveal(self.page, "#clients", self.hands.press)
             self.hands.type(row.locator("input"), command.value)
-        # If the card is too small for buttons, the panel has them.
-        on_card = self.page.locator(f"#stage .stage-actions[data-client={command.client}] [data-do={name}]")
-        self.hands.press(on_card.or_(row.locator(f"[data-do={name}]:visible")).first)
+        # The panel has the buttons if the card is too small for them, or if a lesson has put others on it.
+        button = self.page.locator(f"#stage .stage-actions[data-client={command.client}] [data-do={name}]")
+        if self.page.locator("#lesson").count() and isinstance(command, Write):
+            button = button.filter(has=self.page.get_by_text(command.value, exact=True))
+        if self.page.locator("#lesson").count() and not button.and_(self.page.locator(":not([aria-disabled])")).count():
+            button = reveal(self.page, f"form[data-client={command.client}] [data-do={name}]", self.hands.press)
+        self.hands.press(button.or_(row.locator(f"[data-do={name}]:visible")).first)
 
     def _see_who_took_it(self, meant: str, before: int) -> None:
         self.page.wait_for_function("before => quorumscope.run.timeline.invoked.length > before", arg=before)

@@ -223,7 +223,8 @@ class Learner:
             self._set_speed(1 if self.step.stops else 5)
             for cue in self.step.script:
                 painted(self.page)
-                control = self.page.wait_for_function(OFFER).json_value()
+                self.page.wait_for_function(OFFER)
+                control = self.page.evaluate(OFFER)
                 if control == "continue":
                     break
                 self.check_in_sight(f"[data-step={self.step.id}] .task:not(.met)")
