@@ -14,7 +14,9 @@ pytestmark = pytest.mark.browser
 
 def world(page: Page) -> dict:
     """Return everything that the page shows of the room, after it has loaded the history and drawn it."""
-    reveal(page, "#operations")
+    # The time controls take room from the stage, so every page has to show them.
+    for control in ("#operations", "#step"):
+        reveal(page, control)
     page.wait_for_function(
         """() => {
           const { due, drawn, run, timeline, view } = window.quorumscope;

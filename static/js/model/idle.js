@@ -1,7 +1,6 @@
 /**
  * Find the parts of a run in which nothing moves, so that replays and animations can skip them.
  *
- * @import { View } from "../app.js"
  * @import { Timeline } from "./timeline.js"
  *
  * @typedef {{ at_us: number, isStill: boolean }} Frame of an animation. A still one lasts until the next event
@@ -22,7 +21,7 @@ export function movingAt(timeline, at_us) {
 /**
  * Return where a replay should jump to; null: it should keep playing. At the usual speed, a viewer would wait minutes
  * for a timeout.
- * @param {Pick<View, "timeline" | "other">} view
+ * @param {{ timeline: Timeline, other: { timeline: Timeline } | null }} view
  * @param {{ from_us: number, now_us: number, to_us: number, speed: number }} replay
  */
 export function afterIdleTime({ timeline, other }, { from_us, now_us, to_us, speed }) {

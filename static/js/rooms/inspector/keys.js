@@ -154,7 +154,7 @@ export function usedBy(target, key) {
   if (!(target instanceof Element) || target.id === "scrub") return false;
   if (key === " ")
     return (
-      target.closest("button, summary, a, input, [role=button], [role=option], [role=tab]") !== null &&
+      target.closest("button, summary, a, input, [role=button], [role=option]") !== null &&
       !target.matches("input[type=range]")
     );
   if (

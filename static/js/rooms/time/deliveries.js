@@ -65,7 +65,7 @@ export class Deliveries {
       this.list,
     );
     // The focused row's message was delivered. Focus the next one.
-    if (place >= 0 && !this.list.contains(document.activeElement))
+    if (place >= 0 && this.placeOf(document.activeElement) < 0)
       this.focus(Math.min(place, this.list.childElementCount - 1));
   }
 
