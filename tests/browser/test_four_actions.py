@@ -26,7 +26,7 @@ SCREENS = pytest.mark.parametrize(
 SEED_SOON, SEED_LATER = 15, 1
 READS_MAX = 30
 
-# Where the buttons, the nodes, and the caption are, and whether the page shows all of each.
+# The places of the buttons, the nodes, and the caption, and whether the page shows all of each.
 PLACES = """[...document.querySelectorAll(
   "#caption, #stage .node .body, #stage [data-switch], .stage-actions button, #gossip, #network, #restart-all"
 )].map((part) => {

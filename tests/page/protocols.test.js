@@ -46,8 +46,8 @@ test("a comparison offers every other protocol, and names both", async () => {
   await chain.shows("#compare-presets", "Strategy: rumor mill");
   await chain.gone("[data-preset=w]");
   await chain.press("#compare-presets button", "Strategy: single leader");
-  await chain.shows("#sides h2", "Replication strategy: single leader");
-  await chain.shows("#sides h2", "Replication strategy: chain replication");
+  await chain.shows("#sides h2", "One leader");
+  await chain.shows("#sides h2", "Chain replication");
 });
 
 test("a protocol without words gets names from its code, and a bug gets a notice", async () => {
