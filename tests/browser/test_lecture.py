@@ -60,7 +60,7 @@ def prepare(page: Page) -> None:
     add("note", title="How many copies are enough?")
     add("cluster", 1, caption="Five nodes store Ada’s order. Two are down.", notes="Recap last week.", minutes="8")
     add("lesson")
-    page.select_option("[name=slug]", label="7. Tune w, r, and n")
+    page.select_option("[name=slug]", "tune-w-r-n")
     add("question", 2, question="What does B read?", choices="Apple\nPear\nThe read fails", notes="Two against one!")
     page.fill("[name=caption]", "Only one running node has pear.")
     page.select_option("[name=right]", label="Pear")
