@@ -25,7 +25,7 @@ const { captionIn, drawCaption } = await import("../../static/js/rooms/analysis/
 const ENDINGS = {
   write: ({ value }) => new RegExp(`write of ${value} .*is OK|write fails|write is UNKNOWN`),
   read: () => /^\w+ reads |read fails|read is UNKNOWN/,
-  gossip: () => /^Gossip brought|^This gossip round changed nothing|asked for missed writes|has lost its log/,
+  gossip: () => /^Gossip brought|^This gossip round changed nothing|asked for missed writes/,
   crash: ({ node }) => new RegExp(`^${node} is down`),
   restart: ({ node }) => new RegExp(`^${node} is back`),
   restart_all: () => /^Every node is back/,
@@ -78,8 +78,9 @@ test("the stage shows each number, outcome, value, and node in the caption, and 
     }
     for (const { from_us, to_us, command } of run.actions) {
       const news = said.filter(({ at_us }) => at_us >= from_us && at_us < to_us);
-      // Cutting or healing the network a second time changes nothing.
-      if (["partition", "heal"].includes(command.type)) news.push(said.findLast(({ at_us }) => at_us < from_us));
+      // Doing it a second time changes nothing: cutting or healing the network, or gossiping alone.
+      const before = said.findLast(({ at_us }) => at_us < from_us);
+      if (/^The network|no one to ask/.test(before.text)) news.push(before);
       if (!news.some(({ text }) => ENDINGS[command.type](command).test(text)))
         problems.push({ seed: run.seed, at_us: from_us, command, news });
     }

@@ -164,7 +164,7 @@ test("a joining node is shown everywhere, also as tables", async () => {
 
 test("a stale read is marked everywhere, with a way to its explanation", async () => {
   const page = await openPage(await runAt(12, [], { scenario: "skewed-clock" }));
-  const sentence = /^Ben reads apple [\d.]+ ms, which is stale\.? Ben wrote pear [\d.]+ ms later, but/;
+  const sentence = /^Ben reads apple [\d.]+ ms, which is stale\.? The later write, pear [\d.]+ ms, has a lower/;
   await until(() => page.app.view.timeline.from_us === 0 && !page.app.due.size);
   assert.equal(page.all("#stage g.client[data-outcome=stale]").length, 0);
   await page.fill("#speed", "-1");

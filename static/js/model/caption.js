@@ -12,7 +12,7 @@
  * @property {string} detail
  * @property {string | null} staleRead the read that “Why?” explains
  */
-import { hasLeaderQuorum, hasSiblings, protocolOf, uses } from "../lib/protocols.js";
+import { hasLeaderQuorum, hasSiblings, leads, protocolOf, uses } from "../lib/protocols.js";
 import { capitalized, hasText, isolated, listed, noteText, t, textOr } from "../lib/words.js";
 import { isGossip } from "./focus.js";
 import { reads, TOMBSTONE } from "./operations.js";
@@ -147,13 +147,14 @@ const showsCount = (nodes, { by, needed }) =>
   needed !== null && (!by || nodes.some(({ id, state }) => id === by && state.status === "up"));
 
 /**
- * Return the nodes whose answers counted, unless the stage can't show them: no arrow crosses a cut.
+ * Return the nodes whose answers counted, unless one isn't drawn: it has left, or its arrow would cross a cut.
  * @param {Picture} picture @param {Operation} operation
  */
-function countedIn({ areas, trails }, { by, counted }) {
+function countedIn({ nodes, areas, trails }, { by, counted }) {
   const hasArrow = (/** @type {string} */ id) =>
     id === by || trails.some((one) => [one.source, one.target].includes(id));
-  return !by || areas.length || counted.every(hasArrow) ? counted : [];
+  const areHere = counted.every((id) => nodes.some((node) => node.id === id));
+  return areHere && (!by || areas.length || counted.every(hasArrow)) ? counted : [];
 }
 
 /**
@@ -163,11 +164,12 @@ function countedIn({ areas, trails }, { by, counted }) {
 
 /** @type {Describe} */
 function pending({ nodes, line, cluster, hidesThreshold }, operation, facts) {
-  const { id, state, by, asked, counted, holders, have, needed, rounds, isRetry } = operation;
+  const { id, state, by, counted, holders, have, needed, rounds, isRetry } = operation;
   const phase = phaseOf(operation);
   const detour = line?.note.facts.operation === id && DETOURS.has(line.note.code) && sentenceOf(line.note);
   if (state.via && !nodes.some((node) => node.id === by && !isDown(node)))
     return [`caption.${reads(state.type) ? "asks" : "sends"}_via`, [detour || t("caption.via.detail", facts)]];
+  const asked = idsOf(nodes, ({ id }) => operation.asked.includes(id));
   const absent = nodes.filter(({ id }) => asked.includes(id) && !counted.includes(id) && !holders.includes(id));
   const down = about(`caption.${phase === "store" && !hidesThreshold ? "will_miss" : "down"}`, idsOf(absent, isDown));
   const isAll = asked.length === nodes.length && asked.length > 2;
@@ -236,7 +238,8 @@ function read(picture, operation, facts) {
   if (!value) return ["caption.reads", [about("caption.empty", counted)]];
   const isDeleted = value.text === TOMBSTONE;
   const source = about(`caption.${isDeleted ? "deleted" : "newest"}`, counted);
-  if (!write || !own || write.id !== state.write || isDeleted) return ["caption.reads", [source, repairs]];
+  if (!write || write.id !== state.write || isDeleted || !source || !countedIn(picture, write).length)
+    return ["caption.reads", [source, repairs]];
   if (!shared.length) return ["caption.reads", [source, repairs || t("caption.apart.luck")]];
   const fresh = replies.filter((reply) => counted.includes(reply.node) && reply.value?.version === value.version);
   const isDecisive = fresh.length < counted.length && fresh.every(({ node }) => shared.includes(node));
@@ -262,7 +265,7 @@ function aboutGossip(picture) {
       named.length && `${listed([...named.slice(0, NAMED), ...(named.length > NAMED ? [t("caption.so_on")] : [])])}.`
     );
   };
-  const followers = idsOf(nodes, ({ id }) => having("catches_up").some(({ facts }) => facts.node === id));
+  const followers = idsOf(nodes, ({ id }) => having("catches_up", "recovers").some(({ facts }) => facts.node === id));
   if (followers.length)
     return caption(about(`caption.${isGossiping ? "catch_up" : "caught_up"}`, followers), [standing(picture)]);
   const repairs = having("gossip_pulled", "gossip_received");
@@ -304,10 +307,12 @@ function aboutNote(picture, note) {
     return caption(t("caption.cut", { count: sides.length }), [apart, about("caption.cut.small", small)]);
   }
   if (note.code === "node_down") {
-    const up = nodes.length - idsOf(nodes, isDown).length;
-    const isKnown = !hidesThreshold && uses(cluster, "w") && (up < cluster.w || cluster.n === nodes.length);
-    const code = `caption.up${isKnown ? (up < cluster.w ? ".too_few" : ".enough") : ""}`;
-    return caption(t("caption.crash", note.facts), [t("caption.crash.detail"), t(code, {}, up)]);
+    const up = nodes.filter(({ state }) => !["down", "frozen"].includes(state.status));
+    const isTooFew = uses(cluster, "w") && up.length < cluster.w;
+    const isEnough = uses(cluster, "r") && cluster.n === nodes.length && !sides.length;
+    const isLeaderless = protocolOf(cluster).has_leader && !up.some(({ state }) => leads(state));
+    const kind = hidesThreshold ? "" : isTooFew ? ".too_few" : isEnough ? ".enough" : isLeaderless ? ".no_leader" : "";
+    return caption(t("caption.crash", note.facts), [t("caption.crash.detail"), t(`caption.up${kind}`, {}, up.length)]);
   }
   const isCopies = note.code === "settings" && hasLeaderQuorum(cluster);
   const text =

@@ -30,7 +30,7 @@ export const DETAILS = new Set([
   "gossip_same",
 ]);
 /** The notes that a gossip round begins with. */
-const ASKS = new Set(["gossip_asks", "gossip_alone", "catches_up"]);
+const ASKS = new Set(["gossip_asks", "gossip_alone", "catches_up", "recovers"]);
 /** A node that restarts immediately asks for what it missed, for example. But the news is that it's back. */
 const SEQUELS = new Set(["catches_up", "recovers", "node_joined"]);
 const CAUSES = new Set(["node_up", "node_down", "steps_down"]);
@@ -39,7 +39,8 @@ const HOLDS = new Set(["held", "released", "duplicated"]);
 const MOVES = new Set(["node_joins", "node_leaves", "moves", "settings"]);
 
 /** Return true if a note or a message is part of gossip, or of what followers do instead. @param {string} name */
-export const isGossip = (name) => /^(gossip|merkle)_(?!runs|by_hand)|^(catch_up|catches_up|append)$/.test(name);
+export const isGossip = (name) =>
+  /^(gossip|merkle)_(?!runs|by_hand)|^(catch_up|catches_up|recovers|append)$/.test(name);
 
 /**
  * @param {Timeline} timeline @param {number} at_us
@@ -53,7 +54,7 @@ export function focusAt(timeline, at_us, hidesHolds = false) {
   const matters = (line, i) => {
     const { code, facts } = line.note;
     const before = lines[i - 1]?.at_us === line.at_us ? lines[i - 1]?.note : undefined;
-    if (SEQUELS.has(code) && CAUSES.has(before?.code ?? "")) return false;
+    if (SEQUELS.has(code) && lines.some((one) => one.at_us === line.at_us && CAUSES.has(one.note.code))) return false;
     if (!DETAILS.has(code) && !ASKS.has(code)) return code !== "moves" && !(hidesHolds && HOLDS.has(code));
     if (!isGossip(code)) return code === "requests";
     // Automatic rounds begin at different times on each node, so several together come from a command.

@@ -87,7 +87,7 @@ class Seen {
 
   /** Whether these are the nodes whose answers counted: in the operation's area, on its card, or at its arrows. */
   counted(text) {
-    const area = this.areas.read ?? this.areas.write;
+    const area = this.card.verb.includes("read") ? this.areas.read : this.areas.write;
     if (area) return this.are(text, area);
     const [hub, ...more] = this.sockets("counted");
     if (more.length) return this.are(text, [hub, ...more]);
@@ -141,6 +141,7 @@ class Seen {
 }
 
 const status = (wanted) => (node) => node.status === wanted;
+const isRunning = (node) => !["down", "frozen"].includes(node.status);
 const isBehind = (node) => node.standing === "behind";
 /** A node with many values has no room for their versions. */
 const isValue = (drawn, value) => `${value} `.startsWith(`${drawn} `);
@@ -168,9 +169,9 @@ const reads = (outcome) => (facts, seen) => seen.is(outcome) && seen.shows(facts
 const overlaps = (facts, seen) =>
   reads("ok")(facts, seen) && seen.areas.read.some((id) => seen.areas.write.includes(id));
 const apart = (_, { areas }) => !areas.read.some((id) => areas.write.includes(id));
-const counted = ({ nodes }, seen) => seen.counted(nodes);
+const counted = ({ nodes }, seen) => seen.counted(nodes) && exist({ nodes }, seen);
 const missed = ({ newer }, seen) => seen.card.reason.includes(tombstone(newer));
-const up = ({ count }, seen) => seen.nodes.length - seen.ids(status("down")).length === Number(count);
+const up = ({ count }, seen) => seen.ids(isRunning).length === Number(count);
 const has =
   (wanted) =>
   ({ node }, seen) =>
@@ -276,6 +277,8 @@ const CLAIMS = {
   "caption.up": up,
   "caption.up.enough": up,
   "caption.up.too_few": up,
+  "caption.up.no_leader": (facts, seen) =>
+    up(facts, seen) && !seen.ids(isRunning).some((node) => leads({ node }, seen)),
   "caption.back_behind": (facts, seen) =>
     isUp(facts, seen) &&
     isBehind(seen.node(facts.node)) &&
@@ -304,7 +307,7 @@ const CLAIMS = {
 const NAMES_ONLY = `caption.catch_up caption.caught_up caption.note.hint_delivered caption.note.retries caption.note.write_fallback
   caption.note.read_fallback caption.note.node_leaves caption.note.held caption.note.released caption.note.dropped
   caption.note.duplicated caption.note.delivered_by_hand caption.note.partitioned note.redirected note.no_leader_known
-  caption.note.campaigns caption.note.votes note.promoted note.node_joins note.follower_leaves note.recovers note.link_cut note.link_faulty
+  caption.note.campaigns caption.note.votes note.promoted note.node_joins note.follower_leaves note.link_cut note.link_faulty
   note.link_restored`;
 for (const code of NAMES_ONLY.split(/\s+/)) CLAIMS[code] = exist;
 for (const code of "settings setting gossip_runs timeout_set latency_set skewed".split(" "))
