@@ -2,7 +2,7 @@
  * The account pages. Their forms work without JavaScript. This adds links with a code, and the browser's access tokens.
  */
 import { removeAccountTokens, storeAccountTokens } from "../classroom/access_tokens.js";
-import { byId, setText } from "../lib/dom.js";
+import { byId, oneAtATime, onSubmit, setText } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
 
@@ -33,14 +33,8 @@ function fillInCode() {
  * @param {() => Promise<unknown>} act false: don't submit
  */
 function before(form, act) {
-  let isGoing = false;
-  form.addEventListener("submit", async (event) => {
-    event.preventDefault();
-    if (isGoing) return;
-    isGoing = true;
-    if ((await act()) !== false) form.submit();
-    isGoing = false;
-  });
+  const submit = async () => (await act()) !== false && form.submit();
+  onSubmit(form, oneAtATime(submit));
 }
 
 /** Keep the access tokens of the account's classes in this browser when the account is deleted. */

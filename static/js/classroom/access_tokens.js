@@ -13,7 +13,7 @@
  * @typedef {{ account: Account, classes: { id: string, token: string }[] }} AccountTokens
  */
 import { fetchAnswer, send, withCurrentLanguage } from "../lib/http.js";
-import { AFTER_SIGN_IN, readStored, writeStored } from "../lib/storage.js";
+import { AFTER_SIGN_IN, readList, readStored, writeStored } from "../lib/storage.js";
 
 const CLASSES = "quorumscope.classes";
 /** Stores which classes this browser got from which account. */
@@ -22,17 +22,7 @@ const ROLES = /** @type {const} */ (["owner", "assistant", "student", "viewer"])
 
 /** Return all classes, the newest first. @returns {Map<string, KnownClass>} */
 export function knownClasses() {
-  try {
-    const stored = JSON.parse(readStored(CLASSES) ?? "[]");
-    return new Map(
-      stored.filter(
-        (/** @type {any} */ entry) =>
-          typeof entry?.[0] === "string" && typeof entry[1]?.tokens === "object" && entry[1].tokens,
-      ),
-    );
-  } catch {
-    return new Map();
-  }
+  return new Map(readList(CLASSES).filter((entry) => typeof entry?.[0] === "string" && entry[1]?.tokens));
 }
 
 /** @param {string} id @param {readonly Role[]} roles return the first one that exists @returns {Held | null} */
@@ -93,10 +83,8 @@ export async function createClass(request) {
   storeToken(class_id, "owner", token, request.title);
   if (account) {
     const before = fromAccount();
-    writeStored(
-      FROM_ACCOUNT,
-      JSON.stringify({ account, classes: [class_id, ...(before.account === account ? before.classes : [])] }),
-    );
+    const others = before.account === account ? before.classes : [];
+    writeStored(FROM_ACCOUNT, JSON.stringify({ account, classes: [class_id, ...others] }));
   }
   location.assign(withCurrentLanguage(`teach/${class_id}`));
   return null;
@@ -131,11 +119,6 @@ export class AccountClasses {
       this.ids.clear();
       forgetTokens();
     }
-  }
-
-  /** @param {string} id */
-  holds(id) {
-    return this.ids.has(id);
   }
 }
 

@@ -2,6 +2,7 @@
  * The teacher's list: the classes that this browser has a teacher's access token for, and the rooms outside of classes.
  *
  * @import { TemplateResult } from "lit"
+ * @import { RecentRoom } from "../lib/storage.js"
  * @import { Error as Refusal } from "../protocol.js"
  * @import { AccountClasses } from "./access_tokens.js"
  *
@@ -31,16 +32,18 @@
  * @typedef {{ id: string, title: string, token: string }} Known a class that this browser has an access token for
  */
 import { html, nothing, render, repeat } from "lit";
-import { startDialog } from "../lib/dialogs.js";
 import { byId, setText } from "../lib/dom.js";
 import { send, withCurrentLanguage } from "../lib/http.js";
 import { forgetRoom, recentRooms } from "../lib/storage.js";
 import { t } from "../lib/words.js";
 import { forgetToken, knownClasses, tokenFor } from "./access_tokens.js";
-import { ask, day, fileName, moment, saveFile } from "./documents.js";
+import { ask, day, fileName, moment, reasonOf, saveFile, startDeletion } from "./documents.js";
 
 /** How many access tokens fit in one request. */
 const TOKENS_MAX = 100;
+
+/** @param {{ id: string }} row */
+const idOf = ({ id }) => id;
 
 export class ClassList {
   /** @param {AccountClasses} account */
@@ -50,13 +53,7 @@ export class ClassList {
     this.note = byId("teach-note", HTMLElement);
     this.again = byId("teach-again", HTMLButtonElement);
     this.again.addEventListener("click", () => void this.load());
-    this.deletion = startDialog("delete");
-    byId("delete-yes", HTMLButtonElement).addEventListener(
-      "click",
-      (event) => void this.delete(/** @type {HTMLButtonElement} */ (event.target)),
-    );
-    /** The class in the deletion dialog. @type {{ listed: Listed, token: string } | null} */
-    this.deleting = null;
+    this.confirmDeletion = startDeletion("delete");
     /**
      * The rooms of each class whose list was opened; a string: why there are none.
      * @type {Map<string, ReportedRoom[] | string>}
@@ -92,16 +89,11 @@ export class ClassList {
       }
       listed.push(...answer);
     }
-    this.draw = () => {
-      const card = (/** @type {Known} */ mine, /** @type {number} */ i) => {
-        const one = /** @type {Listed | { error: Refusal }} */ (listed[i]);
-        return "error" in one ? this.lostCard(mine, one.error) : this.card(one, mine.token);
-      };
-      render(
-        repeat(known, ({ id }) => id, card),
-        this.list,
-      );
+    const card = (/** @type {Known} */ mine, /** @type {number} */ i) => {
+      const one = /** @type {Listed | { error: Refusal }} */ (listed[i]);
+      return "error" in one ? this.lostCard(mine, one.error) : this.card(one, mine.token);
     };
+    this.draw = () => render(repeat(known, idOf, card), this.list);
     this.draw();
     setText(this.note, known.length ? this.news : `${this.news} ${t("teach.none")}`.trim());
   }
@@ -110,8 +102,10 @@ export class ClassList {
   card(listed, token) {
     const { id, title, role, ended } = listed;
     const isOwner = role === "owner";
-    const inAccount = this.account.holds(id);
+    const inAccount = this.account.ids.has(id);
     const addable = isOwner && this.account.isSignedIn && !inAccount;
+    const save = (/** @type {{ currentTarget: HTMLButtonElement }} */ { currentTarget }) =>
+      saveFile(currentTarget, `classes/${id}/export`, token, fileName(title, "class.json"));
     return html`<li class="class-card" data-class=${id}>
       ${head(html`<a href=${withCurrentLanguage(`teach/${id}`)}>${title}</a>`, ended ? "ended" : "open")}
       <p class="class-facts">${factsOf(listed, isOwner && inAccount).map((text) => html`<span>${text}</span>`)}</p>
@@ -121,13 +115,7 @@ export class ClassList {
         <a class="button" href=${withCurrentLanguage(`teach/${id}/report`)}
           aria-label=${t("teach.report_of", { title })}>${t("teach.report")}</a>
         ${addable ? button("account.take_in", t("account.take_in_of", { title }), () => this.addToAccount(listed, token)) : nothing}
-        ${
-          isOwner
-            ? button("teach.export", t("teach.export_of", { title }), ({ currentTarget }) =>
-                saveFile(currentTarget, `classes/${id}/export`, token, fileName(title, "class.json")),
-              )
-            : nothing
-        }
+        ${isOwner ? button("teach.export", t("teach.export_of", { title }), save) : nothing}
         ${isOwner ? button("teach.delete", t("teach.delete_of", { title }), () => this.askToDelete(listed, token)) : nothing}
       </p>
       ${this.roomList(listed, token)}
@@ -155,7 +143,7 @@ export class ClassList {
       this.rooms.set(id, t("teach.rooms_loading"));
       this.draw();
       const answer = await ask(`classes/${id}/rooms`, token);
-      this.rooms.set(id, Array.isArray(answer) ? answer : (answer.error?.sentence ?? t("teach.no_answer")));
+      this.rooms.set(id, Array.isArray(answer) ? answer : reasonOf(answer));
       this.draw();
     };
     return html`<details class="class-rooms" @toggle=${(/** @type {{ target: HTMLDetailsElement }} */ { target }) => target.open && load()}>
@@ -168,7 +156,7 @@ export class ClassList {
   /** @param {Listed} listed @param {string} token */
   async addToAccount({ id, title }, token) {
     const answer = await ask(`classes/${id}/account`, token, "POST");
-    this.news = "error" in answer ? (answer.error?.sentence ?? t("teach.no_answer")) : t("account.taken_in", { title });
+    this.news = "error" in answer ? reasonOf(answer) : t("account.taken_in", { title });
     await this.account.load();
     await this.load();
     // The focused button is gone.
@@ -176,10 +164,7 @@ export class ClassList {
   }
 
   /** Say what will be lost. @param {Listed} listed @param {string} token */
-  askToDelete(listed, token) {
-    const { title, members, rooms, runs } = listed;
-    this.deleting = { listed, token };
-    setText(byId("delete-title", HTMLElement), t("teach.delete_title", { title }));
+  askToDelete({ id, title, members, rooms, runs }, token) {
     const lost = [
       t("teach.delete_members", {}, members),
       t("teach.delete_rooms", {}, rooms),
@@ -189,28 +174,13 @@ export class ClassList {
       lost.map((text) => html`<li>${text}</li>`),
       byId("delete-list", HTMLElement),
     );
-    setText(byId("delete-problem", HTMLElement), "");
-    this.deletion.showModal();
-  }
-
-  /** @param {HTMLButtonElement} button */
-  async delete(button) {
-    if (!this.deleting || button.disabled) return;
-    const { listed, token } = this.deleting;
-    button.disabled = true;
-    const answer = await ask(`classes/${listed.id}`, token, "DELETE");
-    button.disabled = false;
-    // The class may already be deleted.
-    if ("error" in answer && answer.error?.code !== "unknown_class") {
-      setText(byId("delete-problem", HTMLElement), answer.error?.sentence ?? t("teach.no_answer"));
-      return;
-    }
-    forgetToken(listed.id);
-    this.deletion.close();
-    this.news = t("teach.deleted", { title: listed.title });
-    void this.load();
-    // The focused element is gone.
-    byId("teach-name", HTMLInputElement).focus();
+    this.confirmDeletion(t("teach.delete_title", { title }), `classes/${id}`, token, () => {
+      forgetToken(id);
+      this.news = t("teach.deleted", { title });
+      void this.load();
+      // The focused element is gone.
+      byId("teach-name").focus();
+    });
   }
 }
 
@@ -260,22 +230,14 @@ export function drawRooms() {
     forgetRoom(id);
     drawRooms();
     // The next row, if any, has moved up.
-    (
-      list.querySelectorAll("button")[Math.min(place, rooms.length - 2)] ?? byId("teach-rooms-title", HTMLElement)
-    ).focus();
+    (list.querySelectorAll("button")[Math.min(place, rooms.length - 2)] ?? byId("teach-rooms-title")).focus();
   };
   setText(byId("teach-rooms-note", HTMLElement), t(rooms.length ? "teach.rooms_about" : "teach.rooms_none"));
   list.hidden = !rooms.length;
-  const row = (
-    /** @type {{ id: string, title: string }} */ { id, title },
-    /** @type {number} */ place,
-  ) => html`<li class="room-row">
+  const row = (/** @type {RecentRoom} */ { id, title }, /** @type {number} */ place) => html`<li class="room-row">
     <a class="room-what" href=${withCurrentLanguage(`r/${id}`)}>${title}</a>
     <code class="soft">${id}</code>
     ${button("teach.forget", t("teach.forget_room", { title }), () => forget(id, place))}
   </li>`;
-  render(
-    repeat(rooms, ({ id }) => id, row),
-    list,
-  );
+  render(repeat(rooms, idOf, row), list);
 }

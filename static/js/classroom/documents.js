@@ -1,15 +1,42 @@
 /**
  * Documents of a class, such as its report, and how to write their dates and times.
  */
-import { toast } from "../lib/dom.js";
+import { startDialog } from "../lib/dialogs.js";
+import { byId, download, setText, toast, whileDisabled } from "../lib/dom.js";
 import { fetchAnswer, fetchFrom } from "../lib/http.js";
 import { t } from "../lib/words.js";
-
-const REVOKE_AFTER_MS = 1000;
 
 /** Send a request with an access token. @param {string} path @param {string} token @param {string} [method] */
 export function ask(path, token, method) {
   return fetchAnswer(path, withToken(token, method));
+}
+
+/** Say why a request failed. @param {{ error?: { sentence: string } | null }} answer */
+export function reasonOf({ error }) {
+  return error?.sentence ?? t("teach.no_answer");
+}
+
+/**
+ * Start a dialog that asks before it deletes a document. Return the function that opens it.
+ * @param {string} id the dialog's ID. The IDs of its parts start with it
+ * @returns {(title: string, path: string, token: string, onDeleted: () => void) => void}
+ */
+export function startDeletion(id) {
+  const dialog = startDialog(id);
+  const yes = byId(`${id}-yes`, HTMLButtonElement);
+  const problem = byId(`${id}-problem`);
+  return (title, path, token, onDeleted) => {
+    setText(byId(`${id}-title`), title);
+    setText(problem, "");
+    yes.onclick = async () => {
+      const answer = await whileDisabled(yes, ask(path, token, "DELETE"));
+      // The class may already be deleted.
+      if ("error" in answer && answer.error?.code !== "unknown_class") return setText(problem, reasonOf(answer));
+      dialog.close();
+      onDeleted();
+    };
+    dialog.showModal();
+  };
 }
 
 /**
@@ -23,14 +50,8 @@ export async function saveFile(button, path, token, name) {
   button.disabled = true;
   try {
     const answer = await fetchFrom(path, withToken(token));
-    if (answer.ok) {
-      const link = Object.assign(document.createElement("a"), {
-        href: URL.createObjectURL(await answer.blob()),
-        download: name,
-      });
-      link.click();
-      setTimeout(() => URL.revokeObjectURL(link.href), REVOKE_AFTER_MS);
-    } else toast((await answer.json()).error.sentence);
+    if (answer.ok) download(await answer.blob(), name);
+    else toast(reasonOf(await answer.json()));
   } catch {
     toast(t("teach.no_answer"));
   }
@@ -44,14 +65,17 @@ export function fileName(title, kind) {
 
 /** Format a date and time. @param {number} ms since 1970 */
 export function moment(ms) {
-  return new Intl.DateTimeFormat(document.documentElement.lang, { dateStyle: "medium", timeStyle: "short" }).format(
-    new Date(ms),
-  );
+  return new Date(ms).toLocaleString(document.documentElement.lang, { dateStyle: "medium", timeStyle: "short" });
 }
 
 /** Format a date. @param {number} ms */
 export function day(ms) {
-  return new Intl.DateTimeFormat(document.documentElement.lang, { dateStyle: "medium" }).format(new Date(ms));
+  return new Date(ms).toLocaleDateString(document.documentElement.lang, { dateStyle: "medium" });
+}
+
+/** Format the time of day. @param {number} ms */
+export function timeOfDay(ms) {
+  return new Date(ms).toLocaleTimeString(document.documentElement.lang, { timeStyle: "short" });
 }
 
 /** Format the time since the start as hours, minutes, and seconds. @param {number} ms */

@@ -1,6 +1,6 @@
 /** The page for joining a class with a code and a name. */
 import { html, render } from "lit";
-import { byId, setText } from "../lib/dom.js";
+import { byId, onSubmit, setText } from "../lib/dom.js";
 import { send, withCurrentLanguage } from "../lib/http.js";
 import { JOINED_AS, REMOVED, readStored, writeStored } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
@@ -26,10 +26,7 @@ const name = byId("join-name", HTMLInputElement);
 const again = byId("join-again", HTMLButtonElement);
 let isAsking = false;
 
-form.addEventListener("submit", (event) => {
-  event.preventDefault();
-  void join(false);
-});
+onSubmit(form, () => join(false));
 again.addEventListener("click", () => void join(true));
 byId("join-cancel", HTMLButtonElement).addEventListener("click", () => {
   writeStored(WAITING, null, true);

@@ -9,10 +9,11 @@
  * @import { TaughtLesson } from "./lesson_teaching.js"
  */
 import { html, nothing, render } from "lit";
-import { byId, setText } from "../lib/dom.js";
+import { byId, onClick, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { hasModifier, isBusy, usedBy } from "../rooms/inspector/keys.js";
 import { isInOtherLesson } from "./classroom.js";
+import { timeOfDay } from "./documents.js";
 import { PollCard } from "./poll_asking.js";
 import { PollDialog } from "./poll_dialog.js";
 import { isOpen, markPicture } from "./poll_steps.js";
@@ -51,13 +52,10 @@ export class Lecture {
     this.clicked = null;
     for (const name of /** @type {const} */ (["back", "next", "other"]))
       this.buttons[name].addEventListener("click", ({ detail }) => void (detail > 1 || this.press(name)));
-    byId("agenda-again", HTMLElement).addEventListener(
-      "click",
-      ({ detail }) =>
-        void (
-          detail > 1 || classroom.do({ type: "go_to_item", place: classroom.classView?.item?.place ?? 0, again: true })
-        ),
-    );
+    onClick("agenda-again", ({ detail }) => {
+      const place = classroom.classView?.item?.place ?? 0;
+      if (detail <= 1) void classroom.do({ type: "go_to_item", place, again: true });
+    });
     addEventListener(
       "pointerdown",
       ({ target }) => (this.clicked = target instanceof Element ? target.closest("button") : null),
@@ -129,11 +127,8 @@ export class Lecture {
     const [next, other] = this.forward(classView);
     // One slip of a finger must not end a vote or an activity.
     const isBusy = classView.activity || (classView.poll && !classView.poll.tally);
-    return {
-      next,
-      other,
-      back: isBusy ? undefined : (this.lesson?.back ?? this.toItem((classView.item?.place ?? 0) - 1)),
-    };
+    const back = isBusy ? undefined : (this.lesson?.back ?? this.toItem((classView.item?.place ?? 0) - 1));
+    return { next, other, back };
   }
 
   /**
@@ -165,11 +160,8 @@ export class Lecture {
         type: "advance_activity",
         step: activity.step,
       });
-      return activity.is_waiting
-        ? [{ label: t(`activity.waiting.${activity.kind}`), go: null }, advance]
-        : watch
-          ? [watch, advance]
-          : [advance];
+      if (activity.is_waiting) return [{ label: t(`activity.waiting.${activity.kind}`), go: null }, advance];
+      return watch ? [watch, advance] : [advance];
     }
     if (lesson?.next) return [lesson.next];
     const end =
@@ -251,10 +243,7 @@ export class Lecture {
     const now_ms = this.classroom.now_ms();
     this.minute = Math.floor(now_ms / MINUTE_MS);
     if (!now_ms) return;
-    setText(
-      byId("lecture-clock", HTMLElement),
-      new Date(now_ms).toLocaleTimeString(document.documentElement.lang, { timeStyle: "short" }),
-    );
+    setText(byId("lecture-clock"), timeOfDay(now_ms));
     if (!classView?.item || !agenda.some(({ minutes }) => minutes)) return;
     const { place, began_ms, since_ms } = classView.item;
     const due_ms = (/** @type {number} */ items) =>

@@ -6,10 +6,10 @@
  * @import { Prompt } from "./prompt.js"
  *
  * @typedef {{ first: string, since_ms: number, count: number }} Joins everyone who joined since then; `first`: the
- *   first
- *   of them
+ *   first of them
  */
 import { t } from "../lib/words.js";
+import { timeOfDay } from "./documents.js";
 
 const MINUTE_MS = 60_000;
 /** How far back students can be removed, in minutes before the latest one joined. */
@@ -22,7 +22,7 @@ const JUMP_MS = 2000;
 export function askForNewCode(classroom, prompt) {
   const { jump, spans } = recentJoins(classroom.rows);
   const option = (/** @type {Joins} */ { first, since_ms, count }) =>
-    /** @type {[string, string]} */ ([first, t("new_code.since", { time: timeOf(since_ms) }, count)]);
+    /** @type {[string, string]} */ ([first, t("new_code.since", { time: timeOfDay(since_ms) }, count)]);
   const joins = jump ? [jump, ...spans.filter(({ first }) => first !== jump.first)] : spans;
   prompt.ask({
     title: t("new_code.title"),
@@ -44,7 +44,7 @@ export function askForNewCode(classroom, prompt) {
  * @param {Roster["rows"]} rows in the order in which they joined
  * @returns {{ jump: Joins | null, spans: Joins[] }}
  */
-export function recentJoins(rows) {
+function recentJoins(rows) {
   const from = (/** @type {number} */ place) => {
     const row = rows[place];
     return row ? [{ first: row.id, since_ms: row.joined_ms, count: rows.length - place }] : [];
@@ -55,9 +55,4 @@ export function recentJoins(rows) {
     ({ joined_ms }, place) => (rows[place + JUMP - 1]?.joined_ms ?? Infinity) - joined_ms < JUMP_MS,
   );
   return { jump: from(jump)[0] ?? null, spans: [...new Set(places)].flatMap(from) };
-}
-
-/** @param {number} ms */
-function timeOf(ms) {
-  return new Intl.DateTimeFormat(document.documentElement.lang, { timeStyle: "short" }).format(new Date(ms));
 }

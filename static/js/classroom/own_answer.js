@@ -5,7 +5,7 @@
  * @import { Classroom } from "../model/classroom.js"
  * @import { AnswerQuestion } from "../protocol.js"
  */
-import { readStored, writeStored } from "../lib/storage.js";
+import { readList, writeStored } from "../lib/storage.js";
 import { t } from "../lib/words.js";
 import { TYPED } from "./classroom.js";
 import { isOpen } from "./poll_steps.js";
@@ -43,20 +43,13 @@ export class OwnAnswer {
 
   load() {
     this.name = `quorumscope.answers.${this.classroom.id}.${this.classroom.ownView?.member}`;
-    try {
-      this.unsent = JSON.parse(readStored(this.name) ?? "[]").filter(Boolean);
-    } catch {
-      writeStored(this.name, null);
-    }
+    this.unsent = readList(this.name).filter(Boolean);
   }
 
   /** The answer in the current vote: the one being sent, or the one that the server has. */
   get choice() {
-    return (
-      [...this.unsent, this.confirmed].find((one) => this.isCurrent(one))?.choice ??
-      this.classroom.ownView?.answer ??
-      null
-    );
+    const latest = [...this.unsent, this.confirmed].find((one) => this.isCurrent(one));
+    return latest?.choice ?? this.classroom.ownView?.answer ?? null;
   }
 
   /** The answer that counts. After a second vote without one, that's the first. */
@@ -99,7 +92,7 @@ export class OwnAnswer {
     if (this.isSending || !command || this.classroom.accessError) return;
     clearTimeout(this.retry);
     this.isSending = true;
-    const answer = await this.classroom.connection?.call("class", { command }, EXPECTED);
+    const answer = await this.classroom.do(command, EXPECTED);
     this.isSending = false;
     const error = answer?.error;
     this.hasFailed = !answer || Boolean(error?.retry_s) || TEMPORARY.has(error?.code);

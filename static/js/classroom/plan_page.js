@@ -4,7 +4,7 @@
  * @import { Item, Plan } from "./plans.js"
  */
 import { html, keyed, nothing, repeat } from "lit";
-import { byId, setText } from "../lib/dom.js";
+import { byId, setText, whileDisabled } from "../lib/dom.js";
 import { send } from "../lib/http.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
@@ -39,9 +39,7 @@ byId("plan-export", HTMLElement).addEventListener("click", async () => {
   else exportPlan(plan);
 });
 start.addEventListener("click", async () => {
-  start.disabled = true;
-  const refusal = await createClass({ title: plan.title, plan });
-  start.disabled = false;
+  const refusal = await whileDisabled(start, createClass({ title: plan.title, plan }));
   if (refusal) refuse(refusal);
 });
 // Another tab may have changed this plan, or opened a sandbox for it.
@@ -103,9 +101,8 @@ function button(label, onClick, isOff = false) {
 function draw() {
   const { items } = plan;
   const isFull = items.length >= boot.limits.items;
-  const row = (
-    /** @type {Item} */ item,
-  ) => html`<li><button type="button" aria-current=${item === form?.item} @click=${() => select(item, "h2")}>
+  const row = (/** @type {Item} */ item) => html`<li><button type="button" aria-current=${item === form?.item}
+    @click=${() => select(item, "h2")}>
     <strong>${item.title || item.ask?.question || t("plan.untitled")}</strong>
     <span>${t(`plan.kind.${item.kind}`)} · ${t("plan.minutes", { minutes: item.minutes ?? 0 })}</span>
   </button></li>`;
@@ -121,12 +118,10 @@ function draw() {
   const place = items.indexOf(item);
   const head = html`<div class="row">
       <h2 tabindex="-1">${place + 1}. ${t(`plan.kind.${item.kind}`)}</h2>
-      ${button(t("plan.up"), () => put(item, place - 1), place === 0)} ${button(
-        t("plan.down"),
-        () => put(item, place + 1),
-        place === items.length - 1,
-      )}
-      ${button(t("plan.duplicate"), () => put({ ...item }, place + 1), isFull)} ${button(t("plan.remove"), () => remove(item, place))}
+      ${button(t("plan.up"), () => put(item, place - 1), place === 0)}
+      ${button(t("plan.down"), () => put(item, place + 1), place === items.length - 1)}
+      ${button(t("plan.duplicate"), () => put({ ...item }, place + 1), isFull)}
+      ${button(t("plan.remove"), () => remove(item, place))}
     </div>
     <p class="soft">${t(`plan.about.${item.kind}`)}</p>`;
   show(html`${head}${keyed(item, form.draw())}`, fields);

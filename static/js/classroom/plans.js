@@ -19,9 +19,9 @@
  * @typedef {{ quorumscope_plan: 1, title: string, items: Item[] }} Plan
  */
 import { html } from "lit";
-import { byId, download, setText } from "../lib/dom.js";
+import { byId, download, oneAtATime, setText } from "../lib/dom.js";
 import { fetchAnswer, withCurrentLanguage } from "../lib/http.js";
-import { readStored, writeStored } from "../lib/storage.js";
+import { readList, readStored, writeStored } from "../lib/storage.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { createClass } from "./access_tokens.js";
@@ -30,13 +30,7 @@ const NAME = "quorumscope.plans";
 
 /** Return all plans by ID. @returns {Map<string, Plan>} */
 export function storedPlans() {
-  try {
-    return new Map(
-      JSON.parse(readStored(NAME) ?? "[]").filter((/** @type {any} */ entry) => Array.isArray(entry?.[1]?.items)),
-    );
-  } catch {
-    return new Map();
-  }
+  return new Map(readList(NAME).filter((entry) => Array.isArray(entry?.[1]?.items)));
 }
 
 /** Return false if the browser can't store it. @param {string} id @param {Plan | null} plan null: delete it */
@@ -84,7 +78,10 @@ export class PlanList {
     this.problem = byId("plans-problem", HTMLElement);
     /** Plans that were deleted on this page, and can be restored. @type {Map<string, Plan>} */
     this.deleted = new Map();
-    this.isStarting = false;
+    this.start = oneAtATime(async (/** @type {Plan} */ plan) => {
+      const refusal = await createClass({ title: plan.title, plan });
+      if (refusal) setText(this.problem, problemOf(refusal).text);
+    });
     const file = byId("plan-file", HTMLInputElement);
     byId("plan-example", HTMLElement).addEventListener("click", () => this.open(example));
     byId("plan-import", HTMLElement).addEventListener("click", () => file.click());
@@ -110,12 +107,8 @@ export class PlanList {
   }
 
   /** @param {Plan} plan */
-  async start(plan) {
-    if (this.isStarting) return;
-    this.isStarting = true;
-    const refusal = await createClass({ title: plan.title, plan });
-    this.isStarting = false;
-    if (refusal) setText(this.problem, problemOf(refusal).text);
+  duplicate(plan) {
+    this.open({ ...plan, title: [...t("plan.copy", { title: plan.title })].slice(0, this.title_max).join("") });
   }
 
   /** Delete a plan, or restore it. @param {string} id @param {Plan} plan */
@@ -137,12 +130,7 @@ export class PlanList {
             <div class="row" role="group" aria-label=${plan.title}>
               ${button("plan.start", () => this.start(plan), "primary")}
               <a class="button" href=${withCurrentLanguage(`plan#${id}`)}>${t("plan.edit")}</a>
-              ${button("plan.duplicate", () =>
-                this.open({
-                  ...plan,
-                  title: [...t("plan.copy", { title: plan.title })].slice(0, this.title_max).join(""),
-                }),
-              )}
+              ${button("plan.duplicate", () => this.duplicate(plan))}
               ${button("plan.export", () => exportPlan(plan))} ${button("plan.delete", () => this.toggle(id, plan))}
             </div>
           </li>`;

@@ -53,14 +53,13 @@
  *   steps
  */
 import { html, nothing, render } from "lit";
-import { startDialog } from "../lib/dialogs.js";
-import { byId, copy, setText, toast } from "../lib/dom.js";
+import { byId, copy, setText, toast, whileDisabled } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { isolated, t } from "../lib/words.js";
 import { tokenFor } from "./access_tokens.js";
-import { after, ask, fileName, moment, saveFile } from "./documents.js";
+import { after, ask, fileName, moment, reasonOf, saveFile, startDeletion } from "./documents.js";
 import { lessonResult } from "./lesson_result.js";
 import { pollResults } from "./poll_results.js";
 
@@ -77,10 +76,7 @@ const isOwner = Boolean(tokenFor(id, ["owner"]));
 const lessons = new Map(boot.lessons.map((lesson) => [lesson.slug, lesson]));
 const again = byId("report-again", HTMLButtonElement);
 let title = "";
-
-const deletion = startDialog("forget");
-/** The student in the dialog. */
-let forgetting = "";
+const confirmDeletion = startDeletion("forget");
 
 async function load() {
   const note = byId("report-note", HTMLElement);
@@ -89,32 +85,23 @@ async function load() {
   /** @type {Report & { error?: { sentence: string } | null }} */
   const report = await ask(`classes/${id}/report.json`, token);
   again.hidden = !("error" in report);
-  setText(note, "error" in report ? (report.error?.sentence ?? t("teach.no_answer")) : "");
+  setText(note, "error" in report ? reasonOf(report) : "");
   if ("error" in report) return;
   title = report.title;
   document.title = `${t("report.title")}: ${title} · ${t("app.name")}`;
   setText(byId("report-class", HTMLElement), title);
   const { questions, members, activities } = report;
-  render(facts(report), byId("report-facts", HTMLElement));
-  render(findings(questions), byId("report-findings", HTMLElement));
-  render(
-    questions.length ? questions.map((question) => article(question, members)) : empty("report.no_questions"),
-    byId("report-questions", HTMLElement),
-  );
-  render(
-    activities.length
-      ? activities.map((activity) => activityResults(activity, members))
+  const sections = {
+    facts: facts(report),
+    findings: findings(questions),
+    questions: questions.length ? questions.map((one) => article(one, members)) : empty("report.no_questions"),
+    activities: activities.length
+      ? activities.map((one) => activityResults(one, members))
       : empty("report.no_activities"),
-    byId("report-activities", HTMLElement),
-  );
-  render(members.length ? memberTable(members) : empty("report.no_members"), byId("report-members", HTMLElement));
-  render(
-    eventsOf(report).map(
-      ({ at_ms, text }) =>
-        html`<li><span class="report-at">${after(at_ms - report.opened_ms)}</span><span>${text}</span></li>`,
-    ),
-    byId("report-timeline", HTMLElement),
-  );
+    members: members.length ? memberTable(members) : empty("report.no_members"),
+    timeline: timelineOf(report),
+  };
+  for (const [name, content] of Object.entries(sections)) render(content, byId(`report-${name}`));
   byId("report", HTMLElement).hidden = false;
 }
 
@@ -192,26 +179,23 @@ function article(question, members) {
 
 /** @param {Question} question @param {Member[]} members */
 function answerTable({ answers, choices, right, asked_ms, question, first_counts }, members) {
-  const isJudged = right !== null;
   const given = new Map(answers.map((answer) => [answer.member, answer]));
-  const rows = members.map((member) => {
-    const answer = given.get(member.id);
-    const first = first_counts ? [choices[answer?.first_choice ?? -1] ?? t("report.no_answer")] : [];
-    if (!answer) return [member.name, ...first, t("report.no_answer"), ...(isJudged ? [""] : []), ""];
-    const word = answer.right === null ? "unknown" : answer.right ? "right" : "wrong";
+  const rows = members.map(({ id, name }) => {
+    const answer = given.get(id);
+    const word = answer?.right === null ? "unknown" : answer?.right ? "right" : "wrong";
     return [
-      member.name,
-      ...first,
-      choices[answer.choice],
-      ...(isJudged ? [t(`report.judged.${word}`)] : []),
-      after(answer.at_ms - asked_ms),
+      name,
+      ...(first_counts ? [choices[answer?.first_choice ?? -1] ?? t("report.no_answer")] : []),
+      answer ? choices[answer.choice] : t("report.no_answer"),
+      ...(right === null ? [] : [answer && t(`report.judged.${word}`)]),
+      answer && after(answer.at_ms - asked_ms),
     ];
   });
   const heads = [
     t("report.name"),
     ...(first_counts ? [t("report.first_vote")] : []),
     t("report.answer"),
-    ...(isJudged ? [t("report.judged")] : []),
+    ...(right === null ? [] : [t("report.judged")]),
     t("report.when_answered"),
   ];
   return table(`${t("report.who")}: ${question}`, heads, rows);
@@ -230,11 +214,8 @@ function activityResults({ kind, variant, groups, winner }, members) {
     }`,
     team.map((member, position) => t("report.player", { name: names.get(member) ?? "" }, moves[position])).join(", "),
   ]);
-  return html`<article class="report-question"><h3 class="poll-question">${title}</h3>${table(
-    title,
-    [t("report.group"), t("report.result"), t("report.members")],
-    rows,
-  )}</article>`;
+  const heads = [t("report.group"), t("report.result"), t("report.members")];
+  return html`<article class="report-question"><h3 class="poll-question">${title}</h3>${table(title, heads, rows)}</article>`;
 }
 
 /** @param {Member[]} members */
@@ -243,12 +224,7 @@ function memberTable(members) {
     members.flatMap(({ lesson_progress }) => lesson_progress.map(({ lesson, title }) => [lesson, title])),
   );
   const heads = [
-    t("report.name"),
-    t("report.answers"),
-    t("report.right_answers"),
-    t("report.reads"),
-    t("report.writes"),
-    t("report.others"),
+    ...["name", "answers", "right_answers", "reads", "writes", "others"].map((column) => t(`report.${column}`)),
     ...lessonTitles.values(),
     ...(isOwner ? [t("report.data")] : []),
   ];
@@ -256,14 +232,11 @@ function memberTable(members) {
     const { read = 0, write = 0 } = commands;
     const others = Object.values(commands).reduce((sum, count) => sum + count, 0) - read - write;
     const progress = [...lessonTitles.keys()].map((lesson) => {
-      const lessonProgress = lesson_progress.find((one) => one.lesson === lesson);
-      if (!lessonProgress) return "–";
+      const own = lesson_progress.find((one) => one.lesson === lesson);
+      if (!own) return "–";
+      const { reached, steps } = own;
       return (
-        lessonResult(lessonProgress) ||
-        t(lessonProgress.reached < lessonProgress.steps ? "report.progress_of" : "report.progress_last", {
-          reached: lessonProgress.reached,
-          steps: lessonProgress.steps,
-        })
+        lessonResult(own) || t(reached < steps ? "report.progress_of" : "report.progress_last", { reached, steps })
       );
     });
     return [
@@ -285,14 +258,10 @@ function memberTable(members) {
 
 /** @param {string} member @param {string} name */
 function dataOf(member, name) {
+  const path = `classes/${id}/members/${member}`;
   const save = (/** @type {{ currentTarget: HTMLButtonElement }} */ { currentTarget }) =>
-    saveFile(currentTarget, `classes/${id}/members/${member}`, token, fileName(name, "student.json"));
-  const forget = () => {
-    forgetting = member;
-    setText(byId("forget-title", HTMLElement), t("report.forget_title", { name }));
-    setText(byId("forget-problem", HTMLElement), "");
-    deletion.showModal();
-  };
+    saveFile(currentTarget, path, token, fileName(name, "student.json"));
+  const forget = () => confirmDeletion(t("report.forget_title", { name }), path, token, load);
   return html`<button class="button quiet" type="button" aria-label=${t("report.save_of", { name })}
     @click=${save}>${t("report.save")}</button>
     <button class="button quiet" type="button" aria-haspopup="dialog" aria-label=${t("report.forget_of", { name })}
@@ -315,89 +284,72 @@ function table(label, heads, rows) {
 }
 
 /** Students who joined in a row share one entry. @param {Report} report */
-function eventsOf({ timeline, questions, plan }) {
-  const questionTexts = new Map(questions.map(({ id, question }) => [id, question]));
+function timelineOf(report) {
   /** Current names of the members. They can change during the class. @type {Map<string, string>} */
   const names = new Map();
-  /** @type {{ at_ms: number, text: string, joined?: string[] }[]} */
-  const events = [];
-  for (const { at_ms, event } of timeline) {
-    if (event.type === "item_started")
-      events.push({
-        at_ms,
-        text: t("report.event.item_started", { number: event.place + 1, title: plan[event.place] ?? "" }),
-      });
-    else if (event.type !== "member_joined")
-      events.push({ at_ms, text: sentence(event, names.get(event.member) ?? "", questionTexts) });
-    else {
-      if (!events.at(-1)?.joined) events.push({ at_ms, text: "", joined: [] });
-      events.at(-1)?.joined?.push(event.name);
-    }
+  /** @type {{ at_ms: number, text?: string, joined?: string[] }[]} */
+  const entries = [];
+  for (const { at_ms, event } of report.timeline) {
+    const joined = entries.at(-1)?.joined;
+    if (event.type !== "member_joined")
+      entries.push({ at_ms, text: sentence(event, names.get(event.member) ?? "", report) });
+    else if (joined) joined.push(event.name);
+    else entries.push({ at_ms, joined: [event.name] });
     if (event.type === "member_joined" || event.type === "member_renamed") names.set(event.member, event.name);
   }
-  return events.map(({ at_ms, text, joined }) => {
-    if (!joined) return { at_ms, text };
+  return entries.map(({ at_ms, text, joined = [] }) => {
     const listed = joined.slice(0, NAMES_MAX).join(", ") + (joined.length > NAMES_MAX ? ", …" : "");
-    return { at_ms, text: t("report.event.member_joined", { names: listed }, joined.length) };
+    return html`<li><span class="report-at">${after(at_ms - report.opened_ms)}</span><span>${
+      text ?? t("report.event.member_joined", { names: listed }, joined.length)
+    }</span></li>`;
   });
 }
 
-/** @param {any} event @param {string} name the member's @param {Map<string, string>} questions */
-function sentence(event, name, questions) {
+/** @param {any} event @param {string} name the member's @param {Report} report */
+function sentence(event, name, { plan, questions }) {
   const { type, on, slug, step } = event;
   const lesson = lessons.get(slug);
   switch (type) {
-    case "class_renamed":
-      return t("report.event.class_renamed", { title: event.title });
+    case "item_started":
+      return t("report.event.item_started", { number: event.place + 1, title: plan[event.place] ?? "" });
     case "member_renamed":
       return t("report.event.member_renamed", { before: name, name: event.name });
-    case "member_removed":
-      return t("report.event.member_removed", { name });
     case "mode_changed":
       return event.rooms
         ? t("report.event.groups", { count: event.rooms.length })
         : t(`report.event.mode_changed.${event.mode}`);
-    case "member_brought_back":
-      return t(`report.event.member_brought_back.${on ? "on" : "off"}`, { name });
     case "step_changed":
       // The lesson may no longer exist.
       return slug
         ? t("report.event.step_changed", { title: lesson?.title ?? slug, heading: lesson?.steps[step] ?? step })
         : t("report.event.lesson_left");
     case "question_asked":
-      return t("report.event.question_asked", { question: questions.get(event.poll) ?? "" });
+      return t("report.event.question_asked", {
+        question: questions.find(({ id }) => id === event.poll)?.question ?? "",
+      });
     case "activity_started":
       return t("report.event.activity", { title: t(`activity.${event.kind}`) });
+    case "member_brought_back":
     case "class_locked":
     case "students_paused":
-      return t(`report.event.${type}.${on ? "on" : "off"}`);
+      return t(`report.event.${type}.${on ? "on" : "off"}`, { name });
     default:
-      return t(`report.event.${type}`);
+      return t(`report.event.${type}`, { name, title: event.title });
   }
 }
 
 // The teacher's spreadsheet follows the computer's region, not the page's language.
 const decimal = (0.5).toLocaleString().includes(",") ? "comma" : "point";
-for (const [kind, query] of [
-  ["csv", `?decimal=${decimal}`],
-  ["json", ""],
-]) {
+for (const [kind, query] of Object.entries({ csv: `?decimal=${decimal}`, json: "" })) {
   const button = byId(`report-${kind}`, HTMLButtonElement);
-  button.addEventListener(
-    "click",
-    () => void saveFile(button, `classes/${id}/report.${kind}${query}`, token, fileName(title, `report.${kind}`)),
-  );
+  const path = `classes/${id}/report.${kind}${query}`;
+  button.addEventListener("click", () => saveFile(button, path, token, fileName(title, `report.${kind}`)));
 }
 
 const replay = byId("report-replay", HTMLButtonElement);
 replay.addEventListener("click", async () => {
-  replay.disabled = true;
-  const answer = await ask(`classes/${id}/replay`, token, "POST");
-  replay.disabled = false;
-  if ("error" in answer) {
-    toast(answer.error?.sentence ?? t("teach.no_answer"));
-    return;
-  }
+  const answer = await whileDisabled(replay, ask(`classes/${id}/replay`, token, "POST"));
+  if ("error" in answer) return toast(reasonOf(answer));
   const path = `class-run/${answer.id}`;
   byId("report-address", HTMLInputElement).value = urlOf(path);
   byId("report-open", HTMLAnchorElement).href = withCurrentLanguage(path);
@@ -408,18 +360,6 @@ replay.addEventListener("click", async () => {
 byId("report-shared", HTMLElement).addEventListener("click", (event) => {
   const button = /** @type {HTMLElement} */ (event.target).closest("button");
   if (button?.dataset.copy) void copy(button);
-});
-const forgetYes = byId("forget-yes", HTMLButtonElement);
-forgetYes.addEventListener("click", async () => {
-  forgetYes.disabled = true;
-  const answer = await ask(`classes/${id}/members/${forgetting}`, token, "DELETE");
-  forgetYes.disabled = false;
-  if ("error" in answer) {
-    setText(byId("forget-problem", HTMLElement), answer.error?.sentence ?? t("teach.no_answer"));
-    return;
-  }
-  deletion.close();
-  void load();
 });
 again.addEventListener("click", () => void load());
 

@@ -58,7 +58,7 @@ export class AssignedRoom {
       return true;
     }
     if (ownView.room === null) {
-      const answer = await classroom.connection?.call("class", { command: { type: "request_place" } }, ELSEWHERE);
+      const answer = await classroom.do({ type: "request_place" }, ELSEWHERE);
       this.retryUnless(Boolean(answer && !answer.error), ownView, answer?.error?.retry_s);
     } else if (ownView.room !== app.connection.room) {
       const { connection } = app;

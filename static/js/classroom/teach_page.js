@@ -1,6 +1,6 @@
 /** The teacher's plans, classes, and rooms that this browser knows. */
 
-import { byId, setText } from "../lib/dom.js";
+import { byId, onSubmit, setText, whileDisabled } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
 import { AccountClasses, createClass, popPendingTitle } from "./access_tokens.js";
@@ -20,13 +20,10 @@ if (pendingTitle) {
   start.focus();
 }
 
-byId("teach-new", HTMLFormElement).addEventListener("submit", async (event) => {
-  event.preventDefault();
+onSubmit(byId("teach-new"), async () => {
   // A double click creates only one class.
   if (start.disabled) return;
-  start.disabled = true;
-  const refusal = await createClass({ title: name.value.trim() || t("teach.named") });
-  start.disabled = false;
+  const refusal = await whileDisabled(start, createClass({ title: name.value.trim() || t("teach.named") }));
   if (refusal) setText(byId("teach-problem", HTMLElement), refusal.sentence ?? t("teach.no_answer"));
 });
 

@@ -4,15 +4,45 @@ import { t } from "./words.js";
 /**
  * Return the element with an ID. If it's missing or of another class, throw an error, because that's a mistake in a
  * template.
- * @template {HTMLElement} T
+ * @template {HTMLElement} [T=HTMLElement]
  * @param {string} id
- * @param {new () => T} kind
+ * @param {new () => T} [kind]
  * @returns {T}
  */
-export function byId(id, kind) {
+export function byId(id, kind = /** @type {any} */ (HTMLElement)) {
   const found = document.getElementById(id);
   if (!(found instanceof kind)) throw new Error(`the page has no ${kind.name} #${id}`);
   return found;
+}
+
+/** @param {string} id @param {(event: MouseEvent) => unknown} listener */
+export function onClick(id, listener) {
+  byId(id).addEventListener("click", listener);
+}
+
+/** Handle a form without leaving the page. @param {HTMLElement} form @param {() => unknown} act */
+export function onSubmit(form, act) {
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    act();
+  });
+}
+
+/**
+ * Return a function that does nothing while its previous call is in progress, so that a double click counts once.
+ * @template {unknown[]} Values
+ * @param {(...values: Values) => Promise<unknown>} act
+ */
+export function oneAtATime(act) {
+  /** @type {Promise<unknown> | null} */
+  let running = null;
+  return (/** @type {Values} */ ...values) => (running ??= act(...values).finally(() => (running = null)));
+}
+
+/** Disable a button until its request ends. @template T @param {HTMLButtonElement} button @param {Promise<T>} request */
+export function whileDisabled(button, request) {
+  button.disabled = true;
+  return request.finally(() => (button.disabled = false));
 }
 
 /**

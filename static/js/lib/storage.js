@@ -19,6 +19,16 @@ export function readStored(name, session = false) {
   }
 }
 
+/** Return a stored list, or an empty one if it's missing or damaged. @param {string} name @returns {any[]} */
+export function readList(name) {
+  try {
+    const stored = JSON.parse(readStored(name) ?? "[]");
+    return Array.isArray(stored) ? stored : [];
+  } catch {
+    return [];
+  }
+}
+
 /** @param {string} name @param {string | null} text null: delete the entry @param {boolean} [session] */
 export function writeStored(name, text, session = false) {
   try {
@@ -40,12 +50,7 @@ const ID = /^[\w-]{1,32}$/;
 
 /** Return the rooms outside of classes that this browser has opened, the newest first. @returns {RecentRoom[]} */
 export function recentRooms() {
-  try {
-    const stored = JSON.parse(readStored(NAME) ?? "[]");
-    return Array.isArray(stored) ? stored.filter((room) => ID.test(room?.id) && typeof room.title === "string") : [];
-  } catch {
-    return [];
-  }
+  return readList(NAME).filter((room) => ID.test(room?.id) && typeof room.title === "string");
 }
 
 /** Add the room that's open now. @param {RecentRoom} room */

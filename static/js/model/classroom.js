@@ -70,9 +70,10 @@ export class Classroom {
   /**
    * Send a command. Its effect arrives with the next update, and the page shows refusals.
    * @param {ClassCommand} command
+   * @param {Set<string>} [expected] refusals that the caller handles instead
    * @returns {Promise<any>} null: no answer
    */
-  do(command) {
-    return this.connection ? this.connection.call("class", { command }) : Promise.resolve(null);
+  do(command, expected) {
+    return this.connection ? this.connection.call("class", { command }, expected) : Promise.resolve(null);
   }
 }
