@@ -7,37 +7,31 @@
  * @import { ClassView } from "../protocol.js"
  * @import { Prompt } from "./prompt.js"
  */
-import { closePops } from "../lib/dialogs.js";
-import { byId, options, setText, toast } from "../lib/dom.js";
+import { byId, onClick, oneAtATime, onSubmit, setText, toast } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { t } from "../lib/words.js";
 import { forgetToken, tokenFor } from "./access_tokens.js";
+import { ownsOpenClass } from "./classroom.js";
 import { askForNewCode } from "./new_code.js";
 
 /** @param {App} app @param {Classroom} classroom @param {Prompt} prompt */
 export function startControls(app, classroom, prompt) {
   startHeader(app, classroom, prompt);
   new ModeCard(app, classroom);
-  byId("class-message", HTMLButtonElement).addEventListener("click", () => prompt.write(null));
-  const newCode = /** @type {NodeListOf<HTMLButtonElement>} */ (document.querySelectorAll("[data-new-code]"));
-  for (const button of newCode) button.addEventListener("click", () => askForNewCode(classroom, prompt));
-  classroom.on(["class"], () => {
-    for (const button of newCode) button.hidden = classroom.classView?.ended === true;
-  });
-  const end = byId("class-end", HTMLButtonElement);
-  end.addEventListener("click", () => {
-    closePops();
+  byId("class-message", HTMLButtonElement).addEventListener("click", () => prompt.write());
+  for (const button of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll("[data-new-code]"))) {
+    button.addEventListener("click", () => askForNewCode(classroom, prompt));
+    classroom.on(["class"], () => (button.hidden = classroom.classView?.ended === true));
+  }
+  onClick("class-end", () =>
     prompt.ask({
       title: t("classroom.end_title"),
       hint: t("classroom.end_hint"),
       go: t("classroom.end_go"),
       command: () => ({ type: "end_class" }),
-    });
-  });
-  classroom.on(
-    ["class", "own_view"],
-    () => (end.hidden = classroom.ownView?.role !== "owner" || classroom.classView?.ended !== false),
+    }),
   );
+  classroom.on(["class", "own_view"], () => (byId("class-end").hidden = !ownsOpenClass(classroom)));
   byId("class-out", HTMLDialogElement).addEventListener("cancel", (event) => event.preventDefault());
   classroom.on(["access_ended"], () => leave(classroom));
 }
@@ -46,10 +40,7 @@ export function startControls(app, classroom, prompt) {
 function leave({ id, token, accessError }) {
   forgetToken(id, token);
   // This browser has another access token, which may still work.
-  if (tokenFor(id, ["owner", "assistant"])) {
-    location.reload();
-    return;
-  }
+  if (tokenFor(id, ["owner", "assistant"])) return location.reload();
   for (const open of document.querySelectorAll("dialog")) open.close();
   setText(byId("out-why", HTMLElement), accessError?.sentence ?? "");
   byId("class-out", HTMLDialogElement).showModal();
@@ -61,16 +52,13 @@ function startHeader(app, classroom, prompt) {
   const openRename = byId("open-rename-class", HTMLButtonElement);
   /** Members with a raised hand in the previous roster; null: there was none yet. @type {Set<string> | null} */
   let raised = null;
-  const rename = () => {
-    closePops();
+  const rename = () =>
     prompt.ask({
       title: t("classroom.rename"),
-      hint: "",
       field: { label: t("classroom.name"), value: classroom.classView?.title ?? "", max: app.boot.limits?.title ?? 0 },
       go: t("classroom.save"),
       command: (typed) => ({ type: "rename_class", title: typed }),
     });
-  };
   for (const button of [title, openRename]) button.addEventListener("click", rename);
   for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll("[data-report]")))
     link.href = withCurrentLanguage(`teach/${classroom.id}/report`);
@@ -90,21 +78,17 @@ function startHeader(app, classroom, prompt) {
     setText(byId("class-here", HTMLElement), t("classroom.here", {}, here));
     setText(byId("class-hands-count", HTMLElement), String(hands));
     byId("class-hands", HTMLElement).hidden = hands === 0;
-    byId("class-people", HTMLElement).setAttribute(
-      "aria-label",
-      hands ? t("classroom.people_hands", { here }, hands) : t("classroom.people", {}, here),
-    );
+    const people = hands ? t("classroom.people_hands", { here }, hands) : t("classroom.people", {}, here);
+    byId("class-people").setAttribute("aria-label", people);
   });
   // Announce each raised hand once.
   classroom.on(["roster"], () => {
     const rows = classroom.rows.filter(({ hand }) => hand !== null);
-    const news = rows.filter(({ id }) => raised && !raised.has(id));
+    const news = rows
+      .filter(({ id }) => raised && !raised.has(id))
+      .map(({ name }) => t("classroom.hand_rose", { name }));
     raised = new Set(rows.map(({ id }) => id));
-    if (news.length)
-      setText(
-        byId("class-announcement", HTMLElement),
-        news.map(({ name }) => t("classroom.hand_rose", { name })).join(" "),
-      );
+    if (news.length) setText(byId("class-announcement"), news.join(" "));
   });
 }
 
@@ -113,47 +97,26 @@ class ModeCard {
   /** @param {App} app @param {Classroom} classroom */
   constructor(app, classroom) {
     this.classroom = classroom;
-    this.modes = /** @type {HTMLButtonElement[]} */ ([...byId("class-mode", HTMLElement).querySelectorAll("button")]);
-    this.boards = /** @type {HTMLButtonElement[]} */ ([...byId("class-shows", HTMLElement).querySelectorAll("button")]);
+    this.modes = [...byId("class-mode").querySelectorAll("button")];
+    this.boards = [...byId("class-shows").querySelectorAll("button")];
     this.form = byId("class-plan", HTMLFormElement);
     this.groups = byId("plan-groups", HTMLSelectElement);
     this.control = byId("plan-control", HTMLSelectElement);
-    this.pause = byId("class-pause", HTMLButtonElement);
-    this.lock = byId("class-lock", HTMLButtonElement);
     /** The mode that the teacher is setting up. @type {"together" | "solo" | null} */
     this.plan = null;
-    this.isStarting = false;
-    options(
-      this.groups,
-      Array.from({ length: app.boot.limits?.groups ?? 1 }, (_, i) => [
-        String(i + 1),
-        t("classroom.groups_of", {}, i + 1),
-      ]),
-    );
+    for (let count = 1; count <= (app.boot.limits?.groups ?? 1); count++)
+      this.groups.append(new Option(t("classroom.groups_of", {}, count), String(count)));
     for (const button of this.modes)
       button.addEventListener("click", () => this.choose(/** @type {ClassView["mode"]} */ (button.dataset.mode)));
-    for (const button of this.boards)
-      button.addEventListener(
-        "click",
-        () => void classroom.do({ type: "set_board", board: /** @type {ClassView["board"]} */ (button.dataset.board) }),
-      );
-    this.form.addEventListener("submit", (event) => {
-      event.preventDefault();
-      void this.start();
-    });
-    byId("plan-no", HTMLButtonElement).addEventListener("click", () => this.cancel());
-    this.pause.addEventListener(
-      "click",
-      () => void classroom.do({ type: "pause_students", on: !classroom.classView?.paused }),
-    );
-    byId("class-resume", HTMLButtonElement).addEventListener(
-      "click",
-      () => void classroom.do({ type: "pause_students", on: false }),
-    );
-    this.lock.addEventListener(
-      "click",
-      () => void classroom.do({ type: "lock_class", on: !classroom.classView?.locked }),
-    );
+    for (const button of this.boards) {
+      const board = /** @type {ClassView["board"]} */ (button.dataset.board);
+      button.addEventListener("click", () => classroom.do({ type: "set_board", board }));
+    }
+    onSubmit(this.form, oneAtATime(this.start.bind(this)));
+    onClick("plan-no", () => this.cancel());
+    onClick("class-pause", () => classroom.do({ type: "pause_students", on: !classroom.classView?.paused }));
+    onClick("class-resume", () => classroom.do({ type: "pause_students", on: false }));
+    onClick("class-lock", () => classroom.do({ type: "lock_class", on: !classroom.classView?.locked }));
     classroom.on(["class"], () => this.show());
     classroom.on(["roster"], () => this.plan && this.show());
   }
@@ -180,16 +143,14 @@ class ModeCard {
 
   async start() {
     const mode = this.plan;
-    if (!mode || this.isStarting) return;
+    if (!mode) return;
     const isNew = new FormData(this.form).get("plan-fresh") === "new";
     const control = this.control.value === "nodes" ? "nodes" : "clients";
-    this.isStarting = true;
     const answer = await this.classroom.do(
       mode === "together"
         ? { type: "set_mode", mode, groups: Number(this.groups.value), control }
         : { type: "set_mode", mode, fresh: isNew || !this.hasCopies },
     );
-    this.isStarting = false;
     if (!answer) toast(t("classroom.no_answer"));
     else if (!("error" in answer)) this.cancel();
   }
@@ -214,22 +175,17 @@ class ModeCard {
       press(button, button.dataset.mode === mode);
       if (button.dataset.mode !== "watch") button.setAttribute("aria-expanded", String(button.dataset.mode === plan));
     }
-    for (const button of this.boards) press(button, button.dataset.board === classView.board);
-    press(this.pause, paused);
-    press(this.lock, classView.locked);
+    press(byId("class-pause"), paused);
+    press(byId("class-lock"), classView.locked);
     // A question or a replay takes the activity's place.
     const isPlaying = classView.activity?.replay === null && !classView.poll;
-    const does = isPlaying
-      ? "activity"
-      : mode === "together"
-        ? `${groups > 1 ? "groups" : "together"}_${control}`
-        : mode;
-    setText(byId("class-does", HTMLElement), t(`classroom.does.${does}`, { groups }));
-    for (const button of this.boards)
-      setText(
-        button,
-        t(`classroom.shows.${isPlaying && button.dataset.board === "stage" ? "activity" : button.dataset.board}`),
-      );
+    const does = mode === "together" ? `${groups > 1 ? "groups" : "together"}_${control}` : mode;
+    setText(byId("class-does"), t(`classroom.does.${isPlaying ? "activity" : does}`, { groups }));
+    for (const button of this.boards) {
+      const { board } = button.dataset;
+      press(button, board === classView.board);
+      setText(button, t(`classroom.shows.${isPlaying && board === "stage" ? "activity" : board}`));
+    }
     this.form.hidden = plan === null;
     if (plan === null) return;
     setText(byId("class-plan-title", HTMLElement), t(`classroom.plan.${plan}`));

@@ -75,6 +75,11 @@ export function isInOtherLesson({ boot }, { classView }) {
   return classView !== null && classView.slug !== (boot.lesson?.slug ?? null);
 }
 
+/** Return true for the owner of a class that hasn't ended. @param {Classroom} classroom */
+export function ownsOpenClass({ ownView, classView }) {
+  return ownView?.role === "owner" && classView?.ended === false;
+}
+
 /** Errors in typed text. They appear only next to their field. */
 export const TYPED = new Set([
   "empty_text",

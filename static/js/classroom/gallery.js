@@ -6,7 +6,7 @@
  *
  * @import { App, Part } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
- * @import { Frame, RosterRow } from "../protocol.js"
+ * @import { ClassView, Frame, RosterRow } from "../protocol.js"
  * @import { StudentCluster, Visiting } from "./student_clusters.js"
  */
 import { html, nothing, repeat } from "lit";
@@ -17,7 +17,7 @@ import { t } from "../lib/words.js";
 import { Playhead } from "../model/playhead.js";
 import { titleOf, WORDS } from "../rooms/analysis/verdict.js";
 import { lessonResult } from "./lesson_result.js";
-import { hasGallery, studentClusters } from "./student_clusters.js";
+import { copiesOf, groupsOf, handsFirst, hasGallery, toggleBroughtBack } from "./student_clusters.js";
 
 /** Shortest time between two requests. */
 const PEEK_EVERY_MS = 125;
@@ -85,8 +85,8 @@ export class Gallery {
     const isOffered = classView !== null && hasGallery(classView);
     byId("gallery-choice", HTMLElement).hidden = !isOffered;
     if (!isOffered) return this.open(false);
-    const clusters = studentClusters(classView, rows);
     const kind = classView.mode === "solo" ? "copies" : "groups";
+    const clusters = handsFirst(kind === "copies" ? copiesOf(rows) : groupsOf(rows));
     setText(this.galleryButton, t(`gallery.all.${kind}`, {}, clusters.length));
     this.draw();
     if (!this.isOpen) return;
@@ -103,34 +103,34 @@ export class Gallery {
   }
 
   drawTiles() {
+    const { classView } = this.classroom;
+    const tile = (/** @type {[string, Tile]} */ [, one]) => classView && this.tile(one, classView);
     show(
-      repeat(
-        this.tiles,
-        ([id]) => id,
-        ([, tile]) => this.tile(tile),
-      ),
+      repeat(this.tiles, ([id]) => id, tile),
       this.list,
     );
   }
 
-  /** @param {Tile} tile */
-  tile({ cluster, picture }) {
-    const { id, room, group, hand, rows, isHere, isOnStage, lessonProgress } = cluster;
-    const [row] = rows;
+  /** @param {Tile} tile @param {ClassView} classView */
+  tile({ cluster, picture }, { stage, slug }) {
+    const { id, room, name, member, rows, hand, isHere } = cluster;
+    const isInLesson = slug !== null && member?.slug === slug;
     const found = picture?.view?.scene.verdict;
     // In a lesson, a check mark would look like a solved task.
-    const verdict = lessonProgress && found?.word === "ok" ? null : found;
-    const classes = [
-      "tile",
-      ...(isHere ? [] : ["away"]),
-      ...(hand === null ? [] : ["raised"]),
-      ...(isOnStage ? ["staged"] : []),
+    const verdict = isInLesson && found?.word === "ok" ? null : found;
+    const classes = ["tile", !isHere && "away", hand !== null && "raised", room === stage && "staged"];
+    const states = [
+      room === stage && t("gallery.on_stage"),
+      !member && rows.map((row) => row.name).join(", "),
+      member && !member.here && t("gallery.offline"),
+      member?.brought_back && t("gallery.brought_back"),
+      isInLesson && (lessonResult(member) || t("gallery.step", { step: member.place + 1, steps: member.steps })),
     ];
-    return html`<li class=${classes.join(" ")} data-tile=${id}>
+    return html`<li class=${classes.filter(Boolean).join(" ")} data-tile=${id}>
       <button class="tile-open" type="button" @click=${() => this.visiting.visit(room, true)}>
         <div class="tile-picture">${picture?.box ?? nothing}</div>
         <span class="tile-head">
-          <span class="tile-name">${group === null ? row?.name : t("gallery.group", { number: group })}</span>
+          <span class="tile-name">${name}</span>
           <span class="tile-hand" ?hidden=${hand === null}><span class="unseen">${t("gallery.hand")}</span></span>
           ${
             verdict && picture?.view
@@ -139,16 +139,17 @@ export class Gallery {
               : nothing
           }
         </span>
-        <span class="tile-state">${states(cluster).join(" · ")}</span>
+        <span class="tile-state">${states.filter(Boolean).join(" · ")}</span>
       </button>
-      ${row && group === null ? this.bringBackButton(row) : nothing}
+      ${member ? this.bringBackButton(member) : nothing}
     </li>`;
   }
 
   /** @param {RosterRow} row */
-  bringBackButton({ id, name, brought_back }) {
+  bringBackButton(row) {
+    const { name, brought_back } = row;
     const label = t(brought_back ? "gallery.release_of" : "gallery.bring_back_of", { name });
-    const call = () => this.classroom.do({ type: "bring_back_member", member: id, on: !brought_back });
+    const call = () => toggleBroughtBack(this.classroom, row);
     return html`<button class="tile-call" type="button" aria-label=${label}
       @click=${call}>${t(brought_back ? "gallery.release" : "gallery.bring_back")}</button>`;
   }
@@ -172,15 +173,10 @@ export class Gallery {
       if (!tile.isInSight) continue;
       tile.picture?.move();
       const every_ms = tile.cluster.isHere ? SAME_EVERY_MS : STILL_EVERY_MS;
-      if (
-        isMyTurn &&
-        !tile.isLoading &&
-        now_ms - tile.requested_ms >= every_ms &&
-        tile.requested_ms < (next?.requested_ms ?? Infinity)
-      )
-        next = tile;
+      const isDue = !tile.isLoading && now_ms - tile.requested_ms >= every_ms;
+      if (isDue && tile.requested_ms < (next?.requested_ms ?? Infinity)) next = tile;
     }
-    if (next) void this.load(next, now_ms);
+    if (next && isMyTurn) void this.load(next, now_ms);
   }
 
   /** @param {Tile} tile @param {number} now_ms */
@@ -220,24 +216,6 @@ class Tile {
     this.cluster = cluster;
     return this;
   }
-}
-
-/** @param {StudentCluster} cluster */
-function states({ group, rows, isOnStage, lessonProgress }) {
-  const [row] = rows;
-  const onStage = isOnStage ? [t("gallery.on_stage")] : [];
-  if (group !== null) return [...onStage, rows.map(({ name }) => name).join(", ")];
-  if (!row) return onStage;
-  const away = row.here ? [] : [t("gallery.offline")];
-  const follows = row.brought_back ? [t("gallery.brought_back")] : [];
-  const progress =
-    lessonProgress === null
-      ? []
-      : [
-          lessonResult(lessonProgress) ||
-            t("gallery.step", { step: lessonProgress.place + 1, steps: lessonProgress.steps }),
-        ];
-  return [...onStage, ...away, ...follows, ...progress];
 }
 
 /**

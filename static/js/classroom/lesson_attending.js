@@ -9,13 +9,12 @@
  * @import { OwnAnswer } from "./own_answer.js"
  */
 import { Course } from "../lessons/course.js";
-import { Controls, Results, StepView } from "../lessons/experiment.js";
+import { Controls, StepView } from "../lessons/experiment.js";
 import { Progress } from "../lessons/progress.js";
-import { startTerms } from "../lessons/terms.js";
 import { byId, setText } from "../lib/dom.js";
 import { writeStored } from "../lib/storage.js";
 import { t } from "../lib/words.js";
-import { ClassCard } from "./lesson_card.js";
+import { ClassCard, placeOfStep } from "./lesson_card.js";
 import { fetchProse } from "./lesson_prose.js";
 import { isOpen } from "./poll_steps.js";
 import { controlsFor } from "./student_room.js";
@@ -62,10 +61,7 @@ class AttendedLesson {
     this.course ??= new AttendedCourse(this.lesson, this.loadProgress(ownView), this.own);
     const { course } = this;
     const before = course.place;
-    const at = Math.max(
-      0,
-      course.steps.findIndex(({ id }) => id === classView.step),
-    );
+    const at = placeOfStep(course.steps, classView.step);
     if (ownView.mode !== "solo") {
       this.isAlone = false;
       course.goTogether(at);
@@ -107,13 +103,9 @@ class AttendedLesson {
   /** @param {AttendedCourse} course */
   start(course) {
     const { app, classroom } = this;
-    const controls = new Controls(app, course, () =>
-      classroom.classView && classroom.ownView ? controlsFor(classroom.classView, classroom.ownView) : null,
-    );
+    const controls = new Controls(app, course, () => controlsFor(classroom.classView, classroom.ownView));
     this.card = new AttendingCard(app, course);
-    startTerms(byId("prose", HTMLElement));
-    for (const part of [new Results(app, course), this.card.coach, controls, new AttendingView(app, course)])
-      app.add(part);
+    this.card.startParts(controls, new AttendingView(app, course));
     course.onChange(() => void this.report());
   }
 
@@ -258,14 +250,12 @@ class AttendedCourse extends Course {
    * @param {(known: Readonly<Known>) => Partial<Known>} change
    */
   save(change) {
-    if (this.together === null) super.save(change);
-    else {
-      this.progress.change(this.slug, (known) => {
-        const { step, reached, room } = known;
-        return { ...change(known), step, reached, room };
-      });
-      this.notify();
-    }
+    if (this.together === null) return super.save(change);
+    this.progress.change(this.slug, (known) => {
+      const { step, reached, room } = known;
+      return { ...change(known), step, reached, room };
+    });
+    this.notify();
   }
 }
 
@@ -334,11 +324,8 @@ class AttendingCard extends ClassCard {
     this.return.hidden = !this.attended.isBehind;
     this.help.again.hidden = this.isTogether;
     if (!this.isTogether) {
-      setText(
-        byId("lesson-with", HTMLElement),
-        isLast && isDone && this.course.known.finished ? t("class_lesson.finished") : "",
-      );
-      return;
+      const isFinished = isLast && isDone && this.course.known.finished;
+      return setText(byId("lesson-with"), isFinished ? t("class_lesson.finished") : "");
     }
     this.follow();
     const isHere = !this.attended.isBehind;

@@ -1,15 +1,30 @@
 /**
  * The lesson's card in a class. The teacher sets the step for everyone.
  *
+ * @import { Part } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
  */
 import { Card } from "../lessons/card.js";
-import { setText } from "../lib/dom.js";
+import { Results } from "../lessons/experiment.js";
+import { startTerms } from "../lessons/terms.js";
+import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+
+/** Return the place of the class's step. @param {readonly { id: string }[]} steps @param {string | null} step */
+export function placeOfStep(steps, step) {
+  const place = steps.findIndex(({ id }) => id === step);
+  return Math.max(0, place);
+}
 
 export class ClassCard extends Card {
   get classroom() {
     return /** @type {Classroom} */ (this.app.classroom);
+  }
+
+  /** Start the rest of the lesson's page. @param {Part} controls @param {Part} view */
+  startParts(controls, view) {
+    startTerms(byId("prose"));
+    for (const part of [new Results(this.app, this.course), this.coach, controls, view]) this.app.add(part);
   }
 
   /** The class is at another step. Move the focus only if it would be lost. */

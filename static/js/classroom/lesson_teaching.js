@@ -7,21 +7,20 @@
  */
 import { html, render } from "lit";
 import { Course } from "../lessons/course.js";
-import { Controls, Results, StepView } from "../lessons/experiment.js";
+import { Controls, StepView } from "../lessons/experiment.js";
 import { Progress } from "../lessons/progress.js";
-import { startTerms } from "../lessons/terms.js";
 import { startDialog } from "../lib/dialogs.js";
-import { byId, setText } from "../lib/dom.js";
+import { byId, oneAtATime, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
-import { turnToLessons } from "./classroom.js";
-import { ClassCard } from "./lesson_card.js";
-import { ProgressBoard } from "./progress_board.js";
+import { ownsOpenClass, turnToLessons } from "./classroom.js";
+import { ClassCard, placeOfStep } from "./lesson_card.js";
+import { startProgressBoard } from "./progress_board.js";
 
 /** @param {App} app @param {Classroom} classroom */
 export function startTeachingLesson(app, classroom) {
   const { lesson } = app.boot;
-  new LessonChoice(app, classroom);
-  new ProgressBoard(app, classroom);
+  startLessonChoice(app, classroom);
+  startProgressBoard(app, classroom);
   turnToLessons("teach", app, classroom);
   if (!lesson) return null;
   app.introduced = new Set();
@@ -50,11 +49,8 @@ export class TaughtLesson {
     // If students do the tasks, the teacher only moves on.
     if (this.classroom.classView?.mode === "watch" && card.mayBegin) {
       if (card.isWaiting) return { label: t("lesson.watch"), go: null };
-      if (!coach.button.hidden)
-        return {
-          label: coach.label,
-          go: coach.button.getAttribute("aria-disabled") === "true" ? null : () => coach.press(),
-        };
+      const isOff = coach.button.getAttribute("aria-disabled") === "true";
+      if (!coach.button.hidden) return { label: coach.label, go: isOff ? null : () => coach.press() };
     }
     return { label: t("lecture.next_step"), go: () => card.goToStep(course.place + 1) };
   }
@@ -79,19 +75,15 @@ export class TaughtLesson {
   /** Whether students are working on the puzzle, and none of them has solved it. */
   get isUnsolved() {
     const { classView, rows } = this.classroom;
-    return (
-      Boolean(classView?.here) &&
-      classView?.mode !== "watch" &&
-      !rows.some(({ slug, finished }) => finished && slug === this.course.slug)
-    );
+    const isSolved = rows.some(({ slug, finished }) => finished && slug === this.course.slug);
+    return Boolean(classView?.here) && classView?.mode !== "watch" && !isSolved;
   }
 
   /** @returns {Move | undefined} */
   get back() {
     const { card, course } = this;
-    return card && course.place > 0
-      ? { label: t("lesson.back"), go: () => card.goToStep(course.place - 1) }
-      : undefined;
+    if (!card || course.place === 0) return undefined;
+    return { label: t("lesson.back"), go: () => card.goToStep(course.place - 1) };
   }
 
   /** Whether the class has seen how a prediction turns out. @param {string | null} step */
@@ -106,22 +98,12 @@ export class TaughtLesson {
     const { course, app } = this;
     const { classView } = this.classroom;
     if (classView?.slug !== course.slug) return;
-    const place = Math.max(
-      0,
-      course.steps.findIndex(({ id }) => id === classView.step),
-    );
+    const place = placeOfStep(course.steps, classView.step);
     const isNews = place !== course.place;
     if (isNews) course.goTo(place);
     if (this.card === null) {
       this.card = new TeachingCard(app, course);
-      startTerms(byId("prose", HTMLElement));
-      for (const part of [
-        new Results(app, course),
-        this.card.coach,
-        new Controls(app, course),
-        new StepView(app, course),
-      ])
-        app.add(part);
+      this.card.startParts(new Controls(app, course), new StepView(app, course));
     } else if (isNews) this.card.arriveWithClass();
     else course.notify();
   }
@@ -129,19 +111,12 @@ export class TaughtLesson {
   move() {
     const { app, classroom, course } = this;
     const { joined } = app;
-    if (
-      this.hasLooked ||
-      !this.card ||
-      !joined ||
-      joined.room !== classroom.classView?.stage ||
-      classroom.classView.activity
-    )
-      return;
+    const { classView } = classroom;
+    if (this.hasLooked || !this.card || !joined || joined.room !== classView?.stage || classView.activity) return;
     this.hasLooked = true;
     // The class needs the lesson's cluster, however it got to the lesson.
     const isOther = joined.scenario !== `lesson-${course.slug}`;
-    if (isOther && classroom.ownView?.role === "owner" && !classroom.classView.ended)
-      void beginOnStage(app, classroom, course.slug, course.step.id);
+    if (isOther && ownsOpenClass(classroom)) void beginOnStage(app, classroom, course.slug, course.step.id);
   }
 }
 
@@ -202,40 +177,32 @@ class TeachingCard extends ClassCard {
     const { step, steps, place } = this.course;
     const { classView } = this.classroom;
     this.follow();
-    this.back.disabled = classView?.ended === true;
-    this.next.disabled = classView?.ended === true;
+    this.back.disabled = this.next.disabled = classView?.ended === true;
     this.on.hidden = true;
     if (!this.mayBegin) this.help.row.hidden = true;
     const isQuestionOpen =
       classView?.poll?.slug === this.course.slug && classView.poll.step === step.id && classView.poll.phase === "open";
-    const isAlone = classView?.mode === "solo";
-    this.noteWith(
-      step.kind === "predict" && isAlone
-        ? t("class_lesson.each_alone")
-        : isQuestionOpen
-          ? t("class_lesson.question_open")
-          : "",
-    );
+    if (step.kind === "predict" && classView?.mode === "solo") this.noteWith(t("class_lesson.each_alone"));
+    else this.noteWith(isQuestionOpen ? t("class_lesson.question_open") : "");
     setText(byId("lesson-with", HTMLElement), place === steps.length - 1 ? t("class_lesson.last") : "");
   }
 }
 
-/** Choose the class's lesson on the teacher's card. */
-class LessonChoice {
-  /** @param {App} app @param {Classroom} classroom */
-  constructor(app, classroom) {
-    this.app = app;
-    this.classroom = classroom;
-    this.isStarting = false;
-    this.draw();
-    // This draws the button that opens the dialog.
-    this.dialog = startDialog("take-lesson", "class-take-lesson");
-    classroom.on(["class"], () => this.draw());
-  }
+/** Choose the class's lesson on the teacher's card. @param {App} app @param {Classroom} classroom */
+function startLessonChoice(app, classroom) {
+  const lessons = app.boot.lessons ?? [];
+  // Load the cluster first, then the prose, so that students never read about a cluster that isn't there.
+  const choose = oneAtATime(async (/** @type {string} */ slug, /** @type {string} */ firstStep) => {
+    dialog.close();
+    if (classroom.classView?.slug === slug) return;
+    if (await beginOnStage(app, classroom, slug, firstStep)) await classroom.do({ type: "go_to_step", slug });
+  });
+  // This draws the button that opens the dialog.
+  draw();
+  const dialog = startDialog("take-lesson", "class-take-lesson");
+  classroom.on(["class"], draw);
 
-  draw() {
-    const { classroom } = this;
-    const lessons = this.app.boot.lessons ?? [];
+  function draw() {
     const slug = classroom.classView?.slug;
     const lesson = lessons.find((one) => one.slug === slug);
     const card = html`
@@ -252,28 +219,13 @@ class LessonChoice {
     render(card, byId("class-lesson", HTMLElement));
     const item = (/** @type {LessonSummary} */ { slug: its, number, title, topics, minutes, steps, first }) => html`<li>
       <button class="scenario-item lesson-item" type="button" data-slug=${its} aria-current=${its === slug}
-        @click=${() => this.choose(its, first)}>
+        @click=${() => choose(its, first)}>
         <span class="lesson-number">${number}</span>
         <span class="lesson-item-words"><strong>${title}</strong><span>${topics}</span><span
           class="lesson-item-facts">${t("class_lesson.facts", { steps, minutes })}</span></span>
       </button>
     </li>`;
     render(lessons.map(item), byId("take-lesson-list", HTMLElement));
-  }
-
-  /**
-   * Load the cluster first, then the prose, so that students never read about a cluster that isn't there.
-   * @param {string} slug
-   * @param {string} first its first step
-   */
-  async choose(slug, first) {
-    const { app, classroom } = this;
-    if (this.isStarting) return;
-    this.dialog.close();
-    if (classroom.classView?.slug === slug) return;
-    this.isStarting = true;
-    if (await beginOnStage(app, classroom, slug, first)) await classroom.do({ type: "go_to_step", slug });
-    this.isStarting = false;
   }
 }
 

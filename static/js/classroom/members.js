@@ -3,10 +3,8 @@
  *
  * @import { App } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
- * @import { ClassView, Roster } from "../protocol.js"
+ * @import { ClassView, RosterRow as Row } from "../protocol.js"
  * @import { Prompt } from "./prompt.js"
- *
- * @typedef {Roster["rows"][number]} Row
  */
 import { html, nothing, repeat } from "lit";
 import { startDialog } from "../lib/dialogs.js";
@@ -15,13 +13,14 @@ import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { lessonResult } from "./lesson_result.js";
 import { Overview } from "./overview.js";
+import { handsFirst, toggleBroughtBack } from "./student_clusters.js";
 
 export class Members {
   /**
    * @param {App} app
    * @param {Classroom} classroom
    * @param {Prompt} prompt
-   * @param {(member: string) => void} visit opens a member's room
+   * @param {(member: Row) => void} visit opens a member's room
    */
   constructor(app, classroom, prompt, visit) {
     this.app = app;
@@ -58,23 +57,17 @@ export class Members {
     const { rows, classView } = this.classroom;
     if (!classView) return;
     const query = this.find.value.trim().toLowerCase();
-    const all = inOrder(rows);
+    const all = handsFirst(rows);
     const found = all.filter(({ name }) => name.toLowerCase().includes(query));
     const here = rows.filter((row) => row.here).length;
     setText(byId("members-sum", HTMLElement), rows.length ? t("members.sum", { here, away: rows.length - here }) : "");
-    setText(
-      byId("members-none", HTMLElement),
-      !rows.length ? t("members.none") : found.length ? "" : t("members.not_found"),
-    );
+    setText(byId("members-none"), found.length ? "" : t(rows.length ? "members.not_found" : "members.none"));
     // Don't mark the first hand if it's the only one.
     const first = all[1]?.hand == null ? undefined : all[0];
     const hadFocus = this.list.contains(document.activeElement);
+    const row = (/** @type {Row} */ one) => this.row(one, classView, one === first);
     show(
-      repeat(
-        found,
-        ({ id }) => id,
-        (row) => this.row(row, classView, row === first),
-      ),
+      repeat(found, ({ id }) => id, row),
       this.list,
     );
     // The focused button may be gone.
@@ -83,9 +76,8 @@ export class Members {
 
   /** @param {string} member */
   focus(member) {
-    /** @type {HTMLElement | null} */ (
-      this.list.querySelector(`[data-member="${CSS.escape(member)}"] .member-name`)
-    )?.focus();
+    const name = this.list.querySelector(`[data-member="${CSS.escape(member)}"] .member-name`);
+    /** @type {HTMLElement | null} */ (name)?.focus();
   }
 
   /**
@@ -116,25 +108,22 @@ export class Members {
           title=${t("members.lower")}
           aria-label="${hand}, ${name}: ${t("members.lower")}" @click=${lower}>${hand}</button>
       </div>
-      <div class="row member-acts" ?hidden=${!isOpen}>${
-        isOpen ? repeat(this.actions(row, classView), ([act]) => act, button) : nothing
-      }</div>
+      <div class="row member-acts" ?hidden=${!isOpen}>${isOpen ? this.actions(row, classView) : nothing}</div>
     </li>`;
   }
 
-  /** @param {Row} row @param {ClassView} classView @returns {Action[]} */
+  /** @param {Row} row @param {ClassView} classView */
   actions(row, { mode, groups }) {
     const { id, name, brought_back } = row;
     const { prompt, classroom } = this;
     const hasCopy = mode === "solo" && row.copy !== null;
     const visit = () => {
       this.dialog.close();
-      this.visit(id);
+      this.visit(row);
     };
     const rename = () =>
       prompt.ask({
         title: t("members.rename_title", { name }),
-        hint: "",
         field: { label: t("members.new_name"), value: name, max: this.app.boot.limits?.name ?? 0 },
         go: t("classroom.save"),
         command: (text) => ({ type: "rename_member", member: id, name: text }),
@@ -146,34 +135,21 @@ export class Members {
         go: t("members.remove_go"),
         command: () => ({ type: "remove_member", member: id }),
       });
-    /** @type {[isOffered: boolean, ...Action][]} */
-    const all = [
-      [true, "message", t("members.message"), () => prompt.write({ name, members: [id] })],
-      [hasCopy || (mode === "together" && groups > 1 && row.room !== null), "open", t("members.open"), visit],
-      [
-        hasCopy,
-        "bring_back",
-        t(brought_back ? "members.let_go" : "members.bring_back"),
-        () => void classroom.do({ type: "bring_back_member", member: id, on: !brought_back }),
-      ],
-      [true, "rename", t("members.rename"), rename],
-      [true, "remove", t("members.remove"), remove],
+    const hasRoom = hasCopy || (mode === "together" && groups > 1 && row.room !== null);
+    const bringBack = () => toggleBroughtBack(classroom, row);
+    return [
+      button("message", () => prompt.write(name, [row])),
+      hasRoom ? button("open", visit) : nothing,
+      hasCopy ? button(brought_back ? "let_go" : "bring_back", bringBack) : nothing,
+      button("rename", rename),
+      button("remove", remove),
     ];
-    return all.filter(([isOffered]) => isOffered).map(([, ...action]) => action);
   }
 }
 
-/** @typedef {[act: string, text: string, act: () => void]} Action */
-
-/** @param {Action} action */
-function button([act, text, perform]) {
-  return html`<button class="button small" type="button" data-act=${act} @click=${perform}>${text}</button>`;
-}
-
-/** Sort raised hands first, the longest waiting at the top, then all others by name. @param {Row[]} rows */
-function inOrder(rows) {
-  const names = new Intl.Collator(document.documentElement.lang, { numeric: true });
-  return [...rows].sort((a, b) => (a.hand ?? Infinity) - (b.hand ?? Infinity) || names.compare(a.name, b.name));
+/** @param {string} act @param {() => unknown} perform */
+function button(act, perform) {
+  return html`<button class="button small" type="button" data-act=${act} @click=${perform}>${t(`members.${act}`)}</button>`;
 }
 
 /** Say briefly where a member is. @param {Row} row @param {ClassView} classView */

@@ -27,11 +27,8 @@ export class Overview {
     const { classView, rows, roster } = this.classroom;
     const { needs = [], waiting = [] } = roster ?? {};
     this.box.hidden = !classView || classView.ended || rows.length + waiting.length === 0;
-    const counted = classView?.poll
-      ? "answered"
-      : classView?.mode === "solo" && classView.slug && !classView.activity
-        ? "finished"
-        : "here";
+    const isInLesson = classView?.mode === "solo" && classView.slug && !classView.activity;
+    const counted = classView?.poll ? "answered" : isInLesson ? "finished" : "here";
     const isFilled = (/** @type {RosterRow} */ row) =>
       row[counted] && (counted !== "finished" || row.slug === classView?.slug);
     setText(
@@ -58,22 +55,16 @@ export class Overview {
     });
     // Requests for a student's name need a look at each one.
     const newcomers = waiting.filter(({ member }) => member === null);
+    const request = (/** @type {PendingJoin} */ one) => this.request(one, members.get(one.member ?? ""));
+    const need = (/** @type {StudentNeed} */ one) => this.need(one, /** @type {RosterRow} */ (members.get(one.member)));
     const content = html`
       <div class="squares" ?data-many=${rows.length > LARGE_SQUARES_MAX} aria-hidden="true">${rows.map(square)}</div>
       <p class="overview-counts" ?hidden=${!needs.length}>${counts}</p>
       <button class="button small" type="button" ?hidden=${newcomers.length < 2}
         @click=${() => this.answer(newcomers, true)}>${t("overview.admit_all", {}, newcomers.length)}</button>
       <ul class="overview-list" ?hidden=${!needs.length && !waiting.length}>
-        ${repeat(
-          waiting,
-          ({ number }) => number,
-          (request) => this.request(request, members.get(request.member ?? "")),
-        )}
-        ${repeat(
-          needs,
-          ({ member }) => member,
-          (need) => this.need(need, /** @type {RosterRow} */ (members.get(need.member))),
-        )}
+        ${repeat(waiting, ({ number }) => number, request)}
+        ${repeat(needs, ({ member }) => member, need)}
       </ul>`;
     show(content, byId("overview-content", HTMLElement));
   }
@@ -86,16 +77,13 @@ export class Overview {
   /** @param {PendingJoin} request @param {RosterRow | undefined} row the student who they say they are */
   request(request, row) {
     const { name, number } = request;
-    const why = t(!row ? "overview.newcomer" : row.here ? "overview.second_device" : "overview.returning", {
-      number,
-    });
+    const why = !row ? "overview.newcomer" : row.here ? "overview.second_device" : "overview.returning";
     return html`<li data-need="waiting">
-      <span class="overview-who"><strong>${name}</strong> <span class="soft">${why}</span></span>
-      <span class="row">${action(t("overview.admit"), name, () => this.answer([request], true))}${action(
-        t("overview.decline"),
-        name,
-        () => this.answer([request], false),
-      )}</span>
+      <span class="overview-who"><strong>${name}</strong> <span class="soft">${t(why, { number })}</span></span>
+      <span class="row">
+        ${action(t("overview.admit"), name, () => this.answer([request], true))}
+        ${action(t("overview.decline"), name, () => this.answer([request], false))}
+      </span>
     </li>`;
   }
 

@@ -2,9 +2,10 @@
  * Live lesson progress for the teacher: each student's step if they work alone, and who has answered if they're
  * together.
  *
- * @import { App } from "../app.js"
+ * @import { App, LessonStep } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView, RosterRow } from "../protocol.js"
+ * @typedef {RosterRow & { state: "none" | "begun" | "finished" }} Standing where a member is in the class's lesson
  */
 import { html, nothing, render, repeat } from "lit";
 import { startDialog } from "../lib/dialogs.js";
@@ -12,56 +13,55 @@ import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { lessonResult } from "./lesson_result.js";
 
-/**
- * @typedef {object} Standing where a member is in the lesson
- * @property {RosterRow} row
- * @property {"none" | "begun" | "finished"} state
- * @property {number} place counts from 0
- * @property {number} reached
- */
+/** @param {App} app @param {Classroom} classroom */
+export function startProgressBoard(app, classroom) {
+  const steps = app.boot.lesson?.steps ?? [];
+  const dialog = startDialog("progress-board", "class-progress", draw);
+  classroom.on(["class", "roster"], () => dialog.open && draw());
 
-/**
- * Sort members by progress, the furthest first. At the same step, sort by when they joined. Pure.
- * @param {RosterRow[]} rows
- * @param {string | null} slug
- * @returns {Standing[]}
- */
-function standings(rows, slug) {
-  const rank = { none: 0, begun: 1, finished: 2 };
-  return rows
-    .map((row) => standing(row, slug))
-    .sort((a, b) => rank[b.state] - rank[a.state] || b.reached - a.reached || b.place - a.place);
+  function draw() {
+    const { classView, rows } = classroom;
+    if (!classView || !steps.length) return;
+    const { slug } = classView;
+    const isAlone = classView.mode === "solo";
+    const all = rows.map((row) => standing(row, slug));
+    if (isAlone) all.sort(furthestFirst);
+    const text = isAlone ? summary(all) : togetherSummary(all, classView, steps);
+    setText(byId("progress-summary"), all.length ? text : t("class_lesson.nobody"));
+    byId("progress-key").hidden = !isAlone || !all.length;
+    const row = (/** @type {Standing} */ one) => (isAlone ? aloneRow(one, steps.length) : togetherRow(one, classView));
+    render(
+      repeat(all, ({ id }) => id, row),
+      byId("progress-rows"),
+    );
+  }
 }
 
-/** @param {RosterRow} row @param {string | null} slug @returns {Standing} */
+/** Progress in another lesson doesn't count. @param {RosterRow} row @param {string | null} slug @returns {Standing} */
 function standing(row, slug) {
-  if (slug === null || row.slug !== slug) return { row, state: "none", place: 0, reached: 0 };
-  return { row, state: row.finished ? "finished" : "begun", place: row.place, reached: row.reached };
+  if (slug !== null && row.slug === slug) return { ...row, state: row.finished ? "finished" : "begun" };
+  return { ...row, state: "none", place: 0, reached: 0, finished: false, watched: false };
 }
 
-/** Sum up the progress of students who work alone, in a few sentences. Pure. @param {Standing[]} all */
-export function summary(all) {
-  if (!all.length) return t("class_lesson.nobody");
+/** At the same step, members stay in the order in which they joined. @param {Standing} a @param {Standing} b */
+function furthestFirst(a, b) {
+  const rank = { none: 0, begun: 1, finished: 2 };
+  return rank[b.state] - rank[a.state] || b.reached - a.reached || b.place - a.place;
+}
+
+/** Sum up the progress of students who work alone, in a few sentences. @param {Standing[]} all */
+function summary(all) {
   const finished = all.filter(({ state }) => state === "finished").length;
-  const begun = all.filter(({ state }) => state === "begun");
-  const none = all.length - finished - begun.length;
-  const watched = all.filter(({ row, state }) => state !== "none" && row.watched).length;
-  const help = watched ? [t("class_lesson.watched", {}, watched)] : [];
-  if (finished === all.length) return [t("class_lesson.all_finished", {}, finished), ...help].join(" ");
-  return [
-    t("class_lesson.finished_of", { of: all.length }, finished),
-    ...(begun.length
-      ? [
-          whereabouts(
-            begun.map(({ reached }) => reached + 1),
-            all.length - finished,
-            finished > 0,
-          ),
-        ]
-      : []),
-    ...(none ? [t("class_lesson.not_begun", {}, none)] : []),
-    ...help,
-  ].join(" ");
+  const steps = all.filter(({ state }) => state === "begun").map(({ reached }) => reached + 1);
+  const left = all.length - finished;
+  const watched = all.filter((one) => one.watched).length;
+  const sentences = [
+    t(left ? "class_lesson.finished_of" : "class_lesson.all_finished", { of: all.length }, finished),
+    steps.length && whereabouts(steps, left, finished > 0),
+    left > steps.length && t("class_lesson.not_begun", {}, left - steps.length),
+    watched && t("class_lesson.watched", {}, watched),
+  ];
+  return sentences.filter(Boolean).join(" ");
 }
 
 /**
@@ -70,17 +70,13 @@ export function summary(all) {
  * @param {boolean} areOthers whether some have finished
  */
 function whereabouts(steps, left, areOthers) {
-  const step = steps.reduce((most, one) => (countOf(steps, one) > countOf(steps, most) ? one : most));
-  const most = countOf(steps, step);
+  const countAt = (/** @type {number} */ step) => steps.filter((one) => one === step).length;
+  const step = steps.reduce((most, one) => (countAt(one) > countAt(most) ? one : most));
+  const most = countAt(step);
   if (most === left && left > 1) return t(areOthers ? "class_lesson.others_at" : "class_lesson.all_at", { step });
   if (most === steps.length) return t("class_lesson.so_many_at", { step }, most);
   if (most * 2 > left) return t(areOthers ? "class_lesson.most_others_at" : "class_lesson.most_at", { step });
   return t("class_lesson.between", { count: steps.length, first: Math.min(...steps), last: Math.max(...steps) });
-}
-
-/** @param {number[]} steps @param {number} step */
-function countOf(steps, step) {
-  return steps.filter((one) => one === step).length;
 }
 
 /** Return the class's question about its current step, if there is one. @param {ClassView} classView */
@@ -88,62 +84,29 @@ function pollOf({ poll, slug, step }) {
   return poll && poll.slug === slug && poll.step === step ? poll : null;
 }
 
-export class ProgressBoard {
-  /** @param {App} app @param {Classroom} classroom */
-  constructor(app, classroom) {
-    this.steps = app.boot.lesson?.steps ?? [];
-    this.classroom = classroom;
-    this.dialog = startDialog("progress-board", "class-progress", () => this.draw());
-    classroom.on(["class", "roster"], () => this.dialog.open && this.draw());
-  }
-
-  draw() {
-    const { classView, rows } = this.classroom;
-    if (!classView || !this.steps.length) return;
-    const isAlone = classView.mode === "solo";
-    const all = isAlone ? standings(rows, classView.slug) : rows.map((row) => standing(row, classView.slug));
-    setText(byId("progress-summary", HTMLElement), isAlone ? summary(all) : this.together(classView, all));
-    byId("progress-key", HTMLElement).hidden = !isAlone || !all.length;
-    const poll = pollOf(classView);
-    render(
-      repeat(
-        all,
-        ({ row }) => row.id,
-        (one) => (isAlone ? this.aloneRow(one) : togetherRow(one, poll)),
-      ),
-      byId("progress-rows", HTMLElement),
-    );
-  }
-
-  /** @param {ClassView} classView @param {Standing[]} all */
-  together(classView, all) {
-    if (!all.length) return t("class_lesson.nobody");
-    const here = t("class_lesson.together", {
-      step: this.steps.findIndex(({ id }) => id === classView.step) + 1,
-      of: this.steps.length,
-    });
-    if (!pollOf(classView)) return here;
-    return `${here} ${t("class_lesson.answered_of", { of: all.length }, all.filter(({ row }) => row.answered).length)}`;
-  }
-
-  /** @param {Standing} standing */
-  aloneRow({ row, state, place, reached }) {
-    const steps = this.steps.length;
-    const marks = this.steps.map((_, i) => {
-      const isDone = state === "finished" || (state === "begun" && i < reached);
-      return html`<span class="progress-mark" data-is=${state === "begun" && i === place ? "here" : isDone ? "done" : "ahead"}></span>`;
-    });
-    const text =
-      state === "none"
-        ? t("class_lesson.state.none")
-        : lessonResult(row) || t("class_lesson.step_of", { step: place + 1, steps });
-    return memberRow(row, state, marks, row.brought_back ? t("class_lesson.brought_back") : text);
-  }
+/** @param {Standing[]} all @param {ClassView} classView @param {LessonStep[]} steps */
+function togetherSummary(all, classView, steps) {
+  const step = steps.findIndex(({ id }) => id === classView.step) + 1;
+  const here = t("class_lesson.together", { step, of: steps.length });
+  if (!pollOf(classView)) return here;
+  return `${here} ${t("class_lesson.answered_of", { of: all.length }, all.filter(({ answered }) => answered).length)}`;
 }
 
-/** @param {Standing} standing @param {ReturnType<typeof pollOf>} poll */
-function togetherRow({ row, state }, poll) {
-  if (!poll) return memberRow(row, "", nothing, state === "none" ? "" : lessonResult(row));
+/** @param {Standing} row @param {number} steps */
+function aloneRow(row, steps) {
+  const { state, place, reached } = row;
+  const marks = Array.from({ length: steps }, (_, i) => {
+    const isDone = state === "finished" || i < reached;
+    return html`<span class="progress-mark" data-is=${state === "begun" && i === place ? "here" : isDone ? "done" : "ahead"}></span>`;
+  });
+  const where = t(state === "none" ? "class_lesson.state.none" : "class_lesson.step_of", { step: place + 1, steps });
+  return memberRow(row, state, marks, row.brought_back ? t("class_lesson.brought_back") : lessonResult(row) || where);
+}
+
+/** @param {Standing} row @param {ClassView} classView */
+function togetherRow(row, classView) {
+  const poll = pollOf(classView);
+  if (!poll) return memberRow(row, "", nothing, lessonResult(row));
   const text = t(
     row.answered ? "class_lesson.answered" : poll.phase === "open" ? "class_lesson.not_yet" : "class_lesson.no_answer",
   );

@@ -10,14 +10,14 @@
  * @typedef {object} StudentCluster a member's copy, or a group's cluster
  * @property {string} id the member's or group's ID
  * @property {string} room
+ * @property {string} name the member's or group's name
  * @property {number | null} group the group's number; null: a member's copy
+ * @property {RosterRow | null} member whose copy it is; null: a group's cluster
  * @property {RosterRow[]} rows the member, or the group's members
  * @property {number | null} hand as in a row; for a group, the hand that has been raised the longest
  * @property {boolean} isHere whether at least one of them is connected and works there
- * @property {boolean} isOnStage
- * @property {RosterRow | null} lessonProgress the member, with their place in the class's lesson
  */
-import { byId, setText, toast } from "../lib/dom.js";
+import { byId, onClick, setText, toast } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 
 /** Return true if students have their own clusters at the moment. @param {ClassView | null} classView */
@@ -26,62 +26,47 @@ export function hasGallery(classView) {
 }
 
 /**
- * Sort raised hands first, the longest waiting at the top, then by name.
- * @param {ClassView} classView
- * @param {RosterRow[]} rows
- * @returns {StudentCluster[]}
+ * Sort raised hands first, the longest waiting at the top, then all others by name.
+ * @template {{ hand: number | null, name: string }} T
+ * @param {readonly T[]} all
  */
-export function studentClusters(classView, rows) {
-  const clusters = classView.mode === "solo" ? copies(classView, rows) : groups(classView, rows);
+export function handsFirst(all) {
   const names = new Intl.Collator(document.documentElement.lang, { numeric: true });
-  const name = (/** @type {StudentCluster} */ { rows: [row] }) => row?.name ?? "";
-  return clusters.sort(
-    (a, b) =>
-      (a.hand ?? Infinity) - (b.hand ?? Infinity) || (a.group ?? 0) - (b.group ?? 0) || names.compare(name(a), name(b)),
-  );
+  return all.toSorted((a, b) => (a.hand ?? Infinity) - (b.hand ?? Infinity) || names.compare(a.name, b.name));
 }
 
-/** @param {ClassView} classView @param {RosterRow[]} rows @returns {StudentCluster[]} */
-function copies(classView, rows) {
-  return rows.flatMap((row) => {
-    if (row.copy === null) return [];
-    const { id, copy: room, hand } = row;
-    return [
-      {
-        id,
-        room,
-        group: null,
-        rows: [row],
-        hand,
-        isHere: row.here && !row.brought_back,
-        isOnStage: room === classView.stage,
-        lessonProgress: row.slug !== null && row.slug === classView.slug ? row : null,
-      },
-    ];
+/** @param {RosterRow[]} rows @returns {StudentCluster[]} */
+export function copiesOf(rows) {
+  return rows.flatMap((member) => {
+    const { id, copy: room, name, hand, here, brought_back } = member;
+    return room === null
+      ? []
+      : { id, room, name, group: null, member, rows: [member], hand, isHere: here && !brought_back };
   });
 }
 
-/** @param {ClassView} classView @param {RosterRow[]} rows @returns {StudentCluster[]} */
-function groups(classView, rows) {
-  /** @type {Map<number, RosterRow[]>} */
-  const found = new Map();
-  for (const row of rows)
-    if (row.group !== null && row.room !== null) found.set(row.group, [...(found.get(row.group) ?? []), row]);
-  return [...found].map(([group, members]) => {
+/** @param {RosterRow[]} rows @returns {StudentCluster[]} */
+export function groupsOf(rows) {
+  const placed = rows.filter(({ room }) => room !== null);
+  return [...new Set(placed.flatMap(({ group }) => group ?? []))].map((group) => {
+    const members = placed.filter((row) => row.group === group);
     const hands = members.flatMap(({ hand }) => hand ?? []);
-    const room = members[0]?.room ?? "";
-    const hand = hands.length ? Math.min(...hands) : null;
     return {
       id: `group-${group}`,
-      room,
+      room: members[0]?.room ?? "",
+      name: t("gallery.group", { number: group }),
       group,
+      member: null,
       rows: members,
-      hand,
+      hand: hands.length ? Math.min(...hands) : null,
       isHere: members.some(({ here }) => here),
-      isOnStage: room === classView.stage,
-      lessonProgress: null,
     };
   });
+}
+
+/** Bring a member back from their copy, or release them. @param {Classroom} classroom @param {RosterRow} member */
+export function toggleBroughtBack(classroom, { id, brought_back }) {
+  return classroom.do({ type: "bring_back_member", member: id, on: !brought_back });
 }
 
 /** @implements {Part} */
@@ -92,29 +77,17 @@ export class Visiting {
     this.classroom = classroom;
     this.view = view;
     this.bar = byId("visit", HTMLElement);
-    this.where = byId("visit-where", HTMLElement);
-    this.showButton = byId("visit-put-on", HTMLButtonElement);
-    this.stopShowingButton = byId("visit-take-off", HTMLButtonElement);
-    this.message = byId("visit-word", HTMLButtonElement);
-    this.call = byId("visit-call", HTMLButtonElement);
-    this.back = byId("visit-back", HTMLButtonElement);
     /** Whether the teacher opened it from the gallery. */
     this.isFromGallery = false;
     this.isArriving = false;
     /** @type {(room: string) => void} */
     this.onBack = () => undefined;
     this.onGo = () => {};
-    this.showButton.addEventListener("click", () => void classroom.do({ type: "set_stage", room: this.room }));
-    this.stopShowingButton.addEventListener(
-      "click",
-      () => void classroom.do({ type: "set_stage", room: classroom.classView?.origin ?? "" }),
-    );
-    this.message.addEventListener("click", () => {
-      const { owners } = this;
-      if (owners) prompt.write({ name: nameOf(owners), members: owners.rows.map(({ id }) => id) });
-    });
-    this.call.addEventListener("click", () => this.bringBack());
-    this.back.addEventListener("click", () => void this.goBack(false));
+    onClick("visit-put-on", () => classroom.do({ type: "set_stage", room: this.room }));
+    onClick("visit-take-off", () => classroom.do({ type: "set_stage", room: classroom.classView?.origin ?? "" }));
+    onClick("visit-word", () => this.owners && prompt.write(this.owners.name, this.owners.rows));
+    onClick("visit-call", () => this.owners?.member && toggleBroughtBack(classroom, this.owners.member));
+    onClick("visit-back", () => this.goBack(false));
     this.bar.addEventListener("keydown", (event) => {
       if (event.key !== "Escape" || this.isOnStage) return;
       event.stopPropagation();
@@ -132,25 +105,19 @@ export class Visiting {
     return this.room === this.classroom.classView?.stage;
   }
 
-  /** The students whose room is on screen; null: it's no student's room. @returns {StudentCluster | null} */
+  /** The students whose room is on screen; undefined: it's no student's room. */
   get owners() {
-    const { classView, rows } = this.classroom;
-    return (
-      classView &&
-      ([...copies(classView, rows), ...groups(classView, rows)].find(({ room }) => room === this.room) ?? null)
-    );
+    const { rows } = this.classroom;
+    return [...copiesOf(rows), ...groupsOf(rows)].find(({ room }) => room === this.room);
   }
 
   draw() {
-    const focused = this.bar.contains(document.activeElement)
-      ? /** @type {HTMLElement} */ (document.activeElement)
-      : null;
+    const focused = this.bar.contains(document.activeElement) ? document.activeElement : null;
     this.show();
     // The button that was clicked may be hidden now.
-    if (focused?.closest("[hidden]"))
-      /** @type {HTMLElement | null} */ (
-        document.querySelector(this.bar.hidden ? "#gallery-choice [aria-pressed=true]" : "#visit button:not([hidden])")
-      )?.focus();
+    if (!focused?.closest("[hidden]")) return;
+    const next = this.bar.hidden ? "#gallery-choice [aria-pressed=true]" : "#visit button:not([hidden])";
+    /** @type {HTMLElement | null} */ (document.querySelector(next))?.focus();
   }
 
   show() {
@@ -161,23 +128,20 @@ export class Visiting {
     this.bar.hidden =
       !classView || this.room === "" || isReturning || (isOnStage && (!owners || classView.origin === classView.stage));
     if (this.bar.hidden || !classView) return;
-    setText(this.where, sentence(owners, isOnStage));
-    const [row] = owners?.rows ?? [];
-    const isOver = classView.ended;
-    this.showButton.hidden = isOnStage || isOver;
-    this.stopShowingButton.hidden = !isOnStage || isOver || classView.origin === null;
-    this.message.hidden = !owners || isOver;
-    this.call.hidden = !row || owners?.group !== null || classView.mode !== "solo";
-    if (row) setText(this.call, t(row.brought_back ? "gallery.release" : "gallery.bring_back"));
-    this.back.hidden = isOnStage;
+    setText(byId("visit-where"), sentence(owners, isOnStage));
+    byId("visit-put-on").hidden = isOnStage || classView.ended;
+    byId("visit-take-off").hidden = !isOnStage || classView.ended || classView.origin === null;
+    byId("visit-word").hidden = !owners || classView.ended;
+    byId("visit-call").hidden = !owners?.member || classView.mode !== "solo";
+    setText(byId("visit-call"), t(owners?.member?.brought_back ? "gallery.release" : "gallery.bring_back"));
+    byId("visit-back").hidden = isOnStage;
   }
 
-  /** @param {string} member */
-  visitMember(member) {
-    const row = this.classroom.rows.find(({ id }) => id === member);
-    const room = row && (row.group === null ? row.copy : row.room);
-    if (room) void this.visit(room, false);
-    else if (row) toast(t("visit.none", { name: row.name }));
+  /** @param {RosterRow} member */
+  visitMember({ name, group, copy, room }) {
+    const own = group === null ? copy : room;
+    if (own) void this.visit(own, false);
+    else toast(t("visit.none", { name }));
   }
 
   /** Open a room. @param {string} room @param {boolean} isFromGallery */
@@ -199,7 +163,7 @@ export class Visiting {
     if (!this.isArriving || this.app.connection.room !== this.room) return;
     this.isArriving = false;
     this.draw();
-    this.back.focus();
+    byId("visit-back").focus();
   }
 
   /** Return to the class cluster, if the page shows another room. */
@@ -209,26 +173,15 @@ export class Visiting {
 
   /** @param {boolean} toGallery */
   async goBack(toGallery) {
-    const { room } = this;
-    if (toGallery) this.onBack(room);
+    if (toGallery) this.onBack(this.room);
     else byId("show-stage", HTMLButtonElement).focus();
     await this.leave();
   }
-
-  bringBack() {
-    const [row] = this.owners?.rows ?? [];
-    if (row) void this.classroom.do({ type: "bring_back_member", member: row.id, on: !row.brought_back });
-  }
 }
 
-/** @param {StudentCluster} owners */
-function nameOf({ group, rows }) {
-  return group === null ? (rows[0]?.name ?? "") : t("gallery.group", { number: group });
-}
-
-/** @param {StudentCluster | null} owners @param {boolean} isOnStage */
+/** @param {StudentCluster | undefined} owners @param {boolean} isOnStage */
 function sentence(owners, isOnStage) {
   if (!owners) return t("visit.elsewhere");
   if (owners.group !== null) return t(isOnStage ? "visit.group_on_stage" : "visit.group", { number: owners.group });
-  return t(isOnStage ? "visit.copy_on_stage" : "visit.copy", { name: nameOf(owners) });
+  return t(isOnStage ? "visit.copy_on_stage" : "visit.copy", { name: owners.name });
 }

@@ -8,7 +8,7 @@ import { startActivities } from "./activities/launcher.js";
 import { startControls } from "./class_controls.js";
 import { openClass } from "./classroom.js";
 import { Gallery } from "./gallery.js";
-import { Invitations, Projector } from "./invitations.js";
+import { startInvitations } from "./invitations.js";
 import { Lecture } from "./lecture.js";
 import { startTeachingLesson } from "./lesson_teaching.js";
 import { Members } from "./members.js";
@@ -26,7 +26,7 @@ if (opened) {
   const visiting = new Visiting(app, classroom, view, prompt);
   startControls(app, classroom, prompt);
   new Members(app, classroom, prompt, (member) => visiting.visitMember(member));
-  new Invitations(classroom, prompt, new Projector(classroom));
+  startInvitations(classroom, prompt);
   startActivities(classroom);
   const lesson = startTeachingLesson(app, classroom);
   app.start([
